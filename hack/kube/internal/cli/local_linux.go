@@ -17,7 +17,7 @@ import (
 func (e *environment) commands() []*cobra.Command {
 	return []*cobra.Command{
 		e.buildCommand(), e.upCommand(), e.downCommand(), e.statusCommand(), e.loadCommand(), e.addonCommand(),
-		e.nodeCommand(), e.execCommand(), e.kubectlCommand(),
+		e.nodeCommand(), e.apiserverCommand(), e.execCommand(), e.kubectlCommand(),
 	}
 }
 

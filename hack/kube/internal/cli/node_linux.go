@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -27,7 +28,7 @@ func (e *environment) nodeCommand() *cobra.Command {
 			}),
 		e.nodeAction("heal", "Bring a node's network link back", "is connected",
 			func(ctx context.Context, nodes node.Nodes, number int) error { return nodes.SetLink(ctx, number, true) }),
-		e.nodeListCommand(),
+		e.blackoutCommand(), e.nodeListCommand(),
 	)
 	return command
 }
@@ -56,21 +57,48 @@ func (e *environment) nodeAction(
 	}
 }
 
+func (e *environment) blackoutCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "blackout NODE...",
+		Short: "Kill nodes, and let their volumes forget what was not synced",
+		Args:  cobra.MinimumNArgs(1),
+		RunE: func(cmd *cobra.Command, names []string) error {
+			if err := e.requireLocal("letting nodes fail"); err != nil {
+				return err
+			}
+			nodes, err := e.nodes()
+			if err != nil {
+				return err
+			}
+			numbers := make([]int, len(names))
+			for i, name := range names {
+				if numbers[i], err = numberOf(nodes, name); err != nil {
+					return err
+				}
+			}
+			return e.report.Step("blackout of "+strings.Join(names, ", "), func() error {
+				return nodes.Blackout(cmd.Context(), numbers)
+			})
+		},
+	}
+}
+
 // node checks that the cluster is up and has the named node.
 func (e *environment) node(name string) (node.Nodes, int, error) {
 	nodes, err := e.nodes()
 	if err != nil {
 		return node.Nodes{}, 0, err
 	}
+	number, err := numberOf(nodes, name)
+	return nodes, number, err
+}
+
+func numberOf(nodes node.Nodes, name string) (int, error) {
 	number, err := layout.NodeNumber(name)
-	if err != nil {
-		return node.Nodes{}, 0, err
+	if err == nil && number > nodes.Count {
+		err = fmt.Errorf("there is no %s: the cluster has worker-1 to %s", name, layout.NodeName(nodes.Count))
 	}
-	if number > nodes.Count {
-		return node.Nodes{}, 0, fmt.Errorf("there is no %s: the cluster has worker-1 to %s",
-			name, layout.NodeName(nodes.Count))
-	}
-	return nodes, number, nil
+	return number, err
 }
 
 // nodes gives exclusive access to the nodes of the running cluster.

@@ -26,6 +26,7 @@ func (c *Cluster) Down(ctx context.Context) error {
 		name string
 		do   func(context.Context) error
 	}{
+		{"volumes thawed", volume.Store{Mounts: c.Layout.Volumes()}.ThawAll},
 		{"processes ended", c.endProcesses},
 		{"volumes unmounted", c.unmountAll},
 		{"network removed", func(ctx context.Context) error { return c.network(network.Ranges{}).Remove(ctx) }},
