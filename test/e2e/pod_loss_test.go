@@ -18,15 +18,9 @@ import (
 // volumeOf is the claim that a Pod mounts.
 func (c *cluster) volumeOf(pod *corev1.Pod) *corev1.PersistentVolumeClaim {
 	c.t.Helper()
-	for _, v := range pod.Spec.Volumes {
-		if v.PersistentVolumeClaim != nil {
-			claim := &corev1.PersistentVolumeClaim{}
-			c.must(c.Client.Get(c.ctx, client.ObjectKey{Namespace: c.namespace, Name: v.PersistentVolumeClaim.ClaimName}, claim))
-			return claim
-		}
-	}
-	c.t.Fatalf("Pod %s mounts no claim", pod.Name)
-	return nil
+	claim, err := c.ClaimOf(c.ctx, pod)
+	c.must(err)
+	return claim
 }
 
 // restarted waits until the container of the Pod was started again.

@@ -76,14 +76,7 @@ func TestAMemberThatCrashesOnItsLogIsOnlyReportedWhereRepairIsManualUntilAPerson
 // damageDatabase overwrites the member's database with zeros, below the running etcd.
 func (c *cluster) damageDatabase(pod *corev1.Pod) {
 	c.t.Helper()
-	path := filepath.Join(c.pathOf(pod), "data", "member", "snap", "db")
-	info, err := os.Stat(path)
-	c.must(err)
-	file, err := os.OpenFile(path, os.O_WRONLY, 0)
-	c.must(err)
-	defer func() { c.must(file.Close()) }()
-	_, err = file.WriteAt(make([]byte, info.Size()), 0)
-	c.must(err)
+	c.must(framework.DamageDatabase(c.pathOf(pod)))
 }
 
 // damageLog changes a byte of an entry in the member's write-ahead log, below the running etcd, so that its checksum is

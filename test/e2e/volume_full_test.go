@@ -4,12 +4,8 @@ package e2e
 
 import (
 	"context"
-	"errors"
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -63,20 +59,7 @@ func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testi
 // fillUp writes a file that leaves no block of the member's volume free.
 func (c *cluster) fillUp(pod *corev1.Pod) {
 	c.t.Helper()
-	path := c.pathOf(pod)
-	file, err := os.Create(filepath.Join(path, "ballast"))
-	c.must(err)
-	defer func() { c.must(file.Close()) }()
-	for _, size := range []int{mebibyte, 4096} {
-		block := make([]byte, size)
-		for err = nil; err == nil; {
-			_, err = file.Write(block)
-		}
-		if !errors.Is(err, syscall.ENOSPC) {
-			c.t.Fatalf("fill %s: %v", path, err)
-		}
-	}
-	c.must(file.Sync())
+	c.must(framework.FillVolume(c.pathOf(pod)))
 }
 
 // untilFull writes more than the databases have room for, until etcd of the member with the full volume has ended.

@@ -7,7 +7,6 @@ import (
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -15,18 +14,30 @@ import (
 // KillEtcd kills the etcd process of a member Pod, as the out-of-memory killer would. It works only when the nodes run
 // on this machine.
 func KillEtcd(pod *corev1.Pod) error {
-	pid, err := etcdProcess(pod)
+	process, err := Process(pod, "etcd")
 	if err != nil {
-		return fmt.Errorf("kill etcd of Pod %s: %w", pod.Name, err)
+		return err
 	}
-	if err := syscall.Kill(pid, syscall.SIGKILL); err != nil {
-		return fmt.Errorf("kill etcd of Pod %s, process %d: %w", pod.Name, pid, err)
+	if err := process.Kill(); err != nil {
+		return fmt.Errorf("kill etcd of Pod %s, process %d: %w", pod.Name, process.Pid, err)
 	}
 	return nil
 }
 
-// etcdProcess finds the process by its name and by the cgroup that the kubelet names for the Pod's UID.
-func etcdProcess(pod *corev1.Pod) (int, error) {
+// Process is a program that runs in a Pod on this machine.
+func Process(pod *corev1.Pod, program string) (*os.Process, error) {
+	pid, err := processID(pod, program)
+	if err != nil {
+		return nil, fmt.Errorf("find %s of Pod %s: %w", program, pod.Name, err)
+	}
+	return os.FindProcess(pid)
+}
+
+// processID finds the process by its name and by the cgroup that the kubelet names for the Pod's UID.
+func processID(pod *corev1.Pod, program string) (int, error) {
+	if pod.UID == "" {
+		return 0, errors.New("the Pod has no UID") // it would match every cgroup
+	}
 	processes, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil {
 		return 0, err
@@ -35,7 +46,7 @@ func etcdProcess(pod *corev1.Pod) (int, error) {
 		name, _ := os.ReadFile(filepath.Join(dir, "comm")) // a process that has ended meanwhile is not the one
 		cgroup, _ := os.ReadFile(filepath.Join(dir, "cgroup"))
 		groups := strings.ReplaceAll(string(cgroup), "_", "-") // the systemd driver writes the UID with underscores
-		if strings.TrimSpace(string(name)) == "etcd" && strings.Contains(groups, string(pod.UID)) {
+		if strings.TrimSpace(string(name)) == program && strings.Contains(groups, string(pod.UID)) {
 			return strconv.Atoi(filepath.Base(dir))
 		}
 	}

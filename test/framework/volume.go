@@ -1,0 +1,87 @@
+package framework
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+)
+
+// Ballast is the name of the file with which FillVolume fills a volume.
+const Ballast = "ballast"
+
+// ClaimOf is the claim that a Pod mounts.
+func (e *Environment) ClaimOf(ctx context.Context, pod *corev1.Pod) (*corev1.PersistentVolumeClaim, error) {
+	for _, v := range pod.Spec.Volumes {
+		if v.PersistentVolumeClaim != nil {
+			claim := &corev1.PersistentVolumeClaim{}
+			key := client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}
+			return claim, e.Client.Get(ctx, key, claim)
+		}
+	}
+	return nil, fmt.Errorf("the Pod %s mounts no claim", pod.Name)
+}
+
+// VolumePath is where this machine has the files of a Pod's volume.
+func (e *Environment) VolumePath(ctx context.Context, pod *corev1.Pod) (string, error) {
+	claim, err := e.ClaimOf(ctx, pod)
+	if err != nil {
+		return "", err
+	}
+	pv := &corev1.PersistentVolume{}
+	if err := e.Client.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv); err != nil {
+		return "", fmt.Errorf("find the volume of claim %s: %w", claim.Name, err)
+	}
+	if pv.Spec.Local == nil {
+		return "", fmt.Errorf("volume %s is not a local one, so its files cannot be reached", pv.Name)
+	}
+	return pv.Spec.Local.Path, nil
+}
+
+// WipeVolume removes everything from a member's volume.
+func WipeVolume(path string) error {
+	entries, err := os.ReadDir(path)
+	if err == nil && len(entries) == 0 {
+		return fmt.Errorf("%s is empty already: it is not a member's volume", path)
+	}
+	for _, entry := range entries {
+		err = errors.Join(err, os.RemoveAll(filepath.Join(path, entry.Name())))
+	}
+	return err
+}
+
+// DamageDatabase overwrites the database on a member's volume with zeros.
+func DamageDatabase(path string) error {
+	file, err := os.OpenFile(filepath.Join(path, "data", "member", "snap", "db"), os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	info, err := file.Stat()
+	if err == nil {
+		_, err = file.WriteAt(make([]byte, info.Size()), 0)
+	}
+	return errors.Join(err, file.Close())
+}
+
+// FillVolume writes a file that leaves no block of a volume free.
+func FillVolume(path string) error {
+	file, err := os.Create(filepath.Join(path, Ballast))
+	if err != nil {
+		return err
+	}
+	for _, size := range []int{1 << 20, 4096} {
+		block := make([]byte, size)
+		for err = nil; err == nil; {
+			_, err = file.Write(block)
+		}
+		if !errors.Is(err, syscall.ENOSPC) {
+			return errors.Join(fmt.Errorf("fill %s: %w", path, err), file.Close())
+		}
+	}
+	return errors.Join(file.Sync(), file.Close())
+}
