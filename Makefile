@@ -25,6 +25,11 @@ BINARIES_MIRROR ?=
 ARGS ?=
 # The part of e2e-full to run, as in 1/3; empty: all.
 PART ?=
+# About how long chaos runs, and the seed of its first plan; empty: a new one.
+FOR ?= 10m
+SEED ?=
+# "no" lets chaos leave out the operators with deliberate bugs.
+LIES ?=
 # The version that the binaries report.
 VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 
@@ -98,6 +103,7 @@ help: ## Show this help
 		"KUBERNETES" "minor of the local Kubernetes: 1.34, the oldest that is supported; without it the newest" \
 		"BINARIES" "\"official\": download Kubernetes, etcd and CoreDNS from their releases instead of compiling them" \
 		"PART" "part of e2e-full to run, as in 1/3; without it all" \
+		"FOR, SEED, LIES" "chaos: how long, as in 8h (now $(FOR)); the plan to repeat; \"no\" leaves out the deliberate bugs" \
 		"QUORATE_CACHE" "built tools and Kubernetes (now $(QUORATE_CACHE))"
 
 ##@ Development
@@ -131,7 +137,7 @@ verify: $(KUSTOMIZE) ## Fail when generated files are stale, a manifest does not
 	@for dir in crd default operator namespaced prometheus samples; do \
 		$(KUSTOMIZE) build config/$$dir >/dev/null || { echo "config/$$dir does not render" >&2; exit 1; }; \
 	done
-	@for module in $$(awk '/^require/ {on = 1} /^\)/ {on = 0} on && /^\t/ && !/\/\/ indirect/ {print $$1}' go.mod hack/kube/go.mod hack/tools/dashboards/go.mod); do \
+	@for module in $$(awk '/^require/ {on = 1} /^\)/ {on = 0} on && /^\t/ && !/\/\/ indirect/ {print $$1}' go.mod hack/kube/go.mod test/chaos/go.mod hack/tools/dashboards/go.mod); do \
 		grep -qF "\`$$module\`" docs/develop/dependencies.md || { echo "docs/develop/dependencies.md does not say why $$module" >&2; exit 1; }; \
 	done
 	@echo "generated files are current, manifests render, dependencies are explained"
@@ -141,6 +147,7 @@ lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Run golangci-lint with the Kubernetes AP
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yaml
 	$(GOLANGCI_LINT) run ./...
 	cd hack/kube && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
+	cd test/chaos && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
 
 .PHONY: run
 run: ## Run the operator from the shell against the cluster (see PROVIDER)
@@ -154,13 +161,13 @@ clean: ## Remove what was built here; the cache stays
 
 .PHONY: unit
 unit: ## All tests that need neither root nor Kubernetes
-	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -- -short $(ARGS) ./...
+	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module test/chaos -- -short $(ARGS) ./...
 
 .PHONY: test
 test: kube-build $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMTOOL) ## Unit and integration tests of all modules, against a real kube-apiserver
 	@# Servers are waited for more than anything: more tests at a time than there are processors.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
-		$(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -- \
+		$(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
 		-tags=integration -parallel 4 -timeout 45m $(ARGS) ./...
 
 # Not part of test: Node and Azurite take 250 MB.
@@ -196,6 +203,23 @@ e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure) gateway-clients kube-up de
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
 		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_E2E_PART=$(PART) $(TESTCOUNT) -v -out bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART))).json -- \
 		-tags=e2e -count=1 -timeout $(if $(PART),60m,150m) $(ARGS) ./test/e2e/...
+
+.PHONY: chaos
+chaos: kube-up deploy bin/quorate-chaos ## Prove that no acknowledged write is lost: whole lives of clusters under random faults (FOR, SEED, LIES)
+	$(if $(filter no,$(LIES)),,bin/quorate-chaos lies)
+	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
+
+.PHONY: chaos-short
+chaos-short: kube-up deploy ## A short round of chaos with a fixed plan, as in CI
+	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestAShortLife .
+
+.PHONY: chaos-compare
+chaos-compare: kube-up deploy bin/quorate-chaos ## Measure how long each fault stops writes, with the operator and without it
+	bin/quorate-chaos compare
+
+.PHONY: bin/quorate-chaos
+bin/quorate-chaos:
+	go -C test/chaos build -o $(CURDIR)/$@ .
 
 .PHONY: browser
 browser: ## Show the page of `kubectl quorate ui` to a real Chromium (Debian's, installed if missing); pictures go to bin/pictures

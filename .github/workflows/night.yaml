@@ -20,9 +20,16 @@ jobs:
           - make e2e-full PART=2/3
           - make e2e-full PART=3/3
           - make e2e KUBERNETES=1.34
+          - make chaos FOR=4h
+          - make chaos-compare
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7
         with:
           go-version-file: hack/tools/helm/go.mod # it asks for the newest Go of all modules
       - run: sudo env "PATH=$PATH" ${{ matrix.command }}
+      - if: always() && startsWith(matrix.command, 'make chaos')
+        uses: actions/upload-artifact@v4
+        with:
+          name: chaos-${{ strategy.job-index }}
+          path: bin/chaos

@@ -1,0 +1,65 @@
+package main
+
+import (
+	"encoding/xml"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/test/chaos/fault"
+	"github.com/quorate/quorate/test/chaos/picture"
+)
+
+func read(t *testing.T, path ...string) string {
+	t.Helper()
+	text, err := os.ReadFile(filepath.Join(path...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func TestTheLiesStillApplyToTheCode(t *testing.T) {
+	for _, l := range lies() {
+		if _, err := writeOverlay("../..", t.TempDir(), l.mutations); err != nil {
+			t.Errorf("%s: %v", l.name, err)
+		}
+	}
+}
+
+func TestTheManualExplainsEveryFault(t *testing.T) {
+	page := read(t, "../../docs/reference/guarantees.md")
+	for _, kind := range fault.Kinds() {
+		if !strings.Contains(page, "| "+kind.Name+" |") {
+			t.Errorf("the manual has no row for %q", kind.Name)
+		}
+	}
+}
+
+func TestASavedLifeIsJudgedAndDrawnAgain(t *testing.T) {
+	for name, want := range map[string]struct {
+		fails        bool
+		prints, page string
+	}{
+		"sample":       {false, "Every promise was kept", "around the first fault"},
+		"lie-no-fsync": {true, "LOST at", "around the first finding"},
+	} {
+		dir, out := t.TempDir(), &strings.Builder{}
+		if err := os.WriteFile(filepath.Join(dir, historyFile), []byte(read(t, "testdata", name+".json.gz")), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		err := (&runner{out: out}).judgeAgain([]string{dir})
+		if (err != nil) != want.fails || !strings.Contains(out.String(), want.prints) {
+			t.Errorf("%s: error %v after:\n%s", name, err, out)
+		}
+		for _, words := range []string{want.page, ": leader", "no write for"} {
+			if !strings.Contains(read(t, dir, picture.Page), words) {
+				t.Errorf("%s: the page lacks %q", name, words)
+			}
+		}
+		if err := xml.Unmarshal([]byte(read(t, dir, "timeline.svg")), new(struct{})); err != nil {
+			t.Errorf("%s: the time line is no XML: %v", name, err)
+		}
+	}
+}

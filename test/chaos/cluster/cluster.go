@@ -1,0 +1,128 @@
+// Package cluster follows one EtcdCluster from outside: its objects, the answers of its members, and the logs. It keeps
+// what it last saw, so that clients go on while the API server is away.
+package cluster
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/util/wait"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/test/chaos/history"
+	"github.com/quorate/quorate/test/framework"
+)
+
+const (
+	// Name of the EtcdCluster. Each life has its own namespace.
+	Name = "demo"
+
+	lookEvery  = 500 * time.Millisecond
+	apiTimeout = 3 * time.Second
+	// leaseAge is the age of a Lease whose operator has missed two renewals.
+	leaseAge = 5 * time.Second
+)
+
+// Cluster is safe for concurrent use.
+type Cluster struct {
+	*framework.Environment
+	Namespace string
+	Epoch     time.Time
+
+	objects atomic.Pointer[Objects]
+	mu      sync.Mutex
+	looks   []history.Look
+	acts    []history.Act
+}
+
+// Objects are what the API server last said. Nobody may change them.
+type Objects struct {
+	Cluster v1alpha1.EtcdCluster
+	// Pods of members, by name.
+	Pods    corev1.PodList
+	secrets corev1.SecretList
+	lease   coordinationv1.Lease
+}
+
+// New starts the clock of a life.
+func New(env *framework.Environment, namespace string) *Cluster {
+	c := &Cluster{Environment: env, Namespace: namespace, Epoch: time.Now(), looks: []history.Look{{}}}
+	c.objects.Store(&Objects{})
+	return c
+}
+
+// Follow looks at the cluster until the context ends, and copies the logs of its Pods and of the operator to dir.
+func (c *Cluster) Follow(ctx context.Context, dir string) error {
+	probes := c.NewPool()
+	defer probes.Close()
+	var running sync.WaitGroup
+	defer running.Wait()
+	running.Go(func() { wait.UntilWithContext(ctx, c.readObjects, lookEvery) })
+	running.Go(func() {
+		wait.NonSlidingUntilWithContext(ctx, func(ctx context.Context) { c.look(ctx, probes) }, lookEvery)
+	})
+	return c.followLogs(ctx, dir)
+}
+
+func (c *Cluster) readObjects(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	o, here := &Objects{}, client.InNamespace(c.Namespace)
+	err := errors.Join(
+		c.Client.Get(ctx, c.Key(Name), &o.Cluster),
+		c.Client.List(ctx, &o.Pods, here, client.MatchingLabels(resources.Selector(Name))),
+		c.Client.List(ctx, &o.secrets, here),
+		client.IgnoreNotFound(c.Client.Get(ctx,
+			client.ObjectKey{Namespace: framework.OperatorNamespace, Name: resources.OperatorLease}, &o.lease)),
+	)
+	if err == nil {
+		c.objects.Store(o)
+	}
+}
+
+// Key names an object in the cluster's namespace.
+func (c *Cluster) Key(name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: c.Namespace, Name: name}
+}
+
+// Now is the time since the life began.
+func (c *Cluster) Now() time.Duration { return time.Since(c.Epoch) }
+
+// Objects are the newest that could be read.
+func (c *Cluster) Objects() *Objects { return c.objects.Load() }
+
+// Pod is the Pod of a member, or nil.
+func (o *Objects) Pod(member string) *corev1.Pod {
+	if i := slices.IndexFunc(o.Pods.Items, func(p corev1.Pod) bool { return p.Name == member }); i >= 0 {
+		return &o.Pods.Items[i]
+	}
+	return nil
+}
+
+// Looks are all looks so far.
+func (c *Cluster) Looks() []history.Look {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clip(c.looks)
+}
+
+// Look is the newest look.
+func (c *Cluster) Look() history.Look {
+	looks := c.Looks()
+	return looks[len(looks)-1]
+}
+
+// Acts are the steps that operators have logged so far.
+func (c *Cluster) Acts() []history.Act {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clip(c.acts)
+}

@@ -1,0 +1,107 @@
+package fault
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/framework"
+)
+
+// holdVolume keeps a member's volume mounted until the fault ends. Otherwise the fault could hit the host's file
+// system, when the provisioner has just deleted the volume.
+func (s *scene) holdVolume(ctx context.Context, pod *corev1.Pod) (string, error) {
+	path, err := s.VolumePath(ctx, pod)
+	if err != nil {
+		return "", err
+	}
+	dir, err := os.Open(path)
+	if err != nil {
+		return "", err
+	}
+	s.cure(func(context.Context) error { return dir.Close() })
+	var volume, parent syscall.Stat_t
+	if err := errors.Join(syscall.Fstat(int(dir.Fd()), &volume), syscall.Stat(filepath.Dir(path), &parent)); err != nil {
+		return "", err
+	}
+	if volume.Dev == parent.Dev {
+		return "", fmt.Errorf("no volume is mounted at %s", path)
+	}
+	return path, nil
+}
+
+func (s *scene) freezeVolume(ctx context.Context) error {
+	path, err := s.holdVolume(ctx, s.pod)
+	if err != nil {
+		return err
+	}
+	if _, err := s.Run(context.WithoutCancel(ctx), "fsfreeze", "--freeze", path); err != nil {
+		return err
+	}
+	s.cure(func(ctx context.Context) error {
+		_, err := s.Run(ctx, "fsfreeze", "--unfreeze", path)
+		return err
+	})
+	return nil
+}
+
+func (s *scene) fillVolume(ctx context.Context) error {
+	path, err := s.holdVolume(ctx, s.pod)
+	if err != nil {
+		return err
+	}
+	s.cure(func(context.Context) error { return os.RemoveAll(filepath.Join(path, framework.Ballast)) })
+	return framework.FillVolume(path)
+}
+
+func (s *scene) wipeVolume(ctx context.Context) error {
+	return s.destroy(ctx, s.pod, framework.WipeVolume)
+}
+
+func (s *scene) damageVolume(ctx context.Context) error {
+	return s.destroy(ctx, s.pod, framework.DamageDatabase)
+}
+
+func (s *scene) wipeAllVolumes(ctx context.Context) error {
+	s.record.Members = nil
+	for _, pod := range s.Objects().Pods.Items {
+		s.record.Members = append(s.record.Members, pod.Name)
+		if err := s.destroy(ctx, &pod, framework.WipeVolume); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// destroy harms a volume while its etcd stands still, and then kills the etcd.
+func (s *scene) destroy(ctx context.Context, pod *corev1.Pod, harm func(path string) error) error {
+	path, err := s.holdVolume(ctx, pod)
+	if err != nil {
+		return err
+	}
+	if err := s.stopEtcd(pod, syscall.SIGKILL); err != nil {
+		return err
+	}
+	return harm(path)
+}
+
+func (s *scene) loseVolume(ctx context.Context) error {
+	claim, err := s.ClaimOf(ctx, s.pod)
+	if err != nil {
+		return err
+	}
+	if err := s.Client.Delete(ctx, claim); err != nil {
+		return err
+	}
+	// The claim goes with its Pod. A cure is tried again on the same member, where a new attempt could hit a second one.
+	s.cure(func(ctx context.Context) error {
+		return client.IgnoreNotFound(s.Client.Delete(ctx, s.pod, client.GracePeriodSeconds(0)))
+	})
+	return nil
+}

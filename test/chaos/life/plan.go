@@ -1,0 +1,108 @@
+package life
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/test/chaos/fault"
+)
+
+// Plan is all that will be done to one cluster.
+type Plan struct {
+	Name string
+	// Seed decides what the clients ask.
+	Seed  uint64
+	Steps []Step
+}
+
+func (p Plan) String() string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "Plan %s\n", p.Name)
+	for _, step := range p.Steps {
+		var faults []string
+		for _, f := range step.Faults {
+			faults = append(faults, f.String())
+		}
+		fmt.Fprintf(&b, "  %-16s %s\n", step.Name, strings.Join(faults, "; "))
+	}
+	return b.String()
+}
+
+const (
+	faultsPerStep = 2
+	// longFault outlasts repair.after, and the time for which a condition may be untrue.
+	longFault = 40 * time.Second
+	// busyFault gives the operator time for several steps.
+	busyFault = 15 * time.Second
+)
+
+// Draw plans a whole life, in which each step meets a fault and each kind of fault happens once.
+func Draw(seed uint64) Plan {
+	random := rand.New(rand.NewPCG(seed, 0))
+	steps := wholeLife()
+	for !deal(random, steps) {
+		steps = wholeLife()
+	}
+	for _, step := range steps {
+		schedule(random, step.Faults)
+	}
+	return Plan{Name: fmt.Sprint("seed-", seed), Seed: seed, Steps: steps}
+}
+
+// deal gives each kind to a step, and reports whether all found one and no step stayed empty.
+func deal(random *rand.Rand, steps []Step) bool {
+	kinds := fault.Kinds()
+	for _, k := range random.Perm(len(kinds)) {
+		order := random.Perm(len(steps))
+		i := slices.IndexFunc(order, func(i int) bool { return steps[i].takes(kinds[k]) })
+		if i < 0 {
+			return false
+		}
+		steps[order[i]].Faults = append(steps[order[i]].Faults, fault.Fault{Kind: kinds[k]})
+	}
+	return !slices.ContainsFunc(steps, func(s Step) bool { return len(s.Faults) == 0 })
+}
+
+// takes keeps the budget for harm. A step begins with a whole cluster, and at most one member loses its data in it.
+func (s Step) takes(kind fault.Kind) bool {
+	switch {
+	case kind.Is(s.spared), len(s.Faults) == faultsPerStep:
+		return false
+	case len(s.Faults) == 0:
+		return true
+	default:
+		return !kind.Is(fault.Busy) && !share(kind, s.Faults[0].Kind, fault.Destroys)
+	}
+}
+
+func share(a, b fault.Kind, trait fault.Trait) bool { return a.Is(trait) && b.Is(trait) }
+
+// schedule draws targets and times. Two faults that can overlap do so every other time.
+func schedule(random *rand.Rand, faults []fault.Fault) {
+	upTo := func(seconds int) time.Duration { return time.Duration(random.IntN(10*seconds)) * time.Second / 10 }
+	roles := []fault.Role{fault.Leader, fault.Leader, fault.Follower, fault.Newest}
+	for i := range faults {
+		f := &faults[i]
+		f.Target, f.Start = roles[random.IntN(len(roles))], upTo(4)
+		switch {
+		case f.Kind.Is(fault.Instant):
+		case f.Kind.Is(fault.Busy):
+			f.Start, f.Length = 0, busyFault
+		case random.IntN(10) == 0:
+			f.Length = longFault
+		default:
+			f.Length = 3*time.Second + upTo(7)
+		}
+		if i == 0 {
+			continue
+		}
+		before := faults[i-1]
+		f.Start += before.Start
+		if share(f.Kind, before.Kind, fault.Machine) || share(f.Kind, before.Kind, fault.Control) || random.IntN(2) == 0 {
+			f.Start += before.Length
+		}
+	}
+}

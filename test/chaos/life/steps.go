@@ -1,0 +1,122 @@
+package life
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/test/chaos/fault"
+	"github.com/quorate/quorate/test/chaos/history"
+)
+
+// Releases of etcd that the local Kubernetes has.
+const etcd35, etcd36, etcd37 = "3.5.36", "3.6.17", "3.7.4"
+
+// action is tried again until it succeeds.
+type action func(*life, context.Context) error
+
+// Step is something that a user asks for, with the faults that meet it.
+type Step struct {
+	Name   string
+	Faults []fault.Fault
+
+	// prepare runs once, before the step and its faults.
+	prepare action
+	// begin asks for the step. With a delay, the faults come first.
+	begin action
+	delay time.Duration
+	// meanwhile runs next to the faults.
+	meanwhile action
+	// done fails until the step has had its effect. The cluster must be Ready and whole as well.
+	done action
+	// spared are the traits of faults that the step cannot meet.
+	spared   fault.Trait
+	stopsAll bool
+}
+
+func (s Step) with(faults ...fault.Fault) Step {
+	s.Faults = faults
+	return s
+}
+
+func wholeLife() []Step {
+	return []Step{
+		createWithArchive(),
+		{Name: "3 to 5", begin: edit(`{"replicas": 5}`)},
+		upgrade(etcd36),
+		upgrade(etcd37),
+		{Name: "edit", done: (*life).allRestarted, begin: edit(`{"storage": {"size": "768Mi"},
+			"etcd": {"snapshotCount": 500}, "podTemplate": {"spec": {"resources": {"requests": {"memory": "128Mi"}}}}}`)},
+		{Name: "rotate CAs", begin: edit(`{"tls": {"caRotation": "once"}}`), done: (*life).rotated},
+		{Name: "replace", begin: (*life).replace, done: (*life).replaced},
+		{Name: "users", begin: (*life).createUser, meanwhile: (*life).becomeUser},
+		{Name: "5 to 3", begin: edit(`{"replicas": 3}`)},
+		{Name: "hibernate", begin: edit(`{"hibernated": true}`), spared: fault.Member, stopsAll: true},
+		{Name: "wake", begin: edit(`{"hibernated": false}`), stopsAll: true},
+		restore(),
+	}
+}
+
+func createWithArchive() Step {
+	step := create(etcd35)
+	step.prepare = (*life).createArchive
+	return step
+}
+
+func restore() Step {
+	return Step{
+		Name: "restore", prepare: (*life).disaster, begin: (*life).restore, meanwhile: (*life).useRestored,
+		spared: fault.Destroys, stopsAll: true, // the restored cluster begins with one member
+	}
+}
+
+func create(version string) Step {
+	spec := fmt.Sprintf(`{"replicas": 3, "version": %q, "storage": {"size": "512Mi", "reclaimPolicy": "Delete"},
+		"repair": {"after": "20s"}, "tls": {"clientGrace": "2s"}}`, version)
+	return Step{
+		Name: "create", meanwhile: (*life).beginChapter, spared: fault.Destroys,
+		begin: func(l *life, ctx context.Context) error { return l.create(ctx, &v1alpha1.EtcdCluster{}, spec) },
+	}
+}
+
+func upgrade(version string) Step {
+	return Step{
+		Name: "to " + version, begin: edit(fmt.Sprintf(`{"version": %q}`, version)),
+		done: func(l *life, _ context.Context) error {
+			return l.noMember("runs another version", func(m history.Member) bool { return m.Version != version })
+		},
+	}
+}
+
+// noMember fails if something is true of a member.
+func (l *life) noMember(what string, is func(history.Member) bool) error {
+	members := l.Look().Members
+	if i := slices.IndexFunc(members, is); i >= 0 {
+		return fmt.Errorf("%s %s", members[i].Name, what)
+	}
+	return nil
+}
+
+func (l *life) allRestarted(context.Context) error {
+	return l.noMember("has not restarted", func(m history.Member) bool { return m.Pod == l.before.Member(m.Name).Pod })
+}
+
+func (l *life) rotated(ctx context.Context) error {
+	if l.Look().Conditions[v1alpha1.ConditionCertificatesValid].Reason != v1alpha1.ReasonCertificatesValid {
+		return errors.New("the rotation is not over")
+	}
+	return l.allRestarted(ctx)
+}
+
+func (l *life) replace(ctx context.Context) error {
+	return l.patch(ctx, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`,
+		v1alpha1.AnnotationReplaceMember, resources.FormatID(l.before.Members[0].ID)))
+}
+
+func (l *life) replaced(context.Context) error {
+	return l.noMember("is not replaced", func(m history.Member) bool { return m.ID == l.before.Members[0].ID })
+}

@@ -1,0 +1,143 @@
+package life
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/test/chaos/cluster"
+	"github.com/quorate/quorate/test/chaos/fault"
+	"github.com/quorate/quorate/test/chaos/history"
+	"github.com/quorate/quorate/test/framework"
+)
+
+const (
+	// stepLimit counts from the end of a step's faults. A kubelet may wait 5 minutes before it restarts a container.
+	stepLimit = 6 * time.Minute
+	// UnattendedLimit is how long Pods without an operator get to become a whole cluster again.
+	UnattendedLimit = 30 * time.Second
+	// calmTime passes after the faults, so that no look from before them ends the step.
+	calmTime = 2 * time.Second
+)
+
+// take does one step with its faults, and waits until the cluster is whole.
+func (l *life) take(ctx context.Context, step Step) error {
+	if step.prepare != nil {
+		if err := step.prepare(l, ctx); err != nil {
+			return err
+		}
+	}
+	l.say("%s", step.Name)
+	l.before = l.Look()
+	record := history.Step{Name: step.Name, StopsAll: step.stopsAll, Span: history.Span{From: l.Now()}}
+	err := l.disturb(ctx, step)
+	if err == nil {
+		err = l.awaitEnd(ctx, step)
+	}
+	record.To = l.Now()
+	l.history.Steps = append(l.history.Steps, record)
+	return err
+}
+
+// disturb begins the step, and causes its faults.
+func (l *life) disturb(ctx context.Context, step Step) error {
+	early, late := step.begin, action(nil)
+	if step.delay > 0 {
+		early, late = late, early
+	}
+	if err := l.retry(ctx, early); err != nil {
+		return err
+	}
+	faults := make(chan error)
+	go func() { faults <- l.causeAll(ctx, step.Faults) }()
+	cluster.Sleep(ctx, step.delay)
+	return errors.Join(l.retry(ctx, late), l.retry(ctx, step.meanwhile), <-faults)
+}
+
+func (l *life) retry(ctx context.Context, do action) error {
+	if do == nil {
+		return nil
+	}
+	return cluster.Retry(ctx, stepLimit, func(ctx context.Context) error { return do(l, ctx) })
+}
+
+// causeAll lets faults overlap only where the plan does, even if one of them is late.
+func (l *life) causeAll(ctx context.Context, faults []fault.Fault) error {
+	failures := make([]error, len(faults))
+	var running sync.WaitGroup
+	var before fault.Fault
+	for i, f := range faults {
+		pause := f.Start - before.Start
+		if pause >= before.Length {
+			running.Wait()
+			pause -= before.Length
+		}
+		if !cluster.Sleep(ctx, pause) {
+			break
+		}
+		running.Go(func() { failures[i] = l.cause(ctx, f) })
+		before = f
+	}
+	running.Wait()
+	return errors.Join(failures...)
+}
+
+func (l *life) cause(ctx context.Context, f fault.Fault) error {
+	record, err := f.Run(ctx, l.Cluster)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.history.Faults = append(l.history.Faults, record)
+	if record.Missed != "" {
+		l.say("  MISSED %s: %s", record.Kind, record.Missed)
+	} else {
+		l.say("  %s, since %.1f s  %s  %s", record.Kind, record.From.Seconds(), strings.Join(record.Members, " "), record.Note)
+	}
+	return err
+}
+
+func (l *life) awaitEnd(ctx context.Context, step Step) error {
+	cluster.Sleep(ctx, calmTime)
+	if l.unattended {
+		// The last look of the history tells whether the cluster became whole.
+		for end := l.Now() + UnattendedLimit; l.Now() < end && !l.Look().Whole() && ctx.Err() == nil; {
+			cluster.Sleep(ctx, time.Second)
+		}
+		cluster.Sleep(ctx, calmTime)
+		return ctx.Err()
+	}
+	return l.retry(ctx, func(l *life, ctx context.Context) error {
+		if err := l.atRest(ctx); err != nil || step.done == nil {
+			return errors.Join(err, ctx.Err())
+		}
+		return step.done(l, ctx)
+	})
+}
+
+// atRest fails until status and etcd agree that the cluster is as the spec asks.
+func (l *life) atRest(ctx context.Context) error {
+	look, obj := l.Look(), &l.Objects().Cluster
+	if framework.Ready(obj) == "" { // the copy may be from before the edit
+		obj = &v1alpha1.EtcdCluster{}
+		if err := l.Client.Get(ctx, l.Key(cluster.Name), obj); err != nil {
+			return err
+		}
+	}
+	switch missing := framework.Ready(obj); {
+	case missing != "":
+		return errors.New(missing)
+	case !look.OperatorRuns:
+		return errors.New("no operator renews its Lease")
+	case ptr.Deref(obj.Spec.Hibernated, false):
+		return l.noMember("still serves", func(m history.Member) bool { return m.Serves })
+	case !look.Whole():
+		return fmt.Errorf("%d of %d members serve", len(look.Serving()), len(look.Members))
+	default:
+		return l.noMember("loses its Pod", func(m history.Member) bool { return m.Pod == "" })
+	}
+}

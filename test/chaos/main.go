@@ -1,0 +1,65 @@
+// Command chaos checks that etcd under Quorate loses no acknowledged write. docs/reference/guarantees.md explains it.
+//
+//	chaos [flags] run            whole lives of clusters, with faults that are drawn from a seed
+//	chaos [flags] lies [NAME]... operators with deliberate bugs, which the verdict must catch
+//	chaos [flags] compare        each fault alone, with the operator and without it
+//	chaos [flags] sample         a small life, as in testdata
+//	chaos judge DIRECTORY...     the verdict and the picture of saved lives again
+package main
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/signal"
+	"syscall"
+	"time"
+
+	"github.com/quorate/quorate/test/chaos/life"
+)
+
+var (
+	seed   = flag.Uint64("seed", rand.Uint64N(1e6), "seed of the first life; each further life takes the next number")
+	length = flag.Duration("for", 10*time.Minute, "about how long to run; a life is always lived to its end")
+	output = flag.String("dir", "bin/chaos", "directory for histories, pictures and logs")
+)
+
+func main() {
+	flag.Parse()
+	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	err := command(ctx, flag.Arg(0), flag.Args()[min(1, flag.NArg()):])
+	stop()
+	if err != nil {
+		fmt.Fprintln(os.Stderr, "chaos:", err)
+		os.Exit(1)
+	}
+}
+
+func command(ctx context.Context, name string, args []string) error {
+	r := &runner{dir: *output, out: os.Stdout}
+	var do func() error
+	switch {
+	case name == "judge" && len(args) > 0:
+		return r.judgeAgain(args)
+	case name == "run" && len(args) == 0:
+		do = func() error { return r.run(ctx, *seed, *length) }
+	case name == "lies":
+		do = func() error { return r.tellLies(ctx, args) }
+	case name == "compare" && len(args) == 0:
+		do = func() error { return r.compare(ctx) }
+	case name == "sample" && len(args) == 0:
+		do = func() error {
+			_, _, err := r.live(ctx, life.Sample())
+			return err
+		}
+	default:
+		return errors.New("usage: chaos [flags] run | lies [NAME]... | compare | sample | judge DIRECTORY [DIRECTORY]")
+	}
+	if err := r.connect(ctx); err != nil {
+		return err
+	}
+	return do()
+}

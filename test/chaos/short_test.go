@@ -1,0 +1,35 @@
+//go:build e2e
+
+package main
+
+import (
+	"path/filepath"
+	"testing"
+
+	"github.com/quorate/quorate/test/chaos/life"
+	"github.com/quorate/quorate/test/verdict"
+)
+
+func TestAShortLifeKeepsEveryPromise(t *testing.T) {
+	r := &runner{out: t.Output()}
+	if err := r.connect(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	r.dir = filepath.Join(r.env.Root, *output)
+	h, v, err := r.live(t.Context(), life.Short())
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range v.FirstOfEachKind() {
+		if f.Kind.Timed() {
+			t.Error(f)
+		} else {
+			verdict.ReportBroken(t, "%s", f)
+		}
+	}
+	for _, f := range h.Faults {
+		if f.Missed != "" {
+			t.Errorf("the fault %q was not caused: %s", f.Kind, f.Missed)
+		}
+	}
+}

@@ -1,0 +1,105 @@
+// Package traffic has the clients. They write, read and watch, and record it in the terms of etcd's own tests.
+package traffic
+
+import (
+	"context"
+	"errors"
+	"math/rand/v2"
+	"sync"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+	"go.etcd.io/etcd/tests/v3/robustness/identity"
+	"go.etcd.io/etcd/tests/v3/robustness/model"
+
+	"github.com/quorate/quorate/test/chaos/cluster"
+	"github.com/quorate/quorate/test/chaos/history"
+)
+
+const (
+	// Prefix is where all keys are.
+	Prefix = "/c/"
+
+	clients  = 6
+	watchers = 2
+)
+
+// Traffic is the clients of one chapter.
+type Traffic struct {
+	// Start is what the cluster held before the first write.
+	Start model.EtcdResponse
+
+	cluster *cluster.Cluster
+	pool    *cluster.Pool
+	ids     identity.Provider
+	stop    context.CancelFunc
+	running sync.WaitGroup
+
+	mu      sync.Mutex
+	chapter history.Chapter
+}
+
+// Begin reads all keys, and then starts the clients. It fails while no member serves.
+func Begin(ctx context.Context, c *cluster.Cluster, pool *cluster.Pool, seed uint64) (*Traffic, error) {
+	t := &Traffic{cluster: c, pool: pool, ids: identity.NewIDProvider()}
+	if err := t.readStart(ctx); err != nil {
+		return nil, err
+	}
+	t.chapter.From = c.Now()
+	ctx, t.stop = context.WithCancel(context.WithoutCancel(ctx))
+	for i := range clients {
+		t.running.Go(func() {
+			w := &worker{recorder: t.recorder(i), random: rand.New(rand.NewPCG(seed, uint64(i)))}
+			w.work(ctx)
+			t.keep(w.recorder)
+		})
+	}
+	for i := range watchers {
+		t.running.Go(func() { t.watch(ctx, i) })
+	}
+	return t, nil
+}
+
+func (t *Traffic) readStart(ctx context.Context) error {
+	serving := t.cluster.Look().Serving()
+	if len(serving) == 0 {
+		return errors.New("no member serves")
+	}
+	r := t.recorder(0)
+	var err error
+	if r.etcd, err = t.pool.Client(serving[0].Name); err != nil {
+		return err
+	}
+	if _, err := r.do(ctx, clientv3.OpGet(Prefix, clientv3.WithPrefix())); err != nil {
+		return err
+	}
+	t.keep(r)
+	t.Start = t.chapter.Calls[0].Answer.EtcdResponse
+	return nil
+}
+
+func (t *Traffic) keep(r *recorder) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	for _, op := range r.calls.Operations() {
+		t.chapter.Calls = append(t.chapter.Calls, history.Call{
+			Span:   history.Span{From: time.Duration(op.Call), To: time.Duration(op.Return)},
+			Client: r.client, Stream: op.ClientId,
+			Request: op.Input.(model.EtcdRequest), Answer: op.Output.(model.MaybeEtcdResponse),
+		})
+	}
+}
+
+// voter connects to the voter whose turn it is, whether it serves or not.
+func (t *Traffic) voter(turn int) (*clientv3.Client, error) {
+	voters := t.cluster.Look().Voters()
+	return t.pool.Client(voters[turn%len(voters)].Name)
+}
+
+// End stops the clients, and returns what they saw.
+func (t *Traffic) End() history.Chapter {
+	t.stop()
+	t.running.Wait()
+	t.chapter.To = t.cluster.Now()
+	return t.chapter
+}
