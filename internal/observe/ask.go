@@ -61,6 +61,9 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		speaker = better
 		a.askCluster(ctx, clients[speaker])
 	}
+	if a.etcd.Serving {
+		a.askVoters(ctx, pods, clients, speaker)
+	}
 	switch {
 	case speaker == "":
 		a.etcd.Err = "no voter answers"

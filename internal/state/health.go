@@ -59,6 +59,9 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 		return Unhealthy, "is behind the log of the others"
 	case !m.Sealed():
 		return Unhealthy, "has just started"
+	case p.Stalled:
+		// Invariant: only a voter that takes part in raft counts for the majority that a step must leave.
+		return Unhealthy, "follows the leader, but answers no read: its disk or its network may hang"
 	default:
 		return Healthy, ""
 	}

@@ -116,6 +116,8 @@ type Probe struct {
 	StorageVersion string
 	// DowngradeTarget is the minor to which a downgrade is enabled; empty when none is, and with etcd 3.5.
 	DowngradeTarget string
+	// Stalled reports whether a linearizable read through this voter failed while the cluster served.
+	Stalled bool
 	// Err says why it did not answer.
 	Err string
 	// Late reports whether it did not answer in time although it is connected. No event says when it answers again.
