@@ -206,8 +206,8 @@ e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure) gateway-clients kube-up de
 
 .PHONY: chaos
 chaos: kube-up deploy bin/quorate-chaos ## Prove that no acknowledged write is lost: whole lives of clusters under random faults (FOR, SEED, LIES)
-	$(if $(filter no,$(LIES)),,bin/quorate-chaos lies)
 	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
+	$(if $(filter no,$(LIES)),,bin/quorate-chaos lies)
 
 .PHONY: chaos-short
 chaos-short: kube-up deploy ## A short round of chaos with a fixed plan, as in CI

@@ -28,7 +28,7 @@ const (
 )
 
 // Timed reports whether a finding of this kind depends on a time limit, which a starved machine can exceed.
-func (k Kind) Timed() bool { return k == Untrue || k == Unfinished }
+func (k Kind) Timed() bool { return k == Quorum || k == Untrue || k == Unfinished }
 
 // Finding is a broken promise.
 type Finding struct {
