@@ -46,6 +46,7 @@ linters:
             - "**/internal/state/**"
             - "**/internal/resources/**"
             - "**/internal/reasons/**"
+            - "**/internal/rights/**"
             - "**/internal/view/**"
           deny:
             - {pkg: sigs.k8s.io/controller-runtime, desc: "decisions are pure: no client; take what you need from state.Cluster"}
@@ -153,10 +154,10 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(plan|quorum|state|resources|reasons|view)/
+      - path-except: ^internal/(plan|quorum|state|resources|reasons|rights|view)/
         linters: [forbidigo]
       # Tests may read golden files.
-      - path: ^internal/(plan|quorum|state|resources|reasons|view)/.*_test\.go$
+      - path: ^internal/(plan|quorum|state|resources|reasons|rights|view)/.*_test\.go$
         linters: [depguard, forbidigo]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.

@@ -50,6 +50,7 @@ func salvageData(ctx context.Context, args []string) error {
 	fs.StringVar(&job.Etcd, "etcd", "etcd", "the program etcd")
 	fs.StringVar(&job.Etcdutl, "etcdutl", "etcdutl", "the program etcdutl")
 	fs.IntVar(&job.FirstPort, "first-port", 2379, "first of three ports on the loopback interface")
+	job.Authentication.Flags(fs)
 	for name, into := range map[string]*uint64{
 		"cluster-id": &job.ClusterID, "member-id": &job.MemberID, "new-member-id": &job.NewMemberID,
 	} {

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/act"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/observe"
@@ -54,6 +55,7 @@ type EtcdClusterReconciler struct {
 	// Conflicts space out the reconciles of a cluster whose status write keeps conflicting.
 	Conflicts workqueue.TypedRateLimiter[reconcile.Request]
 
+	access  access.Ledger
 	written written
 	polls   polls
 	untold  untold

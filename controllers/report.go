@@ -44,7 +44,10 @@ const statusLag = time.Second
 func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
+	standing := r.access.Standing(c.Object)
+	d = withAccess(c, d, standing)
 	obj.Status = status(c, d, o)
+	obj.Status.Authentication = authentication(standing)
 	r.Metrics.observe(c, &obj.Status, append(slices.Clone(o.blocked), d.Blocked...))
 	r.linkManual(&obj.Status)
 	now := r.Observer.Now()

@@ -30,6 +30,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
 	"github.com/quorate/quorate/controllers/etcduser"
@@ -151,6 +152,20 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Conflicts: NewConflicts(),
 		Manual:    opts.Manual,
 	}
+	registerBuild(metrics.Registry, opts.Version)
+	if err := watchClusters(mgr, r, pool, opts); err != nil {
+		return err
+	}
+	if users {
+		if err := setUpUsers(mgr, r, pool, opts); err != nil {
+			return err
+		}
+	}
+	return setUpArchives(mgr, cached, live, opts)
+}
+
+// watchClusters has everything wake the reconciler that a cluster depends on.
+func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
 	changes := connectionChanges{pool: pool, out: make(chan event.GenericEvent)}
 	if err := mgr.Add(changes); err != nil {
 		return fmt.Errorf("watch the connections to etcd: %w", err)
@@ -180,19 +195,27 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	if err := b.Complete(r); err != nil {
 		return fmt.Errorf("set up the EtcdCluster controller: %w", err)
 	}
-	registerBuild(metrics.Registry, opts.Version)
-	return setUpClients(mgr, cached, live, opts, users)
+	return nil
 }
 
-// setUpClients wires the reconcilers of the kinds that only read clusters. Users says whether there are EtcdUsers.
-func setUpClients(mgr ctrl.Manager, cached client.Client, live client.Reader, opts Options, users bool) error {
-	if users {
-		if err := etcduser.SetupWithManager(mgr, &etcduser.Reconciler{
-			Client: cached, Live: live, Namespaces: opts.Namespaces, Now: time.Now,
-		}, storedCluster()); err != nil {
-			return err
-		}
+// setUpUsers wires the reconcilers of etcd's users and of their Secrets.
+func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
+	cached, live, credentials := clusters.Client, clusters.Observer.Live, clusters.Observer.Credentials
+	secrets := &etcduser.Reconciler{
+		Client: cached, Live: live, Ledger: &clusters.access, Namespaces: opts.Namespaces, Now: time.Now,
 	}
+	if err := etcduser.SetupWithManager(mgr, secrets, storedCluster()); err != nil {
+		return err
+	}
+	return access.SetupWithManager(mgr, &access.Reconciler{
+		Client: cached, Live: live, Ledger: &clusters.access, Namespaces: opts.Namespaces,
+		Dial:        func(t etcd.Target) (access.Etcd, error) { return etcd.DialUsers(t, credentials.Config(t.Cluster)) },
+		WakeCluster: pool.Wake, WakeUser: secrets.Wake,
+	}, storedCluster())
+}
+
+// setUpArchives wires the reconcilers of archives and backups.
+func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, opts Options) error {
 	if err := etcdarchive.SetupWithManager(mgr, &etcdarchive.Reconciler{
 		Client: cached, Live: live, Image: opts.OperatorImage, EtcdRepository: opts.ImageRepository,
 		PlatformIDs: opts.PlatformIDs, Metrics: etcdarchive.NewMetrics(metrics.Registry), Now: time.Now,

@@ -64,6 +64,8 @@ const (
 	ReasonCertificateRenewing = "CertificateRenewing"
 	ReasonRotatingCA          = "RotatingCA"
 	ReasonAuthRequired        = "AuthRequired"
+	ReasonAuthChanging        = "AuthChanging"
+	ReasonAuthChangeRefused   = "AuthChangeRefused"
 	ReasonActionFailed        = "ActionFailed"
 	ReasonVolumeGrowing       = "VolumeGrowing"
 	ReasonVolumeGrowthRefused = "VolumeGrowthRefused"

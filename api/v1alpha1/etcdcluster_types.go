@@ -63,6 +63,7 @@ type EtcdClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.version) || has(self.version) || !has(self.image) || !has(self.image.digest)",fieldPath=".version",message="version cannot be removed while image.digest pins an image of it: remove image.digest as well, or keep both"
 // +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage.ephemeral)",fieldPath=".hibernated",message="a cluster with ephemeral storage cannot be hibernated, because its data would go with its Pods: let it run, or copy the data into a cluster with volumes"
 // +kubebuilder:validation:XValidation:rule="!has(self.restore) || !has(self.storage.ephemeral)",fieldPath=".restore",message="a cluster with ephemeral storage cannot be restored: give it volumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.access) || !has(self.access.authentication) || self.access.authentication != 'Enabled' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Managed' || (self.tls.mode == 'CertManager' && !(has(self.tls.certManager) && has(self.tls.certManager.clientIssuer.kind) && self.tls.certManager.clientIssuer.kind.endsWith('ClusterIssuer')))",fieldPath=".access.authentication",message="authentication needs a CA that serves this cluster alone, because whoever gets certificates from it can be root: use tls.mode Managed, or CertManager with an Issuer of its own"
 type EtcdClusterSpec struct {
 	// replicas is the number of voting members: 1, 3, 5 or 7. Default 3. A new cluster starts with this many members.
 	// Later changes add or remove one member at a time. To stop all members, set hibernated.
@@ -100,7 +101,8 @@ type EtcdClusterSpec struct {
 	// +optional
 	TLS *TLSSpec `json:"tls,omitempty"`
 
-	// access says which namespaces get access to this cluster with an EtcdUser. When not set, none does.
+	// access says which namespaces get access to this cluster with an EtcdUser, and whether etcd checks rights. When not
+	// set, no namespace gets access.
 	// +optional
 	Access *AccessSpec `json:"access,omitempty"`
 

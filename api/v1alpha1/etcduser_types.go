@@ -54,8 +54,14 @@ type EtcdUserList struct {
 }
 
 // EtcdUserSpec says what to get access to, and in which form.
+//
+// +kubebuilder:validation:XValidation:rule="has(self.allRights) != has(self.permissions)",message="set exactly one of permissions and allRights"
+// +kubebuilder:validation:XValidation:rule="has(self.password) || !has(self.certificate) || !has(self.certificate.withCommonName) || self.certificate.withCommonName",fieldPath=".certificate.withCommonName",message="a certificate without a common name names no user: add password: {}"
+// +kubebuilder:validation:XValidation:rule="has(self.password) || !has(self.secrets) || self.secrets.all(s, !has(s.data) || s.data.all(k, s.data[k] != 'Password'))",fieldPath=".secrets",message="this user has no password to write: add password: {}"
+// +kubebuilder:validation:XValidation:rule="!has(self.secrets) || ['Certificate', 'PrivateKey'].all(v, self.secrets.exists(s, !has(s.data) || s.data.exists(k, s.data[k] == v)))",fieldPath=".secrets",message="every client needs a certificate and its key: write Certificate and PrivateKey into a Secret"
+// +kubebuilder:validation:XValidation:rule="self.clusterName == oldSelf.clusterName && has(self.clusterNamespace) == has(oldSelf.clusterNamespace) && (!has(self.clusterNamespace) || self.clusterNamespace == oldSelf.clusterNamespace)",fieldPath=".clusterName",message="the cluster of a user cannot be changed, because it would lose its access at once: delete the EtcdUser and create it again"
 type EtcdUserSpec struct {
-	// clusterName is the EtcdCluster. If you change it, the Secrets get a certificate of the other cluster.
+	// clusterName is the EtcdCluster. It cannot be changed, and neither can clusterNamespace.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=45
@@ -67,23 +73,69 @@ type EtcdUserSpec struct {
 	// +kubebuilder:validation:MaxLength=63
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
 
-	// allRights must be true. The user can read and write all keys, and call every API of etcd.
-	// +required
-	// +kubebuilder:validation:XValidation:rule="self",message="allRights must be true: this operator has no users with fewer rights"
+	// permissions are the keys that the user can read or write. They need spec.access.authentication: Enabled in the
+	// EtcdCluster.
+	// +optional
+	// +listType=map
+	// +listMapKey=prefix
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=32
+	Permissions []Permission `json:"permissions,omitempty"`
+
+	// allRights, in place of permissions, lets the user read and write all keys, and call every API of etcd.
+	// +optional
+	// +kubebuilder:validation:XValidation:rule="self",message="allRights must be true: for fewer rights, set permissions in its place"
 	AllRights *bool `json:"allRights,omitempty"`
 
 	// certificate sets the lifetime of the certificate, and the kind of its key.
 	// +optional
 	Certificate *UserCertificate `json:"certificate,omitempty"`
 
+	// password gives the user a generated password, in addition to the certificate. Write password: {}.
+	// +optional
+	Password *UserPassword `json:"password,omitempty"`
+
 	// secrets are the Secrets to write, in the namespace of the EtcdUser. Default: one Secret NAME-etcd with ca.crt,
-	// tls.crt and tls.key.
+	// tls.crt and tls.key, and with username and password if the user has a password.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=8
 	Secrets []UserSecret `json:"secrets,omitempty"`
+}
+
+// KeyAccess is what a user can do with keys.
+// +kubebuilder:validation:Enum=Read;Write;ReadWrite
+type KeyAccess string
+
+const (
+	// AccessRead gets and watches keys.
+	AccessRead KeyAccess = "Read"
+	// AccessWrite puts and deletes keys.
+	AccessWrite KeyAccess = "Write"
+	// AccessReadWrite does both.
+	AccessReadWrite KeyAccess = "ReadWrite"
+)
+
+// Permission is a right on all keys with a prefix.
+type Permission struct {
+	// prefix of the keys, for example /skydns/. It ends with a slash.
+	// +required
+	Prefix KeyPrefix `json:"prefix,omitempty"`
+
+	// access is Read, Write or ReadWrite.
+	// +required
+	Access KeyAccess `json:"access,omitempty"`
+}
+
+// UserPassword is a password that the operator generates.
+type UserPassword struct {
+	// rotation is any text. Changing it gives the user a new password, and the old one stops working at once.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=64
+	Rotation *string `json:"rotation,omitempty"`
 }
 
 // KeyAlgorithm is the algorithm of a private key.
@@ -125,6 +177,11 @@ type UserCertificate struct {
 	// KEY.
 	// +optional
 	Encoding *KeyEncoding `json:"encoding,omitempty"`
+
+	// withCommonName is true by default: the certificate names the user. Clients of the JSON gateway need false and a
+	// password once authentication is on.
+	// +optional
+	WithCommonName *bool `json:"withCommonName,omitempty"`
 }
 
 // UserSecretType is the type of a Secret.
@@ -141,7 +198,7 @@ const (
 )
 
 // UserValue is what the operator writes under a key of a Secret.
-// +kubebuilder:validation:Enum=CA;Certificate;PrivateKey;Endpoints;Hosts;ServiceURL
+// +kubebuilder:validation:Enum=CA;Certificate;PrivateKey;UserName;Password;Endpoints;Hosts;ServiceURL
 type UserValue string
 
 const (
@@ -151,6 +208,10 @@ const (
 	ValueCertificate UserValue = "Certificate"
 	// ValuePrivateKey is the key of the client certificate.
 	ValuePrivateKey UserValue = "PrivateKey"
+	// ValueUserName is the name of the user in etcd.
+	ValueUserName UserValue = "UserName"
+	// ValuePassword is the password of the user.
+	ValuePassword UserValue = "Password"
 	// ValueEndpoints are the URLs of the members, separated by commas.
 	ValueEndpoints UserValue = "Endpoints"
 	// ValueHosts are the names of the members with the port, separated by commas.
@@ -168,7 +229,7 @@ type UserSecret struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')",message="the name must have lower-case letters, digits, '-' and '.' only"
-	// +kubebuilder:validation:XValidation:rule="!self.matches('-((peer|client)-ca|(peer|server|client|operator)-(tls|issued))$')",message="a Secret with this name could belong to an EtcdCluster: its names end in -client-tls, -client-ca and the like"
+	// +kubebuilder:validation:XValidation:rule="!self.matches('-((peer|client)-ca|(peer|server|client|operator)-(tls|issued)|root-user)$')",message="a Secret with this name could belong to an EtcdCluster: its names end in -client-tls, -client-ca and the like"
 	Name string `json:"name,omitempty"`
 
 	// type of the Secret. Default Opaque.
@@ -181,8 +242,9 @@ type UserSecret struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/') && !(k in ['app.kubernetes.io/managed-by', 'app.kubernetes.io/component']))",message="labels of quorate.dev, app.kubernetes.io/managed-by and app.kubernetes.io/component belong to the operator: remove them"
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, Endpoints (URLs,
-	// separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: ca.crt, tls.crt and tls.key.
+	// data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, UserName, Password,
+	// Endpoints (URLs, separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: the keys of
+	// the default Secret.
 	// +optional
 	// +kubebuilder:validation:MinProperties=1
 	// +kubebuilder:validation:MaxProperties=16
@@ -200,6 +262,10 @@ const (
 	ReasonNameTooLong = "NameTooLong"
 	// ReasonNoCertificate: nobody can issue a certificate for this user now.
 	ReasonNoCertificate = "NoCertificate"
+	// ReasonAuthenticationDisabled: the user asks for rights on prefixes, and etcd would not check them.
+	ReasonAuthenticationDisabled = "AuthenticationDisabled"
+	// ReasonUserExists: etcd has a user of this name that the operator has not made.
+	ReasonUserExists = "UserExists"
 )
 
 // EtcdUserStatus is the user as it was last observed.
@@ -222,7 +288,7 @@ type EtcdUserStatus struct {
 	// +kubebuilder:validation:MaxItems=16
 	Waits []Wait `json:"waits,omitempty"`
 
-	// userName is the common name of the certificate: NAMESPACE.NAME.
+	// userName is the name of the user in etcd, and the common name of the certificate: NAMESPACE.NAME.
 	// +optional
 	UserName *string `json:"userName,omitempty"`
 

@@ -62,6 +62,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	TLS *TLSStatus `json:"tls,omitempty"`
 
+	// authentication is Enabled while the operator keeps etcd's authentication on. Otherwise it is not set.
+	// +optional
+	Authentication *Authentication `json:"authentication,omitempty"`
+
 	// members are the members that etcd lists, and those that are being started.
 	// +optional
 	// +listType=map

@@ -171,6 +171,9 @@ func (a *access) variables() []string {
 		list = append(list, "ETCDCTL_CACERT="+filepath.Join(a.dir, "ca.crt"), "ETCDCTL_CERT="+filepath.Join(a.dir, "tls.crt"),
 			"ETCDCTL_KEY="+filepath.Join(a.dir, "tls.key"))
 	}
+	if c := a.credentials; c.Password != "" {
+		list = append(list, userVariable+"="+c.User, passwordVariable+"="+c.Password)
+	}
 	return list
 }
 

@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
 )
 
 const (
@@ -157,6 +158,11 @@ func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []strin
 	fmt.Fprintf(p.err, "running the etcdctl in Pod %s\n", pods[0].Name)
 	status, err := p.source.Exec(ctx, &pods[0], resources.EtcdContainer, append(command, args...), nil, p.out, p.err)
 	if err == nil && status != 0 {
+		if rights.HasAuthentication(cluster) {
+			// Not added here: Kubernetes writes the arguments of a command into its audit log.
+			fmt.Fprintf(p.err, "With authentication the etcdctl in a Pod has no rights. Install etcdctl on this machine, or add "+
+				"--user=root:PASSWORD from Secret %s.\n", resources.RootUserName(name))
+		}
 		return exit(status)
 	}
 	return err

@@ -24,6 +24,7 @@ func restoreMember(ctx context.Context, args []string) error {
 	fs := flag.NewFlagSet("quorate-archive restore-member", flag.ContinueOnError)
 	at.flags(fs)
 	target.Flags(fs)
+	job.Authentication.Flags(fs)
 	fs.StringVar(&job.QuorumLossID, "id", "", "what the operator calls this restore")
 	fs.StringVar(&job.Work, "work", "", "directory with room for two copies of the database")
 	fs.StringVar(&job.Target, "target", "", "data directory of the member")

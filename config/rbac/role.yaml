@@ -93,6 +93,14 @@ rules:
 - apiGroups:
   - cert-manager.io
   resources:
+  - certificaterequests
+  verbs:
+  - create
+  - delete
+  - get
+- apiGroups:
+  - cert-manager.io
+  resources:
   - certificates
   verbs:
   - create

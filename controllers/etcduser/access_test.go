@@ -11,6 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/internal/state"
 )
 
 // attempts are EtcdUsers that ask for more than spec.access gives.
@@ -79,6 +80,24 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 		"a cluster that is hibernated": {
 			change: asleep, want: "False Hibernated: Set its spec.hibernated to false",
 		},
+		"a prefix without authentication": {
+			user: user("web", "dns", onPrefix), want: "False AuthenticationDisabled: Set spec.access.authentication",
+		},
+		"a prefix with certificates of you": {
+			mode: v1alpha1.TLSSecrets, user: user("web", "dns", onPrefix), want: "False NoCertificate: tls.mode Secrets",
+		},
+		"a prefix while the quorum is lost": {
+			change: unavailable(v1alpha1.ReasonQuorumLost), user: user("web", "dns", onPrefix),
+			want: "False Starting: it does not serve (QuorumLost)",
+		},
+		"a prefix while data is restored": {
+			change: unavailable(v1alpha1.ReasonRestoring), user: user("web", "dns", onPrefix),
+			want: "False Starting: it does not serve (Restoring)",
+		},
+		"an issuer for all namespaces": {
+			mode: v1alpha1.TLSCertManager, want: "False NoCertificate: an Issuer of its own",
+			change: func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.CertManager.ClientIssuer.Kind = new("ClusterIssuer") },
+		},
 		"a cluster without TLS":              {mode: v1alpha1.TLSDisabled, want: "False NoCertificate: tls.mode Disabled"},
 		"a cluster with certificates of you": {mode: v1alpha1.TLSSecrets, want: "False NoCertificate: whoever runs that CA"},
 	} {
@@ -137,5 +156,60 @@ func TestWithoutPermissionSecretsStayButAreNotRenewed(t *testing.T) {
 	}
 	if users, err := Of(t.Context(), w, kubetest.Cluster(v1alpha1.TLSManaged, permitting("other"))); err != nil || users != nil {
 		t.Errorf("a rotation waits for %v (%v), want nobody", users, err)
+	}
+}
+
+func onPrefix(s *v1alpha1.EtcdUserSpec) {
+	s.AllRights, s.Permissions = nil, []v1alpha1.Permission{{Prefix: "/skydns/", Access: v1alpha1.AccessRead}}
+}
+
+// unavailable is a cluster with authentication that does not serve.
+func unavailable(reason string) func(*v1alpha1.EtcdCluster) {
+	return func(c *v1alpha1.EtcdCluster) {
+		c.Spec.Access.Authentication = new(v1alpha1.AuthenticationEnabled)
+		c.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: reason}}
+	}
+}
+
+func TestAStatusThatAUserWroteItselfBringsNoCertificate(t *testing.T) {
+	t.Parallel()
+	u := user("web", "dns", onPrefix)
+	u.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, ObservedGeneration: 1}}
+	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web"), unavailable(v1alpha1.ReasonWaking)), u)
+	if w.reconcile(); w.secret("dns-etcd") != nil {
+		t.Error("it got a certificate, and nobody knows whether etcd checks rights")
+	}
+}
+
+func TestAnIssuerOfTwoClustersSignsForNoUser(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSCertManager, permitting("web")), user("web", "dns"))
+	w.tls.Cluster.Name = "neighbour"
+	if err := w.Create(t.Context(), w.tls.Authority(state.ClientSide)); err != nil {
+		t.Fatal(err)
+	}
+	w.expect("False NoCertificate: serves others, too")
+}
+
+func TestAPasswordChangesOnRequestOnly(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns", func(s *v1alpha1.EtcdUserSpec) {
+		s.Password = &v1alpha1.UserPassword{}
+	}))
+	password := func() string {
+		w.expect("True AccessGiven: Secret dns-etcd")
+		return string(w.secret("dns-etcd").Data["password"])
+	}
+	first := password()
+	if err := w.Delete(t.Context(), w.secret("dns-etcd")); err != nil {
+		t.Fatal(err)
+	}
+	if again := password(); len(first) != 32 || again != first {
+		t.Errorf("the password was %q, and is %q after its Secret was deleted", first, again)
+	}
+	u := w.get()
+	u.Spec.Password.Rotation = new("now")
+	if w.put(u); password() == first {
+		t.Error("the password is the same after a rotation")
 	}
 }

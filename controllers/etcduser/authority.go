@@ -1,16 +1,17 @@
 package etcduser
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/internal/resources"
 	"github.com/quorate/quorate/internal/state"
@@ -23,12 +24,14 @@ type authority struct {
 	signedBy pki.Bundle
 	// bundle is all that clients have to trust, more than one CA during a rotation.
 	bundle pki.Bundle
+	// shared reports whether its certificates are known to open more than this cluster, or others to get them.
+	shared bool
 }
 
 // authority reads the client CA; nil while the cluster has not published it. It follows what the cluster has published
 // for its own clients, so that a CA which somebody put in the place of the cluster's signs nothing.
 func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*authority, error) {
-	recorded, err := r.clusterSecret(ctx, c, resources.AuthorityName(c.Name, state.ClientSide))
+	recorded, err := access.ClusterSecret(ctx, r.Client, c, resources.AuthorityName(c.Name, state.ClientSide))
 	if err != nil || recorded == nil {
 		return nil, err
 	}
@@ -40,7 +43,7 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 	if err != nil {
 		return nil, fmt.Errorf("read the client CA: %w", err)
 	}
-	published, err := r.clusterSecret(ctx, c, resources.ClientSecretName(c.Name))
+	published, err := access.ClusterSecret(ctx, r.Client, c, resources.ClientSecretName(c.Name))
 	if err != nil {
 		return nil, err
 	}
@@ -54,25 +57,27 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 	if err != nil {
 		return nil, fmt.Errorf("read the client CA: %w", err)
 	}
-	return &authority{signer: known.Signer, signedBy: signedBy, bundle: bundle}, nil
+	a := &authority{signer: known.Signer, signedBy: signedBy, bundle: bundle}
+	if resources.HasSource(c) {
+		if published == nil {
+			return nil, nil //nolint:nilnil // the cluster publishes it next
+		}
+		a.shared, err = r.sharesCA(ctx, c, a, published.Data[corev1.TLSCertKey])
+	}
+	return a, err
 }
 
-// clusterSecret is a Secret of the cluster; nil if it does not exist, or belongs to something else.
-func (r *Reconciler) clusterSecret(
-	ctx context.Context, c *v1alpha1.EtcdCluster, name string,
-) (*corev1.Secret, error) {
-	s := &corev1.Secret{}
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, s)
-	if apierrors.IsNotFound(err) {
-		return nil, nil //nolint:nilnil // no Secret is an answer
+// sharesCA reports whether the CA of an issuer is known to serve others, too: it has CAs below it, or another cluster
+// of the namespace has the same one.
+func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *authority, chain []byte) (bool, error) {
+	var list corev1.SecretList
+	authorities := client.MatchingLabels{resources.ComponentLabel: resources.ComponentAuthority}
+	if err := r.Client.List(ctx, &list, client.InNamespace(c.Namespace), authorities); err != nil {
+		return false, fmt.Errorf("list the CAs of the namespace: %w", err)
 	}
-	if err != nil {
-		return nil, fmt.Errorf("read Secret %s/%s: %w", c.Namespace, name, err)
-	}
-	if owner := metav1.GetControllerOf(s); owner != nil && owner.UID != c.UID {
-		return nil, nil //nolint:nilnil // as if there were none
-	}
-	return s, nil
+	return len(a.signedBy.Way(chain)) > 2 || slices.ContainsFunc(list.Items, func(s corev1.Secret) bool {
+		return s.Labels[resources.LabelCluster] != c.Name && bytes.Equal(s.Data[corev1.TLSCertKey], a.signer.Cert)
+	}), nil
 }
 
 // id names what the Secrets hold, as state.User has it.

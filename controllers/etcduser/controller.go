@@ -15,10 +15,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
+	"github.com/quorate/quorate/internal/memory"
 	"github.com/quorate/quorate/internal/reasons"
 	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
 	"github.com/quorate/quorate/internal/state"
 )
 
@@ -41,6 +45,12 @@ type Reconciler struct {
 	// Namespaces that the operator watches; empty: all.
 	Namespaces []string
 	Now        func() time.Time
+	// Ledger says for which users etcd is ready.
+	Ledger *access.Ledger
+
+	woken chan event.GenericEvent
+	// orders are kept by the key of the user.
+	orders memory.PerCluster[*order]
 }
 
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=get;list;watch
@@ -52,7 +62,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	u := &v1alpha1.EtcdUser{}
 	if err := r.Client.Get(ctx, req.NamespacedName, u); err != nil {
 		if apierrors.IsNotFound(err) {
-			return ctrl.Result{}, nil // Kubernetes deletes its Secrets
+			return ctrl.Result{}, r.closeOrder(ctx, req.String()) // Kubernetes deletes its Secrets
 		}
 		return ctrl.Result{}, fmt.Errorf("read the EtcdUser: %w", err)
 	}
@@ -63,39 +73,50 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	d, err := decide(u, seen)
-	if err != nil {
+	d, err := r.act(ctx, u, seen)
+	switch {
+	case errors.Is(err, errNotYet):
+		return ctrl.Result{RequeueAfter: soon}, nil
+	case errors.As(err, new(*foreignError)):
+		d = refusal(v1alpha1.ReasonOwnershipConflict, err.Error())
+	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
+		d = refusal(v1alpha1.ReasonNotApplied, "Kubernetes refuses a Secret: "+err.Error())
+	case err != nil:
 		return ctrl.Result{}, err
-	}
-	if d.secrets != nil {
-		err := r.write(ctx, u, d.secrets, seen.secrets)
-		switch {
-		case errors.Is(err, errNotYet):
-			return ctrl.Result{RequeueAfter: soon}, nil
-		case errors.As(err, new(*foreignError)):
-			d = refusal(v1alpha1.ReasonOwnershipConflict, err.Error())
-		case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-			d = refusal(v1alpha1.ReasonNotApplied, "Kubernetes refuses a Secret: "+err.Error())
-		case err != nil:
-			return ctrl.Result{}, err
-		}
 	}
 	return ctrl.Result{RequeueAfter: d.again}, r.report(ctx, u, d, seen.now)
 }
 
+// act decides, gets a certificate from cert-manager if that takes one, and writes the Secrets.
+func (r *Reconciler) act(ctx context.Context, u *v1alpha1.EtcdUser, seen observation) (decision, error) {
+	d, err := decide(u, seen)
+	if errors.Is(err, errUnsigned) {
+		seen.signed, seen.unsigned = r.fromCertManager(ctx, u, seen)
+		if errors.Is(seen.unsigned, errNotYet) {
+			return d, seen.unsigned
+		}
+		d, err = decide(u, seen)
+	}
+	if err != nil || d.secrets == nil {
+		return d, err
+	}
+	return d, r.write(ctx, u, d.secrets, seen.secrets)
+}
+
 // report writes the status if it has changed.
 func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decision, now time.Time) error {
+	if d.ready.Reason == "" {
+		return nil
+	}
 	before := u.Status.DeepCopy()
 	s := &u.Status
-	s.ObservedGeneration, s.UserName = &u.Generation, new(userName(u))
-	if d.ready.Reason != "" {
-		d.ready.Type, d.ready.Message = v1alpha1.ConditionReady, state.Truncate(d.ready.Message, maxMessage)
-		waits, action := reasons.OfArchive(now, d.ready, s.Waits)
-		s.Waits = waits
-		for _, cond := range []metav1.Condition{d.ready, action} {
-			cond.ObservedGeneration = u.Generation
-			meta.SetStatusCondition(&s.Conditions, cond)
-		}
+	s.ObservedGeneration, s.UserName = &u.Generation, new(rights.Name(u))
+	d.ready.Type, d.ready.Message = v1alpha1.ConditionReady, state.Truncate(d.ready.Message, maxMessage)
+	waits, action := reasons.OfArchive(now, d.ready, s.Waits)
+	s.Waits = waits
+	for _, cond := range []metav1.Condition{d.ready, action} {
+		cond.ObservedGeneration = u.Generation
+		meta.SetStatusCondition(&s.Conditions, cond)
 	}
 	if d.certificate != nil {
 		s.CertificateExpires = new(metav1.NewTime(d.certificate.NotAfter))
@@ -139,6 +160,7 @@ func (r *Reconciler) observe(ctx context.Context, u *v1alpha1.EtcdUser) (observa
 		return seen, nil
 	}
 	seen.cluster = c
+	seen.grant, seen.held = r.Ledger.Grant(c, u)
 	var err error
 	seen.authority, err = r.authority(ctx, c)
 	return seen, err

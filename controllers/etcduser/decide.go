@@ -1,11 +1,9 @@
 package etcduser
 
 import (
-	"bytes"
 	"crypto/x509"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -15,12 +13,11 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
 )
-
-// maxCommonName is the longest common name that a certificate can have (RFC 5280, ub-common-name).
-const maxCommonName = 64
 
 // observation is what is known of an EtcdUser.
 type observation struct {
@@ -31,6 +28,12 @@ type observation struct {
 	authority *authority
 	// secrets are those that belong to this EtcdUser, by name.
 	secrets map[string]*corev1.Secret
+	// grant is nil until etcd is ready for this user. held says what the cluster waits for, if that takes a while.
+	grant *access.Grant
+	held  string
+	// signed is what cert-manager has just signed, and unsigned why it has not.
+	signed   pki.Pair
+	unsigned error
 }
 
 // decision is what an EtcdUser gets, and what its status says.
@@ -53,90 +56,115 @@ func refusal(reason, message string) decision {
 	}
 }
 
-// userName is the common name of the certificate. Namespaces have no dot, so it is unique, and never the name of one of
-// the operator's own certificates.
-func userName(u *v1alpha1.EtcdUser) string { return u.Namespace + "." + u.Name }
-
-// decide says what to write. Invariant: nothing is issued for a namespace that spec.access of the EtcdCluster does not
-// name.
+// decide says what to write. Invariant: nothing is issued without a grant, or for more than spec.access of the
+// EtcdCluster permits.
 func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	if d, refused := refused(u, seen); refused {
 		return d, nil
 	}
-	if seen.authority == nil {
-		return decision{}, nil // the cluster is about to publish it, which is an event
+	if d, waits := waiting(u, seen); waits {
+		return d, nil
 	}
-	pair, err := seen.pair(u)
-	if err != nil {
-		return decision{}, err
-	}
-	if len(pair.Cert) == 0 {
-		return refusal(v1alpha1.ReasonNoCertificate, fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost. "+
-			"The operator replaces the CA and then issues the certificate", resources.ClusterOfUser(u))), nil
+	pair, problem, err := seen.pair(u)
+	if err != nil || len(pair.Cert) == 0 {
+		return refusal(v1alpha1.ReasonNoCertificate, problem), err
 	}
 	certificate, err := pki.ParseCertificate(pair.Cert)
 	if err != nil {
 		return decision{}, fmt.Errorf("read the certificate: %w", err)
 	}
-	d := decision{
-		certificate: certificate, issuer: seen.authority.id(pair),
-		again: pki.RenewAt(certificate).Sub(seen.now), ready: given(u, seen.cluster),
+	d := decision{again: max(soon, pki.RenewAt(certificate).Sub(seen.now)), ready: given(u, seen.cluster)}
+	if problem != "" && resources.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
+		d.ready = refusal(v1alpha1.ReasonNoCertificate, problem).ready
 	}
-	if d.again <= 0 {
-		d.again = retry // nobody can renew it now
+	if problem != "" || seen.grant.Kept {
+		d.again = retry
 	}
+	d.certificate, d.issuer = certificate, seen.authority.id(pair)
 	values := seen.authority.values(pair, seen.cluster)
+	values[v1alpha1.ValueUserName], values[v1alpha1.ValuePassword] = []byte(rights.Name(u)), []byte(seen.grant.Password)
 	for _, s := range resources.UserSecrets(u) {
 		d.secrets = append(d.secrets, render(u, s, values))
 	}
 	return d, nil
 }
 
-// refused says why the user gets nothing. A cluster that does not exist gets the same answer as one that permits
-// nothing: nobody learns what there is in other namespaces.
+// refused says why the user gets nothing until somebody changes something.
 func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
-	name, c := userName(u), seen.cluster
+	c, r := seen.cluster, rights.Refuse(seen.cluster, u)
 	switch {
-	case len(name) > maxCommonName:
-		return refusal(v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, and the common name of a certificate "+
-			"at most %d. Create an EtcdUser with a shorter name", name, len(name), maxCommonName)), true
-	case c == nil || !resources.Permits(c, u.Namespace):
-		return refusal(v1alpha1.ReasonNotPermitted, fmt.Sprintf("there is no EtcdCluster %s that permits this user. Correct "+
-			"spec.clusterName, or add {namespaces: [%s], allRights: true} to spec.access.users of the EtcdCluster",
-			resources.ClusterOfUser(u), u.Namespace)), true
-	case resources.TLSMode(c) != v1alpha1.TLSManaged:
+	case !rights.AllowanceOf(c, u.Namespace).Empty() && noCA(c) != "":
 		return refusal(v1alpha1.ReasonNoCertificate, noCA(c)), true
-	case len(c.Status.Endpoints) == 0:
-		message := fmt.Sprintf("EtcdCluster %s has not started yet", resources.ClusterOfUser(u))
-		if ready := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); ready != nil {
-			message += ": " + ready.Reason
-		}
-		return decision{ready: metav1.Condition{
-			Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStarting, Message: message,
-		}}, true
+	case r != nil && (seen.grant == nil || !seen.grant.Kept):
+		return refusal(r.Reason, r.Message), true
+	case seen.authority != nil && seen.authority.shared:
+		return refusal(v1alpha1.ReasonNoCertificate, sharedCA(c)), true
+	case seen.grant != nil && seen.grant.Taken:
+		return refusal(v1alpha1.ReasonUserExists, fmt.Sprintf("etcd has a user %[1]s that the operator has not made, and "+
+			"leaves as it is. Choose another name, or run etcdctl user delete %[1]s", rights.Name(u))), true
 	default:
 		return decision{}, false
 	}
 }
 
-// noCA says why the operator has no CA that could sign for the cluster.
+// waiting says what has to happen first. An event ends each of these waits.
+func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
+	c, cluster := seen.cluster, "EtcdCluster "+resources.ClusterOfUser(u).String()
+	was := ptr.Deref(meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
+	ready := metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStarting}
+	switch {
+	case len(c.Status.Endpoints) == 0:
+		ready.Message = cluster + " has not started yet"
+		if is := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady); is != nil {
+			ready.Message += ": " + is.Reason
+		}
+	case seen.grant != nil:
+		// The cluster is about to publish its CA, or to record it as a CA of tenants.
+		return decision{}, seen.authority == nil ||
+			seen.grant.Signer != "" && seen.grant.Signer != seen.authority.signedBy.Hash()
+	case ptr.Deref(c.Spec.Hibernated, false):
+		ready = given(u, c)
+	case seen.held == "":
+		return decision{}, true // the answer comes in a moment
+	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCertificate(u):
+		return decision{again: retry}, true // a former operator has given it
+	default:
+		ready.Message = "the user waits for " + cluster + ": " + seen.held
+	}
+	return decision{ready: ready}, true
+}
+
+// noCA says why no CA can sign for the users of the cluster; empty when one can.
 func noCA(c *v1alpha1.EtcdCluster) string {
-	switch mode := resources.TLSMode(c); mode {
-	case v1alpha1.TLSDisabled:
+	switch mode := resources.TLSMode(c); {
+	case mode == v1alpha1.TLSDisabled:
 		return fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: whoever can connect has all rights, without an EtcdUser",
 			c.Namespace, c.Name, mode)
-	default:
+	case mode == v1alpha1.TLSSecrets:
 		return fmt.Sprintf("the CA of EtcdCluster %s/%s is not the operator's (tls.mode %s). Get a client certificate from "+
 			"whoever runs that CA", c.Namespace, c.Name, mode)
+	case mode == v1alpha1.TLSCertManager && c.Spec.TLS.CertManager != nil &&
+		strings.HasSuffix(ptr.Deref(c.Spec.TLS.CertManager.ClientIssuer.Kind, ""), "ClusterIssuer"):
+		return sharedCA(c)
+	default:
+		return ""
 	}
 }
 
+func sharedCA(c *v1alpha1.EtcdCluster) string {
+	return fmt.Sprintf("the client CA of EtcdCluster %s/%s serves others, too, so a certificate would open more than this "+
+		"cluster. Give the cluster an Issuer of its own, whose CA has signed itself", c.Namespace, c.Name)
+}
+
+// given is the condition of a user whose Secrets are written.
 func given(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) metav1.Condition {
+	if r := rights.Refuse(c, u); r != nil {
+		return refusal(r.Reason, r.Message).ready
+	}
 	if ptr.Deref(c.Spec.Hibernated, false) {
 		return metav1.Condition{
 			Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonHibernated,
-			Message: fmt.Sprintf("the Secrets are up to date, but EtcdCluster %s is hibernated. Set its spec.hibernated to "+
-				"false", resources.ClusterOfUser(u)),
+			Message: fmt.Sprintf("EtcdCluster %s is hibernated. Set its spec.hibernated to false", resources.ClusterOfUser(u)),
 		}
 	}
 	var names []string
@@ -169,87 +197,4 @@ func render(u *v1alpha1.EtcdUser, wanted v1alpha1.UserSecret, values map[v1alpha
 		s.Data[key] = values[value]
 	}
 	return s
-}
-
-// request is the certificate that the user wants. It does not outlive what the cluster's owner has chosen.
-func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
-	r := pki.Request{CommonName: userName(u), Client: true, Lifetime: resources.CertificateLifetime(c)}
-	if wanted := u.Spec.Certificate; wanted != nil {
-		if wanted.Lifetime != nil {
-			r.Lifetime = min(r.Lifetime, wanted.Lifetime.Duration)
-		}
-		r.Key = pki.KeyKind{
-			RSA:         ptr.Deref(wanted.Algorithm, v1alpha1.KeyECDSA) == v1alpha1.KeyRSA,
-			Traditional: ptr.Deref(wanted.Encoding, v1alpha1.KeyPKCS8) == v1alpha1.KeyTraditional,
-		}
-	}
-	return r
-}
-
-// pair is the certificate to have in all Secrets: the one that is there if it will do, else a new one. While the key of
-// the CA is lost, it is the one that is there if members accept it; empty if there is none.
-func (o observation) pair(u *v1alpha1.EtcdUser) (pki.Pair, error) {
-	want, has := request(u, o.cluster), o.present()
-	for _, p := range has {
-		if o.willDo(p, want) {
-			return p, nil
-		}
-	}
-	if signer := o.authority.signer; len(signer.Key) > 0 {
-		p, err := pki.Issue(signer, want, o.now)
-		if err != nil {
-			return p, fmt.Errorf("issue the certificate: %w", err)
-		}
-		return p, nil
-	}
-	for _, p := range has {
-		if o.authority.bundle.Verify(p.Cert, x509.ExtKeyUsageClientAuth, o.now) == nil {
-			return p, nil
-		}
-	}
-	return pki.Pair{}, nil
-}
-
-func (o observation) willDo(p pki.Pair, want pki.Request) bool {
-	c, err := pki.ParsePair(p)
-	if err != nil || o.authority.signedBy.IssuerOf(p.Cert) == nil {
-		return false
-	}
-	kind, err := pki.KeyKindOf(p)
-	return err == nil && kind == want.Key && pki.Differs(c, want) == "" && !pki.Outlives(c, want) &&
-		o.now.Before(pki.RenewAt(c)) && !o.now.Before(c.NotBefore)
-}
-
-// present are the certificates in the user's Secrets with their keys, which may be in different Secrets.
-func (o observation) present() []pki.Pair {
-	var certificates, keys [][]byte
-	add := func(to *[][]byte, value []byte) {
-		if !slices.ContainsFunc(*to, func(known []byte) bool { return bytes.Equal(known, value) }) {
-			*to = append(*to, value)
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(o.secrets)) {
-		for _, key := range slices.Sorted(maps.Keys(o.secrets[name].Data)) {
-			value := o.secrets[name].Data[key]
-			if bytes.Contains(value, []byte("PRIVATE KEY-----")) {
-				add(&keys, value)
-			} else if c, err := pki.ParseCertificate(value); err == nil && !c.IsCA {
-				add(&certificates, value)
-			}
-		}
-	}
-	var pairs []pki.Pair
-	for _, certificate := range certificates {
-		for _, key := range keys {
-			if p := (pki.Pair{Cert: certificate, Key: key}); belongTogether(p) {
-				pairs = append(pairs, p)
-			}
-		}
-	}
-	return pairs
-}
-
-func belongTogether(p pki.Pair) bool {
-	_, err := pki.ParsePair(p)
-	return err == nil
 }

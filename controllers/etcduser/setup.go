@@ -20,32 +20,28 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
 	"github.com/quorate/quorate/internal/state"
 )
-
-// byCluster finds the EtcdUsers of a cluster in the cache.
-const byCluster = "cluster"
 
 // workers write the Secrets of a thousand users in seconds when a CA is rotated, and leave the API server to others.
 const workers = 4
 
 // SetupWithManager wires the reconciler to the manager. Cluster is the type with which EtcdClusters are watched.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
-	err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.EtcdUser{}, byCluster, clusterName)
-	if err != nil {
-		return fmt.Errorf("index EtcdUsers by cluster: %w", err)
-	}
 	secrets, err := newSecrets(mgr, r.Namespaces)
 	if err != nil {
 		return err
 	}
-	r.Secrets = secrets
+	r.Secrets, r.woken = secrets, make(chan event.GenericEvent)
 	owner := handler.TypedEnqueueRequestForOwner[*corev1.Secret](
 		mgr.GetScheme(), mgr.GetRESTMapper(), &v1alpha1.EtcdUser{}, handler.OnlyControllerOwner())
 	err = ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdUser{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		WatchesRawSource(source.Kind(secrets.Cache, &corev1.Secret{}, owner)).
+		WatchesRawSource(source.Channel(r.woken, &handler.EnqueueRequestForObject{})).
 		Watches(cluster, handler.EnqueueRequestsFromMapFunc(r.usersOfCluster), builder.WithPredicates(matters())).
 		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(r.usersOfAuthority)).
 		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
@@ -100,23 +96,21 @@ func endpointsOf(obj client.Object) []string {
 	return list
 }
 
-func clusterName(obj client.Object) []string {
-	u, is := obj.(*v1alpha1.EtcdUser)
-	if !is {
-		return nil
+// Wake has a user reconciled, because the ledger has news for it.
+func (r *Reconciler) Wake(ctx context.Context, user client.ObjectKey) {
+	u := &v1alpha1.EtcdUser{}
+	u.Namespace, u.Name = user.Namespace, user.Name
+	select {
+	case r.woken <- event.GenericEvent{Object: u}:
+	case <-ctx.Done():
 	}
-	return []string{resources.ClusterOfUser(u).String()}
 }
 
 func (r *Reconciler) usersOfCluster(ctx context.Context, cluster client.Object) []reconcile.Request {
-	var list v1alpha1.EtcdUserList
-	key := client.ObjectKeyFromObject(cluster).String()
-	if err := r.Client.List(ctx, &list, client.MatchingFields{byCluster: key}); err != nil {
-		return nil // the cache always answers
-	}
-	requests := make([]reconcile.Request, len(list.Items))
-	for i := range list.Items {
-		requests[i].NamespacedName = client.ObjectKeyFromObject(&list.Items[i])
+	users, _ := access.UsersOf(ctx, r.Client, client.ObjectKeyFromObject(cluster)) // the cache always answers
+	requests := make([]reconcile.Request, len(users))
+	for i := range users {
+		requests[i].NamespacedName = client.ObjectKeyFromObject(&users[i])
 	}
 	return requests
 }
@@ -137,14 +131,13 @@ func (r *Reconciler) usersOfAuthority(ctx context.Context, secret client.Object)
 // Of are the users that a rotation of the cluster's client CA has to wait for. Those who have got nothing yet, or are
 // no longer permitted, do not count.
 func Of(ctx context.Context, cached client.Reader, c *v1alpha1.EtcdCluster) ([]state.User, error) {
-	var list v1alpha1.EtcdUserList
-	key := client.ObjectKeyFromObject(c).String()
-	if err := cached.List(ctx, &list, client.MatchingFields{byCluster: key}); err != nil {
-		return nil, fmt.Errorf("list the EtcdUsers: %w", err)
+	all, err := access.UsersOf(ctx, cached, client.ObjectKeyFromObject(c))
+	if err != nil || noCA(c) != "" {
+		return nil, err
 	}
 	var users []state.User
-	for _, u := range list.Items {
-		if u.Status.Issuer == nil || !u.DeletionTimestamp.IsZero() || !resources.Permits(c, u.Namespace) {
+	for _, u := range all {
+		if u.Status.Issuer == nil || rights.Refuse(c, &u) != nil {
 			continue
 		}
 		users = append(users, state.User{

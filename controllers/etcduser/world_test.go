@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/kubetest"
 	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/internal/resources"
@@ -66,7 +67,7 @@ func newWorld(t *testing.T, c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser, more 
 	w := &world{t: t, tls: kubetest.NewTLS(t, c, start), user: client.ObjectKeyFromObject(u), now: start}
 	objects := append(w.tls.Objects(), u)
 	w.Client = fake.NewClientBuilder().WithScheme(scheme).WithObjects(append(objects, more...)...).
-		WithStatusSubresource(u).WithIndex(u, byCluster, clusterName).WithInterceptorFuncs(w.counting()).Build()
+		WithStatusSubresource(u).WithIndex(u, access.ByCluster, access.ClusterKeys).WithInterceptorFuncs(w.counting()).Build()
 	return w
 }
 
@@ -94,7 +95,13 @@ func (w *world) counting() interceptor.Funcs {
 func (w *world) reconcile() (writes int, ready string) {
 	w.t.Helper()
 	w.writes = 0
-	r := &Reconciler{Client: w, Secrets: w, Live: w, Now: func() time.Time { return w.now }}
+	r := &Reconciler{Client: w, Secrets: w, Live: w, Ledger: &access.Ledger{}, Now: func() time.Time { return w.now }}
+	users := &access.Reconciler{
+		Client: w, Live: w, Ledger: r.Ledger, WakeCluster: func(string) {}, WakeUser: func(context.Context, client.ObjectKey) {},
+	}
+	if _, err := users.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: resources.ClusterOfUser(w.get())}); err != nil {
+		w.t.Fatal(err)
+	}
 	if _, err := r.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: w.user}); err != nil {
 		w.t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/pki"
 	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
 )
 
 // believed is for how long the date of a certificate is not asked for again.
@@ -28,7 +29,11 @@ type endOfCertificate struct {
 }
 
 // Credentials are what a client of a cluster needs: the files of Secret NAME-client-tls.
-type Credentials struct{ CA, Certificate, Key []byte }
+type Credentials struct {
+	CA, Certificate, Key []byte
+	// User and Password are those of an EtcdUser with a password.
+	User, Password string
+}
 
 // Credentials reads those for clients of a cluster.
 func (s *Source) Credentials(ctx context.Context, cluster types.NamespacedName) (Credentials, error) {
@@ -58,7 +63,9 @@ func (s *Source) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Crede
 				c.Certificate = secret.Data[key]
 			case v1alpha1.ValuePrivateKey:
 				c.Key = secret.Data[key]
-			case v1alpha1.ValueEndpoints, v1alpha1.ValueHosts, v1alpha1.ValueServiceURL:
+			case v1alpha1.ValuePassword:
+				c.User, c.Password = rights.Name(u), string(secret.Data[key])
+			case v1alpha1.ValueUserName, v1alpha1.ValueEndpoints, v1alpha1.ValueHosts, v1alpha1.ValueServiceURL:
 			}
 		}
 	}

@@ -1,10 +1,12 @@
 package gather
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -44,7 +46,7 @@ func (s *Source) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	if r.known.Clusters, err = s.clusters(ctx, scope); err != nil {
 		return r.known, err
 	}
-	r.together(ctx, r.pods, r.claims, r.events, r.archives, r.operator)
+	r.together(ctx, r.pods, r.claims, r.events, r.archives, r.users, r.operator)
 	r.together(ctx, r.nodes, r.answers)
 	r.known.Time = s.Now()
 	return r.known, nil
@@ -149,6 +151,25 @@ func (r *reading) archives(ctx context.Context) {
 	var list v1alpha1.EtcdArchiveList
 	r.miss("archives", r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace)))
 	r.known.Archives = list.Items
+}
+
+// users are read in the namespaces that the one cluster permits. So nobody needs a right in all namespaces.
+func (r *reading) users(ctx context.Context) {
+	if r.scope.Name == "" || r.known.Clusters[0].Spec.Access == nil {
+		return
+	}
+	var namespaces []string
+	for _, entry := range r.known.Clusters[0].Spec.Access.Users {
+		namespaces = append(namespaces, entry.Namespaces...)
+	}
+	slices.Sort(namespaces)
+	var failure error
+	for _, namespace := range slices.Compact(namespaces) {
+		var list v1alpha1.EtcdUserList
+		failure = cmp.Or(r.source.Client.List(ctx, &list, client.InNamespace(namespace)), failure)
+		r.known.Users = append(r.known.Users, list.Items...)
+	}
+	r.miss("users of some namespaces", failure)
 }
 
 func (r *reading) operator(ctx context.Context) {

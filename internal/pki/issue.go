@@ -80,6 +80,28 @@ func Issue(ca Pair, r Request, now time.Time) (Pair, error) {
 	return p, nil
 }
 
+// SigningRequest makes a key for a client, and the request in PEM with which another CA is asked to sign it.
+func SigningRequest(r Request) (request, key []byte, err error) {
+	signer, err := r.Key.generate()
+	if err != nil {
+		return nil, nil, err
+	}
+	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: r.subject()}, signer)
+	if err != nil {
+		return nil, nil, fmt.Errorf("make a signing request: %w", err)
+	}
+	key, err = r.Key.encode(signer)
+	return encode("CERTIFICATE REQUEST", der), key, err
+}
+
+func (r Request) subject() pkix.Name {
+	name := pkix.Name{CommonName: r.CommonName}
+	if r.Organization != "" {
+		name.Organization = []string{r.Organization}
+	}
+	return name
+}
+
 // leaf is the template of a valid request.
 func leaf(issuer *x509.Certificate, r Request, now time.Time) (*x509.Certificate, error) {
 	if now.Before(issuer.NotBefore) {
@@ -102,16 +124,13 @@ func leaf(issuer *x509.Certificate, r Request, now time.Time) (*x509.Certificate
 		return nil, err
 	}
 	template := &x509.Certificate{
-		Subject:               pkix.Name{CommonName: r.CommonName},
+		Subject:               r.subject(),
 		NotBefore:             from,
 		NotAfter:              to,
 		KeyUsage:              x509.KeyUsageDigitalSignature,
 		ExtKeyUsage:           r.usages(),
 		BasicConstraintsValid: true,
 		DNSNames:              w.names,
-	}
-	if r.Organization != "" {
-		template.Subject.Organization = []string{r.Organization}
 	}
 	for _, a := range w.addresses {
 		template.IPAddresses = append(template.IPAddresses, net.ParseIP(a))

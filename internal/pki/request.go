@@ -45,8 +45,8 @@ func (r Request) Validate() error {
 		return errors.New("a certificate for neither servers nor clients is good for nothing")
 	case r.Server && len(r.DNSNames)+len(r.IPs) == 0:
 		return errors.New("a server's certificate needs a DNS name or an address: clients do not look at the common name")
-	case r.CommonName == "" && len(r.DNSNames)+len(r.IPs) == 0:
-		return errors.New("a certificate needs a common name, a DNS name or an address")
+	case r.CommonName == "" && r.Organization == "" && len(r.DNSNames)+len(r.IPs) == 0:
+		return errors.New("a certificate needs a common name, an organization, a DNS name or an address")
 	case r.Lifetime < time.Second:
 		return fmt.Errorf("the lifetime %s is shorter than one second", r.Lifetime)
 	}

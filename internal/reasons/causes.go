@@ -90,6 +90,9 @@ var (
 		"Bring their nodes and volumes back"}
 	Unreachable = &Cause{"MembersUnreachable", applied, "the operator cannot reach the members: %s",
 		"Look at the NetworkPolicies and the network between the namespaces, and delete nothing"}
+	AuthChangeRefused = &Cause{v1alpha1.ReasonAuthChangeRefused, 0, "%s", ""}
+	UsersNotWritten   = &Cause{"UsersNotWritten", applied, "the operator cannot bring etcd's users up to date: %s",
+		"End what the message names"}
 )
 
 // Causes has all of them, for whatever lists or explains them.
@@ -100,5 +103,6 @@ func Causes() []*Cause {
 		MemberNotStarting, PodNotStarting, QuotaExceeded, LimitExceeded, GrowthRefused, ImageNeverPulled,
 		PolicyViolated, RightsMissing, Failed, WrongImage,
 		VersionTooOld, DataLost, DataDiffers, DiffersFromPeers, UnknownAlarm, DatabaseFull, QuorumLost, Unreachable,
+		AuthChangeRefused, UsersNotWritten,
 	}
 }

@@ -70,6 +70,8 @@ var meanings = map[string]Meaning{
 	v1alpha1.ReasonCertificateRenewing: {Works: true},
 	v1alpha1.ReasonRotatingCA:          {Works: true},
 	v1alpha1.ReasonAuthRequired:        {NeedsPerson: true},
+	v1alpha1.ReasonAuthChanging:        {Works: true},
+	v1alpha1.ReasonAuthChangeRefused:   {},
 	v1alpha1.ReasonActionFailed:        {NeedsPerson: true},
 	v1alpha1.ReasonVolumeGrowing:       {Works: true},
 	v1alpha1.ReasonVolumeGrowthRefused: {NeedsPerson: true, Degrades: true},

@@ -1,6 +1,7 @@
 package resources
 
 import (
+	"encoding/base64"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -49,6 +50,26 @@ func CertManagerCertificate(
 	u.SetLabels(objectLabels(c.Name, ComponentSource))
 	Inherit(u, c)
 	u.SetOwnerReferences([]metav1.OwnerReference{ownerReference(c)})
+	return u
+}
+
+// UserCertificateRequest asks the issuer of the cluster's clients to sign the key of an EtcdUser. The request is in the
+// namespace of the cluster, because an Issuer serves no other.
+func UserCertificateRequest(
+	c *v1alpha1.EtcdCluster, user string, want pki.Request, signingRequest []byte,
+) *unstructured.Unstructured {
+	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
+		"request":   base64.StdEncoding.EncodeToString(signingRequest),
+		"duration":  want.Lifetime.String(),
+		"usages":    anySlice(certManagerUsages(want)),
+		"issuerRef": issuerReference(c, state.ClientSide),
+	}}}
+	u.SetGroupVersionKind(certManagerKind.GroupVersion().WithKind("CertificateRequest"))
+	u.SetNamespace(c.Namespace)
+	u.SetName(c.Name + "." + user)
+	u.SetLabels(objectLabels(c.Name, ComponentSource))
+	Inherit(u, c)
+	SetOwner(u, c, true)
 	return u
 }
 

@@ -13,6 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/rights"
 	"github.com/quorate/quorate/internal/state"
 )
 
@@ -29,8 +30,8 @@ const serverSlots = 8
 
 // Common names. With authentication by certificate etcd takes a client's for the name of its user.
 const (
-	operatorUser = "root"
-	clientUser   = "client"
+	operatorUser = rights.Root
+	clientUser   = rights.Client
 	serverName   = "etcd-server"
 )
 

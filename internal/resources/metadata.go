@@ -56,6 +56,8 @@ const (
 	ComponentRecovery   = "recovery"
 	// ComponentSource are Secrets from which certificates are taken.
 	ComponentSource = "certificate-source"
+	// ComponentRootUser is the Secret with the password of root.
+	ComponentRootUser = "root-user"
 	// ComponentUser are the Secrets of EtcdUsers, which belong to no cluster.
 	ComponentUser = "etcd-user"
 )

@@ -124,6 +124,7 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		corev1.VolumeMount{Name: dataVolume, MountPath: mountPath},
 		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath, ReadOnly: true},
 		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
+	salvage.Command = append(salvage.Command, authenticationFlags(c)...)
 	salvage.ImagePullPolicy = pullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{salvage}
 	DemandLikeMember(pod, c) // no member runs beside it

@@ -43,6 +43,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		"--new-token="+member.Token,
 		"--new-member-id="+FormatID(member.MemberID),
 	)
+	command = append(command, authenticationFlags(c)...)
 	container := helper(c, helperContainer, Image(observed, member.Version), command,
 		corev1.VolumeMount{Name: dataVolume, MountPath: mountPath},
 		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath, ReadOnly: true},

@@ -10,13 +10,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Permits reports whether the EtcdUsers of a namespace may have all rights in the cluster.
-func Permits(c *v1alpha1.EtcdCluster, namespace string) bool {
-	return c.Spec.Access != nil && slices.ContainsFunc(c.Spec.Access.Users, func(a v1alpha1.UserAccess) bool {
-		return ptr.Deref(a.AllRights, false) && slices.Contains(a.Namespaces, namespace)
-	})
-}
-
 // ClusterOfUser is the EtcdCluster that the user wants access to.
 func ClusterOfUser(u *v1alpha1.EtcdUser) types.NamespacedName {
 	return types.NamespacedName{
@@ -35,6 +28,10 @@ func UserSecrets(u *v1alpha1.EtcdUser) []v1alpha1.UserSecret {
 			wanted[i].Data = map[string]v1alpha1.UserValue{
 				keyCA: v1alpha1.ValueCA, corev1.TLSCertKey: v1alpha1.ValueCertificate,
 				corev1.TLSPrivateKeyKey: v1alpha1.ValuePrivateKey,
+			}
+			if u.Spec.Password != nil {
+				wanted[i].Data[corev1.BasicAuthUsernameKey] = v1alpha1.ValueUserName
+				wanted[i].Data[corev1.BasicAuthPasswordKey] = v1alpha1.ValuePassword
 			}
 		}
 	}

@@ -40,6 +40,8 @@ type Job struct {
 	// NewName, NewPeerURL, NewToken and NewMemberID of the only member of the new cluster.
 	NewName, NewPeerURL, NewToken string
 	NewMemberID                   uint64
+	// Authentication that the new cluster begins with. A salvage by hand changes no user.
+	Authentication Authentication
 	// Etcd and Etcdutl are the programs.
 	Etcd, Etcdutl string
 	// FirstPort of three on the loopback interface, for etcd's clients, peers and metrics.
@@ -186,6 +188,11 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 	frame, restored := filepath.Join(j.copied(), "frame.db"), datadir.Database(to)
 	if err := writeFrame(data.Database, frame); err != nil {
 		return err
+	}
+	if !j.byHand() {
+		if err := datadir.Change(frame, j.Authentication.write); err != nil {
+			return fmt.Errorf("set the authentication: %w", err)
+		}
 	}
 	if err := localetcd.Run(ctx, j.Etcdutl, "snapshot", "restore", frame,
 		"--skip-hash-check", // the file has no hash

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/rights"
 )
 
 // State is how a cluster stands, in one word.
@@ -73,6 +74,9 @@ type Cluster struct {
 	Members  []Member    `json:"members"`
 	Archives []Archive   `json:"archives,omitempty"`
 	Recent   []Happening `json:"recent,omitempty"`
+	// Authentication reports whether the operator has etcd check the rights of Users.
+	Authentication bool   `json:"authentication,omitempty"`
+	Users          []User `json:"users,omitempty"`
 	// Missing is what could not be read and would be shown here.
 	Missing []Gap `json:"missing,omitempty"`
 }
@@ -150,6 +154,7 @@ func lookAt(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Summary = c.whoServes()
 	c.Notes = notes(obj)
 	c.Archives = archives(k, obj)
+	c.Authentication, c.Users = rights.HasAuthentication(obj), usersOf(k, obj)
 	c.Recent = recent(k, obj)
 	return c
 }

@@ -31,6 +31,7 @@ func (c Cluster) Text(now time.Time, width int) string {
 		b.WriteString("\n")
 		c.writeMembers(&b, now, width)
 	}
+	c.writeUsers(&b, now, width)
 	c.writePast(&b, now, width)
 	writeMissing(&b, c.Missing, now, width)
 	return b.String()

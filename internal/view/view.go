@@ -21,6 +21,7 @@ type Known struct {
 	Time     time.Time
 	Clusters []v1alpha1.EtcdCluster
 	Archives []v1alpha1.EtcdArchive
+	Users    []v1alpha1.EtcdUser
 	// Pods and Claims may be of any cluster, and of none.
 	Pods   []corev1.Pod
 	Claims []corev1.PersistentVolumeClaim

@@ -25,23 +25,29 @@ func TestJourneyAnApplicationOfAnotherNamespaceKeepsItsAccessThroughARotation(t 
 	c.edit(permits(web.namespace))
 	web.userIs("dns", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	t.Logf("the Secret is usable %s after the cluster permits it", time.Since(start).Round(time.Millisecond))
+	writing, old := c.write(), c.credentials()
+	c.edit(authentication(v1alpha1.AuthenticationEnabled))
+	c.ready()
+	writing.goesOn()
+	if r := writing.writer.Record(); r.Failed > 0 {
+		t.Errorf("%d writes failed while authentication was switched on: %v", r.Failed, r.LastFailure)
+	}
 	start = time.Now()
-	web.createUser("second", c)
-	web.userIs("second", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
-	t.Logf("the Secret is usable %s after the EtcdUser was created", time.Since(start).Round(time.Millisecond))
-
-	application := web.MembersAs(c.key, types.NamespacedName{Namespace: web.namespace, Name: "dns-etcd"})
-	t.Cleanup(application.Close)
-	watch, err := application.Watch(c.ctx, "/writer/")
+	web.createUser("reader", c, may(v1alpha1.AccessRead, "/writer/"))
+	application := web.application("reader", c)
+	t.Logf("the Secret of a user on a prefix is usable %s after it was created", time.Since(start).Round(time.Millisecond))
+	application.cannotRead("/other/")
+	watch, err := application.members.Watch(c.ctx, "/writer/")
 	c.must(err)
 	t.Cleanup(watch.Stop)
-	writing, old := c.write(), c.credentials()
 	c.edit(withTLS(caRotation("once")))
 	first := c.mustLoad("")
 	web.userHolds("dns", first)
+	web.userHolds("reader", first)
 	c.acknowledge(first)
 	second := c.mustLoad(first)
 	web.userHolds("dns", second)
+	web.userHolds("reader", second)
 	c.acknowledge(second)
 	c.rotated(old)
 	writing.goesOn()
@@ -61,12 +67,16 @@ func permits(namespaces ...string) func(*v1alpha1.EtcdClusterSpec) {
 }
 
 // createUser creates an EtcdUser for a cluster, perhaps of another namespace.
-func (w *world) createUser(name string, c *cluster) {
+func (w *world) createUser(name string, c *cluster, changes ...func(*v1alpha1.EtcdUserSpec)) {
 	w.t.Helper()
-	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdUser{
+	u := &v1alpha1.EtcdUser{
 		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name},
 		Spec:       v1alpha1.EtcdUserSpec{ClusterName: c.key.Name, ClusterNamespace: &c.key.Namespace, AllRights: new(true)},
-	}))
+	}
+	for _, change := range changes {
+		change(&u.Spec)
+	}
+	w.must(w.Client.Create(w.ctx, u))
 }
 
 func (w *world) user(ctx context.Context, name string) (*v1alpha1.EtcdUser, error) {
@@ -84,8 +94,8 @@ func (w *world) userIs(name string, status metav1.ConditionStatus, reason string
 		}
 		is := meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady)
 		switch {
-		case is == nil:
-			return "it has no status"
+		case is == nil || is.ObservedGeneration != u.Generation:
+			return "it has no status for its spec"
 		case is.Status != status || is.Reason != reason:
 			return "it is " + is.Reason + ": " + is.Message
 		default:

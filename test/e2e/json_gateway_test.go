@@ -33,12 +33,20 @@ func TestPatroniKeepsItsLeader(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3, gateway, version("3.6.17"), permits(w.namespace)))
-	w.createUser("patroni", c)
+	w.createUser("patroni", c, forGateway)
 	c.ready()
 	w.userIs("patroni", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	p := c.patroni()
 	p.openStack()
-	p.keepsItsLeader("nothing happens", func() { time.Sleep(20 * time.Second) })
+	p.keepsItsLeader("authentication is switched on, and Patroni is limited to its prefix", func() {
+		c.edit(authentication(v1alpha1.AuthenticationEnabled))
+		c.tells("the JSON gateway would refuse")
+		p.openStack()
+		c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Access.GatewayClientsHavePasswords = new(true) })
+		c.ready()
+		w.editUser("patroni", may(v1alpha1.AccessReadWrite, "/service/demo/"))
+		w.userIs("patroni", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
+	})
 	p.keepsItsLeader("the members restart", func() {
 		c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("now") })
 		c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRollingOut)
@@ -56,7 +64,6 @@ func TestPatroniKeepsItsLeader(t *testing.T) {
 		c.onlyReplaced(before, victim)
 		c.ready()
 	})
-	p.openStack()
 }
 
 // patroni is two PostgreSQL servers that keep in etcd which of them leads.
@@ -111,6 +118,7 @@ func (c *cluster) patroni() *patroni {
 }
 
 func (p *patroni) config(i int) string {
+	user := p.secret("patroni-etcd").Data
 	var hosts []string
 	for _, url := range p.get().Status.Endpoints {
 		hosts = append(hosts, strings.TrimPrefix(url, "https://"))
@@ -120,7 +128,8 @@ func (p *patroni) config(i int) string {
 scope: demo
 name: postgres-%[1]d
 restapi: {listen: "%[2]s", connect_address: "%[2]s"}
-etcd3: {hosts: [%[3]s], protocol: https, cacert: %[4]s/ca.crt, cert: %[4]s/tls.crt, key: %[4]s/tls.key}
+etcd3: {hosts: [%[3]s], protocol: https, cacert: %[4]s/ca.crt, cert: %[4]s/tls.crt, key: %[4]s/tls.key,
+  username: "%[7]s", password: "%[8]s"}
 bootstrap:
   dcs: {ttl: 30, loop_wait: 5, retry_timeout: 10}
   initdb: [{encoding: UTF8}]
@@ -133,7 +142,7 @@ postgresql:
   bin_dir: %[6]s
   authentication: {superuser: {username: postgres, password: a}, replication: {username: replicator, password: b}}
   parameters: {unix_socket_directories: %[4]s, shared_buffers: 16MB, fsync: "off"}
-`, i, rest, strings.Join(hosts, ", "), p.dir, data, p.programs)
+`, i, rest, strings.Join(hosts, ", "), p.dir, data, p.programs, user["username"], user["password"])
 }
 
 // start starts Patroni in the network of a node, with the cluster's DNS. Patroni starts PostgreSQL, and ends it.

@@ -78,9 +78,9 @@ type row struct {
 	took, unready, unwritten time.Duration
 }
 
-func (c *cluster) kubernetesOnTop() *onTop {
+func (c *cluster) kubernetesOnTop(flags ...string) *onTop {
 	c.t.Helper()
-	plane, err := tenant.Start(c.ctx, c.Environment, c.key, c.t.TempDir())
+	plane, err := tenant.Start(c.ctx, c.Environment, c.key, c.t.TempDir(), flags...)
 	c.t.Cleanup(func() {
 		if c.t.Failed() {
 			c.t.Log(plane.Logs(60))

@@ -46,12 +46,7 @@ const complaint = "no right"
 func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	binary := filepath.Join(t.TempDir(), "kubectl-quorate")
-	build := exec.CommandContext(w.ctx, "go", "build", "-o", binary, "./cmd/kubectl-quorate")
-	build.Dir = w.Root
-	if output, err := build.CombinedOutput(); err != nil {
-		t.Fatalf("build the plugin: %v\n%s", err, output)
-	}
+	binary := w.plugin()
 	c := w.create("demo", spec(3))
 	c.ready()
 	w.must(w.Client.Create(w.ctx, &v1alpha1.EtcdArchive{
@@ -180,4 +175,16 @@ func (u pluginUser) kubeconfig() string {
 	file := filepath.Join(u.t.TempDir(), u.name)
 	u.must(clientcmd.WriteToFile(*config, file))
 	return file
+}
+
+// plugin builds the plugin, and returns its path.
+func (w *world) plugin() string {
+	w.t.Helper()
+	binary := filepath.Join(w.t.TempDir(), "kubectl-quorate")
+	build := exec.CommandContext(w.ctx, "go", "build", "-o", binary, "./cmd/kubectl-quorate")
+	build.Dir = w.Root
+	if output, err := build.CombinedOutput(); err != nil {
+		w.t.Fatalf("build the plugin: %v\n%s", err, output)
+	}
+	return binary
 }

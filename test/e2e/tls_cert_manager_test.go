@@ -32,8 +32,12 @@ func TestCertManagerIssuesCertificatesAndAnotherCA(t *testing.T) {
 			PeerIssuer:   v1alpha1.IssuerReference{Name: peerIssuer},
 			ClientIssuer: v1alpha1.IssuerReference{Name: clientIssuer},
 		}
-	})))
+	}), permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))
+	w.createUser("app", c, may(v1alpha1.AccessReadWrite, "/app/"))
+	w.createUser("nameless", c, forGateway)
 	c.certificatesValid()
+	w.application("app", c).isLimitedTo("/app/")
+	w.userIs("nameless", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	c.signedByIssuers()
 	ids, processes := c.ids(), c.processes()
 	l := c.load()
@@ -62,6 +66,7 @@ func TestCertManagerIssuesCertificatesAndAnotherCA(t *testing.T) {
 	l.gapAtMost(tolerable)
 	c.sameMembers(ids)
 	c.shutOut(old)
+	w.application("app", c).isLimitedTo("/app/")
 
 	issued := resources.SourceSecretNames(c.get())
 	c.delete()

@@ -18,14 +18,17 @@ import (
 
 // It does not run in parallel with others: what they do costs requests.
 func TestAThousandEtcdUsersAtRestCostNoRequest(t *testing.T) {
-	const users, rest = 1000, 30 * time.Second
+	const users, rest = 1000, 70 * time.Second
 	w := newWorld(t)
 	w.localOnly()
-	c := w.create("demo", spec(1, permits(w.namespace)))
+	c := w.create("demo", spec(1, permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled),
+		func(s *v1alpha1.EtcdClusterSpec) { // etcd hashes a password for each user
+			s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "bcrypt-cost", Value: "4"}}}
+		}))
 	c.ready()
 	start := time.Now()
 	for i := range users {
-		w.createUser(fmt.Sprintf("user-%d", i), c)
+		w.createUser(fmt.Sprintf("user-%d", i), c, may(v1alpha1.AccessReadWrite, fmt.Sprintf("/%d/", i)))
 	}
 	t.Logf("%d EtcdUsers were created in %s", users, time.Since(start).Round(time.Second))
 	w.eventually("waiting until all users have access", settle, func(ctx context.Context) string {
@@ -46,8 +49,18 @@ func TestAThousandEtcdUsersAtRestCostNoRequest(t *testing.T) {
 	})
 	t.Logf("all have access %s after the first was created", time.Since(start).Round(time.Second))
 	w.atRest()
-	rested := time.Now()
+	member, err := c.members.Client(c.ctx, "demo-0")
+	c.must(err)
+	entries := func() uint64 { // each request about users goes through raft
+		status, err := member.Status(c.ctx, member.Endpoints()[0])
+		c.must(err)
+		return status.RaftIndex
+	}
+	rested, before := time.Now(), entries()
 	<-time.After(rest)
+	if asked := entries() - before; asked > 10 {
+		t.Errorf("at rest etcd's log grew by %d entries", asked)
+	}
 	requests, err := w.Requests(framework.OperatorUser, rested)
 	w.must(err)
 	for _, r := range requests {

@@ -17,9 +17,17 @@ func TestEtcdUsers(t *testing.T) {
 		"another one":                       {"etcd-server", all, "names of the operator's own certificates"},
 		"a name with a dot":                 {"web.dns", all, "metadata.name must have lower-case letters"},
 		"a name that is too long":           {strings.Repeat("a", 62), all, "at most 61"},
-		"no rights":                         {"dns", `{clusterName: demo}`, "spec.allRights: Required value"},
+		"no rights":                         {"dns", `{clusterName: demo}`, "exactly one of"},
 		"rights that are off":               {"dns", `{clusterName: demo, allRights: false}`, "allRights must be true"},
-		"a misspelt field for fewer rights": {"dns", `{clusterName: demo, permissions: [{prefix: /a/}]}`, "spec.allRights: Required value"},
+		"a misspelt field for fewer rights": {"dns", `{clusterName: demo, permission: [{prefix: /a/}]}`, "exactly one of"},
+		"a prefix":                          {"dns", `{clusterName: demo, permissions: [{prefix: /a/, access: Read}]}`, ""},
+		"a prefix and all rights":           {"dns", `{clusterName: demo, allRights: true, permissions: [{prefix: /a/, access: Read}]}`, "exactly one of"},
+		"a prefix that opens its siblings":  {"dns", `{clusterName: demo, permissions: [{prefix: /a, access: Read}]}`, "must end with '/'"},
+		"an empty prefix":                   {"dns", `{clusterName: demo, permissions: [{prefix: "", access: Read}]}`, "prefix"},
+		"neither name nor password":         {"dns", `{clusterName: demo, allRights: true, certificate: {withCommonName: false}}`, "names no user"},
+		"a password that there is not":      {"dns", secret(`name: a, data: {c: Certificate, k: PrivateKey, p: Password}`), "no password to write"},
+		"a certificate without its key":     {"dns", secret(`name: a, data: {c: Certificate}`), "a certificate and its key"},
+		"the Secret of root":                {"dns", secret(`name: demo-root-user`), "could belong to an EtcdCluster"},
 		"the Secret of a cluster's CA":      {"dns", secret(`name: demo-client-ca`), "could belong to an EtcdCluster"},
 		"the operator's own certificate":    {"dns", secret(`name: demo-operator-tls`), "could belong to an EtcdCluster"},
 		"a label of a cluster":              {"dns", secret(`name: a, labels: {quorate.dev/cluster: demo}`), "belong to the operator"},
@@ -37,16 +45,34 @@ func TestEtcdUsers(t *testing.T) {
 	}
 }
 
-func TestAccessIsGivenInFullOrNotAtAll(t *testing.T) {
+func TestAccessNamesNamespacesAndTheirRights(t *testing.T) {
 	namespace := newNamespace(t)
 	for spec, want := range map[string]string{
 		`{access: {users: [{namespaces: [web], allRights: true}]}}`: "",
 		`{access: {}}`: "",
-		`{access: {users: [{namespaces: [web]}]}}`:                   "allRights: Required value",
+		`{access: {users: [{namespaces: [web]}]}}`:                   "exactly one of",
+		`{access: {users: [{namespaces: [web], prefixes: [/a/]}]}}`:  "",
+		`{access: {users: [{namespaces: [web], prefixes: [/a]}]}}`:   "must end with '/'",
+		`{access: {clientSecret: NoRights}}`:                         "set authentication: Enabled",
 		`{access: {users: [{namespaces: [web], allRights: false}]}}`: "allRights must be true",
 		`{access: {users: [{namespaces: ["*"], allRights: true}]}}`:  "should match",
 		`{access: {users: [{allRights: true}]}}`:                     "namespaces: Required value",
 	} {
 		refusedWith(t, spec, server.Client.Create(t.Context(), etcdCluster(t, namespace, "demo", spec), client.DryRunAll), want)
+	}
+}
+
+func TestAuthenticationNeedsACAOfTheClusterAlone(t *testing.T) {
+	namespace := newNamespace(t)
+	const alone = "a CA that serves this cluster alone"
+	for _, tt := range []struct{ tls, want string }{
+		{`{}`, ""},
+		{`{mode: Disabled}`, alone},
+		{`{mode: Secrets, secrets: {peer: a, server: b, client: c}}`, alone},
+		{`{mode: CertManager, certManager: {peerIssuer: {name: a}, clientIssuer: {name: b}}}`, ""},
+		{`{mode: CertManager, certManager: {peerIssuer: {name: a}, clientIssuer: {name: b, kind: ClusterIssuer}}}`, alone},
+	} {
+		c := etcdCluster(t, namespace, "demo", `{access: {authentication: Enabled}, tls: `+tt.tls+`}`)
+		refusedWith(t, tt.tls, server.Client.Create(t.Context(), c, client.DryRunAll), tt.want)
 	}
 }

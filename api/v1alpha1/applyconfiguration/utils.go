@@ -94,6 +94,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.MissingStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("NetworkPolicySpec"):
 		return &apiv1alpha1.NetworkPolicySpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("Permission"):
+		return &apiv1alpha1.PermissionApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodMetadata"):
 		return &apiv1alpha1.PodMetadataApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("PodSpec"):
@@ -138,6 +140,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.UserCertificateApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("UserIssuer"):
 		return &apiv1alpha1.UserIssuerApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("UserPassword"):
+		return &apiv1alpha1.UserPasswordApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("UserSecret"):
 		return &apiv1alpha1.UserSecretApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("VolumeDestination"):

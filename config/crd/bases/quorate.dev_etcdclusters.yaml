@@ -75,9 +75,31 @@ spec:
               three members with TLS, each on a volume of its own.'
             properties:
               access:
-                description: access says which namespaces get access to this cluster
-                  with an EtcdUser. When not set, none does.
+                description: |-
+                  access says which namespaces get access to this cluster with an EtcdUser, and whether etcd checks rights. When not
+                  set, no namespace gets access.
                 properties:
+                  authentication:
+                    description: |-
+                      authentication is Enabled or Disabled (the default). Rights on prefixes and passwords need Enabled. The operator
+                      switches it off again only when no certificate of a user with fewer rights is accepted any more. Disabled leaves an
+                      authentication alone that you switched on with etcdctl.
+                    enum:
+                    - Enabled
+                    - Disabled
+                    type: string
+                  clientSecret:
+                    description: 'clientSecret is what the Secret NAME-client-tls
+                      may do with authentication: AllRights (the default) or NoRights.'
+                    enum:
+                    - AllRights
+                    - NoRights
+                    type: string
+                  gatewayClientsHavePasswords:
+                    description: |-
+                      gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password, and a certificate without
+                      a common name. With authentication etcd refuses all others, so a running cluster with the gateway waits for this.
+                    type: boolean
                   users:
                     description: users lists the namespaces whose EtcdUsers get access.
                       The cluster's own namespace is no exception.
@@ -104,14 +126,39 @@ spec:
                           minItems: 1
                           type: array
                           x-kubernetes-list-type: set
+                        prefixes:
+                          description: prefixes on which these users may have rights,
+                            and on all prefixes below them.
+                          items:
+                            description: KeyPrefix is how keys begin. It ends with
+                              a slash.
+                            maxLength: 256
+                            minLength: 1
+                            type: string
+                            x-kubernetes-validations:
+                            - message: 'a prefix must end with ''/'': /shop would
+                                also open /shopping'
+                              rule: self.endsWith('/')
+                          maxItems: 64
+                          minItems: 1
+                          type: array
+                          x-kubernetes-list-type: set
                       required:
-                      - allRights
                       - namespaces
                       type: object
+                      x-kubernetes-validations:
+                      - message: set exactly one of prefixes and allRights
+                        rule: has(self.allRights) != has(self.prefixes)
                     maxItems: 64
                     type: array
                     x-kubernetes-list-type: atomic
                 type: object
+                x-kubernetes-validations:
+                - fieldPath: .clientSecret
+                  message: 'without authentication every certificate has all rights:
+                    set authentication: Enabled, or remove clientSecret'
+                  rule: '!has(self.clientSecret) || self.clientSecret == ''AllRights''
+                    || (has(self.authentication) && self.authentication == ''Enabled'')'
               clientService:
                 description: |-
                   clientService sets the type, labels and annotations of the Service NAME-client, through which clients reach the
@@ -3184,11 +3231,26 @@ spec:
               message: 'a cluster with ephemeral storage cannot be restored: give
                 it volumes'
               rule: '!has(self.restore) || !has(self.storage.ephemeral)'
+            - fieldPath: .access.authentication
+              message: 'authentication needs a CA that serves this cluster alone,
+                because whoever gets certificates from it can be root: use tls.mode
+                Managed, or CertManager with an Issuer of its own'
+              rule: '!has(self.access) || !has(self.access.authentication) || self.access.authentication
+                != ''Enabled'' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode
+                == ''Managed'' || (self.tls.mode == ''CertManager'' && !(has(self.tls.certManager)
+                && has(self.tls.certManager.clientIssuer.kind) && self.tls.certManager.clientIssuer.kind.endsWith(''ClusterIssuer'')))'
           status:
             default:
               observedGeneration: -1
             description: status is the cluster as it was last observed.
             properties:
+              authentication:
+                description: authentication is Enabled while the operator keeps etcd's
+                  authentication on. Otherwise it is not set.
+                enum:
+                - Enabled
+                - Disabled
+                type: string
               clusterID:
                 description: clusterID is etcd's cluster ID in hexadecimal. It does
                   not change once the cluster has formed.

@@ -71,12 +71,12 @@ spec:
             description: spec says what to get access to, and in which form.
             properties:
               allRights:
-                description: allRights must be true. The user can read and write all
-                  keys, and call every API of etcd.
+                description: allRights, in place of permissions, lets the user read
+                  and write all keys, and call every API of etcd.
                 type: boolean
                 x-kubernetes-validations:
-                - message: 'allRights must be true: this operator has no users with
-                    fewer rights'
+                - message: 'allRights must be true: for fewer rights, set permissions
+                    in its place'
                   rule: self
               certificate:
                 description: certificate sets the lifetime of the certificate, and
@@ -108,10 +108,15 @@ spec:
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
                         && self != '' && duration(self) >= duration('10m') && duration(self)
                         <= duration('876000h')
+                  withCommonName:
+                    description: |-
+                      withCommonName is true by default: the certificate names the user. Clients of the JSON gateway need false and a
+                      password once authentication is on.
+                    type: boolean
                 type: object
               clusterName:
-                description: clusterName is the EtcdCluster. If you change it, the
-                  Secrets get a certificate of the other cluster.
+                description: clusterName is the EtcdCluster. It cannot be changed,
+                  and neither can clusterNamespace.
                 maxLength: 45
                 minLength: 1
                 type: string
@@ -121,10 +126,55 @@ spec:
                 maxLength: 63
                 minLength: 1
                 type: string
+              password:
+                description: 'password gives the user a generated password, in addition
+                  to the certificate. Write password: {}.'
+                properties:
+                  rotation:
+                    description: rotation is any text. Changing it gives the user
+                      a new password, and the old one stops working at once.
+                    maxLength: 64
+                    minLength: 1
+                    type: string
+                type: object
+              permissions:
+                description: |-
+                  permissions are the keys that the user can read or write. They need spec.access.authentication: Enabled in the
+                  EtcdCluster.
+                items:
+                  description: Permission is a right on all keys with a prefix.
+                  properties:
+                    access:
+                      description: access is Read, Write or ReadWrite.
+                      enum:
+                      - Read
+                      - Write
+                      - ReadWrite
+                      type: string
+                    prefix:
+                      description: prefix of the keys, for example /skydns/. It ends
+                        with a slash.
+                      maxLength: 256
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: 'a prefix must end with ''/'': /shop would also open
+                          /shopping'
+                        rule: self.endsWith('/')
+                  required:
+                  - access
+                  - prefix
+                  type: object
+                maxItems: 32
+                minItems: 1
+                type: array
+                x-kubernetes-list-map-keys:
+                - prefix
+                x-kubernetes-list-type: map
               secrets:
                 description: |-
                   secrets are the Secrets to write, in the namespace of the EtcdUser. Default: one Secret NAME-etcd with ca.crt,
-                  tls.crt and tls.key.
+                  tls.crt and tls.key, and with username and password if the user has a password.
                 items:
                   description: UserSecret is a Secret that the operator writes.
                   properties:
@@ -136,13 +186,16 @@ spec:
                         - CA
                         - Certificate
                         - PrivateKey
+                        - UserName
+                        - Password
                         - Endpoints
                         - Hosts
                         - ServiceURL
                         type: string
                       description: |-
-                        data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, Endpoints (URLs,
-                        separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: ca.crt, tls.crt and tls.key.
+                        data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, UserName, Password,
+                        Endpoints (URLs, separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: the keys of
+                        the default Secret.
                       maxProperties: 16
                       minProperties: 1
                       type: object
@@ -175,7 +228,7 @@ spec:
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
                       - message: 'a Secret with this name could belong to an EtcdCluster:
                           its names end in -client-tls, -client-ca and the like'
-                        rule: '!self.matches(''-((peer|client)-ca|(peer|server|client|operator)-(tls|issued))$'')'
+                        rule: '!self.matches(''-((peer|client)-ca|(peer|server|client|operator)-(tls|issued)|root-user)$'')'
                     type:
                       description: type of the Secret. Default Opaque.
                       enum:
@@ -200,9 +253,32 @@ spec:
                 - name
                 x-kubernetes-list-type: map
             required:
-            - allRights
             - clusterName
             type: object
+            x-kubernetes-validations:
+            - message: set exactly one of permissions and allRights
+              rule: has(self.allRights) != has(self.permissions)
+            - fieldPath: .certificate.withCommonName
+              message: 'a certificate without a common name names no user: add password:
+                {}'
+              rule: has(self.password) || !has(self.certificate) || !has(self.certificate.withCommonName)
+                || self.certificate.withCommonName
+            - fieldPath: .secrets
+              message: 'this user has no password to write: add password: {}'
+              rule: has(self.password) || !has(self.secrets) || self.secrets.all(s,
+                !has(s.data) || s.data.all(k, s.data[k] != 'Password'))
+            - fieldPath: .secrets
+              message: 'every client needs a certificate and its key: write Certificate
+                and PrivateKey into a Secret'
+              rule: '!has(self.secrets) || [''Certificate'', ''PrivateKey''].all(v,
+                self.secrets.exists(s, !has(s.data) || s.data.exists(k, s.data[k]
+                == v)))'
+            - fieldPath: .clusterName
+              message: 'the cluster of a user cannot be changed, because it would
+                lose its access at once: delete the EtcdUser and create it again'
+              rule: self.clusterName == oldSelf.clusterName && has(self.clusterNamespace)
+                == has(oldSelf.clusterNamespace) && (!has(self.clusterNamespace) ||
+                self.clusterNamespace == oldSelf.clusterNamespace)
           status:
             description: status is the user as it was last observed.
             properties:
@@ -296,7 +372,8 @@ spec:
                 format: int64
                 type: integer
               userName:
-                description: 'userName is the common name of the certificate: NAMESPACE.NAME.'
+                description: 'userName is the name of the user in etcd, and the common
+                  name of the certificate: NAMESPACE.NAME.'
                 type: string
               waits:
                 description: waits are the things that are wrong, first those that

@@ -35,6 +35,7 @@ type ControlPlane struct {
 	place      place
 	access     access
 	dir        string
+	flags      []string
 	stopFollow context.CancelFunc
 	apiserver  *process
 	manager    *process
@@ -49,11 +50,11 @@ type ControlPlane struct {
 type Window struct{ From, To time.Time }
 
 // Start starts the control plane on an EtcdCluster that serves; dir gets its files and logs. Stop it, also after an
-// error.
+// error. Flags win over those that the API server would get.
 func Start(
-	ctx context.Context, env *framework.Environment, cluster types.NamespacedName, dir string,
+	ctx context.Context, env *framework.Environment, cluster types.NamespacedName, dir string, flags ...string,
 ) (*ControlPlane, error) {
-	c := &ControlPlane{dir: dir}
+	c := &ControlPlane{dir: dir, flags: flags}
 	var err error
 	if c.place, err = choosePlace(ctx, env); err != nil {
 		return c, err
@@ -112,7 +113,7 @@ func (c *ControlPlane) run(name string, stdout *os.File, argv []string) (*proces
 }
 
 func (c *ControlPlane) startAPIServer(ctx context.Context) error {
-	argv := c.place.kubernetes("kube-apiserver", c.apiserverFlags()...)
+	argv := c.place.kubernetes("kube-apiserver", append(c.apiserverFlags(), c.flags...)...)
 	var err error
 	if c.apiserver, err = c.run("kube-apiserver", nil, argv); err != nil {
 		return err

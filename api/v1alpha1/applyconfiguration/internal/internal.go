@@ -26,6 +26,15 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.AccessSpec
   map:
     fields:
+    - name: authentication
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Authentication
+    - name: clientSecret
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.ClientSecretRights
+    - name: gatewayClientsHavePasswords
+      type:
+        scalar: boolean
     - name: users
       type:
         list:
@@ -124,6 +133,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: version
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.Authentication
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.AutoCompaction
   map:
     fields:
@@ -162,6 +173,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: peerIssuer
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.IssuerReference
+- name: com.github.quorate.quorate.api.v1alpha1.ClientSecretRights
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ClientServiceSpec
   map:
     fields:
@@ -425,6 +438,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.EtcdClusterStatus
   map:
     fields:
+    - name: authentication
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.Authentication
     - name: clusterID
       type:
         scalar: string
@@ -548,6 +564,17 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clusterNamespace
       type:
         scalar: string
+    - name: password
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.UserPassword
+    - name: permissions
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.Permission
+          elementRelationship: associative
+          keys:
+          - prefix
     - name: secrets
       type:
         list:
@@ -666,9 +693,13 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: name
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.KeyAccess
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.KeyAlgorithm
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.KeyEncoding
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.KeyPrefix
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.MaintenanceSpec
   map:
@@ -761,6 +792,15 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: io.k8s.api.networking.v1.NetworkPolicyPeer
           elementRelationship: atomic
+- name: com.github.quorate.quorate.api.v1alpha1.Permission
+  map:
+    fields:
+    - name: access
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.KeyAccess
+    - name: prefix
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.KeyPrefix
 - name: com.github.quorate.quorate.api.v1alpha1.PodMetadata
   map:
     fields:
@@ -1098,6 +1138,12 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+    - name: prefixes
+      type:
+        list:
+          elementType:
+            namedType: com.github.quorate.quorate.api.v1alpha1.KeyPrefix
+          elementRelationship: associative
 - name: com.github.quorate.quorate.api.v1alpha1.UserCertificate
   map:
     fields:
@@ -1110,6 +1156,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: lifetime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: withCommonName
+      type:
+        scalar: boolean
 - name: com.github.quorate.quorate.api.v1alpha1.UserIssuer
   map:
     fields:
@@ -1119,6 +1168,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: since
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.quorate.quorate.api.v1alpha1.UserPassword
+  map:
+    fields:
+    - name: rotation
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.UserSecret
   map:
     fields:

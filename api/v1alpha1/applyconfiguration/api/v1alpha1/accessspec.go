@@ -2,11 +2,24 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // AccessSpecApplyConfiguration represents a declarative configuration of the AccessSpec type for use
 // with apply.
 //
 // AccessSpec says which namespaces get access with an EtcdUser. Nobody gets more by creating one.
 type AccessSpecApplyConfiguration struct {
+	// authentication is Enabled or Disabled (the default). Rights on prefixes and passwords need Enabled. The operator
+	// switches it off again only when no certificate of a user with fewer rights is accepted any more. Disabled leaves an
+	// authentication alone that you switched on with etcdctl.
+	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
+	// clientSecret is what the Secret NAME-client-tls may do with authentication: AllRights (the default) or NoRights.
+	ClientSecret *apiv1alpha1.ClientSecretRights `json:"clientSecret,omitempty"`
+	// gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password, and a certificate without
+	// a common name. With authentication etcd refuses all others, so a running cluster with the gateway waits for this.
+	GatewayClientsHavePasswords *bool `json:"gatewayClientsHavePasswords,omitempty"`
 	// users lists the namespaces whose EtcdUsers get access. The cluster's own namespace is no exception.
 	Users []UserAccessApplyConfiguration `json:"users,omitempty"`
 }
@@ -15,6 +28,30 @@ type AccessSpecApplyConfiguration struct {
 // apply.
 func AccessSpec() *AccessSpecApplyConfiguration {
 	return &AccessSpecApplyConfiguration{}
+}
+
+// WithAuthentication sets the Authentication field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Authentication field is set to the value of the last call.
+func (b *AccessSpecApplyConfiguration) WithAuthentication(value apiv1alpha1.Authentication) *AccessSpecApplyConfiguration {
+	b.Authentication = &value
+	return b
+}
+
+// WithClientSecret sets the ClientSecret field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ClientSecret field is set to the value of the last call.
+func (b *AccessSpecApplyConfiguration) WithClientSecret(value apiv1alpha1.ClientSecretRights) *AccessSpecApplyConfiguration {
+	b.ClientSecret = &value
+	return b
+}
+
+// WithGatewayClientsHavePasswords sets the GatewayClientsHavePasswords field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the GatewayClientsHavePasswords field is set to the value of the last call.
+func (b *AccessSpecApplyConfiguration) WithGatewayClientsHavePasswords(value bool) *AccessSpecApplyConfiguration {
+	b.GatewayClientsHavePasswords = &value
+	return b
 }
 
 // WithUsers adds the given value to the Users field in the declarative configuration

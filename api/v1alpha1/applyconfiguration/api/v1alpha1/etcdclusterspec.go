@@ -22,7 +22,8 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// tls encrypts the traffic among members and with clients. When not set, the operator issues and renews the
 	// certificates.
 	TLS *TLSSpecApplyConfiguration `json:"tls,omitempty"`
-	// access says which namespaces get access to this cluster with an EtcdUser. When not set, none does.
+	// access says which namespaces get access to this cluster with an EtcdUser, and whether etcd checks rights. When not
+	// set, no namespace gets access.
 	Access *AccessSpecApplyConfiguration `json:"access,omitempty"`
 	// networkPolicy limits who can connect to the members. When not set, there is no NetworkPolicy; an empty one ({}) lets
 	// in only the operator.

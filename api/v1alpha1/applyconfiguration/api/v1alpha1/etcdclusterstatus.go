@@ -3,6 +3,7 @@
 package v1alpha1
 
 import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
 	v1 "k8s.io/client-go/applyconfigurations/meta/v1"
 )
 
@@ -36,6 +37,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	QuorumLoss *QuorumLossStatusApplyConfiguration `json:"quorumLoss,omitempty"`
 	// tls names the Secret for clients and says when certificates expire. Not set in mode Disabled.
 	TLS *TLSStatusApplyConfiguration `json:"tls,omitempty"`
+	// authentication is Enabled while the operator keeps etcd's authentication on. Otherwise it is not set.
+	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
 	// members are the members that etcd lists, and those that are being started.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
 	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
@@ -151,6 +154,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithQuorumLoss(value *QuorumLossSt
 // If called multiple times, the TLS field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithTLS(value *TLSStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.TLS = value
+	return b
+}
+
+// WithAuthentication sets the Authentication field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Authentication field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithAuthentication(value apiv1alpha1.Authentication) *EtcdClusterStatusApplyConfiguration {
+	b.Authentication = &value
 	return b
 }
 

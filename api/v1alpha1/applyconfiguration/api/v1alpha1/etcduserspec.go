@@ -7,16 +7,21 @@ package v1alpha1
 //
 // EtcdUserSpec says what to get access to, and in which form.
 type EtcdUserSpecApplyConfiguration struct {
-	// clusterName is the EtcdCluster. If you change it, the Secrets get a certificate of the other cluster.
+	// clusterName is the EtcdCluster. It cannot be changed, and neither can clusterNamespace.
 	ClusterName *string `json:"clusterName,omitempty"`
 	// clusterNamespace is the namespace of the EtcdCluster. Default: the namespace of the EtcdUser.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// allRights must be true. The user can read and write all keys, and call every API of etcd.
+	// permissions are the keys that the user can read or write. They need spec.access.authentication: Enabled in the
+	// EtcdCluster.
+	Permissions []PermissionApplyConfiguration `json:"permissions,omitempty"`
+	// allRights, in place of permissions, lets the user read and write all keys, and call every API of etcd.
 	AllRights *bool `json:"allRights,omitempty"`
 	// certificate sets the lifetime of the certificate, and the kind of its key.
 	Certificate *UserCertificateApplyConfiguration `json:"certificate,omitempty"`
+	// password gives the user a generated password, in addition to the certificate. Write password: {}.
+	Password *UserPasswordApplyConfiguration `json:"password,omitempty"`
 	// secrets are the Secrets to write, in the namespace of the EtcdUser. Default: one Secret NAME-etcd with ca.crt,
-	// tls.crt and tls.key.
+	// tls.crt and tls.key, and with username and password if the user has a password.
 	Secrets []UserSecretApplyConfiguration `json:"secrets,omitempty"`
 }
 
@@ -42,6 +47,19 @@ func (b *EtcdUserSpecApplyConfiguration) WithClusterNamespace(value string) *Etc
 	return b
 }
 
+// WithPermissions adds the given value to the Permissions field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Permissions field.
+func (b *EtcdUserSpecApplyConfiguration) WithPermissions(values ...*PermissionApplyConfiguration) *EtcdUserSpecApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithPermissions")
+		}
+		b.Permissions = append(b.Permissions, *values[i])
+	}
+	return b
+}
+
 // WithAllRights sets the AllRights field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the AllRights field is set to the value of the last call.
@@ -55,6 +73,14 @@ func (b *EtcdUserSpecApplyConfiguration) WithAllRights(value bool) *EtcdUserSpec
 // If called multiple times, the Certificate field is set to the value of the last call.
 func (b *EtcdUserSpecApplyConfiguration) WithCertificate(value *UserCertificateApplyConfiguration) *EtcdUserSpecApplyConfiguration {
 	b.Certificate = value
+	return b
+}
+
+// WithPassword sets the Password field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Password field is set to the value of the last call.
+func (b *EtcdUserSpecApplyConfiguration) WithPassword(value *UserPasswordApplyConfiguration) *EtcdUserSpecApplyConfiguration {
+	b.Password = value
 	return b
 }
 

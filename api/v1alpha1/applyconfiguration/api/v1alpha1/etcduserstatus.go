@@ -18,7 +18,7 @@ type EtcdUserStatusApplyConfiguration struct {
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
-	// userName is the common name of the certificate: NAMESPACE.NAME.
+	// userName is the name of the user in etcd, and the common name of the certificate: NAMESPACE.NAME.
 	UserName *string `json:"userName,omitempty"`
 	// certificateExpires is when the certificate in the Secrets expires.
 	CertificateExpires *metav1.Time `json:"certificateExpires,omitempty"`

@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // UserAccessApplyConfiguration represents a declarative configuration of the UserAccess type for use
 // with apply.
 //
@@ -9,6 +13,8 @@ package v1alpha1
 type UserAccessApplyConfiguration struct {
 	// namespaces by name.
 	Namespaces []string `json:"namespaces,omitempty"`
+	// prefixes on which these users may have rights, and on all prefixes below them.
+	Prefixes []apiv1alpha1.KeyPrefix `json:"prefixes,omitempty"`
 	// allRights lets these users read and write all keys, and call every API of etcd.
 	AllRights *bool `json:"allRights,omitempty"`
 }
@@ -25,6 +31,16 @@ func UserAccess() *UserAccessApplyConfiguration {
 func (b *UserAccessApplyConfiguration) WithNamespaces(values ...string) *UserAccessApplyConfiguration {
 	for i := range values {
 		b.Namespaces = append(b.Namespaces, values[i])
+	}
+	return b
+}
+
+// WithPrefixes adds the given value to the Prefixes field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Prefixes field.
+func (b *UserAccessApplyConfiguration) WithPrefixes(values ...apiv1alpha1.KeyPrefix) *UserAccessApplyConfiguration {
+	for i := range values {
+		b.Prefixes = append(b.Prefixes, values[i])
 	}
 	return b
 }

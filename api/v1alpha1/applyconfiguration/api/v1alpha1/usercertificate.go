@@ -21,6 +21,9 @@ type UserCertificateApplyConfiguration struct {
 	// encoding of the key: PKCS8 (the default), or Traditional for programs that only read RSA PRIVATE KEY or EC PRIVATE
 	// KEY.
 	Encoding *apiv1alpha1.KeyEncoding `json:"encoding,omitempty"`
+	// withCommonName is true by default: the certificate names the user. Clients of the JSON gateway need false and a
+	// password once authentication is on.
+	WithCommonName *bool `json:"withCommonName,omitempty"`
 }
 
 // UserCertificateApplyConfiguration constructs a declarative configuration of the UserCertificate type for use with
@@ -50,5 +53,13 @@ func (b *UserCertificateApplyConfiguration) WithAlgorithm(value apiv1alpha1.KeyA
 // If called multiple times, the Encoding field is set to the value of the last call.
 func (b *UserCertificateApplyConfiguration) WithEncoding(value apiv1alpha1.KeyEncoding) *UserCertificateApplyConfiguration {
 	b.Encoding = &value
+	return b
+}
+
+// WithWithCommonName sets the WithCommonName field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the WithCommonName field is set to the value of the last call.
+func (b *UserCertificateApplyConfiguration) WithWithCommonName(value bool) *UserCertificateApplyConfiguration {
+	b.WithCommonName = &value
 	return b
 }

@@ -17,8 +17,9 @@ type UserSecretApplyConfiguration struct {
 	Type *apiv1alpha1.UserSecretType `json:"type,omitempty"`
 	// labels of the Secret, for programs that look for some.
 	Labels map[string]string `json:"labels,omitempty"`
-	// data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, Endpoints (URLs,
-	// separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: ca.crt, tls.crt and tls.key.
+	// data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, UserName, Password,
+	// Endpoints (URLs, separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: the keys of
+	// the default Secret.
 	Data map[string]apiv1alpha1.UserValue `json:"data,omitempty"`
 }
 

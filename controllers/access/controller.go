@@ -1,0 +1,186 @@
+// Package access brings etcd's users, roles and authentication to what spec.access and the EtcdUsers of a cluster ask
+// for. It is a client of the cluster: it touches no member, no volume and no key.
+package access
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/memory"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/state"
+)
+
+const (
+	// poll is how often one request asks etcd whether somebody has changed its users. No watch tells that.
+	poll = time.Minute
+	// retry is when to try again what failed.
+	retry = 2 * time.Second
+	// next is when the cache shows what was just written.
+	next = 100 * time.Millisecond
+)
+
+// errChanged says that the cache was behind.
+var errChanged = errors.New("the cluster has changed")
+
+// Etcd is a connection to a member; see etcd.Users.
+type Etcd interface {
+	Read(ctx context.Context, known *rights.Store) (*rights.Store, error)
+	Do(context.Context, rights.Change) error
+	Close()
+}
+
+// Reconciler looks after the users of EtcdClusters.
+type Reconciler struct {
+	// Client reads from the cache and writes. Live reads the API server itself.
+	Client client.Client
+	Live   client.Reader
+	Dial   func(etcd.Target) (Etcd, error)
+	Ledger *Ledger
+	// Namespaces that the operator watches; empty: all.
+	Namespaces []string
+	// WakeCluster and WakeUser tell the other controllers that the ledger has news for them.
+	WakeCluster func(key string)
+	WakeUser    func(context.Context, client.ObjectKey)
+
+	stores memory.PerCluster[*rights.Store]
+}
+
+// Reconcile writes all changes of one cluster's users together, because an archive takes a full copy after them.
+func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
+	if len(r.Namespaces) > 0 && !slices.Contains(r.Namespaces, req.Namespace) {
+		return ctrl.Result{}, nil // an EtcdUser may name any namespace
+	}
+	o, err := r.observe(ctx, r.Client, req.NamespacedName)
+	if apierrors.IsNotFound(err) || err == nil && !o.cluster.DeletionTimestamp.IsZero() {
+		r.Ledger.entries.Forget(req.String())
+		r.stores.Forget(req.String())
+		return ctrl.Result{}, nil
+	}
+	if err != nil {
+		return ctrl.Result{}, err
+	}
+	e, again := r.Ledger.entry(o.cluster), time.Duration(0)
+	if o.managed() {
+		if o.held() != "" {
+			e.held, e.Failure = o.held(), ""
+			r.report(ctx, o, e)
+			return ctrl.Result{}, nil // its end is an event
+		}
+		again = poll
+	}
+	switch d, err := r.settle(ctx, &o); {
+	case errors.Is(err, errChanged), apierrors.IsConflict(err), err == nil && d.more:
+		return ctrl.Result{RequeueAfter: next}, nil
+	case err != nil:
+		log.FromContext(ctx).Info("The users are not up to date; it is tried again", "cause", err.Error())
+		e.held, e.Failure, again = "its status says what fails", state.Lasting(err.Error()), retry
+	default:
+		e.Standing, e.grants, e.held = standing(o.cluster, d.enabled, d.obstacle), o.grants(d), ""
+		if !d.enabled && d.obstacle.What != "" {
+			e.held = "its status says why authentication is not on yet"
+		}
+	}
+	r.report(ctx, o, e)
+	return ctrl.Result{RequeueAfter: again}, nil
+}
+
+// settle decides, and carries the decision out.
+func (r *Reconciler) settle(ctx context.Context, o *observation) (decision, error) {
+	if !o.managed() {
+		d := decide(*o)
+		return d, r.writeRecord(ctx, *o, d.record)
+	}
+	member, err := r.readEtcd(ctx, o)
+	if err != nil {
+		return decision{}, err
+	}
+	defer member.Close()
+	d := decide(*o)
+	if err := r.confirm(ctx, *o, d); err != nil {
+		return d, err
+	}
+	if err := r.writeRecord(ctx, *o, d.record); err != nil {
+		return d, err
+	}
+	for _, change := range d.changes {
+		if err := member.Do(ctx, change); err != nil {
+			r.stores.Forget(client.ObjectKeyFromObject(o.cluster).String())
+			return d, err
+		}
+		o.store.Apply(change)
+		log.FromContext(ctx).Info("Done", "step", change.String())
+	}
+	return d, nil
+}
+
+// confirm decides again on the live state before authentication is switched off: a leak cannot be undone.
+func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) error {
+	off := rights.Change{Kind: rights.Disable}
+	if !slices.Contains(d.changes, off) {
+		return nil
+	}
+	live, err := r.observe(ctx, r.Live, client.ObjectKeyFromObject(o.cluster))
+	if err != nil {
+		return err
+	}
+	if live.store = o.store; live.held() != "" || !slices.Contains(decide(live).changes, off) {
+		return errChanged
+	}
+	return nil
+}
+
+// writeRecord writes the Secret NAME-root-user if it differs.
+func (r *Reconciler) writeRecord(ctx context.Context, o observation, record *resources.RootUser) error {
+	if record == nil {
+		return nil
+	}
+	wanted := resources.RootUserSecret(o.cluster, *record)
+	var err error
+	switch s := o.secret; {
+	case s == nil:
+		err = r.Client.Create(ctx, wanted)
+	case metav1.IsControlledBy(s, o.cluster) != resources.OwnsData(o.cluster),
+		!reflect.DeepEqual(resources.ReadRootUser(s), resources.ReadRootUser(wanted)):
+		s.Data = wanted.Data
+		resources.SetOwner(s, o.cluster, resources.OwnsData(o.cluster))
+		err = r.Client.Update(ctx, s)
+	}
+	if apierrors.IsAlreadyExists(err) {
+		if own, err := ClusterSecret(ctx, r.Live, o.cluster, wanted.Name); own != nil || err != nil {
+			return errors.Join(err, errChanged)
+		}
+		return fmt.Errorf("the Secret %s %s: delete or rename it", wanted.Name, resources.BelongsToOther)
+	}
+	if err != nil {
+		return fmt.Errorf("write Secret %s: %w", wanted.Name, err)
+	}
+	return nil
+}
+
+// report writes the ledger, and wakes those for whom something has changed.
+func (r *Reconciler) report(ctx context.Context, o observation, e entry) {
+	key, before := client.ObjectKeyFromObject(o.cluster).String(), r.Ledger.entry(o.cluster)
+	r.Ledger.entries.Keep(key, e)
+	if e.Standing != before.Standing {
+		r.WakeCluster(key)
+	}
+	for i := range o.users {
+		user := client.ObjectKeyFromObject(&o.users[i])
+		if e.grants[user] != before.grants[user] || e.held != before.held {
+			r.WakeUser(ctx, user)
+		}
+	}
+}

@@ -1,0 +1,33 @@
+package access
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/state"
+)
+
+func TestAuthenticationIsNotSwitchedOffOnACacheThatLacksTheTenantsCA(t *testing.T) {
+	t.Parallel()
+	o := world()
+	o.settled()
+	o.cluster.Spec.Access = nil
+	o.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
+	tls := kubetest.NewTLS(t, o.cluster, time.Now())
+	for want, recorded := range map[error][]string{nil: nil, errChanged: resources.CAOf(tls.Bundle(state.ClientSide)).Certificates} {
+		record := resources.RootUserSecret(o.cluster, resources.RootUser{Managed: true, TenantCAs: recorded})
+		live := kubetest.New(t, append(tls.Objects(), record)...)
+		cached := fake.NewClientBuilder().WithScheme(live.Scheme()).WithIndex(&v1alpha1.EtcdUser{}, ByCluster, ClusterKeys).Build()
+		r := &Reconciler{Client: cached, Live: live}
+		if err := r.confirm(t.Context(), *o, decide(*o)); !errors.Is(err, want) {
+			t.Errorf("with the recorded CAs %v the answer is %v, want %v", recorded, err, want)
+		}
+	}
+}

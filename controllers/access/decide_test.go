@@ -1,0 +1,151 @@
+package access
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/rights"
+)
+
+func TestNobodyGetsMoreThanSpecAccessGives(t *testing.T) {
+	t.Parallel()
+	for name, tt := range map[string]struct {
+		user v1alpha1.EtcdUser
+		want string
+	}{
+		"its prefix":                     {user("web.a", "/web/"), "/web/"},
+		"a prefix below it":              {user("web.a", "/web/a/"), "/web/a/"},
+		"any prefix, where all is given": {user("admin.a", "/x/"), "/x/"},
+		"all, where all is given":        {user("admin.a"), "all"},
+		"all, where a prefix is given":   {user("web.a"), ""},
+		"a prefix above its own":         {user("web.a", "/"), ""},
+		"a sibling":                      {user("web.a", "/website/"), ""},
+		"its prefix without the slash":   {user("web.a", "/web"), ""},
+		"the empty prefix":               {user("web.a", ""), ""},
+		"its prefix and another":         {user("web.a", "/web/", "/shop/"), ""},
+		"the prefix of a neighbour":      {user("other.a", "/web/"), ""},
+	} {
+		o := world(tt.user)
+		granted := len(o.grants(o.settled())) > 0
+		if got := o.has(rights.Name(&tt.user)); got != tt.want || granted != (tt.want != "") {
+			t.Errorf("%s: the user has %q (a certificate: %t), want %q", name, got, granted, tt.want)
+		}
+	}
+}
+
+func TestARefusedEditKeepsWhatIsStillPermitted(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/a/", "/web/b/"))
+	o.settled()
+	o.users[0] = user("web.a", "/wbe/")
+	if len(o.grants(o.settled())) != 1 || o.has("web.a") != "/web/a/ /web/b/" {
+		t.Errorf("after a typing error the user has %q, or its certificate is not renewed", o.has("web.a"))
+	}
+	o.cluster.Spec.Access.Users[0].Prefixes[0] = "/web/b/"
+	if o.settled(); o.has("web.a") != "/web/b/" {
+		t.Errorf("after the owner permits less the user has %q", o.has("web.a"))
+	}
+}
+
+func TestUsersOfOthersAreNeverChanged(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/"))
+	o.store.Enabled, o.store.Users = true, map[string][]string{"root": {"root"}, "client": {"reader"}, "web.a": {"root"}}
+	d := decide(*o)
+	if len(d.changes) > 0 {
+		t.Errorf("the changes are %v", d.changes)
+	}
+	for _, g := range o.grants(d) {
+		if !g.Taken {
+			t.Error("the EtcdUser gets a certificate for somebody else's user")
+		}
+	}
+}
+
+func TestAuthenticationStaysOffWhileSomebodyWouldLoseAccess(t *testing.T) {
+	t.Parallel()
+	gateway := func(generation int64, confirmed bool) func(*observation) {
+		return func(o *observation) {
+			o.cluster.Generation, o.cluster.Spec.Access.GatewayClientsHavePasswords = generation, &confirmed
+			o.cluster.Spec.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "enable-grpc-gateway", Value: "true"}}}
+		}
+	}
+	for name, tt := range map[string]struct {
+		change func(*observation)
+		want   string
+	}{
+		"clients of the gateway":         {gateway(2, false), "gatewayClientsHavePasswords: true"},
+		"who have passwords":             {gateway(2, true), ""},
+		"a new cluster with the gateway": {gateway(1, false), ""},
+		"a client without rights":        {func(o *observation) { o.store.Users["client"] = nil }, "user delete client"},
+		"a namesake of an EtcdUser":      {func(o *observation) { o.store.Users["admin.a"] = nil }, "user delete admin.a"},
+	} {
+		o := world(user("admin.a"))
+		tt.change(o)
+		if d := o.settled(); o.store.Enabled != (tt.want == "") || !strings.Contains(d.obstacle.Do, tt.want) {
+			t.Errorf("%s: enabled is %t, and the status says %v; want %q", name, o.store.Enabled, d.obstacle, tt.want)
+		}
+	}
+}
+
+func TestAuthenticationEndsOnlyWhenNoCertificateOfATenantIsAccepted(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/"))
+	o.settled()
+	for _, step := range []struct {
+		do   func()
+		want string
+	}{
+		{func() { o.cluster.Spec.Access.Authentication = nil }, "would get all rights: web.a"},
+		{func() { o.users, o.store.Users["ann"] = nil, nil }, "would get all rights: ann"},
+		{func() { delete(o.store.Users, "ann") }, "caRotation"},
+		{func() { o.store.Enabled = false }, "caRotation"}, // by hand
+		{func() { // the Secret is lost
+			o.record.Managed, o.record.TenantCAs = false, nil
+			o.cluster.Status.Authentication = new(v1alpha1.AuthenticationEnabled)
+		}, "caRotation"},
+		{func() { o.authority.Next = new(ca("second")) }, "until the rotation"},
+		{func() { o.authority.Signer, o.authority.Next = ca("second"), nil }, "until the rotation"},
+		{func() { o.trusted, o.trustUnknown = []string{"second"}, true }, "until the rotation"},
+	} {
+		step.do()
+		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.obstacle.What+d.obstacle.Do, step.want) {
+			t.Fatalf("enabled is %t, and the status says %v; want %q", o.store.Enabled, d.obstacle, step.want)
+		}
+	}
+	o.trustUnknown = false
+	if o.settled(); o.store.Enabled || o.record.Managed || len(o.store.Users)+len(o.store.Roles) > 0 {
+		t.Errorf("in the end etcd has %+v, want nothing", o.store)
+	}
+}
+
+func TestAnAuthenticationByHandIsLeftAlone(t *testing.T) {
+	t.Parallel()
+	o := world(user("admin.a"))
+	o.cluster.Spec.Access.Authentication, o.store.Enabled = new(v1alpha1.AuthenticationDisabled), true
+	if d := decide(*o); len(d.changes) > 0 || d.record != nil {
+		t.Errorf("the decision is %+v", d)
+	}
+}
+
+func TestTheClientSecretLosesItsRightsOnRequest(t *testing.T) {
+	t.Parallel()
+	o := world()
+	o.settled()
+	o.cluster.Spec.Access.ClientSecret = new(v1alpha1.ClientSecretNoRights)
+	if d := decide(*o); !slices.Contains(d.changes, rights.Change{Kind: rights.DeleteUser, User: "client"}) {
+		t.Errorf("the changes are %v", d.changes)
+	}
+}
+
+func TestSwitchingOffGivesARemovedUserNothingBack(t *testing.T) {
+	t.Parallel()
+	o := world(user("admin.a"))
+	o.settled()
+	o.cluster.Spec.Access = nil
+	if d := o.settled(); !o.store.Enabled || !strings.Contains(d.obstacle.Do, "caRotation") {
+		t.Errorf("enabled is %t, and the status says %v", o.store.Enabled, d.obstacle)
+	}
+}

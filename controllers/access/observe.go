@@ -1,0 +1,164 @@
+package access
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/observe"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/state"
+)
+
+// observation is what is known of a cluster's users.
+type observation struct {
+	cluster *v1alpha1.EtcdCluster
+	// users are the EtcdUsers that name the cluster, permitted or not.
+	users []v1alpha1.EtcdUser
+	// secret is NAME-root-user, or nil. record is its content, with new random values for what it lacks.
+	secret *corev1.Secret
+	record resources.RootUser
+
+	// The rest is only read for a managed cluster.
+
+	authority state.Authority
+	// trusted are the client CAs that the members' Pods trust. trustUnknown reports whether a Pod may trust others.
+	trusted      []string
+	trustUnknown bool
+	pods         []state.Pod
+	store        *rights.Store
+}
+
+// managed reports whether the operator looks after etcd's users. Otherwise it never asks etcd about them.
+func (o observation) managed() bool {
+	return rights.WantsAuthentication(o.cluster) || rights.HasAuthentication(o.cluster) || o.record.Managed
+}
+
+// held says why nobody can change etcd's users now; empty when the operator can.
+func (o observation) held() string {
+	c := o.cluster
+	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)
+	switch {
+	case ptr.Deref(c.Spec.Paused, false):
+		return "it is paused"
+	case available == nil:
+		return "it has not started yet"
+	case available.Status != metav1.ConditionTrue:
+		return "it does not serve (" + available.Reason + ")"
+	case !o.authority.Recorded:
+		return "the Secret of its client CA is missing or damaged"
+	default:
+		return ""
+	}
+}
+
+// observe reads Kubernetes through reader. EtcdUsers always come from the cache.
+func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key client.ObjectKey) (observation, error) {
+	o := observation{cluster: &v1alpha1.EtcdCluster{}}
+	err := reader.Get(ctx, key, o.cluster)
+	if err != nil {
+		return o, fmt.Errorf("read the EtcdCluster: %w", err)
+	}
+	if o.users, err = UsersOf(ctx, r.Client, key); err != nil {
+		return o, err
+	}
+	if o.secret, err = ClusterSecret(ctx, reader, o.cluster, resources.RootUserName(key.Name)); err != nil {
+		return o, err
+	}
+	if o.secret != nil {
+		o.record = resources.ReadRootUser(o.secret)
+	}
+	o.record.Password, o.record.Seed = cmp.Or(o.record.Password, rand.Text()), cmp.Or(o.record.Seed, rand.Text())
+	if !o.managed() {
+		return o, nil
+	}
+	ca, err := ClusterSecret(ctx, reader, o.cluster, resources.AuthorityName(key.Name, state.ClientSide))
+	if err != nil {
+		return o, err
+	}
+	if ca != nil {
+		o.authority, _ = resources.ParseAuthority(ca) // the cluster's status says what is damaged
+	}
+	return o, o.readPods(ctx, reader)
+}
+
+// UsersOf are the EtcdUsers that name the cluster and are not being deleted. They are the cache's own: never change them.
+func UsersOf(ctx context.Context, cached client.Reader, cluster client.ObjectKey) ([]v1alpha1.EtcdUser, error) {
+	var list v1alpha1.EtcdUserList
+	of := client.MatchingFields{ByCluster: cluster.String()}
+	if err := cached.List(ctx, &list, of, client.UnsafeDisableDeepCopy); err != nil {
+		return nil, fmt.Errorf("list the EtcdUsers: %w", err)
+	}
+	return slices.DeleteFunc(list.Items, func(u v1alpha1.EtcdUser) bool { return !u.DeletionTimestamp.IsZero() }), nil
+}
+
+// ClusterSecret is a Secret of the cluster; nil if it does not exist, or belongs to something else.
+func ClusterSecret(
+	ctx context.Context, reader client.Reader, c *v1alpha1.EtcdCluster, name string,
+) (*corev1.Secret, error) {
+	s := &corev1.Secret{}
+	if err := reader.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: name}, s); client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("read Secret %s/%s: %w", c.Namespace, name, err)
+	}
+	owner := metav1.GetControllerOf(s)
+	if s.Labels[resources.LabelCluster] != c.Name || owner != nil && owner.UID != c.UID {
+		return nil, nil //nolint:nilnil // no Secret is an answer
+	}
+	return s, nil
+}
+
+// readPods finds the members that can be asked, and what all of them trust.
+func (o *observation) readPods(ctx context.Context, reader client.Reader) error {
+	c := o.cluster
+	var list corev1.PodList
+	members := client.MatchingLabels(resources.Selector(c.Name))
+	if err := reader.List(ctx, &list, client.InNamespace(c.Namespace), members); err != nil {
+		return fmt.Errorf("list the Pods: %w", err)
+	}
+	for i := range list.Items {
+		pod := &list.Items[i]
+		if p, err := resources.ParsePod(c.Name, pod); err == nil && p.Voter && p.IP != "" && !p.Terminating {
+			o.pods = append(o.pods, p)
+		}
+		var cm corev1.ConfigMap
+		missing := reader.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: resources.MountedTrust(pod)}, &cm)
+		trust, damaged := resources.ParseTrust(c.Name, &cm)
+		o.trusted, o.trustUnknown = append(o.trusted, trust.Client...), o.trustUnknown || missing != nil || damaged != nil
+	}
+	leader := slices.IndexFunc(o.pods, func(p state.Pod) bool { return p.Name == ptr.Deref(c.Status.Leader, "") })
+	if leader > 0 {
+		o.pods[0], o.pods[leader] = o.pods[leader], o.pods[0]
+	}
+	return nil
+}
+
+// readEtcd reads the users from the first member that answers, and returns the connection to it.
+func (r *Reconciler) readEtcd(ctx context.Context, o *observation) (Etcd, error) {
+	key := client.ObjectKeyFromObject(o.cluster).String()
+	failure := errors.New("no voting member runs")
+	for _, pod := range o.pods {
+		member, err := r.Dial(observe.Target(o.cluster, pod))
+		if err != nil {
+			return nil, err
+		}
+		o.store, err = member.Read(ctx, r.stores.Of(key))
+		if err == nil && resources.FormatID(o.store.ClusterID) == ptr.Deref(o.cluster.Status.ClusterID, "") {
+			r.stores.Keep(key, o.store)
+			return member, nil
+		}
+		member.Close()
+		failure = cmp.Or(err, errors.New("the member belongs to another cluster"))
+	}
+	return nil, failure
+}

@@ -1,0 +1,110 @@
+package access
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/state"
+)
+
+// againstOn says who would lose access if authentication were switched on, or keeps more than the spec asks.
+func (o observation) againstOn() Obstacle {
+	c := o.cluster
+	if o.store.Foreign(rights.Client) && !rights.ClientHasAllRights(c) {
+		return Obstacle{"the user client keeps its rights, because the operator has not made it",
+			"Run etcdctl user delete client"}
+	}
+	if o.store.Enabled {
+		return Obstacle{}
+	}
+	for _, name := range o.withAllRights() {
+		if o.store.Foreign(name) && !o.store.User(name).All {
+			return Obstacle{"authentication stays off: somebody else has made the user " + name + ", without all rights",
+				fmt.Sprintf("Run etcdctl user delete %s, and the operator makes it again", name)}
+		}
+	}
+	// A cluster that was created with authentication has had no clients without it.
+	if resources.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
+		return Obstacle{"authentication stays off: the JSON gateway would refuse every certificate with a common name",
+			"Give its clients an EtcdUser with a password and withCommonName: false, then set " +
+				"spec.access.gatewayClientsHavePasswords: true"}
+	}
+	return Obstacle{}
+}
+
+// withAllRights are the users that have all rights without authentication, and should keep them.
+func (o observation) withAllRights() []string {
+	names := []string{rights.Root, rights.Client}
+	for i := range o.users {
+		if u := &o.users[i]; rights.Asked(u).All && rights.Refuse(o.cluster, u) == nil {
+			names = append(names, rights.Name(u))
+		}
+	}
+	return names
+}
+
+// againstOff says who would get all rights if authentication were switched off.
+// Invariant: authentication stays on while a member accepts a certificate of a user without all rights.
+func (o observation) againstOff(users []rights.User, record resources.RootUser) Obstacle {
+	const stays = "authentication stays on"
+	switch tenants := o.tenants(users); {
+	case o.store.Enabled && len(tenants) > 0:
+		return Obstacle{stays + ", or these users would get all rights: " + few(tenants),
+			"Delete them, or set spec.access.authentication: Enabled"}
+	case !o.acceptsTenants(record):
+		return Obstacle{}
+	case !overlap(record.TenantCAs, ptr.Deref(o.authority.Next, o.authority.Signer).Certificates):
+		return Obstacle{What: stays + " until the rotation of the client CA is over"}
+	}
+	do := "Rotate the CAs: set spec.tls.caRotation to a new text"
+	if resources.HasSource(o.cluster) {
+		do = "Give the issuer of the clients a new CA"
+	}
+	return Obstacle{stays + ", or the certificates of former users would open all keys", do}
+}
+
+// tenants are the users without all rights: the operator's, and those of others.
+func (o observation) tenants(users []rights.User) []string {
+	var names []string
+	for _, u := range users {
+		if !u.All {
+			names = append(names, u.Name)
+		}
+	}
+	for name := range o.store.Users {
+		if o.store.Foreign(name) && !o.store.User(name).All {
+			names = append(names, name)
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// signers are the client CAs that have signed certificates. The next CA of a rotation has not.
+func (o observation) signers() []string {
+	return slices.Concat(ptr.Deref(o.authority.Previous, state.CA{}).Certificates, o.authority.Signer.Certificates)
+}
+
+// acceptsTenants reports whether a member trusts a CA of tenants, or would after a restart.
+func (o observation) acceptsTenants(record resources.RootUser) bool {
+	next := ptr.Deref(o.authority.Next, state.CA{}).Certificates
+	return overlap(record.TenantCAs, slices.Concat(o.signers(), next, o.trusted)) ||
+		len(record.TenantCAs) > 0 && o.trustUnknown
+}
+
+func overlap(a, b []string) bool {
+	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })
+}
+
+func few(names []string) string {
+	const most = 2
+	if len(names) <= most {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}

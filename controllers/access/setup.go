@@ -1,0 +1,91 @@
+package access
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/builder"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
+	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
+	"sigs.k8s.io/controller-runtime/pkg/reconcile"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/state"
+)
+
+// ByCluster is the index by which the cache finds the EtcdUsers of a cluster. ClusterKeys has its values.
+const ByCluster = "cluster"
+
+// workers is enough for a few clusters that do not answer.
+const workers = 8
+
+// SetupWithManager wires the reconciler to the manager. Cluster is the type with which EtcdClusters are watched.
+func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
+	err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.EtcdUser{}, ByCluster, ClusterKeys)
+	if err != nil {
+		return fmt.Errorf("index EtcdUsers by cluster: %w", err)
+	}
+	changed := predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
+		return outline(e.ObjectOld) != outline(e.ObjectNew)
+	}}
+	err = ctrl.NewControllerManagedBy(mgr).Named("access").
+		For(cluster, builder.WithPredicates(changed)).
+		Watches(&v1alpha1.EtcdUser{}, handler.EnqueueRequestsFromMapFunc(clusterOfUser), builder.WithPredicates(changed)).
+		Watches(&corev1.Secret{}, handler.EnqueueRequestsFromMapFunc(clusterOfSecret)).
+		WithOptions(controller.Options{MaxConcurrentReconciles: workers}).
+		Complete(r)
+	if err != nil {
+		return fmt.Errorf("set up the controller of etcd's users: %w", err)
+	}
+	return nil
+}
+
+// outline is what a decision depends on: the spec, and of a cluster its ID and the reasons of its conditions.
+func outline(obj client.Object) string {
+	text := fmt.Sprintln(obj.GetUID(), obj.GetGeneration())
+	stored, is := obj.(*unstructured.Unstructured)
+	if !is {
+		return text
+	}
+	status, _ := stored.Object["status"].(map[string]any)
+	conditions, _ := status["conditions"].([]any)
+	for _, item := range conditions {
+		condition, _ := item.(map[string]any)
+		text += fmt.Sprintln(condition["reason"])
+	}
+	return text + fmt.Sprint(status["clusterID"])
+}
+
+// ClusterKeys are the values of the index ByCluster.
+func ClusterKeys(obj client.Object) []string {
+	u, is := obj.(*v1alpha1.EtcdUser)
+	if !is {
+		return nil
+	}
+	return []string{resources.ClusterOfUser(u).String()}
+}
+
+func clusterOfUser(_ context.Context, obj client.Object) []reconcile.Request {
+	u, is := obj.(*v1alpha1.EtcdUser)
+	if !is {
+		return nil
+	}
+	return []reconcile.Request{{NamespacedName: resources.ClusterOfUser(u)}}
+}
+
+func clusterOfSecret(_ context.Context, secret client.Object) []reconcile.Request {
+	name := secret.GetLabels()[resources.LabelCluster]
+	switch secret.GetName() {
+	case resources.AuthorityName(name, state.ClientSide), resources.RootUserName(name):
+		return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: secret.GetNamespace(), Name: name}}}
+	default:
+		return nil
+	}
+}

@@ -1,0 +1,92 @@
+package etcduser
+
+import (
+	"context"
+	"encoding/base64"
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
+)
+
+const (
+	// signingTime is how long cert-manager may take before the status says so.
+	signingTime = 10 * time.Second
+	// signingLimit is when a request is given up for a new one. cert-manager never tries a failed one again.
+	signingLimit = 10 * time.Minute
+)
+
+// order is a CertificateRequest that waits for cert-manager. Its key is only in memory: after a restart of the operator
+// the user orders again.
+type order struct {
+	request *unstructured.Unstructured
+	want    pki.Request
+	key     []byte
+	since   time.Time
+}
+
+// +kubebuilder:rbac:groups=cert-manager.io,resources=certificaterequests,verbs=get;create;delete
+
+// fromCertManager has the cluster's issuer sign a certificate. It returns errNotYet until that is done.
+func (r *Reconciler) fromCertManager(ctx context.Context, u *v1alpha1.EtcdUser, seen observation) (pki.Pair, error) {
+	user, want := client.ObjectKeyFromObject(u).String(), request(u, seen.cluster)
+	o := r.orders.Of(user)
+	if o == nil {
+		return pki.Pair{}, r.placeOrder(ctx, u, seen)
+	}
+	err := r.Live.Get(ctx, client.ObjectKeyFromObject(o.request), o.request)
+	encoded, _, _ := unstructured.NestedString(o.request.Object, "status", "certificate")
+	switch waited := seen.now.Sub(o.since); {
+	case apierrors.IsNotFound(err), waited > signingLimit, !reflect.DeepEqual(o.want, want):
+		return pki.Pair{}, errors.Join(r.closeOrder(ctx, user), errNotYet)
+	case err != nil:
+		return pki.Pair{}, fmt.Errorf("read the CertificateRequest: %w", err)
+	case encoded == "" && waited < signingTime:
+		return pki.Pair{}, errNotYet
+	case encoded == "":
+		return pki.Pair{}, fmt.Errorf("cert-manager has not signed it. See why: kubectl -n %s describe certificaterequest %s",
+			o.request.GetNamespace(), o.request.GetName())
+	}
+	certificate, err := base64.StdEncoding.DecodeString(encoded)
+	return pki.Pair{Cert: certificate, Key: o.key}, errors.Join(err, r.closeOrder(ctx, user))
+}
+
+func (r *Reconciler) placeOrder(ctx context.Context, u *v1alpha1.EtcdUser, seen observation) error {
+	want := request(u, seen.cluster)
+	signing, key, err := pki.SigningRequest(want)
+	if err != nil {
+		return err
+	}
+	asked := resources.UserCertificateRequest(seen.cluster, rights.Name(u), want, signing)
+	err = r.Client.Create(ctx, asked)
+	if apierrors.IsAlreadyExists(err) && r.Live.Get(ctx, client.ObjectKeyFromObject(asked), asked) == nil &&
+		metav1.IsControlledBy(asked, seen.cluster) { // its key went with a former operator
+		return errors.Join(r.Client.Delete(ctx, asked), errNotYet)
+	}
+	if err != nil {
+		return fmt.Errorf("create a CertificateRequest: %w", err)
+	}
+	r.orders.Keep(client.ObjectKeyFromObject(u).String(), &order{request: asked, want: want, key: key, since: seen.now})
+	return errNotYet
+}
+
+// closeOrder deletes the user's CertificateRequest, if there is one.
+func (r *Reconciler) closeOrder(ctx context.Context, user string) error {
+	if o := r.orders.Of(user); o != nil {
+		if err := r.Client.Delete(ctx, o.request); client.IgnoreNotFound(err) != nil {
+			return fmt.Errorf("delete the CertificateRequest: %w", err)
+		}
+		r.orders.Forget(user)
+	}
+	return nil
+}

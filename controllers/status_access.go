@@ -1,0 +1,50 @@
+package controllers
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
+	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/reasons"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/state"
+)
+
+// withAccess adds what authentication waits for to a decision that was carried out. So it holds up no step. A cluster
+// that has nothing else to do is not Ready before authentication is as the spec asks.
+func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decision {
+	wait := plan.Blocked{Reason: v1alpha1.ReasonAuthChanging, Message: s.Obstacle.What}
+	d.Troubles = slices.Clone(d.Troubles)
+	if s.Failure != "" {
+		d.Troubles = append(d.Troubles, reasons.Trouble{Cause: reasons.UsersNotWritten, About: s.Failure})
+	}
+	switch wanted := rights.WantsAuthentication(c.Object); {
+	case s.Obstacle.Do != "":
+		wait.Reason, wait.Message = v1alpha1.ReasonAuthChangeRefused, s.Obstacle.What+". "+s.Obstacle.Do
+		wait.Trouble = &reasons.Trouble{Cause: reasons.AuthChangeRefused, About: s.Obstacle.What, Do: s.Obstacle.Do}
+		d.Troubles = append(d.Troubles, *wait.Trouble)
+	case s.Obstacle.What != "":
+	case s.Enabled && s.ClusterID != resources.FormatID(c.Etcd.ClusterID):
+		wait.Message = "the users are being written into the new cluster"
+	case wanted == s.Enabled:
+		return d
+	case wanted:
+		wait.Message = "authentication is being switched on"
+	default:
+		wait.Message = "authentication is being switched off"
+	}
+	if d.Step == nil && len(d.Blocked) == 0 && c.Etcd.Serving {
+		d.Blocked = []plan.Blocked{wait}
+	}
+	return d
+}
+
+// authentication is the field of the status.
+func authentication(s access.Standing) *v1alpha1.Authentication {
+	if !s.Enabled {
+		return nil
+	}
+	return new(v1alpha1.AuthenticationEnabled)
+}

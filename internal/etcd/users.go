@@ -1,0 +1,157 @@
+package etcd
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/tls"
+	"fmt"
+	"strings"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/authpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/rights"
+)
+
+// userTimeout bounds one call about users. Each goes through raft, and some hash a password first.
+const userTimeout = 5 * time.Second
+
+//nolint:gochecknoglobals // a table, never changed
+var permissionTypes = map[v1alpha1.KeyAccess]authpb.Permission_Type{
+	v1alpha1.AccessRead: authpb.Permission_READ, v1alpha1.AccessWrite: authpb.Permission_WRITE,
+	v1alpha1.AccessReadWrite: authpb.Permission_READWRITE,
+}
+
+// Users reads and changes etcd's users and roles through one member. It can touch neither keys nor the membership.
+type Users struct{ client *clientv3.Client }
+
+// DialUsers makes a connection of its own. It does not touch the network yet.
+func DialUsers(t Target, credentials *tls.Config) (*Users, error) {
+	client, err := newEtcdClient(t, credentials, overTCP())
+	if err != nil {
+		return nil, fmt.Errorf("etcd client of %s: %w", t.Address, err)
+	}
+	return &Users{client}, nil
+}
+
+// Close ends the connection.
+func (u *Users) Close() { _ = u.client.Close() } // every call has had its answer
+
+func inTime[T any](ctx context.Context, call func(context.Context) (T, error)) (T, error) {
+	ctx, cancel := context.WithTimeout(ctx, userTimeout)
+	defer cancel()
+	return call(ctx)
+}
+
+// Read returns all users and roles. That takes one request while they are the known ones; known may be nil.
+func (u *Users) Read(ctx context.Context, known *rights.Store) (*rights.Store, error) {
+	status, err := inTime(ctx, u.client.AuthStatus)
+	if err != nil {
+		return nil, fmt.Errorf("ask whether authentication is on: %w", err)
+	}
+	s := &rights.Store{
+		ClusterID: status.Header.GetClusterId(), Revision: status.AuthRevision, Enabled: status.Enabled,
+		Users: map[string][]string{}, Roles: map[string][]rights.Range{},
+	}
+	if known != nil && known.ClusterID == s.ClusterID && known.Revision == s.Revision && known.Enabled == s.Enabled {
+		return known, nil
+	}
+	if err := u.readUsers(ctx, s); err != nil {
+		return nil, err
+	}
+	if err := u.readRoles(ctx, s); err != nil {
+		return nil, err
+	}
+	return s, nil
+}
+
+func (u *Users) readUsers(ctx context.Context, s *rights.Store) error {
+	list, err := inTime(ctx, u.client.UserList)
+	if err != nil {
+		return fmt.Errorf("list the users: %w", err)
+	}
+	for _, name := range list.Users {
+		user, err := inTime(ctx, func(ctx context.Context) (*clientv3.AuthUserGetResponse, error) {
+			return u.client.UserGet(ctx, name)
+		})
+		if err != nil {
+			return fmt.Errorf("read the user %s: %w", name, err)
+		}
+		s.Users[name] = user.Roles
+	}
+	return nil
+}
+
+func (u *Users) readRoles(ctx context.Context, s *rights.Store) error {
+	list, err := inTime(ctx, u.client.RoleList)
+	if err != nil {
+		return fmt.Errorf("list the roles: %w", err)
+	}
+	for _, name := range list.Roles {
+		s.Roles[name] = nil
+		if !strings.HasPrefix(name, rights.RolePrefix) {
+			continue
+		}
+		role, err := inTime(ctx, func(ctx context.Context) (*clientv3.AuthRoleGetResponse, error) {
+			return u.client.RoleGet(ctx, name)
+		})
+		if err != nil {
+			return fmt.Errorf("read the role %s: %w", name, err)
+		}
+		for _, p := range role.Perm {
+			s.Roles[name] = append(s.Roles[name], rangeOf(p))
+		}
+	}
+	return nil
+}
+
+func rangeOf(p *authpb.Permission) rights.Range {
+	r := rights.Range{Key: string(p.Key), End: string(p.RangeEnd)}
+	for access, kind := range permissionTypes {
+		if kind == p.PermType {
+			r.Access = access
+		}
+	}
+	return r
+}
+
+// Do makes one change.
+func (u *Users) Do(ctx context.Context, c rights.Change) error {
+	if _, err := inTime(ctx, func(ctx context.Context) (any, error) { return u.call(ctx, c) }); err != nil {
+		return fmt.Errorf("%s: %w", c, err)
+	}
+	return nil
+}
+
+func (u *Users) call(ctx context.Context, c rights.Change) (any, error) {
+	switch c.Kind {
+	case rights.AddRole:
+		return u.client.RoleAdd(ctx, c.Role)
+	case rights.DeleteRole:
+		return u.client.RoleDelete(ctx, c.Role)
+	case rights.GrantRange:
+		kind := clientv3.PermissionType(permissionTypes[c.Range.Access])
+		return u.client.RoleGrantPermission(ctx, c.Role, c.Range.Key, c.Range.End, kind)
+	case rights.RevokeRange:
+		return u.client.RoleRevokePermission(ctx, c.Role, c.Range.Key, c.Range.End)
+	case rights.AddUser:
+		return u.client.UserAdd(ctx, c.User, cmp.Or(c.Password, rand.Text()))
+	case rights.DeleteUser:
+		return u.client.UserDelete(ctx, c.User)
+	case rights.SetPassword:
+		return u.client.UserChangePassword(ctx, c.User, cmp.Or(c.Password, rand.Text()))
+	case rights.GrantRole:
+		return u.client.UserGrantRole(ctx, c.User, c.Role)
+	case rights.RevokeRole:
+		return u.client.UserRevokeRole(ctx, c.User, c.Role)
+	case rights.Enable:
+		return u.client.AuthEnable(ctx)
+	case rights.Disable:
+		return u.client.AuthDisable(ctx)
+	default:
+		return nil, fmt.Errorf("there is no call for %q", c.Kind)
+	}
+}

@@ -1,0 +1,57 @@
+//go:build integration
+
+package etcd_test
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/internal/rights"
+)
+
+// The operator does not read its own changes back, so rights.Store has to change exactly as etcd does.
+func TestTheStoreOfUsersChangesLikeEtcd(t *testing.T) {
+	read := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessRead}
+	write := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessWrite}
+	other := rights.Range{Key: "/b/", End: "/b0", Access: v1alpha1.AccessReadWrite}
+	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+		t.Run("etcd "+minor, func(t *testing.T) {
+			server := etcdtest.Start(t, minor, t.TempDir(), "--bcrypt-cost=4")
+			users, err := etcd.DialUsers(etcd.Target{Address: strings.TrimPrefix(server.URL(), "http://")}, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer users.Close()
+			store, err := users.Read(t.Context(), nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			for _, wanted := range [][]rights.User{
+				{{Name: "a", Ranges: []rights.Range{read}}, {Name: "b", All: true, Password: "one"}},
+				{{Name: "a", Ranges: []rights.Range{write, other}, Password: "one"}, {Name: "b", Password: "two"}},
+				{{Name: "a", All: true}},
+				nil,
+			} {
+				for _, change := range store.Changes(wanted) {
+					if err := users.Do(t.Context(), change); err != nil {
+						t.Fatal(err)
+					}
+					store.Apply(change)
+					has, err := users.Read(t.Context(), nil)
+					if diff := cmp.Diff(has, store, cmpopts.EquateEmpty()); diff != "" {
+						t.Fatalf("after %s (%v; -etcd +ours):\n%s", change, err, diff)
+					}
+				}
+				if again, _ := users.Read(t.Context(), store); again != store || len(store.Changes(wanted)) > 0 {
+					t.Errorf("at rest the users are read again, or changed: %v", store.Changes(wanted))
+				}
+			}
+		})
+	}
+}

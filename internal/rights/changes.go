@@ -1,0 +1,147 @@
+package rights
+
+import (
+	"crypto/sha256"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// Kind is a call of etcd's API for users.
+type Kind string
+
+// Kinds of changes.
+const (
+	AddRole     Kind = "add role"
+	DeleteRole  Kind = "delete role"
+	GrantRange  Kind = "grant keys"
+	RevokeRange Kind = "revoke keys"
+	AddUser     Kind = "add user"
+	DeleteUser  Kind = "delete user"
+	SetPassword Kind = "set password"
+	GrantRole   Kind = "grant role"
+	RevokeRole  Kind = "revoke role"
+	Enable      Kind = "switch authentication on"
+	Disable     Kind = "switch authentication off"
+)
+
+// Change is one call to etcd.
+type Change struct {
+	Kind       Kind
+	User, Role string
+	Range      Range
+	// Password of AddUser and SetPassword. Empty means a password that nobody knows: a user that etcd has made without a
+	// password can never get one.
+	Password string
+}
+
+// String never shows the password.
+func (c Change) String() string {
+	return strings.Join(strings.Fields(fmt.Sprintln(c.Kind, c.User, c.Role, c.Range.Key)), " ")
+}
+
+// Changes make the operator's users exactly the wanted ones. They may be interrupted anywhere.
+// Invariant: a user that somebody else has made is never changed.
+func (s *Store) Changes(wanted []User) []Change {
+	var list []Change
+	passwords := s.passwordRoles()
+	for _, name := range s.Unwanted(wanted) {
+		if _, exists := s.Users[name]; exists {
+			list = append(list, Change{Kind: DeleteUser, User: name})
+		}
+		for _, role := range append(passwords[name], RolePrefix+name) {
+			list = append(list, Change{Kind: DeleteRole, Role: role})
+		}
+	}
+	for _, u := range wanted {
+		if !s.Foreign(u.Name) {
+			list = append(list, slices.Concat(s.rangeChanges(u), s.userChanges(u, passwords[u.Name]), s.roleChanges(u))...)
+			list = append(list, s.revokedRanges(u)...) // last, so that keys which stay open are open all the time
+		}
+	}
+	return list
+}
+
+// Unwanted are the operator's users that nobody declares any more.
+func (s *Store) Unwanted(wanted []User) []string {
+	stays := map[string]bool{}
+	for _, u := range wanted {
+		stays[u.Name] = true
+	}
+	var names []string
+	for _, role := range slices.Sorted(maps.Keys(s.Roles)) {
+		if name, own := strings.CutPrefix(role, RolePrefix); own && !stays[name] {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// rangeChanges make the user's own role, and give it the wanted keys.
+func (s *Store) rangeChanges(u User) []Change {
+	var list []Change
+	role := RolePrefix + u.Name
+	if !s.Owns(u.Name) {
+		list = append(list, Change{Kind: AddRole, Role: role})
+	}
+	for _, r := range u.Ranges {
+		if !slices.Contains(s.Roles[role], r) {
+			list = append(list, Change{Kind: GrantRange, Role: role, Range: r})
+		}
+	}
+	return list
+}
+
+func (s *Store) revokedRanges(u User) []Change {
+	var list []Change
+	for _, r := range s.Roles[RolePrefix+u.Name] {
+		if !slices.ContainsFunc(u.Ranges, r.sameKeys) {
+			list = append(list, Change{Kind: RevokeRange, Role: RolePrefix + u.Name, Range: r})
+		}
+	}
+	return list
+}
+
+// userChanges make the user with its password. Recorded are the roles that say which password it has.
+func (s *Store) userChanges(u User, recorded []string) []Change {
+	var wanted []string
+	if u.Password != "" {
+		wanted = []string{fmt.Sprintf("%s%s:%.4x", PasswordPrefix, u.Name, sha256.Sum256([]byte(u.Password)))}
+	}
+	kind := AddUser
+	if _, exists := s.Users[u.Name]; exists {
+		if slices.Equal(recorded, wanted) {
+			return nil
+		}
+		kind = SetPassword
+	}
+	list := []Change{{Kind: kind, User: u.Name, Password: u.Password}}
+	for _, role := range without(wanted, recorded) {
+		list = append(list, Change{Kind: AddRole, Role: role})
+	}
+	for _, role := range without(recorded, wanted) {
+		list = append(list, Change{Kind: DeleteRole, Role: role})
+	}
+	return list
+}
+
+// roleChanges give the user its roles, and take all others.
+func (s *Store) roleChanges(u User) []Change {
+	wanted := []string{RolePrefix + u.Name}
+	if u.All {
+		wanted = append(wanted, Root)
+	}
+	var list []Change
+	for _, role := range without(wanted, s.Users[u.Name]) {
+		list = append(list, Change{Kind: GrantRole, User: u.Name, Role: role})
+	}
+	for _, role := range without(s.Users[u.Name], wanted) {
+		list = append(list, Change{Kind: RevokeRole, User: u.Name, Role: role})
+	}
+	return list
+}
+
+func without(list, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(list), func(s string) bool { return slices.Contains(others, s) })
+}

@@ -1,0 +1,137 @@
+// Package rights says what spec.access permits, and which changes bring etcd's users and roles there. It is pure.
+package rights
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// maxName is the longest common name that a certificate can have (RFC 5280, ub-common-name).
+const maxName = 64
+
+// Name is the user's name in etcd. Namespaces have no dot, so it is unique, and never the name of one of the operator's
+// own certificates.
+func Name(u *v1alpha1.EtcdUser) string { return u.Namespace + "." + u.Name }
+
+func accessOf(c *v1alpha1.EtcdCluster) v1alpha1.AccessSpec {
+	if c == nil {
+		return v1alpha1.AccessSpec{}
+	}
+	return ptr.Deref(c.Spec.Access, v1alpha1.AccessSpec{})
+}
+
+// WantsAuthentication reports whether the spec asks for authentication.
+func WantsAuthentication(c *v1alpha1.EtcdCluster) bool {
+	return ptr.Deref(accessOf(c).Authentication, "") == v1alpha1.AuthenticationEnabled
+}
+
+// HasAuthentication reports whether the status says that the operator keeps authentication on.
+func HasAuthentication(c *v1alpha1.EtcdCluster) bool {
+	return ptr.Deref(c.Status.Authentication, "") == v1alpha1.AuthenticationEnabled
+}
+
+// ClientHasAllRights reports whether the Secret NAME-client-tls keeps its rights with authentication.
+func ClientHasAllRights(c *v1alpha1.EtcdCluster) bool {
+	return ptr.Deref(accessOf(c).ClientSecret, "") != v1alpha1.ClientSecretNoRights
+}
+
+// Allowance is the most that the EtcdUsers of a namespace may have.
+type Allowance struct {
+	all      bool
+	prefixes []v1alpha1.KeyPrefix
+}
+
+// AllowanceOf sums up the entries of spec.access.users that name the namespace. A nil cluster permits nothing.
+func AllowanceOf(c *v1alpha1.EtcdCluster, namespace string) Allowance {
+	var a Allowance
+	for _, entry := range accessOf(c).Users {
+		if slices.Contains(entry.Namespaces, namespace) {
+			a.all = a.all || ptr.Deref(entry.AllRights, false)
+			a.prefixes = append(a.prefixes, entry.Prefixes...)
+		}
+	}
+	return a
+}
+
+// Empty reports whether the namespace may have nothing.
+func (a Allowance) Empty() bool { return !a.all && len(a.prefixes) == 0 }
+
+func (a Allowance) covers(r Range) bool {
+	return r.End != "" && r.End == prefixEnd(r.Key) && (a.all || slices.ContainsFunc(a.prefixes,
+		func(p v1alpha1.KeyPrefix) bool { return strings.HasPrefix(r.Key, string(p)) }))
+}
+
+// Limit takes from a user what the allowance does not cover.
+func (a Allowance) Limit(u User) User {
+	u.All = u.All && a.all
+	u.Ranges = slices.DeleteFunc(slices.Clone(u.Ranges), func(r Range) bool { return !a.covers(r) })
+	return u
+}
+
+// prefixEnd is the first key after all keys with the prefix; empty if the prefix does not end with a slash.
+func prefixEnd(prefix string) string {
+	if before, found := strings.CutSuffix(prefix, "/"); found {
+		return before + "0"
+	}
+	return ""
+}
+
+// Asked is the user with the rights that its spec asks for.
+func Asked(u *v1alpha1.EtcdUser) User {
+	asked := User{Name: Name(u), All: ptr.Deref(u.Spec.AllRights, false)}
+	for _, p := range u.Spec.Permissions {
+		key := string(p.Prefix)
+		asked.Ranges = append(asked.Ranges, Range{Key: key, End: prefixEnd(key), Access: p.Access})
+	}
+	return asked
+}
+
+// Refusal is the reason and the message of a condition.
+type Refusal struct{ Reason, Message string }
+
+// Refuse says why the user does not get what it asks for; nil when it does. A cluster that does not exist is nil. It
+// gets the same answer as a cluster that permits nothing, so nobody learns what there is in other namespaces.
+func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *Refusal {
+	asked, allowed := Asked(u), AllowanceOf(c, u.Namespace)
+	cluster := ptr.Deref(u.Spec.ClusterNamespace, u.Namespace) + "/" + u.Spec.ClusterName
+	missing := allowed.lacks(asked)
+	add := fmt.Sprintf("add {namespaces: [%s], %s} to spec.access.users of the EtcdCluster", u.Namespace, missing)
+	switch {
+	case len(asked.Name) > maxName:
+		return &Refusal{v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, and the common name of a "+
+			"certificate at most %d. Create an EtcdUser with a shorter name", asked.Name, len(asked.Name), maxName)}
+	case allowed.Empty():
+		return &Refusal{v1alpha1.ReasonNotPermitted,
+			"there is no EtcdCluster " + cluster + " that permits this user. Create it again for the right cluster, or " + add}
+	case missing != "":
+		return &Refusal{v1alpha1.ReasonNotPermitted,
+			"EtcdCluster " + cluster + " permits less than this user asks for. Ask for less, or " + add}
+	case !asked.All && !WantsAuthentication(c):
+		return &Refusal{v1alpha1.ReasonAuthenticationDisabled, "without authentication the certificate would open all " +
+			"keys. Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this EtcdUser"}
+	default:
+		return nil
+	}
+}
+
+// lacks is what spec.access would have to permit in addition, in YAML; empty when it permits enough.
+func (a Allowance) lacks(asked User) string {
+	if asked.All && !a.all {
+		return "allRights: true"
+	}
+	var prefixes []string
+	for _, r := range asked.Ranges {
+		if !a.covers(r) {
+			prefixes = append(prefixes, r.Key)
+		}
+	}
+	if len(prefixes) == 0 {
+		return ""
+	}
+	return "prefixes: [" + strings.Join(prefixes, ", ") + "]"
+}

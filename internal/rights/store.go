@@ -1,0 +1,116 @@
+package rights
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// Names in etcd.
+const (
+	// Root is the user of the operator's certificate, and the role that has all rights.
+	Root = "root"
+	// Client is the user of the Secret NAME-client-tls.
+	Client = "client"
+	// RolePrefix and the name of a user are the role that marks this user as the operator's, and holds its rights.
+	RolePrefix = "quorate:"
+	// PasswordPrefix begins an empty role that records which password a user has. etcd tells that to nobody.
+	PasswordPrefix = "quorate-password:"
+)
+
+// Range is a right on the keys from Key up to, but without, End.
+type Range struct {
+	Key, End string
+	Access   v1alpha1.KeyAccess
+}
+
+func (r Range) sameKeys(other Range) bool { return r.Key == other.Key && r.End == other.End }
+
+// User is a user of the operator as it should be.
+type User struct {
+	Name string
+	// All is the role root.
+	All    bool
+	Ranges []Range
+	// Password is empty for a user that has only a certificate.
+	Password string
+}
+
+// HasRights reports whether the user can do anything.
+func (u User) HasRights() bool { return u.All || len(u.Ranges) > 0 }
+
+// Store is etcd's record of users and roles.
+type Store struct {
+	// ClusterID and Revision name this state. etcd raises the revision with each change.
+	ClusterID, Revision uint64
+	Enabled             bool
+	// Users has the roles of each user.
+	Users map[string][]string
+	// Roles has all roles, and the rights of those with RolePrefix.
+	Roles map[string][]Range
+}
+
+// Owns reports whether the name is the operator's. Its role is made before the user and deleted after it, so no crash
+// leaves a user without this mark.
+func (s *Store) Owns(name string) bool {
+	_, marked := s.Roles[RolePrefix+name]
+	return marked
+}
+
+// Foreign reports whether somebody else has made a user of this name.
+func (s *Store) Foreign(name string) bool {
+	_, exists := s.Users[name]
+	return exists && !s.Owns(name)
+}
+
+// User is a user with the rights that it has now.
+func (s *Store) User(name string) User {
+	return User{Name: name, All: slices.Contains(s.Users[name], Root), Ranges: s.Roles[RolePrefix+name]}
+}
+
+// passwordRoles are the roles with PasswordPrefix, by user.
+func (s *Store) passwordRoles() map[string][]string {
+	roles := map[string][]string{}
+	for role := range s.Roles {
+		if rest, found := strings.CutPrefix(role, PasswordPrefix); found {
+			name, _, _ := strings.Cut(rest, ":")
+			roles[name] = append(roles[name], role)
+			slices.Sort(roles[name])
+		}
+	}
+	return roles
+}
+
+// Apply notes a change that etcd has made, so that a thousand users need not be read again (server/auth/store.go).
+func (s *Store) Apply(c Change) {
+	isRole := func(role string) bool { return role == c.Role }
+	switch c.Kind {
+	case Enable:
+		s.Enabled = true
+		return // the only change without a revision
+	case Disable:
+		s.Enabled = false
+	case AddRole:
+		s.Roles[c.Role] = nil
+	case DeleteRole:
+		delete(s.Roles, c.Role)
+		for name, roles := range s.Users {
+			s.Users[name] = slices.DeleteFunc(roles, isRole)
+		}
+	case GrantRange:
+		s.Roles[c.Role] = append(slices.DeleteFunc(s.Roles[c.Role], c.Range.sameKeys), c.Range)
+	case RevokeRange:
+		s.Roles[c.Role] = slices.DeleteFunc(s.Roles[c.Role], c.Range.sameKeys)
+	case AddUser:
+		s.Users[c.User] = nil
+	case DeleteUser:
+		delete(s.Users, c.User)
+	case GrantRole:
+		s.Users[c.User] = append(s.Users[c.User], c.Role)
+	case RevokeRole:
+		s.Users[c.User] = slices.DeleteFunc(s.Users[c.User], isRole)
+	case SetPassword:
+	}
+	s.Revision++
+}
