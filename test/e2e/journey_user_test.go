@@ -29,7 +29,7 @@ func TestJourneyAnApplicationOfAnotherNamespaceKeepsItsAccessThroughARotation(t 
 	c.edit(authentication(v1alpha1.AuthenticationEnabled))
 	c.ready()
 	writing.goesOn()
-	if r := writing.writer.Record(); r.Failed > 0 {
+	if r := writing.nothingLost(); r.Failed > 0 {
 		t.Errorf("%d writes failed while authentication was switched on: %v", r.Failed, r.LastFailure)
 	}
 	start = time.Now()
@@ -40,6 +40,7 @@ func TestJourneyAnApplicationOfAnotherNamespaceKeepsItsAccessThroughARotation(t 
 	watch, err := application.members.Watch(c.ctx, "/writer/")
 	c.must(err)
 	t.Cleanup(watch.Stop)
+	writing = c.write()
 	c.edit(withTLS(caRotation("once")))
 	first := c.mustLoad("")
 	web.userHolds("dns", first)
