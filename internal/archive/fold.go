@@ -89,7 +89,7 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 		return Folded{}, fmt.Errorf("the data of revision %d has the hash %d, but the members of the cluster said %d: the "+
 			"archive is not what they held", f.way.Revision, f.hasher.Sum32(), f.expected.Sum)
 	}
-	folded := Folded{Keys: f.chosen.count, Proven: f.hasher != nil}
+	folded := Folded{Keys: f.chosen.keys, Proven: f.hasher != nil}
 	if f.sum != nil {
 		folded.Digest = f.sum.Digest()
 	}
@@ -177,7 +177,7 @@ func (f *folding) chooses(key, record []byte) bool {
 	if lease := leaseOf(record); lease != 0 {
 		f.chosen.leases[lease] = true
 	}
-	if f.sum != nil {
+	if f.sum != nil && len(record) > 0 {
 		f.sum.Add(key, record)
 	}
 	return true

@@ -8,7 +8,9 @@ type selection struct {
 	seen  map[keyID]struct{}
 	bits  []uint64
 	noted int
-	count int
+	// count is of the chosen records, and keys of those among them that clients see. A restore raises the revision with
+	// a record that has no key (etcdutl, unsafeBumpBucketsRevision). Members keep it, and it is part of their hash.
+	count, keys int
 	// leases of what is chosen.
 	leases map[int64]bool
 }
@@ -32,6 +34,9 @@ func (s *selection) note(key []byte, deleted bool) (chosen bool) {
 		if chosen = !deleted; chosen {
 			s.bits[s.noted/wordBits] |= 1 << (s.noted % wordBits)
 			s.count++
+			if len(key) > 0 {
+				s.keys++
+			}
 		}
 	}
 	s.noted++

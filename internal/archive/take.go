@@ -94,7 +94,7 @@ func Prove(ctx context.Context, store Store, f Full, work string, rehearse Rehea
 	if err := whole.choose(ctx); err != nil {
 		return Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
 	}
-	p := Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.count}
+	p := Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
 	var err error
 	if p.Etcd, err = rehearse(ctx, path, p.Revision, p.Keys); err != nil {
 		return p, brokenCopy(f, err)

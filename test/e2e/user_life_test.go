@@ -46,6 +46,9 @@ func TestUsersOutliveARestoreALostQuorumAndHibernation(t *testing.T) {
 			app.isLimitedTo("/app/")
 			w.archived("demo")
 			w.rehearse("demo")
+			c.replaceBy(&v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("demo")}}) // this time with users
+			c.holds(kept)
+			app.isLimitedTo("/app/")
 
 			survivor := c.follower()
 			missing := c.others(survivor)
