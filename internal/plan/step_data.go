@@ -133,6 +133,7 @@ type (
 		SizeInSpec int64
 	}
 	// RecordSalvaged records on the new cluster's volume that it holds the data: it must never be started empty.
+	// It is confirmed live, because a cache may show the report of a former Pod next to a claim that was made again.
 	RecordSalvaged struct {
 		Volume    string
 		ClusterID uint64
@@ -176,7 +177,7 @@ func (InspectVolume) live() bool     { return false }
 func (DeleteHelper) live() bool      { return false }
 func (BeginRecovery) live() bool     { return true }
 func (Salvage) live() bool           { return true }
-func (RecordSalvaged) live() bool    { return false }
+func (RecordSalvaged) live() bool    { return true }
 func (SwitchCluster) live() bool     { return true }
 func (KeepFormerVolumes) live() bool { return false }
 func (GiveUpRestore) live() bool     { return true }
