@@ -75,6 +75,10 @@ func TestRecovery(t *testing.T) {
 			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering: the recovery begins again, because the new volume is gone"},
 		},
+		"and so is one that is being deleted, although it holds the data": {
+			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),
+			blocked: []string{"Recovering: the new volume is being deleted"},
+		},
 		"then the new cluster takes the lost one's place": {
 			cluster: fenced().Salvaged(), step: plan.SwitchCluster{LossID: loss.ID},
 		},
@@ -180,6 +184,14 @@ func TestARecoveryIsConcluded(t *testing.T) {
 			cluster: recovered(func(r *state.Recovery) {
 				r.To = state.Token(state.Lineage(statetest.Token), 7)
 			}), ensures: []plan.Step{finish},
+		},
+		"also when a later one has replaced its cluster": {
+			cluster: recovered(func(r *state.Recovery) { r.To = "between-2" }).With(func(c *state.Cluster) {
+				c.Recoveries = append(c.Recoveries, &state.Recovery{
+					From: "between-2", To: statetest.Token, Finished: true, Former: []state.Volume{{Name: "demo-0-1"}},
+				})
+			}),
+			ensures: []plan.Step{finish, plan.KeepFormerVolumes{Volumes: []string{"demo-0-1"}}},
 		},
 		"once": {
 			cluster: recovered(func(r *state.Recovery) { r.Finished = true }), absent: []plan.Step{plan.FinishRecovery{}},

@@ -26,7 +26,7 @@ func recovery(w *walk) {
 	}
 	for _, r := range c.Recoveries {
 		w.endStrays(r)
-		if r.Switched(c.Latch) && !r.Finished {
+		if r.Switched(c.Latch) || superseded(c, r) {
 			w.concludeRecovery(r)
 		}
 	}
@@ -218,7 +218,14 @@ func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	return false
 }
 
-// concludeRecovery tidies up once the latch is the new cluster's.
+// superseded reports whether a later recovery or restore has replaced the cluster that this one made.
+func superseded(c *state.Cluster, r *state.Recovery) bool {
+	follows := func(later *state.Recovery) bool { return state.Lineage(later.From) == state.Lineage(r.To) }
+	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Recoveries, follows)
+}
+
+// concludeRecovery tidies up after the switch. Former volumes can turn up after it has finished: they count as those of
+// a superseded recovery until that has finished, too.
 func (w *walk) concludeRecovery(r *state.Recovery) {
 	var keep []string
 	for _, v := range r.Former {
@@ -226,6 +233,9 @@ func (w *walk) concludeRecovery(r *state.Recovery) {
 	}
 	if len(keep) > 0 {
 		w.ensure(KeepFormerVolumes{Volumes: keep})
+	}
+	if r.Finished {
+		return
 	}
 	for _, i := range w.c.Inspections {
 		if !i.Terminating && !ofMember(w.c, i) {

@@ -83,5 +83,8 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	w.forbid(everything, r.Loss.Words().Activity, "the "+r.Loss.Words().Name+" begins again, because "+why)
 }
 
-// salvaged reports whether the data is on the new volume, and recorded to be.
-func salvaged(r *state.Recovery) bool { return r.Volume != nil && r.Volume.Started }
+// salvaged reports whether the data is on the new volume, and recorded to be. A claim that is being deleted does not
+// count: no member can start on it.
+func salvaged(r *state.Recovery) bool {
+	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
+}
