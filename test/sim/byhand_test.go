@@ -45,6 +45,8 @@ func (w *world) undoRefused() bool {
 	}
 	asked := func(what string) bool { return says(describeStatus(c), what) }
 	switch {
+	case asked("else remove spec.restore"):
+		w.withdrawRefused()
 	case asked("it takes other flags"):
 		for _, pod := range view[*corev1.Pod](w.store) {
 			w.editVersion(versionOf(pod.Spec.Containers[0].Image))

@@ -50,7 +50,7 @@ var unreached = map[string]string{
 }
 
 const (
-	noRestore  = "nobody restores a cluster; internal/plan has tables, and the end-to-end tests do it"
+	noRestore  = "TestRestores has schedules of its own"
 	noIntruder = "nobody changes etcd itself behind the operator; internal/plan has tables"
 	noFormer   = "no object was left by a former release; controllers/testdata has some"
 )
@@ -84,6 +84,19 @@ func checkReached(t *testing.T, seen *coverage, kind, name string, times int) {
 	case times >= seen.schedules/100 && known:
 		t.Errorf("%s %q happened %d times, although it is listed as unreached (%s): take it off the list", kind, name, times,
 			reason)
+	}
+}
+
+// checkReachedHere fails for every rule and step that never happened, although the reason leaves it to these schedules.
+func checkReachedHere(t *testing.T, seen *coverage, reason string) {
+	t.Helper()
+	if seen.schedules < manyRecoveries {
+		return
+	}
+	for name, why := range unreached {
+		if kind, what, _ := strings.Cut(name, " "); why == reason && seen.rules[what]+seen.steps[what] == 0 {
+			t.Errorf("%s %q never happened", kind, what)
+		}
 	}
 }
 

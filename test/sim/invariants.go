@@ -52,8 +52,12 @@ func (w *world) truth() truth {
 // labels or annotations may come from one that has not seen the Pod's image yet, and leaves that alone.
 func (w *world) checkInterruption(c operatorClient, verb string, obj client.Object) {
 	pod, isPod := obj.(*corev1.Pod)
+	cm, isConfigMap := obj.(*corev1.ConfigMap)
 	switch {
-	case !isPod || c.op.surprised:
+	case c.op.surprised:
+	case isConfigMap && verb == "update":
+		w.checkSwitch(cm)
+	case !isPod:
 	case verb == "delete":
 		w.checkStop(pod)
 	case verb == "patch" && bytes.Contains(c.patch, []byte(`"spec"`)):
@@ -114,6 +118,10 @@ func (w *world) checkStop(pod *corev1.Pod) {
 	if !exists || live.UID != pod.UID || live.DeletionTimestamp != nil {
 		return
 	}
+	if r := w.restoring(); r != nil {
+		w.checkGivingWay(r, "Pod "+pod.Name+" is deleted")
+		return
+	}
 	if w.hibernated() {
 		w.checkSleep(live)
 		return
@@ -161,7 +169,7 @@ func (w *world) checkVolumeDeletion(claim *corev1.PersistentVolumeClaim) {
 	if exists && w.losses.kept[live.UID] {
 		w.fail("volume %s is deleted, which is kept since the quorum was lost", live.Name)
 	}
-	if !exists || w.formed == 0 {
+	if !exists || w.formed == 0 || w.isRestoredCopy(live) {
 		return
 	}
 	id, err := resources.ParseID(live.Annotations[resources.AnnotationMemberID])
@@ -211,6 +219,7 @@ func (w *world) check() {
 			w.fail("the latch cannot be read: %v", err)
 			continue
 		}
+		w.noteRestored(latch)
 		if w.discarded[latch.ClusterID] && !w.spared(cm, latch) {
 			continue
 		}
@@ -224,6 +233,7 @@ func (w *world) check() {
 	w.checkEtcd()
 	w.checkRetired()
 	w.checkLosses()
+	w.checkRestores()
 	w.noteLoss()
 	w.checkCertificates()
 }

@@ -63,6 +63,10 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 		}
 		disks = append(disks, k.disks[claim.Spec.VolumeName])
 	}
+	if isRestorer(pod) {
+		k.restore(pod, disks[0])
+		return
+	}
 	var report any = inspect(disks[0])
 	if pod.Labels[resources.ComponentLabel] == resources.ComponentSalvage {
 		if why := otherLog(pod, disks[0]); why != "" {

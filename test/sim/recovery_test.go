@@ -27,19 +27,8 @@ const manyRecoveries = 100
 // checkRecoveries fails for every step of a recovery, and every action, that never happened.
 func checkRecoveries(t *testing.T, seen *coverage, actionsOf func(*world) []action) {
 	t.Helper()
-	if seen.schedules < manyRecoveries {
-		return
-	}
-	for name, reason := range unreached {
-		if kind, what, _ := strings.Cut(name, " "); reason == noRecovery && seen.rules[what]+seen.steps[what] == 0 {
-			t.Errorf("%s %q never happened", kind, what)
-		}
-	}
-	for _, a := range actionsOf(newWorld(1)) {
-		if seen.actions[a.name] == 0 {
-			t.Errorf("action %q never happened", a.name)
-		}
-	}
+	checkReachedHere(t, seen, noRecovery)
+	checkExercised(t, seen, actionsOf)
 }
 
 func recoverySchedule(r *rapid.T, seen *coverage, actionsOf func(*world) []action) {

@@ -54,6 +54,7 @@ type world struct {
 	operations []*operation
 	space      space
 	losses     losses
+	restores   restores
 	admission  admission
 	// outages are the times at which no operator ran, with what they leave to be mended after them.
 	outages []outage
@@ -120,6 +121,7 @@ func newWorld(nodes int) *world {
 		foreign: map[string]bool{"garbage": true}, seen: newCoverage(),
 		hidden: map[types.UID]bool{}, discarded: map[uint64]bool{}, pace: tickLength,
 		latches: map[types.UID]bootstrapped{}, occupied: map[string]bool{}, space: newSpace(), losses: newLosses(),
+		restores: newRestores(),
 	}
 	w.metrics = controllers.NewMetrics(w.registry)
 	w.store = newStore(func() time.Time { return w.now })

@@ -1,0 +1,33 @@
+package sim
+
+// restoreMutants break what TestRestores is about.
+func restoreMutants() []mutant {
+	return []mutant{
+		{
+			name:   "take any consent to a restore",
+			breaks: "a restore replaces only the cluster that it names",
+			in:     "TestRestores",
+			edits: []mutation{{
+				"internal/plan/rule_restore.go", `"") != id:`, `"") != id && !(MUTANT && want.Asked.Replaces != nil):`,
+			}},
+		},
+		{
+			name:   "go on with a restore that was taken back",
+			breaks: "a restore that is taken back before the switch loses no acknowledged write",
+			in:     "TestRestores",
+			edits: []mutation{{
+				"internal/plan/rule_recovery.go", "&& restoreEdited(c, r):",
+				"&& restoreEdited(c, r) && !(MUTANT && salvaged(r)):",
+			}},
+		},
+		{
+			name:   "stop the members before the restored data is there",
+			breaks: "the members go on until the restored data is on a volume",
+			in:     "TestRestores",
+			edits: []mutation{{
+				"internal/plan/rule_recovery.go", "case r.Loss.Restore != nil && !salvaged(r):",
+				"case r.Loss.Restore != nil && !salvaged(r) && !(MUTANT && w.fence(r)):",
+			}},
+		},
+	}
+}

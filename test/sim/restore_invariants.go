@@ -1,0 +1,171 @@
+package sim
+
+import (
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/state"
+)
+
+// latch as the API server has it; empty when there is none.
+func (w *world) latch() state.Latch {
+	cm, exists := get[*corev1.ConfigMap](w.store, namespace, resources.LatchName(clusterName))
+	if !exists {
+		return state.Latch{}
+	}
+	latch, err := resources.ParseLatch(cm)
+	must(err) // the operator made it
+	return latch
+}
+
+// restoring is the record of the restore that has begun and has not switched; nil when there is none.
+func (w *world) restoring() *state.Recovery {
+	for _, r := range w.recoveries() {
+		if r.Loss.Restore != nil && r.From == w.latch().Token {
+			return r
+		}
+	}
+	return nil
+}
+
+// claimsWith are the claims of the cluster with this token.
+func (w *world) claimsWith(token string) []*corev1.PersistentVolumeClaim {
+	return slices.DeleteFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
+		v, err := resources.ParseVolume(clusterName, c)
+		return err != nil || v.Token != token
+	})
+}
+
+// permitted reports whether the restore names the cluster that it would replace, or no client can have written to it.
+func (w *world) permitted(spec *v1alpha1.RestoreSpec) bool {
+	return w.formed == 0 || ptr.Deref(spec.Replaces, "") == resources.FormatID(w.formed)
+}
+
+func (w *world) carriedOut(spec *v1alpha1.RestoreSpec) bool {
+	return slices.ContainsFunc(w.restores.done, func(done *v1alpha1.RestoreSpec) bool { return equal(done, spec) })
+}
+
+// dataRestored reports whether the state that was asked for is on a volume that stays.
+func (w *world) dataRestored(r *state.Recovery) bool {
+	return slices.ContainsFunc(w.claimsWith(r.To), func(claim *corev1.PersistentVolumeClaim) bool {
+		return w.stays(claim) && w.kube.usable(claim.Spec.VolumeName) && slices.Equal(
+			w.etcd.AcknowledgedWrites(w.kube.disks[claim.Spec.VolumeName].dir.ClusterID()),
+			archived(*r.Loss.Restore.Asked.To.Revision))
+	})
+}
+
+// checkGivingWay: a cluster gives way to a restore only while the spec asks for it, with consent, and when the data is
+// there.
+func (w *world) checkGivingWay(r *state.Recovery, what string) {
+	switch asked := &r.Loss.Restore.Asked; {
+	case !equal(w.cluster().Spec.Restore, asked):
+		w.fail("%s for a restore that was taken back", what)
+	case !w.permitted(asked):
+		w.fail("%s for a restore without consent", what)
+	case !w.dataRestored(r):
+		w.fail("%s, although the restored data is on no volume that stays", what)
+	}
+}
+
+// checkSwitch checks a write of the latch that would switch to a restored cluster.
+func (w *world) checkSwitch(cm *corev1.ConfigMap) {
+	next, err := resources.ParseLatch(cm)
+	if r := w.restoring(); err == nil && r != nil && r.To == next.Token {
+		w.checkGivingWay(r, "the latch is switched")
+	}
+}
+
+// noteRestored follows the switch to a restored cluster. A restore acts once, and only with consent.
+func (w *world) noteRestored(latch state.Latch) {
+	for _, r := range w.recoveries() {
+		if r.Loss.Restore == nil || r.To != latch.Token || latch.ClusterID == w.formed {
+			continue
+		}
+		asked, how := &r.Loss.Restore.Asked, restoredOver
+		if !w.permitted(asked) || w.carriedOut(asked) {
+			w.fail("cluster %x is replaced without consent, or by a restore that has acted before", w.formed)
+		}
+		if w.formed == 0 {
+			how = restoredNew
+		}
+		w.log("%s: %x", how, latch.ClusterID)
+		w.seen.faults[how]++
+		for _, claim := range w.claimsWith(r.From) {
+			if w.stays(claim) && claim.Annotations[resources.AnnotationRetired] == "" {
+				w.restores.kept[claim.UID], w.restores.replaced[memberOf(claim)] = claim.Name, true
+			}
+		}
+		w.restores.done, w.formed = append(w.restores.done, asked), latch.ClusterID
+		delete(w.discarded, latch.ClusterID)
+	}
+}
+
+// checkRestoreTarget: a restore never writes over the data of a cluster that has run.
+func (w *world) checkRestoreTarget(pod *corev1.Pod, into *disk) {
+	if into.dir.InUse() || slices.Contains(w.etcd.Clusters(), into.dir.ClusterID()) {
+		w.fail("Pod %s restores onto the volume of member %x", pod.Name, into.dir.MemberID())
+	}
+}
+
+// isRestoredCopy reports whether the claim was made for a restore that has not switched.
+func (w *world) isRestoredCopy(claim *corev1.PersistentVolumeClaim) bool {
+	r := w.restoring()
+	return r != nil && slices.ContainsFunc(w.claimsWith(r.To),
+		func(c *corev1.PersistentVolumeClaim) bool { return c.UID == claim.UID })
+}
+
+// checkRestores: a cluster that is created with a restore never starts empty. A replaced cluster keeps its volumes, and
+// never runs next to the restored one.
+func (w *world) checkRestores() {
+	if w.restores.last == nil {
+		return
+	}
+	old, present := uint64(0), false
+	for uid := range w.kube.containers {
+		switch s, _ := w.etcd.State(string(uid)); {
+		case !s.Running:
+		case w.restores.fromBirth && len(w.restores.done) == 0:
+			w.fail("a member starts empty, although the cluster was created with a restore")
+		case w.restores.replaced[s.MemberID]:
+			old = max(old, s.MemberID)
+		case s.ClusterID == w.formed:
+			present = true
+		}
+	}
+	if old != 0 && present {
+		w.fail("member %x of the replaced cluster runs next to the restored one", old)
+	}
+	for uid, name := range w.restores.kept {
+		claim, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
+		if !exists || claim.UID != uid || !w.stays(claim) {
+			w.fail("a volume of a replaced cluster is deleted")
+		}
+	}
+}
+
+// checkRestoresAtRest: a restore with consent is done, and restores leave only finished records and retired volumes.
+func (w *world) checkRestoresAtRest() {
+	if spec := w.cluster().Spec.Restore; spec != nil && w.permitted(spec) && !w.carriedOut(spec) {
+		w.fail("the cluster rests, although a restore with consent is not done")
+	}
+	for _, r := range w.recoveries() {
+		if !r.Finished {
+			w.fail("the cluster rests, although ConfigMap %s is not finished", r.Object)
+		}
+	}
+	for _, pod := range view[*corev1.Pod](w.store) {
+		if isRestorer(pod) {
+			w.fail("the cluster rests, and Pod %s is left", pod.Name)
+		}
+	}
+	t := w.truth()
+	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if claim.Annotations[resources.AnnotationRetired] == "" && !t.lists(memberOf(claim)) {
+			w.fail("the cluster rests, and volume %s is neither a member's nor retired", claim.Name)
+		}
+	}
+}

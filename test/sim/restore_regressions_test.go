@@ -1,0 +1,71 @@
+package sim
+
+import (
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestRestoresThatFailedOnce has schedules that are written out, so that new actions do not change them. Each begins
+// with a cluster that serves and a restore of revision 1, and must end with the data of the last restore.
+func TestRestoresThatFailedOnce(t *testing.T) {
+	failOnce(t)
+	for was, schedule := range map[string]func(*world){
+		"the cluster was switched to a claim that was being deleted":          deleteRecordedCopy,
+		"a restore that was replaced before it served was never concluded":    restoreTwiceAsleep,
+		"the report of a former Pod had an empty volume recorded as the data": reportOfFormerPod,
+	} {
+		t.Run(was, func(t *testing.T) {
+			w := newWorld(4)
+			defer w.endOperations()
+			w.tls = plainText()
+			create(w, 3, false)
+			w.work(12)
+			w.askRestore(1, withConsent)
+			schedule(w)
+			w.settleRestores()
+			want, has := archived(*w.restores.last.To.Revision), w.etcd.AcknowledgedWrites(w.formed)
+			if !slices.Equal(has[:min(len(has), len(want))], want) {
+				w.fail("the cluster has %v, want it to begin with %v", has, want)
+			}
+			if len(w.failures) > 0 {
+				t.Fatalf("%s\n\ntrace:\n%s", strings.Join(w.failures, "\n"), strings.Join(w.trace, "\n"))
+			}
+		})
+	}
+}
+
+// mustReach works until the schedule is where it has to be.
+func (w *world) mustReach(what string, reached func() bool) {
+	if !w.workUntil(reached) {
+		w.fail("it never happened that %s", what)
+	}
+}
+
+func deleteRecordedCopy(w *world) {
+	w.mustReach("the data is recorded", w.copyRecorded)
+	w.deleteRestoredCopy()
+}
+
+func restoreTwiceAsleep(w *world) {
+	w.hibernate(true)
+	w.mustReach("the first restore switches", func() bool { return len(w.restores.done) == 1 })
+	w.work(3)
+	w.askRestore(2, withConsent)
+	w.mustReach("the second restore switches", func() bool { return len(w.restores.done) == 2 })
+}
+
+// reportOfFormerPod has the other operator see the first Pod's report next to the second claim, which has the same name.
+func reportOfFormerPod(w *world) {
+	w.mustReach("the data is recorded", w.copyRecorded)
+	w.operators[1].cache.sync()
+	w.takeRestoreBack()
+	w.work(1)
+	w.askRestoreAgain()
+	w.mustReach("the claim is made again", func() bool {
+		r := w.restoring()
+		return r != nil && len(w.claimsWith(r.To)) > 0 && !w.copyRecorded()
+	})
+	w.operators[1].cache.syncBut("Pod")
+	w.reconcile(1)
+}

@@ -1,0 +1,121 @@
+package sim
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resources"
+)
+
+// consent is what a user writes into spec.restore.replaces.
+type consent string
+
+const (
+	withConsent  consent = "with consent"
+	noConsent    consent = "without consent"
+	wrongConsent consent = "with consent for another cluster"
+)
+
+// askRestore asks for a revision of the archive. The consent is copied from the status, which may be out of date.
+func (w *world) askRestore(revision int64, how consent) {
+	spec := &v1alpha1.RestoreSpec{
+		From: v1alpha1.RestoreSource{Archive: &v1alpha1.ArchiveLocation{
+			Folder: "shop/demo", Destination: v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}},
+		}},
+		To: &v1alpha1.RestoreTarget{Revision: &revision},
+	}
+	switch how {
+	case withConsent:
+		spec.Replaces = w.cluster().Status.ClusterID
+	case wrongConsent:
+		spec.Replaces = ptr.To("123456789abcdef")
+	case noConsent:
+	}
+	w.restores.last = spec
+	w.editSpec(fmt.Sprintf("restore revision %d %s", revision, how), func(s *v1alpha1.EtcdClusterSpec) { s.Restore = spec })
+}
+
+// takeRestoreBack removes spec.restore.
+func (w *world) takeRestoreBack() {
+	switch r := w.restoring(); {
+	case r == nil || w.cluster().Spec.Restore == nil:
+	case w.dataRestored(r):
+		w.seen.faults[takenBackLate]++
+	default:
+		w.seen.faults[takenBackEarly]++
+	}
+	w.restores.fromBirth = false
+	w.editSpec("no restore", func(s *v1alpha1.EtcdClusterSpec) { s.Restore = nil })
+}
+
+// withdrawRefused removes a restore that the status refuses. The refusal must be right.
+func (w *world) withdrawRefused() {
+	if spec := w.cluster().Spec.Restore; w.formed != 0 && w.permitted(spec) || w.carriedOut(spec) {
+		w.fail("a restore is refused that has consent, or that is done")
+	}
+	w.takeRestoreBack()
+}
+
+// askRestoreAgain puts the last spec.restore back, as a tool does that applies a manifest.
+func (w *world) askRestoreAgain() {
+	w.editSpec("the last restore again", func(s *v1alpha1.EtcdClusterSpec) { s.Restore = w.restores.last })
+}
+
+// applyAgain deletes the EtcdCluster, whose data is retained, and creates it with the same spec.
+func (w *world) applyAgain(how string) {
+	spec := w.cluster().Spec
+	if w.deleteCluster(how) {
+		create(w, *spec.Replicas, false)
+		w.editSpec("as it was", func(s *v1alpha1.EtcdClusterSpec) { *s = spec })
+	}
+}
+
+// deleteRestoredCopy deletes the claim of a restore that has not switched, as the status sometimes advises.
+func (w *world) deleteRestoredCopy() {
+	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if w.isRestoredCopy(claim) {
+			deleteNamed(w, "PersistentVolumeClaim", claim.Name)
+		}
+	}
+}
+
+// work lets the operator reconcile while a client writes.
+func (w *world) work(times int) {
+	for range times {
+		w.step(0)
+		put(w)
+	}
+}
+
+// workUntil goes on until something is so, or for longer than an undisturbed restore takes. It reports whether it is so.
+func (w *world) workUntil(reached func() bool) bool {
+	for n := 0; n < 30 && !reached(); n++ {
+		w.work(1)
+	}
+	return reached()
+}
+
+// copyRecorded reports whether the operator has recorded that the restored data is there: the members stop next.
+func (w *world) copyRecorded() bool {
+	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if w.isRestoredCopy(claim) && claim.Annotations[resources.AnnotationStarted] != "" {
+			return true
+		}
+	}
+	return false
+}
+
+// settleRestores ends all faults and waits for rest. The user gives up a revision that the archive does not have.
+func (w *world) settleRestores() {
+	w.restores.storeAway, w.interruptions = false, nil
+	if spec := w.cluster().Spec.Restore; spec != nil && *spec.To.Revision > newestRevision {
+		w.takeRestoreBack()
+	}
+	settle(w)
+	if len(w.failures) == 0 {
+		w.checkRestoresAtRest()
+	}
+}

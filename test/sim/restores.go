@@ -1,0 +1,91 @@
+package sim
+
+import (
+	"encoding/json"
+	"fmt"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/internal/state"
+)
+
+// restores is what the user asked of an archive, and what came of it.
+type restores struct {
+	// last is the latest spec.restore, even if it was taken back.
+	last *v1alpha1.RestoreSpec
+	// done are the restores whose cluster has taken the place of another.
+	done []*v1alpha1.RestoreSpec
+	// fromBirth reports whether the EtcdCluster has had a spec.restore ever since it was created.
+	fromBirth bool
+	// replaced are the members of replaced clusters, by their IDs, and kept are the names of their claims.
+	replaced map[uint64]bool
+	kept     map[types.UID]string
+	// storeAway reports whether the archive's store fails every request.
+	storeAway bool
+}
+
+func newRestores() restores {
+	return restores{replaced: map[uint64]bool{}, kept: map[types.UID]string{}}
+}
+
+// newestRevision is the last one that the archive has. Each revision adds one value.
+const newestRevision = 4
+
+// archived are the values of a revision. No client of a schedule writes such values.
+func archived(revision int64) []string {
+	var values []string
+	for n := range revision {
+		values = append(values, fmt.Sprintf("archived-%d", n+1))
+	}
+	return values
+}
+
+// archivedData is a data directory of a revision. It comes from an etcd of its own, which the world does not see.
+func (w *world) archivedData(revision int64, version string) *etcdmodel.DataDir {
+	const name, url = "archived", "http://archived:2380"
+	source, dir := etcdmodel.NewModel(etcdmodel.ModelOptions{Now: w.store.now}), &etcdmodel.DataDir{}
+	source.Start(etcdmodel.ProcessConfig{
+		PodUID: name, Name: name, PeerURL: url, InitialCluster: name + "=" + url, Version: version, DataDir: dir,
+	})
+	for range 5 { // it elects and publishes itself
+		source.Tick()
+	}
+	for _, value := range archived(revision) {
+		must(source.Put(name, value))
+	}
+	return dir
+}
+
+func isRestorer(pod *corev1.Pod) bool { return isHelper(pod) && option(pod, "--revision=") != "" }
+
+// restore is what restore-member would do.
+func (k *kube) restore(pod *corev1.Pod, into *disk) {
+	w := k.world
+	revision, err := strconv.ParseInt(option(pod, "--revision="), 10, 64)
+	must(err)
+	if w.restores.storeAway || revision > newestRevision {
+		w.seen.faults[restoreFails]++
+		k.endHelper(pod, corev1.PodFailed, corev1.ContainerStateTerminated{ExitCode: 1, Message: "it cannot be read"})
+		return
+	}
+	w.checkRestoreTarget(pod, into)
+	w.etcd.Salvage(w.archivedData(revision, option(pod, "--etcd-version=")), into.dir, option(pod, "--new-name="),
+		option(pod, "--new-peer-url="), option(pod, "--new-token="))
+	w.discarded[into.dir.ClusterID()] = true // the copy may be deleted until the latch names its cluster
+	message, err := json.Marshal(state.SalvageReport{QuorumLossID: option(pod, "--id=")})
+	must(err)
+	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
+}
+
+// What schedules with restores have to reach.
+const (
+	restoreFails   = "a Pod cannot read the archive"
+	restoredNew    = "a new cluster begins with restored data"
+	restoredOver   = "restored data replaces a cluster"
+	takenBackEarly = "a restore is taken back before its data is there"
+	takenBackLate  = "a restore is taken back when its data is there"
+)
