@@ -50,7 +50,8 @@ func (r *runner) loadMutant(ctx context.Context, image string, mutations []mutat
 	if err != nil {
 		return err
 	}
-	program, packed := filepath.Join(dir, "quorate"), filepath.Join(dir, "lie.tar")
+	// Each boot of a node imports what was loaded. An image from the same path replaces the former one.
+	program, packed := filepath.Join(dir, "quorate"), "bin/quorate-lie.tar"
 	return r.commands(ctx,
 		[]string{"CGO_ENABLED=0", "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "."},
 		r.env.Tool("pack", "--ref", image, "--out", packed, "--entrypoint", "/quorate", "--file", program+"=/quorate"),

@@ -32,6 +32,8 @@ type life struct {
 	// restored and replaces are set by the disaster.
 	restored *history.Restore
 	replaces string
+	// restricted says that the clients are the EtcdUser.
+	restricted bool
 	// unattended says that the operator was switched off.
 	unattended bool
 

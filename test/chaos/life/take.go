@@ -112,8 +112,11 @@ func (l *life) awaitEnd(ctx context.Context, step Step) error {
 		return ctx.Err()
 	}
 	return l.retry(ctx, func(l *life, ctx context.Context) error {
-		if err := l.atRest(ctx); err != nil || step.done == nil {
-			return errors.Join(err, ctx.Err())
+		if err := l.atRest(ctx); err != nil {
+			return err
+		}
+		if err := l.userKeepsRights(ctx); err != nil || step.done == nil {
+			return err
 		}
 		return step.done(l, ctx)
 	})

@@ -2,18 +2,26 @@ package life
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/chaos/cluster"
+	"github.com/quorate/quorate/test/chaos/traffic"
 )
 
+// createUser switches authentication on, with a user who has the keys of the clients and no others.
 func (l *life) createUser(ctx context.Context) error {
-	access := fmt.Sprintf(`{"access": {"users": [{"namespaces": [%q], "allRights": true}]}}`, l.Namespace)
+	access := fmt.Sprintf(`{"access": {"authentication": "Enabled", "users": [{"namespaces": [%q], "prefixes": [%q]}]}}`,
+		l.Namespace, traffic.Prefix)
 	if err := edit(access)(l, ctx); err != nil {
 		return err
 	}
-	return l.create(ctx, &v1alpha1.EtcdUser{}, fmt.Sprintf(`{"clusterName": %q, "allRights": true}`, cluster.Name))
+	return l.create(ctx, &v1alpha1.EtcdUser{}, fmt.Sprintf(
+		`{"clusterName": %q, "permissions": [{"prefix": %q, "access": "ReadWrite"}]}`, cluster.Name, traffic.Prefix))
 }
 
 // becomeUser gives the clients the certificate of the EtcdUser, for the rest of the life.
@@ -26,5 +34,28 @@ func (l *life) becomeUser(ctx context.Context) error {
 		return fmt.Errorf("the EtcdUser: %w", err)
 	}
 	l.pool.Use(user.Name + "-etcd")
+	l.restricted = true
+	return nil
+}
+
+// userKeepsRights fails unless each member that serves gives the user its prefix, and refuses another key.
+func (l *life) userKeepsRights(ctx context.Context) error {
+	if !l.restricted {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
+	defer cancel()
+	for _, m := range l.Look().Serving() {
+		etcd, err := l.pool.Client(m.Name)
+		if err == nil {
+			_, err = etcd.Get(ctx, traffic.Prefix)
+		}
+		if err != nil {
+			return fmt.Errorf("the user cannot read through %s: %w", m.Name, err)
+		}
+		if _, err := etcd.Get(ctx, "/other"); !errors.Is(err, rpctypes.ErrPermissionDenied) {
+			return errors.Join(fmt.Errorf("%s does not refuse the user a key outside of its prefix", m.Name), err)
+		}
+	}
 	return nil
 }
