@@ -96,7 +96,7 @@ func (l *life) cause(ctx context.Context, f fault.Fault) error {
 	if record.Missed != "" {
 		l.say("  MISSED %s: %s", record.Kind, record.Missed)
 	} else {
-		l.say("  %s, since %.1f s  %s  %s", record.Kind, record.From.Seconds(), strings.Join(record.Members, " "), record.Note)
+		l.say("  %s, since %.1f s %s %s", record.Kind, record.From.Seconds(), strings.Join(record.Members, " "), record.Note)
 	}
 	return err
 }
