@@ -50,10 +50,11 @@ func TestUsersOutliveARestoreALostQuorumAndHibernation(t *testing.T) {
 			c.holds(kept)
 			app.isLimitedTo("/app/")
 
-			survivor := c.follower()
-			missing := c.others(survivor)
+			kept = c.fill()
+			c.holds(kept)
+			missing := c.others("demo-0") // only its log names all members
 			c.lose(missing...)
-			loss := c.lossOf(survivor, missing)
+			loss := c.lossOf("demo-0", missing)
 			w.createUser("late", c, may(v1alpha1.AccessReadWrite, "/late/"))
 			w.userIs("late", metav1.ConditionFalse, v1alpha1.ReasonStarting)
 			c.consent(loss.ID, missing...)
