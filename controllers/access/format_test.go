@@ -1,0 +1,32 @@
+package access
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/rights"
+)
+
+// Never change these values: clusters hold them, and applications hold the password.
+func TestUsersOfStoredFormat3StayAsTheyAre(t *testing.T) {
+	t.Parallel()
+	o := world(user("web.a", "/web/"))
+	o.users[0].Spec.Password = &v1alpha1.UserPassword{}
+	o.record = resources.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
+		"password": []byte("secret"), "seed": []byte("seed"), "managed": []byte("true"), "tenant-cas": []byte("older\nfirst"),
+	}})
+	o.store = &rights.Store{
+		Enabled: true,
+		Users:   map[string][]string{"root": {"quorate:root", "root"}, "client": {"quorate:client", "root"}, "web.a": {"quorate:web.a"}},
+		Roles: map[string][]rights.Range{
+			"quorate:root": nil, "quorate:client": nil, "quorate-password:root:2bb80d53": nil, "quorate-password:web.a:46d2fdf6": nil,
+			"quorate:web.a": {{Key: "/web/", End: "/web0", Access: v1alpha1.AccessReadWrite}},
+		},
+	}
+	if d := decide(*o); len(d.changes) > 0 || !o.store.Owns("web.a") || !o.record.Managed || !o.acceptsTenants(o.record) {
+		t.Errorf("the record is read as %+v, and the changes are %v", o.record, d.changes)
+	}
+}
