@@ -82,7 +82,7 @@ type EtcdUserSpec struct {
 	// +kubebuilder:validation:MaxItems=32
 	Permissions []Permission `json:"permissions,omitempty"`
 
-	// allRights, in place of permissions, lets the user read and write all keys, and call every API of etcd.
+	// allRights takes the place of permissions. It lets the user read and write all keys, and call every API of etcd.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self",message="allRights must be true: for fewer rights, set permissions in its place"
 	AllRights *bool `json:"allRights,omitempty"`

@@ -160,8 +160,8 @@ func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []strin
 	if err == nil && status != 0 {
 		if rights.HasAuthentication(cluster) {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.
-			fmt.Fprintf(p.err, "With authentication the etcdctl in a Pod has no rights. Install etcdctl on this machine, or add "+
-				"--user=root:PASSWORD from Secret %s.\n", resources.RootUserName(name))
+			fmt.Fprintf(p.err, "With authentication the etcdctl in a Pod has no rights. Install etcdctl on this machine, or "+
+				"add --user=root:PASSWORD from Secret %s.\n", resources.RootUserName(name))
 		}
 		return exit(status)
 	}

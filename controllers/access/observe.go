@@ -93,7 +93,7 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 	return o, o.readPods(ctx, reader)
 }
 
-// UsersOf are the EtcdUsers that name the cluster and are not being deleted. They are the cache's own: never change them.
+// UsersOf are the EtcdUsers that name the cluster and are not being deleted. Never change them: they are cached.
 func UsersOf(ctx context.Context, cached client.Reader, cluster client.ObjectKey) ([]v1alpha1.EtcdUser, error) {
 	var list v1alpha1.EtcdUserList
 	of := client.MatchingFields{ByCluster: cluster.String()}

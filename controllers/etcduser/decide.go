@@ -152,8 +152,8 @@ func noCA(c *v1alpha1.EtcdCluster) string {
 }
 
 func sharedCA(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprintf("the client CA of EtcdCluster %s/%s serves others, too, so a certificate would open more than this "+
-		"cluster. Give the cluster an Issuer of its own, whose CA has signed itself", c.Namespace, c.Name)
+	return fmt.Sprintf("the client CA of EtcdCluster %s/%s serves others, too, so a certificate would open more than "+
+		"this cluster. Give the cluster an Issuer of its own, whose CA has signed itself", c.Namespace, c.Name)
 }
 
 // given is the condition of a user whose Secrets are written.

@@ -14,16 +14,17 @@ const createIt = "Create it. If its name is wrong, delete this object and create
 // archives has the reasons for which an EtcdArchive, EtcdBackup or EtcdUser is not Ready, with how long each may end by
 // itself, and what ends it where the condition does not say so.
 var archives = map[string]Cause{
-	v1alpha1.ReasonNoCluster:              {Passes: unknown, Do: createIt},
-	v1alpha1.ReasonNoArchive:              {Passes: applied, Do: createIt},
-	v1alpha1.ReasonArchiverNotRunning:     {Passes: applied, Do: "End what the message names"},
-	v1alpha1.ReasonNotStored:              {Passes: applied, Do: "Correct spec.destination or its Secret, or start the store"},
-	v1alpha1.ReasonNotApplied:             {Do: "Correct the spec"},
-	v1alpha1.ReasonBadSchedule:            {Do: "Correct spec.snapshots.schedule"},
-	v1alpha1.ReasonSnapshotMissing:        {Passes: unknown},
-	v1alpha1.ReasonRehearsalFailed:        {Do: "Restore it by hand to see why: docs/operate/archive.md"},
-	v1alpha1.ReasonRetrying:               {Passes: unknown},
-	v1alpha1.ReasonNothingStored:          {},
+	v1alpha1.ReasonNoCluster:          {Passes: unknown, Do: createIt},
+	v1alpha1.ReasonNoArchive:          {Passes: applied, Do: createIt},
+	v1alpha1.ReasonArchiverNotRunning: {Passes: applied, Do: "End what the message names"},
+	v1alpha1.ReasonNotStored:          {Passes: applied, Do: "Correct spec.destination or its Secret, or start the store"},
+	v1alpha1.ReasonNotApplied:         {Do: "Correct the spec"},
+	v1alpha1.ReasonBadSchedule:        {Do: "Correct spec.snapshots.schedule"},
+	v1alpha1.ReasonSnapshotMissing:    {Passes: unknown},
+	v1alpha1.ReasonRehearsalFailed:    {Do: "Restore it by hand to see why: docs/operate/archive.md"},
+	v1alpha1.ReasonRetrying:           {Passes: unknown},
+	v1alpha1.ReasonNothingStored:      {},
+
 	v1alpha1.ReasonNotPermitted:           {Passes: applied},
 	v1alpha1.ReasonOwnershipConflict:      {Passes: applied},
 	v1alpha1.ReasonAuthenticationDisabled: {Passes: applied},
