@@ -55,7 +55,9 @@ type EtcdClusterReconciler struct {
 	// Conflicts space out the reconciles of a cluster whose status write keeps conflicting.
 	Conflicts workqueue.TypedRateLimiter[reconcile.Request]
 
-	access  access.Ledger
+	// standing asks the controller of etcd's users; nil where there is no such controller.
+	standing func(*v1alpha1.EtcdCluster) access.Standing
+
 	written written
 	polls   polls
 	untold  untold

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/plan"
 	"github.com/quorate/quorate/internal/reasons"
 	"github.com/quorate/quorate/internal/state"
@@ -44,7 +45,10 @@ const statusLag = time.Second
 func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
-	standing := r.access.Standing(c.Object)
+	var standing access.Standing
+	if r.standing != nil {
+		standing = r.standing(c.Object)
+	}
 	d = withAccess(c, d, standing)
 	obj.Status = status(c, d, o)
 	obj.Status.Authentication = authentication(standing)

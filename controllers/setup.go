@@ -201,14 +201,16 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 // setUpUsers wires the reconcilers of etcd's users and of their Secrets.
 func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
 	cached, live, credentials := clusters.Client, clusters.Observer.Live, clusters.Observer.Credentials
+	ledger := &access.Ledger{}
+	clusters.standing = ledger.Standing
 	secrets := &etcduser.Reconciler{
-		Client: cached, Live: live, Ledger: &clusters.access, Namespaces: opts.Namespaces, Now: time.Now,
+		Client: cached, Live: live, Ledger: ledger, Namespaces: opts.Namespaces, Now: time.Now,
 	}
 	if err := etcduser.SetupWithManager(mgr, secrets, storedCluster()); err != nil {
 		return err
 	}
 	return access.SetupWithManager(mgr, &access.Reconciler{
-		Client: cached, Live: live, Ledger: &clusters.access, Namespaces: opts.Namespaces,
+		Client: cached, Live: live, Ledger: ledger, Namespaces: opts.Namespaces,
 		Dial:        func(t etcd.Target) (access.Etcd, error) { return etcd.DialUsers(t, credentials.Config(t.Cluster)) },
 		WakeCluster: pool.Wake, WakeUser: secrets.Wake,
 	}, storedCluster())

@@ -46,10 +46,10 @@ var runbooks = map[string]string{
 	v1alpha1.ReasonActionFailed:        "stuck-change",
 	v1alpha1.ReasonRestoreRefused:      "stuck-change",
 
-	v1alpha1.ReasonAuthChangeRefused:      "users",
-	v1alpha1.ReasonAuthenticationDisabled: "users",
-	v1alpha1.ReasonUserExists:             "users",
-	"UsersNotWritten":                     "users",
+	v1alpha1.ReasonAuthChangeRefused:      "authentication",
+	v1alpha1.ReasonAuthenticationDisabled: "authentication",
+	v1alpha1.ReasonUserExists:             "authentication",
+	"UsersNotWritten":                     "authentication",
 
 	v1alpha1.ReasonNoCluster:          "archive-late",
 	v1alpha1.ReasonArchiverNotRunning: "archive-late",
