@@ -60,7 +60,7 @@ func acceptedCanBeDecoded(t *testing.T, kind string, into client.Object, least i
 		for _, value := range odd {
 			object := etcdCluster(t, namespace, "demo", `{}`)
 			object.SetKind(kind)
-			object.Object["spec"] = completed(f.with(value))
+			object.Object["spec"] = completed(kind, f.with(value))
 			if server.Client.Create(t.Context(), object, client.DryRunAll) != nil {
 				continue
 			}
@@ -80,7 +80,7 @@ func acceptedCanBeDecoded(t *testing.T, kind string, into client.Object, least i
 
 // completed names what a restore is from, and where an archive is: that they need this is a rule, and not in the schema. Nor is
 // that a user has all rights.
-func completed(spec map[string]any) map[string]any {
+func completed(kind string, spec map[string]any) map[string]any {
 	if destination, is := spec["destination"].(map[string]any); is && len(destination) == 0 {
 		destination["volume"] = map[string]any{"claimName": "demo"}
 	}
@@ -89,7 +89,7 @@ func completed(spec map[string]any) map[string]any {
 			from["archiveName"] = "demo"
 		}
 	}
-	if _, is := spec["allRights"].(bool); is {
+	if kind == "EtcdUser" && spec["permissions"] == nil {
 		spec["allRights"] = true
 	}
 	return spec
