@@ -71,8 +71,8 @@ spec:
             description: spec says what to get access to, and in which form.
             properties:
               allRights:
-                description: allRights, in place of permissions, lets the user read
-                  and write all keys, and call every API of etcd.
+                description: allRights takes the place of permissions. It lets the
+                  user read and write all keys, and call every API of etcd.
                 type: boolean
                 x-kubernetes-validations:
                 - message: 'allRights must be true: for fewer rights, set permissions

@@ -14,7 +14,7 @@ type EtcdUserSpecApplyConfiguration struct {
 	// permissions are the keys that the user can read or write. They need spec.access.authentication: Enabled in the
 	// EtcdCluster.
 	Permissions []PermissionApplyConfiguration `json:"permissions,omitempty"`
-	// allRights, in place of permissions, lets the user read and write all keys, and call every API of etcd.
+	// allRights takes the place of permissions. It lets the user read and write all keys, and call every API of etcd.
 	AllRights *bool `json:"allRights,omitempty"`
 	// certificate sets the lifetime of the certificate, and the kind of its key.
 	Certificate *UserCertificateApplyConfiguration `json:"certificate,omitempty"`
