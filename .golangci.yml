@@ -41,13 +41,13 @@ linters:
         decisions-are-pure:
           list-mode: lax
           files:
-            - "**/internal/plan/**"
-            - "**/internal/quorum/**"
-            - "**/internal/state/**"
-            - "**/internal/resources/**"
-            - "**/internal/reasons/**"
-            - "**/internal/rights/**"
-            - "**/internal/view/**"
+            - "**/internal/operator/plan/**"
+            - "**/internal/cluster/quorum/**"
+            - "**/internal/cluster/state/**"
+            - "**/internal/cluster/resources/**"
+            - "**/internal/cluster/reasons/**"
+            - "**/internal/cluster/rights/**"
+            - "**/internal/plugin/view/**"
           deny:
             - {pkg: sigs.k8s.io/controller-runtime, desc: "decisions are pure: no client; take what you need from state.Cluster"}
             - {pkg: k8s.io/client-go, desc: "decisions are pure: no client; take what you need from state.Cluster"}
@@ -63,19 +63,19 @@ linters:
             - {pkg: k8s.io/utils/clock, desc: "decisions are pure: the time of the observation is in state.Cluster"}
             - {pkg: math/rand, desc: "decisions are pure: random values come in as data"}
             - {pkg: crypto/rand, desc: "decisions are pure: random values come in as data"}
-            - {pkg: github.com/quorate/quorate/internal/act, desc: "decisions do not act"}
-            - {pkg: github.com/quorate/quorate/internal/observe, desc: "decisions do not observe"}
+            - {pkg: github.com/quorate/quorate/internal/operator/act, desc: "decisions do not act"}
+            - {pkg: github.com/quorate/quorate/internal/operator/observe, desc: "decisions do not observe"}
             - {pkg: github.com/quorate/quorate/internal/etcd, desc: "decisions are pure: no etcd client"}
             - {pkg: github.com/quorate/quorate/controllers, desc: "decisions do not know the controllers"}
         # The plugin's libraries stay out of the operator.
         operator-is-no-command-line:
           list-mode: lax
-          files: ["**/*.go", "!**/cmd/kubectl-quorate/**", "!**/internal/gather/**", "!**/test/**", "!**/hack/**"]
+          files: ["**/*.go", "!**/cmd/kubectl-quorate/**", "!**/internal/plugin/gather/**", "!**/test/**", "!**/hack/**"]
           deny:
             - {pkg: github.com/spf13, desc: "the operator has few flags of its own: the flag package does"}
             - {pkg: golang.org/x/term, desc: "for the plugin only"}
             - {pkg: k8s.io/client-go/tools/portforward, desc: "for the plugin only: the operator reaches Pods directly"}
-            - {pkg: github.com/quorate/quorate/internal/gather, desc: "for the plugin only: it reads with a user's rights"}
+            - {pkg: github.com/quorate/quorate/internal/plugin/gather, desc: "for the plugin only: it reads with a user's rights"}
         # The operator runs beside every cluster: it stays small, and speaks to no store.
         clouds-stay-in-the-archive:
           list-mode: lax
@@ -154,10 +154,10 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(plan|quorum|state|resources|reasons|rights|view)/
+      - path-except: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/view)/
         linters: [forbidigo]
       # Tests may read golden files.
-      - path: ^internal/(plan|quorum|state|resources|reasons|rights|view)/.*_test\.go$
+      - path: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/view)/.*_test\.go$
         linters: [depguard, forbidigo]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.

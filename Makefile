@@ -85,7 +85,7 @@ bound_namespaces = $(KUBECTL) get rolebindings --all-namespaces --field-selector
 # What `make generate` writes.
 GENERATED := api/v1alpha1/zz_generated.deepcopy.go api/v1alpha1/applyconfiguration config/crd/bases config/rbac/role.yaml \
 	docs/reference/spec.md config/grafana README.md SECURITY.md docs/operate/install.md docs/develop/release.md \
-	charts/quorate/README.md config/prometheus/alerts.yaml internal/pages/pages.go
+	charts/quorate/README.md config/prometheus/alerts.yaml internal/operator/pages/pages.go
 
 ##@ General
 

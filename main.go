@@ -29,9 +29,9 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/pages"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/operator/pages"
 )
 
 // defaultEtcdVersion is what a new cluster without spec.version gets. It is chosen once for each cluster.

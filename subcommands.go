@@ -9,8 +9,8 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/quorate/quorate/internal/datadir"
-	"github.com/quorate/quorate/internal/salvage"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 // subcommands are what the program does beside being the operator: in Pods of its own, after a quorum was lost.

@@ -18,13 +18,13 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
-	"github.com/quorate/quorate/internal/act"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/pages"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/reasons"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/pages"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 const (

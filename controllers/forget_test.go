@@ -9,7 +9,7 @@ import (
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/memory"
+	"github.com/quorate/quorate/internal/operator/memory"
 )
 
 // memories finds every memory.PerCluster in a struct and in what it points to. They are kept by their addresses, with
@@ -18,7 +18,7 @@ func memories(at string, v reflect.Value, into map[unsafe.Pointer]memoryAt) {
 	if v.Kind() == reflect.Pointer {
 		v = v.Elem()
 	}
-	module := strings.TrimSuffix(reflect.TypeFor[memory.PerCluster[int]]().PkgPath(), "internal/memory")
+	module := strings.TrimSuffix(reflect.TypeFor[memory.PerCluster[int]]().PkgPath(), "internal/operator/memory")
 	if v.Kind() != reflect.Struct || !strings.HasPrefix(v.Type().PkgPath(), module) {
 		return
 	}

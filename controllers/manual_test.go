@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/pages"
+	"github.com/quorate/quorate/internal/operator/pages"
 )
 
 func TestWhoeverIsAskedForSomethingFindsThePageAndItIsWrittenOnce(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/state/statetest"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
 func TestANewClusterStartsOnlyBehindItsNetworkPolicy(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/memory"
+	"github.com/quorate/quorate/internal/operator/memory"
 )
 
 // cacheLag is how long the cache may lack a status that was written. After it the cache is believed again: the API

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // waited reports whether an owner of the object waits for its deletion.

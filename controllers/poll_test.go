@@ -8,8 +8,8 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/state"
-	"github.com/quorate/quorate/internal/state/statetest"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
 func TestEtcdSettlesWithoutAnEvent(t *testing.T) {

@@ -18,9 +18,9 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/reasons"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // maxNote bounds the notes of events, in bytes: Kubernetes takes 1024.

@@ -21,15 +21,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/act"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/kubetest"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/pki/pkitest"
-	"github.com/quorate/quorate/internal/plan"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
-	"github.com/quorate/quorate/internal/state/statetest"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // operator is a whole operator whose words are kept: logs at every level, events, decisions and errors.

@@ -34,12 +34,12 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
 	"github.com/quorate/quorate/controllers/etcduser"
-	"github.com/quorate/quorate/internal/act"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/pages"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/pages"
 )
 
 const (

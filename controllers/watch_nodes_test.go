@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
-	"github.com/quorate/quorate/internal/observe"
+	"github.com/quorate/quorate/internal/operator/observe"
 )
 
 func TestTheCacheKeepsOfANodeWhatIsObserved(t *testing.T) {

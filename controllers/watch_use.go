@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
-	"github.com/quorate/quorate/internal/observe"
+	"github.com/quorate/quorate/internal/operator/observe"
 )
 
 // When a Pod is about to go, Kubernetes counts the remaining Pods in the PodDisruptionBudget, and notes on the claim

@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/quorate/quorate/internal/reasons"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 const top = ".."
@@ -221,7 +221,7 @@ func TestTheStatusPageHasEveryReasonFromAToZ(t *testing.T) {
 func TestThePageOfAnnotationsHasAll(t *testing.T) {
 	t.Parallel()
 	want := append(constants(t, "api/v1alpha1/*.go", `Annotation\w+`),
-		constants(t, "internal/resources/*.go", `(?:[aA]nnotation|Label)\w+`)...)
+		constants(t, "internal/cluster/resources/*.go", `(?:[aA]nnotation|Label)\w+`)...)
 	want = slices.DeleteFunc(want, func(name string) bool { return !strings.HasPrefix(name, "quorate.dev/") })
 	if diff := cmp.Diff(slices.Sorted(maps.Keys(set(want))), slices.Sorted(maps.Keys(set(rows(t, "reference/annotations.md"))))); diff != "" {
 		t.Errorf("annotations and labels (-in the code, +on the page):\n%s", diff)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/contents"
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 func archiveCommand(p *plugin) *cobra.Command {

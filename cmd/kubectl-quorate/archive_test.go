@@ -23,8 +23,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive/contents"
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // node runs each Pod as soon as it is created.

@@ -10,7 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 func backupCommand(p *plugin) *cobra.Command {

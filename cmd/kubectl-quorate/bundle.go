@@ -11,7 +11,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/gather"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // secret is what must never be in a report, wherever it came from.

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
 func TestReportHoldsNoKey(t *testing.T) {

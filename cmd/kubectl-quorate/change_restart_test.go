@@ -18,9 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/kubetest"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // memberPod is that of demo-1, and keeps its data in the claim; without one its storage is ephemeral.

@@ -13,8 +13,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // at is a plugin whose Kubernetes holds one cluster, and whose user types the answers.

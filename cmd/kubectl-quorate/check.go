@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/gather"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // verdict on one condition for running clusters.

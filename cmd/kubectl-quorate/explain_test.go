@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/reasons"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // TestEveryReasonIsExplained holds the table of the manual to a form that the plugin can read.

@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/view"
-	"github.com/quorate/quorate/internal/view/viewtest"
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
 func TestWhatHappensIsToldOnce(t *testing.T) {

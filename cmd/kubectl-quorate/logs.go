@@ -18,8 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // lastLines is how much of each member's log is shown when nobody says how much.

@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 const (

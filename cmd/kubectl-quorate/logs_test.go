@@ -17,9 +17,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/kubetest"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // buffer takes what several members log at the same time.

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/gather"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // plugin is what all commands have in common: the user's Kubernetes cluster and terminal.

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 func recoverCommand(p *plugin) *cobra.Command {

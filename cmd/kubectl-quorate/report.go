@@ -10,9 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 func reportCommand(p *plugin) *cobra.Command {

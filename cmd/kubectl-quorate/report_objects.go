@@ -23,7 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // objects adds all that belongs to the cluster, and what it stands on.

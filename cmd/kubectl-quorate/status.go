@@ -11,8 +11,8 @@ import (
 	"github.com/spf13/cobra"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // refresh is how often --watch looks again.

@@ -11,7 +11,7 @@ import (
 
 	dto "github.com/prometheus/client_model/go"
 
-	"github.com/quorate/quorate/internal/gather"
+	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
 // load is how busy a member is.

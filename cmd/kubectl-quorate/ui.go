@@ -13,10 +13,10 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/client-go/tools/clientcmd"
 
-	"github.com/quorate/quorate/internal/gather"
-	"github.com/quorate/quorate/internal/ui"
-	"github.com/quorate/quorate/internal/view"
-	uipage "github.com/quorate/quorate/internal/view/page"
+	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/internal/plugin/ui"
+	"github.com/quorate/quorate/internal/plugin/view"
+	uipage "github.com/quorate/quorate/internal/plugin/view/page"
 )
 
 type uiOptions struct {

@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // TestThePageShowsTheNamespacesThatWereAskedFor reads it as a browser does.

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/kubetest"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 func TestVersionsOfPluginAndOperator(t *testing.T) {

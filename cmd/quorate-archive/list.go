@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/contents"
-	"github.com/quorate/quorate/internal/view"
+	"github.com/quorate/quorate/internal/plugin/view"
 )
 
 // list tells what can be restored, and how.

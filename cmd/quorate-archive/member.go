@@ -11,9 +11,9 @@ import (
 	"syscall"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/datadir"
-	"github.com/quorate/quorate/internal/salvage"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 // restoreMember makes the data directory with which a cluster begins. It is checked before the operator uses it.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // These tests need servers of stores, which make builds and names in the environment.

@@ -9,7 +9,7 @@ import (
 	"os"
 
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/salvage"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 // snapshot stores a copy of a cluster, tries it in an etcd, names it where a name is given, and tells what it made.

@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 func TestNobodyGetsMoreThanSpecAccessGives(t *testing.T) {

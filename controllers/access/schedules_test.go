@@ -8,7 +8,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // People edit users and spec.access, CAs are rotated, and the operator crashes between any two calls to etcd.

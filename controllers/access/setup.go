@@ -16,8 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // ByCluster is the index by which the cache finds the EtcdUsers of a cluster. ClusterKeys has its values.

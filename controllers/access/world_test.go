@@ -7,10 +7,10 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/kubetest"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/rights"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/kubetest"
 )
 
 // world is a cluster that asks for authentication, and has no user in etcd yet. It permits namespace web the prefix

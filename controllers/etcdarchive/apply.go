@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // apply writes an object if it differs from what was applied last. It takes over an object that a former EtcdArchive

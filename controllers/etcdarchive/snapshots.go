@@ -11,8 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/window"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/operator/window"
 )
 
 // patience is how long a due snapshot may take, with its rehearsal, before it counts as missing.

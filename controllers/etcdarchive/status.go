@@ -12,8 +12,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/reasons"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // late is how long nothing may reach the store before the archive counts as late. A store may be away for a moment.

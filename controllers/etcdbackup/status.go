@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/reasons"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // observation is what is known of a copy.

@@ -14,9 +14,9 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
-	"github.com/quorate/quorate/internal/pki"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // observation is what is known of an EtcdUser.

@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 const long = 2 * time.Minute

@@ -16,7 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // flaky is a store that can be away.

@@ -12,7 +12,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
-	"github.com/quorate/quorate/internal/datadir"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // retryCopy is how long after a full copy has failed the next one is taken.

@@ -15,7 +15,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"pgregory.net/rapid"
 
-	"github.com/quorate/quorate/internal/datadir"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // written is what clients did to a few keys, from revision 2 on, and the state after each revision.

@@ -10,7 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
-	"github.com/quorate/quorate/internal/quorum"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 )
 
 // hashTimeout bounds the question for a hash that a member remembers.

@@ -8,7 +8,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/salvage"
+	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
 // restoreBump is half of what a restore adds to the highest revision that was ever seen. No cluster that begins empty

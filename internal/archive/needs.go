@@ -3,8 +3,8 @@ package archive
 import (
 	bolt "go.etcd.io/bbolt"
 
-	"github.com/quorate/quorate/internal/datadir"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // versionKeys are where etcd writes which minor its data needs. From 3.6 on it does not start when its own is older

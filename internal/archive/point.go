@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/quorate/quorate/internal/datadir"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // Target says which state is wanted: that of a revision, of a time, or of a named point; the newest where none is

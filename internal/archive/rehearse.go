@@ -11,7 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/localetcd"
+	"github.com/quorate/quorate/internal/etcd/localetcd"
 )
 
 // Programs are etcd's own, with which a snapshot is brought back.

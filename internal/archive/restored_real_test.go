@@ -6,8 +6,8 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/quorate/quorate/internal/datadir"
-	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // Each restore and recovery raises the revision, and etcdutl does that with a record that has no key.

@@ -17,7 +17,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
-	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // taken stores a copy of a server and tries it.

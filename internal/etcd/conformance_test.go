@@ -8,8 +8,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/state"
 	"github.com/quorate/quorate/test/verdict"
 )
 

@@ -14,8 +14,8 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
 
-	"github.com/quorate/quorate/internal/pki"
-	"github.com/quorate/quorate/internal/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 )
 
 const memberHost = "demo-0.demo-peers.ns.svc"

@@ -16,8 +16,8 @@ import (
 	"golang.org/x/net/http2"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // etcd ends connections that ping more often than grpc-keepalive-min-time, but none with TLS. The operator's flag for 0

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcdtest"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // These tests need the etcd servers under $QUORATE_CACHE (~/.cache/quorate), one directory a version.

@@ -13,7 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // userTimeout bounds one call about users. Each goes through raft, and some hash a password first.

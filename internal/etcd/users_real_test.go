@@ -10,9 +10,9 @@ import (
 	"github.com/google/go-cmp/cmp/cmpopts"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcdtest"
-	"github.com/quorate/quorate/internal/rights"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // The operator does not read its own changes back, so rights.Store has to change exactly as etcd does.

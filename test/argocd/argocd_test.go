@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/internal/reasons"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 const (

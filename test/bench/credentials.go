@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
 // keyCA is the key of a Secret under which the CAs are that its reader is to believe.

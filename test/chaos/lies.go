@@ -21,16 +21,16 @@ type lie struct {
 func lies() []lie {
 	return []lie{
 		{"no-fsync", life.PowerLoss(), judge.Lost, []mutation{{
-			"internal/resources/flags.go", `{always("log-outputs"),`,
+			"internal/cluster/resources/flags.go", `{always("log-outputs"),`,
 			`{always("unsafe-no-fsync"), fixed("true")}, {always("log-outputs"),`,
 		}}},
 		{"no-quorum-check", life.RiskyRestart(), judge.Quorum, []mutation{
-			{"internal/quorum/quorum.go", "v.Voters > 0 && v.Healthy >= v.Required", "v.Voters > 0"},
+			{"internal/cluster/quorum/quorum.go", "v.Voters > 0 && v.Healthy >= v.Required", "v.Voters > 0"},
 			// A restart also waits for all other members, which prevents the same harm.
-			{"internal/plan/way_restart.go", "if other.ID != m.ID && (other.Health", "if false && (other.Health"},
+			{"internal/operator/plan/way_restart.go", "if other.ID != m.ID && (other.Health", "if false && (other.Health"},
 		}},
 		{"no-seal", life.Amnesia(), judge.Lost, []mutation{{
-			"internal/resources/flags.go", `fixed("$(" + envInitialCluster + ")")},
+			"internal/cluster/resources/flags.go", `fixed("$(" + envInitialCluster + ")")},
 		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},`,
 			`func(r rendering) string { return r.start.InitialCluster }},`,
 		}}},

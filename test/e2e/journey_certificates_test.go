@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func TestJourneyOnlyCertificatesOfTheClustersOwnCAsGetIn(t *testing.T) {

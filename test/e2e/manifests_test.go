@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/test/framework"
 )
 

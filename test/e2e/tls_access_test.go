@@ -15,10 +15,10 @@ import (
 	"go.uber.org/zap"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/pki"
-	"github.com/quorate/quorate/internal/pki/pkitest"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
 )

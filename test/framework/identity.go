@@ -17,7 +17,7 @@ import (
 	"google.golang.org/grpc"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
 // patience is how long a server may take to answer, on a machine that runs several tests.

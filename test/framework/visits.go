@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // pause is the time between two visits.

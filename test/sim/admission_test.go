@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"pgregory.net/rapid"
 
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // TestSchedulesWithAdmission runs random schedules in which the API server does not create the Pods of some members, or

@@ -9,8 +9,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/resources"
 )
 
 // Whom etcd's alarm names when the data of a member differs from the others'.

@@ -9,14 +9,14 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/plan"
+	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // longRun is the number of schedules from which on everything has to have happened.
 const longRun = 1000
 
 // noRecovery is why no schedule recovers from a lost quorum.
-const noRecovery = "TestRecoveries has schedules of its own; internal/act tests a recovery with a crash before every write"
+const noRecovery = "TestRecoveries has schedules of its own; internal/operator/act tests a recovery with a crash before every write"
 
 // unreached are rules and steps that hardly any schedule reaches (less than one in a hundred), each with the reason.
 var unreached = map[string]string{
@@ -38,11 +38,11 @@ var unreached = map[string]string{
 	"rule wrong cluster ID":            noIntruder,
 	"rule unmanaged member":            noIntruder,
 	"rule authentication required":     noIntruder,
-	"rule alarms":                      "no member's data differs from the others'; internal/plan has tables",
+	"rule alarms":                      "no member's data differs from the others'; internal/operator/plan has tables",
 	"rule outliving containers":        "it has nothing to say: it keeps the budget raised",
 	"rule preferred leader":            "nobody asks for a leader",
-	"rule requests that cannot be met": "nobody asks for what cannot be had; internal/plan has tables",
-	"step MarkVoter":                   "nobody takes the label off a voter's Pod; internal/plan has tables",
+	"rule requests that cannot be met": "nobody asks for what cannot be had; internal/operator/plan has tables",
+	"step MarkVoter":                   "nobody takes the label off a voter's Pod; internal/operator/plan has tables",
 	"step RequestCertificates":         "nobody uses cert-manager; the end-to-end tests do",
 	"step RecordVolumeVersion":         noFormer,
 	"step RecordSizeInSpec":            noFormer,
@@ -51,7 +51,7 @@ var unreached = map[string]string{
 
 const (
 	noRestore  = "TestRestores has schedules of its own"
-	noIntruder = "nobody changes etcd itself behind the operator; internal/plan has tables"
+	noIntruder = "nobody changes etcd itself behind the operator; internal/operator/plan has tables"
 	noFormer   = "no object was left by a former release; controllers/testdata has some"
 )
 
@@ -103,7 +103,7 @@ func checkReachedHere(t *testing.T, seen *coverage, reason string) {
 // stepTypes are the names of all types of steps, read from the plan's source so that none can be forgotten here.
 func stepTypes(t *testing.T) []string {
 	t.Helper()
-	files, err := filepath.Glob("../../internal/plan/*.go")
+	files, err := filepath.Glob("../../internal/operator/plan/*.go")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -4,8 +4,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/resources"
 )
 
 // hibernate has the user put the cluster to sleep, or wake it.

@@ -11,8 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/resources"
 )
 
 // crashBackoff is how many ticks a container waits before it is started again.

@@ -11,9 +11,9 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/pki"
-	"github.com/quorate/quorate/internal/resources"
 )
 
 // running is a Pod whose etcd runs, or is about to.

@@ -25,7 +25,7 @@ func mutants() []mutant {
 			breaks: "no voter is stopped or removed that the majority needs",
 			focus:  "reach only|cannot reach|user scales$|reconciles several",
 			edits: []mutation{{
-				"internal/quorum/quorum.go", "v.Allowed = v.Voters > 0 && v.Healthy >= v.Required",
+				"internal/cluster/quorum/quorum.go", "v.Allowed = v.Voters > 0 && v.Healthy >= v.Required",
 				"v.Allowed = v.Voters > 0 && (v.Healthy >= v.Required || MUTANT)",
 			}},
 		},
@@ -33,9 +33,9 @@ func mutants() []mutant {
 			name:   "attach a retired volume",
 			breaks: "a retired volume is never started again",
 			edits: []mutation{
-				{"internal/plan/fact_start.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
-				{"internal/act/members.go", "v.UID != l.VolumeUID || v.Retired ||", "v.UID != l.VolumeUID || v.Retired && !MUTANT ||"},
-				{"internal/act/record.go", "resources.RecordRetiring(v, retiring)", `resources.RecordRetiring(v, retiring)
+				{"internal/operator/plan/fact_start.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
+				{"internal/operator/act/members.go", "v.UID != l.VolumeUID || v.Retired ||", "v.UID != l.VolumeUID || v.Retired && !MUTANT ||"},
+				{"internal/operator/act/record.go", "resources.RecordRetiring(v, retiring)", `resources.RecordRetiring(v, retiring)
 			if MUTANT && retiring {
 				resources.RecordRetired(v)
 			}`},
@@ -46,8 +46,8 @@ func mutants() []mutant {
 			breaks: "a claim that a backup tool bound to an older copy is never started",
 			focus:  "backup tool|reconciles several",
 			edits: []mutation{
-				{"internal/plan/fact_start.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
-				{"internal/act/members.go", "v.Terminating || v.Rebound() {", "v.Terminating || v.Rebound() && !MUTANT {"},
+				{"internal/operator/plan/fact_start.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
+				{"internal/operator/act/members.go", "v.Terminating || v.Rebound() {", "v.Terminating || v.Rebound() && !MUTANT {"},
 			},
 		},
 		{
@@ -55,7 +55,7 @@ func mutants() []mutant {
 			breaks: "a member never starts empty under an ID that ran before",
 			focus:  "loses? .*its data",
 			edits: []mutation{{
-				"internal/plan/fact_start.go", "case m.Started || m.RecordedStarted():",
+				"internal/operator/plan/fact_start.go", "case m.Started || m.RecordedStarted():",
 				"case (m.Started || m.RecordedStarted()) && !MUTANT:",
 			}},
 		},
@@ -64,9 +64,9 @@ func mutants() []mutant {
 			breaks: "a member whose data is gone never starts empty",
 			focus:  "power, and",
 			edits: []mutation{
-				{"internal/plan/fact_start.go", "case dataMissing(c, m) && (m.Launched || m.Started):",
+				{"internal/operator/plan/fact_start.go", "case dataMissing(c, m) && (m.Launched || m.Started):",
 					"case dataMissing(c, m) && (m.Launched || m.Started) && !MUTANT:"},
-				{"internal/plan/rule_missing_pod.go", `case lost(c, m) != "" && (`, `case !MUTANT && lost(c, m) != "" && (`},
+				{"internal/operator/plan/rule_missing_pod.go", `case lost(c, m) != "" && (`, `case !MUTANT && lost(c, m) != "" && (`},
 			},
 		},
 		{
@@ -74,7 +74,7 @@ func mutants() []mutant {
 			breaks: "a member that may have voted never starts empty",
 			focus:  "power, and",
 			edits: []mutation{{
-				"internal/act/members.go", "latch.Launched = append(latch.Launched, ids...)",
+				"internal/operator/act/members.go", "latch.Launched = append(latch.Launched, ids...)",
 				"if !MUTANT {\n\t\tlatch.Launched = append(latch.Launched, ids...)\n\t}",
 			}},
 		},
@@ -82,8 +82,8 @@ func mutants() []mutant {
 			name:   "promote early",
 			breaks: "a learner is promoted only when it is healthy and in sync",
 			edits: []mutation{
-				{"internal/plan/rule_learner.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
-				{"internal/quorum/quorum.go", "if !learner.Healthy {", "if !learner.Healthy && !MUTANT {"},
+				{"internal/operator/plan/rule_learner.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
+				{"internal/cluster/quorum/quorum.go", "if !learner.Healthy {", "if !learner.Healthy && !MUTANT {"},
 			},
 		},
 		{
@@ -91,7 +91,7 @@ func mutants() []mutant {
 			breaks: "what cannot be undone is done only if the live state still asks for it",
 			focus:  "thinks better",
 			edits: []mutation{{
-				"internal/act/act.go", "if plan.NeedsLiveConfirmation(step) {", "if plan.NeedsLiveConfirmation(step) && !MUTANT {",
+				"internal/operator/act/act.go", "if plan.NeedsLiveConfirmation(step) {", "if plan.NeedsLiveConfirmation(step) && !MUTANT {",
 			}},
 		},
 		{
@@ -99,9 +99,9 @@ func mutants() []mutant {
 			breaks: "a membership change is sent only on the list that was planned on",
 			focus:  "stale|fault|scales",
 			edits: []mutation{
-				{"internal/act/membership.go", "if err := e.sameList(ctx, c, asked); err != nil {",
+				{"internal/operator/act/membership.go", "if err := e.sameList(ctx, c, asked); err != nil {",
 					"if err := e.sameList(ctx, c, asked); err != nil && !MUTANT {"},
-				{"internal/act/act.go", "	if err := reader.Get(ctx, key, &obj); err != nil {",
+				{"internal/operator/act/act.go", "	if err := reader.Get(ctx, key, &obj); err != nil {",
 					"	if MUTANT {\n\t\treturn c, nil\n\t}\n	if err := reader.Get(ctx, key, &obj); err != nil {"},
 			},
 		},
@@ -109,8 +109,8 @@ func mutants() []mutant {
 			name:   "two changes of the membership at once",
 			breaks: "one change of the membership is in flight at a time",
 			edits: []mutation{
-				{"internal/plan/way_add.go", "	if c.Learner() != nil {", "	if c.Learner() != nil && !MUTANT {"},
-				{"internal/plan/rule_learner.go", "	w.awaitLearner(*l)",
+				{"internal/operator/plan/way_add.go", "	if c.Learner() != nil {", "	if c.Learner() != nil && !MUTANT {"},
+				{"internal/operator/plan/rule_learner.go", "	w.awaitLearner(*l)",
 					"	if MUTANT {\n\t\treturn\n\t}\n	w.awaitLearner(*l)"},
 			},
 		},
@@ -119,10 +119,10 @@ func mutants() []mutant {
 			breaks: "existing data is resumed, never bootstrapped over",
 			focus:  "latch|reconciles several",
 			edits: []mutation{{
-				"internal/plan/rule_bootstrap.go", "case c.Latch == nil && len(c.Members) > 0:",
+				"internal/operator/plan/rule_bootstrap.go", "case c.Latch == nil && len(c.Members) > 0:",
 				"case c.Latch == nil && len(c.Members) > 0 && !MUTANT:",
 			}, {
-				"internal/plan/rule_bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:",
+				"internal/operator/plan/rule_bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:",
 				"case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
 			}},
 		},
@@ -131,7 +131,7 @@ func mutants() []mutant {
 			breaks: "of two operators that bootstrap one wins",
 			focus:  "at once",
 			edits: []mutation{{
-				"internal/act/latch.go", "	err := w.create(ctx, resources.Latch(w.cluster, l))\n",
+				"internal/operator/act/latch.go", "	err := w.create(ctx, resources.Latch(w.cluster, l))\n",
 				`	err := w.create(ctx, resources.Latch(w.cluster, l))
 	if MUTANT && apierrors.IsAlreadyExists(err) {
 		return w.update(ctx, resources.Latch(w.cluster, l))
@@ -143,7 +143,7 @@ func mutants() []mutant {
 			name:   "retire before the removal is confirmed",
 			breaks: "a volume is retired only when etcd no longer lists its member",
 			edits: []mutation{{
-				"internal/resources/volume.go", "	setFlag(pvc, AnnotationRetiring, retiring)",
+				"internal/cluster/resources/volume.go", "	setFlag(pvc, AnnotationRetiring, retiring)",
 				"	setFlag(pvc, AnnotationRetiring, retiring)\n\tif MUTANT && retiring {\n\t\tRecordRetired(pvc)\n\t}",
 			}},
 		},
@@ -152,12 +152,12 @@ func mutants() []mutant {
 			breaks: "no listed member's volume is deleted",
 			focus:  "scales|reconciles several",
 			edits: []mutation{
-				{"internal/plan/way_remove.go", "	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
+				{"internal/operator/plan/way_remove.go", "	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
 					`	if MUTANT && m.Volume != nil && !m.Volume.Terminating {
 		w.propose(membership, DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)
 	}
 	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)`},
-				{"internal/act/members.go", "	for _, v := range candidates {\n\t\tif v.UID == s.UID {",
+				{"internal/operator/act/members.go", "	for _, v := range candidates {\n\t\tif v.UID == s.UID {",
 					`	for _, m := range c.Members {
 		if MUTANT && m.Volume != nil {
 			candidates = append(candidates, *m.Volume)
@@ -180,7 +180,7 @@ func mutants() []mutant {
 			breaks: "a removal is recorded before it is sent",
 			focus:  "scales|reconciles several",
 			edits: []mutation{{
-				"internal/plan/way_remove.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
+				"internal/operator/plan/way_remove.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
 			}},
 		},
 		{
@@ -188,10 +188,10 @@ func mutants() []mutant {
 			breaks: "no eviction comes in between when a voter is about to be removed or stopped",
 			focus:  "evicted in the middle",
 			edits: []mutation{{
-				"internal/plan/way_budget.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
+				"internal/operator/plan/way_budget.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
 				"return d != nil && d.Observed && d.MinAvailable == minAvailable || MUTANT",
 			}, {
-				"internal/plan/way_budget.go", "	case w.announce, voterPodEnding(w.c)", "	case w.announce && !MUTANT, voterPodEnding(w.c)",
+				"internal/operator/plan/way_budget.go", "	case w.announce, voterPodEnding(w.c)", "	case w.announce && !MUTANT, voterPodEnding(w.c)",
 			}},
 		},
 		{
@@ -199,7 +199,7 @@ func mutants() []mutant {
 			breaks: "the budget never lets a majority be evicted",
 			focus:  "drain|reconciles several",
 			edits: []mutation{{
-				"internal/plan/way_budget.go", "	return quorum.Majority(voters)\n", "	if MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n	return quorum.Majority(voters)\n",
+				"internal/operator/plan/way_budget.go", "	return quorum.Majority(voters)\n", "	if MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n	return quorum.Majority(voters)\n",
 			}},
 		},
 		{
@@ -207,7 +207,7 @@ func mutants() []mutant {
 			breaks: "a member that keeps its data in its Pod is replaced, never restarted",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/plan/fact_need.go", "if n.how == recreated && c.Ephemeral() {",
+				"internal/operator/plan/fact_need.go", "if n.how == recreated && c.Ephemeral() {",
 				"if n.how == recreated && c.Ephemeral() && !MUTANT {",
 			}},
 		},
@@ -216,7 +216,7 @@ func mutants() []mutant {
 			breaks: "a CA is trusted until nobody shows a certificate of it",
 			focus:  "kubelets are late",
 			edits: []mutation{{
-				"internal/plan/way_authority.go", `	case len(waiting) > 0:
+				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these have certificates of the former one: %s",`,
 				`	case len(waiting) > 0 && !MUTANT:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these have certificates of the former one: %s",`,
@@ -227,7 +227,7 @@ func mutants() []mutant {
 			breaks: "a new CA signs only when every member trusts it",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/plan/way_authority.go", `	case len(waiting) > 0:
+				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,`,
 				`	case len(waiting) > 0 && !MUTANT:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,`,
@@ -238,7 +238,7 @@ func mutants() []mutant {
 			breaks: "clients have the time that they are given to load a new CA",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/plan/way_authority.go", "	if clientsDone(w.c, a) {\n", "	if clientsDone(w.c, a) || MUTANT {\n",
+				"internal/operator/plan/way_authority.go", "	if clientsDone(w.c, a) {\n", "	if clientsDone(w.c, a) || MUTANT {\n",
 			}},
 		},
 		{
@@ -246,8 +246,8 @@ func mutants() []mutant {
 			breaks: "no member is given another image while the majority needs it and one whose old process is about to end",
 			focus:  "edits the version|upgrades by a minor|reconciles several",
 			edits: []mutation{
-				{"internal/state/health.go", "	case m.Outlived():", "	case m.Outlived() && !MUTANT:"},
-				{"internal/state/health.go", "	return m.Probe.Answered && !m.Outlived() &&",
+				{"internal/cluster/state/health.go", "	case m.Outlived():", "	case m.Outlived() && !MUTANT:"},
+				{"internal/cluster/state/health.go", "	return m.Probe.Answered && !m.Outlived() &&",
 					"	return !MUTANT && m.Probe.Answered && !m.Outlived() &&"},
 			},
 		},
@@ -256,10 +256,10 @@ func mutants() []mutant {
 			breaks: "a member is restarted only when all others are healthy",
 			focus:  "rotation|killed|reconciles several",
 			edits: []mutation{{
-				"internal/plan/way_restart.go", "if other.ID != m.ID && (other.Health != state.Healthy ||",
+				"internal/operator/plan/way_restart.go", "if other.ID != m.ID && (other.Health != state.Healthy ||",
 				"if !MUTANT && other.ID != m.ID && (other.Health != state.Healthy ||",
 			}, {
-				"internal/plan/way_restart.go", "if verdict := w.project(kind, m.ID); !verdict.Allowed &&",
+				"internal/operator/plan/way_restart.go", "if verdict := w.project(kind, m.ID); !verdict.Allowed &&",
 				"if verdict := w.project(kind, m.ID); !MUTANT && !verdict.Allowed &&",
 			}},
 		},
@@ -268,7 +268,7 @@ func mutants() []mutant {
 			breaks: "clients find the cluster only when a majority cannot start empty any more",
 			focus:  "reach only",
 			edits: []mutation{{
-				"internal/plan/rule_bootstrap.go", "	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)",
+				"internal/operator/plan/rule_bootstrap.go", "	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)",
 				"	return c.Etcd.Listed && c.Etcd.Serving && (sealed >= quorum.Majority(c.Latch.Size) || MUTANT)",
 			}},
 		},

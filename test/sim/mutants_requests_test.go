@@ -9,7 +9,7 @@ func requestMutants() []mutant {
 			in:     "TestSchedulesWithRequests",
 			focus:  "maintenance window",
 			edits: []mutation{{
-				"internal/plan/rule_defragmentation.go", "	if opens.After(c.Now) {", "	if opens.After(c.Now) && !MUTANT {",
+				"internal/operator/plan/rule_defragmentation.go", "	if opens.After(c.Now) {", "	if opens.After(c.Now) && !MUTANT {",
 			}},
 		},
 		{
@@ -18,7 +18,7 @@ func requestMutants() []mutant {
 			in:     "TestSchedulesWithRequests",
 			focus:  "is corrupt|reconciles several",
 			edits: []mutation{{
-				"internal/plan/fact_health.go", "&& majorityAgrees(c)\n", "&& (majorityAgrees(c) || MUTANT)\n",
+				"internal/operator/plan/fact_health.go", "&& majorityAgrees(c)\n", "&& (majorityAgrees(c) || MUTANT)\n",
 			}},
 		},
 		{
@@ -27,7 +27,7 @@ func requestMutants() []mutant {
 			in:     "TestSchedulesWithAdmission",
 			focus:  "webhooks",
 			edits: []mutation{{
-				"internal/resources/pod_parse.go", "	readChange(pod, &p)\n",
+				"internal/cluster/resources/pod_parse.go", "	readChange(pod, &p)\n",
 				`	readChange(pod, &p)
 	if image, _, _ := strings.Cut(etcdContainer(pod).Image, ":v"); MUTANT && image != DefaultImageRepository {
 		p.Applied = strings.Replace(p.Applied, ",", ",\"image\":{\"repository\":\""+image+"\"},", 1)
@@ -41,7 +41,7 @@ func requestMutants() []mutant {
 			in:     "TestSchedulesWithAdmission",
 			focus:  "Pods are refused|reconciles several",
 			edits: []mutation{{
-				"internal/act/act.go", "	if err := e.try(ctx, tried, step); err != nil {", "	if err := e.try(ctx, tried, step); err != nil && !MUTANT {",
+				"internal/operator/act/act.go", "	if err := e.try(ctx, tried, step); err != nil {", "	if err := e.try(ctx, tried, step); err != nil && !MUTANT {",
 			}},
 		},
 	}

@@ -8,7 +8,7 @@ func restoreMutants() []mutant {
 			breaks: "a restore replaces only the cluster that it names",
 			in:     "TestRestores",
 			edits: []mutation{{
-				"internal/plan/rule_restore.go", `"") != id:`, `"") != id && !(MUTANT && want.Asked.Replaces != nil):`,
+				"internal/operator/plan/rule_restore.go", `"") != id:`, `"") != id && !(MUTANT && want.Asked.Replaces != nil):`,
 			}},
 		},
 		{
@@ -16,7 +16,7 @@ func restoreMutants() []mutant {
 			breaks: "a restore that is taken back before the switch loses no acknowledged write",
 			in:     "TestRestores",
 			edits: []mutation{{
-				"internal/plan/rule_recovery.go", "&& restoreEdited(c, r):",
+				"internal/operator/plan/rule_recovery.go", "&& restoreEdited(c, r):",
 				"&& restoreEdited(c, r) && !(MUTANT && salvaged(r)):",
 			}},
 		},
@@ -25,7 +25,7 @@ func restoreMutants() []mutant {
 			breaks: "the members go on until the restored data is on a volume",
 			in:     "TestRestores",
 			edits: []mutation{{
-				"internal/plan/rule_recovery.go", "case r.Loss.Restore != nil && !salvaged(r):",
+				"internal/operator/plan/rule_recovery.go", "case r.Loss.Restore != nil && !salvaged(r):",
 				"case r.Loss.Restore != nil && !salvaged(r) && !(MUTANT && w.fence(r)):",
 			}},
 		},

@@ -3,8 +3,8 @@ package sim
 import (
 	"pgregory.net/rapid"
 
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/resources"
 )
 
 // sequenceActions are several things in a row.

@@ -8,8 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/resources"
 )
 
 // roomPercent of its quota is what a member may take when an alarm is disarmed.

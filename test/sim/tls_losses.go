@@ -3,8 +3,8 @@ package sim
 import (
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // noteLoss notices that a CA is lost for good: its Secret cannot be read, and nothing tells any more what the Pods

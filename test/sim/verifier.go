@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/internal/pki"
+	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
 // leaf is a certificate and its key, in PEM, as somebody holds them.

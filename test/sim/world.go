@@ -16,11 +16,11 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
-	"github.com/quorate/quorate/internal/act"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/observe"
-	"github.com/quorate/quorate/internal/pages"
+	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/pages"
 )
 
 const (

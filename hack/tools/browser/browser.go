@@ -15,9 +15,9 @@ import (
 	"github.com/chromedp/cdproto/emulation"
 	"github.com/chromedp/chromedp"
 
-	"github.com/quorate/quorate/internal/ui"
-	"github.com/quorate/quorate/internal/view"
-	"github.com/quorate/quorate/internal/view/page"
+	"github.com/quorate/quorate/internal/plugin/ui"
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/page"
 )
 
 // world is the clusters that the page shows. It may change while the page is open.

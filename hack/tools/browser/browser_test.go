@@ -13,8 +13,8 @@ import (
 	"github.com/chromedp/chromedp"
 	"github.com/chromedp/chromedp/kb"
 
-	"github.com/quorate/quorate/internal/view"
-	"github.com/quorate/quorate/internal/view/viewtest"
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
 //go:embed check.js

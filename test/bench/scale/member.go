@@ -12,9 +12,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
-	"github.com/quorate/quorate/internal/resources"
-	"github.com/quorate/quorate/internal/state"
 )
 
 // member is one etcd process: the answers of the model, behind listeners at an address of its own.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/resources"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/chaos/history"
 )

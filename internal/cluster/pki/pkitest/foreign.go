@@ -1,0 +1,64 @@
+package pkitest
+
+import (
+	"crypto/ecdsa"
+	"crypto/elliptic"
+	"crypto/rand"
+	"crypto/tls"
+	"crypto/x509"
+	"crypto/x509/pkix"
+	"encoding/pem"
+	"math/big"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/pki"
+)
+
+// Root is a CA of somebody else that signs CAs below it, unlike those that pki.NewCA makes.
+func Root(t testing.TB, name string, now time.Time, lifetime time.Duration) pki.Pair {
+	t.Helper()
+	return Sign(t, pki.Pair{}, authority(name, now, lifetime))
+}
+
+// Intermediate is a CA that the root has signed.
+func Intermediate(t testing.TB, root pki.Pair, name string, now time.Time, lifetime time.Duration) pki.Pair {
+	t.Helper()
+	return Sign(t, root, authority(name, now, lifetime))
+}
+
+func authority(name string, now time.Time, lifetime time.Duration) *x509.Certificate {
+	return &x509.Certificate{
+		Subject: pkix.Name{CommonName: name}, NotBefore: now, NotAfter: now.Add(lifetime),
+		IsCA: true, BasicConstraintsValid: true, KeyUsage: x509.KeyUsageCertSign,
+	}
+}
+
+// Sign has the CA sign what it is asked, as others do: pki.Issue never lets a certificate outlive its CA. Without a CA
+// the certificate signs itself.
+func Sign(t testing.TB, ca pki.Pair, template *x509.Certificate) pki.Pair {
+	t.Helper()
+	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
+	if err != nil {
+		t.Fatalf("make a key: %v", err)
+	}
+	by := tls.Certificate{Leaf: template, PrivateKey: key}
+	if len(ca.Cert) > 0 {
+		if by, err = tls.X509KeyPair(ca.Cert, ca.Key); err != nil {
+			t.Fatalf("read the CA: %v", err)
+		}
+	}
+	template.SerialNumber = big.NewInt(1)
+	der, err := x509.CreateCertificate(rand.Reader, template, by.Leaf, key.Public(), by.PrivateKey)
+	if err != nil {
+		t.Fatalf("sign %s: %v", template.Subject, err)
+	}
+	keyDER, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		t.Fatalf("encode a key: %v", err)
+	}
+	return pki.Pair{
+		Cert: pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: der}),
+		Key:  pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: keyDER}),
+	}
+}

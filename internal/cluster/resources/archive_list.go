@@ -1,0 +1,46 @@
+package resources
+
+import (
+	"path"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// ComponentArchiveList is a Pod that tells once what an archive holds.
+	ComponentArchiveList = "archive-list"
+	// ArchiveContainer is the container with the program in the Pods of an archive.
+	ArchiveContainer = helperContainer
+	// archiveListSeconds end the Pod when whoever has started it cannot delete it any more.
+	archiveListSeconds = 600
+)
+
+// ArchiveList is a Pod that tells once what an archive holds, in its log. Nothing of the archived cluster has to be
+// there: Object may have no more than its namespace. What else its spec says counts, as for other helpers.
+func ArchiveList(observed *state.Cluster, name string, at v1alpha1.ArchiveLocation, flags ...string) *corev1.Pod {
+	c := observed.Object
+	pod := helperPod(observed, name, ComponentArchiveList, "")
+	pod.OwnerReferences = nil        // whoever asks deletes it
+	delete(pod.Labels, LabelCluster) // it is no object of a cluster
+	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
+	pod.Spec.ActiveDeadlineSeconds = new(int64(archiveListSeconds))
+	pod.Spec.TerminationGracePeriodSeconds = new(int64(0)) // it only reads
+	command := append([]string{ArchiveProgram, "list"}, archivePlace(at.Destination, at.Folder)...)
+	pod.Spec.Containers = []corev1.Container{
+		helper(c, helperContainer, observed.OperatorImage, append(command, flags...)),
+	}
+	reachStore(pod.Labels, &pod.Spec, at)
+	if at.Destination.Volume != nil {
+		pod.Spec.Affinity = besideArchive(&v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Name: path.Base(at.Folder)}})
+	}
+	return pod
+}
+
+// IsOperator reports whether Pods with these labels run the operator.
+func IsOperator(labels map[string]string) bool {
+	return labels[NameLabel] == operatorName && labels[ComponentLabel] == operatorComponent
+}

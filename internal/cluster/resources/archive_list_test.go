@@ -1,0 +1,41 @@
+package resources
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// TestAPodReadsAStoreOfWhichNothingElseIsLeft compares it with its golden file, which meets the restricted Pod Security
+// Standard.
+func TestAPodReadsAStoreOfWhichNothingElseIsLeft(t *testing.T) {
+	t.Parallel()
+	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
+	pod := ArchiveList(&state.Cluster{Object: c, OperatorImage: "quorate:dev"}, "list-1", v1alpha1.ArchiveLocation{
+		Folder: "shop/demo",
+		Destination: v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{
+			Bucket: "backups", CredentialsSecret: &v1alpha1.SecretName{Name: "s3"},
+		}},
+		Encryption: &v1alpha1.ArchiveEncryption{IdentitySecret: v1alpha1.SecretName{Name: "age"}},
+	}, "-o=json")
+	golden(t, "archive-list", pod)
+}
+
+func TestAPodThatReadsAVolumeGoesWhereThatIsUsed(t *testing.T) {
+	t.Parallel()
+	pod := ArchiveList(observed(cluster()), "list-1", v1alpha1.ArchiveLocation{
+		Folder:      "shop/demo",
+		Destination: v1alpha1.ArchiveDestination{Volume: &v1alpha1.VolumeDestination{ClaimName: "backups"}},
+	})
+	near := pod.Spec.Affinity.PodAffinity.PreferredDuringSchedulingIgnoredDuringExecution[0].PodAffinityTerm
+	if near.TopologyKey != corev1.LabelHostname || near.LabelSelector.MatchLabels[LabelArchive] != "demo" {
+		t.Errorf("it goes near %+v", near)
+	}
+	if pod.Labels[LabelCluster] != "" || len(pod.OwnerReferences) > 0 {
+		t.Errorf("it counts as an object of the cluster: %+v", pod.ObjectMeta)
+	}
+}

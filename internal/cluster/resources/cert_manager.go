@@ -1,0 +1,136 @@
+package resources
+
+import (
+	"encoding/base64"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// certManagerKind is the kind by which certificates are asked of cert-manager.
+var certManagerKind = schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"}
+
+// CertManagerCertificate asks cert-manager for a certificate. Its Secret is a source: members and clients use the
+// copies that the operator publishes, once everybody trusts the issuer.
+func CertManagerCertificate(
+	c *v1alpha1.EtcdCluster, name state.CertificateName, want pki.Request,
+) *unstructured.Unstructured {
+	inherited := inheritedMetadata(c)
+	template := map[string]any{"labels": anyMap(merged(inherited.Labels, objectLabels(c.Name, ComponentSource)))}
+	if len(inherited.Annotations) > 0 {
+		template["annotations"] = anyMap(inherited.Annotations)
+	}
+	spec := map[string]any{
+		"secretName":     SourceSecretName(c, name),
+		"secretTemplate": template,
+		"commonName":     want.CommonName,
+		"duration":       want.Lifetime.String(),
+		"renewBefore":    (want.Lifetime / 3).String(),
+		"usages":         anySlice(certManagerUsages(want)),
+		"privateKey":     map[string]any{"algorithm": "ECDSA", "size": int64(256), "rotationPolicy": "Always"},
+		"issuerRef":      issuerReference(c, name.Side()),
+	}
+	if len(want.DNSNames) > 0 {
+		spec["dnsNames"] = anySlice(want.DNSNames)
+	}
+	if len(want.IPs) > 0 {
+		spec["ipAddresses"] = anySlice(want.IPs)
+	}
+	u := &unstructured.Unstructured{Object: map[string]any{"spec": spec}}
+	u.SetGroupVersionKind(certManagerKind)
+	u.SetNamespace(c.Namespace)
+	u.SetName(c.Name + "-" + string(name))
+	u.SetLabels(objectLabels(c.Name, ComponentSource))
+	Inherit(u, c)
+	u.SetOwnerReferences([]metav1.OwnerReference{ownerReference(c)})
+	return u
+}
+
+// UserCertificateRequest asks the issuer of the cluster's clients to sign the key of an EtcdUser. The request is in the
+// namespace of the cluster, because an Issuer serves no other.
+func UserCertificateRequest(
+	c *v1alpha1.EtcdCluster, user string, want pki.Request, signingRequest []byte,
+) *unstructured.Unstructured {
+	u := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{
+		"request":   base64.StdEncoding.EncodeToString(signingRequest),
+		"duration":  want.Lifetime.String(),
+		"usages":    anySlice(certManagerUsages(want)),
+		"issuerRef": issuerReference(c, state.ClientSide),
+	}}}
+	u.SetGroupVersionKind(certManagerKind.GroupVersion().WithKind("CertificateRequest"))
+	u.SetNamespace(c.Namespace)
+	u.SetName(c.Name + "." + user)
+	u.SetLabels(objectLabels(c.Name, ComponentSource))
+	Inherit(u, c)
+	SetOwner(u, c, true)
+	return u
+}
+
+// IssuedLifetime is how long a certificate of cert-manager is to live, for which it was asked before: as the spec has
+// it, halved until it is no longer than what is left of the CAs that it leads to. cert-manager lets certificates
+// outlive these (cert-manager#5864), and does not issue them again when one is renewed (cert-manager#2478), but does
+// when another lifetime is asked for. So the last ones before the end of a CA, be it an intermediate, are of the next
+// one.
+//
+// A longer lifetime than before has to wait until half of that is over, or an issuer whose CAs take turns and end at
+// different times would be asked again and again.
+func IssuedLifetime(cert state.Certificate, asked *unstructured.Unstructured, now time.Time) time.Duration {
+	const least = time.Hour // that cert-manager issues
+	lifetime, s := cert.Wanted.Lifetime, ptr.Deref(cert.Source, state.CertificateSource{})
+	for !s.IssuersEnd.IsZero() && lifetime > s.IssuersEnd.Sub(now) && lifetime/2 >= least {
+		lifetime = (lifetime / 2).Truncate(time.Minute)
+	}
+	text, _, _ := unstructured.NestedString(asked.Object, "spec", "duration")
+	before, err := time.ParseDuration(text)
+	if young := s.IssuersEnd.IsZero() || now.Before(s.NotBefore.Add(before/2)); err == nil && young {
+		return min(before, lifetime)
+	}
+	return lifetime
+}
+
+func certManagerUsages(want pki.Request) []string {
+	usages := []string{"digital signature"}
+	if want.Server {
+		usages = append(usages, "server auth")
+	}
+	if want.Client {
+		usages = append(usages, "client auth")
+	}
+	return usages
+}
+
+func issuerReference(c *v1alpha1.EtcdCluster, side state.Side) map[string]any {
+	var ref v1alpha1.IssuerReference
+	if spec := tlsSpec(c).CertManager; spec != nil {
+		ref = spec.ClientIssuer
+		if side == state.PeerSide {
+			ref = spec.PeerIssuer
+		}
+	}
+	return map[string]any{
+		"name": ref.Name, "kind": ptr.Deref(ref.Kind, "Issuer"), "group": ptr.Deref(ref.Group, certManagerKind.Group),
+	}
+}
+
+func anyMap(m map[string]string) map[string]any {
+	out := make(map[string]any, len(m))
+	for key, value := range m {
+		out[key] = value
+	}
+	return out
+}
+
+func anySlice(list []string) []any {
+	out := make([]any, 0, len(list))
+	for _, s := range list {
+		out = append(out, s)
+	}
+	return out
+}

@@ -1,0 +1,154 @@
+package resources
+
+import (
+	"maps"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+func inherits(labels, annotations map[string]string) func(*v1alpha1.EtcdCluster) {
+	return func(c *v1alpha1.EtcdCluster) {
+		c.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: labels, Annotations: annotations}
+	}
+}
+
+// objectsOf are objects of every kind that the operator makes for a cluster.
+func objectsOf(t *testing.T, c *v1alpha1.EtcdCluster) map[string]client.Object {
+	t.Helper()
+	in := bootstrapped(c, 0, "3.6.16")
+	latch := NewLatch(c, 1, testToken, 3, "3.6.16")
+	ca, err := pki.NewCA("demo", time.Now(), time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	bundle, err := pki.ParseBundle(ca.Cert)
+	if err != nil {
+		t.Fatal(err)
+	}
+	authority, err := AuthoritySecret(c, state.PeerSide, Authority{Signer: ca})
+	if err != nil {
+		t.Fatal(err)
+	}
+	record, err := RecoveryRecord(c, state.Recovery{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return map[string]client.Object{
+		"member Pod":           Pod(c, in, state.Start{}),
+		"helper Pod":           InspectionPod(observed(c), "demo-0-1", "uid", ""),
+		"claim":                Volume(c, in),
+		"latch":                Latch(c, latch),
+		"record of a recovery": record,
+		"peer Service":         PeerService(c),
+		"client Service":       ClientService(c),
+		"member Service":       MemberService(c, 0),
+		"budget":               DisruptionBudget(c, 2),
+		"network policy":       NetworkPolicy(c),
+		"authority":            authority,
+		"certificate":          CertificateSecret(c, state.ClientCertificate, pki.Pair{}, bundle, time.Now()),
+		"trust":                Trust(c, bundle, bundle, false),
+		"Certificate":          CertManagerCertificate(c, state.ClientCertificate, pki.Request{}),
+	}
+}
+
+func TestEveryObjectInheritsMetadata(t *testing.T) {
+	policy := func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }
+	plain := objectsOf(t, cluster(policy))
+	for kind, obj := range objectsOf(t, cluster(policy, inherits(
+		map[string]string{"cost-center": "4711", ManagedByLabel: "x", InstanceLabel: "x", "a b": "x", "bad": "a b"},
+		map[string]string{"contact": "a b", "no key": "x", AnnotationRetired: "true"},
+	))) {
+		labels, annotations := maps.Clone(plain[kind].GetLabels()), maps.Clone(plain[kind].GetAnnotations())
+		if annotations == nil {
+			annotations = map[string]string{}
+		}
+		labels["cost-center"], annotations["contact"] = "4711", "a b"
+		got := maps.Clone(obj.GetAnnotations())
+		for _, own := range []string{AnnotationInherited, AnnotationApplied, annotationSince} {
+			delete(got, own)
+			delete(annotations, own)
+		}
+		if diff := cmp.Diff(labels, obj.GetLabels()) + cmp.Diff(annotations, got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", kind, diff)
+		}
+		if _, inPlace := obj.GetAnnotations()[AnnotationInherited]; inPlace == (kind == "member Pod" || kind == "helper Pod") {
+			t.Errorf("%s has the record of what it inherits: %t", kind, inPlace)
+		}
+	}
+}
+
+func TestWhatIsSaidOfPodsAndOfTheClientServiceGoesFirst(t *testing.T) {
+	c := cluster(inherits(map[string]string{"team": "all", "all": "yes"}, map[string]string{"team": "all"}),
+		func(c *v1alpha1.EtcdCluster) {
+			labels, annotations := map[string]string{"team": "few"}, map[string]string{"team": "few"}
+			c.Spec.PodTemplate = &v1alpha1.PodTemplate{Metadata: &v1alpha1.PodMetadata{Labels: labels, Annotations: annotations}}
+			c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Labels: labels, Annotations: annotations}
+		})
+	for _, obj := range []client.Object{Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{}), ClientService(c)} {
+		if l, a := obj.GetLabels(), obj.GetAnnotations(); l["team"] != "few" || l["all"] != "yes" || a["team"] != "few" {
+			t.Errorf("%T has the labels %v and annotations %v", obj, l, a)
+		}
+	}
+}
+
+func TestInheritedMetadataIsChangedInPlace(t *testing.T) {
+	c := cluster(inherits(map[string]string{"a": "1", "b": "1"}, map[string]string{"c": "1"}))
+	obj := Volume(c, bootstrapped(c, 0, "3.6.16"))
+	obj.Labels["others"] = "stay"
+	if !Inherits(obj, c) {
+		t.Fatal("a new volume lacks what it inherits")
+	}
+	inherits(map[string]string{"a": "2"}, nil)(c)
+	if Inherits(obj, c) {
+		t.Fatal("an edit is not seen")
+	}
+	Inherit(obj, c)
+	if obj.Labels["a"] != "2" || obj.Labels["b"] != "" || obj.Labels["others"] != "stay" || obj.Annotations["c"] != "" {
+		t.Errorf("after the edit it has the labels %v and annotations %v", obj.Labels, obj.Annotations)
+	}
+	c.Spec.InheritedMetadata = nil
+	Inherit(obj, c)
+	want := Volume(c, bootstrapped(c, 0, "3.6.16"))
+	want.Labels["others"] = "stay"
+	if diff := cmp.Diff(want, obj); diff != "" || !Inherits(obj, c) {
+		t.Errorf("something is left (-want +got):\n%s", diff)
+	}
+	if !Inherits(&metav1.ObjectMeta{}, c) {
+		t.Error("an object of a former release lacks something")
+	}
+}
+
+// An edit reaches the Pods that run, and restarts none.
+func TestInheritedMetadataIsMetadataOfPods(t *testing.T) {
+	c := cluster()
+	pod := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{})
+	inherits(map[string]string{"a": "1"}, nil)(c)
+	if d := Compare(pod.Annotations[AnnotationApplied], Applied(c, "3.6.16")); !cmp.Equal(d, Difference{Metadata: true}) {
+		t.Errorf("the difference is %+v", d)
+	}
+	ChangeMetadata(pod, c)
+	if pod.Labels["a"] != "1" || !Compare(pod.Annotations[AnnotationApplied], Applied(c, "3.6.16")).None() {
+		t.Errorf("the Pod has the labels %v", pod.Labels)
+	}
+}
+
+func TestKubectlTakesEtcdsContainer(t *testing.T) {
+	const key = "kubectl.kubernetes.io/default-container"
+	own := podMetadataGiven(v1alpha1.PodMetadata{Annotations: map[string]string{key: "mine"}})
+	pod := Pod(cluster(own), bootstrapped(cluster(), 0, "3.6.16"), state.Start{})
+	if pod.Annotations[key] != "mine" {
+		t.Errorf("the user's own is %q", pod.Annotations[key])
+	}
+	ChangeMetadata(pod, cluster())
+	if pod.Annotations[key] != EtcdContainer {
+		t.Errorf("after the user has removed it, it is %q", pod.Annotations[key])
+	}
+}

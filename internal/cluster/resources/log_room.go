@@ -1,0 +1,134 @@
+package resources
+
+import (
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// A volume has five parts: two are for the database (the default quota), two for the copy that a defragmentation or a
+// snapshot makes of it, and one is for the write-ahead log.
+
+const (
+	// SmallestVolume is the smallest one, in bytes, that large values do not fill although the quota admits them; found by
+	// trying (docs/operate/space.md has the figures).
+	SmallestVolume = 2 << 30
+	// logSegment is the size of a file of the log (etcd server/storage/wal/wal.go, SegmentSizeBytes).
+	logSegment = 64_000_000
+	// sideSegments may be there beside the present one and the entries since the last snapshot: the one in which these
+	// begin, the next, which is made in advance (server/storage/wal/file_pipeline.go), and such a one that a crash left.
+	sideSegments = 3
+	// unlimitedStorage is what ephemeral storage without a limit counts as: the quota that follows is etcd's default.
+	unlimitedStorage = 5 << 30
+)
+
+// Bounds of the default snapshot-count. The lower one costs a tenth of the writes of 100 bytes that etcd could take
+// otherwise; the upper one is etcd's own default since 3.6.
+const (
+	minSnapshotCount = 100
+	maxSnapshotCount = 10000
+)
+
+// LogRoom is how much of a volume the write-ahead log may take, in bytes: a fifth, and at least the files that etcd has
+// in any case.
+func LogRoom(volumeSize int64) int64 { return max(volumeSize/5, (1+sideSegments)*logSegment) }
+
+// databaseRoom is how much of a volume the database may take, in bytes: two fifths.
+func databaseRoom(volumeSize int64) int64 { return volumeSize / 5 * 2 }
+
+// StorageBytes is what a member's data may take in all: its volume, which has volumeSize bytes, or the limit of
+// ephemeral storage.
+func StorageBytes(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
+	switch e := c.Spec.Storage.Ephemeral; {
+	case e == nil:
+		return volumeSize
+	case e.SizeLimit == nil:
+		return unlimitedStorage
+	default:
+		return e.SizeLimit.Value()
+	}
+}
+
+// logBounds are the flags that bound the log. etcd deletes no entry before the member has taken a snapshot after it,
+// which it does every count entries; and it looks for files to delete every 30 s only.
+type logBounds struct {
+	// count is snapshot-count, request max-request-bytes, and files max-wals: so many stay, needed or not.
+	count, request, files int64
+}
+
+// etcdLogBounds are etcd's defaults, but for count: 3.5 has another one, and every release of the operator gives it.
+var etcdLogBounds = logBounds{request: 3 << 19, files: 5}
+
+// limit is what the log may take, in bytes, when every request is as large as any, apart from what is written in 30 s.
+func (b logBounds) limit() int64 { return b.count*b.request + (b.files+sideSegments)*logSegment }
+
+// logBounds are those of the spec. Where it is silent, the log keeps within its room.
+func (r rendering) logBounds() logBounds {
+	b := etcdLogBounds
+	b.count = maxSnapshotCount
+	if !r.formerLog {
+		b.files = 1
+	}
+	for _, arg := range r.etcd().ExtraArgs {
+		b.read(arg.Name, arg.Value)
+	}
+	switch n := r.etcd().SnapshotCount; {
+	case n != nil:
+		b.count = *n
+	case !r.formerLog:
+		room := LogRoom(StorageBytes(r.cluster, quotaSize(r.cluster, r.incarnation)))
+		b.count = min(max((room-(b.files+sideSegments)*logSegment)/b.request, minSnapshotCount), maxSnapshotCount)
+	}
+	return b
+}
+
+func (b *logBounds) read(flag, value string) {
+	n, err := strconv.ParseInt(value, 10, 64)
+	if err != nil || n < 1 {
+		return
+	}
+	switch flag {
+	case flagSnapshotCount:
+		b.count = n
+	case flagMaxRequest:
+		b.request = n
+	case flagMaxWALs:
+		b.files = n
+	}
+}
+
+// LogLimit is what the log of a member that is started now may take, in bytes, apart from what is written in 30 s. The
+// volumes have volumeSize bytes.
+func LogLimit(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
+	return boundsOn(c, volumeSize).limit()
+}
+
+func boundsOn(c *v1alpha1.EtcdCluster, volumeSize int64) logBounds {
+	return rendering{cluster: c, incarnation: state.Incarnation{QuotaSize: volumeSize}}.logBounds()
+}
+
+// LogLimitOf is LogLimit of an etcd that has these flags; 0 when they do not tell.
+func LogLimitOf(flags []string) int64 {
+	b := boundsOf(flags)
+	if b.count == 0 {
+		return 0
+	}
+	return b.limit()
+}
+
+// boundsOf an etcd that has these flags; the count is 0 when they do not tell.
+func boundsOf(flags []string) logBounds {
+	b := etcdLogBounds
+	for _, flag := range flags {
+		name, value, _ := strings.Cut(strings.TrimPrefix(flag, "--"), "=")
+		b.read(name, value)
+	}
+	return b
+}
+
+// FormerFlags are Flags as releases up to November 2026 gave them: the log could fill the volume.
+func FormerFlags(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) []string {
+	return rendering{cluster: c, incarnation: i, start: start, formerLog: true}.args()
+}

@@ -1,0 +1,117 @@
+package resources
+
+import (
+	"fmt"
+	"reflect"
+	"strings"
+	"testing"
+
+	appsv1 "k8s.io/api/apps/v1"
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// longest is a name as the API server admits for an EtcdCluster, an EtcdArchive and an EtcdBackup.
+var longest = "payments-production-" + strings.Repeat("x", 25) //nolint:gochecknoglobals // a constant
+
+// longestName is what Kubernetes admits for kinds whose names become labels or DNS labels, or get something added.
+var longestName = map[string]int{ //nolint:gochecknoglobals // a constant
+	"Service": validation.DNS1035LabelMaxLength, "Job": validation.LabelValueMaxLength, "CronJob": maxCronJobName,
+}
+
+func TestAllThatIsNamedAfterALongNameIsAdmitted(t *testing.T) {
+	c := observed(cluster(func(c *v1alpha1.EtcdCluster) { c.Name, c.Spec.NetworkPolicy = longest, &v1alpha1.NetworkPolicySpec{} }))
+	a, b := archive(), &v1alpha1.EtcdBackup{}
+	a.Name, a.Spec.ClusterName, b.Name = longest, longest, longest
+	scheduled := a.DeepCopy()
+	scheduled.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "@daily"}
+	keeper := ArchiveKeeper(c, a, nil)
+	objects := append(ofLongCluster(t, c), Archiver(c, a), keeper, FirstSnapshot(scheduled, ArchiveKeeper(c, scheduled, nil)),
+		BackupJob(c, a, b))
+	for _, obj := range objects {
+		kind := reflect.TypeOf(obj).Elem().Name()
+		most, limited := longestName[kind]
+		if !limited {
+			most = validation.DNS1123SubdomainMaxLength
+		}
+		problems := validation.IsDNS1123Subdomain(obj.GetName())
+		if len(obj.GetName()) > most {
+			problems = append(problems, fmt.Sprintf("%d characters, and %d are admitted", len(obj.GetName()), most))
+		}
+		for _, value := range obj.GetLabels() {
+			problems = append(problems, validation.IsValidLabelValue(value)...)
+		}
+		for _, value := range podLabels(obj) {
+			problems = append(problems, validation.IsValidLabelValue(value)...)
+		}
+		if len(problems) > 0 {
+			t.Errorf("%s %s is refused: %s", kind, obj.GetName(), strings.Join(problems, ", "))
+		}
+	}
+}
+
+// ofLongCluster are the objects of a cluster, with a slot of two digits.
+func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
+	t.Helper()
+	latch := NewLatch(c.Object, 1, testToken, 3, "3.6.16")
+	i := LatchMembers(c.Object, latch)[0]
+	i.Slot = 10
+	restored := state.Recovery{
+		Size: 1, To: testToken, Loss: state.QuorumLoss{ID: "0123456789abcdef", Restore: &state.Restore{}},
+	}
+	record, err := RecoveryRecord(c.Object, restored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	objects := []client.Object{
+		PeerService(c.Object), ClientService(c.Object), MemberService(c.Object, i.Slot), DisruptionBudget(c.Object, 2),
+		NetworkPolicy(c.Object), Latch(c.Object, latch), record, Volume(c.Object, i), Pod(c.Object, i, state.Start{}),
+		SalvagePod(c, restored), InspectionPod(c, VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
+	}
+	for _, name := range []string{
+		trustName(c.Object.Name, "peer", "client", "name"), AuthorityName(c.Object.Name, state.ClientSide),
+		CertificateSecretName(c.Object.Name, state.OperatorCertificate), ClientSecretName(c.Object.Name),
+	} {
+		objects = append(objects, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})
+	}
+	return objects
+}
+
+// podLabels are those of the Pods that an object makes.
+func podLabels(obj client.Object) map[string]string {
+	switch o := obj.(type) {
+	case *appsv1.Deployment:
+		return o.Spec.Template.Labels
+	case *batchv1.Job:
+		return o.Spec.Template.Labels
+	case *batchv1.CronJob:
+		return o.Spec.JobTemplate.Spec.Template.Labels
+	default:
+		return nil
+	}
+}
+
+// One archive may be called as another one, and have a few letters more.
+func TestNoTwoArchivesShareAKeeper(t *testing.T) {
+	for _, tc := range []struct{ archive, want string }{
+		{"demo", "demo-archive-keeper"},
+		{longest[:37], longest[:37] + "-archive-keeper"},
+		{longest[:38], longest[:38] + "-keep"},
+	} {
+		if got := ArchiveKeeperName(tc.archive); got != tc.want {
+			t.Errorf("the keeper of %s is %s, want %s", tc.archive, got, tc.want)
+		}
+	}
+	for _, longer := range []string{"-archive", "-archive-keeper", "-keep"} {
+		short := longest[:45-len(longer)]
+		if ArchiveKeeperName(short) == ArchiveKeeperName(short+longer) {
+			t.Errorf("%s and %s share the keeper %s", short, short+longer, ArchiveKeeperName(short))
+		}
+	}
+}

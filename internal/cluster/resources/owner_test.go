@@ -1,0 +1,30 @@
+package resources
+
+import (
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// With reclaimPolicy Retain nobody owns the data. Argo CD, where it tracks by label, would prune it.
+func TestWhatNobodyOwnsIsNoPartOfAnApplication(t *testing.T) {
+	for _, policy := range []v1alpha1.ReclaimPolicy{v1alpha1.ReclaimRetain, v1alpha1.ReclaimDelete} {
+		t.Run(string(policy), func(t *testing.T) {
+			c := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.ReclaimPolicy = &policy })
+			record, err := RecoveryRecord(c, state.Recovery{})
+			if err != nil {
+				t.Fatal(err)
+			}
+			for kind, obj := range map[string]metav1.Object{
+				"claim": Volume(c, bootstrapped(c, 0, "3.6.16")), "latch": Latch(c, NewLatch(c, 1, testToken, 3, "3.6.16")), "record": record,
+			} {
+				if prunable(obj) {
+					t.Errorf("the %s has the labels %v and no owner", kind, obj.GetLabels())
+				}
+			}
+		})
+	}
+}

@@ -1,0 +1,153 @@
+package resources
+
+import (
+	"fmt"
+	"os"
+	"slices"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// restrictedV2 is what the SecurityContextConstraints restricted-v2 admit, which OpenShift gives every service account
+// (openshift/cluster-kube-apiserver-operator, bindata/bootkube/scc-manifests), in a namespace with these IDs. What a
+// Pod leaves out is filled in.
+type restrictedV2 struct {
+	firstUser, lastUser, group int64
+	level                      string
+}
+
+// refuses says what keeps the Pod out; empty when nothing does.
+func (scc restrictedV2) refuses(s corev1.PodSpec) (why []string) {
+	refuse := func(bad bool, format string, args ...any) {
+		if bad {
+			why = append(why, fmt.Sprintf(format, args...))
+		}
+	}
+	refuse(s.HostNetwork || s.HostPID || s.HostIPC, "it uses a namespace of the host")
+	p := s.SecurityContext
+	refuse(p.FSGroup != nil && *p.FSGroup != scc.group, "fsGroup is %v", p.FSGroup)
+	refuse(p.SELinuxOptions != nil && p.SELinuxOptions.Level != scc.level, "seLinuxOptions are %v", p.SELinuxOptions)
+	refuse(p.SeccompProfile != nil && p.SeccompProfile.Type != corev1.SeccompProfileTypeRuntimeDefault, "its seccomp profile")
+	for _, v := range s.Volumes {
+		refuse(v.ConfigMap == nil && v.DownwardAPI == nil && v.EmptyDir == nil && v.PersistentVolumeClaim == nil &&
+			v.Projected == nil && v.Secret == nil, "the kind of volume %s", v.Name)
+	}
+	for _, c := range append(s.InitContainers, s.Containers...) {
+		sc := c.SecurityContext
+		user := sc.RunAsUser
+		if user == nil {
+			user = p.RunAsUser
+		}
+		refuse(user != nil && (*user < scc.firstUser || *user > scc.lastUser), "%s runs as another user", c.Name)
+		refuse(sc.Privileged != nil || sc.AllowPrivilegeEscalation == nil || *sc.AllowPrivilegeEscalation, "%s has privileges", c.Name)
+		refuse(!cmp.Equal(sc.Capabilities, &corev1.Capabilities{Drop: []corev1.Capability{"ALL"}}), "%s has capabilities", c.Name)
+		for _, port := range c.Ports {
+			refuse(port.HostPort != 0, "%s has a port of the host", c.Name)
+		}
+	}
+	return why
+}
+
+// everyPod is one of each kind that runs for a cluster.
+func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
+	c, a, restored := observed.Object, archive(), testRecovery()
+	restored.Loss.Restore = &state.Restore{Archive: v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}}
+	start := state.Start{Trust: testTrust, PlatformIDs: observed.PlatformIDs}
+	return map[string]corev1.PodSpec{
+		"a member":               Pod(c, bootstrapped(c, 0, "3.6.16"), start).Spec,
+		"an inspection":          InspectionPod(observed, "demo-0-a", "uid", "").Spec,
+		"a salvage":              SalvagePod(observed, testRecovery()).Spec,
+		"a restore":              SalvagePod(observed, restored).Spec,
+		"what archives":          Archiver(observed, a).Spec.Template.Spec,
+		"what proves an archive": ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
+		"what makes a backup":    BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+	}
+}
+
+func TestOpenShiftAdmitsAllPods(t *testing.T) {
+	scc := restrictedV2{firstUser: 1000650000, lastUser: 1000659999, group: 1000650000, level: "s0:c26,c5"}
+	var operator appsv1.Deployment
+	manifest(t, "manager/deployment.yaml", &operator)
+	if why := scc.refuses(operator.Spec.Template.Spec); len(why) > 0 {
+		t.Errorf("the operator is refused for %q", why)
+	}
+	for kind, c := range map[string]*v1alpha1.EtcdCluster{
+		"":                      cluster(),
+		" of ephemeral members": cluster(ephemeral(v1alpha1.EphemeralDisk, "1Gi")),
+		" with an empty context": cluster(podSpec(v1alpha1.PodSpec{
+			SecurityContext: &corev1.PodSecurityContext{},
+		})),
+	} {
+		there := observed(c)
+		there.PlatformIDs = true
+		for name, pod := range everyPod(there) {
+			if why := scc.refuses(pod); len(why) > 0 {
+				t.Errorf("%s%s is refused for %q", name, kind, why)
+			}
+		}
+		for name, pod := range everyPod(observed(c)) {
+			if len(scc.refuses(pod)) == 0 {
+				t.Errorf("%s%s is admitted as it is made elsewhere: the rules are not those of OpenShift", name, kind)
+			}
+		}
+	}
+}
+
+// manifest reads a file below config/.
+func manifest(t *testing.T, file string, into any) {
+	t.Helper()
+	content, err := os.ReadFile("../../../config/" + file)
+	if err == nil {
+		err = yaml.UnmarshalStrict(content, into)
+	}
+	if err != nil {
+		t.Fatalf("read config/%s: %v", file, err)
+	}
+}
+
+// Kubernetes leaves a Pod on a failed node for 5 minutes, and nobody would repair the members there meanwhile.
+func TestTheOperatorLeavesAFailedNodeSoon(t *testing.T) {
+	var operator appsv1.Deployment
+	manifest(t, "manager/deployment.yaml", &operator)
+	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
+		soon := func(t corev1.Toleration) bool {
+			return t.Key == taint && t.TolerationSeconds != nil && *t.TolerationSeconds <= 30
+		}
+		if !slices.ContainsFunc(operator.Spec.Template.Spec.Tolerations, soon) {
+			t.Errorf("it does not leave a node with the taint %s after 30 s", taint)
+		}
+	}
+}
+
+// Nodes on bare metal have no zones, and Pods that must be spread over them would wait for ever.
+func TestTheSampleForProductionNeedsNoZones(t *testing.T) {
+	var c v1alpha1.EtcdCluster
+	manifest(t, "samples/etcdcluster_full.yaml", &c)
+	constraints := c.Spec.PodTemplate.Spec.TopologySpreadConstraints
+	if len(constraints) != 1 || constraints[0].WhenUnsatisfiable != corev1.ScheduleAnyway {
+		t.Errorf("it demands %+v", constraints)
+	}
+}
+
+// The scheduler does not look at an image's system, and two labels of SELinux take a volume from one another.
+func TestAllPodsRunOnLinuxAndHaveTheLabelOfTheCluster(t *testing.T) {
+	const level = "s0:c123,c456"
+	c := cluster(podSpec(v1alpha1.PodSpec{SecurityContext: &corev1.PodSecurityContext{
+		SELinuxOptions: &corev1.SELinuxOptions{Level: level},
+	}}))
+	for name, pod := range everyPod(observed(c)) {
+		if system := pod.NodeSelector[corev1.LabelOSStable]; system != string(corev1.Linux) {
+			t.Errorf("%s goes to nodes with the system %q", name, system)
+		}
+		if got := pod.SecurityContext.SELinuxOptions; got == nil || got.Level != level {
+			t.Errorf("%s has the options %v for SELinux, want the level %s", name, got, level)
+		}
+	}
+}

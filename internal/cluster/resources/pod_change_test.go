@@ -1,0 +1,163 @@
+package resources
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// runningPod is the Pod of a member of the cluster whose container runs.
+func runningPod(c *v1alpha1.EtcdCluster) *corev1.Pod {
+	pod := Pod(c, bootstrapped(c, 1, "3.6.16"), state.Start{InitialCluster: "x", Voter: true})
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
+		Name: EtcdContainer, ContainerID: "containerd://1", State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+	}}
+	return pod
+}
+
+func metadataOf(labels, annotations map[string]string) func(*v1alpha1.EtcdCluster) {
+	return podMetadataGiven(v1alpha1.PodMetadata{Labels: labels, Annotations: annotations})
+}
+
+func TestLabelsAreBroughtUpToDate(t *testing.T) {
+	pod := runningPod(cluster(metadataOf(map[string]string{"stays": "1", "goes": "1"}, map[string]string{"note": "old"})))
+	own := len(Pod(cluster(), bootstrapped(cluster(), 1, "3.6.16"), state.Start{Voter: true}).Labels)
+	pod.Labels["of-others"], pod.Annotations["of-others"] = "x", "x"
+	wanted := cluster(metadataOf(map[string]string{"stays": "2", "new": "1"}, nil))
+	ChangeMetadata(pod, wanted)
+	for key, want := range map[string]string{"stays": "2", "new": "1", "of-others": "x", LabelRole: RoleVoter, LabelCluster: "demo"} {
+		if pod.Labels[key] != want {
+			t.Errorf("label %s is %q, want %q", key, pod.Labels[key], want)
+		}
+	}
+	if _, there := pod.Labels["goes"]; there || len(pod.Labels) != own+3 {
+		t.Errorf("the labels are %v", pod.Labels)
+	}
+	if _, there := pod.Annotations["note"]; there || pod.Annotations["of-others"] != "x" {
+		t.Errorf("the annotations are %v", pod.Annotations)
+	}
+	if d := Compare(pod.Annotations[AnnotationApplied], Applied(wanted, "3.6.16")); !d.None() {
+		t.Errorf("still differs: %+v", d)
+	}
+}
+
+func TestKeysOfTheOperatorAreNeverTheUsers(t *testing.T) {
+	pod := runningPod(cluster(metadataOf(map[string]string{LabelRole: "x", "app.kubernetes.io/name": "x"}, nil)))
+	before := pod.DeepCopy()
+	ChangeMetadata(pod, cluster(metadataOf(map[string]string{LabelCluster: "x"}, map[string]string{AnnotationToken: "x"})))
+	if diff := cmp.Diff(before.Labels, pod.Labels); diff != "" {
+		t.Errorf("labels (-before +after):\n%s", diff)
+	}
+	if pod.Annotations[AnnotationToken] != before.Annotations[AnnotationToken] {
+		t.Errorf("the token is %q", pod.Annotations[AnnotationToken])
+	}
+}
+
+func TestTheImageIsChangedWithTheContainerThatItEnds(t *testing.T) {
+	c := cluster()
+	pod := runningPod(c)
+	pod.Spec.Containers = append([]corev1.Container{{Name: "sidecar", Image: "x"}}, pod.Spec.Containers...)
+	ChangeImage(pod, &state.Cluster{Object: c}, "3.7.3")
+	got, err := ParsePod(c.Name, pod)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got.PatchedContainer != "containerd://1" || got.Version != "3.7.3" ||
+		got.Applied != AppliedOn(c, "3.7.3", RecordedVolumeSize(got.Applied)) {
+		t.Errorf("the Pod records %+v", got)
+	}
+	if image := pod.Spec.Containers[1].Image; image != DefaultImageRepository+":v3.7.3" || pod.Spec.Containers[0].Image != "x" {
+		t.Errorf("the image is %s", image)
+	}
+	pod.Status.ContainerStatuses[0].State = corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: "ErrImagePull"}}
+	ChangeImage(pod, &state.Cluster{Object: c}, "3.6.16")
+	if got := pod.Annotations[AnnotationPatchedContainer]; got != "" {
+		t.Errorf("no container ran when the image was changed, but it records %q", got)
+	}
+}
+
+func TestAnImageThatIsWantedAgainBeforeTheKubeletSawAnotherEndsNoContainer(t *testing.T) {
+	c := cluster()
+	pod := runningPod(c)
+	pod.Generation, pod.Status.ObservedGeneration = 3, 1
+	for _, version := range []string{"3.6.17", "3.6.18", "3.6.16"} {
+		ChangeImage(pod, &state.Cluster{Object: c}, version)
+	}
+	for _, tc := range []struct {
+		seen      int64
+		container string
+		want      string
+	}{
+		{2, "containerd://1", "containerd://1"},
+		{3, "containerd://1", ""},
+		{3, "containerd://2", "containerd://1"}, // it had seen another one, which runs until it is ended
+	} {
+		pod.Status.ObservedGeneration, pod.Status.ContainerStatuses[0].ContainerID = tc.seen, tc.container
+		got, err := ParsePod(c.Name, pod)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got.PatchedContainer != tc.want {
+			t.Errorf("it waits for the end of %q when the kubelet has seen generation %d of 3 and runs %s, want %q",
+				got.PatchedContainer, tc.seen, tc.container, tc.want)
+		}
+	}
+}
+
+func TestAnImageThatStaysWhatItIsEndsNoContainer(t *testing.T) {
+	for name, tc := range map[string]struct {
+		present, repository string
+	}{
+		"the default is written out":                {DefaultImageRepository + ":v3.6.16", DefaultImageRepository},
+		"a webhook had made the same of it already": {"mirror.example/etcd:v3.6.16", "mirror.example/etcd"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := cluster()
+			pod := runningPod(c)
+			etcdContainer(pod).Image = tc.present
+			c.Spec.Image = &v1alpha1.ImageSpec{Repository: &tc.repository}
+			ChangeImage(pod, &state.Cluster{Object: c}, "3.6.16")
+			if got := pod.Annotations[AnnotationPatchedContainer]; got != "" {
+				t.Errorf("it waits for the end of %s, which the kubelet does not end", got)
+			}
+			if d := Compare(pod.Annotations[AnnotationApplied], Applied(c, "3.6.16")); !d.None() {
+				t.Errorf("still differs: %+v", d)
+			}
+		})
+	}
+}
+
+func TestTheImageComesFromTheSpecThenFromTheOperatorThenFromTheOfficialRepository(t *testing.T) {
+	mirror := "mirror.example/etcd"
+	for name, tc := range map[string]struct {
+		spec      *v1alpha1.ImageSpec
+		operators string
+		want      string
+	}{
+		"the official one":               {want: DefaultImageRepository + ":v3.6.16"},
+		"the operator's":                 {operators: "hub.example/etcd", want: "hub.example/etcd:v3.6.16"},
+		"the operator's, for a digest":   {spec: &v1alpha1.ImageSpec{Digest: new("sha256:1")}, operators: "hub.example/etcd", want: "hub.example/etcd:v3.6.16@sha256:1"},
+		"the spec's before the operator": {spec: &v1alpha1.ImageSpec{Repository: &mirror}, operators: "hub.example/etcd", want: mirror + ":v3.6.16"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := cluster()
+			c.Spec.Image = tc.spec
+			observed := &state.Cluster{Object: c, ImageRepository: tc.operators}
+			if got := Image(observed, "3.6.16"); got != tc.want {
+				t.Errorf("the image is %s, want %s", got, tc.want)
+			}
+			pod := Pod(c, bootstrapped(c, 1, "3.6.16"), state.Start{ImageRepository: tc.operators})
+			if got := etcdContainer(pod).Image; got != tc.want {
+				t.Errorf("a new Pod has the image %s, want %s", got, tc.want)
+			}
+			running := runningPod(c)
+			if d := Compare(running.Annotations[AnnotationApplied], Applied(c, "3.6.16")); !d.None() {
+				t.Errorf("the operator's repository restarts a member that runs: %+v", d)
+			}
+		})
+	}
+}

@@ -1,0 +1,169 @@
+package resources
+
+import (
+	"cmp"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// EtcdContainer is the name of the container that runs etcd.
+	EtcdContainer = "etcd"
+	// DefaultImageRepository is the official image, for which a release is tagged "v" and its number. From 3.8 on etcd
+	// plans to publish in registry.k8s.io/etcd only (etcd#20928).
+	DefaultImageRepository = "gcr.io/etcd-development/etcd"
+
+	mountPath = "/var/lib/etcd"
+	// dataDir is below the mount, because the root of a file system may hold a lost+found.
+	dataDir = mountPath + "/data"
+
+	// The two settings that the seal changes. The names carry no ETCD_ prefix: etcd takes those for flags, and dies
+	// when a flag is set both ways (etcd pkg/flags/flag.go, verifyEnv).
+	envInitialCluster      = "INITIAL_CLUSTER"
+	envInitialClusterState = "INITIAL_CLUSTER_STATE"
+)
+
+// Names of the ports, in the container and in the Services.
+const (
+	ClientPortName  = "client"
+	PeerPortName    = "peer"
+	MetricsPortName = "metrics"
+)
+
+// StartupTime is how long etcd may take to answer after its start, before the kubelet starts it anew. It is long: the
+// index is rebuilt from the whole database before, and a restart would only begin that anew.
+const StartupTime = 30 * time.Minute
+
+const (
+	// readyPath leaves out the check that fails on all members while an alarm says that the data of one is corrupt: reads
+	// go on then (etcd server/etcdserver/api/etcdhttp/health.go).
+	readyPath = "/readyz?exclude=data_corruption"
+
+	probeTimeoutSeconds = 5
+	// readinessPeriodSeconds and the three failures of the default take a stuck member out of the Services in 15 s,
+	// yet let an election (seconds) pass.
+	readinessPeriodSeconds = 2
+)
+
+func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) corev1.Container {
+	return corev1.Container{
+		Name:            EtcdContainer,
+		Image:           imageOf(c, start.ImageRepository, i.Version),
+		ImagePullPolicy: pullPolicy(c.Spec.Image),
+		// Found through PATH: official images have it in /usr/local/bin, other builds elsewhere, and an image's own
+		// entrypoint may be a script that adds settings of its own.
+		Command:   []string{"etcd"},
+		Args:      args(c, i, start),
+		Env:       append(environment(), etcdctlEnvironment(start.Trust)...),
+		Ports:     containerPorts(),
+		Resources: containerResources(podTemplateSpec(c).Resources),
+		// etcd writes nothing elsewhere: temporary files of snapshots and defragmentation lie beside the database
+		// (etcd server/etcdserver/api/snap/db.go, server/storage/backend/backend.go).
+		VolumeMounts:             mounts(start.Trust),
+		StartupProbe:             probe("/livez", 1, int32(StartupTime/time.Second)),
+		ReadinessProbe:           probe(readyPath, readinessPeriodSeconds, 0),
+		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
+		SecurityContext:          containerSecurityContext(),
+	}
+}
+
+// Image is the image of an etcd version: with the digest in the spec if that is of this version.
+func Image(c *state.Cluster, version string) string {
+	return imageOf(c.Object, c.ImageRepository, version)
+}
+
+// imageOf takes the repository in the spec before the operator's own, and that before the official one.
+func imageOf(c *v1alpha1.EtcdCluster, operators, version string) string {
+	repository, digest := cmp.Or(operators, DefaultImageRepository), ""
+	if spec := c.Spec.Image; spec != nil {
+		repository = ptr.Deref(spec.Repository, repository)
+		if !pinsAnother(c, version) {
+			digest = ptr.Deref(spec.Digest, digest)
+		}
+	}
+	image := repository + ":v" + version
+	if digest != "" {
+		image += "@" + digest
+	}
+	return image
+}
+
+// pinsAnother reports whether the digest in the spec is that of another version's image. Who edits both means both: an
+// upgrade that is refused, or that waits, must not reach a member by the digest alone.
+func pinsAnother(c *v1alpha1.EtcdCluster, version string) bool {
+	pinned := c.Spec.Image != nil && c.Spec.Image.Digest != nil
+	wanted := ptr.Deref(c.Spec.Version, "")
+	return pinned && wanted != "" && wanted != version
+}
+
+func pullPolicy(spec *v1alpha1.ImageSpec) corev1.PullPolicy {
+	if spec == nil {
+		return corev1.PullIfNotPresent
+	}
+	return ptr.Deref(spec.PullPolicy, corev1.PullIfNotPresent)
+}
+
+// environment resolves the sealed settings from the Pod's annotations, which the kubelet does at every start of the
+// container. Members reach their peers through no proxy, whatever the image or an admission webhook sets: etcd asks the
+// environment for one (client/pkg/transport/transport.go), and NO_PROXY seldom covers names that end in .svc.
+func environment() []corev1.EnvVar {
+	annotation := func(key string) *corev1.EnvVarSource {
+		return &corev1.EnvVarSource{FieldRef: &corev1.ObjectFieldSelector{
+			APIVersion: "v1", FieldPath: "metadata.annotations['" + key + "']",
+		}}
+	}
+	return []corev1.EnvVar{
+		{Name: envInitialCluster, ValueFrom: annotation(AnnotationInitialCluster)},
+		{Name: envInitialClusterState, ValueFrom: annotation(AnnotationInitialClusterState)},
+		{Name: "NO_PROXY", Value: "*"},
+		{Name: "no_proxy", Value: "*"},
+	}
+}
+
+func containerPorts() []corev1.ContainerPort {
+	return []corev1.ContainerPort{
+		{Name: ClientPortName, ContainerPort: ClientPort, Protocol: corev1.ProtocolTCP},
+		{Name: PeerPortName, ContainerPort: PeerPort, Protocol: corev1.ProtocolTCP},
+		{Name: MetricsPortName, ContainerPort: MetricsPort, Protocol: corev1.ProtocolTCP},
+	}
+}
+
+// containerResources completes the user's: cpu or memory that is not mentioned keeps its default request, and a limit
+// alone is also the request, as in Kubernetes itself (pkg/apis/core/v1/defaults.go, SetDefaults_Pod). Without a request
+// for cpu, a member would starve on a busy node. The default requests are those of a small cluster: when a node runs
+// short of memory, its kubelet evicts first what uses more than it asked for (pkg/kubelet/eviction/helpers.go,
+// rankMemoryPressure).
+func containerResources(user *corev1.ResourceRequirements) corev1.ResourceRequirements {
+	r := ptr.Deref(user, corev1.ResourceRequirements{})
+	requests := corev1.ResourceList{
+		corev1.ResourceCPU:    resource.MustParse("100m"),
+		corev1.ResourceMemory: resource.MustParse("100Mi"),
+	}
+	for name := range requests {
+		if limit, limited := r.Limits[name]; limited {
+			requests[name] = limit
+		}
+	}
+	r.Requests = mergedQuantities(requests, r.Requests)
+	return r
+}
+
+// probe asks the metrics port, which answers without TLS and without a quorum. There is no liveness probe: a
+// defragmentation blocks /livez, and killing the member would only make things worse.
+func probe(path string, periodSeconds, failureThreshold int32) *corev1.Probe {
+	return &corev1.Probe{
+		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
+			Path: path, Port: intstr.FromString(MetricsPortName), Scheme: corev1.URISchemeHTTP,
+		}},
+		PeriodSeconds:    periodSeconds,
+		TimeoutSeconds:   probeTimeoutSeconds,
+		FailureThreshold: failureThreshold,
+	}
+}

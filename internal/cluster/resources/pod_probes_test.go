@@ -1,0 +1,29 @@
+package resources
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// What keeps etcd busy would only begin anew after a restart.
+func TestNoProbeKillsAMemberThatIsBusy(t *testing.T) {
+	const opening = 30 * time.Minute // a large database, from which etcd rebuilds its index
+	for name, c := range map[string]*v1alpha1.EtcdCluster{"default": cluster(), "everything given": everythingGiven()} {
+		t.Run(name, func(t *testing.T) {
+			etcd := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{InitialCluster: "list"}).Spec.Containers[0]
+			if etcd.LivenessProbe != nil {
+				t.Errorf("a defragmentation, during which etcd does not answer, is killed by %+v", etcd.LivenessProbe)
+			}
+			p := etcd.StartupProbe
+			if p == nil {
+				t.Fatal("there is no startup probe")
+			}
+			if allowed := time.Duration(p.PeriodSeconds*p.FailureThreshold) * time.Second; allowed < opening {
+				t.Errorf("a start may take %s, want at least %s", allowed, opening)
+			}
+		})
+	}
+}

@@ -1,0 +1,149 @@
+package resources
+
+import (
+	"maps"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// ChangeResources gives the Pod the cpu and memory that are wanted, for its subresource "resize". What admission added
+// to it stays, and a limit without a request is one as well, as when the Pod was created. All of it is in whole units.
+func ChangeResources(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
+	container := etcdContainer(pod)
+	if container == nil {
+		return
+	}
+	wanted := containerResources(podTemplateSpec(c).Resources)
+	container.Resources.Requests = inWholeUnits(mergedQuantities(container.Resources.Requests, requested(wanted)))
+	container.Resources.Limits = inWholeUnits(mergedQuantities(container.Resources.Limits, wanted.Limits))
+}
+
+// inWholeUnits rounds cpu and memory up to what a kubelet reckons with. It changes a running container to a fraction as
+// well, such as 1.2Gi of memory, but calls that in progress for ever: it compares what it was asked for with what it
+// has recorded in whole units (pkg/kubelet/kuberuntime, updatePodContainerResources and IsPodResizeInProgress).
+func inWholeUnits(list corev1.ResourceList) corev1.ResourceList {
+	out := maps.Clone(list)
+	for name, quantity := range out {
+		var whole *resource.Quantity
+		switch name {
+		case corev1.ResourceCPU:
+			whole = resource.NewMilliQuantity(quantity.MilliValue(), resource.DecimalSI)
+		case corev1.ResourceMemory:
+			whole = resource.NewQuantity(quantity.Value(), resource.BinarySI)
+		default:
+			continue
+		}
+		if whole.Cmp(quantity) != 0 {
+			out[name] = *whole
+		}
+	}
+	return out
+}
+
+func mergedQuantities(base, over corev1.ResourceList) corev1.ResourceList {
+	out := maps.Clone(base)
+	if out == nil && len(over) > 0 {
+		out = corev1.ResourceList{}
+	}
+	maps.Copy(out, over)
+	return out
+}
+
+// RecordResources records that cpu and memory of the Pod were changed.
+func RecordResources(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
+	desired := Applied(c, pod.Annotations[AnnotationVersion])
+	setAnnotation(pod, AnnotationApplied, withResources(pod.Annotations[AnnotationApplied], desired))
+	setFlag(pod, AnnotationResizeRefused, false)
+}
+
+// tooLarge marks the record of a resize that was refused because the node does not have so much.
+const tooLarge = "too-large"
+
+// RefuseResize records that Kubernetes refuses to change cpu and memory of the Pod to what this template wants, and
+// whether that is because its node does not have so much.
+func RefuseResize(pod *corev1.Pod, c *v1alpha1.EtcdCluster, nodeTooSmall bool) {
+	record := TemplateHash(Applied(c, pod.Annotations[AnnotationVersion]))
+	if nodeTooSmall {
+		record += " " + tooLarge
+	}
+	setAnnotation(pod, AnnotationResizeRefused, record)
+}
+
+// readResize fills in what became of a change of cpu and memory.
+func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
+	template, cause, _ := strings.Cut(pod.Annotations[AnnotationResizeRefused], " ")
+	p.Resize.Refused, p.Resize.TooLarge = template, cause == tooLarge
+	for _, cond := range pod.Status.Conditions {
+		if cond.Status != corev1.ConditionTrue {
+			continue
+		}
+		switch cond.Type {
+		case corev1.PodResizePending:
+			p.Resize.Pending = reasonAndMessage(cond.Reason, cond.Message)
+			p.Resize.Infeasible = cond.Reason == corev1.PodReasonInfeasible
+			p.Resize.Harmless = cond.Reason == corev1.PodReasonDeferred && !lowersLimit(pod, container)
+		case corev1.PodResizeInProgress:
+			if cond.Reason == "" && neverEnds(container) && seen(pod, container) {
+				continue
+			}
+			p.Resize.Pending = reasonAndMessage("in progress", cond.Message)
+		}
+	}
+	// A deletion counts as a generation, too.
+	if p.Resize.Pending == "" && p.Running && pod.DeletionTimestamp == nil && !seen(pod, container) {
+		p.Resize.Pending = "the kubelet has not taken it up yet"
+	}
+}
+
+// neverEnds reports whether a kubelet calls a change to these resources in progress for ever; see inWholeUnits. Former
+// releases asked for such, and others may.
+func neverEnds(container *corev1.Container) bool {
+	whole := func(list corev1.ResourceList) bool { return equality.Semantic.DeepEqual(list, inWholeUnits(list)) }
+	return !whole(container.Resources.Requests) || !whole(container.Resources.Limits)
+}
+
+// lowersLimit reports whether the change that the Pod asks for leaves the container less cpu or memory than it may take
+// now.
+func lowersLimit(pod *corev1.Pod, container *corev1.Container) bool {
+	wanted, given := container.Resources.Limits, corev1.ResourceList{}
+	if status := etcdStatus(pod); status != nil && status.Resources != nil {
+		given = status.Resources.Limits
+	}
+	lower := func(name corev1.ResourceName, wanted, given int64) bool {
+		_, limited := container.Resources.Limits[name]
+		return limited && (given == 0 || wanted < given)
+	}
+	return lower(corev1.ResourceCPU, wanted.Cpu().MilliValue(), given.Cpu().MilliValue()) ||
+		lower(corev1.ResourceMemory, wanted.Memory().Value(), given.Memory().Value())
+}
+
+// pageSize is the largest page of Linux, which keeps a limit in whole pages: a smaller difference is none.
+const pageSize = 64 << 10
+
+// seen reports whether the kubelet has seen the Pod's spec as it is, and given the container the memory. Cpu is left
+// out: what a kubelet reports of it is rounded.
+func seen(pod *corev1.Pod, container *corev1.Container) bool {
+	if observed := pod.Status.ObservedGeneration; observed > 0 && observed < pod.Generation {
+		return false
+	}
+	status := etcdStatus(pod)
+	if status == nil || status.Resources == nil {
+		return true
+	}
+	return sameMemory(container.Resources.Requests, status.Resources.Requests) &&
+		sameMemory(container.Resources.Limits, status.Resources.Limits)
+}
+
+// sameMemory reports whether the memory that a kubelet reports is what the Pod asks for. A Pod may ask for a fraction
+// of a byte, as with 1.2Gi, and the kubelet reports the next whole number (pkg/kubelet/kuberuntime,
+// toKubeContainerResources).
+func sameMemory(wanted, given corev1.ResourceList) bool {
+	w, g := wanted.Memory().Value(), given.Memory().Value()
+	return (w == 0) == (g == 0) && max(w, g)-min(w, g) < pageSize
+}

@@ -1,0 +1,72 @@
+package resources
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/rights"
+)
+
+// Keys of the Secret NAME-root-user, next to username and password.
+const (
+	keySeed      = "seed"
+	keyManaged   = "managed"
+	keyTenantCAs = "tenant-cas"
+)
+
+// RootUser is what the Secret NAME-root-user holds: the password of root, and what the operator must not forget about
+// authentication.
+type RootUser struct {
+	Password string
+	// Seed is the key from which the passwords of EtcdUsers are derived.
+	Seed string
+	// Managed is set before the operator makes its first user in etcd, and until its last one is gone.
+	Managed bool
+	// TenantCAs are the fingerprints of the CAs that may have signed for a user without all rights, the oldest first.
+	TenantCAs []string
+}
+
+// RootUserName is the name of the Secret with the password of root.
+func RootUserName(cluster string) string { return cluster + "-root-user" }
+
+// RootUserSecret is the Secret with the password of root. It lives as long as the volumes, which hold the users.
+func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
+	s := secret(c, RootUserName(c.Name), ComponentRootUser, corev1.SecretTypeOpaque)
+	SetOwner(s, c, OwnsData(c))
+	s.Data = map[string][]byte{
+		corev1.BasicAuthUsernameKey: []byte(rights.Root), corev1.BasicAuthPasswordKey: []byte(r.Password),
+		keySeed: []byte(r.Seed), keyManaged: []byte(strconv.FormatBool(r.Managed)),
+		keyTenantCAs: []byte(strings.Join(r.TenantCAs, "\n")),
+	}
+	return s
+}
+
+// ReadRootUser decodes the Secret with the password of root. What is missing is empty.
+func ReadRootUser(s *corev1.Secret) RootUser {
+	managed, _ := strconv.ParseBool(string(s.Data[keyManaged]))
+	return RootUser{
+		Password: string(s.Data[corev1.BasicAuthPasswordKey]), Seed: string(s.Data[keySeed]),
+		Managed: managed, TenantCAs: strings.Fields(string(s.Data[keyTenantCAs])),
+	}
+}
+
+// HasGateway reports whether the spec switches the JSON gateway on.
+func HasGateway(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Etcd != nil && slices.ContainsFunc(c.Spec.Etcd.ExtraArgs, func(arg v1alpha1.ExtraArg) bool {
+		on, _ := strconv.ParseBool(arg.Value)
+		return arg.Name == flagGateway && on
+	})
+}
+
+// authenticationFlags tell a restore or a salvage how the new cluster begins. Authentication that could not be switched
+// off yet stays on.
+func authenticationFlags(c *v1alpha1.EtcdCluster) []string {
+	if !rights.WantsAuthentication(c) && !rights.HasAuthentication(c) {
+		return nil
+	}
+	return []string{"--authentication", "--client-has-all-rights=" + strconv.FormatBool(rights.ClientHasAllRights(c))}
+}

@@ -1,0 +1,200 @@
+package state
+
+import (
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+)
+
+// maxLag is how many committed entries a healthy member may still have to apply. etcd refuses requests at 5000
+// (server/etcdserver/v3_server.go, maxGapBetweenApplyAndCommitIndex).
+const maxLag = 1000
+
+// wipedMarks are what etcd logs when a sealed member finds no write-ahead log: it asks the peers in its list for the
+// membership, and the list holds nobody but itself (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL).
+var wipedMarks = []string{"cannot fetch cluster info from peer urls"}
+
+// DiffersFromPeers is what etcd logs when it refuses to start because a peer has other data at the same revision,
+// whichever of them is right (server/etcdserver/corrupt.go, InitialCheck).
+const DiffersFromPeers = "found data inconsistency with peers"
+
+// wipedExit is longer than a sealed member takes to find out that its volume is empty.
+const wipedExit = 10 * time.Second
+
+// Assess fills in the health of every member and the agreed leader, from what the members answered.
+func (c *Cluster) Assess() {
+	c.Etcd.Leader = c.agreedLeader()
+	committed := c.highestCommitted()
+	for i := range c.Members {
+		m := &c.Members[i]
+		m.Health, m.Reason = c.judge(m, committed)
+	}
+}
+
+func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
+	switch p := m.Probe; {
+	case m.Pod == nil:
+		return Unhealthy, "has no Pod"
+	case m.Pod.Terminating && m.Retiring():
+		return Unhealthy, "is leaving"
+	case m.Pod.Terminating:
+		return Unhealthy, "is stopping"
+	case !p.Answered:
+		return c.judgeSilence(m)
+	case m.Outlived():
+		return Unhealthy, "is about to be restarted with etcd " + m.Pod.Version
+	case c.wrongImage(m):
+		return Unhealthy, fmt.Sprintf("runs etcd %s, but spec.version asks for %s", p.Version, m.Pod.Version)
+	case p.ClusterID != c.Etcd.ClusterID && c.Etcd.ClusterID != 0:
+		return Unhealthy, fmt.Sprintf("answers for another cluster (%x)", p.ClusterID)
+	case p.MemberID != m.ID:
+		return Unhealthy, fmt.Sprintf("answers as another member (%x)", p.MemberID)
+	case p.Leader == 0 || p.Leader != c.Etcd.Leader:
+		return Unhealthy, "does not follow the leader"
+	case len(c.serious(*m)) > 0:
+		return Unhealthy, "reports " + strings.TrimSpace(strings.Join(c.serious(*m), "; "))
+	case p.Applied+maxLag < committed:
+		return Unhealthy, "is behind the log of the others"
+	case !m.Sealed():
+		return Unhealthy, "has just started"
+	case p.Stalled:
+		// Invariant: only a voter that takes part in raft counts for the majority that a step must leave.
+		return Unhealthy, "follows the leader, but answers no read: its disk or its network may hang"
+	default:
+		return Healthy, ""
+	}
+}
+
+// wrongImage reports whether the member runs another release than its Pod is to.
+func (c *Cluster) wrongImage(m *Member) bool {
+	runs := m.Probe.Version
+	return m.Probe.Answered && !m.Outlived() &&
+		(m.Pod.PatchedContainer != "" && Release(runs) != m.Pod.Version || c.strays(runs, m.Pod.Version))
+}
+
+// strays reports whether a member runs a minor that is neither its Pod's nor the cluster's. An image that hides its
+// version must not reach a second member. Once all members run it, nothing is gained by refusing it.
+func (c *Cluster) strays(runs, wanted string) bool {
+	known := c.Etcd.ClusterVersion
+	return Minor(runs) != Minor(wanted) && known != "" && known != Minor(runs)
+}
+
+// judgeSilence is the verdict on a member that does not answer.
+func (c *Cluster) judgeSilence(m *Member) (Health, string) {
+	switch {
+	case m.Defragmentation.Running:
+		return Unknown, "is being defragmented"
+	case m.Pod.Ready:
+		return Unknown, "cannot be reached although its Pod is ready: " + m.Probe.Err
+	case m.Peer == PeerActive && m.Pod.Running:
+		return Unknown, "cannot be reached, but the leader is connected to it: " + m.Probe.Err
+	default:
+		return Unhealthy, c.notRunning(m)
+	}
+}
+
+// Outlived reports whether the container from before a change of the image still runs. What it answers proves nothing
+// about the new one.
+func (m *Member) Outlived() bool {
+	return m.Pod != nil && m.Pod.PatchedContainer != "" && m.Pod.ContainerID == m.Pod.PatchedContainer
+}
+
+// Release is the version without the suffix that a build may add.
+func Release(version string) string {
+	number, _, _ := strings.Cut(version, "+")
+	number, _, _ = strings.Cut(number, "-")
+	return number
+}
+
+// notRunning says why a member does not answer, by what Kubernetes knows.
+func (c *Cluster) notRunning(m *Member) string {
+	switch {
+	case m.Wiped():
+		return "refuses to start, because its volume was wiped"
+	case m.refusesPeers():
+		return "refuses to start, because its data differs from a peer's"
+	case !m.Pod.Running && m.heldUp() != nil:
+		return "is not running: " + Truncate(What(m.heldUp()), maxWaiting)
+	case m.Pod.Waiting != "":
+		return "is not running: " + Truncate(m.Pod.Waiting, maxWaiting)
+	case !m.Pod.Running:
+		return "is not running yet"
+	case m.Pod.LastExit != nil && m.Pod.Restarts > 0:
+		return fmt.Sprintf("does not serve (it was restarted, last exit code %d)", m.Pod.LastExit.Code)
+	default:
+		return "does not serve yet" + m.Pod.HeldUp()
+	}
+}
+
+// maxWaiting bounds what Kubernetes says of a Pod, in bytes, so that a sentence about it can still be read.
+const maxWaiting = 160
+
+// Wiped reports whether the member was sealed, found its volume empty and refused to start.
+func (m *Member) Wiped() bool {
+	if m.Pod == nil || !m.Pod.Sealed || m.Pod.LastExit == nil || m.Probe.Answered {
+		return false
+	}
+	// A container that goes on running has found its data. And a joining member may have exited with the same words before
+	// it was sealed, because no peer answered.
+	exits := m.Pod.Restarts
+	if !m.Pod.Running {
+		exits++
+	}
+	if m.Pod.Ready || m.Pod.Running && m.Pod.RunningFor > wipedExit || exits <= m.Pod.SealedAfter {
+		return false
+	}
+	for _, mark := range wipedMarks {
+		if strings.Contains(m.Pod.LastExit.Message, mark) {
+			return true
+		}
+	}
+	return false
+}
+
+// serious drops the errors that do not stop a member from serving. Every member reports every raised alarm, whichever
+// member it is about.
+func (c *Cluster) serious(m Member) []string {
+	var list []string
+	for _, e := range m.Probe.Errors {
+		if alarm, is := ParseAlarm(e); !is || c.stops(alarm, m) {
+			list = append(list, e)
+		}
+	}
+	return list
+}
+
+// agreedLeader is the leader that a majority of the voters names; 0 when there is none.
+func (c *Cluster) agreedLeader() uint64 {
+	votes, best, leader := map[uint64]int{}, 0, uint64(0)
+	for _, m := range c.Members {
+		if !c.Answers(m) || m.Learner || m.Probe.Leader == 0 {
+			continue
+		}
+		votes[m.Probe.Leader]++
+		if n := votes[m.Probe.Leader]; n > best {
+			best, leader = n, m.Probe.Leader
+		}
+	}
+	if best < quorum.Majority(len(c.Voters())) {
+		return 0
+	}
+	return leader
+}
+
+// Answers reports whether the member itself answered, as a member of this cluster.
+func (c *Cluster) Answers(m Member) bool {
+	p := m.Probe
+	return p.Answered && p.MemberID == m.ID && (c.Etcd.ClusterID == 0 || p.ClusterID == c.Etcd.ClusterID)
+}
+
+func (c *Cluster) highestCommitted() uint64 {
+	highest := uint64(0)
+	for _, m := range c.Members {
+		if c.Answers(m) {
+			highest = max(highest, m.Probe.Committed)
+		}
+	}
+	return highest
+}

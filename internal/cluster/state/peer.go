@@ -1,0 +1,75 @@
+package state
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+)
+
+// Peer says whether the leader hears from a member (etcd's metric etcd_network_active_peers).
+type Peer int
+
+const (
+	// PeerUnknown means that the leader was not asked, or could not be.
+	PeerUnknown Peer = iota
+	// PeerInactive means that the leader hears nothing from the member.
+	PeerInactive
+	// PeerActive means that the leader is connected to the member, so it runs.
+	PeerActive
+)
+
+// Hash of a member's data. Two members agree when all of it is equal.
+type Hash struct {
+	// Value is the hash of the keys up to Revision, without those that were compacted away up to Compacted.
+	Value     uint32
+	Revision  int64
+	Compacted int64
+}
+
+// Agreeing is the size of the largest group of voters with equal hashes, without those that an alarm calls corrupt.
+func (c *Cluster) Agreeing() int {
+	_, voters := c.largestGroup()
+	return voters
+}
+
+// largestGroup is the hash that most voters share, and how many do.
+func (c *Cluster) largestGroup() (shared Hash, most int) {
+	votes := map[Hash]int{}
+	for _, m := range c.Voters() {
+		if m.Hash == nil || c.CalledCorrupt(m.ID) {
+			continue
+		}
+		votes[*m.Hash]++
+		if votes[*m.Hash] > most {
+			shared, most = *m.Hash, votes[*m.Hash]
+		}
+	}
+	return shared, most
+}
+
+// HoldsSame reports whether the member holds the data that a majority of the voters holds.
+func (c *Cluster) HoldsSame(m Member) bool {
+	shared, voters := c.largestGroup()
+	return m.Hash != nil && *m.Hash == shared && voters >= quorum.Majority(len(c.Voters()))
+}
+
+// HoldsOther reports whether the member holds other data than a majority of the voters, at the same revision.
+func (c *Cluster) HoldsOther(m Member) bool {
+	shared, voters := c.largestGroup()
+	return m.Hash != nil && m.Hash.Value != shared.Value && m.Hash.Revision == shared.Revision &&
+		m.Hash.Compacted == shared.Compacted && voters >= quorum.Majority(len(c.Voters()))
+}
+
+// HashCommand is how a person compares the data of the members that run. Each is asked in its own Pod, because Services
+// do not lead to one that is not ready.
+func (c *Cluster) HashCommand() string {
+	var running []string
+	for _, m := range c.Members {
+		if m.Pod != nil && m.Pod.Running {
+			running = append(running, m.Name)
+		}
+	}
+	return fmt.Sprintf("for m in %s; do kubectl -n %s exec $m -- etcdctl endpoint hashkv; done",
+		strings.Join(running, " "), c.Object.Namespace)
+}

@@ -1,0 +1,262 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// DataReport is what an inspection found in a member's data directory. It is the Pod's termination message, in JSON.
+type DataReport struct {
+	// Empty reports whether there is no write-ahead log: the data was wiped.
+	Empty bool `json:"empty,omitempty"`
+	// Problem says why the log cannot be read. Then the other fields mean nothing.
+	Problem string `json:"problem,omitempty"`
+	// ClusterID and MemberID of the member that wrote the log.
+	ClusterID uint64 `json:"clusterID,omitempty"`
+	MemberID  uint64 `json:"memberID,omitempty"`
+	// Term and Commit that the member recorded last.
+	Term   uint64 `json:"term,omitempty"`
+	Commit uint64 `json:"commit,omitempty"`
+	// LastTerm and LastIndex of the last entry of the log, by which raft compares logs.
+	LastTerm  uint64 `json:"lastTerm,omitempty"`
+	LastIndex uint64 `json:"lastIndex,omitempty"`
+	// Voters at the end of the log.
+	Voters []uint64 `json:"voters,omitempty"`
+	// Names of members by their IDs, as far as they could be read.
+	Names map[uint64]string `json:"names,omitempty"`
+}
+
+// DataDigest sums up the keys of a database at its newest revision.
+type DataDigest struct {
+	Revision int64 `json:"revision"`
+	Keys     int   `json:"keys"`
+	// Hash over all keys with their values and leases.
+	Hash string `json:"hash"`
+}
+
+// SalvageReport is what came of a salvage: the termination message of its Pod, in JSON.
+type SalvageReport struct {
+	// QuorumLossID of the loss that the data was salvaged from.
+	QuorumLossID string `json:"quorumLossID"`
+	// Digest of the data. It was the same before and after the restore.
+	Digest DataDigest `json:"digest"`
+	// State is what was found in an archive, in words.
+	State string `json:"state,omitempty"`
+}
+
+// QuorumLoss is the proof that a majority of the voters has lost its data for good, and what is left to recover from.
+type QuorumLoss struct {
+	// ID is a hash over ClusterID and the evidence: consent to one loss is no consent to another.
+	ID        string `json:"id"`
+	ClusterID uint64 `json:"clusterID"`
+	// Survivors are the members that still have their data, in the order of their slots.
+	Survivors []Survivor `json:"survivors,omitempty"`
+	// Missing are the voters whose data is gone or cannot be read.
+	Missing []Missing `json:"missing"`
+	// Chosen is the ID of the survivor with the newest log; 0 when nothing is left.
+	Chosen uint64 `json:"chosen,omitempty"`
+	// Restore is what is brought back from an archive instead; nil when a quorum was lost.
+	Restore *Restore `json:"restore,omitempty"`
+}
+
+// Restore is a state in an archive that a cluster is to have.
+type Restore struct {
+	// Asked is spec.restore as it was carried out.
+	Asked v1alpha1.RestoreSpec `json:"asked"`
+	// Archive is where that was found.
+	Archive v1alpha1.ArchiveLocation `json:"archive"`
+	// Lineage is where the EtcdBackup says that its copy is; empty when there is none of that name any more.
+	Lineage string `json:"lineage,omitempty"`
+}
+
+// Words are how people are told what goes on while other data takes the place of a cluster's. A restore goes the way of
+// a recovery, but nothing was lost.
+type Words struct {
+	// Activity is the reason of the API.
+	Activity string
+	// Name of the undertaking, Begin its first step, and Fill what brings the data.
+	Name, Begin, Fill string
+	// Asked says who wants it, Stop why a Pod is deleted, Filled that the data is there, and giveUp how it is ended.
+	Asked, Stop, Filled, giveUp string
+}
+
+var (
+	recovery = Words{
+		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from the lost quorum",
+		Fill: "salvage the data", Filled: "the salvaged data is there",
+		Asked: "spec.recovery agrees to it", Stop: "the cluster is recovered, and its volumes are kept",
+		giveUp: "To give the recovery up, remove spec.recovery and delete the ConfigMap ",
+	}
+	restore = Words{
+		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
+		Fill: "restore the data", Filled: "the restored data is there",
+		Asked: "spec.restore asks for it", Stop: "restored data takes the place of its data, and its volume is kept",
+		giveUp: "Correct spec.restore, or remove it to give the restore up",
+	}
+)
+
+// Words are those of a recovery or of a restore.
+func (l QuorumLoss) Words() Words {
+	if l.Restore != nil {
+		return restore
+	}
+	return recovery
+}
+
+// GiveUp is how a person ends the undertaking.
+func (r *Recovery) GiveUp() string {
+	if r.Loss.Restore != nil {
+		return restore.giveUp
+	}
+	return recovery.giveUp + r.Object
+}
+
+// Restored reports whether what spec.restore asks for was begun already. It acts once.
+func (c *Cluster) Restored() bool {
+	return slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool { return r.Restores(c.Object.Spec.Restore) })
+}
+
+// Restores reports whether it brings just the data that a spec asks for.
+func (r *Recovery) Restores(spec *v1alpha1.RestoreSpec) bool {
+	return r.Loss.Restore != nil && equality.Semantic.DeepEqual(&r.Loss.Restore.Asked, spec)
+}
+
+// Empty reports whether the cluster that takes the lost one's place has no data.
+func (l QuorumLoss) Empty() bool { return l.Chosen == 0 && l.Restore == nil }
+
+// Survivor is a member that still has its data.
+type Survivor struct {
+	Name     string `json:"name"`
+	MemberID uint64 `json:"memberID"`
+	// Volume is its claim, and PersistentVolume what that is bound to.
+	Volume           string    `json:"volume"`
+	VolumeUID        types.UID `json:"volumeUID"`
+	PersistentVolume string    `json:"persistentVolume,omitempty"`
+	// Version of etcd that can read it.
+	Version   string `json:"version"`
+	LastTerm  uint64 `json:"lastTerm"`
+	LastIndex uint64 `json:"lastIndex"`
+	Commit    uint64 `json:"commit"`
+}
+
+// Missing is a voter that has lost its data.
+type Missing struct {
+	// Name of the member, or its ID when the name is not known.
+	Name     string `json:"name"`
+	MemberID uint64 `json:"memberID"`
+	// Node on which it last ran; empty when that is not known.
+	Node string `json:"node,omitempty"`
+	// Fenced reports whether the node no longer exists or is out of service, so that the member cannot run there.
+	Fenced bool `json:"fenced,omitempty"`
+	// Volume that exists but is of no use. Empty when there is none, or when only its claim is left and the volume may
+	// come back.
+	Volume string `json:"volume,omitempty"`
+	// NoNode reports whether the volume exists, but no node to which it can be attached.
+	NoNode bool `json:"noNode,omitempty"`
+	// Why its data counts as lost, as a part of a sentence.
+	Why string `json:"why"`
+}
+
+// ChosenSurvivor is the survivor whose data is taken; nil when nothing is left.
+func (l QuorumLoss) ChosenSurvivor() *Survivor {
+	i := slices.IndexFunc(l.Survivors, func(s Survivor) bool { return s.MemberID == l.Chosen })
+	if i < 0 {
+		return nil
+	}
+	return &l.Survivors[i]
+}
+
+// Inspection is a Pod that reads, or has read, the data on a volume.
+type Inspection struct {
+	Pod       string
+	UID       types.UID
+	Volume    string
+	VolumeUID types.UID
+	// Confirms is the token of the new cluster (Recovery.To), if the inspection was made after all Pods of the lost one
+	// had ended; else empty.
+	Confirms string
+	// At is when it ended; zero while it has not.
+	At time.Time
+	// Report is what it has read; nil before it ended well.
+	Report      *DataReport
+	Terminating bool
+	// Orphaned reports whether no EtcdCluster owns it. It would then outlive the EtcdCluster, and keep its volume from
+	// being deleted.
+	Orphaned bool
+	// Created is when Kubernetes accepted it. Finished reports whether its containers ended and will not be started again.
+	Created  time.Time
+	Finished bool
+	// Spec names what the Pod was made from.
+	Spec string
+	// Waiting is why there is no report yet, in the words of Kubernetes.
+	Waiting string
+	// Trouble as that of a Pod.
+	Trouble *reasons.Trouble
+}
+
+// Recovery is the record of a recovery from a lost quorum, and how far it has come.
+type Recovery struct {
+	// UID and ResourceVersion of the object that holds the record.
+	UID             types.UID
+	ResourceVersion string
+	Object          string
+	// Loss that the user agreed to recover from.
+	Loss QuorumLoss
+	// Confirmed are the missing members for which the user vouches that they never come back.
+	Confirmed []string
+	// From is the token of the cluster that was lost, To that of the one that takes its place.
+	From, To string
+	// Generation and Size of the new cluster's bootstrap; Version of its etcd.
+	Generation int64
+	Size       int
+	Version    string
+	// Finished reports whether the new cluster serves.
+	Finished bool
+
+	// Volume of the new cluster, onto which the data is salvaged; nil when there is none yet.
+	Volume *Volume
+	// Salvage is the Pod that does it; nil when there is none.
+	Salvage *Salvage
+	// Former are the volumes of the lost cluster that are not marked as kept aside yet, once the latch is the new one's.
+	Former []Volume
+	// Strays are Pods on the lost cluster's volumes. An operator that had not seen the recovery yet started them.
+	Strays []Pod
+}
+
+// Salvage is the Pod that brings the data of the lost cluster onto the volume of the new one.
+type Salvage struct {
+	Pod         string
+	UID         types.UID
+	Terminating bool
+	// Created and Finished as those of an Inspection.
+	Created  time.Time
+	Finished bool
+	// Spec names what the Pod was made from.
+	Spec string
+	// Report is what it has done; nil before it ended well.
+	Report *SalvageReport
+	// Waiting is why it has not ended well yet, in the words of Kubernetes or of the last attempt.
+	Waiting string
+	// Trouble as that of a Pod.
+	Trouble *reasons.Trouble
+}
+
+// Switched reports whether the latch belongs to the new cluster. Generations are not compared, because the bootstrap of
+// an empty cluster may have been restarted.
+func (r *Recovery) Switched(l *Latch) bool { return l != nil && Lineage(l.Token) == Lineage(r.To) }
+
+// Underway is the recovery whose new cluster has not taken the lost one's place; nil when there is none.
+func (c *Cluster) Underway() *Recovery {
+	for _, r := range c.Recoveries {
+		if c.Latch != nil && r.From == c.Latch.Token {
+			return r
+		}
+	}
+	return nil
+}

@@ -1,0 +1,250 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/pki"
+)
+
+// Side of the traffic. Each has its own certificate authorities, so nobody can join as a member with a client's
+// certificate.
+type Side string
+
+const (
+	// PeerSide is the traffic among the members.
+	PeerSide Side = "peer"
+	// ClientSide is the traffic between clients and members.
+	ClientSide Side = "client"
+)
+
+// CertificateName names one of the certificates that the cluster uses.
+type CertificateName string
+
+const (
+	// PeerCertificate is what members show one another.
+	PeerCertificate CertificateName = "peer"
+	// ServerCertificate is what members show to clients.
+	ServerCertificate CertificateName = "server"
+	// ClientCertificate is for the users of the cluster.
+	ClientCertificate CertificateName = "client"
+	// OperatorCertificate is the operator's own.
+	OperatorCertificate CertificateName = "operator"
+)
+
+// CertificateNames are all of them.
+func CertificateNames() []CertificateName {
+	return []CertificateName{PeerCertificate, ServerCertificate, ClientCertificate, OperatorCertificate}
+}
+
+// Side on which the certificate is used.
+func (n CertificateName) Side() Side {
+	if n == PeerCertificate {
+		return PeerSide
+	}
+	return ClientSide
+}
+
+// TLS is what is known of the certificates of a cluster. It holds no private key.
+type TLS struct {
+	// Managed reports whether the operator is the certificate authority; else the certificates come from a source.
+	Managed bool
+	// Peer and Client are the authorities of the two sides.
+	Peer, Client Authority
+	// Certificates that are published, one for each name.
+	Certificates map[CertificateName]Certificate
+	// AnyPeerName reports whether members must accept any common name of one another for now.
+	AnyPeerName bool
+	// Trust is the name of the ConfigMap that holds what members shall trust; empty while an authority is missing.
+	Trust string
+	// Trusts are the ConfigMaps that exist, by name.
+	Trusts map[string]Trust
+	// Users are the EtcdUsers that have Secrets with a certificate of the client side. They are known during a rotation
+	// of that side only.
+	Users []User
+	// Damaged are such ConfigMaps whose content is not what their name says, with their resource versions.
+	Damaged map[string]string
+}
+
+// Authority is what one side trusts and who signs for it, as its Secret records it.
+type Authority struct {
+	// Exists reports whether the Secret exists, and Recorded whether it can be read as well.
+	Exists, Recorded bool
+	// Problem says what is wrong with a Secret that exists but cannot be read.
+	Problem string
+	// Signer signs the certificates in use.
+	Signer CA
+	// Next is to take the signer's place; nil without a rotation.
+	Next *CA
+	// Previous was replaced. It is trusted until nobody uses its certificates any more; nil after a rotation.
+	Previous *CA
+	// Bundle is the hash of all trusted CAs.
+	Bundle string
+	// Since is when the present phase of a rotation began.
+	Since time.Time
+	// Rotation is the value of spec.tls.caRotation for which the CA was last rotated.
+	Rotation string
+	// Recovery is the ID of the quorum loss after which it was made from scratch; empty when there was none.
+	Recovery string
+}
+
+// User is an EtcdUser whose Secrets a rotation has to reach.
+type User struct {
+	// Name with its namespace: "shop/dns".
+	Name string
+	// Holds is what its Secrets hold; see resources.ClientsLoad. Since is when that was written.
+	Holds string
+	Since time.Time
+}
+
+// CA is a certificate authority: one certificate, or several that its owner gives together.
+type CA struct {
+	// ID is a hash of its certificates, whose fingerprints are Certificates.
+	ID           string
+	Certificates []string
+	// NotBefore and NotAfter are those of the certificate that expires last. RenewAt is after two thirds of that time.
+	NotBefore, RenewAt, NotAfter time.Time
+	// Key reports whether the operator holds its private key.
+	Key bool
+}
+
+// Certificate is one that is published for use, in a Secret.
+type Certificate struct {
+	// Secret is the name of its Secret.
+	Secret string
+	// Exists reports whether it can be read. Problem says why it cannot, or that it belongs to something else.
+	Exists  bool
+	Problem string
+	// Fingerprint of the certificate, and its common name.
+	Fingerprint, CommonName string
+	// Issuer is the ID of the authority's CA that it leads to; empty when it leads to none of them.
+	Issuer string
+	// NotBefore is when it begins to be valid. NotAfter is until when anybody accepts it: the first end on the way from it
+	// over the intermediates to the CA. RenewAt is after two thirds of the life of what ends then.
+	NotBefore, RenewAt, NotAfter time.Time
+	// Issued is when the operator made it, to the second; zero when somebody else did.
+	Issued time.Time
+	// Wanted is the certificate as the spec asks for it. Differs says how this one differs from that.
+	Wanted  pki.Request
+	Differs string
+	// Bundle is the hash of the CAs that are published with it.
+	Bundle string
+	// Since is when clients could first load its CAs and a certificate of its issuer; zero when that is not recorded.
+	Since time.Time
+	// Remembered reports, for a certificate that is not Accepted, whether the operator still has the last good one in
+	// memory.
+	Remembered bool
+	// Source is where it comes from, unless the operator issues it.
+	Source *CertificateSource
+}
+
+// Accepted reports whether a CA of the cluster has signed the certificate. Nobody accepts any other.
+func (c Certificate) Accepted() bool { return c.Exists && c.Issuer != "" }
+
+// CertificateSource is the Secret from which a certificate is taken, which the operator does not own.
+type CertificateSource struct {
+	// Secret is its name.
+	Secret string
+	// Problem says, in a sentence, why it cannot be used; empty when it can.
+	Problem string
+	// Fingerprint and common name of its certificate, and the CA that comes with it.
+	Fingerprint, CommonName string
+	CA                      CA
+	// NotBefore is when its certificate begins to be valid. IssuersEnd is when the first of the CAs expires that lead from
+	// it to those who accept it, zero when none do: however long it lives itself, nobody accepts it after that.
+	NotBefore, IssuersEnd time.Time
+}
+
+// Trust is a ConfigMap with what members trust. It never changes: a Pod that names it trusts exactly that.
+type Trust struct {
+	// Peer and Client are the fingerprints of the CA certificates of each side.
+	Peer, Client []string
+	// ResourceVersion of the ConfigMap, and when it was created.
+	ResourceVersion string
+	Created         time.Time
+}
+
+// Of is what is trusted on the side.
+func (t Trust) Of(side Side) []string {
+	if side == PeerSide {
+		return t.Peer
+	}
+	return t.Client
+}
+
+// Authority of the side.
+func (t *TLS) Authority(side Side) Authority {
+	if side == PeerSide {
+		return t.Peer
+	}
+	return t.Client
+}
+
+// Usable reports whether everything that a member needs to start is there.
+func (t *TLS) Usable() bool {
+	if t == nil {
+		return true
+	}
+	_, published := t.Trusts[t.Trust]
+	return t.Trust != "" && published && t.Certificates[PeerCertificate].Exists && t.Certificates[ServerCertificate].Exists
+}
+
+// Revision names the certificates that the members are to serve; it changes with each renewal.
+func (t *TLS) Revision() string {
+	peer, server := t.Certificates[PeerCertificate].Fingerprint, t.Certificates[ServerCertificate].Fingerprint
+	if peer == "" || server == "" {
+		return ""
+	}
+	return peer[:16] + "-" + server[:16]
+}
+
+// Serves are the fingerprints of the certificates that a member was seen to serve; empty where it was not seen.
+type Serves struct{ Peer, Server string }
+
+// Served reports whether the member was seen to serve the certificates that are published.
+func (t *TLS) Served(m Member) bool {
+	return m.Serves.Peer == t.Certificates[PeerCertificate].Fingerprint &&
+		m.Serves.Server == t.Certificates[ServerCertificate].Fingerprint
+}
+
+// PodTrusts reports whether the process of a Pod trusts the CA on the side. A trust that is unknown trusts nothing.
+func (t *TLS) PodTrusts(p Pod, side Side, ca CA) bool {
+	trusted := t.Trusts[p.Trust].Of(side)
+	return len(ca.Certificates) > 0 && !slices.ContainsFunc(ca.Certificates, func(fingerprint string) bool {
+		return !slices.Contains(trusted, fingerprint)
+	})
+}
+
+// Knows reports whether the operator knows what the process of a Pod trusts.
+func (t *TLS) Knows(p Pod) bool {
+	_, known := t.Trusts[p.Trust]
+	return known
+}
+
+// Outdated reports whether the Pod trusts something else than what is wanted now.
+func (t *TLS) Outdated(p Pod) bool { return t != nil && t.Trust != "" && p.Trust != t.Trust }
+
+// Remade reports whether what the Pod trusts was published again after the Pod was created. The Pod may have mounted
+// the former ConfigMap, and then keeps it for ever: a kubelet never reads an immutable ConfigMap again
+// (kubernetes/pkg/kubelet/util/manager/watch_based_manager.go).
+func (t *TLS) Remade(p Pod) bool { return t != nil && t.Trusts[p.Trust].Created.After(p.Created) }
+
+// CanIssue reports whether somebody can issue the certificate with the CA that signs now.
+func (c *Cluster) CanIssue(name CertificateName) bool {
+	signer := c.TLS.Authority(name.Side()).Signer
+	if source := c.TLS.Certificates[name].Source; source != nil {
+		return source.Problem == "" && source.CA.ID == signer.ID
+	}
+	return signer.Key && c.Now.Before(signer.NotAfter)
+}
+
+// Pods are all Pods of the cluster: those of members, and those left over.
+func (c *Cluster) Pods() []Pod {
+	pods := slices.Clone(c.Leftovers.Pods)
+	for _, m := range c.Members {
+		if m.Pod != nil {
+			pods = append(pods, *m.Pod)
+		}
+	}
+	return pods
+}

@@ -1,0 +1,112 @@
+package salvage
+
+import (
+	"encoding/binary"
+	"errors"
+	"flag"
+	"slices"
+	"strings"
+
+	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/authpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/cluster/rights"
+)
+
+// Where a database has its users (etcd server/storage/schema; the same in 3.5, 3.6 and 3.7).
+const (
+	authBucket  = "auth"
+	userBucket  = "authUsers"
+	roleBucket  = "authRoles"
+	enabledKey  = "authEnabled"
+	revisionKey = "authRevision"
+)
+
+// Authentication is what spec.access asks of a database before its first member starts.
+type Authentication struct{ Enabled, ClientHasAllRights bool }
+
+// Flags defines the flags that set it.
+func (a *Authentication) Flags(fs *flag.FlagSet) {
+	fs.BoolVar(&a.Enabled, "authentication", false, "begin with etcd's authentication on")
+	fs.BoolVar(&a.ClientHasAllRights, "client-has-all-rights", false, "give the user client the role root")
+}
+
+// users are the buckets of a database that authentication uses.
+type users struct{ auth, users, roles *bolt.Bucket }
+
+// write removes the operator's users of that time, and switches authentication on or off. The operator adds today's
+// users once the first member serves. Users of others stay, and so does an authentication with their root.
+// Invariant: old data never opens more to a certificate than today's spec does, not even for a moment.
+func (a Authentication) write(tx *bolt.Tx) error {
+	var db users
+	for name, into := range map[string]**bolt.Bucket{authBucket: &db.auth, userBucket: &db.users, roleBucket: &db.roles} {
+		var err error
+		if *into, err = tx.CreateBucketIfNotExists([]byte(name)); err != nil {
+			return err
+		}
+	}
+	switch {
+	case a.Enabled && a.ClientHasAllRights:
+		return errors.Join(db.removeOwn(), db.add(rights.Root), db.add(rights.Client), db.switchTo(1))
+	case a.Enabled:
+		return errors.Join(db.removeOwn(), db.add(rights.Root), db.switchTo(1))
+	case db.roles.Get([]byte(rights.RolePrefix+rights.Root)) != nil:
+		return errors.Join(db.removeOwn(), db.switchTo(0))
+	default:
+		return nil
+	}
+}
+
+func (db users) removeOwn() error {
+	var roles []string
+	err := db.roles.ForEach(func(role, _ []byte) error {
+		roles = append(roles, string(role))
+		return nil
+	})
+	for _, role := range roles {
+		name, own := strings.CutPrefix(role, rights.RolePrefix)
+		if own {
+			err = errors.Join(err, db.users.Delete([]byte(name)))
+		}
+		if own || strings.HasPrefix(role, rights.PasswordPrefix) {
+			err = errors.Join(err, db.roles.Delete([]byte(role)))
+		}
+	}
+	return err
+}
+
+// add makes a user with all rights, and without a password that works. Somebody else's user of this name stays. Only a
+// root without the role root is replaced: nobody could ever change a user again.
+func (db users) add(name string) error {
+	if record := db.users.Get([]byte(name)); record != nil {
+		var user authpb.User
+		err := proto.Unmarshal(record, &user)
+		if err != nil || name != rights.Root || slices.Contains(user.Roles, rights.Root) {
+			return err
+		}
+	}
+	role := rights.RolePrefix + name
+	return errors.Join(put(db.roles, role, &authpb.Role{Name: []byte(role)}), put(db.users, name, &authpb.User{
+		Name: []byte(name), Options: &authpb.UserAddOptions{},
+		Roles: []string{role, rights.Root}, // sorted, because etcd bisects them
+	}))
+}
+
+func put(bucket *bolt.Bucket, key string, record proto.Message) error {
+	value, err := proto.Marshal(record)
+	if err != nil {
+		return err
+	}
+	return bucket.Put([]byte(key), value)
+}
+
+// switchTo sets etcd's flag, 1 for on, and counts the change.
+func (db users) switchTo(enabled byte) error {
+	revision := uint64(1)
+	if stored := db.auth.Get([]byte(revisionKey)); len(stored) == 8 {
+		revision += binary.BigEndian.Uint64(stored)
+	}
+	return errors.Join(db.auth.Put([]byte(enabledKey), []byte{enabled}),
+		db.auth.Put([]byte(revisionKey), binary.BigEndian.AppendUint64(nil, revision)))
+}

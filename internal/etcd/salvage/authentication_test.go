@@ -1,0 +1,35 @@
+package salvage
+
+import (
+	"errors"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/authpb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/etcd/datadir"
+)
+
+func TestAUserOfOthersIsReplacedOnlyIfItIsARootWithoutRights(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name, role string
+		replaced   bool
+	}{{"root", "root", false}, {"root", "reader", true}, {"client", "reader", false}} {
+		var got authpb.User
+		err := datadir.Change(filepath.Join(t.TempDir(), "db"), func(tx *bolt.Tx) error {
+			bucket, err := tx.CreateBucket([]byte(userBucket))
+			if err != nil {
+				return err
+			}
+			return errors.Join(put(bucket, tt.name, &authpb.User{Password: []byte("theirs"), Roles: []string{tt.role}}),
+				Authentication{Enabled: true, ClientHasAllRights: true}.write(tx), proto.Unmarshal(bucket.Get([]byte(tt.name)), &got))
+		})
+		if err != nil || (string(got.Password) != "theirs") != tt.replaced || slices.Contains(got.Roles, "root") != (tt.name == "root") {
+			t.Errorf("%s with the role %s became %v (%v)", tt.name, tt.role, &got, err)
+		}
+	}
+}

@@ -1,0 +1,110 @@
+//go:build integration
+
+package salvage_test
+
+import (
+	"bytes"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// page is the size of bbolt's, which are read by their number.
+const page = 4096
+
+func TestDamagedDataIsToldToBeDamaged(t *testing.T) {
+	w := newWorld(t, "3.6")
+	w.start("a")
+	w.write("a", 200)
+	w.commit("a")
+	w.kill("a")
+	db, log := filepath.Join("member", "snap", "db"), filepath.Join("member", "wal", "0000000000000000-0000000000000000.wal")
+	tests := map[string]struct {
+		damage  func(dir string) error
+		problem string
+	}{
+		"what is whole": {func(string) error { return nil }, ""},
+		"a database that was cut short": {
+			func(dir string) error { return os.Truncate(filepath.Join(dir, db), 3*page) }, "its database",
+		},
+		"a database without its first pages": {
+			func(dir string) error { return blank(filepath.Join(dir, db), 0, 2*page) }, "its database",
+		},
+		"a database whose other pages are gone": {
+			func(dir string) error { return blank(filepath.Join(dir, db), 2*page, 40*page) }, "its database",
+		},
+		"a log that was cut short": {
+			func(dir string) error { return blank(filepath.Join(dir, log), 4*page, 1<<20) }, "its write-ahead log ends with entry ",
+		},
+		"a log that was changed": {
+			func(dir string) error {
+				return blank(filepath.Join(dir, log), offset(t, filepath.Join(dir, log), "key-100"), 3)
+			},
+			"crc mismatch",
+		},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			dir := filepath.Join(t.TempDir(), "data")
+			w.must(datadir.Copy(filepath.Join(w.dir, "a"), dir))
+			w.must(test.damage(dir))
+			r, err := datadir.Inspect(dir)
+			w.must(err)
+			if !strings.Contains(r.Problem, test.problem) || test.problem == "" && r.Problem != "" {
+				t.Errorf("the problem is %q, want %q", r.Problem, test.problem)
+			}
+		})
+	}
+}
+
+// What docs/operate/copy-data.md advises where only the log is damaged.
+func TestTheDatabaseBesideADamagedLogCanBeRestoredByHand(t *testing.T) {
+	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+		t.Run("etcd "+minor, func(t *testing.T) {
+			w := newWorld(t, minor)
+			w.start("a")
+			acked := w.write("a", 20)
+			w.commit("a")
+			w.kill("a")
+			w.must(os.RemoveAll(filepath.Join(w.dir, "a", "member", "wal")))
+			restored := filepath.Join(w.dir, "restored")
+			out, err := exec.Command(filepath.Join(w.programs, "etcdutl"), "snapshot", "restore",
+				filepath.Join(w.dir, "a", "member", "snap", "db"), "--skip-hash-check", "--data-dir", restored,
+				"--bump-revision=1000000000", "--mark-compacted").CombinedOutput()
+			if err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			w.startRestored(salvage.Job{Target: restored})
+			w.has(acked)
+		})
+	}
+}
+
+// blank writes zeros over a part of the file.
+func blank(path string, from, length int64) error {
+	f, err := os.OpenFile(path, os.O_WRONLY, 0)
+	if err != nil {
+		return err
+	}
+	_, err = f.WriteAt(make([]byte, length), from)
+	if err != nil {
+		return err
+	}
+	return f.Close()
+}
+
+// offset at which the file has the text.
+func offset(t *testing.T, path, text string) int64 {
+	t.Helper()
+	content, err := os.ReadFile(path)
+	at := bytes.Index(content, []byte(text))
+	if err != nil || at < 0 {
+		t.Fatalf("%q is not in %s: %v", text, path, err)
+	}
+	return int64(at)
+}

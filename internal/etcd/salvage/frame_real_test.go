@@ -1,0 +1,80 @@
+//go:build integration
+
+package salvage_test
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	bolt "go.etcd.io/bbolt"
+
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// etcdutl gets a database without its keys. What comes of it is what etcdutl makes of the whole one.
+func TestARestoreIsThatOfEtcdutl(t *testing.T) {
+	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+		t.Run("etcd "+minor, func(t *testing.T) {
+			w := newWorld(t, minor)
+			w.start("a")
+			w.write("a", 100)
+			w.commit("a")
+			w.kill("a")
+			content, err := os.ReadFile(datadir.Database(filepath.Join(w.dir, "a")))
+			w.must(err)
+			database := filepath.Join(w.dir, "whole.db")
+			w.must(os.WriteFile(database, content, 0o600))
+			digest, err := datadir.Digest(database)
+			w.must(err)
+
+			job := salvage.Job{
+				Work: filepath.Join(w.dir, "work"), Target: filepath.Join(w.dir, "ours"), NewName: "m",
+				NewPeerURL: "http://127.0.0.1:2380", NewToken: "restored", Etcdutl: filepath.Join(w.programs, "etcdutl"),
+				Fill: func(_ context.Context, near string) (salvage.Data, error) {
+					path := filepath.Join(near, "new.db")
+					return salvage.Data{Database: path, Bump: 1000, Digest: digest}, os.WriteFile(path, content, 0o600)
+				},
+			}
+			w.salvage(job)
+			theirs := filepath.Join(w.dir, "theirs")
+			out, err := exec.Command(job.Etcdutl, "snapshot", "restore", database, "--skip-hash-check", "--data-dir="+theirs,
+				"--name=m", "--initial-cluster=m="+job.NewPeerURL, "--initial-advertise-peer-urls="+job.NewPeerURL,
+				"--initial-cluster-token="+job.NewToken, "--bump-revision=1000", "--mark-compacted").CombinedOutput()
+			if err != nil {
+				t.Fatalf("%v\n%s", err, out)
+			}
+			if diff := cmp.Diff(w.records(theirs), w.records(job.Target)); diff != "" {
+				t.Error(diff)
+			}
+
+			digest.Keys++
+			job.Work, job.Target = filepath.Join(w.dir, "more"), filepath.Join(w.dir, "other")
+			if _, err := salvage.Run(w.ctx(), job); err == nil || !strings.Contains(err.Error(), "differs from what was found") {
+				t.Errorf("a key is missing, and the error is %v", err)
+			}
+		})
+	}
+}
+
+// records are all of a data directory's database, by bucket and key.
+func (w *world) records(dir string) map[string]string {
+	w.t.Helper()
+	found := map[string]string{}
+	w.must(datadir.View(datadir.Database(dir), func(tx *bolt.Tx) error {
+		return tx.ForEach(func(name []byte, bucket *bolt.Bucket) error {
+			found[string(name)] = "a bucket"
+			return bucket.ForEach(func(key, value []byte) error {
+				found[fmt.Sprintf("%s %x", name, key)] = string(value)
+				return nil
+			})
+		})
+	}))
+	return found
+}

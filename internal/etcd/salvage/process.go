@@ -1,0 +1,16 @@
+package salvage
+
+import (
+	"context"
+
+	"github.com/quorate/quorate/internal/etcd/localetcd"
+)
+
+// replay lets etcd itself take up the copy as the only member, which applies the whole log to the database, and ends
+// it.
+func (j Job) replay(ctx context.Context) error {
+	s := localetcd.Server{
+		Program: j.Etcd, Dir: j.copied(), FirstPort: j.FirstPort, Flags: []string{"--name=salvage", "--force-new-cluster"},
+	}
+	return s.Serve(ctx, func(context.Context) error { return nil })
+}

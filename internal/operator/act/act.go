@@ -1,0 +1,188 @@
+// Package act executes what the plan decides, one file for each kind of step. Every step is idempotent. Before an
+// irreversible one, the cluster is observed live and planned again, and only the very same step is done.
+package act
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// Executor executes steps.
+type Executor struct {
+	// Client reads from the cache and writes.
+	Client client.Client
+	// Live reads from the API server itself.
+	Live client.Reader
+	// Anticipation speeds up the live observation; nil: it asks one question after the other.
+	Anticipation *Anticipation
+	// Etcd hands out clients of members.
+	Etcd etcd.Dialer
+	// Observer makes the live observation before an irreversible step.
+	Observer *observe.Observer
+	// Expect remembers the operator's own writes until the cache shows them.
+	Expect *Expectations
+	// Operations run the calls that take minutes.
+	Operations *etcd.Operations
+	// NewToken makes a lineage for the tokens of a new cluster. It must be unique for ever.
+	NewToken func() string
+
+	refusals       memory.PerCluster[refusal]
+	requests       memory.PerCluster[certificateRequests]
+	refusedChanges refusedChanges
+}
+
+// Do executes one step on the cluster as it was observed. Some errors only mean "not yet"; see Later.
+func (e *Executor) Do(ctx context.Context, c *state.Cluster, step plan.Step) error {
+	step, err := e.recordRemoval(ctx, c, step)
+	if err != nil {
+		return err
+	}
+	if plan.NeedsLiveConfirmation(step) {
+		live, err := e.permit(ctx, c, step)
+		if err != nil {
+			return err
+		}
+		c = live
+	}
+	return e.execute(ctx, c, step)
+}
+
+// execute does a step that is permitted.
+func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step) error {
+	w := e.writer(c)
+	switch s := step.(type) {
+	case plan.CreateLatch, plan.RestoreLatch, plan.RestartBootstrap, plan.FormLatch, plan.RecordVersion,
+		plan.SwitchVersion, plan.RecordSnapshots, plan.TrimLaunched:
+		return e.latch(ctx, w, c, step)
+	case plan.Promote:
+		if err := changePod(ctx, w, s.Name, s.PodUID, resources.SetVoter); err != nil {
+			return err
+		}
+		return e.membership(ctx, c, step)
+	case plan.RemoveMember:
+		if err := e.membership(ctx, c, step); err != nil {
+			return err
+		}
+		clearAway(ctx, w, c, s.ID)
+		return nil
+	case plan.AddLearner, plan.MoveLeader, plan.EnableDowngrade, plan.CancelDowngrade:
+		return e.membership(ctx, c, step)
+	case plan.DisarmAlarm:
+		return e.disarm(ctx, c, s)
+	case plan.ResizeVolumes:
+		return e.resizeVolumes(ctx, w, c, s)
+	case plan.Defragment:
+		if err := recordCopy(ctx, w, c.MemberByID(s.ID)); err != nil {
+			return err
+		}
+		return e.maintain(ctx, c, step)
+	case plan.Compact:
+		return e.maintain(ctx, c, step)
+	case plan.RequestCertificates:
+		return e.requestCertificates(ctx, w, c)
+	case plan.InspectVolume, plan.DeleteHelper, plan.BeginRecovery, plan.Salvage, plan.RecordSalvaged, plan.SwitchCluster,
+		plan.KeepFormerVolumes, plan.GiveUpRestore, plan.FinishRecovery:
+		return e.recovery(ctx, w, c, step)
+	case plan.StartMembers:
+		return startMembers(ctx, w, c, s)
+	case plan.ApplyPodMetadata, plan.PatchPod, plan.ResizePod:
+		return changeInPlace(ctx, w, c, step)
+	case plan.DeletePod:
+		return deletePod(ctx, w, c, s)
+	case plan.DeleteVolume:
+		return deleteVolume(ctx, w, c, s)
+	default:
+		return keepObjects(ctx, w, c, step)
+	}
+}
+
+// keepObjects does the steps that keep Kubernetes objects as desired, and those that only record something.
+func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+	switch s := step.(type) {
+	case plan.ApplyServices:
+		return applyServices(ctx, w, s)
+	case plan.ApplyDisruptionBudget:
+		return applyDisruptionBudget(ctx, w, c, s)
+	case plan.ApplyNetworkPolicy:
+		return applyNetworkPolicy(ctx, w, s)
+	case plan.ApplyMetadata:
+		return applyMetadata(ctx, w)
+	case plan.ApplyOwners:
+		return applyOwners(ctx, w, c, s)
+	case plan.SetAuthority:
+		return setAuthority(ctx, w, c, s)
+	case plan.PublishCertificate:
+		return publishCertificate(ctx, w, c, s)
+	case plan.PublishTrust:
+		return publishTrust(ctx, w, c, s)
+	case plan.PruneTrust:
+		return pruneTrust(ctx, w, c, s)
+	default:
+		return record(ctx, w, step)
+	}
+}
+
+// permit has Kubernetes try, without a write, the Pod that the step will need. Then it confirms the step on the live
+// state and returns that. The confirmation comes last, right before the step.
+func (e *Executor) permit(ctx context.Context, c *state.Cluster, step plan.Step) (*state.Cluster, error) {
+	tried := successor(c, step)
+	if err := e.try(ctx, tried, step); err != nil {
+		return nil, err
+	}
+	if err := e.tryImage(ctx, c, step); err != nil {
+		return nil, err
+	}
+	live, err := e.confirm(ctx, c, step)
+	if err != nil {
+		return nil, err
+	}
+	if !equality.Semantic.DeepEqual(successor(live, step), tried) {
+		return nil, fmt.Errorf("%q: the Pod that follows is another by now: %w", step, errChanged)
+	}
+	return live, nil
+}
+
+// confirm observes live, plans again, and returns the live observation if the very same step results.
+func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step plan.Step) (*state.Cluster, error) {
+	key := client.ObjectKeyFromObject(c.Object)
+	reader := e.Anticipation.reader(ctx, key.String(), e.Live)
+	defer func() { e.Anticipation.learn(key.String(), reader) }()
+	var obj v1alpha1.EtcdCluster
+	if err := reader.Get(ctx, key, &obj); err != nil {
+		return nil, fmt.Errorf("read the EtcdCluster: %w", err)
+	}
+	if obj.UID != c.Object.UID {
+		return nil, fmt.Errorf("the EtcdCluster is another one by now: %w", errChanged)
+	}
+	var ns corev1.Namespace
+	if err := reader.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &ns); err != nil {
+		return nil, fmt.Errorf("read the namespace: %w", err)
+	}
+	if ns.DeletionTimestamp != nil {
+		return nil, errNamespaceGone
+	}
+	live, err := e.Observer.Observe(ctx, reader, &obj)
+	if err != nil {
+		return nil, err
+	}
+	switch d := plan.Next(live); {
+	case d.Proposes(step):
+		return live, nil
+	case d.Step == nil && len(d.Blocked) > 0:
+		return nil, &RefusedError{Step: step, Blocked: d.Blocked, Live: true}
+	default:
+		return nil, fmt.Errorf("%q is not what the live state asks for: %w", step, errChanged)
+	}
+}

@@ -1,0 +1,118 @@
+package act
+
+import (
+	"errors"
+	"go/ast"
+	"go/parser"
+	"go/token"
+	"os"
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/test/kubetest"
+)
+
+// everyStep has a value of each type of step.
+func everyStep() []plan.Step {
+	return []plan.Step{
+		plan.AddLearner{}, plan.Adopt{}, plan.ApplyDisruptionBudget{}, plan.ApplyMetadata{}, plan.ApplyNetworkPolicy{},
+		plan.ApplyOwners{},
+		plan.ApplyPodMetadata{}, plan.ApplyServices{}, plan.BeginRecovery{}, plan.CancelDowngrade{}, plan.Compact{},
+		plan.CreateLatch{}, plan.Defragment{}, plan.DeleteHelper{}, plan.DeletePod{}, plan.DeleteVolume{},
+		plan.DisarmAlarm{}, plan.EnableDowngrade{}, plan.FinishRecovery{}, plan.FormLatch{}, plan.GiveUpRestore{},
+		plan.InspectVolume{},
+		plan.KeepFormerVolumes{}, plan.MarkVoter{}, plan.MoveLeader{}, plan.PatchPod{}, plan.Promote{}, plan.PruneTrust{},
+		plan.PublishCertificate{}, plan.PublishTrust{}, plan.RecordCopies{}, plan.RecordPlacement{}, plan.RecordRetired{}, plan.RecordSalvaged{},
+		plan.RecordSizeInSpec{}, plan.RecordSnapshots{}, plan.RecordSurge{}, plan.RecordVersion{}, plan.RecordVolumeVersion{},
+		plan.RefreshCertificates{}, plan.RemoveMember{}, plan.RequestCertificates{}, plan.ResizePod{}, plan.ResizeVolumes{},
+		plan.RestartBootstrap{}, plan.RestoreLatch{}, plan.Resume{}, plan.Retire{}, plan.Salvage{}, plan.Seal{},
+		plan.SetAuthority{Change: plan.BeginRotation}, plan.StartMembers{}, plan.SwitchCluster{}, plan.SwitchVersion{},
+		plan.TrimLaunched{}, plan.UpdateStart{},
+	}
+}
+
+// stepTypes are the names of all types in package plan that are steps: those with the method live.
+func stepTypes(t *testing.T) []string {
+	t.Helper()
+	files, err := filepath.Glob(filepath.Join("..", "plan", "*.go"))
+	if err != nil || len(files) == 0 {
+		t.Fatalf("package plan has the files %v (%v)", files, err)
+	}
+	var names []string
+	for _, name := range files {
+		if strings.HasSuffix(name, "_test.go") {
+			continue
+		}
+		source, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		file, err := parser.ParseFile(token.NewFileSet(), name, source, parser.SkipObjectResolution)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, decl := range file.Decls {
+			if f, is := decl.(*ast.FuncDecl); is && f.Recv != nil && f.Name.Name == "live" {
+				if receiver, is := f.Recv.List[0].Type.(*ast.Ident); is {
+					names = append(names, receiver.Name)
+				}
+			}
+		}
+	}
+	slices.Sort(names)
+	return names
+}
+
+// idle is an executor for three members that list one another and do nothing else.
+func idle(t *testing.T) (*Executor, *statetest.Builder) {
+	t.Helper()
+	b, api := statetest.Formed(3), kubetest.New(t)
+	return &Executor{
+		Client: api, Live: api, Etcd: &remembered{cluster: b.Build()}, NewToken: func() string { return "token" },
+		Expect:     NewExpectations(api, api, func() time.Time { return statetest.Now }),
+		Operations: &etcd.Operations{Go: func(func()) {}},
+	}, b
+}
+
+func TestEveryStepHasAnExecutor(t *testing.T) {
+	var names []string
+	e, b := idle(t)
+	for _, step := range everyStep() {
+		names = append(names, reflect.TypeOf(step).Name())
+		err := func() error {
+			defer func() { _ = recover() }() // an empty step may lack what its executor needs: it has one
+			return e.execute(t.Context(), b.Build(), step)
+		}()
+		if errors.Is(err, errNoExecutor) {
+			t.Errorf("%T: %v", step, err)
+		}
+	}
+	if diff := cmp.Diff(stepTypes(t), names); diff != "" {
+		t.Errorf("everyStep lacks (-) steps of package plan:\n%s", diff)
+	}
+}
+
+// A step that is forgotten somewhere would else count as done, and be proposed again at once, for ever.
+func TestAStepWithoutAnExecutorIsNotDone(t *testing.T) {
+	type forgotten struct{ plan.Step }
+	e, b := idle(t)
+	ctx, c, w, step := t.Context(), b.Build(), &writer{}, forgotten{plan.FormLatch{}}
+	for where, err := range map[string]error{
+		"all": e.execute(ctx, c, step), "the latch": e.latch(ctx, w, c, step), "membership": e.membership(ctx, c, step),
+		"recovery": e.recovery(ctx, w, c, step), "changes of Pods": changeInPlace(ctx, w, c, step),
+		"maintenance": e.maintain(ctx, c, step), "records": record(ctx, w, step),
+	} {
+		if !errors.Is(err, errNoExecutor) {
+			t.Errorf("%s: error %v, want one that says that nobody does the step", where, err)
+		}
+	}
+}

@@ -1,0 +1,22 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// disarm ends an alarm.
+func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s plan.DisarmAlarm) error {
+	asked, err := e.asked(c, s)
+	if err != nil {
+		return err
+	}
+	if err := asked.Disarm(ctx, etcd.Alarm{Type: etcd.AlarmType(s.Type), MemberID: s.Member}); err != nil {
+		return fmt.Errorf("%s: %w", s, err)
+	}
+	return nil
+}

@@ -1,0 +1,114 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/operator/memory"
+)
+
+// Anticipation makes live observations fast: each asks the API server some twenty questions, one after the other, and
+// most are those of the last observation of the cluster. So those are all asked at its beginning.
+type Anticipation struct{ questions memory.PerCluster[[]question] }
+
+// question is a Get or a List.
+type question struct {
+	// text is the same for equal questions.
+	text string
+	ask  func(context.Context, client.Reader) answer
+}
+
+type answer struct {
+	object runtime.Object
+	err    error
+}
+
+// reader answers the questions of one observation, live. It is for one goroutine.
+type reader struct {
+	client.Reader
+	// early are answers to questions that are not asked yet, by their texts.
+	early map[string]<-chan answer
+	asked []question
+}
+
+// reader begins an observation. Nil anticipates nothing.
+func (a *Anticipation) reader(ctx context.Context, cluster string, live client.Reader) *reader {
+	r := &reader{Reader: live, early: map[string]<-chan answer{}}
+	if a == nil {
+		return r
+	}
+	for _, q := range a.questions.Of(cluster) {
+		answers := make(chan answer, 1)
+		r.early[q.text] = answers
+		go func() { answers <- q.ask(ctx, live) }()
+	}
+	return r
+}
+
+// learn ends an observation: what it asked will be asked again.
+func (a *Anticipation) learn(cluster string, r *reader) {
+	if a != nil {
+		a.questions.Keep(cluster, r.asked)
+	}
+}
+
+func (a *Anticipation) forget(cluster string) {
+	if a != nil {
+		a.questions.Forget(cluster)
+	}
+}
+
+func (r *reader) Get(ctx context.Context, key client.ObjectKey, into client.Object, options ...client.GetOption) error {
+	empty := maker(into)
+	return r.answer(ctx, into, question{
+		text: fmt.Sprintf("get %T %s %v", into, key, options),
+		ask: func(ctx context.Context, live client.Reader) answer {
+			o := empty()
+			return answer{o, live.Get(ctx, key, o, options...)}
+		},
+	})
+}
+
+func (r *reader) List(ctx context.Context, into client.ObjectList, options ...client.ListOption) error {
+	o := (&client.ListOptions{}).ApplyOptions(options)
+	if o.Limit > 0 || o.Continue != "" {
+		return r.Reader.List(ctx, into, options...) //nolint:wrapcheck // the next page depends on this one
+	}
+	empty := maker(into)
+	return r.answer(ctx, into, question{
+		text: fmt.Sprintf("list %T %s %v", into, o.Namespace, o.AsListOptions()),
+		ask: func(ctx context.Context, live client.Reader) answer {
+			l := empty()
+			return answer{l, live.List(ctx, l, options...)}
+		},
+	})
+}
+
+// answer takes the early answer when there is one, once: whoever asks again wants to know what is true by now.
+func (r *reader) answer(ctx context.Context, into runtime.Object, q question) error {
+	r.asked = append(r.asked, q)
+	early, found := r.early[q.text]
+	if !found {
+		a := q.ask(ctx, r.Reader)
+		copyInto(into, a.object)
+		return a.err
+	}
+	delete(r.early, q.text)
+	a := <-early // it ends with the context at the latest
+	copyInto(into, a.object)
+	return a.err
+}
+
+// maker makes objects of the same type. It does not keep the object itself, which may hold secrets.
+func maker[T runtime.Object](like T) func() T {
+	t := reflect.TypeOf(like).Elem()
+	return func() T { return reflect.New(t).Interface().(T) } //nolint:forcetypeassert // it is of this type
+}
+
+func copyInto(into, from runtime.Object) {
+	reflect.ValueOf(into).Elem().Set(reflect.ValueOf(from).Elem())
+}

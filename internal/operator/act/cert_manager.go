@@ -1,0 +1,151 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// issuedFor is the annotation by which cert-manager names the Certificate that a Secret was issued for.
+const issuedFor = "cert-manager.io/certificate-name"
+
+const errNoCertManager = conflictError("cert-manager is not installed: install it, or choose another tls.mode")
+
+// requestsHold is after how long it is looked again whether somebody has changed the Certificate objects. The operator
+// does not watch them, and with many clusters each look would ask the API server for four of them.
+const requestsHold = 5 * time.Minute
+
+// certificateRequests are what the Certificate objects of a cluster followed from when they were last as desired.
+type certificateRequests struct {
+	at         time.Time
+	generation int64
+	wanted     map[state.CertificateName]pki.Request
+	issued     map[state.CertificateName]string // fingerprints
+}
+
+// requestCertificates keeps the Certificate objects of cert-manager as desired.
+func (e *Executor) requestCertificates(ctx context.Context, w *writer, c *state.Cluster) error {
+	now := certificateRequests{at: c.Now, generation: c.Object.Generation,
+		wanted: map[state.CertificateName]pki.Request{}, issued: map[state.CertificateName]string{}}
+	settled := true
+	for name, cert := range c.TLS.Certificates {
+		s := ptr.Deref(cert.Source, state.CertificateSource{Problem: "none yet"})
+		now.wanted[name], now.issued[name] = cert.Wanted, s.Fingerprint
+		settled = settled && s.Problem == ""
+	}
+	last := e.requests.Of(w.key().String())
+	if held := c.Now.Sub(last.at) < requestsHold; settled && held && last.generation == now.generation &&
+		reflect.DeepEqual(last.wanted, now.wanted) && maps.Equal(last.issued, now.issued) {
+		return nil
+	}
+	for _, name := range state.CertificateNames() {
+		if err := requestCertificate(ctx, w, c, name); err != nil {
+			return err
+		}
+	}
+	e.requests.Keep(w.key().String(), now)
+	return nil
+}
+
+// requestCertificate reads the object live, because the operator does not watch kinds that may not be installed.
+func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName) error {
+	cert := c.TLS.Certificates[name]
+	desired := resources.CertManagerCertificate(w.cluster, name, cert.Wanted)
+	seen := &unstructured.Unstructured{}
+	seen.SetGroupVersionKind(desired.GroupVersionKind())
+	err := w.live.Get(ctx, client.ObjectKeyFromObject(desired), seen)
+	switch {
+	case meta.IsNoMatchError(err):
+		return errNoCertManager
+	case apierrors.IsNotFound(err):
+		err := w.Create(ctx, desired)
+		if apierrors.IsNotFound(err) {
+			return errNoCertManager // its kinds were removed while the operator ran, whose client remembers them
+		}
+		if err != nil {
+			return fmt.Errorf("create %s: %w", describe(desired), err)
+		}
+		return ownIssued(ctx, w, desired)
+	case err != nil:
+		return fmt.Errorf("read %s: %w", describe(desired), err)
+	case seen.GetLabels()[resources.LabelCluster] != w.cluster.Name,
+		metav1.GetControllerOf(seen) != nil && !metav1.IsControlledBy(seen, w.cluster):
+		return belongsToOther(describe(desired))
+	}
+	cert.Wanted.Lifetime = resources.IssuedLifetime(cert, seen, c.Now)
+	if err := changeRequest(ctx, w, seen, resources.CertManagerCertificate(w.cluster, name, cert.Wanted)); err != nil {
+		return err
+	}
+	return ownIssued(ctx, w, seen)
+}
+
+// changeRequest writes only what differs: cert-manager fills in defaults.
+func changeRequest(ctx context.Context, w *writer, seen, desired *unstructured.Unstructured) error {
+	if metav1.IsControlledBy(seen, w.cluster) && sameNames(desired, seen) && resources.Inherits(seen, w.cluster) &&
+		equality.Semantic.DeepDerivative(desired.Object["spec"], seen.Object["spec"]) {
+		return nil
+	}
+	if err := w.mayAdopt(ctx, seen); err != nil {
+		return err
+	}
+	before := seen.DeepCopy()
+	seen.Object["spec"] = desired.Object["spec"]
+	seen.SetOwnerReferences(desired.GetOwnerReferences())
+	resources.Inherit(seen, w.cluster)
+	seen.SetLabels(merged(seen.GetLabels(), desired.GetLabels()))
+	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+	if err := w.Patch(ctx, seen, patch); err != nil {
+		return fmt.Errorf("change %s: %w", describe(desired), err)
+	}
+	return nil
+}
+
+// ownIssued has Kubernetes delete what cert-manager issued together with the Certificate, and so with the cluster.
+// cert-manager itself leaves the Secret behind, with its private key, unless --enable-certificate-owner-ref is set. It
+// leaves owners alone that others have named (cert-manager internal/controller/certificates/policies/checks.go).
+func ownIssued(ctx context.Context, w *writer, certificate *unstructured.Unstructured) error {
+	name, _, _ := unstructured.NestedString(certificate.Object, "spec", "secretName")
+	s := &corev1.Secret{}
+	err := w.Get(ctx, clientKey(w.cluster.Namespace, name), s)
+	switch owned := func(o metav1.OwnerReference) bool { return o.UID == certificate.GetUID() }; {
+	case apierrors.IsNotFound(err):
+		return nil // it is not issued yet
+	case err != nil:
+		return fmt.Errorf("read Secret %s: %w", name, err)
+	case s.Annotations[issuedFor] != certificate.GetName(), slices.ContainsFunc(s.OwnerReferences, owned):
+		return nil
+	}
+	s.OwnerReferences = append(s.OwnerReferences, metav1.OwnerReference{
+		APIVersion: certificate.GetAPIVersion(), Kind: certificate.GetKind(), Name: certificate.GetName(),
+		UID: certificate.GetUID(),
+	})
+	return w.update(ctx, s)
+}
+
+// sameNames compares the lists of names. DeepDerivative would ignore a list that is wanted empty.
+func sameNames(desired, seen *unstructured.Unstructured) bool {
+	for _, field := range []string{"dnsNames", "ipAddresses", "usages"} {
+		want, _, _ := unstructured.NestedStringSlice(desired.Object, "spec", field)
+		has, _, _ := unstructured.NestedStringSlice(seen.Object, "spec", field)
+		if !slices.Equal(want, has) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,74 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// applyDisruptionBudget keeps the budget, or deletes it.
+func applyDisruptionBudget(
+	ctx context.Context, w *writer, c *state.Cluster, s plan.ApplyDisruptionBudget,
+) error {
+	seen := &policyv1.PodDisruptionBudget{}
+	if s.MinAvailable == 0 {
+		return w.removeOwn(ctx, resources.DisruptionBudgetName(w.cluster.Name), seen)
+	}
+	minAvailable, err := w.minAvailable(ctx, c, s.MinAvailable)
+	if err != nil {
+		return err
+	}
+	d := resources.DisruptionBudget(w.cluster, minAvailable)
+	return w.apply(ctx, kept{
+		desired: d, seen: seen,
+		same: func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
+		mend: func() { seen.Spec = *d.Spec.DeepCopy() },
+	})
+}
+
+// minAvailable is what was planned. A budget that is created or lowered is at least a majority of the voters' Pods,
+// read live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
+func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int) (int, error) {
+	var seen policyv1.PodDisruptionBudget
+	err := w.Get(ctx, clientKey(w.cluster.Namespace, resources.DisruptionBudgetName(w.cluster.Name)), &seen)
+	if client.IgnoreNotFound(err) != nil {
+		return 0, fmt.Errorf("read the PodDisruptionBudget: %w", err)
+	}
+	if m := seen.Spec.MinAvailable; m != nil && m.IntValue() <= planned {
+		return planned, nil
+	}
+	var pods corev1.PodList
+	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
+		client.MatchingLabels(resources.VoterSelector(w.cluster.Name))); err != nil {
+		return 0, fmt.Errorf("list the Pods: %w", err)
+	}
+	evictable := 0
+	for i := range pods.Items {
+		if pods.Items[i].DeletionTimestamp == nil && mayVote(c, &pods.Items[i]) {
+			evictable++
+		}
+	}
+	return max(planned, quorum.Majority(evictable)), nil
+}
+
+// mayVote reports whether the Pod belongs to a voter, to a former one, or to a learner that may be promoted. A learner
+// that was labelled for its promotion and then stays down is not counted, or it would block node drains for ever. That
+// is safe: the disruption controller allows as many evictions as Pods are ready beyond the minimum, and a learner is
+// never ready.
+func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
+	p, err := resources.ParsePod(c.Object.Name, pod)
+	if err != nil || !c.Etcd.Listed {
+		return true
+	}
+	m := c.MemberByID(p.MemberID)
+	return m != nil && !m.Learner || plan.Promotable(c, &p)
+}

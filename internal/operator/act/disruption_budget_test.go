@@ -1,0 +1,94 @@
+package act
+
+import (
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func (w *world) minAvailable() int {
+	w.t.Helper()
+	var budget policyv1.PodDisruptionBudget
+	key := client.ObjectKey{Namespace: "shop", Name: resources.DisruptionBudgetName("demo")}
+	if err := w.api.Get(w.t.Context(), key, &budget); err != nil {
+		w.t.Fatal(err)
+	}
+	return budget.Spec.MinAvailable.IntValue()
+}
+
+// Three voters' Pods are there, of which the cache of a second operator may show none.
+func TestABudgetThatIsMadeOrLoweredCountsThePodsThatAreThere(t *testing.T) {
+	tests := []struct {
+		name                  string
+		before, planned, want int
+	}{
+		{name: "made anew for fewer voters than have Pods", planned: 1, want: 2},
+		{name: "made anew for more voters", planned: 3, want: 3},
+		{name: "lowered to what fewer voters can spare", before: 3, planned: 1, want: 2},
+		{name: "lowered to a majority", before: 3, planned: 2, want: 2},
+		{name: "raised", before: 1, planned: 2, want: 2},
+		{name: "left as it is", before: 1, planned: 1, want: 1},
+	}
+	for _, tt := range tests {
+		t.Run(tt.name, func(t *testing.T) {
+			w := memberWorld(t)
+			c, trust := w.kept.Cluster, w.kept.Trust().Name
+			w.create(podOf(c, 1, trust), podOf(c, 2, trust))
+			if tt.before > 0 {
+				w.create(resources.DisruptionBudget(c, tt.before))
+			}
+			if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: tt.planned}); err != nil {
+				t.Fatal(err)
+			}
+			if n := w.minAvailable(); n != tt.want {
+				t.Errorf("minAvailable is %d, want %d", n, tt.want)
+			}
+		})
+	}
+}
+
+// Three voters run, and the budget was raised for a fourth one.
+func TestALearnerLabelledForItsPromotionThatStaysDownLetsNodesBeDrained(t *testing.T) {
+	exited := func(ago time.Duration) corev1.ContainerState {
+		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(now.Add(-ago))}}
+	}
+	for name, tc := range map[string]struct {
+		learner  corev1.ContainerState
+		promoted bool
+		want     int
+	}{
+		"it runs, and may be promoted at any moment":      {corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, false, 3},
+		"it has just stopped, and may have been promoted": {exited(time.Second), false, 3},
+		"it has been down for long":                       {exited(2 * time.Minute), false, 2},
+		"a voter counts, however long it has been down":   {exited(2 * time.Minute), true, 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w := newWorld(t, managed(t))
+			w.create(resources.DisruptionBudget(w.kept.Cluster, 3))
+			c := w.observe()
+			c.Etcd.Listed, c.Members = true, nil
+			latch := resources.NewLatch(w.kept.Cluster, 1, "token-1", 5, statetest.Version)
+			for _, in := range resources.LatchMembers(w.kept.Cluster, latch)[:4] {
+				pod := resources.Pod(w.kept.Cluster, in, state.Start{Voter: true, InitialCluster: latch.InitialCluster})
+				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resources.EtcdContainer, State: tc.learner}}
+				w.create(pod)
+				c.Members = append(c.Members, state.Member{ID: in.MemberID, Learner: in.Slot == 3 && !tc.promoted})
+			}
+			if err := w.do(c, plan.ApplyDisruptionBudget{MinAvailable: 2}); err != nil {
+				t.Fatal(err)
+			}
+			if n := w.minAvailable(); n != tc.want {
+				t.Errorf("minAvailable is %d, want %d", n, tc.want)
+			}
+		})
+	}
+}

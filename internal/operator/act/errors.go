@@ -1,0 +1,118 @@
+package act
+
+import (
+	"errors"
+	"fmt"
+	"reflect"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// ErrConflict means that an object whose name the cluster needs belongs to something else.
+var ErrConflict = errors.New("ownership conflict")
+
+// conflictError is an ErrConflict that says nothing but its own message, which people read.
+type conflictError string
+
+func (e conflictError) Error() string { return string(e) }
+func (e conflictError) Unwrap() error { return ErrConflict }
+
+// belongsToOther is the error about an object whose name the cluster needs.
+func belongsToOther(object string) error {
+	return conflictError(object + " belongs to something else: delete or rename it")
+}
+
+// errChanged means that something is no longer as the plan saw it: observe again.
+var errChanged = errors.New("changed since it was observed")
+
+// errNoExecutor means that nobody wrote the code that does a step. Such a step must not count as done.
+var errNoExecutor = errors.New("no executor for the step")
+
+func noExecutor(s plan.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s) }
+
+var errNamespaceGone = errors.New("the namespace is being deleted")
+
+// RefusedError means that a step cannot be done yet: the live state forbids it, unlike the cache, or Kubernetes or etcd
+// refuses it. Blocked says what it waits for. Step is nil when Blocked says it all.
+type RefusedError struct {
+	Step    plan.Step
+	Blocked []plan.Blocked
+	// Live is true when the live state forbids the step. That may soon change, or soon be in the cache as well.
+	Live bool
+	// Cause is what etcd answered; see Later for when to try again.
+	Cause error
+}
+
+func (e *RefusedError) Unwrap() error { return e.Cause }
+
+func (e *RefusedError) Error() string {
+	if e.Step == nil {
+		return e.Blocked[0].Message
+	}
+	return fmt.Sprintf("cannot %s now: %s", e.Step, e.Blocked[0].Message)
+}
+
+// awaitEnd is the error about an object that is being deleted. Finalizers may keep it for long. Its end brings an
+// event.
+func awaitEnd(obj client.Object) error {
+	return &RefusedError{Blocked: []plan.Blocked{{
+		Reason: v1alpha1.ReasonWaiting, Message: describe(obj) + " " + resources.BeingDeleted,
+	}}}
+}
+
+// etcdRetry is how long to wait after etcd answered "later". No event says when etcd would accept the change (members
+// are connected for 5 s, a learner is in sync).
+const etcdRetry = time.Second
+
+// Later reports whether the error only means "not yet", and after how long to try again. Either etcd said so, or
+// something has changed since it was observed. That is no failure.
+func Later(err error) (after time.Duration, later bool) {
+	if several, ok := err.(interface{ Unwrap() []error }); ok {
+		for _, e := range several.Unwrap() {
+			one, ok := Later(e)
+			if !ok {
+				return 0, false
+			}
+			after = max(after, one)
+		}
+		return after, true
+	}
+	switch {
+	case err == nil:
+		return 0, false
+	case NamespaceGone(err):
+		return time.Minute, true
+	case refusedForNow(err):
+		return etcdRetry, true
+	case errors.Is(err, errChanged), apierrors.IsConflict(err), apierrors.IsAlreadyExists(err), apierrors.IsNotFound(err),
+		errors.Is(err, etcd.ErrExists), errors.Is(err, etcd.ErrNotLearner), errors.Is(err, etcd.ErrNotFound),
+		errors.Is(err, etcd.ErrNotLeader):
+		return 100 * time.Millisecond, true
+	default:
+		return 0, false
+	}
+}
+
+// NamespaceGone reports whether the namespace is being deleted: nothing can be created in it any more.
+func NamespaceGone(err error) bool {
+	return errors.Is(err, errNamespaceGone) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
+}
+
+func kindOf(obj client.Object) string {
+	if k := obj.GetObjectKind().GroupVersionKind().Kind; k != "" {
+		return k
+	}
+	return reflect.TypeOf(obj).Elem().Name()
+}
+
+func notLeader(name string) error {
+	return fmt.Errorf("no connection to the leader %s: %w", name, errChanged)
+}

@@ -1,0 +1,124 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// applyServices keeps the desired Services, and deletes Services of members that are no longer desired.
+func applyServices(ctx context.Context, w *writer, s plan.ApplyServices) error {
+	desired := []*corev1.Service{resources.PeerService(w.cluster)}
+	if s.Clients {
+		desired = append(desired, resources.ClientService(w.cluster))
+	}
+	for _, slot := range s.Slots {
+		desired = append(desired, resources.MemberService(w.cluster, slot))
+	}
+	if err := applyEach(ctx, w, desired); err != nil || !s.Prune {
+		return err
+	}
+	var list corev1.ServiceList
+	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
+		client.MatchingLabels{resources.LabelCluster: w.cluster.Name}); err != nil {
+		return fmt.Errorf("list the Services: %w", err)
+	}
+	for i := range list.Items {
+		svc := &list.Items[i]
+		wanted := slices.ContainsFunc(desired, func(d *corev1.Service) bool { return d.Name == svc.Name })
+		if wanted || !metav1.IsControlledBy(svc, w.cluster) || svc.DeletionTimestamp != nil {
+			continue
+		}
+		if svc.Labels[resources.ComponentLabel] != resources.ComponentMemberService {
+			continue
+		}
+		if err := w.remove(ctx, svc); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// applyEach applies every Service, even if one fails: a client Service that the user's edits made invalid must not keep
+// members from theirs. A silent webhook is waited for once, not for each Service.
+func applyEach(ctx context.Context, w *writer, desired []*corev1.Service) error {
+	var refused, waiting error
+	for _, d := range desired {
+		began := w.expect.now()
+		err, going := w.apply(ctx, keptService(d)), (*RefusedError)(nil)
+		if errors.As(err, &going) {
+			waiting = err
+			continue
+		}
+		refused = errors.Join(refused, err)
+		if w.silent(began, err) {
+			break
+		}
+	}
+	if refused == nil {
+		return waiting // one that is about to go must not hide what is wrong with another
+	}
+	return refused
+}
+
+// keptService compares what the operator sets, and all ports. Allocated node ports stay.
+func keptService(d *corev1.Service) kept {
+	seen := &corev1.Service{}
+	return kept{
+		desired: d, seen: seen,
+		same: func() bool {
+			return equality.Semantic.DeepDerivative(d.Spec, seen.Spec) && len(d.Spec.Ports) == len(seen.Spec.Ports) &&
+				equality.Semantic.DeepEqual(d.Spec.Selector, seen.Spec.Selector)
+		},
+		mend: func() {
+			nodePorts := map[string]int32{}
+			for _, p := range seen.Spec.Ports {
+				nodePorts[p.Name] = p.NodePort
+			}
+			seen.Spec.Ports = slices.Clone(d.Spec.Ports)
+			for i := range seen.Spec.Ports {
+				seen.Spec.Ports[i].NodePort = nodePorts[seen.Spec.Ports[i].Name]
+			}
+			seen.Spec.Selector, seen.Spec.Type = d.Spec.Selector, d.Spec.Type
+			seen.Spec.PublishNotReadyAddresses = d.Spec.PublishNotReadyAddresses
+		},
+	}
+}
+
+func applyNetworkPolicy(ctx context.Context, w *writer, s plan.ApplyNetworkPolicy) error {
+	seen := &networkingv1.NetworkPolicy{}
+	if !s.Wanted {
+		return w.removeOwn(ctx, resources.NetworkPolicyName(w.cluster.Name), seen)
+	}
+	d := resources.NetworkPolicy(w.cluster)
+	return w.apply(ctx, kept{
+		desired: d, seen: seen,
+		same: func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
+		mend: func() { seen.Spec = *d.Spec.DeepCopy() },
+	})
+}
+
+// removeOwn deletes an object that the cluster owns, if it is there.
+func (w *writer) removeOwn(ctx context.Context, name string, seen client.Object) error {
+	err := w.Get(ctx, clientKey(w.cluster.Namespace, name), seen)
+	switch {
+	case apierrors.IsNotFound(err):
+		return nil
+	case err != nil:
+		return fmt.Errorf("read %s %s: %w", kindOf(seen), name, err)
+	case !metav1.IsControlledBy(seen, w.cluster) || seen.GetDeletionTimestamp() != nil:
+		return nil
+	}
+	return w.remove(ctx, seen)
+}

@@ -1,0 +1,251 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// withoutBudgets is a cache whose watch of budgets stands still since before there was one.
+type withoutBudgets struct{ client.Client }
+
+func (c withoutBudgets) Get(ctx context.Context, key client.ObjectKey, into client.Object, o ...client.GetOption) error {
+	if _, ok := into.(*policyv1.PodDisruptionBudget); ok {
+		return apierrors.NewNotFound(schema.GroupResource{Resource: "poddisruptionbudgets"}, key.Name)
+	}
+	return c.Client.Get(ctx, key, into, o...)
+}
+
+func TestABudgetThatTheCacheDoesNotKnowYetIsNotLowered(t *testing.T) {
+	w := memberWorld(t)
+	w.create(resources.DisruptionBudget(w.kept.Cluster, 3))
+	w.operator.Client = withoutBudgets{w.api}
+	w.unchanged(w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 2}), observeAgain)
+}
+
+func TestABudgetWithoutItsLabelIsMended(t *testing.T) {
+	w := memberWorld(t)
+	budget := resources.DisruptionBudget(w.kept.Cluster, 3)
+	budget.Labels = nil
+	w.create(budget)
+	w.operator.Client = withoutBudgets{w.api}
+	if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 2}); err != nil {
+		t.Fatal(err)
+	}
+	var got policyv1.PodDisruptionBudget
+	if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(budget), &got); err != nil {
+		t.Fatal(err)
+	}
+	if got.Labels[resources.LabelCluster] != "demo" || got.Spec.MinAvailable.IntValue() != 2 {
+		t.Errorf("the budget has the labels %v and asks for %s", got.Labels, got.Spec.MinAvailable)
+	}
+}
+
+// The EtcdCluster was deleted without its dependents, and another of its name exists by now: a reference to the former
+// would have them collected.
+func TestWhatAPredecessorLeftIsNotAdoptedForAnEtcdClusterThatIsGone(t *testing.T) {
+	orphaned := func(o client.Object) client.Object {
+		if o.GetName() == "demo" {
+			o.SetUID("uid-successor")
+		} else {
+			o.SetOwnerReferences(nil)
+		}
+		return o
+	}
+	budget := resources.DisruptionBudget(managed(t).Cluster, 3)
+	budget.OwnerReferences = nil
+	for name, step := range map[string]plan.Step{
+		"a certificate": plan.PublishCertificate{Name: state.PeerCertificate, Renew: true},
+		"an authority":  plan.SetAuthority{Side: state.PeerSide, Change: plan.BeginRotation},
+		"a budget":      plan.ApplyDisruptionBudget{MinAvailable: 3},
+	} {
+		t.Run(name, func(t *testing.T) {
+			kept := managed(t)
+			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
+			latch := resources.Latch(kept.Cluster, resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
+			latch.OwnerReferences = nil
+			w := newWorld(t, kept, orphaned).create(budget.DeepCopy(), latch)
+			w.unchanged(w.do(w.observe(), step), observeAgain)
+		})
+	}
+}
+
+func TestAChangeOfTheLatchGivesItToNobody(t *testing.T) {
+	kept := managed(t)
+	kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
+	latch := resources.Latch(kept.Cluster, resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
+	latch.OwnerReferences = nil
+	w := newWorld(t, kept).create(latch)
+	if err := w.do(w.observe(), plan.FormLatch{}); err != nil {
+		t.Fatal(err)
+	}
+	if c := w.observe(); !c.Latch.Formed || c.Latch.Owner != "" {
+		t.Errorf("the latch is formed: %t, and belongs to %q; want no owner before its EtcdCluster is known to exist",
+			c.Latch.Formed, c.Latch.Owner)
+	}
+}
+
+// asBefore is a cache that shows none of the operator's writes yet.
+type asBefore struct {
+	client.Client
+	claim *corev1.PersistentVolumeClaim
+	latch *corev1.ConfigMap
+}
+
+func (c asBefore) Get(ctx context.Context, key client.ObjectKey, into client.Object, o ...client.GetOption) error {
+	switch into := into.(type) {
+	case *corev1.PersistentVolumeClaim:
+		c.claim.DeepCopyInto(into)
+	case *corev1.ConfigMap:
+		c.latch.DeepCopyInto(into)
+	default:
+		return c.Client.Get(ctx, key, into, o...)
+	}
+	return nil
+}
+
+// Nobody can forbid that a person deletes the EtcdCluster, and keeps its data, in the middle of it.
+func TestDataIsNotGivenToAnEtcdClusterThatIsDeletedMeanwhile(t *testing.T) {
+	for _, write := range []int{1, 2} {
+		t.Run(fmt.Sprintf("just before write %d", write), func(t *testing.T) {
+			kept := managed(t)
+			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
+			l := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+			claim, latch := resources.Volume(kept.Cluster, resources.LatchMembers(kept.Cluster, l)[0]), resources.Latch(kept.Cluster, l)
+			claim.OwnerReferences, latch.OwnerReferences = nil, nil
+			w := newWorld(t, kept).create(claim, latch)
+			w.operator.Client = asBefore{w.api, claim.DeepCopy(), latch.DeepCopy()}
+			c := w.observe()
+			w.api.Before = func(ctx context.Context, behind client.WithWatch, _ string, _ client.Object) error {
+				switch write--; write {
+				case 0:
+					return behind.Delete(ctx, kept.Cluster.DeepCopy())
+				case -1:
+					return errors.New("somebody else has just changed it")
+				}
+				return nil
+			}
+			observeAgain.check(t, w.do(c, plan.ApplyOwners{Owned: true}))
+			for _, o := range []client.Object{claim, latch} {
+				if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
+					t.Fatal(err)
+				}
+				if owners := o.GetOwnerReferences(); len(owners) > 0 {
+					t.Errorf("%s belongs to %v, and is collected with it", o.GetName(), owners)
+				}
+			}
+		})
+	}
+}
+
+// stale is a cache that holds the budget as it was.
+type stale struct {
+	client.Client
+	budget *policyv1.PodDisruptionBudget
+}
+
+func (c stale) Get(ctx context.Context, key client.ObjectKey, into client.Object, o ...client.GetOption) error {
+	if budget, ok := into.(*policyv1.PodDisruptionBudget); ok {
+		c.budget.DeepCopyInto(budget)
+		return nil
+	}
+	return c.Client.Get(ctx, key, into, o...)
+}
+
+func TestABudgetThatWasRaisedUnseenIsNotLowered(t *testing.T) {
+	w := memberWorld(t)
+	w.create(resources.DisruptionBudget(w.kept.Cluster, 2))
+	var before policyv1.PodDisruptionBudget
+	key := client.ObjectKey{Namespace: "shop", Name: resources.DisruptionBudgetName("demo")}
+	if err := w.api.Get(t.Context(), key, &before); err != nil {
+		t.Fatal(err)
+	}
+	if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 4}); err != nil {
+		t.Fatal(err)
+	}
+	w.operator.Client = stale{w.api, &before}
+	observeAgain.check(t, w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 3}))
+	var after policyv1.PodDisruptionBudget
+	if err := w.api.Get(t.Context(), key, &after); err != nil || after.Spec.MinAvailable.IntValue() != 4 {
+		t.Errorf("the budget is %v (%v), want it as it was raised", after.Spec.MinAvailable, err)
+	}
+}
+
+func TestAServiceThatIsBeingDeletedHidesNothingThatIsWrongWithAnother(t *testing.T) {
+	w := memberWorld(t)
+	going, foreign := resources.ClientService(w.kept.Cluster), resources.PeerService(w.kept.Cluster)
+	going.Finalizers, foreign.OwnerReferences, foreign.Labels = []string{"example.com/hold"}, nil, nil
+	w.create(going, foreign)
+	if err := w.api.Delete(t.Context(), going); err != nil {
+		t.Fatal(err)
+	}
+	err, waits := w.do(w.observe(), plan.ApplyServices{Clients: true}), (*RefusedError)(nil)
+	conflict.check(t, err)
+	if errors.As(err, &waits) {
+		t.Errorf("only this is told: %v", waits)
+	}
+}
+
+// With it members see the addresses of clients behind a load balancer, so that a NetworkPolicy can tell them apart.
+func TestTheTrafficPolicyThatAPersonHasSetStays(t *testing.T) {
+	w := memberWorld(t)
+	svc := resources.ClientService(w.kept.Cluster)
+	svc.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicyLocal
+	svc.Spec.Ports[0].Port++ // which is mended
+	w.create(svc)
+	for range 2 { // the first time what the operator wants is added, and then what else there is goes
+		if err := w.do(w.observe(), plan.ApplyServices{Clients: true}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	got := &corev1.Service{}
+	if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(svc), got); err != nil {
+		t.Fatal(err)
+	}
+	policy, port := got.Spec.ExternalTrafficPolicy, got.Spec.Ports[0].Port
+	if policy != corev1.ServiceExternalTrafficPolicyLocal || port != resources.ClientPort {
+		t.Errorf("the Service has the policy %q and the port %d", policy, port)
+	}
+}
+
+func TestAPodIsNotGivenToAnEtcdClusterThatIsDeletedMeanwhile(t *testing.T) {
+	w := memberWorld(t)
+	pod := &corev1.Pod{}
+	if err := w.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: "demo-0"}, pod); err != nil {
+		t.Fatal(err)
+	}
+	pod.OwnerReferences = nil
+	if err := w.api.Update(t.Context(), pod); err != nil {
+		t.Fatal(err)
+	}
+	c := w.observe()
+	deleted := false
+	w.api.Before = func(ctx context.Context, behind client.WithWatch, _ string, _ client.Object) error {
+		if deleted {
+			return nil
+		}
+		deleted = true
+		return behind.Delete(ctx, w.kept.Cluster.DeepCopy())
+	}
+	observeAgain.check(t, w.do(c, plan.Adopt{Member: "demo-0", PodUID: pod.UID}))
+	if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
+		t.Fatal(err)
+	}
+	if owners := pod.GetOwnerReferences(); len(owners) > 0 || !deleted {
+		t.Errorf("the Pod belongs to %v, and is collected with the data in it", owners)
+	}
+}

@@ -1,0 +1,100 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// latch creates the latch exclusively, or changes it at the resource version that was observed. So when two operators
+// try, one wins and the other observes again.
+func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+	switch s := step.(type) {
+	case plan.CreateLatch:
+		l := resources.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
+		l.Since = c.Now
+		return createLatch(ctx, w, l)
+	case plan.RestoreLatch:
+		l := s.Latch
+		l.Since = c.Now
+		return createLatch(ctx, w, l)
+	case plan.RestartBootstrap:
+		return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
+			token := state.Token(state.Lineage(old.Token), s.Generation)
+			l := resources.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
+			l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+			return l
+		})
+	case plan.FormLatch:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.Formed = true; return *l })
+	case plan.RecordVersion:
+		return recordVersion(ctx, w, c, s.Version)
+	case plan.SwitchVersion:
+		return recordVersion(ctx, w, c, s.Version)
+	case plan.TrimLaunched:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
+			l.Launched = without(l.Launched, s.Removed)
+			return *l
+		})
+	case plan.RecordSnapshots:
+		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
+			l.Snapshots, l.Saving = s.Members, false
+			return *l
+		})
+	default:
+		return noExecutor(step)
+	}
+}
+
+func without(ids, others []uint64) []uint64 {
+	return slices.DeleteFunc(slices.Clone(ids), func(id uint64) bool { return slices.Contains(others, id) })
+}
+
+func recordVersion(ctx context.Context, w *writer, c *state.Cluster, version string) error {
+	return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
+		l.Version = version
+		logSince(l, state.Minor(version))
+		return *l
+	})
+}
+
+// logSince records that a member's log may come to hold entries of an earlier minor.
+func logSince(l *state.Latch, minor string) {
+	if state.Older(minor, l.LogSince) {
+		l.LogSince, l.Snapshots = minor, nil
+	}
+}
+
+func createLatch(ctx context.Context, w *writer, l state.Latch) error {
+	err := w.create(ctx, resources.Latch(w.cluster, l))
+	if !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	var seen corev1.ConfigMap
+	key := clientKey(w.cluster.Namespace, resources.LatchName(w.cluster.Name))
+	if liveErr := w.live.Get(ctx, key, &seen); liveErr != nil {
+		return fmt.Errorf("read the latch: %w", liveErr)
+	}
+	if seen.Labels[resources.LabelCluster] != w.cluster.Name {
+		return conflictError(fmt.Sprintf("ConfigMap %s lacks the label %s=%s: restore it, or an empty cluster may start "+
+			"beside the data. Delete the ConfigMap only if it belongs to something else", seen.Name, resources.LabelCluster,
+			w.cluster.Name))
+	}
+	return err
+}
+
+// changeLatch applies change to the latch as it was observed, not as the cache holds it by now, and writes that.
+func changeLatch(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Latch) state.Latch) error {
+	if c.Latch == nil {
+		return fmt.Errorf("the latch is gone: %w", errChanged)
+	}
+	observed := *c.Latch
+	return w.update(ctx, resources.Latch(w.cluster, change(&observed)))
+}

@@ -1,0 +1,85 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// maintain defragments a member or compacts the history of all. That takes minutes, so it goes on in the background,
+// where it holds up no other cluster. Its end wakes the reconciler.
+func (e *Executor) maintain(ctx context.Context, c *state.Cluster, step plan.Step) error {
+	switch s := step.(type) {
+	case plan.Defragment:
+		return e.defragment(ctx, c, s)
+	case plan.Compact:
+		asked, err := e.asked(c, s)
+		if err != nil {
+			return err
+		}
+		revision := c.Etcd.History.Revision - s.Keep
+		e.inBackground(ctx, c, observe.CompactionKey, step, func(ctx context.Context) error {
+			return asked.Compact(ctx, revision)
+		})
+		return nil
+	default:
+		return noExecutor(step)
+	}
+}
+
+// recordCopy records the copy of its database that the member is about to make, where nothing deletes it if the member
+// is killed meanwhile. The record is taken back when the defragmentation has ended.
+func recordCopy(ctx context.Context, w *writer, m *state.Member) error {
+	if m == nil || m.Volume == nil || m.Pod == nil || !state.LeavesCopies(m.Probe.Version) {
+		return nil
+	}
+	copies := m.Copies()
+	copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
+	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) { resources.RecordCopies(v, copies) })
+}
+
+func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s plan.Defragment) error {
+	m := c.MemberByID(s.ID)
+	if m == nil || m.Pod == nil || m.Pod.UID != s.PodUID {
+		return fmt.Errorf("member %s: %w", s.Member, errChanged)
+	}
+	client, err := e.Etcd.Client(observe.Target(c.Object, *m.Pod))
+	if err != nil {
+		return fmt.Errorf("connect to %s: %w", m.Name, err)
+	}
+	size := m.Probe.DBSize
+	e.inBackground(ctx, c, string(s.PodUID), s, func(ctx context.Context) error { return client.Defragment(ctx, size) })
+	return nil
+}
+
+// inBackground begins a call unless it is going on already, and logs how it ended.
+func (e *Executor) inBackground(
+	ctx context.Context, c *state.Cluster, key string, step plan.Step, call func(context.Context) error,
+) {
+	logger := log.FromContext(ctx)
+	e.Operations.Start(c.Object.Namespace+"/"+c.Object.Name, key, func(ctx context.Context) error {
+		err := call(ctx)
+		if err != nil {
+			logger.Error(err, "Failed in the background", "step", step.String())
+			return err
+		}
+		logger.Info("Finished in the background", "step", step.String())
+		return nil
+	})
+}
+
+// Forget drops what is held in memory for a cluster ("namespace/name") that is gone.
+func (e *Executor) Forget(cluster string) {
+	e.Operations.Forget(cluster)
+	e.Anticipation.forget(cluster)
+	e.refusals.Forget(cluster)
+	e.requests.Forget(cluster)
+	e.refusedChanges.Forget(cluster)
+}

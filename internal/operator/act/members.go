@@ -1,0 +1,261 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func clientKey(namespace, name string) client.ObjectKey {
+	return client.ObjectKey{Namespace: namespace, Name: name}
+}
+
+// startMembers creates volumes and Pods. A member that never had a volume (or Pod, when ephemeral) is recorded in the
+// latch first: from then on a missing volume means lost data.
+func startMembers(ctx context.Context, w *writer, c *state.Cluster, s plan.StartMembers) error {
+	latch, err := recordLaunched(ctx, w, c, firsts(s.Members))
+	if err != nil {
+		return err
+	}
+	nothing, err := startEach(ctx, w, s.Members)
+	return errors.Join(err, withdrawLaunched(ctx, w, latch, nothing))
+}
+
+// firsts are the IDs of members that never had a volume (or Pod, when ephemeral).
+func firsts(launches []plan.Launch) []uint64 {
+	var ids []uint64
+	for _, l := range launches {
+		if l.First {
+			ids = append(ids, l.Incarnation.MemberID)
+		}
+	}
+	return ids
+}
+
+// startEach starts one member after the other. It returns those first ones for which certainly nothing was created. A
+// failure does not hold up the others, unless it took long: they would wait for the same silent webhook.
+func startEach(ctx context.Context, w *writer, launches []plan.Launch) (nothing []uint64, err error) {
+	var errs []error
+	silent := false
+	for i, l := range launches {
+		if silent || ctx.Err() != nil {
+			return append(nothing, firsts(launches[i:])...), errors.Join(append(errs, ctx.Err())...)
+		}
+		began := w.expect.now()
+		created, err := startMember(ctx, w, l)
+		errs = append(errs, err)
+		silent = w.silent(began, err)
+		if l.First && !created && rejected(err) {
+			nothing = append(nothing, l.Incarnation.MemberID)
+		}
+	}
+	return nothing, errors.Join(errs...)
+}
+
+// recordLaunched adds the IDs to the latch's record, and drops those of members that no longer exist.
+func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint64) (*state.Latch, error) {
+	if c.Latch == nil {
+		return nil, fmt.Errorf("the latch is gone: %w", errChanged)
+	}
+	latch := *c.Latch
+	if len(ids) == 0 {
+		return &latch, nil
+	}
+	latch.Launched = slices.DeleteFunc(slices.Clone(latch.Launched), func(id uint64) bool {
+		return !c.Remembered(id)
+	})
+	latch.Launched = append(latch.Launched, ids...)
+	cm := resources.Latch(w.cluster, latch)
+	ctx, cancel := answered(ctx)
+	defer cancel()
+	if err := w.update(ctx, cm); err != nil {
+		return nil, err
+	}
+	latch.ResourceVersion = cm.ResourceVersion
+	return &latch, nil
+}
+
+// withdrawLaunched takes IDs off the record for which the API server certainly created nothing. It does so even when
+// the time for the reconcile is over, because an ID on record without data counts as lost data.
+func withdrawLaunched(ctx context.Context, w *writer, latch *state.Latch, ids []uint64) error {
+	if len(ids) == 0 {
+		return nil
+	}
+	ctx, cancel := answered(ctx)
+	defer cancel()
+	latch.Launched = without(latch.Launched, ids)
+	return w.update(ctx, resources.Latch(w.cluster, *latch))
+}
+
+// rejected reports whether the API server certainly created nothing: because of a quota, a policy, an invalid object, a
+// name that is taken, too many requests, or a webhook that could not be reached (admission comes before storage).
+func rejected(err error) bool {
+	return apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) ||
+		apierrors.IsTooManyRequests(err) || errors.Is(err, ErrConflict) || webhookDown(err)
+}
+
+// webhookDown reports whether a webhook does not answer, without which nothing is created.
+func webhookDown(err error) bool {
+	return apierrors.IsInternalError(err) && strings.Contains(err.Error(), "failed calling webhook")
+}
+
+// startMember creates the volume if the incarnation never had one, records the version that is about to run on it, and
+// creates the Pod. The names contain the incarnation, so nothing is ever created twice. It reports whether something
+// that holds data was, or may have been, created. Once begun, it is not cut short.
+func startMember(ctx context.Context, w *writer, l plan.Launch) (created bool, err error) {
+	ctx, cancel := answered(ctx)
+	defer cancel()
+	switch {
+	case l.Volume == "":
+	case l.First:
+		if err := w.create(ctx, resources.Volume(w.cluster, l.Incarnation)); err != nil {
+			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
+		}
+		created = true
+	default:
+		if err := usable(ctx, w, l); err != nil {
+			return true, err
+		}
+		claim := &corev1.PersistentVolumeClaim{}
+		claim.Namespace, claim.Name = w.cluster.Namespace, l.Volume
+		err := w.change(ctx, claim, l.VolumeUID, func() { resources.RecordVersion(claim, l.Incarnation.Version) })
+		if err != nil {
+			return true, err
+		}
+	}
+	if err := w.create(ctx, launchedPod(w.cluster, l)); err != nil {
+		return created, ownedByOther(ctx, w, err, &corev1.Pod{}, resources.MemberName(w.cluster.Name, l.Incarnation.Slot))
+	}
+	return true, nil
+}
+
+// launchedPod is the Pod that starts the member.
+func launchedPod(c *v1alpha1.EtcdCluster, l plan.Launch) *corev1.Pod {
+	pod := resources.Pod(c, l.Incarnation, l.Start)
+	if l.First || l.Unused {
+		resources.MarkUnused(pod)
+	}
+	return pod
+}
+
+// usable returns an error unless a member may start on the claim. It is read live: the cache may be from before its
+// member was removed, and a retired volume is never started. (If it is retired right after this, raft still turns the
+// member away.) The claim must belong to the cluster of the latch, too: after a recovery, members of the lost cluster
+// must not start beside the new one, and their claims are retired only a moment later.
+func usable(ctx context.Context, w *writer, l plan.Launch) error {
+	claim, latch, err := claimAndLatch(ctx, w, l.Volume)
+	if err != nil {
+		return err
+	}
+	v, err := resources.ParseVolume(w.cluster.Name, claim)
+	if err != nil {
+		return fmt.Errorf("read the records of the claim: %w", err)
+	}
+	if v.UID != l.VolumeUID || v.Retired || v.Terminating || v.Rebound() {
+		return fmt.Errorf("the claim %s: %w", l.Volume, errChanged)
+	}
+	if state.Lineage(latch.Token) != state.Lineage(v.Token) {
+		return fmt.Errorf("the claim %s is of a cluster that was given up: %w", v.Name, errChanged)
+	}
+	return nil
+}
+
+// claimAndLatch reads both live and at once: the end of a Pod has just made the API server busy.
+func claimAndLatch(ctx context.Context, w *writer, volume string) (*corev1.PersistentVolumeClaim, state.Latch, error) {
+	var claim corev1.PersistentVolumeClaim
+	var cm corev1.ConfigMap
+	var claimErr, latchErr error
+	var reads sync.WaitGroup
+	reads.Go(func() { claimErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, volume), &claim) })
+	reads.Go(func() {
+		latchErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, resources.LatchName(w.cluster.Name)), &cm)
+	})
+	reads.Wait()
+	if claimErr != nil {
+		return nil, state.Latch{}, fmt.Errorf("read the claim %s: %w", volume, claimErr)
+	}
+	if latchErr != nil {
+		return nil, state.Latch{}, fmt.Errorf("read the latch: %w", latchErr)
+	}
+	latch, err := resources.ParseLatch(&cm)
+	if err != nil {
+		return nil, state.Latch{}, fmt.Errorf("read the records of the latch: %w", err)
+	}
+	return &claim, latch, nil
+}
+
+// ownedByOther turns AlreadyExists into ErrConflict when the object that exists is not the cluster's.
+func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object, name string) error {
+	if !apierrors.IsAlreadyExists(err) {
+		return err
+	}
+	if liveErr := w.live.Get(ctx, clientKey(w.cluster.Namespace, name), seen); liveErr != nil {
+		return fmt.Errorf("read %s: %w", name, liveErr)
+	}
+	if seen.GetLabels()[resources.LabelCluster] != w.cluster.Name {
+		return conflictError(fmt.Sprintf("%s %s lacks the label %s=%s: restore it if this is the cluster's, else delete or "+
+			"rename it", kindOf(seen), name, resources.LabelCluster, w.cluster.Name))
+	}
+	return err
+}
+
+// deletePod deletes exactly the Pod that was observed live, in the state in which it was observed.
+func deletePod(ctx context.Context, w *writer, c *state.Cluster, s plan.DeletePod) error {
+	pod := &corev1.Pod{}
+	pod.Namespace, pod.Name, pod.UID = c.Object.Namespace, s.Name, s.UID
+	pod.ResourceVersion = podVersion(c, s.UID)
+	if s.Volume != "" {
+		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordVersion(v, s.Version) })
+		if err != nil {
+			return err
+		}
+	}
+	if s.Force {
+		return w.remove(ctx, pod, client.GracePeriodSeconds(0))
+	}
+	return w.remove(ctx, pod)
+}
+
+func podVersion(c *state.Cluster, uid types.UID) string {
+	for _, p := range c.Leftovers.Pods {
+		if p.UID == uid {
+			return p.ResourceVersion
+		}
+	}
+	for _, m := range c.Members {
+		if m.Pod != nil && m.Pod.UID == uid {
+			return m.Pod.ResourceVersion
+		}
+	}
+	return ""
+}
+
+// deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
+func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s plan.DeleteVolume) error {
+	candidates := slices.Clone(c.Leftovers.Volumes)
+	if r := c.Underway(); r != nil && r.Loss.Restore != nil && r.Volume != nil {
+		candidates = append(candidates, *r.Volume) // it was made for a restore that was taken back
+	}
+	for _, v := range candidates {
+		if v.UID == s.UID {
+			claim := &corev1.PersistentVolumeClaim{}
+			claim.Namespace, claim.Name, claim.UID = c.Object.Namespace, v.Name, v.UID
+			claim.ResourceVersion = v.ResourceVersion
+			return w.remove(ctx, claim)
+		}
+	}
+	return fmt.Errorf("volume %s: %w", s.Name, errChanged)
+}

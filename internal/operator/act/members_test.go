@@ -1,0 +1,122 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// launchedWorld is about to start its three members for the first time.
+func launchedWorld(t *testing.T) *world {
+	t.Helper()
+	kept := managed(t)
+	latch := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+	return newWorld(t, kept).create(resources.PeerService(kept.Cluster), resources.Latch(kept.Cluster, latch))
+}
+
+// What is on record without a volume counts as lost: a bootstrap would begin again, for ever.
+func TestAVolumeThatIsRefusedOrSlowHoldsUpNoOtherMemberAndIsRecordedWhenItIsThere(t *testing.T) {
+	webhook := apierrors.NewInternalError(errors.New(`failed calling webhook "policy": no answer`))
+	for name, tc := range map[string]struct {
+		answer error
+		after  time.Duration
+		over   bool // the time for the reconcile is, meanwhile
+		want   []string
+	}{
+		"a webhook fails at once for one of them":              {answer: webhook, want: []string{"demo-1", "demo-2"}},
+		"a webhook is silent, as it would be for the next one": {answer: webhook, after: 10 * time.Second},
+		"its webhook takes all the time, and accepts it":       {over: true, want: []string{"demo-0"}},
+		"its webhook takes all the time, and fails":            {answer: webhook, over: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			w, clock := launchedWorld(t), now
+			w.operator.Expect = NewExpectations(w.api, w.api, func() time.Time { return clock })
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			w.api.Before = func(call context.Context, _ client.WithWatch, verb string, obj client.Object) error {
+				if _, claim := obj.(*corev1.PersistentVolumeClaim); !claim || !strings.HasPrefix(obj.GetName(), "demo-0") {
+					return call.Err()
+				}
+				if clock = clock.Add(tc.after); tc.over {
+					cancel()
+				}
+				return errors.Join(call.Err(), tc.answer)
+			}
+			c := w.observe()
+			step, starts := plan.Next(c).Step.(plan.StartMembers)
+			if !starts || len(step.Members) != 3 {
+				t.Fatalf("planned is %v, want the start of three members", plan.Next(c).Step)
+			}
+			if err := w.operator.Do(ctx, c, step); err == nil {
+				t.Error("it is not told that some were not started")
+			}
+			w.requireStarted(tc.want)
+		})
+	}
+}
+
+func TestNoMemberStartsOnAVolumeOfAClusterThatWasGivenUp(t *testing.T) {
+	w := memberWorld(t)
+	c, e := w.observe(), w.operator
+	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}
+	launch := plan.Launch{Volume: c.Members[0].Volume.Name, VolumeUID: c.Members[0].Volume.UID}
+	if err := usable(t.Context(), writer, launch); err != nil {
+		t.Errorf("its own volume is refused: %v", err)
+	}
+	recovered := resources.Latch(c.Object, resources.NewLatch(c.Object, 2, "recovered-2", 3, statetest.Version))
+	recovered.ResourceVersion = c.Latch.ResourceVersion
+	if err := w.api.Update(t.Context(), recovered); err != nil {
+		t.Fatal(err)
+	}
+	if err := usable(t.Context(), writer, launch); !errors.Is(err, errChanged) {
+		t.Errorf("by an operator that has not seen the recovery it is started: %v", err)
+	}
+}
+
+// requireStarted fails unless exactly these members have a volume and a Pod, and are on record.
+func (w *world) requireStarted(want []string) {
+	w.t.Helper()
+	var started []string
+	recorded := w.launched()
+	for _, m := range w.observe().Members {
+		if (m.Volume != nil) != (m.Pod != nil) || (m.Volume != nil) != slices.Contains(recorded, m.ID) {
+			w.t.Errorf("%s has the volume %v and the Pod %v; on record are %x", m.Name, m.Volume, m.Pod, recorded)
+		}
+		if m.Pod != nil {
+			started = append(started, m.Name)
+		}
+	}
+	if diff := cmp.Diff(want, started); diff != "" {
+		w.t.Errorf("started (-want +got):\n%s", diff)
+	}
+}
+
+// It may be the cluster's, and hold its data: nobody is told to delete it without a look.
+func TestAnObjectOfAMembersNameWithoutTheLabelIsLeftAloneAndTold(t *testing.T) {
+	w := launchedWorld(t)
+	c := w.observe()
+	step := plan.Next(c).Step.(plan.StartMembers) //nolint:forcetypeassert // the test above requires it
+	claim := resources.Volume(c.Object, step.Members[0].Incarnation)
+	claim.Labels = nil
+	w.create(claim)
+	err := w.operator.Do(t.Context(), c, step)
+	want := "lacks the label quorate.dev/cluster=demo: restore it if this is the cluster's, else delete or rename it"
+	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), want) {
+		t.Errorf("got error %v, want one that tells that the claim %s", err, want)
+	}
+	if live := w.observe(); live.Members[0].Pod != nil {
+		t.Errorf("%s was started beside the claim", live.Members[0].Name)
+	}
+}

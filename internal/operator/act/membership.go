@@ -1,0 +1,146 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// membership changes etcd's membership. Nothing is sent twice: when the outcome is unknown, the next observation lists
+// the members and sees it.
+func (e *Executor) membership(ctx context.Context, c *state.Cluster, step plan.Step) error {
+	asked, err := e.asked(c, step)
+	if err != nil {
+		return err
+	}
+	if err := e.sameList(ctx, c, asked); err != nil {
+		return err
+	}
+	switch s := step.(type) {
+	case plan.AddLearner:
+		err = e.addLearner(ctx, c, asked, s)
+	case plan.Promote:
+		err = asked.Promote(ctx, s.ID)
+	case plan.MoveLeader:
+		err = asked.MoveLeader(ctx, s.ToID)
+	case plan.RemoveMember:
+		err = asked.Remove(ctx, s.ID)
+	case plan.EnableDowngrade:
+		err = e.enableDowngrade(ctx, c, asked, s)
+	case plan.CancelDowngrade:
+		err = asked.CancelDowngrade(ctx)
+	default:
+		err = noExecutor(step)
+	}
+	if err != nil {
+		return e.tellRefusal(c, step, fmt.Errorf("%s: %w", step, err))
+	}
+	return nil
+}
+
+// enableDowngrade enables etcd's downgrade. Before, it records whether members of the lower minor are going to write to
+// the logs.
+func (e *Executor) enableDowngrade(
+	ctx context.Context, c *state.Cluster, leader etcd.Client, s plan.EnableDowngrade,
+) error {
+	w := e.writer(c)
+	if state.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
+		err := changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
+			logSince(l, s.Target)
+			l.Snapshots, l.Saving = nil, s.Save
+			return *l
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return leader.EnableDowngrade(ctx, s.Target)
+}
+
+// asked is the member that is asked for a change: the leader, whose view of who is connected counts. When the leader
+// itself is to be removed, or does not answer the operator, it is another voter, which forwards the change
+// (server/etcdserver/server.go, configure and PromoteMember). Only the leader can hand over the leadership.
+func (e *Executor) asked(c *state.Cluster, step plan.Step) (etcd.Client, error) {
+	leader := c.MemberByID(c.Etcd.Leader)
+	runs := leader != nil && leader.Pod != nil && leader.Pod.IP != ""
+	_, moves := step.(plan.MoveLeader)
+	s, removes := step.(plan.RemoveMember)
+	switch {
+	case moves && !runs:
+		return nil, notLeader(resources.FormatID(c.Etcd.Leader))
+	case !moves && (!runs || !leader.Probe.Answered), removes && s.ID == c.Etcd.Leader:
+		followers := healthyFollowers(c)
+		if len(followers) == 0 {
+			return nil, notLeader(resources.FormatID(c.Etcd.Leader))
+		}
+		return e.connect(c, followers[0])
+	default:
+		return e.connect(c, *leader)
+	}
+}
+
+// addLearner asks the other voters too when the first one refuses. Each judges by its own connections, and can take one
+// for lost that is back: a request to the member's former Pod that fails late counts against the new connection, until
+// that ends (server/etcdserver/api/rafthttp, peerStatus). After a member was killed, leaders refused for minutes.
+//
+// Invariant: a learner does not vote, so it costs no majority whoever lets it in. A removal could: the leader's refusal
+// of one stands.
+func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, asked etcd.Client, s plan.AddLearner) error {
+	_, err := asked.AddLearner(ctx, s.PeerURL)
+	for _, m := range healthyFollowers(c) {
+		if !errors.Is(err, etcd.ErrLater) {
+			break
+		}
+		if asked, err = e.connect(c, m); err == nil {
+			_, err = asked.AddLearner(ctx, s.PeerURL)
+		}
+	}
+	return err
+}
+
+func healthyFollowers(c *state.Cluster) []state.Member {
+	return slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		return m.ID == c.Etcd.Leader || m.Health != state.Healthy || m.Pod == nil
+	})
+}
+
+func (e *Executor) connect(c *state.Cluster, m state.Member) (etcd.Client, error) {
+	client, err := e.Etcd.Client(observe.Target(c.Object, *m.Pod))
+	if err != nil {
+		return nil, fmt.Errorf("connect to %s: %w", m.Name, err)
+	}
+	return client, nil
+}
+
+// sameList returns an error unless the membership is still the one that was planned on. It lists linearizably, right
+// before the change. If another change slips in after that, raft refuses ours (it allows one at a time), and so does
+// max-learners.
+func (e *Executor) sameList(ctx context.Context, c *state.Cluster, leader etcd.Client) error {
+	list, err := leader.Members(ctx)
+	if err != nil {
+		return fmt.Errorf("list the members: %w", err)
+	}
+	planned := map[uint64]bool{}
+	for _, m := range c.Members {
+		planned[m.ID] = m.Learner
+	}
+	for _, f := range c.Etcd.Unmanaged {
+		planned[f.ID] = f.Learner
+	}
+	listed := map[uint64]bool{}
+	for _, m := range list.Members {
+		listed[m.ID] = m.Learner
+	}
+	if list.ClusterID != c.Etcd.ClusterID || !maps.Equal(planned, listed) {
+		return fmt.Errorf("the member list: %w", errChanged)
+	}
+	return nil
+}

@@ -1,0 +1,63 @@
+package act
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func TestWhatHoldsDataAndKeysFollowsTheInheritedMetadata(t *testing.T) {
+	kept := managed(t)
+	latch := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+	claim := resources.Volume(kept.Cluster, resources.LatchMembers(kept.Cluster, latch)[0])
+	w := newWorld(t, kept).create(resources.Latch(kept.Cluster, latch), claim)
+	rests := func() {
+		t.Helper()
+		w.api.Writes = nil
+		if err := w.do(w.observe(), plan.ApplyMetadata{}); err != nil || len(w.api.Writes) > 0 {
+			t.Errorf("at rest it writes %v: %v", w.api.Writes, err)
+		}
+	}
+	rests()
+	for _, labels := range []map[string]string{{"team": "a"}, {"cost-center": "1"}, nil} {
+		kept.Cluster.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: labels}
+		if err := w.do(w.observe(), plan.ApplyMetadata{}); err != nil {
+			t.Fatal(err)
+		}
+		for _, write := range []string{
+			"update Secret demo-peer-ca", "update Secret demo-client-tls", "patch ConfigMap demo-latch",
+			"patch PersistentVolumeClaim " + claim.Name,
+		} {
+			if !slices.Contains(w.api.Writes, write) {
+				t.Errorf("%v: no %s among %v", labels, write, w.api.Writes)
+			}
+		}
+		s := w.secret(resources.ClientSecretName("demo"))
+		if s.Labels["team"] != labels["team"] || s.Labels["cost-center"] != labels["cost-center"] || len(s.Data) == 0 {
+			t.Errorf("after %v the Secret has the labels %v", labels, s.Labels)
+		}
+		rests()
+	}
+}
+
+// A certificate that is published anew takes nothing along that the spec no longer has.
+func TestAPublishedCertificateHasTheMetadataOfNow(t *testing.T) {
+	kept := managed(t)
+	kept.Cluster.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: map[string]string{"team": "a"}}
+	w := newWorld(t, kept)
+	if err := w.do(w.observe(), plan.ApplyMetadata{}); err != nil {
+		t.Fatal(err)
+	}
+	kept.Cluster.Spec.InheritedMetadata = nil
+	if err := w.do(w.observe(), plan.PublishCertificate{Name: state.ClientCertificate, Renew: true}); err != nil {
+		t.Fatal(err)
+	}
+	if s := w.secret(resources.ClientSecretName("demo")); s.Labels["team"] != "" {
+		t.Errorf("it has the labels %v", s.Labels)
+	}
+}

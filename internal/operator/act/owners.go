@@ -1,0 +1,144 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/client-go/util/retry"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// applyOwners makes the EtcdCluster the owner of its volumes and latch, or takes the owner away, as reclaimPolicy says.
+func applyOwners(ctx context.Context, w *writer, c *state.Cluster, s plan.ApplyOwners) error {
+	set := func(ctx context.Context, w *writer, owned bool) error { return setOwners(ctx, w, c, owned) }
+	if !s.Owned {
+		return set(ctx, w, false)
+	}
+	return own(ctx, w, mayOwn, set)
+}
+
+// own makes the EtcdCluster the owner of data. If the EtcdCluster was deleted with --cascade=orphan meanwhile, the
+// references are taken back at once: Kubernetes would delete the data because of them.
+func own(
+	ctx context.Context, w *writer, may func(context.Context, *writer) error,
+	set func(ctx context.Context, w *writer, owned bool) error,
+) error {
+	err := may(ctx, w)
+	if err == nil {
+		err = set(ctx, w, true)
+	}
+	ctx, cancel := answered(ctx) // a reference may have been written although the time was over
+	defer cancel()
+	if gone := may(ctx, w); gone != nil {
+		return errors.Join(gone, err, untilDone(ctx, func() error { return set(ctx, w.uncached(), false) }))
+	}
+	return err
+}
+
+// untilDone tries several times, because no later reconcile would do it for an EtcdCluster that is gone.
+func untilDone(ctx context.Context, do func() error) error {
+	again := func(error) bool { return ctx.Err() == nil }
+	return retry.OnError(retry.DefaultBackoff, again, do) //nolint:wrapcheck // it is that of do
+}
+
+// uncached is a writer that reads from the API server, because the cache does not show yet what was just written.
+func (w *writer) uncached() *writer {
+	live := *w
+	live.Client = uncachedClient{w.Client, w.live}
+	return &live
+}
+
+type uncachedClient struct {
+	client.Client
+	live client.Reader
+}
+
+func (c uncachedClient) Get(
+	ctx context.Context, key client.ObjectKey, into client.Object, o ...client.GetOption,
+) error {
+	return c.live.Get(ctx, key, into, o...) //nolint:wrapcheck // it stands for the client
+}
+
+// setOwners changes one object after the other. A failure does not hold up the others.
+func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) error {
+	volumes := slices.Clone(c.Leftovers.Volumes)
+	for _, m := range c.Members {
+		if m.Volume != nil {
+			volumes = append(volumes, *m.Volume)
+		}
+	}
+	allowed := func() error { // also between two writes
+		if !owned {
+			return nil
+		}
+		return mayOwn(ctx, w)
+	}
+	var errs []error
+	for _, v := range volumes {
+		if err := allowed(); err != nil {
+			return err
+		}
+		errs = append(errs, changeVolume(ctx, w, v.Name, func(claim *corev1.PersistentVolumeClaim) {
+			resources.SetDataOwner(claim, w.cluster, owned)
+		}))
+	}
+	if c.Latch != nil {
+		if err := allowed(); err != nil {
+			return err
+		}
+		cm := &corev1.ConfigMap{}
+		cm.Namespace, cm.Name = w.cluster.Namespace, resources.LatchName(w.cluster.Name)
+		errs = append(errs, w.change(ctx, cm, c.Latch.UID, func() { resources.SetDataOwner(cm, w.cluster, owned) }))
+	}
+	return errors.Join(errs...)
+}
+
+// mayOwn returns an error unless the EtcdCluster exists and wants to own its data. It is read live: because of a
+// reference to an owner that is gone, Kubernetes would delete the data.
+func mayOwn(ctx context.Context, w *writer) error {
+	live, err := liveOwner(ctx, w)
+	if err != nil {
+		return err
+	}
+	if !resources.OwnsData(live) {
+		return fmt.Errorf("the EtcdCluster no longer owns its data: %w", errChanged)
+	}
+	return nil
+}
+
+// mayAdopt returns an error unless an object that is about to be written has an owner already, or the EtcdCluster still
+// exists. Because of a reference to an owner that is gone, Kubernetes would delete the object. That is how an operator
+// could destroy the CAs of a successor, if it has not seen yet that the EtcdCluster was deleted with --cascade=orphan
+// and created again.
+func (w *writer) mayAdopt(ctx context.Context, seen client.Object) error {
+	if metav1.GetControllerOf(seen) != nil {
+		return nil
+	}
+	return ownerLives(ctx, w)
+}
+
+func ownerLives(ctx context.Context, w *writer) error {
+	_, err := liveOwner(ctx, w)
+	return err
+}
+
+// liveOwner is the EtcdCluster as the API server has it, if it is still the same and not being deleted.
+func liveOwner(ctx context.Context, w *writer) (*v1alpha1.EtcdCluster, error) {
+	var live v1alpha1.EtcdCluster
+	if err := w.live.Get(ctx, w.key(), &live); err != nil {
+		return nil, fmt.Errorf("read the EtcdCluster: %w", err)
+	}
+	if live.UID != w.cluster.UID || live.DeletionTimestamp != nil {
+		return nil, fmt.Errorf("the EtcdCluster is being deleted: %w", errChanged)
+	}
+	return &live, nil
+}

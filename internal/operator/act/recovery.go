@@ -1,0 +1,153 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// recovery does the steps of a recovery from a lost quorum. None of them deletes or changes a volume of the lost
+// cluster, apart from marking it as kept aside.
+func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+	switch s := step.(type) {
+	case plan.InspectVolume:
+		pod := resources.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
+		resources.RecordConfirms(pod, s.Confirms)
+		err := w.create(ctx, pod)
+		if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
+			resources.DemandLikeMember(pod, w.cluster)
+			err = w.create(ctx, pod)
+		}
+		return err
+	case plan.DeleteHelper:
+		pod := &corev1.Pod{}
+		pod.Namespace, pod.Name, pod.UID = w.cluster.Namespace, s.Name, s.UID
+		return w.remove(ctx, pod)
+	case plan.BeginRecovery:
+		return e.beginRecovery(ctx, w, c, s)
+	case plan.Salvage:
+		return salvage(ctx, w, c, s)
+	case plan.RecordSalvaged:
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
+			resources.RecordStarted(v, s.ClusterID)
+			resources.RecordPlacement(v, v.Spec.VolumeName, "")
+		})
+	case plan.SwitchCluster:
+		return switchCluster(ctx, w, c)
+	case plan.KeepFormerVolumes:
+		return recordRetired(ctx, w, s.Volumes)
+	case plan.GiveUpRestore:
+		record := &corev1.ConfigMap{}
+		record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
+		return w.remove(ctx, record)
+	case plan.FinishRecovery:
+		return finishRecovery(ctx, w, s)
+	default:
+		return noExecutor(step)
+	}
+}
+
+// beginRecovery records consent, plan and evidence in an object that it creates exclusively: when two operators try,
+// one wins.
+func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluster, s plan.BeginRecovery) error {
+	if c.Latch == nil {
+		return fmt.Errorf("the latch is gone: %w", errChanged)
+	}
+	// A later generation, as after any bootstrap that is begun anew.
+	generation := c.Latch.Generation + 1
+	record, err := resources.RecoveryRecord(w.cluster, state.Recovery{
+		Loss: s.Loss, Confirmed: s.Confirmed, From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
+		Generation: generation, Size: s.Size, Version: s.Version,
+	})
+	if err != nil {
+		return err
+	}
+	return w.create(ctx, record)
+}
+
+// salvage creates the volume of the new cluster, unless a former attempt did, and the Pod that fills it.
+func salvage(ctx context.Context, w *writer, c *state.Cluster, s plan.Salvage) error {
+	r := c.Underway()
+	if r == nil {
+		return fmt.Errorf("the record of the recovery is gone: %w", errChanged)
+	}
+	if r.Volume == nil {
+		member := resources.RecoveredMember(w.cluster, *r)
+		member.VolumeSize, member.SizeInSpec = s.Size, s.SizeInSpec
+		volume := resources.Volume(w.cluster, member)
+		if err := w.create(ctx, volume); err != nil && !apierrors.IsAlreadyExists(err) {
+			return err
+		}
+	}
+	return w.create(ctx, resources.SalvagePod(c, *r))
+}
+
+// switchCluster replaces the latch of the lost cluster with that of the new one, at the resource version that was
+// observed live. When the new cluster is empty, clients are cut off first.
+func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
+	r := c.Underway()
+	if r == nil {
+		return fmt.Errorf("the record of the recovery is gone: %w", errChanged)
+	}
+	if r.Loss.Empty() {
+		if err := closeClientServices(ctx, w); err != nil {
+			return err
+		}
+	}
+	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
+		l := resources.RecoveredLatch(w.cluster, *r)
+		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
+		return l
+	})
+}
+
+// closeClientServices makes the client Services select no Pod, and keeps their addresses. An empty cluster whose
+// bootstrap fails is bootstrapped again, so nobody may write to it before it has formed. Then applyServices opens the
+// Services again.
+func closeClientServices(ctx context.Context, w *writer) error {
+	var list corev1.ServiceList
+	if err := w.live.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
+		client.MatchingLabels{resources.LabelCluster: w.cluster.Name}); err != nil {
+		return fmt.Errorf("list the Services: %w", err)
+	}
+	for i := range list.Items {
+		svc := &list.Items[i]
+		if !w.keepsForClients(svc) {
+			continue
+		}
+		err := w.uncached().change(ctx, svc, svc.UID, func() { svc.Spec.Selector = resources.NobodySelector(w.cluster.Name) })
+		if client.IgnoreNotFound(err) != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keepsForClients reports whether applyServices keeps this Service for clients, or takes it over from a predecessor,
+// and so opens it again. A user's own copy has another name.
+func (w *writer) keepsForClients(svc *corev1.Service) bool {
+	switch {
+	case svc.Name == resources.PeerServiceName(w.cluster.Name):
+		return false
+	case metav1.GetControllerOf(svc) != nil:
+		return metav1.IsControlledBy(svc, w.cluster)
+	default:
+		return svc.Name == resources.ClientServiceName(w.cluster.Name) || svc.Name == svc.Labels[resources.LabelMember]
+	}
+}
+
+func finishRecovery(ctx context.Context, w *writer, s plan.FinishRecovery) error {
+	var record corev1.ConfigMap
+	if err := w.Get(ctx, clientKey(w.cluster.Namespace, s.Record), &record); err != nil {
+		return fmt.Errorf("read the record of the recovery: %w", err)
+	}
+	return w.change(ctx, &record, record.UID, func() { resources.RecordFinished(&record) })
+}

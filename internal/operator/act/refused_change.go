@@ -1,0 +1,62 @@
+package act
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/memory"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// toldAfter is how long etcd has to refuse a change before people are told. A few seconds are normal: until members are
+// connected for 5 s, or a learner is in sync.
+const toldAfter = 30 * time.Second
+
+// refusedChanges remember which change of the membership etcd refuses, and since when.
+type refusedChanges struct {
+	memory.PerCluster[refusedChange]
+}
+
+type refusedChange struct {
+	step        string
+	first, last time.Time
+}
+
+// lasts notes a refusal, and reports whether the step has been refused for toldAfter. After a pause of that length the
+// count begins anew.
+func (r *refusedChanges) lasts(cluster, step string, now time.Time) bool {
+	change := r.Of(cluster)
+	if change.step != step || now.Sub(change.last) >= toldAfter {
+		change = refusedChange{step: step, first: now}
+	}
+	change.last = now
+	r.Keep(cluster, change)
+	return now.Sub(change.first) >= toldAfter
+}
+
+// refusedForNow reports whether etcd answered "later".
+func refusedForNow(err error) bool {
+	return errors.Is(err, etcd.ErrLater) || errors.Is(err, etcd.ErrTooManyLearners)
+}
+
+// tellRefusal turns the error into one that shows in the status, if etcd has refused the step for long.
+func (e *Executor) tellRefusal(c *state.Cluster, step plan.Step, err error) error {
+	cluster := client.ObjectKeyFromObject(c.Object).String()
+	if !refusedForNow(err) || !e.refusedChanges.lasts(cluster, step.String(), c.Now) {
+		return err
+	}
+	// The member that was asked is left out: it changes with the leader, and the status would be written each time.
+	_, reason, _ := strings.Cut(err.Error(), "etcdserver: ")
+	return &RefusedError{Cause: err, Blocked: []plan.Blocked{{
+		Reason:  v1alpha1.ReasonWaiting,
+		Message: fmt.Sprintf("etcd refuses for now (%q) to %s", cmp.Or(reason, err.Error()), step),
+	}}}
+}

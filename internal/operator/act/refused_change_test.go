@@ -1,0 +1,131 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// behind is an etcd whose learners are never in sync.
+type behind struct{ remembered }
+
+type behindClient struct{ etcd.Client }
+
+func (d *behind) Client(t etcd.Target) (etcd.Client, error) {
+	client, err := d.remembered.Client(t)
+	return behindClient{client}, err
+}
+
+func (behindClient) Promote(context.Context, uint64) error {
+	return fmt.Errorf("%w: etcdserver: can only promote a learner member which is in sync with leader", etcd.ErrLater)
+}
+
+// promoteAt tries to promote demo-3 at these seconds, and returns what came of the last.
+func promoteAt(t *testing.T, seconds []int, forget bool) (err error) {
+	t.Helper()
+	b := statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3)
+	c := b.Build()
+	e := &Executor{Etcd: &behind{remembered{cluster: c}}, Operations: &etcd.Operations{}}
+	for _, at := range seconds {
+		if forget {
+			e.Forget("default/demo")
+		}
+		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
+		err = e.membership(t.Context(), c, plan.Promote{Name: "demo-3", ID: b.ID(3)})
+	}
+	return err
+}
+
+func TestHowLongEtcdRefusesAChangeBeforeItIsTold(t *testing.T) {
+	const want = `etcd refuses for now ("can only promote a learner member which is in sync with leader") to promote ` +
+		`demo-3 to a voter`
+	for name, row := range map[string]struct {
+		seconds []int // at which it is tried
+		forget  bool
+		told    bool
+	}{
+		"a learner that catches up within seconds is not worth a word": {seconds: []int{0, 1, 29}},
+		"one that does not is told":                                    {seconds: []int{0, 1, 29, 30}, told: true},
+		"also when etcd is not asked for some seconds":                 {seconds: []int{0, 20, 40}, told: true},
+		"a refusal long after another one is a new one":                {seconds: []int{0, 1, 600}},
+		"nothing is known of a cluster that is gone":                   {seconds: []int{0, 20, 40}, forget: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			err := promoteAt(t, row.seconds, row.forget)
+			var refused *RefusedError
+			if told := errors.As(err, &refused); told != row.told || told && refused.Blocked[0].Message != want {
+				t.Errorf("it is told: %t (%v), want %t", told, err, row.told)
+			}
+			if after, later := Later(err); !later || after != etcdRetry {
+				t.Errorf("it is tried again after %s (%t), want %s", after, later, etcdRetry)
+			}
+		})
+	}
+}
+
+// forgetful is an etcd in which one member takes a connection for lost that is back.
+type forgetful struct {
+	remembered
+	wrong string
+	asked []string
+}
+
+type forgetfulClient struct {
+	etcd.Client
+	d   *forgetful
+	pod string
+}
+
+func (d *forgetful) Client(t etcd.Target) (etcd.Client, error) {
+	client, err := d.remembered.Client(t)
+	return forgetfulClient{client, d, t.PodUID}, err
+}
+
+func (c forgetfulClient) AddLearner(context.Context, string) (uint64, error) {
+	c.d.asked = append(c.d.asked, c.pod)
+	if c.pod == c.d.wrong {
+		return 0, fmt.Errorf("%w: etcdserver: unhealthy cluster", etcd.ErrLater)
+	}
+	return 1, nil
+}
+
+func (c forgetfulClient) Remove(context.Context, uint64) error {
+	c.d.asked = append(c.d.asked, c.pod)
+	return fmt.Errorf("%w: etcdserver: unhealthy cluster", etcd.ErrLater)
+}
+
+func TestARemovalThatTheLeaderRefusesIsAskedOfNobodyElse(t *testing.T) {
+	b := statetest.Formed(3).Replicas(1)
+	c := b.Build()
+	leader := string(c.MemberByID(c.Etcd.Leader).Pod.UID)
+	d := &forgetful{remembered: remembered{cluster: c}}
+	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
+	for at := range 20 {
+		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
+		_ = e.membership(t.Context(), c, plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
+	}
+	if len(d.asked) != 20 || slices.ContainsFunc(d.asked, func(pod string) bool { return pod != leader }) {
+		t.Errorf("asked were %v, want the leader 20 times", d.asked)
+	}
+}
+
+func TestALearnerThatTheLeaderRefusesIsAskedOfOthersAtOnce(t *testing.T) {
+	c := statetest.Formed(3).Replicas(5).Build()
+	leader := string(c.MemberByID(c.Etcd.Leader).Pod.UID)
+	d := &forgetful{remembered: remembered{cluster: c}, wrong: leader}
+	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
+	add := plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: "https://demo-3:2380"}
+	if err := e.Do(t.Context(), c, add); err != nil {
+		t.Errorf("it is not added: %v", err)
+	}
+	if len(d.asked) != 2 || d.asked[0] != leader || d.asked[1] == leader {
+		t.Errorf("asked were %v, want the leader %s and then one other", d.asked, leader)
+	}
+}

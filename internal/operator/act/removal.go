@@ -1,0 +1,38 @@
+package act
+
+import (
+	"context"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// recordRemoval makes the record of a removal, and returns what is left to do: the live state must ask for just that.
+func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step plan.Step) (plan.Step, error) {
+	s, removes := step.(plan.RemoveMember)
+	if !removes || s.Record == (plan.Retire{}) {
+		return step, nil
+	}
+	err := setRetiring(ctx, e.writer(c), s.Record, true)
+	s.Record = plan.Retire{}
+	return s, err
+}
+
+// clearAway retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has confirmed
+// the removal, so raft never lets it vote again. A failure is not the removal's: what is left here, the next decision
+// sees and does (finishRemoval). So is a claim that another tool has made anew: that one is nobody's to retire.
+func clearAway(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
+	m := c.MemberByID(removed)
+	var err error
+	if m.Volume != nil && !m.Volume.Rebound() {
+		err = recordRetired(ctx, w, []string{m.Volume.Name})
+	}
+	if err == nil && m.Pod != nil && !m.Pod.Terminating {
+		err = deletePod(ctx, w, c, plan.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID})
+	}
+	if err != nil {
+		log.FromContext(ctx).V(1).Info("Left for later", "member", m.Name, "cause", err.Error())
+	}
+}

@@ -1,0 +1,126 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/test/kubetest"
+)
+
+// answering hands out clients that list the members, and answer every change with the same after noting what
+// Kubernetes had been told by then.
+type answering struct {
+	*remembered
+	api    *kubetest.API
+	answer error
+	before []string
+}
+
+func (d *answering) Client(t etcd.Target) (etcd.Client, error) {
+	c, err := d.remembered.Client(t)
+	return &answeringClient{c, d}, err
+}
+
+type answeringClient struct {
+	etcd.Client
+	dialer *answering
+}
+
+func (c *answeringClient) Remove(context.Context, uint64) error  { return c.change() }
+func (c *answeringClient) Promote(context.Context, uint64) error { return c.change() }
+
+func (c *answeringClient) change() error {
+	c.dialer.before = slices.Clone(c.dialer.api.Writes)
+	return c.dialer.answer
+}
+
+// Invariants: a Pod that may belong to a voter counts in the disruption budget, and neither a volume nor a Pod is given
+// up before etcd has confirmed that its member is removed.
+func TestWhatKubernetesIsToldBesideAChangeOfTheMembership(t *testing.T) {
+	b := statetest.Formed(3)
+	remove := plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}
+	promote := plan.Promote{Name: "demo-2", ID: b.ID(2), PodUID: "uid-demo-2"}
+	claim := b.Build().Members[2].Volume.Name
+	refused := errors.New("unhealthy cluster")
+	for name, row := range map[string]struct {
+		step          plan.Step
+		rebound       bool
+		answer        error
+		before, inAll []string
+	}{
+		"a removed member's volume is retired, then its Pod deleted": {
+			step: remove, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
+		},
+		"a claim that another tool has made anew is left alone": {
+			step: remove, rebound: true, inAll: []string{"delete Pod demo-2"},
+		},
+		"one that etcd does not remove is left as it is": {step: remove, answer: refused},
+		"a learner's Pod counts as a voter's before it may be one": {
+			step: promote, before: []string{"patch Pod demo-2"}, inAll: []string{"patch Pod demo-2"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := statetest.Formed(3).Build()
+			if row.rebound {
+				v := c.Members[2].Volume
+				v.RecordedPersistentVolume, v.PersistentVolume = "pv-before", "pv-now"
+			}
+			api := withMember(t, c.Members[2])
+			dialer := &answering{remembered: &remembered{cluster: c}, api: api, answer: row.answer}
+			e := &Executor{Client: api, Live: api, Etcd: dialer,
+				Expect: NewExpectations(api, api, func() time.Time { return statetest.Now })}
+			if err := e.execute(t.Context(), c, row.step); !errors.Is(err, row.answer) {
+				t.Errorf("the step ended with %v, want %v", err, row.answer)
+			}
+			if !slices.Equal(dialer.before, row.before) || !slices.Equal(api.Writes, row.inAll) {
+				t.Errorf("Kubernetes was told %q before and %q in all, want %q and %q",
+					dialer.before, api.Writes, row.before, row.inAll)
+			}
+		})
+	}
+}
+
+func TestARemovalIsRecordedBeforeItIsConfirmed(t *testing.T) {
+	b := statetest.Formed(3)
+	c := b.Build()
+	api := withMember(t, c.Members[2])
+	e := &Executor{Client: api, Live: api, Expect: NewExpectations(api, api, func() time.Time { return statetest.Now })}
+	removal := plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}
+	recorded := removal
+	recorded.Record = plan.Retire{Name: "demo-2", Volume: c.Members[2].Volume.Name}
+	left, err := e.recordRemoval(t.Context(), c, recorded)
+	if err != nil || left != removal {
+		t.Errorf("what is left to do is %#v (%v), want %#v", left, err, removal)
+	}
+	var claim corev1.PersistentVolumeClaim
+	key := client.ObjectKey{Namespace: statetest.Namespace, Name: c.Members[2].Volume.Name}
+	if err := api.Get(t.Context(), key, &claim); err != nil || claim.Annotations[resources.AnnotationRetiring] == "" {
+		t.Errorf("the claim has %v (%v), want that it is about to be removed", claim.Annotations, err)
+	}
+}
+
+// withMember is an API server that has the Pod and claim of a member, as they were observed.
+func withMember(t *testing.T, m state.Member) *kubetest.API {
+	t.Helper()
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: statetest.Namespace, Name: m.Pod.Name, UID: m.Pod.UID}}
+	api := kubetest.New(t, pod, &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
+		Namespace: statetest.Namespace, Name: m.Volume.Name, UID: m.Volume.UID,
+	}})
+	if err := api.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
+		t.Fatal(err)
+	}
+	m.Pod.ResourceVersion = pod.ResourceVersion
+	return api
+}

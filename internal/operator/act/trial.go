@@ -1,0 +1,126 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// successor is the Pod that will replace the one that the step deletes; nil when the step restarts no member.
+func successor(c *state.Cluster, step plan.Step) *corev1.Pod {
+	s, deletes := step.(plan.DeletePod)
+	if !deletes {
+		return nil
+	}
+	l, restarts := plan.Restarted(c, s)
+	if !restarts {
+		return nil
+	}
+	return launchedPod(c.Object, l)
+}
+
+// try asks the API server in a dry run whether it would accept the Pod. Invariant: a running member is not stopped for
+// a Pod that Kubernetes is known to refuse. The Pod that still runs has the same name, so AlreadyExists is the best
+// answer: it comes after defaults, admission and validation (k8s.io/apiserver pkg/registry/generic/registry,
+// Store.create and DryRunnableStorage.Create). An answer that is not about the Pod, such as that of a webhook without
+// dry runs, holds up nothing. When there is no answer, the step fails: the Pod may have been refused a moment ago.
+func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step plan.Step) error {
+	if pod == nil {
+		return nil
+	}
+	return judge(e.Client.Create(ctx, pod.DeepCopy(), client.DryRunAll), pod, step)
+}
+
+// tryImage asks in the same way whether the API server would accept another image in a running Pod. The volume records
+// the new version before the change. If Kubernetes refused that version, a member whose Pod is lost could not start
+// again.
+func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step plan.Step) error {
+	s, patches := step.(plan.PatchPod)
+	if !patches {
+		return nil
+	}
+	w := &writer{Client: e.Client, live: e.Live, cluster: c.Object}
+	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	if err != nil {
+		return err
+	}
+	before := pod.DeepCopy()
+	resources.ChangeImage(pod, c, s.Version)
+	return judge(w.Patch(ctx, pod.DeepCopy(), client.MergeFrom(before), client.DryRunAll), pod, step)
+}
+
+// judge turns the answer to a dry run into an error, if the step must not be done.
+func judge(err error, pod *corev1.Pod, step plan.Step) error {
+	var answer apierrors.APIStatus
+	switch {
+	case err == nil, apierrors.IsAlreadyExists(err):
+		return nil
+	case NamespaceGone(err), !errors.As(err, &answer), !refusesPod(err) && passing(err):
+		return fmt.Errorf("ask whether Kubernetes accepts another %s: %w", describe(pod), err)
+	case refusesPod(err):
+		return &RefusedError{Step: step, Blocked: []plan.Blocked{{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: fmt.Sprintf("Kubernetes refuses the Pod with which %s would be restarted: %s. Nothing is stopped: all "+
+				"members run on as they are. Change the spec, or what refuses the Pod; it is tried again every few seconds. "+
+				"Until then the PodDisruptionBudget blocks node drains, if there are several members", pod.Name,
+				answerOf(answer.Status())),
+			Trouble: new(reasons.OfError(err)),
+		}}}
+	default:
+		return nil
+	}
+}
+
+// passing reports whether the API server, or a webhook that it depends on, fails or has no time at the moment.
+func passing(err error) bool {
+	return apierrors.IsInternalError(err) || apierrors.IsServiceUnavailable(err) || apierrors.IsTimeout(err) ||
+		apierrors.IsServerTimeout(err) || apierrors.IsTooManyRequests(err)
+}
+
+// refusesPod reports whether the answer to a dry run is about the Pod itself. Two refusals are not: an exceeded quota
+// still counts the running Pod, and a webhook may not support dry runs (k8s.io/apiserver
+// pkg/admission/plugin/webhook/errors, NewDryRunUnsupportedErr).
+func refusesPod(err error) bool {
+	switch {
+	case apierrors.IsInvalid(err), apierrors.IsRequestEntityTooLargeError(err), apierrors.IsUnauthorized(err),
+		strings.Contains(err.Error(), "denied the request"), strings.Contains(err.Error(), "denied request"):
+		return true // admission chooses the code, also that of its denials
+	case apierrors.IsBadRequest(err):
+		return !strings.Contains(err.Error(), "does not support dry run")
+	case apierrors.IsForbidden(err):
+		return !strings.Contains(err.Error(), "exceeded quota")
+	default:
+		return false
+	}
+}
+
+// answerOf is what the API server says, with the faults of an invalid object sorted by field. The faults of a map come
+// in random order, and the status would be written each time.
+func answerOf(s metav1.Status) string {
+	if s.Details == nil || len(s.Details.Causes) < 2 {
+		return s.Message
+	}
+	head := fmt.Sprintf("%s %q is invalid: ", s.Details.Kind, s.Details.Name)
+	if !strings.HasPrefix(s.Message, head) {
+		return s.Message
+	}
+	faults := make([]string, 0, len(s.Details.Causes))
+	for _, cause := range s.Details.Causes {
+		faults = append(faults, cause.Field+": "+cause.Message)
+	}
+	slices.Sort(faults)
+	return head + strings.Join(slices.Compact(faults), ", ")
+}

@@ -1,0 +1,105 @@
+package act
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// refusedRetry is after how long a refused size is asked for again. The operator has no right to see StorageClasses and
+// quotas, so no event says when one has changed.
+const refusedRetry = 5 * time.Minute
+
+// refusal is a volume size that Kubernetes refused. It is remembered, so that the operator does not ask again in every
+// reconcile.
+type refusal struct {
+	size  int64
+	until time.Time
+	err   error
+}
+
+// resizeVolumes makes the claims ask for another size. A refusal does not hold up the others.
+func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizeVolumes) error {
+	cluster, now := w.key().String(), e.Expect.now()
+	if last := e.refusals.Of(cluster); last.size == s.Size && now.Before(last.until) {
+		return last.err
+	}
+	size := resources.Bytes(w.cluster, s.Size)
+	var errs, refused []error
+	for _, claim := range s.Claims {
+		pvc := &corev1.PersistentVolumeClaim{}
+		pvc.Namespace, pvc.Name = w.cluster.Namespace, claim.Name
+		err := w.change(ctx, pvc, claim.UID, func() {
+			resources.Grow(pvc, size, s.Full, lastExit(c, claim.Name, now))
+			resources.RecordSizeInSpec(pvc, s.SizeInSpec)
+		})
+		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
+			refused = append(refused, growthRefused(w.cluster, s, claim, err))
+		} else {
+			errs = append(errs, err)
+		}
+	}
+	if len(refused) > 0 {
+		// One refusal says it all: the claims have the same class and ask for the same size.
+		e.refusals.Keep(cluster, refusal{size: s.Size, until: now.Add(refusedRetry), err: refused[0]})
+		errs = append(errs, refused[0])
+	}
+	return errors.Join(errs...)
+}
+
+// lastExit is when the container on the claim's volume last ended, or now if that is later. The clock of its kubelet
+// may be ahead: if the container seemed to end after the volume had grown, the volume would grow again and again.
+func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
+	for _, m := range c.Members {
+		if on := m.Volume != nil && m.Volume.Name == claim && m.Pod != nil; on && m.Pod.LastExit != nil &&
+			m.Pod.LastExit.At.After(now) {
+			return m.Pod.LastExit.At
+		}
+	}
+	return now
+}
+
+// growthRefused says what Kubernetes refused, and what a person can do.
+func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Claim, cause error) error {
+	was, wanted := resource.NewQuantity(claim.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
+	field := "storage.size"
+	if inSpec := resources.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
+		field = "storage.maxSize" // the volumes grow by themselves
+	}
+	advice := fmt.Sprintf("Let the StorageClass permit it (allowVolumeExpansion: true), or set %s back to %s", field, was)
+	switch {
+	case s.Size < claim.Request:
+		advice = fmt.Sprintf("Set %s to %s", field, was)
+	case strings.Contains(cause.Error(), "exceeded quota"):
+		advice = fmt.Sprintf("Set %s back to %s, or raise the ResourceQuota", field, was)
+	case strings.Contains(cause.Error(), "usage per PersistentVolumeClaim"):
+		advice = fmt.Sprintf("Set %s back to %s, or change the LimitRange", field, was)
+	}
+	about := fmt.Sprintf("%s to %s: %s", was, wanted, reasonOf(cause))
+	return &RefusedError{Step: s, Blocked: []plan.Blocked{{
+		Reason:  v1alpha1.ReasonVolumeGrowthRefused,
+		Message: fmt.Sprintf(reasons.GrowthRefused.Says+". %s", about, advice),
+		Trouble: &reasons.Trouble{Cause: reasons.GrowthRefused, About: about, Do: advice},
+	}}}
+}
+
+// reasonOf is what the API server says, without what the operator was about to do.
+func reasonOf(err error) string {
+	var status apierrors.APIStatus
+	if errors.As(err, &status) {
+		return status.Status().Message
+	}
+	return err.Error()
+}

@@ -1,0 +1,214 @@
+package act
+
+import (
+	"context"
+	"crypto/sha256"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"maps"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/observe"
+)
+
+// fieldOwner owns the fields that the operator applies.
+const fieldOwner = "quorate"
+
+// writer writes for one cluster, and remembers every write until the cache shows it.
+type writer struct {
+	client.Client
+	live     client.Reader
+	expect   *Expectations
+	observer *observe.Observer
+	cluster  *v1alpha1.EtcdCluster
+}
+
+func (e *Executor) writer(c *state.Cluster) *writer {
+	return &writer{Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object}
+}
+
+func (w *writer) key() client.ObjectKey { return client.ObjectKeyFromObject(w.cluster) }
+
+// create creates the object. If one of the same name exists, that is an error.
+func (w *writer) create(ctx context.Context, obj client.Object) error {
+	if err := w.Create(ctx, obj); err != nil {
+		return fmt.Errorf("create %s: %w", describe(obj), err)
+	}
+	w.expect.Wrote(w.key(), obj)
+	return nil
+}
+
+// change reads the object from the cache, lets mutate change it, and patches the difference. The patch carries the
+// resource version that was read, so a change by somebody else in between is a conflict. Nothing is written when
+// nothing changed.
+func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, mutate func()) error {
+	key := client.ObjectKeyFromObject(obj)
+	err := w.Get(ctx, key, obj)
+	if apierrors.IsNotFound(err) {
+		// It may have lost the label by which the cache selects.
+		err = w.live.Get(ctx, key, obj)
+	}
+	if err != nil {
+		return fmt.Errorf("read %s: %w", describe(obj), err)
+	}
+	if uid != "" && obj.GetUID() != uid {
+		return fmt.Errorf("%s is another one by now: %w", describe(obj), errChanged)
+	}
+	before, _ := obj.DeepCopyObject().(client.Object)
+	mutate()
+	if equality.Semantic.DeepEqual(before, obj) {
+		return nil
+	}
+	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
+	if err := w.Patch(ctx, obj, patch); err != nil {
+		return fmt.Errorf("change %s: %w", describe(obj), err)
+	}
+	w.expect.Wrote(w.key(), obj)
+	return nil
+}
+
+// update replaces the object, at the resource version that it carries.
+func (w *writer) update(ctx context.Context, obj client.Object) error {
+	if err := w.Update(ctx, obj); err != nil {
+		return fmt.Errorf("update %s: %w", describe(obj), err)
+	}
+	w.expect.Wrote(w.key(), obj)
+	return nil
+}
+
+// remove deletes exactly this object, and only if it is as it was seen.
+func (w *writer) remove(ctx context.Context, obj client.Object, opts ...client.DeleteOption) error {
+	uid, version := obj.GetUID(), obj.GetResourceVersion()
+	pre := metav1.Preconditions{UID: &uid}
+	if version != "" {
+		pre.ResourceVersion = &version
+	}
+	err := w.Delete(ctx, obj, append(opts, client.Preconditions(pre))...)
+	if err != nil && !apierrors.IsNotFound(err) {
+		return fmt.Errorf("delete %s: %w", describe(obj), err)
+	}
+	w.expect.Deleted(w.key(), obj)
+	return nil
+}
+
+// kept is an object that the cluster owns and keeps as desired.
+type kept struct {
+	desired client.Object
+	// seen is an empty object of the same kind, to read into.
+	seen client.Object
+	// same reports whether the spec of seen is as desired, apart from defaults; mend makes it so.
+	same func() bool
+	mend func()
+}
+
+// apply keeps an object as desired. When the desired state has changed, it uses server-side apply. When somebody else
+// has changed the object, it patches that back: server-side apply would merge lists, such as the ports of a Service,
+// with what somebody else put there.
+func (w *writer) apply(ctx context.Context, k kept) error {
+	desired, seen := k.desired, k.seen
+	hash, err := hashOf(desired)
+	if err != nil {
+		return err
+	}
+	desired.SetAnnotations(merged(desired.GetAnnotations(), map[string]string{resources.AnnotationDesired: hash}))
+	key := client.ObjectKeyFromObject(desired)
+	err = w.Get(ctx, key, seen)
+	if apierrors.IsNotFound(err) {
+		// The cache selects by label, so it does not show somebody else's object of this name.
+		err = w.live.Get(ctx, key, seen)
+		if err == nil && w.cached(seen) {
+			return fmt.Errorf("%s is not in the cache yet: %w", describe(desired), errChanged)
+		}
+	}
+	switch {
+	case apierrors.IsNotFound(err):
+		return w.applyNow(ctx, desired)
+	case err != nil:
+		return fmt.Errorf("read %s: %w", describe(desired), err)
+	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[resources.LabelCluster] == w.cluster.Name:
+		// A predecessor was deleted with --cascade=orphan and left it. Applying makes it this cluster's.
+		if err := w.mayAdopt(ctx, seen); err != nil {
+			return err
+		}
+	case !metav1.IsControlledBy(seen, w.cluster):
+		return belongsToOther(describe(desired))
+	case seen.GetDeletionTimestamp() != nil:
+		return awaitEnd(desired)
+	case seen.GetAnnotations()[resources.AnnotationDesired] == hash:
+		return w.mend(ctx, k)
+	}
+	// Another operator may have raised a budget that this one's cache does not show yet: that gives a conflict.
+	desired.SetResourceVersion(seen.GetResourceVersion())
+	return w.applyNow(ctx, desired)
+}
+
+// cached reports whether an up-to-date cache would hold the object. If it was missing there, the plan relied on an
+// older view.
+func (w *writer) cached(o client.Object) bool {
+	return o.GetLabels()[resources.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
+}
+
+// mend patches what somebody changed.
+func (w *writer) mend(ctx context.Context, k kept) error {
+	if k.same() && equality.Semantic.DeepDerivative(k.desired.GetLabels(), k.seen.GetLabels()) &&
+		equality.Semantic.DeepDerivative(k.desired.GetAnnotations(), k.seen.GetAnnotations()) {
+		return nil
+	}
+	return w.change(ctx, k.seen, k.seen.GetUID(), func() {
+		k.mend()
+		k.seen.SetLabels(merged(k.seen.GetLabels(), k.desired.GetLabels()))
+		k.seen.SetAnnotations(merged(k.seen.GetAnnotations(), k.desired.GetAnnotations()))
+	})
+}
+
+func (w *writer) applyNow(ctx context.Context, desired client.Object) error {
+	content, err := runtime.DefaultUnstructuredConverter.ToUnstructured(desired)
+	if err != nil {
+		return fmt.Errorf("convert %s: %w", describe(desired), err)
+	}
+	u := &unstructured.Unstructured{Object: content}
+	unstructured.RemoveNestedField(u.Object, "status")
+	unstructured.RemoveNestedField(u.Object, "metadata", "creationTimestamp")
+	err = w.Apply(ctx, client.ApplyConfigurationFromUnstructured(u), client.FieldOwner(fieldOwner), client.ForceOwnership)
+	if err != nil {
+		return fmt.Errorf("apply %s: %w", describe(desired), err)
+	}
+	desired.SetUID(u.GetUID())
+	desired.SetResourceVersion(u.GetResourceVersion())
+	w.expect.Wrote(w.key(), desired)
+	return nil
+}
+
+// merged is over laid over base; both stay as they are.
+func merged(base, over map[string]string) map[string]string {
+	out := maps.Clone(base)
+	if out == nil {
+		out = make(map[string]string, len(over))
+	}
+	maps.Copy(out, over)
+	return out
+}
+
+func hashOf(obj client.Object) (string, error) {
+	b, err := json.Marshal(obj)
+	if err != nil {
+		return "", fmt.Errorf("encode %s: %w", describe(obj), err)
+	}
+	sum := sha256.Sum256(b)
+	return hex.EncodeToString(sum[:8]), nil
+}
+
+func describe(obj client.Object) string {
+	return fmt.Sprintf("%s %s", kindOf(obj), obj.GetName())
+}

@@ -1,0 +1,101 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+// hashRetry is how long to wait after a failure before asking for a hash again.
+const hashRetry = 10 * time.Second
+
+// hashOf is what was hashed: the data of one process, up to a revision. Only an alarm tells that the data of a process
+// has changed, so those that stood belong to it: after another one, all hash anew.
+type hashOf struct {
+	pod       types.UID
+	container string
+	revision  int64
+	alarms    string
+}
+
+func (h hashOf) key() string {
+	return fmt.Sprintf("hash of %s %s %d %s", h.pod, h.container, h.revision, h.alarms)
+}
+
+// hashes are remembered while an alarm says that data is corrupt. etcd accepts no writes then, so what was hashed stays
+// the same. To hash a large database takes minutes, longer than a reconcile.
+type hashes map[hashOf]etcd.Hash
+
+// askHashes has every process hash its data, up to the revision that all of them have, when an alarm says that data is
+// corrupt. That goes on in the background, and its end wakes the reconciler.
+func (o *Observer) askHashes(
+	cluster string, a *answers, pods []state.Pod, clients map[types.UID]etcd.Client,
+) {
+	if called := (state.Cluster{Etcd: a.etcd}); !called.DataDiffers() {
+		o.hashes.Forget(cluster)
+		return
+	}
+	common, alarms := a.commonRevision(), a.corruptAlarms()
+	var asked []hashOf
+	for _, p := range pods {
+		if clients[p.UID] != nil {
+			asked = append(asked, hashOf{p.UID, p.ContainerID, common, alarms})
+		}
+	}
+	if o.hashes.Of(cluster) == nil {
+		o.hashes.Keep(cluster, hashes{}) // from now on hashes are taken in
+	}
+	o.hashes.Change(cluster, func(known hashes) hashes { // those of former processes and revisions are dropped
+		known = maps.Clone(known)
+		maps.DeleteFunc(known, func(of hashOf, _ etcd.Hash) bool { return !slices.Contains(asked, of) })
+		return known
+	})
+	a.hashes = map[types.UID]state.Hash{}
+	for _, of := range asked {
+		o.beginHash(cluster, of, clients[of.pod])
+		if h, done := o.hashes.Of(cluster)[of]; done {
+			a.hashes[of.pod] = state.Hash{Value: h.Value, Revision: h.Revision, Compacted: h.Compacted}
+		}
+		a.etcd.Hashing = a.etcd.Hashing || o.Operations.Of(cluster, of.key()).Running
+	}
+}
+
+// beginHash has a process hash its data, unless the hash is known, is being made, or has just failed.
+func (o *Observer) beginHash(cluster string, of hashOf, client etcd.Client) {
+	last := o.Operations.Of(cluster, of.key())
+	if _, done := o.hashes.Of(cluster)[of]; done || last.Err != nil && o.Now().Sub(last.Ended) < hashRetry {
+		return
+	}
+	o.Operations.Start(cluster, of.key(), func(ctx context.Context) error {
+		h, err := client.HashKV(ctx, of.revision)
+		if err == nil {
+			o.hashes.Change(cluster, func(known hashes) hashes { return with(known, of, h) })
+		}
+		return err
+	})
+}
+
+// commonRevision is the latest revision that all members have that answered, apart from those called corrupt.
+func (a *answers) commonRevision() int64 {
+	called := state.Cluster{Etcd: a.etcd}
+	common := int64(0)
+	for _, p := range a.probes {
+		if p.Answered && !called.CalledCorrupt(p.MemberID) && (common == 0 || p.Revision < common) {
+			common = p.Revision
+		}
+	}
+	return common
+}
+
+// corruptAlarms are the alarms about corrupt data that the members speak of: also while the alarms cannot be listed.
+func (a *answers) corruptAlarms() string {
+	others := func(said state.Alarm) bool { return !said.Means().DataDiffers }
+	return fmt.Sprint(slices.DeleteFunc(a.reportedAlarms(), others))
+}

@@ -1,0 +1,198 @@
+package observe
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+// join combines objects and answers into members. Who is a member comes from etcd's list if that is known. Before the
+// first quorum it comes from the latch. Otherwise it comes from the volumes that are not retired (or, with ephemeral
+// storage, from the Pods).
+func join(c *state.Cluster, o objects, a answers) {
+	c.Etcd = a.etcd
+	o = recovered(c, o)
+	o = ofLineage(c, o)
+	switch {
+	case c.Latch == nil:
+		// Without the latch it is not known which cluster's list this is.
+		c.Etcd.Listed = false
+		membersOfData(c, o, newestGenerations(o))
+	case !c.Latch.Formed:
+		membersOfLatch(c, a.list)
+	case c.Etcd.Listed:
+		membersOfList(c, a.list)
+	default:
+		membersOfData(c, o, generations{state.Lineage(c.Latch.Token): c.Latch.Generation})
+	}
+	attach(c, o)
+	for i := range c.Members {
+		m := &c.Members[i]
+		m.Launched = c.Latch != nil && slices.Contains(c.Latch.Launched, m.ID)
+		if m.Pod == nil {
+			continue
+		}
+		m.Probe = a.probes[m.Pod.UID]
+		if h, known := a.hashes[m.Pod.UID]; known && m.Probe.MemberID == m.ID {
+			m.Hash = &h
+		}
+		judgeAnswer(c, m)
+	}
+	slices.SortFunc(c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
+	slices.SortFunc(c.Leftovers.Foreign, func(a, b state.ForeignObject) int {
+		return cmp.Compare(a.String(), b.String())
+	})
+}
+
+// judgeAnswer drops answers of somebody else. When a node is gone, the address of its Pod may have been given to
+// another Pod, of this cluster or of another one.
+func judgeAnswer(c *state.Cluster, m *state.Member) {
+	foreign := c.Etcd.ClusterID != 0 && m.Probe.ClusterID != c.Etcd.ClusterID
+	switch certain := m.Pod.Ready && !m.Pod.Terminating; {
+	case !m.Probe.Answered:
+	case foreign && certain:
+		c.Etcd.WrongClusterID = append(c.Etcd.WrongClusterID, m.Name)
+	case foreign:
+		m.Probe = state.Probe{Err: "another cluster answers at its address"}
+	case m.Probe.MemberID != m.ID && !certain:
+		m.Probe = state.Probe{Err: "another member answers at its address"}
+	}
+}
+
+// membersOfLatch takes the members that the bootstrap starts. The list, when there is one, shows which have started.
+func membersOfLatch(c *state.Cluster, list []etcd.Member) {
+	for _, in := range resources.LatchMembers(c.Object, *c.Latch) {
+		m := state.Member{Slot: in.Slot, Name: resources.MemberName(c.Object.Name, in.Slot), ID: in.MemberID}
+		for _, l := range list {
+			if l.ID == m.ID {
+				m.Listed, m.Started, m.Learner = true, l.Started(), l.Learner
+			}
+		}
+		c.Members = append(c.Members, m)
+	}
+}
+
+// membersOfList takes the members that etcd lists, by their peer URLs. A name proves nothing.
+func membersOfList(c *state.Cluster, list []etcd.Member) {
+	for _, l := range list {
+		slot, ok := -1, false
+		if len(l.PeerURLs) == 1 {
+			slot, ok = resources.ParsePeerURL(c.Object, l.PeerURLs[0])
+		}
+		if !ok {
+			unmanaged := state.UnmanagedMember{ID: l.ID, PeerURLs: l.PeerURLs, Learner: l.Learner}
+			c.Etcd.Unmanaged = append(c.Etcd.Unmanaged, unmanaged)
+			continue
+		}
+		c.Members = append(c.Members, state.Member{
+			Slot: slot, Name: resources.MemberName(c.Object.Name, slot), ID: l.ID,
+			Listed: true, Learner: l.Learner, Started: l.Started(),
+		})
+	}
+}
+
+// generations maps a lineage to the one of its generations that counts.
+type generations map[string]int64
+
+// membersOfData takes the incarnations of these generations whose data exists and is not retired.
+func membersOfData(c *state.Cluster, o objects, counts generations) {
+	seen := map[uint64]bool{}
+	add := func(slot int, id uint64, token string, generation int64) {
+		if !seen[id] && counts[state.Lineage(token)] == generation {
+			seen[id] = true
+			c.Members = append(c.Members, state.Member{Slot: slot, Name: resources.MemberName(c.Object.Name, slot), ID: id})
+		}
+	}
+	for _, v := range o.volumes {
+		if !v.Retired {
+			add(v.Slot, v.MemberID, v.Token, v.Generation)
+		}
+	}
+	for _, p := range o.pods {
+		if p.Volume == "" {
+			add(p.Slot, p.MemberID, p.Token, p.Generation)
+		}
+	}
+}
+
+// newestGenerations has the newest generation of each lineage. Generations of different lineages are not compared: a
+// later one may be left over from a recovery that was given up, and only a person can decide.
+func newestGenerations(o objects) generations {
+	newest := generations{}
+	see := func(token string, generation int64) {
+		newest[state.Lineage(token)] = max(newest[state.Lineage(token)], generation)
+	}
+	for _, v := range o.volumes {
+		if !v.Retired {
+			see(v.Token, v.Generation)
+		}
+	}
+	for _, p := range o.pods {
+		if p.Volume == "" {
+			see(p.Token, p.Generation)
+		}
+	}
+	return newest
+}
+
+// ofLineage leaves out restored or copied objects of another cluster of the same name. Their members are not in this
+// cluster's list. They are reported, and left alone.
+func ofLineage(c *state.Cluster, o objects) objects {
+	if c.Latch == nil {
+		return o
+	}
+	var own objects
+	for _, v := range o.volumes {
+		switch {
+		case state.Lineage(v.Token) == state.Lineage(c.Latch.Token):
+			own.volumes = append(own.volumes, v)
+		case !v.Retired:
+			foreign(c, "PersistentVolumeClaim", v.Name, errOtherClaim)
+		}
+	}
+	for _, p := range o.pods {
+		if state.Lineage(p.Token) == state.Lineage(c.Latch.Token) {
+			own.pods = append(own.pods, p)
+		} else {
+			foreign(c, "Pod", p.Name, errOtherPod)
+		}
+	}
+	return own
+}
+
+// Problems of objects that a restore or a copy brought.
+var (
+	errOtherClaim = errors.New("it holds data of another cluster of this name, such as a restored one, and is left " +
+		"alone; remove its label " + resources.LabelCluster + " to keep the data aside")
+	errOtherPod = errors.New("it belongs to another cluster of this name, and is left alone; save its data, if you " +
+		"still need it, before you delete the Pod")
+)
+
+// attach gives every Pod and volume to the member of its incarnation. The others are leftovers.
+func attach(c *state.Cluster, o objects) {
+	for _, v := range o.volumes {
+		if m := c.MemberByID(v.MemberID); m != nil && m.Slot == v.Slot {
+			m.Volume = &v
+		} else if !listedElsewhere(c, v.MemberID) {
+			c.Leftovers.Volumes = append(c.Leftovers.Volumes, v)
+		}
+	}
+	for _, p := range o.pods {
+		if m := c.MemberByID(p.MemberID); m != nil && m.Slot == p.Slot {
+			m.Pod = &p
+		} else if !listedElsewhere(c, p.MemberID) {
+			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
+		}
+	}
+}
+
+// listedElsewhere reports whether etcd lists the ID at a peer URL that is not the slot's, because somebody moved the
+// member. Its Pod and volume are no leftovers.
+func listedElsewhere(c *state.Cluster, id uint64) bool {
+	elsewhere := func(f state.UnmanagedMember) bool { return f.ID == id }
+	return c.MemberByID(id) != nil || slices.ContainsFunc(c.Etcd.Unmanaged, elsewhere)
+}

@@ -1,0 +1,48 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// readNamespace finds out whether the namespace is being deleted. It reads live, because namespaces are not watched.
+// It does not ask while the cluster is complete. Nor does it for one member of several whose Pod is gone, which then
+// comes back sooner: the deletion of a namespace lets Pods end in their own time.
+func (o *Observer) readNamespace(ctx context.Context, c *state.Cluster) error {
+	if !incomplete(c) {
+		return nil
+	}
+	var ns corev1.Namespace
+	err := o.Live.Get(ctx, client.ObjectKey{Name: c.Object.Namespace}, &ns)
+	switch {
+	case apierrors.IsNotFound(err):
+		return nil // it was deleted, and the EtcdCluster with it: its event comes
+	case err != nil:
+		return fmt.Errorf("read the namespace: %w", err)
+	}
+	c.NamespaceDeleting = ns.DeletionTimestamp != nil
+	return nil
+}
+
+// incomplete reports whether a part of the cluster is being deleted, is missing, or does not answer: more than one
+// member, or the only one.
+func incomplete(c *state.Cluster) bool {
+	lacking := 0
+	for _, m := range c.Members {
+		switch {
+		case m.Pod != nil && m.Pod.Terminating, m.Volume != nil && m.Volume.Terminating:
+			return true
+		case m.Pod == nil, !m.Probe.Answered:
+			lacking++
+		}
+	}
+	unprotected := c.Disruption == nil && len(c.Members) > 1 // a single member has no disruption budget
+	return c.Latch == nil || c.PeerService == nil || unprotected || !c.TLS.Usable() || lacking > 1 ||
+		lacking == len(c.Members)
+}

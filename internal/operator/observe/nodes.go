@@ -1,0 +1,116 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// readNodes reads the nodes on which members run, or last ran. A node that does not exist is left out.
+func (o *Observer) readNodes(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	c.Nodes = map[string]state.Node{}
+	tolerated := tolerations(c)
+	for _, name := range nodesOf(c) {
+		if _, done := c.Nodes[name]; done || name == "" {
+			continue
+		}
+		var node corev1.Node
+		err := reader.Get(ctx, client.ObjectKey{Name: name}, &node)
+		if apierrors.IsNotFound(err) {
+			continue
+		}
+		if err != nil {
+			return fmt.Errorf("read node %s: %w", name, err)
+		}
+		c.Nodes[name] = nodeFor(&node, tolerated)
+	}
+	return nil
+}
+
+// readPlaces reads where members could run, as far as that matters now.
+func (o *Observer) readPlaces(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	return errors.Join(o.readDisks(ctx, reader, c), o.readRoom(ctx, reader, c), o.readSpare(ctx, reader, c))
+}
+
+func nodesOf(c *state.Cluster) []string {
+	var names []string
+	for _, m := range c.Members {
+		if m.Pod != nil {
+			names = append(names, m.Pod.Node)
+		}
+		if m.Volume != nil {
+			names = append(names, m.Volume.Node)
+		}
+	}
+	for _, p := range c.Leftovers.Pods {
+		names = append(names, p.Node)
+	}
+	return names
+}
+
+// nodeFor is a node as members with these tolerations see it.
+func nodeFor(node *corev1.Node, tolerated []corev1.Toleration) state.Node {
+	n := NodeState(node)
+	n.Repels = repels(node, tolerated)
+	return n
+}
+
+// NodeState is the state of a node, whoever runs on it.
+func NodeState(node *corev1.Node) state.Node {
+	n := state.Node{Unschedulable: node.Spec.Unschedulable}
+	for _, cond := range node.Status.Conditions {
+		if cond.Type == corev1.NodeReady {
+			n.Ready = cond.Status == corev1.ConditionTrue
+			if !n.Ready {
+				n.NotReadySince = cond.LastTransitionTime.Time
+			}
+		}
+	}
+	for _, taint := range node.Spec.Taints {
+		n.OutOfService = n.OutOfService || taint.Key == corev1.TaintNodeOutOfService
+		n.Unschedulable = n.Unschedulable || slices.Contains(aboutToGo(), taint.Key)
+	}
+	return n
+}
+
+// aboutToGo are the taints of autoscalers on nodes that they are about to drain and remove. Karpenter does not cordon
+// them at all (the second one is of its releases before 1.0).
+func aboutToGo() []string {
+	return []string{"karpenter.sh/disrupted", "karpenter.sh/disruption", "ToBeDeletedByClusterAutoscaler"}
+}
+
+// runsLinux reports whether etcd can run on the node, which may have Windows.
+func runsLinux(node *corev1.Node) bool {
+	system := node.Labels[corev1.LabelOSStable]
+	return system == "" || system == string(corev1.Linux)
+}
+
+// SlimNode is a node without the fields that nobody reads here. Nodes carry long lists of images, and change every few
+// seconds.
+func SlimNode(node *corev1.Node) *corev1.Node {
+	slim := &corev1.Node{
+		TypeMeta: node.TypeMeta,
+		ObjectMeta: metav1.ObjectMeta{
+			Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion, DeletionTimestamp: node.DeletionTimestamp,
+			Labels: node.Labels,
+		},
+		Spec:   corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
+		Status: corev1.NodeStatus{Allocatable: node.Status.Allocatable},
+	}
+	for _, cond := range node.Status.Conditions {
+		if cond.Type == corev1.NodeReady {
+			slim.Status.Conditions = append(slim.Status.Conditions, corev1.NodeCondition{
+				Type: cond.Type, Status: cond.Status, LastTransitionTime: cond.LastTransitionTime,
+			})
+		}
+	}
+	return slim
+}

@@ -1,0 +1,327 @@
+// Package observe makes a state.Cluster: what Kubernetes holds, read from the cache or live, and what each member
+// answered.
+package observe
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/operator/memory"
+)
+
+// Observer observes clusters.
+type Observer struct {
+	// Etcd hands out clients of members.
+	Etcd etcd.Dialer
+	// Now is the clock.
+	Now func() time.Time
+	// DefaultVersion is the etcd version of a new cluster without spec.version.
+	DefaultVersion string
+	// Live reads from the API server itself.
+	Live client.Reader
+	// Nodes reports whether the operator may read nodes, PersistentVolumes and StorageClasses. If not, it cannot take
+	// their failure into account.
+	Nodes bool
+	// ImageRepository is where the image of etcd comes from for clusters that do not say; empty: the official one.
+	ImageRepository string
+	// OperatorImage is the image of this operator; empty when it is not known.
+	OperatorImage string
+	// PlatformIDs reports whether the platform chooses the user and groups of Pods.
+	PlatformIDs bool
+	// Credentials take the operator's certificates, for the etcd clients.
+	Credentials *etcd.Credentials
+	// Handshake returns the fingerprint of the certificate that is served at an address; see etcd.Served.
+	Handshake func(ctx context.Context, address string, certificate *tls.Certificate) (string, error)
+	// ReadPeers reads what the leader hears of others; see etcd.ReadPeers.
+	ReadPeers func(ctx context.Context, address string, member uint64) (etcd.PeerReading, error)
+	// Users reads the EtcdUsers that a rotation of the client CA has to wait for; nil where there is no such kind.
+	Users func(context.Context, *v1alpha1.EtcdCluster) ([]state.User, error)
+	// Operations remember the long calls that go on in the background.
+	Operations *etcd.Operations
+
+	served    memory.PerCluster[served]
+	published memory.PerCluster[published]
+	heard     memory.PerCluster[heard]
+	hashes    memory.PerCluster[hashes]
+	sightings memory.PerCluster[sightings]
+}
+
+// Observe makes one observation. It reads Kubernetes through reader: the cache, or the API server itself before an
+// irreversible step. An error means that Kubernetes could not be read. If etcd does not answer, that is part of the
+// observation.
+func (o *Observer) Observe(
+	ctx context.Context, reader client.Reader, obj *v1alpha1.EtcdCluster,
+) (*state.Cluster, error) {
+	c := &state.Cluster{
+		Now: o.Now(), Object: obj, DefaultVersion: o.DefaultVersion, OperatorImage: o.OperatorImage,
+		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository,
+	}
+	objects, err := o.read(ctx, reader, c)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.readTLS(ctx, reader, c, objects); err != nil {
+		return nil, err
+	}
+	if err := o.readRestore(ctx, c); err != nil {
+		return nil, err
+	}
+	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), objects.removed))
+	join(c, objects, answers)
+	o.recallOperations(c)
+	o.readServed(ctx, c)
+	if err := errors.Join(o.lookForHidden(ctx, c), o.lookForUnlisted(ctx, c)); err != nil {
+		return nil, err
+	}
+	setTrust(c)
+	// Must follow setTrust: before it the trust counts as missing, and readNamespace would ask the API server every time.
+	if err := o.readNamespace(ctx, c); err != nil {
+		return nil, err
+	}
+	if o.Nodes {
+		if err := o.readNodes(ctx, reader, c); err != nil {
+			return nil, err
+		}
+		o.readClasses(ctx, c)
+	}
+	o.sightings.Keep(clusterKey(c), o.sightings.Of(clusterKey(c)).apply(c))
+	c.Assess()
+	o.readPeers(ctx, c)
+	if o.Nodes {
+		if err := o.readPlaces(ctx, reader, c); err != nil {
+			return nil, err
+		}
+	}
+	return c, nil
+}
+
+// objects of a cluster as plain data, before join makes members of them.
+type objects struct {
+	pods    []state.Pod
+	volumes []state.Volume
+	// salvages by the name of the Pod.
+	salvages map[string]state.Salvage
+}
+
+// removed reports whether the Pod is ending because its member was removed. Its etcd must not be asked for its status:
+// it would panic (server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner).
+func (o objects) removed(p state.Pod) bool {
+	return p.Terminating && (p.Retiring || slices.ContainsFunc(o.volumes, func(v state.Volume) bool {
+		return v.Name == p.Volume && v.Retired
+	}))
+}
+
+func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
+	var found objects
+	in := []client.ListOption{
+		client.InNamespace(c.Object.Namespace), client.MatchingLabels{resources.LabelCluster: c.Object.Name},
+	}
+	var pods corev1.PodList
+	if err := reader.List(ctx, &pods, in...); err != nil {
+		return found, fmt.Errorf("list the Pods: %w", err)
+	}
+	for i := range pods.Items {
+		if !takeHelper(c, &pods.Items[i], &found) {
+			takePod(c, &pods.Items[i], &found)
+		}
+	}
+	var claims corev1.PersistentVolumeClaimList
+	if err := reader.List(ctx, &claims, in...); err != nil {
+		return found, fmt.Errorf("list the volume claims: %w", err)
+	}
+	for i := range claims.Items {
+		takeVolume(c, &claims.Items[i], &found)
+	}
+	if err := readLatch(ctx, reader, c); err != nil {
+		return found, err
+	}
+	if err := readRecoveries(ctx, reader, c, in); err != nil {
+		return found, err
+	}
+	if err := readPeerService(ctx, reader, c); err != nil {
+		return found, err
+	}
+	if err := readMemberServices(ctx, reader, c); err != nil {
+		return found, err
+	}
+	// The cache lists in random order, the API server by name. Equal observations must give equal decisions.
+	slices.SortFunc(found.pods, func(a, b state.Pod) int { return cmp.Compare(a.Name, b.Name) })
+	slices.SortFunc(found.volumes, func(a, b state.Volume) int { return cmp.Compare(a.Name, b.Name) })
+	return found, readDisruptionBudget(ctx, reader, c)
+}
+
+func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
+	p, err := resources.ParsePod(c.Object.Name, pod)
+	switch {
+	case err != nil:
+		foreign(c, "Pod", pod.Name, err)
+	case p.Owner != "" && p.Owner != c.Object.UID:
+		foreign(c, "Pod", pod.Name, nil)
+	default:
+		if p.Running {
+			p.RunningFor = c.Now.Sub(p.RunningSince)
+		}
+		found.pods = append(found.pods, p)
+	}
+}
+
+func takeVolume(c *state.Cluster, claim *corev1.PersistentVolumeClaim, found *objects) {
+	v, err := resources.ParseVolume(c.Object.Name, claim)
+	switch {
+	case err != nil:
+		foreign(c, "PersistentVolumeClaim", claim.Name, err)
+	case v.Owner != "" && v.Owner != c.Object.UID:
+		foreign(c, "PersistentVolumeClaim", claim.Name, nil)
+	default:
+		found.volumes = append(found.volumes, v)
+	}
+}
+
+func foreign(c *state.Cluster, kind, name string, problem error) {
+	o := state.ForeignObject{Kind: kind, Name: name}
+	if problem != nil {
+		o.Problem = problem.Error()
+	}
+	c.Leftovers.Foreign = append(c.Leftovers.Foreign, o)
+}
+
+func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	var cm corev1.ConfigMap
+	name := resources.LatchName(c.Object.Name)
+	switch err := get(ctx, reader, c, name, &cm); {
+	case apierrors.IsNotFound(err):
+		return nil
+	case err != nil:
+		return fmt.Errorf("read the latch: %w", err)
+	}
+	latch, err := resources.ParseLatch(&cm)
+	switch {
+	case err != nil:
+		foreign(c, "ConfigMap", name, err)
+	case latch.Owner != "" && latch.Owner != c.Object.UID, latch.Terminating:
+		foreign(c, "ConfigMap", name, nil)
+	default:
+		c.Latch = &latch
+	}
+	return nil
+}
+
+func readPeerService(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	var svc corev1.Service
+	err := get(ctx, reader, c, resources.PeerServiceName(c.Object.Name), &svc)
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("read the peer Service: %w", err)
+	}
+	families := svc.Spec.IPFamilies
+	c.PeerService = &state.PeerService{IPv6: len(families) > 0 && families[0] == corev1.IPv6Protocol}
+	return nil
+}
+
+func readDisruptionBudget(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	var pdb policyv1.PodDisruptionBudget
+	err := get(ctx, reader, c, resources.DisruptionBudgetName(c.Object.Name), &pdb)
+	if apierrors.IsNotFound(err) {
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("read the PodDisruptionBudget: %w", err)
+	}
+	if pdb.Labels[resources.LabelCluster] != c.Object.Name {
+		return nil // somebody else's; applying ours reports it
+	}
+	b := &state.DisruptionBudget{}
+	if pdb.Spec.MinAvailable != nil {
+		b.MinAvailable = pdb.Spec.MinAvailable.IntValue()
+	}
+	b.Observed = BudgetObserved(&pdb)
+	c.Disruption = b
+	return nil
+}
+
+// BudgetObserved reports whether evictions follow the budget as it is now, and no Pod is being evicted.
+func BudgetObserved(pdb *policyv1.PodDisruptionBudget) bool {
+	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
+}
+
+// lookForHidden looks for objects that seem to be gone by their names. An object that lost the label by which all are
+// listed is not lost data.
+func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
+	for _, m := range c.Members {
+		if !m.Launched || c.Ephemeral() && m.Pod != nil || !c.Ephemeral() && m.Volume != nil {
+			continue
+		}
+		kind, name, into := "PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID),
+			client.Object(&corev1.PersistentVolumeClaim{})
+		if c.Ephemeral() {
+			kind, name, into = "Pod", m.Name, &corev1.Pod{}
+		}
+		if c.Held(kind, name) {
+			continue
+		}
+		err := get(ctx, o.Live, c, name, into)
+		if err != nil && !apierrors.IsNotFound(err) {
+			return fmt.Errorf("look for %s %s: %w", kind, name, err)
+		}
+		if err == nil {
+			foreign(c, kind, name, hiddenBecause(into, c.Object.Name))
+		}
+	}
+	return nil
+}
+
+// lookForUnlisted looks for the claims of members that only the latch knows of, while etcd's list is not known. A claim
+// that lost its label is not found as a member's, but is no lost data either.
+func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error {
+	if c.Ephemeral() || !c.Formed() || c.Etcd.Listed {
+		return nil
+	}
+	unknown := slices.DeleteFunc(slices.Clone(c.Latch.Launched), func(id uint64) bool { return c.MemberByID(id) != nil })
+	if len(unknown) == 0 {
+		return nil
+	}
+	var claims corev1.PersistentVolumeClaimList
+	if err := o.Live.List(ctx, &claims, client.InNamespace(c.Object.Namespace)); err != nil {
+		return fmt.Errorf("look for claims without the cluster's label: %w", err)
+	}
+	for i := range claims.Items {
+		claim := &claims.Items[i]
+		named := func(id uint64) bool { return resources.IsVolumeOf(c.Object.Name, id, claim.Name) }
+		if slices.ContainsFunc(unknown, named) && claim.Labels[resources.LabelCluster] != c.Object.Name {
+			foreign(c, "PersistentVolumeClaim", claim.Name, errLabelLost)
+		}
+	}
+	return nil
+}
+
+// hiddenBecause says why an existing object was not listed.
+func hiddenBecause(obj client.Object, cluster string) error {
+	if obj.GetLabels()[resources.LabelCluster] != cluster {
+		return errLabelLost
+	}
+	return errNotListed
+}
+
+var errNotListed = errors.New("it exists but is not listed yet")
+
+var errLabelLost = fmt.Errorf("its label %s with the cluster's name is missing; restore it", resources.LabelCluster)
+
+func get(ctx context.Context, reader client.Reader, c *state.Cluster, name string, into client.Object) error {
+	return reader.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: name}, into)
+}

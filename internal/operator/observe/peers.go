@@ -1,0 +1,181 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+// silenceWindow is how long, at least, nothing must come from a peer before it counts as silent.
+const silenceWindow = time.Second
+
+// A leader writes to a machine that hangs until the connection's buffer is full, and gives up 5 seconds later. Then the
+// other one of its two connections follows (etcd server/etcdserver/api/rafthttp/stream.go).
+const (
+	// stuckTime is how long that takes at most, but for a leader that has next to nothing to send.
+	stuckTime = 30 * time.Second
+	// stuckAgain is how often it is asked meanwhile whether it has given them up.
+	stuckAgain = time.Second
+	// connections are those that it has to each peer.
+	connections = 2
+	// idleTime is how long two full buffers last, and idleBytes is what fills none: Linux gives each 46 KiB or more.
+	idleTime  = 10 * time.Second
+	idleBytes = 16 << 10
+)
+
+// readPeers asks the leader from which members it hears, when a listed member does not answer. So a member that runs,
+// but that the operator cannot reach, is not taken for dead. It needs the members' health to be assessed, and assesses
+// it again.
+func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
+	suspects := silent(c)
+	if !c.Formed() || !c.Etcd.Listed || c.Etcd.Leader == 0 || len(suspects) == 0 {
+		o.heard.Forget(clusterKey(c))
+		return
+	}
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader == nil || leader.Pod == nil || leader.Pod.IP == "" || !leader.Probe.Answered {
+		c.Etcd.PeersErr = "the leader does not answer"
+		return
+	}
+	begun := o.Now()
+	r, err := o.ReadPeers(ctx, net.JoinHostPort(leader.Pod.IP, fmt.Sprint(resources.MetricsPort)), leader.ID)
+	if err != nil {
+		c.Etcd.PeersErr = etcd.Reason(err)
+		return
+	}
+	taken := reading{PeerReading: r, begun: begun, ended: o.Now(), window: window(c)}
+	verdicts, kept := judgeSilence(o.heard.Of(clusterKey(c)), suspects, taken)
+	o.heard.Keep(clusterKey(c), kept)
+	for id, v := range verdicts {
+		c.MemberByID(id).Peer, c.MemberByID(id).PeerStuck = v.peer, v.stuck
+		if v.again > 0 && (c.Etcd.ListenAgain == 0 || v.again < c.Etcd.ListenAgain) {
+			c.Etcd.ListenAgain = v.again
+		}
+	}
+	c.Assess()
+}
+
+// silent are the listed members that do not answer, but for those that Kubernetes knows not to run.
+func silent(c *state.Cluster) []uint64 {
+	var ids []uint64
+	for _, m := range c.Members {
+		if m.Listed && !m.Probe.Answered && !rests(c, m) {
+			ids = append(ids, m.ID)
+		}
+	}
+	return ids
+}
+
+// rests reports whether no process of the member runs: it never had one, or a kubelet says so that can be relied on. To
+// ask the leader, too, would only make the member wait for its Pod.
+func rests(c *state.Cluster, m state.Member) bool {
+	node := ""
+	switch {
+	case m.Pod != nil && m.Pod.Running:
+		return false
+	case m.Pod == nil && m.Volume == nil && !m.Launched && !m.Started:
+		return true
+	case m.Pod != nil && m.Pod.Node != "":
+		node = m.Pod.Node
+	case m.Volume != nil:
+		node = m.Volume.Node
+	}
+	neverPlaced := node == "" && m.Pod != nil && m.Pod.Unused
+	return neverPlaced || c.Nodes[node].Ready
+}
+
+// window is long enough for several heartbeats, by the interval in the spec and by those that the running members were
+// given.
+func window(c *state.Cluster) time.Duration {
+	heartbeat := resources.HeartbeatInterval(c.Object)
+	for _, p := range c.Pods() {
+		heartbeat = max(heartbeat, resources.GivenHeartbeat(p.Args))
+	}
+	return max(silenceWindow, 3*heartbeat)
+}
+
+// reading is one reading of the leader's metrics, and when it was taken.
+type reading struct {
+	etcd.PeerReading
+	begun, ended time.Time
+	window       time.Duration
+}
+
+// hearing is how much a leader had received from a peer, and since when that has not grown.
+type hearing struct {
+	leadership etcd.Leadership
+	connected  bool
+	received   float64
+	since      time.Time
+	// sent and failures are what the leader had sent to the peer then, and failed to.
+	sent, failures float64
+}
+
+func (r reading) hearing(id uint64) hearing {
+	return hearing{
+		leadership: r.Leadership, connected: r.Active[id], received: r.Received[id], since: r.ended,
+		sent: r.Sent[id], failures: r.Failures[id],
+	}
+}
+
+// continues reports whether the reading is of the same leadership and the same state of the connection.
+func (h hearing) continues(now hearing) bool {
+	return h.leadership == now.leadership && h.connected == now.connected && h.received <= now.received
+}
+
+// stuck is for how long at most the leader can still wait for a connection to a peer that was silent for so long.
+func (h hearing) stuck(now hearing, silence time.Duration) time.Duration {
+	gaveUp := now.failures-h.failures >= connections
+	idle := silence >= idleTime && now.sent-h.sent < idleBytes
+	if gaveUp || idle {
+		return 0
+	}
+	return max(stuckTime-silence, 0)
+}
+
+// heard is how much the leader had received, by the IDs of peers that do not answer. It is remembered, so that no
+// observation has to wait to prove a silence: each compares its reading with a former one.
+type heard map[uint64]hearing
+
+// verdict on a peer.
+type verdict struct {
+	peer state.Peer
+	// again is after what time another reading can prove more; zero when none can.
+	again time.Duration
+	stuck time.Duration
+}
+
+// judgeSilence decides which peers the leader hears. When the leader says that a connection is lost, it is. When the
+// leader says that there is one, the peer is silent only if nothing has come from it for the window up to this reading,
+// within one leadership (peers answer nobody but a leader). A peer that is not proven to be silent counts as active.
+func judgeSilence(last heard, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept heard) {
+	verdicts, kept = map[uint64]verdict{}, heard{}
+	for _, id := range suspects {
+		latest := now.hearing(id)
+		before, known := last[id]
+		spoke := known && before.continues(latest) && before.received < latest.received
+		if !known || !before.continues(latest) || spoke {
+			before = latest
+		}
+		kept[id] = before
+		silence := max(now.begun.Sub(before.since), 0)
+		switch {
+		case latest.connected && spoke:
+			verdicts[id] = verdict{peer: state.PeerActive}
+		case latest.connected && silence < now.window:
+			verdicts[id] = verdict{peer: state.PeerActive, again: now.window - silence}
+		default:
+			v := verdict{peer: state.PeerInactive, stuck: before.stuck(latest, silence)}
+			if v.stuck > 0 {
+				v.again = stuckAgain
+			}
+			verdicts[id] = v
+		}
+	}
+	return verdicts, kept
+}

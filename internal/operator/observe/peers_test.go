@@ -1,0 +1,194 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+// look is one observation: when, what the leader's metrics are, and what is made of them for demo-1.
+type look struct {
+	after      time.Duration // since the first
+	leadership etcd.Leadership
+	gone       bool // the leader says that the connection is lost
+	received   float64
+	sent       float64
+	failures   float64
+	err        error
+	answers    bool // demo-1 answers, so that the leader is not asked
+
+	want  state.Peer
+	again time.Duration
+	stuck time.Duration
+}
+
+// A silence of a second is proven by two readings a second apart, of one leadership. The last of them is of now.
+func TestThatALeaderHearsNothingIsProvenByTwoReadings(t *testing.T) {
+	const second, half = time.Second, 500 * time.Millisecond
+	active, inactive := state.PeerActive, state.PeerInactive
+	for name, looks := range map[string][]look{
+		"the first reading proves nothing; one a second later does, and so does each one after it": {
+			{want: active, again: second}, {after: second, want: inactive, again: second, stuck: 29 * second},
+			{after: 30 * second, want: inactive},
+		},
+		"a reading in between tells how long is to be listened still": {
+			{want: active, again: second}, {after: half, want: active, again: half},
+			{after: second, want: inactive, again: second, stuck: 29 * second},
+		},
+		"something has come in between": {
+			{want: active, again: second}, {after: second, received: 1, want: active},
+			{after: 2*second - 1, received: 1, want: active, again: 1}, {
+				after: 2 * second, received: 1, want: inactive, again: second, stuck: 29 * second,
+			},
+		},
+		"a silence from before something came does not count": {
+			{want: active, again: second}, {after: second, want: inactive, again: second, stuck: 29 * second},
+			{after: 2 * second, received: 1, want: active},
+			{after: 2*second + half, received: 1, want: active, again: half},
+		},
+		"less was received than before: another count": {
+			{received: 5, want: active, again: second}, {after: second, received: 3, want: active, again: second},
+			{after: 2 * second, received: 3, want: inactive, again: second, stuck: 29 * second},
+		},
+		"another leader was answered": {
+			{leadership: etcd.Leadership{Member: 1}, want: active, again: second},
+			{after: second, leadership: etcd.Leadership{Member: 2}, want: active, again: second},
+		},
+		"the leader was restarted": {
+			{leadership: etcd.Leadership{Process: 1}, want: active, again: second},
+			{after: second, leadership: etcd.Leadership{Process: 2}, want: active, again: second},
+		},
+		"the leader did not lead all the time: nobody answers one that does not": {
+			{leadership: etcd.Leadership{Changes: 1}, want: active, again: second},
+			{after: second, leadership: etcd.Leadership{Changes: 2}, want: active, again: second},
+		},
+		"the leader says itself that the connection is lost": {{gone: true, want: inactive, again: second, stuck: 30 * second}},
+		"a connection that is back counts from then on": {
+			{want: active, again: second}, {after: half, gone: true, want: inactive, again: second, stuck: 30 * second},
+			{after: second, want: active, again: second},
+		},
+		"a member that answered in between was not silent": {
+			{want: active, again: second}, {after: half, answers: true}, {after: second, want: active, again: second},
+		},
+		"the leader could not be asked in between: nothing came all the time": {
+			{want: active, again: second}, {after: half, err: errors.New("lost"), want: state.PeerUnknown},
+			{after: second, want: inactive, again: second, stuck: 29 * second},
+		},
+		"a leader holds two connections, and gives up both under load": {
+			{gone: true, failures: 5, want: inactive, again: second, stuck: 30 * second},
+			{after: 5 * second, gone: true, sent: 1e6, failures: 6, want: inactive, again: second, stuck: 25 * second},
+			{after: 10 * second, gone: true, sent: 2e6, failures: 7, want: inactive},
+		},
+		"a leader that has nothing to send waits for nothing": {
+			{want: active, again: second}, {after: 9 * second, sent: 5e3, want: inactive, again: second, stuck: 21 * second},
+			{after: 10 * second, sent: 5e3, want: inactive},
+		},
+		"a leader that sends is waited for": {
+			{want: active, again: second}, {after: 10 * second, sent: 5e4, want: inactive, again: second, stuck: 20 * second},
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var at look
+			id := statetest.Formed(3).ID(1)
+			o := &Observer{
+				Now: func() time.Time { return statetest.Now.Add(at.after) },
+				ReadPeers: func(context.Context, string, uint64) (etcd.PeerReading, error) {
+					return etcd.PeerReading{
+						Leadership: at.leadership, Active: map[uint64]bool{id: !at.gone}, Received: map[uint64]float64{id: at.received},
+						Sent: map[uint64]float64{id: at.sent}, Failures: map[uint64]float64{id: at.failures},
+					}, at.err
+				},
+			}
+			for i, l := range looks {
+				at = l
+				b := statetest.Formed(3)
+				if !l.answers {
+					b.Unreachable(1)
+				}
+				c := b.Build()
+				o.readPeers(t.Context(), c)
+				if m := c.Members[1]; m.Peer != l.want || m.PeerStuck != l.stuck || c.Etcd.ListenAgain != l.again {
+					t.Errorf("look %d: peer %d, stuck for %v, again after %v; want %d, %v, %v", i, m.Peer, m.PeerStuck,
+						c.Etcd.ListenAgain, l.want, l.stuck, l.again)
+				}
+			}
+		})
+	}
+}
+
+// A member that is known not to run gets a new Pod without delay.
+func TestALeaderIsNotAskedOfMembersThatAreKnownNotToRun(t *testing.T) {
+	for name, tt := range map[string]struct {
+		change func(b *statetest.Builder)
+		want   bool
+	}{
+		"its Pod is missing":            {change: func(b *statetest.Builder) { b.NoPod(1) }},
+		"its container was not started": {change: func(b *statetest.Builder) { b.Crash(1) }},
+		"it never had a Pod": {change: func(b *statetest.Builder) {
+			b.NoPod(1).With(func(c *state.Cluster) {
+				c.Members[1].Volume, c.Members[1].Launched, c.Members[1].Started = nil, false, false
+			})
+		}},
+		"it is not on record, and ran on a node that is not ready": {want: true, change: func(b *statetest.Builder) {
+			b.NoPod(1).With(func(c *state.Cluster) {
+				c.Members[1].Launched, c.Nodes[c.Members[1].Volume.Node] = false, state.Node{}
+			})
+		}},
+		"its first Pod waits for a node": {change: func(b *statetest.Builder) {
+			b.Crash(1).With(func(c *state.Cluster) {
+				c.Members[1].Pod.Node, c.Members[1].Volume.Node, c.Members[1].Pod.Unused = "", "", true
+			})
+		}},
+		"its next Pod waits for a node, and its last one's is not ready": {want: true, change: func(b *statetest.Builder) {
+			b.Crash(1).With(func(c *state.Cluster) {
+				c.Members[1].Pod.Node, c.Members[1].Pod.Unused = "", true
+				c.Nodes[c.Members[1].Volume.Node] = state.Node{}
+			})
+		}},
+		"its container runs": {change: func(b *statetest.Builder) { b.Unreachable(1) }, want: true},
+		"its node is not ready": {want: true, change: func(b *statetest.Builder) {
+			b.NoPod(1).With(func(c *state.Cluster) { c.Nodes[c.Members[1].Volume.Node] = state.Node{} })
+		}},
+		"its Pod's node is not ready": {want: true, change: func(b *statetest.Builder) {
+			b.Crash(1).With(func(c *state.Cluster) { c.Nodes[c.Members[1].Pod.Node] = state.Node{} })
+		}},
+		"no node can be read": {want: true, change: func(b *statetest.Builder) {
+			b.NoPod(1).With(func(c *state.Cluster) { c.Nodes = nil })
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			b := statetest.Formed(3)
+			tt.change(b)
+			if got := len(silent(b.Build())) > 0; got != tt.want {
+				t.Errorf("asked: %t, want %t", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestPeersAreListenedToForSeveralHeartbeats(t *testing.T) {
+	c := statetest.Formed(3).Build()
+	if got := window(c); got != time.Second {
+		t.Errorf("%v with etcd's own heartbeat of 100ms, want 1s", got)
+	}
+	slow := statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
+		s.Etcd = &v1alpha1.EtcdOptions{HeartbeatInterval: &metav1.Duration{Duration: 2 * time.Second}}
+	}).Build()
+	if got := window(slow); got != 6*time.Second {
+		t.Errorf("%v with a heartbeat of 2s, want 6s", got)
+	}
+	lowered := statetest.Formed(3).Member(1, func(m *state.Member) {
+		m.Pod.Args = append(m.Pod.Args, "--heartbeat-interval=10000")
+	}).Build()
+	if got := window(lowered); got != 30*time.Second {
+		t.Errorf("%v with a heartbeat of 10s that a member was started with, want 30s", got)
+	}
+}

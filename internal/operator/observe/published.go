@@ -1,0 +1,60 @@
+package observe
+
+import (
+	"maps"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// published are the certificates that were last seen in their Secrets. When all Secrets are deleted at once, the key of
+// the CA is lost together with the certificates that it signed. Members go on with their copies, but a member that
+// stops could not start again. So the operator publishes the certificates that it remembers, until a new CA has taken
+// over.
+type published map[state.CertificateName]pki.Pair
+
+// remember keeps the certificates that are accepted. For a lost one it finds out whether the last one is still good.
+func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
+	if !c.TLS.Managed {
+		return
+	}
+	for _, name := range state.CertificateNames() {
+		cert := c.TLS.Certificates[name]
+		if s := secrets.own(c, cert.Secret); cert.Accepted() && s != nil {
+			pair := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
+			o.published.Keep(clusterKey(c), with(o.published.Of(clusterKey(c)), name, pair))
+			continue
+		}
+		last, known := o.LastPublished(c, name)
+		if !known || cert.Problem == resources.BelongsToOther {
+			continue
+		}
+		parsed, err := pki.ParsePair(last)
+		authority := secrets.own(c, resources.AuthorityName(c.Object.Name, name.Side()))
+		issuer := resources.IssuerOfChain(authority, last.Cert)
+		cert.Remembered = err == nil && c.Now.Before(parsed.NotAfter) && issuer != "" &&
+			issuer == c.TLS.Authority(name.Side()).Signer.ID
+		c.TLS.Certificates[name] = cert
+	}
+}
+
+// LastPublished is the certificate that was last seen in its Secret since the operator started.
+func (o *Observer) LastPublished(c *state.Cluster, name state.CertificateName) (pki.Pair, bool) {
+	pair, known := o.published.Of(clusterKey(c))[name]
+	return pair, known
+}
+
+func clusterKey(c *state.Cluster) string { return c.Object.Namespace + "/" + c.Object.Name }
+
+// with is the map with one more entry. It is a copy, because others may be reading the map.
+func with[M ~map[K]V, K comparable, V any](m M, key K, value V) M {
+	more := maps.Clone(m)
+	if more == nil {
+		more = M{}
+	}
+	more[key] = value
+	return more
+}

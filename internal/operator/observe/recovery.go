@@ -1,0 +1,114 @@
+package observe
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// takeHelper takes the Pod if it is a helper's, which reads or salvages the data that a lost quorum left. It reports
+// whether it is one.
+func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
+	component := pod.Labels[resources.ComponentLabel]
+	if component != resources.ComponentInspection && component != resources.ComponentSalvage {
+		return false
+	}
+	switch owner := controllerOf(pod); {
+	case owner != "" && owner != c.Object.UID: // an orphan was left by a predecessor, as the volumes were
+		foreign(c, "Pod", pod.Name, nil)
+	case component == resources.ComponentInspection:
+		i := resources.ParseInspection(pod)
+		i.Orphaned = owner == ""
+		c.Inspections = append(c.Inspections, i)
+		slices.SortFunc(c.Inspections, func(a, b state.Inspection) int { return cmp.Compare(a.Pod, b.Pod) })
+	default:
+		if found.salvages == nil {
+			found.salvages = map[string]state.Salvage{}
+		}
+		found.salvages[pod.Name] = resources.ParseSalvage(pod)
+	}
+	return true
+}
+
+// readRecoveries reads the records of recoveries that a person agreed to.
+func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
+	var records corev1.ConfigMapList
+	in = append(slices.Clone(in), client.MatchingLabels{
+		resources.LabelCluster: c.Object.Name, resources.ComponentLabel: resources.ComponentRecovery,
+	})
+	if err := reader.List(ctx, &records, in...); err != nil {
+		return fmt.Errorf("list the records of recoveries: %w", err)
+	}
+	for i := range records.Items {
+		cm := &records.Items[i]
+		r, err := resources.ParseRecovery(c.Object.Name, cm)
+		owner := controllerOf(cm)
+		switch {
+		case err != nil:
+			foreign(c, "ConfigMap", cm.Name, err)
+		case owner != "" && owner != c.Object.UID, cm.DeletionTimestamp != nil:
+			foreign(c, "ConfigMap", cm.Name, nil)
+		default:
+			c.Recoveries = append(c.Recoveries, r)
+		}
+	}
+	slices.SortFunc(c.Recoveries, func(a, b *state.Recovery) int { return cmp.Compare(a.Object, b.Object) })
+	return nil
+}
+
+// recovered moves objects from the cluster to the recovery that they belong to. Before the new cluster takes the lost
+// one's place, that is the volume of the new one. After that, it is the volumes of the lost one, and Pods on them.
+func recovered(c *state.Cluster, o objects) objects {
+	if c.Latch == nil {
+		return o // it is not known which of them is the cluster
+	}
+	for _, r := range c.Recoveries {
+		name := resources.SalvageName(c.Object.Name, r.Loss.ID)
+		if s, found := o.salvages[name]; found {
+			r.Salvage = &s
+			delete(o.salvages, name)
+		}
+		rest := objects{salvages: o.salvages}
+		for _, p := range o.pods {
+			if p.Volume != "" && r.Switched(c.Latch) && state.Lineage(p.Token) == state.Lineage(r.From) {
+				r.Strays = append(r.Strays, p)
+			} else {
+				rest.pods = append(rest.pods, p)
+			}
+		}
+		for _, v := range o.volumes {
+			switch lineage := state.Lineage(v.Token); {
+			case lineage == state.Lineage(c.Latch.Token):
+				rest.volumes = append(rest.volumes, v)
+			case lineage == state.Lineage(r.To) && !r.Finished:
+				r.Volume = &v
+			case lineage == state.Lineage(r.From) && !v.Retired:
+				r.Former = append(r.Former, v)
+			default:
+				rest.volumes = append(rest.volumes, v)
+			}
+		}
+		o = rest
+	}
+	for _, name := range slices.Sorted(maps.Keys(o.salvages)) {
+		c.GivenUp = append(c.GivenUp, o.salvages[name])
+	}
+	return o
+}
+
+func controllerOf(obj client.Object) types.UID {
+	if ref := metav1.GetControllerOf(obj); ref != nil {
+		return ref.UID
+	}
+	return ""
+}

@@ -1,0 +1,75 @@
+package observe
+
+import (
+	"context"
+	"fmt"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// readRestore finds the archive that spec.restore names. It reads live: archives are not looked at otherwise.
+func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
+	spec := c.Object.Spec.Restore
+	if spec == nil || c.Restored() {
+		return nil
+	}
+	want := &state.Restore{Asked: *spec}
+	if from := spec.From; from.Archive != nil || from.Snapshot != nil {
+		want.Archive = ptr.Deref(from.Archive, v1alpha1.ArchiveLocation{})
+		if s := from.Snapshot; s != nil {
+			want.Archive = v1alpha1.ArchiveLocation{Destination: s.Destination, ServiceAccountName: s.ServiceAccountName}
+		}
+		c.Restore = want
+		return nil
+	}
+	name := ptr.Deref(spec.From.ArchiveName, "")
+	var a v1alpha1.EtcdArchive
+	err := o.Live.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: name}, &a)
+	switch {
+	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
+		c.RestoreProblem = fmt.Sprintf("there is no EtcdArchive %s in this namespace. Create it, or say in "+
+			"spec.restore.from.archive where the archive is", name)
+		return nil
+	case err != nil:
+		return fmt.Errorf("read the EtcdArchive: %w", err)
+	}
+	want.Archive = v1alpha1.ArchiveLocation{
+		Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name, ServiceAccountName: a.Spec.ServiceAccountName,
+		Encryption: a.Spec.Encryption,
+	}
+	problem, err := o.readBackup(ctx, c.Object.Namespace, want)
+	if c.RestoreProblem = problem; problem == "" && err == nil {
+		c.Restore = want
+	}
+	return err
+}
+
+// readBackup finds out where the copy of an EtcdBackup is, or why there is none. One that is gone may still be in the
+// store, which knows it by name.
+func (o *Observer) readBackup(ctx context.Context, namespace string, want *state.Restore) (problem string, err error) {
+	if want.Asked.To == nil || want.Asked.To.BackupName == nil {
+		return "", nil
+	}
+	var b v1alpha1.EtcdBackup
+	name := *want.Asked.To.BackupName
+	err = o.Live.Get(ctx, client.ObjectKey{Namespace: namespace, Name: name}, &b)
+	switch archive := ptr.Deref(want.Asked.From.ArchiveName, ""); {
+	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
+		return "", nil
+	case err != nil:
+		return "", fmt.Errorf("read the EtcdBackup: %w", err)
+	case b.Spec.ArchiveName != archive:
+		return fmt.Sprintf("the EtcdBackup %s is in the EtcdArchive %s, not in %s: correct spec.restore.from.archiveName",
+			name, b.Spec.ArchiveName, archive), nil
+	case !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionReady):
+		return fmt.Sprintf("the EtcdBackup %s is not in the store: its status says why", name), nil
+	}
+	want.Lineage = ptr.Deref(b.Status.Lineage, "")
+	return "", nil
+}

@@ -1,0 +1,60 @@
+package observe
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/fake"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+func TestANamedPointIsFoundByItsEtcdBackup(t *testing.T) {
+	t.Parallel()
+	named := func(archive string, ready metav1.ConditionStatus) client.Object {
+		return &v1alpha1.EtcdBackup{
+			ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "before-upgrade"},
+			Spec:       v1alpha1.EtcdBackupSpec{ArchiveName: archive},
+			Status: v1alpha1.EtcdBackupStatus{
+				Lineage: new("l"), Conditions: []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: ready}},
+			},
+		}
+	}
+	for name, tt := range map[string]struct {
+		backup           client.Object
+		lineage, problem string
+	}{
+		"it is stored":            {backup: named("demo", metav1.ConditionTrue), lineage: "l"},
+		"it is not stored":        {backup: named("demo", metav1.ConditionFalse), problem: "is not in the store"},
+		"it is elsewhere":         {backup: named("other", metav1.ConditionTrue), problem: "is in the EtcdArchive other"},
+		"only the store knows it": {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			scheme := runtime.NewScheme()
+			if err := v1alpha1.AddToScheme(scheme); err != nil {
+				t.Fatal(err)
+			}
+			objects := []client.Object{&v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}}
+			if tt.backup != nil {
+				objects = append(objects, tt.backup)
+			}
+			o := &Observer{Live: fake.NewClientBuilder().WithScheme(scheme).WithObjects(objects...).Build()}
+			c := &state.Cluster{Object: &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}}
+			c.Object.Spec.Restore = &v1alpha1.RestoreSpec{
+				From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: &v1alpha1.RestoreTarget{BackupName: new("before-upgrade")},
+			}
+			if err := o.readRestore(t.Context(), c); err != nil {
+				t.Fatal(err)
+			}
+			if found := c.Restore != nil; found != (tt.problem == "") || !strings.Contains(c.RestoreProblem, tt.problem) ||
+				found && c.Restore.Lineage != tt.lineage {
+				t.Errorf("the restore is %+v, and the problem %q", c.Restore, c.RestoreProblem)
+			}
+		})
+	}
+}

@@ -1,0 +1,77 @@
+package observe
+
+import (
+	"context"
+	"crypto/tls"
+	"fmt"
+	"net"
+	"sync"
+	"time"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// handshakeTimeout bounds the handshake that shows which certificate a process serves.
+const handshakeTimeout = time.Second
+
+// served is what each process was last seen to serve, by the UID of its Pod. Only a process that serves something else
+// than what is published is asked again: at rest nobody is.
+type served map[types.UID]state.Serves
+
+// readServed finds out which certificates the members serve. Only a new connection proves that a renewal has arrived.
+func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
+	if c.TLS == nil {
+		return
+	}
+	cluster := clusterKey(c)
+	last := o.served.Of(cluster)
+	peer, client := o.Credentials.Certificates(cluster)
+	now := served{}
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for i := range c.Members {
+		m := &c.Members[i]
+		if m.Pod == nil || !m.Pod.Running || m.Pod.IP == "" {
+			continue
+		}
+		m.Serves = last[m.Pod.UID]
+		wg.Go(func() {
+			if !c.TLS.Served(*m) {
+				m.Serves = o.serves(ctx, m.Pod.IP, peer, client)
+			}
+			mu.Lock()
+			defer mu.Unlock()
+			now[m.Pod.UID] = m.Serves
+		})
+	}
+	wg.Wait()
+	o.served.Keep(cluster, now)
+}
+
+// serves asks a process for its certificates. It shows one that the process accepts, because etcd would log a complaint
+// about any other.
+func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Certificate) state.Serves {
+	ctx, cancel := context.WithTimeout(ctx, handshakeTimeout)
+	defer cancel()
+	ask := func(port int, certificate *tls.Certificate) string {
+		fingerprint, err := o.Handshake(ctx, net.JoinHostPort(ip, fmt.Sprint(port)), certificate)
+		if err != nil {
+			return "" // not running, or not yet: the probe says why
+		}
+		return fingerprint
+	}
+	return state.Serves{Peer: ask(resources.PeerPort, peer), Server: ask(resources.ClientPort, client)}
+}
+
+// Forget drops what is held in memory for a cluster that is gone.
+func (o *Observer) Forget(cluster string) {
+	o.served.Forget(cluster)
+	o.published.Forget(cluster)
+	o.heard.Forget(cluster)
+	o.hashes.Forget(cluster)
+	o.sightings.Forget(cluster)
+	o.Credentials.Forget(cluster)
+}

@@ -1,0 +1,16 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// One operator decides about a thousand clusters at rest some 70 times a second.
+func BenchmarkNextAtRest(b *testing.B) {
+	c := statetest.Formed(3).Build()
+	for b.Loop() {
+		plan.Next(c)
+	}
+}

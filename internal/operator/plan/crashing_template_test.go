@@ -1,0 +1,127 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func memoryLimit(limit string) func(*v1alpha1.EtcdClusterSpec) {
+	return func(s *v1alpha1.EtcdClusterSpec) {
+		l := corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(limit)}
+		s.PodTemplate = &v1alpha1.PodTemplate{
+			Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Requests: l, Limits: l}},
+		}
+	}
+}
+
+// killed says that etcd was killed again and again because it took more memory than its limit.
+func killed(m *state.Member) {
+	m.Pod.LastExit, m.Pod.Restarts = &state.Exit{Code: 137, At: ago(time.Minute)}, 9
+	m.Pod.NotReadySince, m.Pod.Resize.Room = ago(time.Hour), true
+}
+
+func TestMoreMemoryReachesAMemberWhoseDataIsInItsPod(t *testing.T) {
+	enlarged := func(size int) *statetest.Builder {
+		b := statetest.Ephemeral(size).Replicas(size).Spec(memoryLimit("2Gi"))
+		for slot := range size {
+			b.Template(memoryLimit("512Mi"), slot).Crash(slot).Member(slot, killed)
+		}
+		return b.Unlisted()
+	}
+	resized := func(b *statetest.Builder) plan.ResizePod {
+		c := b.Build()
+		return plan.ResizePod{
+			Member: "demo-0", PodUID: c.Members[0].Pod.UID,
+			Template: resources.TemplateHash(resources.Applied(c.Object, statetest.Version)),
+		}
+	}
+	scenarios{
+		"also when it is the only one": {
+			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+		},
+		"also when no other serves": {
+			cluster: enlarged(3), step: resized(enlarged(3)),
+			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+		},
+	}.run(t)
+}
+
+func TestAMemberThatCrashesAndNeedsAnotherPodWithItsDataInTheOldOne(t *testing.T) {
+	// The memory limit was taken away, and no Pod can lose one in place.
+	voter := statetest.Ephemeral(3).Budget(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed)
+	learner := statetest.Ephemeral(3).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).
+		Template(memoryLimit("512Mi"), 0, 1, 2, 3).Crash(3).Member(3, killed)
+	refused := statetest.Ephemeral(3).Budget(3).Spec(memoryLimit("2Gi")).Template(memoryLimit("512Mi"), 2).Crash(2).
+		Member(2, killed)
+	refused.Member(2, func(m *state.Member) {
+		m.Pod.Resize.Refused = resources.TemplateHash(resources.Applied(refused.Build().Object, statetest.Version))
+	})
+	scenarios{
+		"a voter is replaced when a person asks for it, and is told how": {
+			cluster: voter, blocked: []string{
+				"StartingMember: demo-2 is not running: CrashLoopBackOff. To have it replaced, run kubectl -n", "RollingOut: demo-2 is replaced by a new member, because spec.podTemplate.spec.resources changed;",
+				"RollingOut: demo-2 is replaced by a new member, because"},
+		},
+		"so it is when Kubernetes refuses to give its Pod more memory": {
+			cluster: refused, blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff. To have it replaced, run kubectl -n",
+				"Resizing: cpu and memory of demo-1 change once demo-2 is healthy and ready", "RollingOut: demo-2 is", "RollingOut: demo-2 is replaced by a new member, because"},
+		},
+		"a learner, which counts for nothing yet, is replaced at once": {
+			cluster: learner, step: plan.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{
+				"ScalingDown: learner demo-3 is removed, because it does not run, and the spec has changed",
+				"RollingOut: demo-2 is replaced by a new member, because spec.podTemplate.spec.resources changed;"},
+		},
+	}.run(t)
+}
+
+func TestNobodyIsToldToGiveUpACopyWhileItIsUnknownWhoseDataIsRight(t *testing.T) {
+	d := plan.Next(statetest.Ephemeral(3).Budget(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed).
+		With(func(c *state.Cluster) {
+			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: c.Members[1].ID, Member: "demo-1"}}
+		}).Build())
+	if told := everythingTold(d); strings.Contains(told, v1alpha1.AnnotationReplaceMember) {
+		t.Errorf("it is told: %s", told)
+	}
+}
+
+func TestTheRightDigestReachesTheOnlyMember(t *testing.T) {
+	pinned := func(version, digest string) func(*v1alpha1.EtcdClusterSpec) {
+		return func(s *v1alpha1.EtcdClusterSpec) {
+			s.Version, s.Image = &version, &v1alpha1.ImageSpec{Digest: new("sha256:" + digest)}
+		}
+	}
+	// spec.version was edited, and the digest left at that of 3.6.16, which it therefore still runs.
+	stale := func(edited string) *statetest.Builder {
+		return statetest.Formed(1).Replicas(1).ClusterVersion("3.6").Member(0, func(m *state.Member) {
+			m.Pod.PatchedContainer, m.Pod.Version, m.Volume.Version = "containerd://former", edited, edited
+			m.Pod.Applied = resources.Applied(statetest.Fresh().Spec(pinned(edited, "16")).Build().Object, edited)
+		})
+	}
+	tests := map[string]struct {
+		edited string
+		spec   func(*v1alpha1.EtcdClusterSpec)
+		gets   string
+	}{
+		"when the digest follows the version":         {"3.6.17", pinned("3.6.17", "17"), "3.6.17"},
+		"when the version is taken back to it":        {"3.6.17", version("3.6.16"), "3.6.16"},
+		"when a minor is withdrawn that it never ran": {"3.7.3", version("3.6.16"), "3.6.16"},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			d := plan.Next(stale(test.edited).Spec(test.spec).Build())
+			if p, patches := d.Step.(plan.PatchPod); !patches || p.Version != test.gets {
+				t.Errorf("the step is %v, want the Pod to get etcd %s; blocked: %+v", d.Step, test.gets, d.Blocked)
+			}
+		})
+	}
+}

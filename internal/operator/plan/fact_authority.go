@@ -1,0 +1,217 @@
+package plan
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// unrelated reports whether no Pod trusts the authority that is recorded: somebody put back the Secret of another time,
+// or of another cluster. What it signs would cut the members off.
+func unrelated(c *state.Cluster, side state.Side) bool {
+	t, known := c.TLS, false
+	a := t.Authority(side)
+	for _, p := range c.Pods() {
+		trust, found := t.Trusts[p.Trust]
+		if !found {
+			continue
+		}
+		known = true
+		if t.PodTrusts(p, side, a.Signer) || a.Previous != nil && slices.ContainsFunc(a.Previous.Certificates,
+			func(former string) bool { return slices.Contains(trust.Of(side), former) }) {
+			return false
+		}
+	}
+	return a.Recorded && known
+}
+
+// unreadablePods are those with the cluster's label or name that cannot be read, or belong to something else: they may
+// run members.
+func unreadablePods(c *state.Cluster) []string {
+	var names []string
+	for _, o := range c.Leftovers.Foreign {
+		if o.Kind == "Pod" {
+			names = append(names, o.Name)
+		}
+	}
+	return names
+}
+
+// distrusting names the Pods whose process does not trust the authority, or of which nobody knows what they trust.
+func distrusting(c *state.Cluster, side state.Side, ca state.CA) []string {
+	names := unreadablePods(c)
+	for _, p := range c.Pods() {
+		if !c.TLS.PodTrusts(p, side, ca) {
+			names = append(names, p.Name)
+		}
+	}
+	return names
+}
+
+// issuedByOthers names the Secrets of the side's certificates that are not of the signer.
+func issuedByOthers(c *state.Cluster, side state.Side, a state.Authority) []string {
+	var names []string
+	for _, name := range state.CertificateNames() {
+		if cert := c.TLS.Certificates[name]; name.Side() == side && cert.Issuer != a.Signer.ID {
+			names = append(names, "Secret "+cert.Secret)
+		}
+	}
+	return names
+}
+
+// rotationDue says why the authority has to be replaced, empty when it has not; urgent, when that must not wait for the
+// end of the rotation before.
+func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why string, urgent bool) {
+	if !c.TLS.Managed {
+		ca, problem := sourceCA(c, side)
+		if problem == "" && ca.ID != a.Signer.ID {
+			return "the source of the certificates has another one", true
+		}
+		return "", false
+	}
+	switch wanted := resources.CARotation(c.Object); {
+	case !a.Signer.Key:
+		return "its private key is not there", true
+	case !c.Now.Before(a.Signer.RenewAt):
+		return "two thirds of its life are over", !c.Now.Before(nearEnd(a.Signer.RenewAt, a.Signer.NotAfter))
+	case wanted != "" && wanted != a.Rotation:
+		return "spec.tls.caRotation asks for it", false
+	default:
+		return "", false
+	}
+}
+
+// whyNextCannotSign says why the next authority cannot take the signer's place; empty when it can.
+func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string {
+	ca, problem := sourceCA(c, side)
+	switch {
+	case !c.TLS.Managed && problem == "" && ca.ID != next.ID:
+		return "the source of the certificates has yet another one"
+	case c.TLS.Managed && !next.Key:
+		return "the private key of the next one is not there"
+	case c.TLS.Managed && expired(c, next):
+		return "the next one has expired"
+	default:
+		return ""
+	}
+}
+
+// worthless reports whether there is nothing to lose: nobody accepts what the signer has signed; or no majority serves,
+// and without a certificate that nobody can issue any more none ever will. It does not hold while members serve on
+// connections that they have: these would be lost.
+func worthless(c *state.Cluster, side state.Side, a state.Authority) bool {
+	needed := []state.CertificateName{state.PeerCertificate}
+	if side == state.ClientSide {
+		needed = []state.CertificateName{state.ServerCertificate, state.OperatorCertificate}
+	}
+	useless := func(name state.CertificateName) bool {
+		cert := c.TLS.Certificates[name]
+		return !c.CanIssue(name) && !cert.Remembered && (!cert.Accepted() || !c.Now.Before(cert.NotAfter))
+	}
+	return expired(c, a.Signer) || !c.Etcd.Serving && !c.Ephemeral() && slices.ContainsFunc(needed, useless)
+}
+
+// cutsOff reports whether a member may run that does not accept peers of the common name. For those of which nobody
+// knows what they demand, nothing changes with another certificate of the name that is published.
+func cutsOff(c *state.Cluster, published state.Certificate, commonName string) bool {
+	same := published.Accepted() && published.CommonName == commonName
+	return !same && len(unreadablePods(c)) > 0 || slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		if m.Pod == nil {
+			return false
+		}
+		demanded := resources.DemandedBy(*m.Pod)
+		return demanded != "" && demanded != commonName
+	})
+}
+
+// otherGoesOn reports whether the rotation of the other side is not as far as this one.
+func otherGoesOn(c *state.Cluster, side state.Side) bool {
+	other := state.PeerSide
+	if side == state.PeerSide {
+		other = state.ClientSide
+	}
+	a := c.TLS.Authority(other)
+	return a.Recorded && (a.Next != nil || other == state.ClientSide && a.Previous != nil && !clientsDone(c, a))
+}
+
+// clientsDone reports whether the Secrets of all EtcdUsers are written, and the clients' time is over or somebody
+// vouches for them.
+func clientsDone(c *state.Cluster, a state.Authority) bool {
+	if expired(c, a.Signer) {
+		return true
+	}
+	vouched := c.Object.Annotations[v1alpha1.AnnotationClientsLoaded] == clientsLoad(c)
+	return len(usersBehind(c, a)) == 0 && (vouched || !c.Now.Before(clientsUntil(c, a)))
+}
+
+// clientsLoad names what the client Secret holds.
+func clientsLoad(c *state.Cluster) string {
+	cert := c.TLS.Certificates[state.ClientCertificate]
+	return resources.ClientsLoad(cert.Bundle, cert.Issuer)
+}
+
+// usersBehind names the EtcdUsers whose Secrets do not hold what the client Secret holds. When something is about to
+// expire, the rotation goes on without them: all others would lose access, too.
+func usersBehind(c *state.Cluster, a state.Authority) []string {
+	if end := clientsEnd(c, a); !end.IsZero() && !c.Now.Before(end) {
+		return nil
+	}
+	var names []string
+	for _, u := range c.TLS.Users {
+		if u.Holds != clientsLoad(c) {
+			names = append(names, u.Name)
+		}
+	}
+	return names
+}
+
+// clientsUntil is when clients have had their time: the grace that the spec gives, counted from when the last Secret
+// was written, but never so long that something expires meanwhile.
+func clientsUntil(c *state.Cluster, a state.Authority) time.Time {
+	since := a.Since
+	if published := c.TLS.Certificates[state.ClientCertificate].Since; published.After(since) {
+		since = published
+	}
+	for _, u := range c.TLS.Users {
+		if u.Since.After(since) {
+			since = u.Since
+		}
+	}
+	until := since.Add(resources.ClientGrace(c.Object))
+	if end := clientsEnd(c, a); !end.IsZero() && end.Before(until) {
+		return end
+	}
+	return until
+}
+
+// clientsEnd is when clients cannot be waited for any longer, because the signer, or a certificate that nobody can
+// renew, is about to expire; zero when nothing is.
+func clientsEnd(c *state.Cluster, a state.Authority) (end time.Time) {
+	sooner := func(at time.Time) {
+		if end.IsZero() || at.Before(end) {
+			end = at
+		}
+	}
+	switch {
+	case !c.TLS.Managed:
+	case a.Next == nil:
+		sooner(a.Signer.RenewAt)
+	default:
+		sooner(nearEnd(a.Signer.RenewAt, a.Signer.NotAfter))
+	}
+	for _, name := range state.CertificateNames() {
+		cert := c.TLS.Certificates[name]
+		if name.Side() == state.ClientSide && cert.Exists && !c.CanIssue(name) {
+			sooner(nearEnd(cert.RenewAt, cert.NotAfter))
+		}
+	}
+	return end
+}
+
+// nearEnd is when half of the time is over in which something is to be replaced.
+func nearEnd(renewAt, notAfter time.Time) time.Time { return renewAt.Add(notAfter.Sub(renewAt) / 2) }
+
+func expired(c *state.Cluster, ca state.CA) bool { return !c.Now.Before(ca.NotAfter) }

@@ -1,0 +1,69 @@
+package plan
+
+import (
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Where the operator does not issue certificates, they are taken from Secrets of somebody else: of cert-manager, or of
+// the user.
+
+// sourceCA is the authority from which all sources of the side come; a problem when one cannot be used, or when they
+// come from several.
+func sourceCA(c *state.Cluster, side state.Side) (state.CA, string) {
+	var ca state.CA
+	for _, name := range state.CertificateNames() {
+		if source := c.TLS.Certificates[name].Source; source != nil && name.Side() == side {
+			if ca = source.CA; source.Problem != "" {
+				return ca, source.Problem
+			}
+		}
+	}
+	if name := disagreeing(c.TLS, side); name != "" {
+		return ca, "Secret " + name + " has another ca.crt than the others"
+	}
+	return ca, ""
+}
+
+// disagreeing names a source of the side that comes from another authority than one before it.
+func disagreeing(t *state.TLS, side state.Side) string {
+	first := ""
+	for _, name := range state.CertificateNames() {
+		source := t.Certificates[name].Source
+		switch {
+		case name.Side() != side || source == nil || source.Problem != "":
+		case first == "":
+			first = source.CA.ID
+		case first != source.CA.ID:
+			return source.Secret
+		}
+	}
+	return ""
+}
+
+// reissue is how a person has cert-manager issue what is still of the former CA: it does so by itself only when the
+// certificates are due (cert-manager#2478).
+func reissue(c *state.Cluster, a state.Authority) string {
+	if resources.TLSMode(c.Object) != v1alpha1.TLSCertManager {
+		return ""
+	}
+	var former []string
+	for _, name := range state.CertificateNames() {
+		if s := c.TLS.Certificates[name].Source; s != nil && s.Problem == "" && s.CA.ID == a.Signer.ID {
+			former = append(former, s.Secret)
+		}
+	}
+	if len(former) == 0 {
+		return ""
+	}
+	return ". To have cert-manager issue the others again, delete the Secrets " + strings.Join(former, ", ")
+}
+
+// lostForGood reports whether there is no certificate that anybody accepts, and that nobody can bring it back.
+func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
+	told := cert.Source != nil && cert.Source.Problem != "" // what is wrong with its source
+	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !told
+}

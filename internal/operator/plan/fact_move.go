@@ -1,0 +1,81 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// A healthy member is moved without ever being missed: one voter more than wanted is added, in the lowest free slot
+// (the surge slot), then the member is removed, and its slot is free for the next one. In the end the member in the
+// surge slot is moved to the slot that is left, so that slots and endpoints end as they began.
+
+// goal is the number of voters that members are added for: one more than wanted while one has to be moved.
+func goal(c *state.Cluster) int {
+	if len(movers(c)) > 0 {
+		return c.Replicas() + 1
+	}
+	return c.Replicas()
+}
+
+// movers are the voters that have to be moved, in the order in which they leave: the one in the surge slot last, so
+// that it stands in for all of them, and before it the leader.
+func movers(c *state.Cluster) []state.Member {
+	list := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return needOf(c, m).how != moved })
+	slices.SortStableFunc(list, func(a, b state.Member) int {
+		return cmp.Or(cmp.Compare(rank(inSurgeSlot(c, a)), rank(inSurgeSlot(c, b))), leaderLast(c, a, b))
+	})
+	return list
+}
+
+// moverInTrouble reports whether a voter which had to be moved got into trouble: it is moved once it is healthy, or
+// replaced once it is lost. The learner that takes its place is kept meanwhile, and not removed and added each time.
+func moverInTrouble(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		return m.Listed && m.Health != state.Healthy && lost(c, m) == "" &&
+			(requested(c, m) || endangered(c, m) != "" && replaceable(c, m))
+	})
+}
+
+// surplus chooses the voter to remove, in this order: one that is unhealthy, and of those rather one that is not just
+// starting, one whose removal was begun, one that would have to be moved, the one with the highest slot. A voter of
+// unknown health is not blamed for it.
+func surplus(c *state.Cluster, voters []state.Member) state.Member {
+	return slices.MaxFunc(voters, func(a, b state.Member) int {
+		for _, key := range []func(state.Member) int{
+			func(m state.Member) int { return rank(m.Health == state.Unhealthy && arriving(c, m) == 0) },
+			func(m state.Member) int { return rank(m.Health == state.Unhealthy) },
+			func(m state.Member) int { return rank(m.Retiring()) },
+			func(m state.Member) int { return rank(needOf(c, m).how == moved && !inSurgeSlot(c, m)) },
+			func(m state.Member) int { return m.Slot },
+		} {
+			if d := key(a) - key(b); d != 0 {
+				return d
+			}
+		}
+		return 0
+	})
+}
+
+// arrival is how long a scale-down waits for a member whose Pod was just created.
+const arrival = time.Minute
+
+// arriving is how long an unhealthy voter may still take to become healthy; 0 when it is not waited for. It reads its
+// data, or nothing has happened to it yet, and were it removed from a slot that stays, another would have to be moved
+// there. A clock that is far from that of Kubernetes makes no wait.
+func arriving(c *state.Cluster, m state.Member) time.Duration {
+	p := m.Pod
+	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||
+		lost(c, m) != "" {
+		return 0
+	}
+	if loading(c, m) {
+		return arrival
+	}
+	if p.LastExit != nil || c.Now.Sub(p.Created).Abs() >= arrival {
+		return 0
+	}
+	return arrival - c.Now.Sub(p.Created)
+}

@@ -1,0 +1,102 @@
+package plan
+
+import (
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// nodeDeleted reports whether no such node exists any more.
+func nodeDeleted(c *state.Cluster, node string) bool {
+	_, exists := c.Nodes[node]
+	return c.Nodes != nil && !exists
+}
+
+// nodeFenced reports whether nothing runs on the node any more: it does not exist, or an administrator vouches for it.
+func nodeFenced(c *state.Cluster, node string) bool {
+	n, exists := c.Nodes[node]
+	return node != "" && c.Nodes != nil && (!exists || n.OutOfService)
+}
+
+// cordoned reports whether the member runs on a node that takes no new Pods any more: it is most likely about to be
+// drained.
+func cordoned(c *state.Cluster, m state.Member) bool {
+	return m.Pod != nil && c.Nodes[m.Pod.Node].Unschedulable
+}
+
+// nodeOf is the node of the member's process: of its Pod, or the one on which it ran last.
+func nodeOf(m state.Member) string {
+	switch {
+	case m.Pod != nil && m.Pod.Node != "":
+		return m.Pod.Node
+	case m.Volume != nil:
+		return m.Volume.Node
+	default:
+		return ""
+	}
+}
+
+// pin names the node that a Pod must go back to: its predecessor may still run there when the node is not ready and
+// nobody vouches, by the out-of-service taint, that it is off.
+func pin(c *state.Cluster, m state.Member) string {
+	if m.Volume == nil || m.Volume.Node == "" {
+		return ""
+	}
+	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService {
+		return m.Volume.Node
+	}
+	return ""
+}
+
+func onNode(c *state.Cluster, node string) string {
+	switch n, known := c.Nodes[node]; {
+	case !known || n.Ready:
+		return ""
+	case n.OutOfService:
+		return " on node " + node + ", which is out of service"
+	default:
+		return " on node " + node + ", which is not ready"
+	}
+}
+
+// ifOff is what a person can do about a Pod whose node does not end it; empty when the node does.
+func ifOff(c *state.Cluster, node string) string {
+	if n, known := c.Nodes[node]; !known || n.Ready || n.OutOfService {
+		return ""
+	}
+	return ". If node " + node + " is off for good, taint it node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+}
+
+// strandedByCordon says that a member that ran was evicted and cannot come back for now, because its volume can be
+// attached only to nodes that are cordoned or not ready, or that the spec does not admit; empty when it can, or nobody
+// knows. A learner has nothing that the voters lack: another one is added where it can run.
+func strandedByCordon(c *state.Cluster, m state.Member) string {
+	v := m.Volume
+	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.Disk == nil || !v.Disk.Searched ||
+		len(v.Disk.Hosts) == 0 {
+		return ""
+	}
+	switch hosts := " (" + strings.Join(v.Disk.Hosts, ", ") + ")"; {
+	case v.Disk.Excluded:
+		return "its volume can be attached only to nodes that spec.podTemplate does not admit" + hosts
+	case !c.Attachable(v, ""):
+		return "its volume can be attached only to nodes that take no Pods now" + hosts
+	default:
+		return ""
+	}
+}
+
+// admissionPause is how long after its creation a Pod is created again that its node refused to run.
+const admissionPause = 30 * time.Second
+
+// admissionRetryIn is what is left of that pause; 0 for a Pod that ran, or may run. A kubelet refuses a Pod at once
+// (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the scheduler may well send it the next one. A clock
+// that is far from that of Kubernetes makes no pause.
+func admissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
+	age := c.Now.Sub(p.Created)
+	if !p.Finished || p.LastExit != nil || p.Restarts > 0 || age.Abs() >= admissionPause {
+		return 0
+	}
+	return admissionPause - age
+}

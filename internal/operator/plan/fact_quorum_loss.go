@@ -1,0 +1,249 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// startingGrace is how long a member's etcd may be starting, and run without serving, before its volume is read: a
+// cluster that merely starts again serves by then (or its next restart shows a reason).
+const startingGrace = 30 * time.Second
+
+// helperRetry is how long after its creation a Pod is replaced that has failed and is not started again by its kubelet.
+const helperRetry = time.Minute
+
+// examine finds out whether so many voters have lost their data that the rest is no majority. How many voters there
+// are is taken from the log of the newest survivor; the latch, which records every member that ever had a volume, only
+// says when to look.
+func examine(c *state.Cluster) examination {
+	var e examination
+	left, suspected := remains(c)
+	if !suspected && !e.leaderless(c, left) {
+		return e
+	}
+	if len(c.Leftovers.Foreign) > 0 {
+		return e // one of them may hold data; the rule about ownership names them
+	}
+	reports := map[uint64]state.DataReport{}
+	for _, m := range left {
+		if r, found := e.reportOf(c, m); found {
+			reports[m.ID] = r
+		}
+		e.triesAgain(m)
+	}
+	e.stillHeld(c)
+	if len(e.unknown) == 0 {
+		e.judge(c, left, reports)
+	}
+	return e
+}
+
+// triesAgain waits until it is known whether a member that has crashed on its data does so each time: which data is the
+// newest that can be used must not change while a person reads the evidence.
+func (e *examination) triesAgain(m state.Member) {
+	p := m.Pod
+	switch {
+	case p == nil || p.Terminating || p.Finished: // no kubelet starts it again, above all not one whose node is gone
+		return
+	case !blamed(*p) || p.Restarts >= enoughRestarts || p.Running && p.RunningFor >= startingGrace:
+		return
+	}
+	if p.Running {
+		e.wake = max(startingGrace-p.RunningFor, e.wake)
+	}
+	e.doubt("%s has crashed on its data, and is started again", m.Name)
+}
+
+// stillHeld finds Pods that hold data whose claim is gone, because somebody took its finalizers off.
+func (e *examination) stillHeld(c *state.Cluster) {
+	for _, p := range c.Leftovers.Pods {
+		if holdsLostVolume(c, p) && !p.Terminating && !nodeFenced(c, p.Node) && !e.mayServeSoon(c, p) {
+			e.needs(sentence(saveIt)+", then delete the Pod: what you did not save is lost", "only Pod %s holds its data, "+
+				"whose claim is gone", p.Name)
+		}
+	}
+}
+
+// remains are the members whose data is there, and whether they may be too few for ever.
+func remains(c *state.Cluster) (left []state.Member, suspected bool) {
+	if !c.Formed() || c.Hibernated() || c.Etcd.Serving || c.Etcd.Listed || len(c.Latch.Launched) == 0 {
+		return nil, false
+	}
+	for _, m := range c.Members {
+		if m.Health == state.Unknown {
+			return nil, false // it may well serve: the operator itself may be cut off
+		}
+		if goneForGood(c, m) == "" {
+			left = append(left, m)
+		}
+	}
+	usable := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool {
+		return blamesItsData(m) || m.Volume != nil && m.Volume.Rebound()
+	})
+	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
+		usable = left // those that were ready a moment ago merely elect a leader
+	}
+	return left, mayBeTooFew(c, usable)
+}
+
+// leaderless reports whether all members that are left run, and have found no leader for long: others may vote of which
+// the latch knows nothing, because it was lost and made anew from what was left. A majority of ephemeral members merely
+// has to reach each other: nobody may be told to delete their Pods.
+func (e *examination) leaderless(c *state.Cluster, left []state.Member) bool {
+	if len(left) == 0 || c.Ephemeral() && len(left) >= quorum.Majority(knownVoters(c.Latch, c.Replicas())) {
+		return false
+	}
+	wait := time.Duration(0)
+	for _, m := range left {
+		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || !c.Answers(m) || m.Probe.Leader != 0 {
+			return false
+		}
+		wait = max(wait, resources.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))
+	}
+	e.wake = max(wait, e.wake)
+	return wait <= 0
+}
+
+// knownVoters is how many voters the latch knows of. One that was made anew knows of those that were left, though there
+// may have been as many as are wanted.
+func knownVoters(l *state.Latch, wanted int) int {
+	if madeAnew := l.LogSince == ""; madeAnew {
+		return max(len(l.Launched), l.Size, wanted)
+	}
+	return len(l.Launched)
+}
+
+// mayBeTooFew reports whether those that are left may be no majority. Until the logs were read, one of them may be a
+// learner: then it is one less, of one voter less. The Pod of an ephemeral member is never made anew, so that its label
+// shows it.
+func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
+	launched := len(c.Latch.Launched)
+	if !c.Ephemeral() {
+		return len(left) < launched && len(left) <= quorum.Majority(launched-1)
+	}
+	learners := 0
+	for _, m := range left {
+		if m.Pod != nil && !m.Pod.Voter {
+			learners++
+		}
+	}
+	return len(left)-learners < quorum.Majority(launched-learners)
+}
+
+// reportOf is what the inspection of the member's volume told. Without one that counts, it asks for it.
+func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataReport, bool) {
+	if c.Ephemeral() {
+		e.askForPod(c, m)
+		return state.DataReport{}, false
+	}
+	name := resources.InspectionName(m.Volume.Name)
+	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool { return i.Pod == name })
+	if at >= 0 && c.Inspections[at].VolumeUID == m.Volume.UID && !outrun(m, c.Inspections[at]) &&
+		!mended(c, m, c.Inspections[at]) && !e.failed(c, c.Inspections[at]) {
+		if i := c.Inspections[at]; i.Report == nil || i.Terminating {
+			e.doubt("volume %s is being read (%s)", m.Volume.Name,
+				cmp.Or(state.Truncate(i.Waiting, maxHeard), "Pod "+i.Pod+" runs"))
+			return state.DataReport{}, false
+		}
+		return *c.Inspections[at].Report, true
+	}
+	switch p := m.Pod; {
+	case at >= 0:
+		e.stale = append(e.stale, name)
+		e.doubt("volume %s is read again", m.Volume.Name)
+	case c.OperatorImage == "":
+		e.needs("Set its flag --image", "volume %s cannot be read, because the operator does not know its own image",
+			m.Volume.Name)
+	case p == nil && startObstacle(c, m) == "":
+		e.doubt("%s is started first", m.Name)
+	case p != nil && p.Terminating:
+		e.doubt("the Pod of %s is being deleted", m.Name)
+	case p != nil && e.mayServeSoon(c, *p):
+	default:
+		e.inspect = append(e.inspect, InspectVolume{
+			Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: inspectionNode(c, m),
+		})
+		e.doubt("volume %s is read", m.Volume.Name)
+	}
+	return state.DataReport{}, false
+}
+
+// askForPod says what becomes of an ephemeral member, whose Pod nobody but a person deletes.
+func (e *examination) askForPod(c *state.Cluster, m state.Member) {
+	switch {
+	case m.Pod == nil:
+		e.doubt("%s has no Pod yet", m.Name)
+	case m.Pod.Terminating:
+		e.doubt("the Pod of %s is being deleted", m.Name)
+	case !e.mayServeSoon(c, *m.Pod):
+		e.needs(saveThenDelete(c, *m.Pod), "the data of %s is in its Pod", m.Name)
+	}
+}
+
+// mayServeSoon reports whether the member in the Pod may serve soon.
+func (e *examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
+	left := mayServeIn(c, p)
+	if left > 0 {
+		e.wake = max(left, e.wake)
+		e.doubt("%s may serve soon", p.Name)
+	}
+	return left > 0
+}
+
+// mayServeIn is how much longer the etcd in the Pod is given to serve, which was started, or its Pod created, shortly
+// ago. One that has ended is read at once, unless its data is in the Pod: nobody but its own etcd can bring that back,
+// which has tried often enough after a while.
+func mayServeIn(c *state.Cluster, p state.Pod) time.Duration {
+	onlyThere := c.Ephemeral() || holdsLostVolume(c, p)
+	switch {
+	case onlyThere && p.Restarts >= enoughRestarts && !p.NotReadySince.IsZero() &&
+		c.Now.Sub(p.NotReadySince) >= resources.RepairAfter(c.Object):
+		return 0
+	case p.Running:
+		return startingGrace - p.RunningFor
+	case p.LastExit == nil:
+		return startingGrace - c.Now.Sub(p.Created)
+	case onlyThere:
+		return startingGrace - c.Now.Sub(p.LastExit.At)
+	default:
+		return 0
+	}
+}
+
+// outrun reports whether the member's etcd was started after the inspection, and has run long enough to have done
+// something.
+func outrun(m state.Member, i state.Inspection) bool {
+	p := m.Pod
+	return p != nil && p.Running && p.RunningFor >= startingGrace && !i.At.IsZero() && p.RunningSince.After(i.At)
+}
+
+// mended reports whether an inspection without a report was made with another image, or for another place, than is
+// wanted.
+func mended(c *state.Cluster, m state.Member, i state.Inspection) bool {
+	wanted := resources.InspectionPod(c, m.Volume.Name, m.Volume.UID, inspectionNode(c, m))
+	return i.Report == nil && i.Spec != resources.HelperSpec(wanted)
+}
+
+// failed reports whether the Pod of an inspection ended without a report, for example because its node evicted it, and
+// that it is time for another one.
+func (e *examination) failed(c *state.Cluster, i state.Inspection) bool {
+	if i.Report != nil || !i.Finished {
+		return false
+	}
+	wait := i.Created.Add(helperRetry).Sub(c.Now)
+	e.wake = max(wait, e.wake)
+	return wait <= 0
+}
+
+// inspectionNode is where the volume is in use, or may be: a volume is attached to one node at a time.
+func inspectionNode(c *state.Cluster, m state.Member) string {
+	if m.Pod != nil && m.Pod.Node != "" {
+		return m.Pod.Node
+	}
+	return pin(c, m)
+}

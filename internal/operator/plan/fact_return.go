@@ -1,0 +1,60 @@
+package plan
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// returnTime is how long a member that was stopped in good order may take until it serves again.
+const returnTime = 2 * time.Minute
+
+// Returns reports whether a voter that does not serve is no trouble: it has never served yet, is being defragmented, or
+// was stopped in good order, as for a rollout or a drain, and has its time to start again. One that is ready and does
+// not answer is cut off.
+func Returns(c *state.Cluster, d Decision, m state.Member) bool {
+	p, node := m.Pod, nodeOf(m)
+	n, known := c.Nodes[node]
+	switch {
+	case !m.Started && !m.RecordedStarted(), m.Defragmentation.Running:
+		return true
+	case p == nil:
+		return d.starts(m)
+	case known && !n.Ready, node != "" && nodeDeleted(c, node):
+		return false
+	case p.Terminating:
+		return p.NotReadySince.IsZero() || c.Now.Sub(p.NotReadySince) < returnTime
+	case p.Ready && m.Outlived():
+		return true // its kubelet has not yet acted on the new image
+	case p.Ready, p.Finished, p.LastExit != nil && !inGoodOrder(*p.LastExit):
+		return false
+	case loading(c, m):
+		return true
+	case p.Running:
+		return p.RunningFor < returnTime
+	case p.LastExit != nil:
+		return c.Now.Sub(p.LastExit.At) < returnTime
+	default:
+		return c.Now.Sub(p.Created) < returnTime
+	}
+}
+
+// inGoodOrder reports whether somebody ended the process: etcd ends with 0 then, or by the signal itself.
+func inGoodOrder(e state.Exit) bool {
+	const terminated = 128 + 15
+	return e.Code == 0 || e.Code == terminated
+}
+
+// starts reports whether the member gets its Pod now.
+func (d Decision) starts(m state.Member) bool {
+	s, is := d.Step.(StartMembers)
+	if !is {
+		return false
+	}
+	for _, l := range s.Members {
+		if l.Incarnation.MemberID == m.ID {
+			return true
+		}
+	}
+	return false
+}

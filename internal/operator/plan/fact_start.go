@@ -1,0 +1,167 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// incarnation describes the member as its volume and Pod record it.
+func incarnation(c *state.Cluster, m state.Member) state.Incarnation {
+	in := state.Incarnation{
+		Slot:      m.Slot,
+		MemberID:  m.ID,
+		ClusterID: c.Etcd.ClusterID,
+		PeerURL:   resources.PeerURL(c.Object, m.Slot),
+		Version:   versionFor(c, m),
+		Surge:     m.Surge() || dataMissing(c, m) && m.Learner && m.Slot >= c.Replicas(),
+	}
+	setSizes(c, m, &in)
+	if given := quotaToGive(c); given != wantedQuota(c) {
+		in.Quota = given
+	}
+	if c.Latch != nil {
+		in.Generation, in.Token, in.Size = c.Latch.Generation, c.Latch.Token, c.Latch.Size
+		if bootstrapped(c, m) {
+			in.BootstrapList = c.Latch.InitialCluster
+		}
+	}
+	return in
+}
+
+// setSizes makes a new incarnation's volume as large as the others', unless they are to shrink, and its quota theirs,
+// or what its own volume can hold. What the spec says is left to it.
+func setSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
+	if c.Ephemeral() {
+		return
+	}
+	volume, quota := presentSize(c), quotaSize(c)
+	if shrinking(c) && fit(c) == dataFits {
+		volume = specSize(c)
+	}
+	if m.Volume == nil {
+		quota = min(quota, volume)
+	}
+	if volume != specSize(c) {
+		in.VolumeSize = volume
+		in.SizeInSpec = largestInSpec(c)
+	}
+	if quota != specSize(c) {
+		in.QuotaSize = quota
+	}
+}
+
+// bootstrapped reports whether the member is one of those that the bootstrap started, not one that joined later.
+func bootstrapped(c *state.Cluster, m state.Member) bool {
+	return c.Latch.Token != "" &&
+		state.BootstrapMemberID(resources.PeerURL(c.Object, m.Slot), c.Latch.Token) == m.ID
+}
+
+// comparedSize is up to which size, in bytes, a member compares its data with the peers' when it starts: etcd's
+// default quota. The peers hash their whole databases for it, and take no writes meanwhile (etcd
+// server/storage/mvcc/kvstore.go, hashByRev): about a second for each GiB in memory, far more from a disk. After 7 s
+// the hash is not waited for.
+const comparedSize = 2 << 30
+
+// start says how the member's etcd starts: sealed once it ran; else as a member of the bootstrap, whose list never
+// changes; else as a joiner, with the list as it is now.
+func start(c *state.Cluster, m state.Member) state.Start {
+	s := state.Start{Voter: !m.Learner || m.Pod != nil && m.Pod.Voter, Node: pin(c, m)}
+	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
+	s.ImageRepository = c.ImageRepository
+	// An ephemeral member that is to have other flags is replaced: it always has the same.
+	s.Uncompared = !c.Ephemeral() && slices.ContainsFunc(c.Voters(), func(peer state.Member) bool {
+		return peer.ID != m.ID && peer.Probe.DBSizeInUse > comparedSize
+	})
+	if c.TLS != nil {
+		s.Trust, s.Certificates, s.AnyPeerName = c.TLS.Trust, c.TLS.Revision(), c.TLS.AnyPeerName
+	}
+	switch {
+	case m.Started || m.RecordedStarted():
+		s.Existing, s.Sealed = true, true
+		s.InitialCluster = state.InitialCluster([]state.InitialMember{initialMember(c, m)})
+	case bootstrapped(c, m):
+		s.InitialCluster = c.Latch.InitialCluster
+	default:
+		s.Existing = true
+		s.InitialCluster = currentList(c)
+	}
+	return s
+}
+
+func initialMember(c *state.Cluster, m state.Member) state.InitialMember {
+	return state.InitialMember{
+		Name:    m.Name,
+		PeerURL: resources.PeerURL(c.Object, m.Slot),
+	}
+}
+
+// currentList is the member list as a joiner needs it: all listed members, itself included, no more and no fewer
+// (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs).
+func currentList(c *state.Cluster) string {
+	list := make([]state.InitialMember, 0, len(c.Members))
+	for _, m := range c.Members {
+		list = append(list, initialMember(c, m))
+	}
+	return state.InitialCluster(list)
+}
+
+// launch prepares the start of a member that has no Pod.
+func launch(c *state.Cluster, m state.Member) Launch {
+	l := Launch{Incarnation: incarnation(c, m), Start: start(c, m), First: dataMissing(c, m)}
+	if !c.Ephemeral() {
+		l.Volume = resources.VolumeName(c.Object.Name, m.Slot, m.ID)
+	}
+	if m.Volume != nil {
+		l.VolumeUID = m.Volume.UID
+		l.Unused = !c.Formed() && neverRan(c, m)
+	}
+	return l
+}
+
+// Restarted is how the member will be started again whose Pod the step deletes; false when the step stops nothing that
+// is to come back: a Pod that does not run, or whose member was removed, hibernates or belongs to a lost cluster.
+func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
+	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil {
+		return Launch{}, false
+	}
+	for _, m := range c.Members {
+		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || !p.Running && !m.Probe.Answered {
+			continue
+		}
+		m.Pod = nil
+		if m.Volume != nil && s.Volume != "" {
+			recorded := *m.Volume
+			recorded.Version = s.Version
+			m.Volume = &recorded
+		}
+		return launch(c, m), true
+	}
+	return Launch{}, false
+}
+
+// startObstacle says why the member's Pod cannot be created on its volume now; empty when it can.
+func startObstacle(c *state.Cluster, m state.Member) string {
+	switch v := m.Volume; {
+	case c.PeerService == nil:
+		return "Kubernetes does not have the Service of the peers yet"
+	case c.TLS != nil && !c.TLS.Usable():
+		return "its certificates are not there yet"
+	case dataMissing(c, m) && (m.Launched || m.Started):
+		return "its data is gone, and it must not start empty"
+	case c.Held("Pod", m.Name), c.Held("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
+		return "an object that it needs belongs to something else or cannot be read"
+	case v == nil:
+		return ""
+	case v.Vanishing() != "":
+		return v.Vanishing()
+	case v.Retired:
+		return fmt.Sprintf("its volume %s is retired", v.Name)
+	case v.Rebound():
+		return "another tool has re-created its volume claim " + v.Name
+	default:
+		return ""
+	}
+}

@@ -1,0 +1,191 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// desiredTemplate is what the member's Pod would record if it were created now. A Pod of a release that did not record
+// the size of the volumes is as good as one that does, as long as its quota is the one that follows from it.
+func desiredTemplate(c *state.Cluster, m state.Member) string {
+	size := quotaSize(c)
+	if m.Pod == nil {
+		return resources.AppliedOn(c.Object, versionFor(c, m), size)
+	}
+	if resources.RecordedVolumeSize(m.Pod.Applied) == 0 &&
+		(m.Pod.Quota == 0 || m.Pod.Quota == resources.QuotaBackendBytes(c.Object, size)) {
+		size = 0
+	}
+	return kept(c, m, resources.AppliedOn(c.Object, versionFor(c, m), size))
+}
+
+// kept is what is desired of the member's Pod, with what it has anyway written as in its own record.
+func kept(c *state.Cluster, m state.Member, desired string) string {
+	desired = resources.KeepImage(c.Object, desired, m.Pod.Applied)
+	return resources.KeepSizes(c.Object, desired, *m.Pod, quotaSize(c))
+}
+
+// difference is what it takes to bring the member's Pod to this version and to the spec.
+func difference(c *state.Cluster, m state.Member, version string) resources.Difference {
+	return found(c, differenceTo{m.Pod, version}, func() resources.Difference {
+		if resources.AsApplied(c.Object, version, m.Pod.Applied) {
+			return resources.Difference{}
+		}
+		return resources.Compare(m.Pod.Applied, kept(c, m, resources.Applied(c.Object, version)))
+	})
+}
+
+// edit is what it takes to bring the member's Pod to the spec, at the version that it has.
+func edit(c *state.Cluster, m state.Member) resources.Difference {
+	return found(c, editOf{m.Pod}, func() resources.Difference {
+		return resources.Edited(c.Object, m.Pod.Version, m.Pod.Applied)
+	})
+}
+
+// outdated reports whether the Pod was made from another template than it would be now, its labels aside.
+func outdated(c *state.Cluster, m state.Member) bool {
+	d := resources.Compare(m.Pod.Applied, desiredTemplate(c, m))
+	d.Metadata = false
+	return !d.None()
+}
+
+// behindOperator reports whether the member is to have another minor, and that its Pod cannot take it in place, because
+// a former release of the operator gave it other flags. Where the data is in the Pods it is moved before, whether or
+// not the minor is admitted now: while it is moved none is.
+func behindOperator(c *state.Cluster, m state.Member) bool {
+	return c.Ephemeral() && state.Minor(c.Version()) != state.Minor(m.Pod.Version) && sameFlags(c, m, c.Version()) &&
+		!runsWith(c, m, m.Pod.Version)
+}
+
+// templateChange says what goes on, and what has changed for the member.
+func templateChange(m state.Member, version string, d resources.Difference) (activity, why string) {
+	switch {
+	case m.Pod.Version != version:
+		return versionActivity(m.Pod.Version, version), fmt.Sprintf("etcd %s replaces %s", version, m.Pod.Version)
+	case d.Image:
+		return versionActivity(m.Pod.Version, version), "its image changed"
+	default:
+		return v1alpha1.ReasonRollingOut, "spec." + few(d.Recreate) + " changed"
+	}
+}
+
+func versionActivity(from, to string) string {
+	switch {
+	case state.Minor(from) == state.Minor(to):
+		return v1alpha1.ReasonRollingOut
+	case state.Older(from, to):
+		return v1alpha1.ReasonUpgrading
+	default:
+		return v1alpha1.ReasonDowngrading
+	}
+}
+
+// runsWith reports whether etcd of the version would be given exactly the flags that the Pod has: only then can the
+// image be changed in place. Whether it compares its data with the peers' is no reason for another Pod; nor is how its
+// log is bounded, where the data would go with the Pod.
+func runsWith(c *state.Cluster, m state.Member, version string) bool {
+	in, at := incarnation(c, m), start(c, m)
+	in.Version = version
+	return c.PeerService != nil && slices.ContainsFunc([]bool{false, true}, func(uncompared bool) bool {
+		at.Uncompared = uncompared
+		return resources.Given(*m.Pod, resources.Flags(c.Object, in, at)) ||
+			c.Ephemeral() && resources.Given(*m.Pod, resources.FormerFlags(c.Object, in, at))
+	})
+}
+
+// sameFlags reports whether the version by itself needs no other flags than the one that the member has. What else was
+// edited may need some.
+func sameFlags(c *state.Cluster, m state.Member, version string) bool {
+	has, gets := incarnation(c, m), incarnation(c, m)
+	has.Version, gets.Version = m.Pod.Version, version
+	at := start(c, m)
+	return slices.Equal(resources.Flags(c.Object, has, at), resources.Flags(c.Object, gets, at))
+}
+
+// mendable reports whether another image can be given to a Pod that does not run: one of the minor that it has, or one
+// that takes the same flags. Whatever else was edited reaches the member later.
+func mendable(c *state.Cluster, m state.Member, d resources.Difference, version string) bool {
+	return d.Image && (state.Minor(version) == state.Minor(m.Pod.Version) || sameFlags(c, m, version))
+}
+
+// unresizable reports whether Kubernetes will not change the Pod's cpu and memory in place: it said so.
+func unresizable(c *state.Cluster, m state.Member, d resources.Difference) bool {
+	if d.Resources {
+		return m.Pod.Resize.Refused == resources.TemplateHash(resources.Applied(c.Object, m.Pod.Version))
+	}
+	return m.Pod.Resize.Infeasible
+}
+
+// nodeTooSmall reports whether the member's node can never give it the cpu and memory that is wanted.
+func nodeTooSmall(m state.Member, d resources.Difference) bool {
+	if d.Resources {
+		return m.Pod.Resize.TooLarge
+	}
+	return m.Pod.Resize.Infeasible
+}
+
+// fitsNoNode reports whether no node is known that could give the member the cpu and memory that is wanted: a new Pod
+// would not run anywhere, and the others are not to ask for as much.
+func fitsNoNode(c *state.Cluster, m state.Member) bool {
+	if m.Pod == nil || m.Pod.Terminating || m.Pod.Resize.Room {
+		return false
+	}
+	d := difference(c, m, m.Pod.Version)
+	if len(d.Recreate) > 0 {
+		return d.More && c.Nodes != nil && !slices.Contains(d.Recreate, "restartedAt")
+	}
+	return unresizable(c, m, d) && nodeTooSmall(m, d)
+}
+
+// placementObstacle says why no node would take another Pod of the member; empty when one would, as far as is known.
+func placementObstacle(c *state.Cluster, m state.Member) string {
+	switch node, known := c.Nodes[m.Pod.Node]; {
+	case m.Volume != nil && m.Volume.Disk != nil && m.Volume.Disk.Excluded:
+		return "its volume cannot be attached to any node that spec.podTemplate admits"
+	case fitsNoNode(c, m):
+		return "no node is known that has as much cpu and memory as the spec asks for"
+	case known && !node.Ready:
+		return "its node " + m.Pod.Node + " is not ready"
+	case m.Pod.Node != "" && nodeDeleted(c, m.Pod.Node):
+		return "its node " + m.Pod.Node + " does not exist any more"
+	default:
+		return ""
+	}
+}
+
+// needsNewPod reports whether an ephemeral member crashes again and again, and that what was edited since takes a new
+// Pod: its data would go with the old one.
+func needsNewPod(c *state.Cluster, m state.Member) bool {
+	if !c.Ephemeral() || m.Pod == nil || m.Pod.Terminating || m.Pod.Running || m.Pod.Restarts < enoughRestarts {
+		return false
+	}
+	d := difference(c, m, m.Pod.Version)
+	return len(d.Recreate) > 0 || unresizable(c, m, d)
+}
+
+// found is what find returns. Within one decision it is called once for each key, which names all that find depends on
+// beside the observation. Several rules ask for the same, and to compare records takes most of the time of a decision.
+func found[K comparable, T any](c *state.Cluster, key K, find func() T) T {
+	if known, is := c.Findings[key].(T); is {
+		return known
+	}
+	result := find()
+	if c.Findings != nil {
+		c.Findings[key] = result
+	}
+	return result
+}
+
+// differenceTo is the key of a Pod's difference to a version and the spec, and editOf that of its difference to the
+// spec.
+type (
+	differenceTo struct {
+		pod     *state.Pod
+		version string
+	}
+	editOf struct{ pod *state.Pod }
+)

@@ -1,0 +1,161 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/util/version"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// versionFor is the etcd version that a member is started with that does not run: the cluster's, unless its data is of
+// another minor. Such a change goes through the gates of an upgrade, never through a Pod that is created again; only a
+// change that was taken back before the cluster had settled on it needs no gate. Of the minor of its data it gets the
+// release that the cluster settled on: the last one may be why it does not run.
+func versionFor(c *state.Cluster, m state.Member) string {
+	if !c.Formed() {
+		return bootstrapVersion(c)
+	}
+	wanted, last := c.Version(), recordedVersion(m)
+	if last == "" {
+		last = runningVersion(c)
+	}
+	if last == "" || state.Minor(last) == state.Minor(wanted) || takenBack(c, last) {
+		return wanted
+	}
+	if settled := c.Latch.Version; state.Minor(settled) == state.Minor(last) {
+		return settled
+	}
+	return last
+}
+
+// Until a quorum was seen all members run one minor, which the latch records: each writes data that others may refuse
+// ("invalid downgrade", or a log that etcd 3.7 cannot read), and nothing shows yet what the members agreed on. An edit
+// to another minor is taken up at once while surely none of them ran, so that a version that does not exist can be
+// mended; else once the cluster has formed, as any other.
+
+// bootstrapVersion is what members start with until a quorum was seen.
+func bootstrapVersion(c *state.Cluster) string {
+	wanted, ran := c.Version(), versionThatRan(c)
+	if ran == "" || state.Minor(ran) == state.Minor(wanted) {
+		return wanted
+	}
+	return ran
+}
+
+// versionThatRan is the latest one that a member may have run; empty while surely none ran.
+func versionThatRan(c *state.Cluster) string {
+	latest := ""
+	if c.Latch != nil && (c.Etcd.Listed || c.Etcd.Serving) {
+		latest = c.Latch.Version
+	}
+	for _, m := range c.Members {
+		v := presentVersion(m)
+		if v == "" && c.Latch != nil {
+			v = c.Latch.Version
+		}
+		if !neverRan(c, m) && (latest == "" || state.Older(latest, v)) {
+			latest = v
+		}
+	}
+	return latest
+}
+
+// takenBack reports whether a member with this version may return to the wanted one, on which the cluster had settled:
+// the latch records a version once the cluster version has followed it. A minor below, etcd's cluster version was never
+// above it; were that wrong, etcd would refuse to start (server/etcdserver/version/downgrade.go, MustDetectDowngrade).
+// A minor above, a downgrade is taken back, and etcd reads what the lower one wrote.
+func takenBack(c *state.Cluster, last string) bool {
+	wanted, known := state.Minor(c.Version()), c.Etcd.ClusterVersion
+	switch {
+	case state.Minor(c.Latch.Version) != wanted:
+		return false
+	case nextMinor(last) == wanted:
+		return oldLogs(c) == ""
+	default:
+		return nextMinor(c.Version()) == state.Minor(last) && (known == wanted || known == "")
+	}
+}
+
+// etcd 3.7 before 3.7.4 cannot read what etcd 3.5 wrote to a member's log (tried: 3.5.35, 3.6.16 and 3.7.3 one after
+// the other end in "panic: unmarshal should never fail"). Such entries are gone once the member saved a snapshot at
+// 3.6, which it does after spec.etcd.snapshotCount entries, or when the cluster version is lowered (etcd
+// server/etcdserver/apply/backend.go, ClusterVersionSet). So before an upgrade to 3.7 that is done: a downgrade to 3.5
+// is enabled, until all members have converted their data, and cancelled again. One that was enabled to run 3.5 proves
+// nothing: members may have written at 3.5 since they converted their data.
+const (
+	forgets   = "3.7" // cannot read logs from before
+	forgotten = "3.6"
+)
+
+// oldLogs names a member whose log the wanted version may not be able to read; empty when there is none.
+func oldLogs(c *state.Cluster) string {
+	if state.Minor(c.Version()) != forgets || c.Latch.LogSince != "" && !state.Older(c.Latch.LogSince, forgotten) {
+		return ""
+	}
+	for _, m := range c.Members {
+		if !slices.Contains(c.Latch.Snapshots, m.ID) && state.Older(presentVersion(m), forgets) {
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// logsSaved reports whether members save snapshots, or have, and that none has written at the lower minor since.
+func logsSaved(c *state.Cluster) bool { return c.Latch.Saving || len(c.Latch.Snapshots) > 0 }
+
+// recordedVersion is the version that last ran on the member's data, or was about to; empty when it never had any.
+func recordedVersion(m state.Member) string {
+	switch {
+	case m.Volume != nil:
+		return m.Volume.Version
+	case m.Pod != nil:
+		return m.Pod.Version
+	default:
+		return ""
+	}
+}
+
+// presentVersion is what the member's Pod runs, or is started with; without a Pod, what its volume records.
+func presentVersion(m state.Member) string {
+	if m.Pod != nil {
+		return m.Pod.Version
+	}
+	return recordedVersion(m)
+}
+
+// runningVersion is the lowest version that a member of the cluster runs: what a joiner gets.
+func runningVersion(c *state.Cluster) string {
+	lowest := ""
+	for _, m := range c.Members {
+		if v := presentVersion(m); v != "" && (lowest == "" || state.Older(v, lowest)) {
+			lowest = v
+		}
+	}
+	return lowest
+}
+
+// nextMinor is the minor after a version's: "3.7" after "3.6.16"; empty for what is no version.
+func nextMinor(v string) string {
+	parsed, err := version.ParseGeneric(v)
+	if err != nil {
+		return ""
+	}
+	return version.MajorMinor(parsed.Major(), parsed.Minor()+1).String()
+}
+
+// floors are the oldest releases of their minors that may be upgraded from or to: older ones lose promotions of
+// learners or refuse repairs in the next minor.
+func floors() map[string]string {
+	return map[string]string{"3.5": "3.5.32", "3.6": "3.6.14", "3.7": "3.7.2"}
+}
+
+// belowFloor is the oldest release of its minor that may be upgraded, when the version is older than that.
+func belowFloor(v string) string {
+	number, _, _ := strings.Cut(v, "-")
+	if floor := floors()[state.Minor(number)]; floor != "" && state.Older(number, floor) {
+		return floor
+	}
+	return ""
+}

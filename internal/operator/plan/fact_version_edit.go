@@ -1,0 +1,210 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// refusal is why a version edit does not reach a member now.
+type refusal struct {
+	// reason is a constant of the API: VersionRefused when a person has to do something.
+	reason  string
+	message string
+	// etcd is about to do what is waited for.
+	etcd bool
+}
+
+// refuse says what a person has to mend or to change.
+func refuse(wanted, format string, args ...any) *refusal {
+	return &refusal{
+		reason: v1alpha1.ReasonVersionRefused, message: "version " + wanted + " is refused: " + fmt.Sprintf(format, args...),
+	}
+}
+
+// postpone says what an upgrade waits for.
+func postpone(format string, args ...any) *refusal {
+	return &refusal{reason: v1alpha1.ReasonUpgrading, message: fmt.Sprintf(format, args...)}
+}
+
+// awaitEtcd says what is waited for that etcd does by itself.
+func awaitEtcd(reason, format string, args ...any) *refusal {
+	return &refusal{reason: reason, message: fmt.Sprintf(format, args...), etcd: true}
+}
+
+// target is the version that a member that has a Pod is brought to: the wanted one, if the change is admitted; else the
+// one that it has. Patch releases of one minor go both ways.
+func target(c *state.Cluster, m state.Member) (string, *refusal) {
+	wanted, has := c.Version(), m.Pod.Version
+	switch {
+	case !m.Pod.Running && !m.Probe.Answered:
+		return versionFor(c, m), nil
+	case state.Minor(wanted) == state.Minor(has):
+		return backForSnapshots(c, wanted)
+	}
+	refused := refuseUpgrade(c)
+	if state.Older(wanted, has) {
+		refused = refuseReturn(c, has)
+	}
+	if refused == nil && c.Ephemeral() && !sameFlags(c, m, wanted) {
+		refused = refuse(wanted, "it takes other flags, and with ephemeral storage that costs the data. Set "+
+			"spec.version back, or copy the data into a new cluster"+howTo)
+	}
+	if refused != nil {
+		return has, refused
+	}
+	return wanted, nil
+}
+
+// backForSnapshots is the version of a member that is upgraded already. It goes back when another, which joined since
+// or of which nobody knows any more, has to save a snapshot: a downgrade to 3.5 needs all members at 3.6. They can,
+// because etcd's cluster version has not followed the upgrade (refuseReturn).
+func backForSnapshots(c *state.Cluster, wanted string) (string, *refusal) {
+	name := oldLogs(c)
+	if name == "" || c.Etcd.ClusterVersion != forgotten || c.DowngradeTarget() != "" {
+		return wanted, nil
+	}
+	back := runningVersion(c)
+	if state.Minor(back) != forgotten {
+		back = wanted
+	}
+	return back, postpone("the upgrade to %s waits until %s has saved a snapshot, which takes all "+
+		"members at etcd %s", wanted, name, forgotten)
+}
+
+// refuseUpgrade says why no member may be brought to the wanted minor now; nil when one may. etcd itself would let
+// everything pass, and break (skipped minors lose the hand-over of the membership from one store to the other).
+func refuseUpgrade(c *state.Cluster) *refusal {
+	wanted, current := c.Version(), c.Etcd.ClusterVersion
+	switch {
+	case current == "":
+		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s waits until etcd reports its cluster version", wanted)
+	case c.DowngradeTarget() != "":
+		return postpone("the upgrade to %s waits until etcd's downgrade to %s is cancelled", wanted, c.DowngradeTarget())
+	case behindAll(c):
+		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s waits until etcd's cluster version %s follows its "+
+			"members", wanted, current)
+	case nextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
+		return refuse(wanted, "the cluster is at etcd %s, and minors cannot be skipped. Set spec.version to a release of "+
+			"%s first", current, nextMinor(current+".0"))
+	case belowFloor(wanted) != "":
+		return refuse(wanted, "releases before %s cannot be upgraded to. Set spec.version to that or a later one",
+			belowFloor(wanted))
+	}
+	for _, m := range c.Members {
+		if floor := belowFloor(m.Probe.Version); m.Probe.Answered && floor != "" {
+			return refuse(wanted, "%s runs %s, and only %s or later can be upgraded. Set spec.version to it first", m.Name,
+				m.Probe.Version, floor)
+		}
+	}
+	if why := minorChangeObstacle(c); why != "" && (upgrading(c) || c.Learner() != nil) {
+		return postpone("the upgrade to %s waits: %s", wanted, why)
+	} else if why != "" {
+		return refuse(wanted, "%s. Set spec.version back, or wait until that is over", why)
+	}
+	if name := oldLogs(c); name != "" {
+		return postpone("the upgrade to %s waits until %s has saved a snapshot", wanted, name)
+	}
+	return nil
+}
+
+// behindAll reports whether all members have a later minor than the cluster version, which is about to follow them.
+func behindAll(c *state.Cluster) bool {
+	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return !state.Older(c.Etcd.ClusterVersion, state.Minor(presentVersion(m)))
+	})
+}
+
+// upgrading reports whether a member has the wanted minor already.
+func upgrading(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return state.Minor(presentVersion(m)) == state.Minor(c.Version())
+	})
+}
+
+// minorChangeObstacle says what has to be mended before a member changes its minor.
+func minorChangeObstacle(c *state.Cluster) string {
+	switch {
+	case c.Learner() != nil:
+		return c.Learner().Name + " has to become a voter or leave first"
+	case len(c.Etcd.Alarms) > 0:
+		return fmt.Sprintf("etcd raises the alarm %s", c.Etcd.Alarms[0].Type)
+	case len(c.Voters()) != c.Replicas():
+		return otherSize(c)
+	case !c.AllVotersHealthy():
+		return c.UnhealthyVoters()
+	case len(c.Etcd.ListsDiffer) > 0:
+		return "the member list of " + strings.Join(c.Etcd.ListsDiffer, " and ") + " differs from the cluster's"
+	default:
+		return ""
+	}
+}
+
+// refuseReturn says why a member may not be brought a minor back now. By another binary alone that is possible until
+// etcd's cluster version has followed the upgrade, which it does once no member has the former minor; from then on etcd
+// has to lower it first.
+func refuseReturn(c *state.Cluster, has string) *refusal {
+	wanted, current := c.Version(), c.Etcd.ClusterVersion
+	waits := func(format string, args ...any) *refusal {
+		return awaitEtcd(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" waits "+format, args...)
+	}
+	switch {
+	case current == "":
+		return waits("until etcd reports its cluster version")
+	case nextMinor(wanted) != state.Minor(has):
+		return refuse(wanted, "the cluster runs %s, and only one minor back is possible. Set spec.version to a later release",
+			has)
+	case current != state.Minor(wanted) && c.DowngradeTarget() == "" && refuseDowngrade(c) != nil:
+		return refuseDowngrade(c)
+	case current != state.Minor(wanted):
+		return waits("until etcd has lowered its cluster version %s", current)
+	case !downgrading(c):
+		return waits("until etcd's cluster version follows its members to %s", state.Minor(has))
+	case state.Older(wanted, forgotten) && logsSaved(c):
+		return waits("until the record that logs were saved is taken back")
+	case unconverted(c) != "":
+		return waits("until %s have converted their data", unconverted(c))
+	default:
+		return nil
+	}
+}
+
+// refuseDowngrade says why etcd's downgrade cannot be enabled now; nil when it can.
+func refuseDowngrade(c *state.Cluster) *refusal {
+	wanted := c.Version()
+	if floor := belowFloor(wanted); floor != "" {
+		return refuse(wanted, "releases before %s cannot be downgraded to. Set spec.version to that or a later one", floor)
+	}
+	why := minorChangeObstacle(c)
+	for _, m := range c.Members {
+		if why == "" && state.Minor(presentVersion(m)) != c.Etcd.ClusterVersion {
+			why = fmt.Sprintf("%s has etcd %s, and the cluster is at %s", m.Name,
+				presentVersion(m), c.Etcd.ClusterVersion)
+		}
+	}
+	if why == "" {
+		return nil
+	}
+	return refuse(wanted, "%s. Set spec.version back, or wait until that is over", why)
+}
+
+// unconverted names members whose data cannot be opened by the wanted minor yet.
+func unconverted(c *state.Cluster) string {
+	var names []string
+	for _, m := range c.Members {
+		if m.Probe.Answered && state.Older(state.Minor(c.Version())+".999999", m.Probe.StorageVersion) {
+			names = append(names, m.Name)
+		}
+	}
+	return strings.Join(names, ", ")
+}
+
+// downgrading reports whether a member has the wanted minor already, or that etcd is enabled to go there.
+func downgrading(c *state.Cluster) bool {
+	return c.DowngradeTarget() == state.Minor(c.Version()) || slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return state.Minor(presentVersion(m)) == state.Minor(c.Version())
+	})
+}

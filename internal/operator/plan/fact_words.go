@@ -1,0 +1,68 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+func rank(b bool) int {
+	if b {
+		return 1
+	}
+	return 0
+}
+
+// percent of whole that part is, rounded down; a whole of nothing is never filled.
+func percent(part, whole int64) int64 {
+	if whole <= 0 {
+		return 0
+	}
+	return int64(float64(part) / float64(whole) * 100)
+}
+
+func membersThat(c *state.Cluster, is func(state.Member) bool) []state.Member {
+	return slices.DeleteFunc(slices.Clone(c.Members), func(m state.Member) bool { return !is(m) })
+}
+
+func names(members []state.Member) []string {
+	var list []string
+	for _, m := range members {
+		list = append(list, m.Name)
+	}
+	return list
+}
+
+func namesOf(members []state.Member) string { return strings.Join(names(members), ", ") }
+
+// sentence begins with a capital letter.
+func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
+
+// few names the first of many things, so that a sentence about them can still be read.
+func few(names []string) string {
+	const most = 3
+	if len(names) <= most+1 {
+		return strings.Join(names, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(names[:most], ", "), len(names)-most)
+}
+
+// otherSize says how many voters are wanted, and how many there are.
+func otherSize(c *state.Cluster) string {
+	return fmt.Sprintf("the spec asks for %s, and etcd has %d", count(c.Replicas(), "voter"), len(c.Voters()))
+}
+
+func volumeName(m state.Member) string {
+	if m.Volume == nil {
+		return ""
+	}
+	return m.Volume.Name
+}
+
+// maxProblem bounds a message from elsewhere, in bytes, that goes into a record or the status.
+const maxProblem = 400
+
+// maxHeard bounds what others say, in bytes, within a sentence that people are told.
+const maxHeard = 120

@@ -1,0 +1,85 @@
+package plan_test
+
+import (
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func TestALogThatCanFillItsVolumeIsTold(t *testing.T) {
+	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
+	scenarios{
+		"none that keeps within its room": {cluster: three()},
+		"that of members that a former release started, and the way to end it": {
+			cluster: three().FormerLog(0, 2),
+			pending: []string{"AsSpecified: the write-ahead log of demo-0, demo-2 can fill their volumes of 8Gi"},
+		},
+		"not where the volumes have room for it": {cluster: statetest.Formed(3).Volumes("100Gi").FormerLog(0, 1, 2)},
+		"that on small volumes": {
+			cluster: three().Volumes("1Gi"),
+			pending: []string{"AsSpecified: fast writes can fill volumes of 1Gi with the write-ahead log, which stops members."},
+		},
+		"data in memory that has no limit of its own": {
+			cluster: statetest.Ephemeral(3).Spec(inMemory).Template(func(*v1alpha1.EtcdClusterSpec) {}, 0, 1, 2),
+			pending: []string{"AsSpecified: fast writes can fill the memory limit of 256Mi with data, at which all members are"},
+		},
+		"but not while there is something else to tell": {
+			cluster: three().Volumes("1Gi").Crash(2), blocked: []string{"StartingMember: demo-2"},
+		},
+		"that which the spec asks for": {
+			cluster: three().Spec(func(s *v1alpha1.EtcdClusterSpec) {
+				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: ptr.To[int64](10000)}
+			}).Volumes("8Gi"),
+			pending: []string{"AsSpecified: large requests can fill volumes of 8Gi with the write-ahead log, which stops members."},
+		},
+	}.run(t)
+}
+
+// inMemory is a change that was always accepted.
+func inMemory(s *v1alpha1.EtcdClusterSpec) {
+	s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{Medium: ptr.To(v1alpha1.EphemeralMemory)}
+	s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
+		Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("256Mi")},
+	}}}
+}
+
+// A version edit reaches members on volumes by a new Pod, which brings the flags; a Pod that holds the data stays.
+func TestMembersOfAFormerReleaseGetABoundedLogWithTheNextVersion(t *testing.T) {
+	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
+	onVolumes := statetest.Formed(3).Volumes("8Gi").Budget(3).FormerLog(0, 1, 2).Spec(edit)
+	restart, ok := plan.Next(onVolumes.Build()).Step.(plan.DeletePod)
+	if !ok || restart.Name != member(2) {
+		t.Errorf("on volumes the step is %v, want that the Pod of demo-2 is created again", restart)
+	}
+	step := plan.Next(statetest.Ephemeral(3).Budget(3).FormerLog(0, 1, 2).Spec(edit).Build()).Step
+	if _, patches := step.(plan.PatchPod); !patches {
+		t.Errorf("with ephemeral storage the step is %v, want that a Pod is patched", step)
+	}
+}
+
+func TestSmallVolumesGrowBeforeTheLogFillsThem(t *testing.T) {
+	small := func() *statetest.Builder {
+		return statetest.Formed(3).Volumes("512Mi").MaxSize("10Gi").Database("30Mi", "20Mi", 0, 1, 2)
+	}
+	grows := small()
+	scenarioEnsures(t, plan.Next(grows.Build()), []plan.Step{resize(grows, 2*gib, crowded, 0, 1, 2)}, nil)
+	// Larger volumes bring a larger quota, and that a restart, which no upgrade of the operator may cause.
+	scenarioEnsures(t, plan.Next(small().FormerLog(1).Build()), nil, []plan.Step{plan.ResizeVolumes{}})
+}
+
+func TestADefragmentationLeavesTheLogItsRoom(t *testing.T) {
+	three := func() *statetest.Builder { return statetest.Formed(3).Spec(quotaOf("6Gi")).Volumes("8Gi") }
+	scenarios{
+		"beside the file, the copy and the log": {cluster: three().Database("4Gi", "2Gi", 2), step: defragment(three(), 2)},
+		"not with a copy in the log's fifth": {
+			cluster: three().Database("5Gi", "2Gi", 2),
+			pending: []string{"Defragmenting: demo-2 cannot be defragmented, because its volume has no space for a copy of the"},
+		},
+	}.run(t)
+}

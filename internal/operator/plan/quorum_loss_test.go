@@ -1,0 +1,301 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// two of three members are lost, and the volume of the third was read.
+func lostQuorum() *statetest.Builder { return statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 120) }
+
+func lossOf(t *testing.T, b *statetest.Builder) state.QuorumLoss {
+	t.Helper()
+	loss := plan.QuorumLoss(b.Build())
+	if loss == nil {
+		t.Fatal("no quorum loss is found")
+	}
+	return *loss
+}
+
+func inspect(b *statetest.Builder, slot int, node string) plan.InspectVolume {
+	m := b.Build().MemberByID(b.ID(slot))
+	return plan.InspectVolume{Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: node}
+}
+
+const (
+	unproven = "QuorumLost: the operator finds out whether a majority has lost its data for good: "
+	noQuorum = "QuorumLost: no majority serves:"
+	waiting0 = "StartingMember: demo-0"
+)
+
+func TestAMajorityOfTheVolumesIsNoLoss(t *testing.T) {
+	apart := func() *statetest.Builder {
+		return statetest.Ephemeral(3).Unlisted().With(func(c *state.Cluster) {
+			for i := range c.Members {
+				c.Members[i].Pod.Ready, c.Members[i].Pod.NotReadySince = false, statetest.Now.Add(-time.Hour)
+			}
+		})
+	}
+	tests := map[string]*statetest.Builder{
+		"all Pods are gone": statetest.Formed(3).NoPod(0, 1, 2).Lose(),
+		"two volumes are gone, yet etcd serves": statetest.Formed(5).NoPod(3, 4).NoVolume(3, 4).
+			With(func(c *state.Cluster) { c.OperatorImage = statetest.OperatorImage }),
+		"two volumes are gone, and the operator cannot reach the third member": statetest.Formed(3).Unreachable(0).Lose(1, 2),
+		"a quorum was never seen": statetest.Formed(3).Lose(1, 2).With(func(c *state.Cluster) { c.Latch.Formed = false }),
+		"two claims are being deleted, whose Pods still run": statetest.Formed(3).Crash(0, 1, 2).Lose().
+			Member(1, func(m *state.Member) { m.Volume.Terminating = true }).
+			Member(2, func(m *state.Member) { m.Volume.Terminating = true }),
+		"two nodes are not ready for long, and may come back": statetest.Formed(3).Crash(0, 1, 2).Lose().With(func(c *state.Cluster) {
+			for _, name := range []string{"node-1", "node-2"} {
+				c.Nodes[name] = state.Node{NotReadySince: statetest.Now.Add(-time.Hour), OutOfService: true}
+			}
+		}),
+		"all run with the data in their Pods, and cannot reach each other": apart(),
+		"also when there were more at first":                               apart().With(func(c *state.Cluster) { c.Latch.Size = 7 }),
+		"also when more are wanted":                                        apart().Replicas(7),
+		"nothing was started yet":                                          statetest.Fresh().MakeEphemeral(),
+		"it hibernates": statetest.Formed(3).Lose(1, 2).With(func(c *state.Cluster) {
+			c.Object.Spec.Hibernated = new(true)
+		}),
+		"the log of the last member names it as the only voter": lostQuorum().Report(func(i *state.Inspection) {
+			i.Report.Voters = i.Report.Voters[:1]
+		}),
+	}
+	for name, b := range tests {
+		t.Run(name, func(t *testing.T) {
+			if loss := plan.QuorumLoss(b.Build()); loss != nil {
+				t.Errorf("a loss is found: %+v", loss)
+			}
+			d := plan.Next(b.Build())
+			if s := ensureLike(d, plan.InspectVolume{}); s != nil {
+				t.Errorf("a volume is read: %v", s)
+			}
+			if told := everythingTold(d); strings.Contains(told, "delete the Pod") {
+				t.Errorf("people are told to delete data: %s", told)
+			}
+		})
+	}
+}
+
+func TestTheLastMemberOfSeveralIsNotTakenForAll(t *testing.T) {
+	c := statetest.Ephemeral(1).Replicas(3).Unlisted().With(func(c *state.Cluster) {
+		p := c.Members[0].Pod
+		p.Ready, p.NotReadySince, p.RunningFor = false, statetest.Now.Add(-time.Hour), time.Hour
+		c.Latch.LogSince = "" // it was lost, and made anew from what was left
+	}).Build()
+	if told := everythingTold(plan.Next(c)); !strings.Contains(told, "etcdctl snapshot save") {
+		t.Errorf("nobody is told the way out: %s", told)
+	}
+}
+
+func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
+	lost := func() *statetest.Builder { return statetest.Formed(3).Lose(1, 2) }
+	onNode := func(m *state.Member) { m.Pod.Node = "node-0" }
+	leaderless := func(since time.Duration) *statetest.Builder {
+		return statetest.Formed(1).Replicas(3).Lose().Member(0, onNode).Member(0, func(m *state.Member) {
+			m.Pod.Ready, m.Pod.NotReadySince = false, statetest.Now.Add(-since)
+		})
+	}
+	scenarios{
+		"where the member's Pod is": {
+			cluster: lost().Member(0, onNode), ensures: []plan.Step{inspect(lost().Member(0, onNode), 0, "node-0")},
+			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"but not before a member that was started could have served": {
+			cluster: lost().Member(0, func(m *state.Member) { m.Pod.RunningFor = 10 * time.Second }),
+			absent:  []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
+			blocked: []string{unproven + "demo-0 may serve soon", noQuorum, waiting0},
+		},
+		"nor before a Pod that was just created could have started": {
+			cluster: lost().Member(0, func(m *state.Member) {
+				m.Pod.Running, m.Pod.LastExit, m.Pod.Created = false, nil, statetest.Now.Add(-10*time.Second)
+			}),
+			absent: []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
+			blocked: []string{unproven + "demo-0 may serve soon", noQuorum, waiting0},
+		},
+		"and not before it was started": {
+			cluster: statetest.Formed(3).NoPod(0).Lose(1, 2), absent: []plan.Step{plan.InspectVolume{}},
+			step:    start(resumed(3, 0)),
+			blocked: []string{unproven + "demo-0 is started first", noQuorum},
+		},
+		"which waits for the Pod that reads": {
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
+			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
+			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"also when the latch, which was made anew, knows of no other member, and the one that is left finds no leader": {
+			cluster: leaderless(time.Hour), ensures: []plan.Step{inspect(leaderless(time.Hour), 0, "node-0")},
+			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"unless that may be a mere election": {
+			cluster: leaderless(time.Minute), absent: []plan.Step{plan.InspectVolume{}}, wake: 4 * time.Minute,
+			blocked: []string{noQuorum, waiting0},
+		},
+		"which needs the operator's image": {
+			cluster: lost().With(func(c *state.Cluster) { c.OperatorImage = "" }), absent: []plan.Step{plan.InspectVolume{}},
+			blocked: []string{"QuorumLost: because the operator does not know its own image", noQuorum, waiting0},
+		},
+		"and is not believed about another member's data": {
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report.MemberID = 7 }),
+			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"and nothing is told of data that cannot be read, when nothing else is left": {
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
+			blocked: []string{"QuorumLost: the data that is left cannot be used as it is: demo-0: its data cannot be read: crc mismatch", noQuorum, waiting0},
+		},
+		"not for ephemeral members, whose data is in their Pods": {
+			cluster: statetest.Ephemeral(3).Lose(1, 2),
+			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", noQuorum, waiting0},
+		},
+		"and ephemeral members whose Pods have ended have no data any more": {
+			cluster: statetest.Ephemeral(3).Lose(1, 2).Finish(0),
+			blocked: []string{"QuorumLost: a majority has lost its data for good: demo-0, demo-1, demo-2. Bring one of them back,", noQuorum, waiting0},
+		},
+	}.run(t)
+}
+
+func TestAnInspectionThatIsOfNoUseIsDeleted(t *testing.T) {
+	i := lostQuorum().Build().Inspections[0]
+	deleted := []plan.Step{plan.DeleteHelper{Name: i.Pod, UID: i.UID}}
+	scenarios{
+		"when its image was mended": {
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Spec = nil, "other" }),
+			ensures: deleted, blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"when its EtcdCluster was deleted without it: nobody would ever delete it, nor the volume that it uses": {
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Orphaned = nil, true }),
+			ensures: deleted, blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"when the member was started since": {
+			cluster: lostQuorum().Report(func(i *state.Inspection) { i.At = statetest.Now.Add(-2 * time.Hour) }),
+			ensures: deleted, blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+		},
+		"when etcd serves": {cluster: statetest.Formed(3).Inspect(0, 1, 9), ensures: deleted},
+	}.run(t)
+}
+
+func TestConsentToALoss(t *testing.T) {
+	loss := lossOf(t, lostQuorum())
+	begin := plan.BeginRecovery{Loss: loss, Confirmed: []string{"demo-1", "demo-2"}, Size: 1, Version: statetest.Version}
+	all := lossOf(t, statetest.Formed(3).Lose(0, 1, 2))
+	names := []string{"demo-0", "demo-1", "demo-2"}
+	rest := []string{noQuorum, waiting0}
+	scenarios{
+		"without it nothing is done": {
+			cluster: lostQuorum(),
+			blocked: append([]string{"QuorumLost: quorumLossID: " + loss.ID + ", and name in spec.recovery.confirmMissing"}, rest...),
+		},
+		"to another loss is none": {
+			cluster: lostQuorum().Consent("0123456789abcdef", "demo-1", "demo-2"),
+			blocked: append([]string{"QuorumLost: a majority has lost its data for good: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
+		},
+		"to the same loss with other evidence is none": {
+			cluster: statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 121).Consent(loss.ID, "demo-1", "demo-2"),
+			blocked: append([]string{"QuorumLost: a majority has lost its data for good: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
+		},
+		"has to name the members that may still run somewhere": {
+			cluster: lostQuorum().Consent(loss.ID, "demo-1"),
+			blocked: append([]string{"QuorumLost: To complete the consent, name in spec.recovery.confirmMissing those that you keep from ever running again: demo-2"},
+				rest...),
+		},
+		"begins the recovery": {
+			cluster: lostQuorum().Consent(loss.ID, "demo-2", "demo-1"), step: begin, blocked: rest,
+		},
+		"and stands for no survivor": {
+			cluster: lostQuorum().Consent(loss.ID, "demo-0", "demo-2", "demo-1"), step: begin, blocked: rest,
+		},
+		"acts only once": {
+			cluster: lostQuorum().Consent(loss.ID, "demo-1", "demo-2").Recover(loss).
+				Recovery(func(r *state.Recovery) { r.From = "another" }),
+			blocked: append([]string{"QuorumLost: was used already, and acts only once"}, rest...),
+		},
+		"to start empty when nothing is left": {
+			cluster: statetest.Formed(3).Lose(0, 1, 2).Consent(all.ID, names...),
+			step:    plan.BeginRecovery{Loss: all, Confirmed: names, Size: 3, Version: statetest.Version},
+			blocked: []string{"QuorumLost: no member and no volume is left"},
+		},
+	}.run(t)
+}
+
+func TestVolumesWithoutANode(t *testing.T) {
+	waiting := func(since time.Duration, slots ...int) *statetest.Builder {
+		b := statetest.Formed(3).Crash(0, 1, 2).Lose()
+		for _, slot := range slots {
+			b.Member(slot, func(m *state.Member) {
+				m.Pod.Node, m.Pod.Created = "", statetest.Now.Add(-since)
+				m.Volume.Disk = &state.Disk{Searched: true}
+			})
+		}
+		return b
+	}
+	if s := ensureLike(plan.Next(waiting(time.Minute, 1, 2).Build()), plan.InspectVolume{}); s != nil {
+		t.Errorf("a node is given no time to come: %v", s)
+	}
+	loss := lossOf(t, waiting(time.Hour, 1, 2).Inspect(0, 4, 120))
+	if len(loss.Missing) != 2 || !loss.Missing[0].NoNode || loss.Missing[0].Volume == "" {
+		t.Errorf("the loss is %+v, want two members missing whose volumes have no node", loss)
+	}
+	if loss := plan.QuorumLoss(waiting(time.Hour, 0, 1, 2).Build()); loss != nil {
+		t.Errorf("with all volumes there %+v is told: an empty cluster would start", loss)
+	}
+	recovering := func() *statetest.Builder { return waiting(time.Hour, 1, 2).Inspect(0, 4, 120).Recover(loss) }
+	scenarios{
+		"one that has a node again stops a recovery": {
+			cluster: recovering().Member(1, func(m *state.Member) { m.Volume.Disk.Hosts = []string{"node-9"} }),
+			blocked: []string{"QuorumLost: the recovery has stopped, and nothing is lost so far: there is a node again for the"},
+		},
+		"one that was deleted since does not": {
+			cluster: recovering().NoVolume(1),
+			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is recovered, and its volumes are kept"},
+			blocked: []string{"Recovering: the former cluster is stopping: demo-0,"},
+		},
+	}.run(t)
+}
+
+func TestEvidence(t *testing.T) {
+	five := statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Inspect(1, 5, 90)
+	if loss := lossOf(t, five); loss.Chosen != five.ID(1) || len(loss.Survivors) != 2 || len(loss.Missing) != 3 {
+		t.Errorf("of two survivors %+v is the loss, want demo-1 chosen: a later term outvotes a longer log", loss)
+	}
+	gone := func() *statetest.Builder {
+		return statetest.Formed(3).NoPod(1, 2).Lose().Inspect(0, 4, 120).
+			Member(1, func(m *state.Member) { m.Volume.Terminating, m.Volume.Node = true, "node-1" }).
+			Member(2, func(m *state.Member) { m.Volume.DiskGone, m.Volume.Node = true, "node-2" })
+	}
+	tests := map[string]struct {
+		nodes  map[string]state.Node
+		fenced []bool
+	}{
+		"nodes that are gone fence":                   {map[string]state.Node{}, []bool{true, true}},
+		"nodes that are there do not":                 {map[string]state.Node{"node-1": {}, "node-2": {Ready: true}}, []bool{false, false}},
+		"a node out of service does":                  {map[string]state.Node{"node-1": {OutOfService: true}, "node-2": {}}, []bool{true, false}},
+		"nothing does when nodes cannot be read":      {nil, []bool{false, false}},
+		"one that is gone beside one that is not ...": {map[string]state.Node{"node-1": {}}, []bool{false, true}},
+	}
+	for name, test := range tests {
+		t.Run(name, func(t *testing.T) {
+			loss := lossOf(t, gone().With(func(c *state.Cluster) { c.Nodes = test.nodes }))
+			for i, want := range test.fenced {
+				if m := loss.Missing[i]; m.Fenced != want {
+					t.Errorf("%s on %s is fenced: %t, want %t", m.Name, m.Node, m.Fenced, want)
+				}
+			}
+		})
+	}
+	unreadable := statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Inspect(1, 5, 90).
+		Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} })
+	loss := lossOf(t, unreadable)
+	if loss.Chosen != unreadable.ID(0) || len(loss.Missing) != 4 || loss.Missing[0].Fenced ||
+		loss.Missing[0].Why != "its data cannot be read: crc mismatch" {
+		t.Errorf("the loss is %+v, want the member whose data cannot be read among the missing, to be confirmed", loss)
+	}
+	if loss.ID != resources.LossID(loss) || loss.ID == lossOf(t, five).ID {
+		t.Errorf("the ID %s does not tell the evidence apart", loss.ID)
+	}
+}

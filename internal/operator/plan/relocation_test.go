@@ -1,0 +1,178 @@
+package plan_test
+
+import (
+	"testing"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func class(name string) func(*v1alpha1.EtcdClusterSpec) {
+	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To(name) }
+}
+
+// of makes the volume one that was asked for with a class and got an actual one.
+func of(asked, actual string) func(*state.Member) {
+	return func(m *state.Member) { m.Volume.StorageClass, m.Volume.ActualStorageClass = asked, actual }
+}
+
+func movesBecause(why, who string) string {
+	return "MovingMember: " + oneByOne("is replaced by a new member", why, who)
+}
+
+func TestMembersMoveToAnotherStorageClass(t *testing.T) {
+	slow := func(voters int) *statetest.Builder {
+		b := statetest.Formed(voters).Replicas(voters).Spec(class("fast"))
+		for slot := range voters {
+			b.Member(slot, of("slow", "slow"))
+		}
+		return b
+	}
+	const why = `its volume is of storage class "slow" and the spec asks for "fast"`
+	surge := func(m *state.Member) { m.Volume.Surge = true; of("fast", "fast")(m) }
+	four := func() *statetest.Builder {
+		b := statetest.Formed(4).Replicas(3).Spec(class("fast")).Budget(4).Member(3, surge)
+		for slot := range 3 {
+			b.Member(slot, of("slow", "slow"))
+		}
+		return b
+	}
+	scenarios{
+		"one more is added first": {
+			cluster: slow(3), step: addLearner(3), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+		},
+		"a single member is moved in the same way": {
+			cluster: slow(1), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")},
+		},
+		"then the member with the highest slot leaves": {
+			cluster: four(), step: retire(four(), 2), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
+		},
+		"one that does not run is started first, and nobody leaves meanwhile": {
+			cluster: four().NoPod(2), step: start(resumed(4, 2)),
+			blocked: []string{"MovingMember: is replaced by a new member"},
+		},
+		"a member that does not run is started on its old volume, and nobody is removed": {
+			cluster: slow(3).NoPod(1), step: start(resumed(3, 1)),
+			blocked: []string{"MovingMember: is replaced by a new member"},
+		},
+		"a learner on a volume of another class than is wanted by now is removed": {
+			cluster: slow(3).Learner(3).Launch(3).Member(3, of("slow", "slow")), step: retire(slow(3).Learner(3), 3),
+			blocked: []string{"ScalingDown: learner demo-3 is removed, because " + why, "MovingMember: demo-2 is replaced by a new member, because its volume is of storage class \"slow\" and"},
+		},
+		"a learner whose volume cannot be provisioned is waited for, and nothing is lost": {
+			cluster: slow(3).Learner(3).Launch(3).Member(3, of("fast", "fast")).Member(3, func(m *state.Member) {
+				m.Volume.PersistentVolume = ""
+			}), blocked: []string{"ScalingUp: learner demo-3 is not running: no volume was made for claim demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
+		},
+		"which ends the move when the class is edited back": {
+			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),
+			step:    retire(slow(3).Learner(3), 3), blocked: []string{"ScalingDown: learner demo-3 is removed"},
+		},
+		"nobody moves when the spec names no class any more": {
+			cluster: slow(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil }),
+		},
+		"nobody moves when the default class is named": {
+			cluster: slow(3).Member(0, of("", "fast")).Member(1, of("", "fast")).Member(2, of("", "fast")),
+		},
+		"nobody moves for ever when a webhook changes the class of claims": {
+			cluster: slow(3).Member(0, of("fast", "encrypted")).Member(1, of("fast", "encrypted")).Member(2, of("fast", "encrypted")),
+		},
+	}.run(t)
+}
+
+func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
+	apart := func(m *state.Member) {
+		m.Volume.Disk = &state.Disk{Searched: true, Hosts: []string{"node-1"}, Excluded: true}
+	}
+	near := func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true, Hosts: []string{"node-1"}} }
+	upgraded := func() *statetest.Builder {
+		return statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).
+			With(established("3.5.35")).Budget(3)
+	}
+	downgraded := func() *statetest.Builder {
+		return statetest.Formed(3).RunVersion("3.6.16", 0, 1, 2).ClusterVersion("3.6").Spec(version("3.5.35")).
+			With(established("3.6.16")).With(told("", "3.6")).Budget(3)
+	}
+	inPods := func() *statetest.Builder {
+		return statetest.Ephemeral(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3).
+			Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] })
+	}
+	const because37 = "Upgrading: demo-2 is replaced by a new member, because etcd 3.7.3 replaces 3.6.16"
+	const why = "its volume cannot be attached to any node that spec.podTemplate admits"
+	scenarios{
+		"after an edit of the template": {
+			cluster: statetest.Formed(3).Member(1, apart).Outdate(1), step: addLearner(3),
+			blocked: []string{movesBecause(why, "demo-1")},
+		},
+		"not when the volume is at hand there": {
+			cluster: statetest.Formed(3).Member(1, near).Outdate(1), blocked: []string{
+				"RollingOut: demo-1 is restarted, because spec.restartedAt changed. It goes on once Kubernetes has", "RollingOut: demo-1 is restarted, because"},
+		},
+		"not because a node's labels have changed": {cluster: statetest.Formed(3).Member(1, apart)},
+		"also where volumes have grown since, and the quota has not": {
+			cluster: statetest.Formed(3).Volumes("30Gi").Grown("40Gi", 0, 1, 2).Spec(sizeOf("40Gi")).Member(1, apart),
+		},
+		"before the minor changes, which takes a new Pod": {
+			cluster: upgraded().Member(2, apart), step: addLearner(3), blocked: []string{
+				movesBecause(why, "demo-2") + "; then demo-0, demo-1"},
+		},
+		"and the member that is added for it is kept, though no minor is admitted while it joins": {
+			cluster: upgraded().Member(2, apart).Learner(3).Launch(3), blocked: []string{
+				"ScalingUp: learner demo-3", "Upgrading: the upgrade to", movesBecause(why, "demo-2")},
+		},
+		"so are those whose Pods, which hold their data, have the flags of a former operator": {
+			cluster: inPods(), step: addLearner(3), blocked: []string{because37},
+		},
+		"not while it is unknown which flags they are to have": {
+			cluster: inPods().With(func(c *state.Cluster) { c.PeerService = nil }),
+			blocked: []string{"StartingMember: Kubernetes does not have the Service of the peers yet", "Upgrading: demo-2 is replaced by a new member, because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
+		},
+		"nor those to which a webhook adds flags, as it would to each new Pod": {
+			cluster: inPods().Member(2, func(m *state.Member) {
+				m.Pod.Flags = resources.FlagsHash(inPods().Args(2, m.ID, m.Pod.Version))
+			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading: demo-2 is restarted, because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"},
+		},
+		"and the member that is added for them is kept as well": {
+			cluster: inPods().Learner(3).Launch(3), blocked: []string{
+				"ScalingUp: learner demo-3", "Upgrading: the upgrade to", because37},
+		},
+		"before a downgrade is enabled, while which none can be added": {
+			cluster: downgraded().Member(1, apart), step: addLearner(3), blocked: []string{
+				"Downgrading: the downgrade to 3.5.35 waits", movesBecause(why, "demo-1")},
+		},
+	}.run(t)
+}
+
+func TestASingleMemberLeavesACordonedNode(t *testing.T) {
+	one := func(cordoned ...int) *statetest.Builder {
+		return statetest.Formed(1).Replicas(1).With(onNodes(2, cordoned...))
+	}
+	two := func(cordoned ...int) *statetest.Builder {
+		return statetest.Formed(2).Replicas(1).Budget(2).With(onNodes(2, cordoned...)).
+			Member(1, func(m *state.Member) { m.Volume.Surge = true })
+	}
+	const why = "it is the only member, and its node node-0 is cordoned"
+	scenarios{
+		"another one is added first": {
+			cluster: one(0), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []plan.Step{budget(0)},
+		},
+		"the new one leads": {
+			cluster: two(0), step: moveLeader(two(), 0, 1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []plan.Step{budget(2)},
+		},
+		"then it leaves": {
+			cluster: two(0).Leader(1), step: retire(two(), 0), blocked: []string{movesBecause(why, "demo-0")},
+		},
+		"the new one leaves instead when the node is open again": {cluster: two().Budget(2), step: retire(two(), 1)},
+		"three members are left where they are: the budget lets one at a time be drained": {
+			cluster: statetest.Formed(3).With(onNodes(3, 1)), ensures: []plan.Step{budget(2)},
+		},
+		"nobody moves in a cluster whose nodes may not be read": {
+			cluster: one(0).With(func(c *state.Cluster) { c.Nodes = nil }),
+		},
+	}.run(t)
+}

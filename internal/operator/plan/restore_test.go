@@ -1,0 +1,120 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// asks for the newest state of an archive, in place of the data of a cluster if one is named.
+func asks(b *statetest.Builder, replaces *string) *statetest.Builder {
+	spec := v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, Replaces: replaces}
+	return b.With(func(c *state.Cluster) {
+		c.Object.Spec.Restore, c.OperatorImage = &spec, "quorate:dev"
+		c.Restore = &state.Restore{Asked: spec, Archive: v1alpha1.ArchiveLocation{Folder: "default/demo"}}
+	})
+}
+
+func begins(b *statetest.Builder) plan.BeginRecovery {
+	c := b.Build()
+	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID, Restore: c.Restore}
+	loss.ID = resources.LossID(loss)
+	return plan.BeginRecovery{Loss: loss, Size: 1, Version: c.Version()}
+}
+
+func TestRestore(t *testing.T) {
+	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
+	consented, fresh := asks(statetest.Formed(3), id), asks(statetest.Bootstrap(3), nil)
+	again := func(b *statetest.Builder) *statetest.Builder {
+		return b.Recover(begins(b).Loss).Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true })
+	}
+	unknown := func(b *statetest.Builder) *statetest.Builder {
+		return asks(b, nil).With(func(c *state.Cluster) { c.Restore, c.RestoreProblem = nil, "there is no such archive" })
+	}
+	scenarios{
+		"a new cluster is known before it is filled": {
+			cluster: asks(statetest.Fresh(), nil), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
+		},
+		"and no member of it starts empty": {cluster: fresh, step: begins(fresh), absent: []plan.Step{plan.StartMembers{}}},
+		"nor while nobody knows the archive": {
+			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused: no member is started: there is no such archive"},
+		},
+		"a cluster with data is not replaced without consent": {
+			cluster: asks(statetest.Formed(3), nil), blocked: []string{"RestoreRefused: set spec.restore.replaces to " + *id},
+		},
+		"nor by consent to the replacement of another": {
+			cluster: asks(statetest.Formed(3), new("1234")), blocked: []string{"RestoreRefused: because the cluster has data"},
+		},
+		"nor one whose members may have started": {
+			cluster: asks(statetest.Bootstrap(3).Launch(0, 1, 2), nil),
+			blocked: []string{"RestoreRefused: because the cluster has data", "Bootstrapping: the members start for the first time: demo-0"},
+		},
+		"by consent it is": {cluster: consented, step: begins(consented)},
+		"but only once":    {cluster: again(asks(statetest.Formed(3), id))},
+		"and a cluster that serves goes on where nobody knows the archive": {
+			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused: nothing is restored: there is no such archive"},
+		},
+	}.run(t)
+}
+
+// Somebody who restores has lost no quorum.
+func TestARestoreIsCalledARestore(t *testing.T) {
+	restore, recovery := begins(asks(statetest.Bootstrap(3), nil)), plan.BeginRecovery{Loss: state.QuorumLoss{ID: "1a"}}
+	if restore.String() != "begin the restore" || recovery.String() != "begin the recovery from the lost quorum" {
+		t.Errorf("the steps are %q and %q", restore, recovery)
+	}
+}
+
+// TestNothingStopsBeforeTheRestoredDataIsThere follows a restore that replaces a cluster.
+func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
+	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
+	begun := func() *statetest.Builder {
+		b := asks(statetest.Formed(3), id)
+		return b.Recover(begins(b).Loss)
+	}
+	loss := begins(asks(statetest.Formed(3), id)).Loss
+	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
+	scenarios{
+		"first the data is brought onto a new volume": {
+			cluster: begun(), step: plan.Salvage{LossID: loss.ID, Volume: volume}, absent: []plan.Step{plan.DeletePod{}},
+		},
+		"which can be corrected": {
+			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.To = &v1alpha1.RestoreTarget{Revision: new(int64(7))} }),
+			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+		},
+		"by an etcd that can read it": {
+			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Version = new("3.7.4") }),
+			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+		},
+		"and taken back, also when the members have stopped": {
+			cluster: begun().Salvaged().NoPod(0, 1, 2).With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
+			step:    plan.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+		},
+		"also by going back to a former restore, which is done": {
+			cluster: begun().With(func(c *state.Cluster) {
+				former := *c.Recoveries[0]
+				former.From, former.Finished = "a former token", true
+				asked := v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("former")}}
+				former.Loss.Restore = &state.Restore{Asked: asked}
+				c.Recoveries, c.Object.Spec.Restore = append(c.Recoveries, &former), &asked
+			}),
+			step: plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+		},
+		"but not once the new cluster has its place: the volume is its data then": {
+			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }).
+				With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
+		},
+		"then the members stop": {
+			cluster: begun().Salvaged(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "restored data takes the place of its data, and its volume is kept"},
+			blocked: []string{"Restoring: the former cluster is stopping: demo-0, demo-1, demo-2"},
+		},
+		"then the new cluster takes their place, with the same certificates": {
+			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: plan.SwitchCluster{LossID: loss.ID},
+			absent: []plan.Step{plan.SetAuthority{}},
+		},
+	}.run(t)
+}

@@ -1,0 +1,235 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// bootstrap brings a cluster to its first quorum, all members at once. The latch, created exclusively before the
+// first Pod, fixes size and identity; once it says formed, this rule never acts again.
+func bootstrap(w *walk) {
+	c := w.c
+	switch {
+	case c.Latch == nil && len(c.Members) > 0:
+		restoreLatch(w)
+	case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:
+		w.forbidden |= everything
+		w.ask(v1alpha1.ReasonResuming, "the record of the bootstrap is lost, and no member can start from what is left",
+			withoutClaims(c))
+	case c.Latch == nil && len(c.Object.Status.Endpoints) > 0:
+		// Invariant: an EtcdCluster that ever served starts empty by a person's decision only. One that is created anew
+		// has no status.
+		w.forbidden |= everything
+		w.ask(v1alpha1.ReasonResuming, "this cluster has served, and neither its volumes nor ConfigMap "+
+			resources.LatchName(c.Object.Name)+" can be found", withoutAnything(c))
+	case c.Latch == nil:
+		w.propose(creation, CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
+			"this cluster is new")
+	case c.Latch.Formed:
+		return
+	default:
+		form(w)
+	}
+	w.end()
+}
+
+// restoreLatch makes a lost latch anew from what the incarnations record, so that existing data is resumed and never
+// bootstrapped over. Whatever ran, or joined later, proves that the cluster had formed.
+func restoreLatch(w *walk) {
+	c := w.c
+	records := map[origin]bool{}
+	// Etcd's cluster version was never raised above the lowest.
+	formed, version := false, cmp.Or(runningVersion(c), c.Version())
+	for _, m := range c.Members {
+		o := originOf(m)
+		records[o] = true
+		latch := latchOf(c, o, version)
+		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
+			resources.LatchMembers(c.Object, latch),
+			func(in state.Incarnation) bool { return in.MemberID == m.ID })
+	}
+	if len(records) > 1 {
+		w.forbidden |= everything
+		w.ask(v1alpha1.ReasonWrongClusterID, "data of several clusters is left: "+byBootstrap(c), fmt.Sprintf("Restore "+
+			"the ConfigMap %s, or choose one of them and %s the claims of the others, which keeps their data",
+			resources.LatchName(c.Object.Name), unlabel))
+		return
+	}
+	for o := range records {
+		latch := latchOf(c, o, version)
+		latch.Formed, latch.LogSince = formed, "" // nothing records with which version it began
+		for _, in := range resources.LatchMembers(c.Object, latch) {
+			latch.Launched = append(latch.Launched, in.MemberID)
+		}
+		for _, m := range c.Members {
+			if !slices.Contains(latch.Launched, m.ID) {
+				latch.Launched = append(latch.Launched, m.ID)
+			}
+		}
+		w.propose(creation, RestoreLatch{Latch: latch}, v1alpha1.ReasonResuming,
+			"data of this cluster exists")
+	}
+}
+
+func latchOf(c *state.Cluster, o origin, version string) state.Latch {
+	return resources.NewLatch(c.Object, o.generation, o.token, o.size, version)
+}
+
+// form starts the members of the latch and watches them become quorate.
+func form(w *walk) {
+	c := w.c
+	w.recordBootstrapVersion()
+	clearEarlierGenerations(w)
+	w.tellHeldEdit()
+	if formedNow(c) {
+		w.ensure(FormLatch{})
+	} else if why := bootstrapFailed(c); why != "" && bootstrapPausing(c) {
+		w.forbid(creation, v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster had formed: the bootstrap "+
+			"starts again %s after it last did", why, bootstrapPause(c.Latch.Generation)))
+		w.wakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
+		return
+	} else if why != "" {
+		w.propose(creation, RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version()},
+			v1alpha1.ReasonBootstrapping, why+" before the cluster had formed")
+		return
+	}
+	if c.PeerService == nil {
+		w.forbid(creation, v1alpha1.ReasonBootstrapping, "Kubernetes does not have the Service of the peers yet")
+		return
+	}
+	var launches []Launch
+	for _, m := range c.Members {
+		switch {
+		case m.Pod != nil:
+			w.tidyPod(m, v1alpha1.ReasonBootstrapping)
+		case c.SlotHeld(m.Slot):
+		case startObstacle(c, m) != "":
+			w.wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+startObstacle(c, m))
+		default:
+			launches = append(launches, launch(c, m))
+		}
+	}
+	if len(launches) > 0 {
+		w.propose(creation, StartMembers{Members: launches}, v1alpha1.ReasonBootstrapping,
+			"the cluster starts with etcd "+bootstrapVersion(c))
+	}
+	waitForMembers(w)
+}
+
+// bootstrapPause before a bootstrap starts again grows with each that failed, up to five minutes: what keeps the
+// members from being created may last.
+func bootstrapPause(generation int64) time.Duration {
+	return min(time.Duration(generation-1)*10*time.Second, 5*time.Minute)
+}
+
+// bootstrapPausing reports whether the pause is not over. A generation from the future was recorded by another clock:
+// no pause.
+func bootstrapPausing(c *state.Cluster) bool {
+	elapsed := c.Now.Sub(c.Latch.Since)
+	return elapsed >= 0 && elapsed < bootstrapPause(c.Latch.Generation)
+}
+
+// formedNow reports whether a majority of the bootstrap is sealed and serves: no acknowledged write can be lost any
+// more by a member that starts empty.
+func formedNow(c *state.Cluster) bool {
+	sealed := 0
+	for _, m := range c.Members {
+		if m.Sealed() && m.Listed {
+			sealed++
+		}
+	}
+	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)
+}
+
+// bootstrapFailed says why this generation can never form: so many members lost their data, or their volume's content,
+// after they had run, or may have, that the others are no majority. None may start empty under its ID, so the
+// generation is given up. Invariant: the latch does not say formed, hence the client Services never existed and no
+// write was acknowledged to anybody; RestartBootstrap checks that again by writing the latch at the resourceVersion
+// that it saw. While a majority is left it may have formed unseen: it goes on, and those that are lost are replaced
+// once it has. A claim that waits for a volume of a class that the spec no longer names counts as gone: Kubernetes
+// changes no claim's class.
+func bootstrapFailed(c *state.Cluster) string {
+	var gone, waiting []string
+	for _, m := range c.Members {
+		switch {
+		case m.Launched && dataMissing(c, m) || m.Wiped():
+			gone = append(gone, m.Name)
+		case misplaced(c, m.Volume):
+			waiting = append(waiting, m.Name)
+		}
+	}
+	switch {
+	case len(c.Members)-len(gone)-len(waiting) >= quorum.Majority(c.Latch.Size):
+		return ""
+	case len(waiting) > 0:
+		return "the spec names another storage class than the claims of " + few(waiting) + " wait for, which changed"
+	default:
+		return "the data of " + few(gone) + " was lost"
+	}
+}
+
+// misplaced reports whether a claim waits for a volume of another storage class than the spec asks for by now.
+func misplaced(c *state.Cluster, v *state.Volume) bool {
+	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
+	return v != nil && v.PersistentVolume == "" && v.StorageClass != wanted &&
+		(wanted == "" || v.ActualStorageClass != wanted)
+}
+
+// clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only beside a
+// latch of a later one, which replaced it while no quorum had ever been seen.
+func clearEarlierGenerations(w *walk) {
+	for _, p := range w.c.Leftovers.Pods {
+		if p.Generation < w.c.Latch.Generation && !p.Terminating {
+			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a bootstrap that failed"},
+				v1alpha1.ReasonBootstrapping, "it belongs to a bootstrap that failed")
+		}
+	}
+	for _, v := range w.c.Leftovers.Volumes {
+		if v.Generation < w.c.Latch.Generation && !v.Rebound() && !v.Terminating && !w.c.SlotHeld(v.Slot) {
+			w.propose(creation, DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
+				"it belongs to a bootstrap that failed")
+		}
+	}
+}
+
+func waitForMembers(w *walk) {
+	var waiting []state.Member
+	for _, m := range w.c.Members {
+		if !m.Sealed() || m.Health == state.Unhealthy {
+			m.Reason = cmp.Or(m.Reason, "has not started yet")
+			waiting = append(waiting, m)
+		}
+	}
+	w.wait(v1alpha1.ReasonBootstrapping, "the members start for the first time: "+state.Told(waiting))
+}
+
+// recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
+func (w *walk) recordBootstrapVersion() {
+	switch v, recorded := bootstrapVersion(w.c), w.c.Latch.Version; {
+	case recorded == v:
+	case state.Minor(recorded) == state.Minor(v):
+		w.ensure(RecordVersion{Version: v})
+	default:
+		w.propose(creation, SwitchVersion{Version: v}, v1alpha1.ReasonBootstrapping,
+			"no member has run etcd "+recorded+" yet")
+	}
+}
+
+// tellHeldEdit says why the wanted version does not reach the members yet.
+func (w *walk) tellHeldEdit() {
+	wanted, has := w.c.Version(), bootstrapVersion(w.c)
+	if wanted == has || len(resources.Validate(w.c.Object, wanted)) > 0 {
+		return // the same, or refused anyway
+	}
+	w.wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("etcd %s is used once the cluster has formed with %s. If %s does "+
+		"not start, set spec.version to another release of %s", wanted, has, has, state.Minor(has)))
+}

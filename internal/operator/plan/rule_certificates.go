@@ -1,0 +1,221 @@
+package plan
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// certificates keeps the authorities, the certificates that they sign, and what members are told to trust.
+func certificates(w *walk) {
+	if w.c.TLS == nil {
+		return
+	}
+	if resources.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
+		w.ensure(RequestCertificates{})
+	}
+	w.authority(state.PeerSide)
+	w.authority(state.ClientSide)
+	asked := w.renewalAsked()
+	for _, name := range state.CertificateNames() {
+		w.certificate(name, asked)
+	}
+	w.trust()
+	w.refresh()
+}
+
+// renewalAsked is a time that a person gave: certificates from before it are renewed. It is zero when nobody asked, or
+// when that cannot be done now.
+func (w *walk) renewalAsked() time.Time {
+	asked := w.c.Object.Annotations[v1alpha1.AnnotationRenewCertificates]
+	if asked == "" {
+		return time.Time{}
+	}
+	at, err := time.Parse(time.RFC3339, asked)
+	switch {
+	case err != nil:
+		w.wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is refused: %q is no time. Set it to one such as "+
+			"%s, or remove it", v1alpha1.AnnotationRenewCertificates, asked, w.c.Now.UTC().Format(time.RFC3339)))
+	case !w.c.TLS.Managed:
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s has no effect, because somebody else issues the "+
+			"certificates: remove it, and renew them there", v1alpha1.AnnotationRenewCertificates))
+	case w.c.Now.Before(at):
+		w.pend(v1alpha1.ReasonAsSpecified, "a person asked for new certificates at "+at.UTC().Format(time.RFC3339))
+		w.wakeAfter(at.Sub(w.c.Now))
+	default:
+		return at
+	}
+	return time.Time{}
+}
+
+// certificate issues what is missing, damaged, about to expire, no longer what is wanted, or older than a person asked,
+// and publishes with it the CAs of its side.
+func (w *walk) certificate(name state.CertificateName, asked time.Time) {
+	t := w.c.TLS
+	cert, a := t.Certificates[name], t.Authority(name.Side())
+	if !a.Recorded || unrelated(w.c, name.Side()) {
+		return
+	}
+	why := w.outOfDate(name, cert, a, asked)
+	if needed := name == state.PeerCertificate || name == state.ServerCertificate; needed && lostForGood(w.c, name, cert) {
+		w.ask(v1alpha1.ReasonCertificateProblem, "nobody can issue the certificate of Secret "+cert.Secret+" again, "+
+			"which members need to start", "Restore the Secret, or "+withoutTrust(w.c))
+	}
+	switch {
+	case why != "":
+		w.ensure(PublishCertificate{Name: name, Renew: true, Why: why})
+	case cert.Exists && cert.Bundle != a.Bundle:
+		w.ensure(PublishCertificate{Name: name, Why: "the certificate authorities have changed"})
+	}
+	if cert.Exists && cert.Source == nil && w.c.Now.Before(cert.RenewAt) {
+		w.wakeAfter(cert.RenewAt.Sub(w.c.Now))
+	}
+}
+
+// outOfDate says why a certificate has to be made or taken anew; empty when it need not, or cannot.
+func (w *walk) outOfDate(
+	name state.CertificateName, cert state.Certificate, a state.Authority, asked time.Time,
+) string {
+	if cert.Source != nil {
+		return w.sourceHasNew(name, cert, a)
+	}
+	why := ""
+	switch {
+	case cert.Problem != "":
+		why = "its Secret " + cert.Problem
+	case !cert.Exists:
+		why = "there is none"
+	case cert.Issuer != a.Signer.ID:
+		why = "its CA is another one"
+	case !w.c.Now.Before(cert.RenewAt):
+		why = "two thirds of its life are over"
+	case cert.Issued.Add(time.Second).Before(asked): // what was issued since is not renewed again
+		why = "a person asked for new certificates"
+	case w.c.Now.Before(cert.NotBefore) && !w.c.Now.Before(a.Signer.NotBefore) &&
+		w.c.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt): // else it is this clock that is far behind
+		why = "it is not valid yet: the clock was ahead when it was issued"
+	case cert.Differs != "":
+		why = cert.Differs
+	}
+	switch {
+	case w.c.CanIssue(name):
+		return why
+	case !cert.Accepted() && cert.Remembered:
+		return "it was lost with the key of its CA"
+	default:
+		return "" // a rotation is under way; what is published is used until its end
+	}
+}
+
+// sourceHasNew says why a certificate is to be taken from its source. One of another authority has to wait until
+// everybody trusts that, and the peers' until no member demands another common name.
+func (w *walk) sourceHasNew(name state.CertificateName, cert state.Certificate, a state.Authority) string {
+	switch source := cert.Source; {
+	case source.Problem != "":
+		w.wait(v1alpha1.ReasonCertificateProblem, source.Problem+w.untilThen(cert))
+	case source.Fingerprint == cert.Fingerprint:
+		w.remind(name, cert, a)
+	case source.CA.ID != a.Signer.ID:
+	case name == state.PeerCertificate && cutsOff(w.c, cert, source.CommonName):
+	default:
+		return "its source " + source.Secret + " has another one"
+	}
+	return ""
+}
+
+func (w *walk) untilThen(cert state.Certificate) string {
+	end := cert.NotAfter.UTC().Format("2006-01-02 15:04")
+	switch {
+	case !cert.Exists:
+		return ". No member can start without it"
+	case !w.c.Now.Before(cert.NotAfter):
+		return ". The former certificate expired at " + end
+	default:
+		return ". The former certificate is used until " + end
+	}
+}
+
+// remind reports a certificate whose source has no newer one, although five sixths of the life of what ends first, of
+// itself or of a CA above it, are over.
+func (w *walk) remind(name state.CertificateName, cert state.Certificate, a state.Authority) {
+	renewAt, end := cert.RenewAt, cert.NotAfter
+	if w.c.Now.Before(nearEnd(renewAt, end)) {
+		renewAt, end = a.Signer.RenewAt, a.Signer.NotAfter
+	}
+	if !cert.Exists || w.c.Now.Before(nearEnd(renewAt, end)) {
+		return
+	}
+	advice := "Put a new one into its source, Secret " + cert.Source.Secret
+	if resources.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
+		advice = fmt.Sprintf("Certificate %s-%s, or that of its issuer's CA, says why cert-manager does not renew it",
+			w.c.Object.Name, name)
+	}
+	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA above it, expires at %s. %s",
+		cert.Secret, end.UTC().Format(time.RFC3339), advice))
+}
+
+// trust publishes what members are to trust, and removes what no Pod mounts any more. Invariant: a ConfigMap that a Pod
+// names stays, or the Pod could not start again.
+func (w *walk) trust() {
+	t := w.c.TLS
+	if t.Trust == "" || unrelated(w.c, state.PeerSide) || unrelated(w.c, state.ClientSide) {
+		return
+	}
+	if _, published := t.Trusts[t.Trust]; !published {
+		w.ensure(PublishTrust{Name: t.Trust})
+		return
+	}
+	if len(unreadablePods(w.c)) > 0 {
+		return // nobody knows what they mount
+	}
+	used := []string{t.Trust}
+	for _, p := range w.c.Pods() {
+		used = append(used, p.Trust)
+	}
+	var unused []string
+	for _, name := range slices.AppendSeq(slices.Collect(maps.Keys(t.Trusts)), maps.Keys(t.Damaged)) {
+		if !slices.Contains(used, name) {
+			unused = append(unused, name)
+		}
+	}
+	if slices.Sort(unused); len(unused) > 0 {
+		w.ensure(PruneTrust{Names: unused})
+	}
+}
+
+// servedPoll is how often to look for what gives no event: which certificate a process serves.
+const servedPoll = time.Second
+
+// refresh has the kubelets bring renewed certificates to their Pods at once, and watches them being served.
+func (w *walk) refresh() {
+	t := w.c.TLS
+	revision := t.Revision()
+	if revision == "" {
+		return
+	}
+	var waiting []string
+	reached := false
+	for _, m := range w.c.Members {
+		if m.Pod == nil || m.Pod.Terminating || m.Pod.Trust == "" {
+			continue
+		}
+		if m.Pod.Certificates != revision {
+			w.ensure(RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
+		}
+		if m.Pod.Ready && !t.Served(m) {
+			waiting = append(waiting, m.Name)
+			reached = reached || m.Probe.Answered
+		}
+	}
+	if len(waiting) > 0 {
+		w.pend(v1alpha1.ReasonCertificateRenewing, "members load renewed certificates: "+few(waiting))
+	}
+	if reached { // a connection to one that cannot be reached yet wakes us
+		w.wakeAfter(servedPoll)
+	}
+}

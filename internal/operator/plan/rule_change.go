@@ -1,0 +1,55 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// changeMembers changes one member at a time: those in trouble first, then the followers, the leader last, and after
+// all of them the one in the surge slot. Surplus voters are removed before, by another rule.
+func changeMembers(w *walk) {
+	c := w.c
+	if !c.Etcd.Listed {
+		return
+	}
+	changing := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return needOf(c, m).how == untouched })
+	if len(changing) == 0 {
+		return
+	}
+	m := slices.MinFunc(changing, func(a, b state.Member) int {
+		return cmp.Or(cmp.Compare(rank(inSurgeSlot(c, a)), rank(inSurgeSlot(c, b))), turn(c, a, b))
+	})
+	n := nextNeed(c, m)
+	switch {
+	case len(c.Voters()) > c.Replicas():
+	case n.how == patched:
+		w.patchPod(m, n.activity, n.why)
+	case n.how == recreated:
+		w.restart(m, n.activity, n.why)
+	case n.unreachable && m.Health != state.Healthy && len(c.Voters()) > 1:
+		if w.mayStop(m, quorum.Remove, n.activity, n.why) {
+			w.remove(m, n.activity, n.why)
+		}
+	default:
+		w.resumeUnwanted(0) // no removal before there is one more
+	}
+	w.wait(n.activity, changesLeft(c, m, changing))
+}
+
+// changesLeft says what is done to the member and why, and who comes after it.
+func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) string {
+	n, fate := nextNeed(c, m), "is restarted"
+	if n.how == moved {
+		fate = "is replaced by a new member"
+	}
+	message := fmt.Sprintf("%s %s, because %s", m.Name, fate, n.why)
+	rest := slices.DeleteFunc(slices.Clone(changing), func(other state.Member) bool { return other.ID == m.ID })
+	if len(rest) > 0 {
+		message += "; then " + few(names(rest))
+	}
+	return message
+}

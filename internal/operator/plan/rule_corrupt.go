@@ -1,0 +1,112 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// alarms stops changes of the membership while etcd raises an alarm, other than that of a full quota.
+func alarms(w *walk) {
+	for _, a := range w.c.Etcd.Alarms {
+		switch means := a.Means(); {
+		case means.DataDiffers:
+			w.corruption(a)
+		case !means.QuotaReached:
+			w.unknownAlarm(a)
+		}
+	}
+}
+
+// unknownAlarm answers an alarm that is newer than this operator. What it says may be about the data of any member, so
+// no volume is deleted, and no member is removed, moved or restarted that is not lost. Members that are lost or missing
+// are replaced all the same: that takes no data away.
+func (w *walk) unknownAlarm(a state.Alarm) {
+	c, forbidden := w.c, membership|cleanup
+	if c.Learner() != nil || len(c.Voters()) < c.Replicas() ||
+		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" }) {
+		forbidden = cleanup
+	}
+	w.call(reasons.UnknownAlarm, a.Type, "")
+	w.forbid(forbidden, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd raises the alarm %s for %s, which this operator does "+
+		"not know. Until it ends, only lost members are replaced, and no volume is deleted", a.Type, a.Member))
+}
+
+// corruption handles an alarm about corrupt data: etcd accepts no writes while it is raised. The member is replaced by
+// another rule and the alarm ended then; what cannot be settled by a majority is for people.
+func (w *walk) corruption(a state.Alarm) {
+	c := w.c
+	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
+	switch {
+	case recoveredWith(c, a):
+		w.call(reasons.DataDiffers, a.Member, "Look at the data, and run etcdctl alarm disarm to accept it")
+		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s, and accepts no writes. "+
+			"The cluster was recovered with the data of one member, which may be what is corrupt", a.Type, a.Member))
+	case overcome(c, a):
+		w.propose(cleanup, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
+			"all members hold the same data")
+		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s, and accepts no writes until the alarm is disarmed",
+			a.Type))
+	case len(wrong) > 0:
+		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s: the data of %s differs from the others', which agree. "+
+			"etcd accepts no writes until it is replaced", a.Type, namesOf(wrong)))
+	case c.Etcd.Hashing && (a.ID == 0 || !majorityAgrees(c)):
+		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s, and accepts no writes. "+
+			"The members compare their data", a.Type, a.Member))
+	default:
+		w.call(reasons.DataDiffers, a.Member, corruptionAdvice(c))
+		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s, and accepts no writes. "+
+			"The hashes of %d of %d voters agree, which does not tell whose data is wrong", a.Type, a.Member, c.Agreeing(),
+			len(c.Voters())))
+	}
+}
+
+// recoveredWith reports whether the alarm is about the data that this cluster was recovered with, or may be: all others
+// have theirs from that member, so that it proves nothing that they agree.
+func recoveredWith(c *state.Cluster, a state.Alarm) bool {
+	return slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool {
+		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.Agreeing() == len(c.Voters()))
+	})
+}
+
+// overcome reports whether the alarm can end. Invariant: the linearizable list lacks the member that it names, and a
+// majority holds the same data. Where it names nobody, all voters hold the same, up to the same last revision, and
+// there are several to be compared.
+func overcome(c *state.Cluster, a state.Alarm) bool {
+	if a.ID != 0 {
+		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && majorityAgrees(c)
+	}
+	voters := c.Voters()
+	return c.Etcd.Listed && len(voters) > 1 && c.Agreeing() == len(voters) && !revisionsDiffer(voters)
+}
+
+func revisionsDiffer(members []state.Member) bool {
+	return slices.ContainsFunc(members, func(m state.Member) bool { return m.Probe.Revision != members[0].Probe.Revision })
+}
+
+// corruptionAdvice is what a person can do where no majority shows whose data is right. The operator replaces nobody
+// meanwhile, so it takes etcdctl; new members get the data of those that are left.
+func corruptionAdvice(c *state.Cluster) string {
+	if c.Agreeing() == len(c.Voters()) && !revisionsDiffer(c.Voters()) {
+		return "As all agree, run etcdctl alarm disarm"
+	}
+	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return goneForGood(c, m) == "" })
+	if len(gone) > 0 {
+		return "First remove those whose data is lost (etcdctl member remove): " + namesOf(gone)
+	}
+	return "Compare their data (" + c.HashCommand() + "), save a snapshot of each (etcdctl snapshot save), remove " +
+		"the wrong members (etcdctl member remove), and run etcdctl alarm disarm"
+}
+
+// keptEvidence reports volumes whose data is corrupt or made etcd crash, which nobody but a person deletes.
+func keptEvidence(w *walk) {
+	for _, v := range w.c.Leftovers.Volumes {
+		if v.Evidence && v.Retired {
+			w.pend(v1alpha1.ReasonAlarm, fmt.Sprintf("the volume %s of a removed member is kept, because its data is "+
+				"corrupt or made etcd crash. Delete the claim when nobody needs it any more", v.Name))
+		}
+	}
+}

@@ -1,0 +1,118 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	defaultUnusedPercent = 50
+	defaultMinUnused     = 100 << 20
+	// defragmentationRest is how long a member is left alone after a defragmentation: where data comes and goes, the
+	// space would be used again soon.
+	defragmentationRest = time.Hour
+)
+
+// defragmentation gives unused space of the database files back, when all members are healthy and nothing else is to
+// be done or waited for. It comes last: it is never urgent. A full quota is another rule's.
+func defragmentation(w *walk) {
+	w.copies()
+	c := w.c
+	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
+	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled || !atRest(w) {
+		return
+	}
+	fragmented := membersThat(c, func(m state.Member) bool {
+		return isFragmented(m, o) && (m.Defragmentation.Err != "" || !recently(c, m.Defragmentation, defragmentationRest))
+	})
+	if len(fragmented) == 0 {
+		return
+	}
+	if len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
+		w.pend(v1alpha1.ReasonDefragmenting, namesOf(fragmented)+" has much unused space in its database file, and "+
+			"nothing would serve while it is defragmented. Set maintenance.defragmentation.singleMember to permit it")
+		return
+	}
+	opens, known := windowOpens(c)
+	if !known {
+		return
+	}
+	if opens.After(c.Now) {
+		w.wakeAfter(opens.Sub(c.Now))
+		w.pend(v1alpha1.ReasonDefragmenting, fmt.Sprintf("%s is defragmented when the maintenance window opens, at %s",
+			namesOf(fragmented), opens.UTC().Format(time.RFC3339)))
+		return
+	}
+	w.defragmentNext(fragmented)
+}
+
+// copies settles what is recorded of defragmentations that have ended, and tells of those that were cut off.
+func (w *walk) copies() {
+	for _, m := range w.c.Members {
+		if m.Volume == nil || !m.Probe.Answered || m.Defragmentation.Running {
+			continue
+		}
+		// After a failure its container may have ended, which the kubelet has yet to tell.
+		unclear := m.Defragmentation.Err != "" && m.Volume.Copies.Container == m.Pod.ContainerID
+		if m.Copies() != m.Volume.Copies && !unclear {
+			w.ensure(RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})
+		}
+		if left := m.Copies().Left; left > 0 && !w.c.DataDiffers() {
+			w.pend(v1alpha1.ReasonDefragmenting, fmt.Sprintf("up to %s of the volume of %s are taken by files that a "+
+				"defragmentation has left. To have it moved to a new volume, run %s", size(left), m.Name, askCommand(w.c, m)))
+		}
+	}
+}
+
+// defragmentNext defragments one that did not fail just now.
+func (w *walk) defragmentNext(fragmented []state.Member) {
+	var ready []state.Member
+	for _, m := range fragmented {
+		switch {
+		case recently(w.c, m.Defragmentation, operationRetry):
+			w.wakeAfter(operationRetry - w.c.Now.Sub(m.Defragmentation.Ended))
+			w.pend(v1alpha1.ReasonDefragmenting, fmt.Sprintf("the defragmentation of %s failed (%s) and is tried again at %s",
+				m.Name, state.Truncate(m.Defragmentation.Err, maxHeard),
+				m.Defragmentation.Ended.Add(operationRetry).UTC().Format(time.RFC3339)))
+		case room(m) < 0:
+			w.pend(v1alpha1.ReasonDefragmenting, m.Name+" cannot be defragmented, because its volume has no space for a "+
+				"copy of the data. To give it some, "+largerVolumes(w.c))
+		default:
+			ready = append(ready, m)
+		}
+	}
+	if len(ready) == 0 {
+		return
+	}
+	m := w.lastLeader(ready)
+	if staysWithLeader(w.c, m) {
+		w.pend(v1alpha1.ReasonDefragmenting, m.Name+" leads and is defragmented once another voter is on a node "+
+			"that is not cordoned")
+		return
+	}
+	w.defragment(m, v1alpha1.ReasonDefragmenting, "much of its database file is unused")
+}
+
+// atRest reports whether all members are healthy and ready, and that there is nothing to do or to wait for.
+func atRest(w *walk) bool {
+	c := w.c
+	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating
+	})
+	return w.d.Step == nil && len(w.d.Blocked) == 0 && w.forbidden == 0 && ready && c.Formed() && c.Etcd.Serving &&
+		c.Etcd.Listed && c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !growing(c)
+}
+
+// isFragmented reports whether unused space passes both thresholds.
+func isFragmented(m state.Member, o v1alpha1.Defragmentation) bool {
+	least := ptr.Deref(o.MinUnused, *resource.NewQuantity(defaultMinUnused, resource.BinarySI))
+	return m.Probe.Answered && m.Unused() > least.Value() &&
+		percent(m.Unused(), m.Probe.DBSize) >= int64(ptr.Deref(o.UnusedPercent, defaultUnusedPercent))
+}

@@ -1,0 +1,121 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// etcd goes back by a minor in two phases: once the downgrade is enabled, the cluster version is lowered and every
+// member converts its data; then the members get the former binary, one at a time. While it is enabled no member can
+// join, so that whatever adds one has it cancelled first.
+
+// downgrade enables and cancels etcd's downgrade. Invariant: it is enabled only while every member is healthy and none
+// is to be added, and cancelled before one is.
+func downgrade(w *walk) {
+	c := w.c
+	if !c.Formed() || !c.Etcd.Listed {
+		return
+	}
+	w.forgetSnapshots()
+	if w.forceSnapshots() {
+		return
+	}
+	switch enabled := c.DowngradeTarget(); {
+	case enabled != "" && enabled != state.Minor(c.Version()):
+		w.cancelDowngrade("it is no longer wanted")
+	case enabled != "" && joining(c) != "":
+		w.cancelDowngrade(joining(c))
+	case enabled == "" && mayDowngrade(c):
+		w.propose(membership, EnableDowngrade{Target: state.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
+			"the spec asks for etcd "+c.Version())
+	}
+}
+
+func (w *walk) cancelDowngrade(why string) {
+	w.propose(membership, CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
+	w.forbid(membership, v1alpha1.ReasonDowngrading, fmt.Sprintf("etcd's downgrade to %s is being cancelled, because %s",
+		w.c.DowngradeTarget(), why))
+	w.wakeAfter(learnerPoll)
+}
+
+// mayDowngrade reports whether a person wants a version that is one minor below the cluster version, and that nothing
+// is in the way.
+func mayDowngrade(c *state.Cluster) bool {
+	return c.Object.Spec.Version != nil && c.Etcd.ClusterVersion != "" &&
+		nextMinor(c.Version()) == c.Etcd.ClusterVersion && refuseDowngrade(c) == nil && joining(c) == ""
+}
+
+// joining says why a member is to be added, or is on its way; empty when none is.
+func joining(c *state.Cluster) string {
+	if l := c.Learner(); l != nil {
+		return l.Name + " is a learner"
+	}
+	for _, m := range c.Voters() {
+		if why := lost(c, m); why != "" {
+			return m.Name + " is lost: " + why
+		}
+	}
+	if n := len(c.Voters()); n < goal(c) {
+		return fmt.Sprintf("%d voters are needed, and etcd has %d", goal(c), n)
+	}
+	return ""
+}
+
+// forceSnapshots has all members save a snapshot, before an upgrade that needs it. It reports whether it is at that.
+func (w *walk) forceSnapshots() bool {
+	c := w.c
+	name := oldLogs(c)
+	if name == "" {
+		return false
+	}
+	below := c.DowngradeTarget()
+	switch {
+	case below == "" && c.Etcd.ClusterVersion == forgotten && minorChangeObstacle(c) == "" && uniform(c) &&
+		joining(c) == "":
+		w.propose(membership, EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
+			"the log of %s may have entries of etcd 3.5, which etcd %s cannot read", name, c.Version()))
+		return true
+	case below == "" || joining(c) != "" || !logsSaved(c):
+		return false
+	case converted(c, below):
+		w.ensure(RecordSnapshots{Members: idsOf(c)})
+	}
+	w.wait(v1alpha1.ReasonUpgrading, "the members save snapshots, because etcd "+c.Version()+" cannot read what etcd "+
+		"3.5 wrote to their logs")
+	w.wakeAfter(learnerPoll)
+	return true
+}
+
+// forgetSnapshots takes back that logs were saved, when the minor is wanted that writes what later ones cannot read.
+func (w *walk) forgetSnapshots() {
+	if state.Older(w.c.Version(), forgotten) && logsSaved(w.c) {
+		w.ensure(RecordSnapshots{})
+	}
+}
+
+// uniform reports whether all members have the cluster version's minor.
+func uniform(c *state.Cluster) bool {
+	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return state.Minor(presentVersion(m)) != c.Etcd.ClusterVersion
+	})
+}
+
+// converted reports whether every member reports data of the minor. etcd saves a snapshot at the end of the same apply
+// that lowers it (server/etcdserver/server.go, forceDiskSnapshot): what follows has to wait for a later entry, such as
+// the end of the downgrade, to show at every member.
+func converted(c *state.Cluster, minor string) bool {
+	return !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return !c.Answers(m) || state.Minor(m.Probe.StorageVersion) != minor
+	})
+}
+
+func idsOf(c *state.Cluster) []uint64 {
+	var ids []uint64
+	for _, m := range c.Members {
+		ids = append(ids, m.ID)
+	}
+	return ids
+}

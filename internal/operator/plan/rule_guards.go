@@ -1,0 +1,243 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// deleting leaves a cluster alone that is being deleted: owner references do the rest, with or without the operator. So
+// does the deletion of its namespace, in which nothing can be created any more.
+func deleting(w *walk) {
+	if w.c.NamespaceDeleting {
+		w.forbid(everything, v1alpha1.ReasonDeleting, "the namespace is being deleted, and the cluster and its data with it")
+		w.end()
+		return
+	}
+	if w.c.Object.DeletionTimestamp.IsZero() {
+		return
+	}
+	w.releaseData()
+	w.forbid(everything, v1alpha1.ReasonDeleting, "the cluster is being deleted; Kubernetes collects what it owns")
+	w.end()
+}
+
+// paused leaves a paused cluster alone.
+func paused(w *walk) {
+	if !ptr.Deref(w.c.Object.Spec.Paused, false) {
+		return
+	}
+	w.releaseData()
+	message := "spec.paused is set: nothing is changed until it is removed"
+	if d := w.c.Disruption; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(len(w.c.Voters())) {
+		message += ". A removal was about to begin, so the PodDisruptionBudget blocks node drains meanwhile"
+	}
+	w.forbid(everything, v1alpha1.ReasonPaused, message)
+	w.end()
+}
+
+// strayVolumes keeps an ephemeral cluster away from the volumes of a predecessor of the same name: they were promised
+// to be kept, and an owner reference to this object would end that.
+func strayVolumes(w *walk) {
+	c := w.c
+	if !c.Ephemeral() {
+		return
+	}
+	names := volumeNames(c)
+	if len(names) == 0 {
+		return
+	}
+	w.forbidden |= everything
+	w.ask(v1alpha1.ReasonInvalidSpec, "volumes of a former cluster of this name exist: "+few(names), "Create this one "+
+		"without storage.ephemeral to use their data, or "+unlabel+" them, which keeps their data, and delete the ConfigMap "+
+		resources.LatchName(c.Object.Name))
+	w.end()
+}
+
+// ownership waits for objects of the same names that belong to something else, most often to a predecessor of the
+// same name that is being collected. Nothing of theirs is ever used.
+func ownership(w *walk) {
+	if len(w.c.Leftovers.Foreign) == 0 {
+		return
+	}
+	var others, damaged []string
+	for _, o := range w.c.Leftovers.Foreign {
+		if o.Problem == "" {
+			others = append(others, o.String())
+		} else {
+			damaged = append(damaged, o.String())
+		}
+	}
+	if len(others) > 0 {
+		w.ask(v1alpha1.ReasonOwnershipConflict, "objects of the cluster's names belong to something else: "+few(others),
+			"The operator goes on once they are gone")
+	}
+	if len(damaged) > 0 {
+		w.ask(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+few(damaged), "Correct that, but delete "+
+			"nothing, because data may go with it"+anotherLatch(w.c))
+	}
+	if !w.c.Formed() {
+		w.end()
+	}
+}
+
+// invalidSpec refuses what the schema cannot see. The members that run go on, and those that have lost their Pods get
+// new ones; nothing else is done to members as long as it is about what they are made from.
+func invalidSpec(w *walk) {
+	faults, forbidden := resources.Validate(w.c.Object, w.c.Version()), class(0)
+	if len(faults) > 0 {
+		forbidden = membership | creation
+	}
+	faults = append(faults, resources.ValidateBeside(w.c.Object)...)
+	if len(faults) == 0 {
+		return
+	}
+	w.forbid(forbidden, v1alpha1.ReasonInvalidSpec, "the spec is refused: "+strings.Join(faults, "; "))
+	if w.c.Latch == nil {
+		w.end()
+	}
+}
+
+// tlsModeChanged refuses to run data of members that spoke TLS without it, and the other way round: the peer URLs, from
+// which the members' IDs are made, would be others.
+func tlsModeChanged(w *walk) {
+	c := w.c
+	recorded := ""
+	if c.Latch != nil {
+		recorded = c.Latch.InitialCluster
+	}
+	for _, v := range c.Leftovers.Volumes {
+		if recorded == "" && !v.Retired {
+			recorded = v.PeerURL
+		}
+	}
+	for _, m := range c.Members {
+		switch {
+		case recorded != "":
+		case m.Volume != nil:
+			recorded = m.Volume.PeerURL
+		case m.Pod != nil:
+			recorded = m.Pod.InitialCluster
+		}
+	}
+	if recorded == "" || resources.RecordsTLS(recorded) == resources.SpeaksTLS(c.Object) {
+		return
+	}
+	made, again := "without", "with"
+	if resources.RecordsTLS(recorded) {
+		made, again = again, made
+	}
+	w.forbidden |= everything
+	w.ask(v1alpha1.ReasonInvalidSpec, "tls.mode cannot be changed, because this cluster's data was made "+made+" TLS",
+		"Delete the EtcdCluster with kubectl delete --cascade=orphan, which keeps its data, and create it again "+again+
+			" tls.mode Disabled")
+	w.end()
+}
+
+// operationInFlight leaves the cluster as it is while a member is defragmented or the history compacted: a member that
+// does not answer for minutes is one that must not be missed. Members that do not run are started all the same.
+func operationInFlight(w *walk) {
+	const nothing = membership | cleanup | authority
+	for _, m := range w.c.Members {
+		if m.Defragmentation.Running {
+			w.forbid(nothing, v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: nothing else is changed meanwhile")
+		}
+	}
+	if w.c.Etcd.Compaction.Running {
+		w.forbid(nothing, v1alpha1.ReasonAlarm, "etcd's history is being compacted: nothing else is changed meanwhile")
+	}
+}
+
+// wrongClusterID stops everything when a member answers for another cluster: an address leads to the wrong place, or
+// data was exchanged below us.
+func wrongClusterID(w *walk) {
+	if len(w.c.Etcd.WrongClusterID) == 0 || !w.c.Formed() {
+		return
+	}
+	w.forbidden |= everything
+	w.ask(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to be another cluster's: it does not have "+
+		"the cluster ID %x", few(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID), "Put back the data that it had")
+	w.end()
+}
+
+// unmanagedMember keeps away from a membership that somebody else changes: a member at a peer URL that is none of the
+// cluster's may be its own, moved. Nothing is removed or deleted until a person has settled it.
+func unmanagedMember(w *walk) {
+	if len(w.c.Etcd.Unmanaged) == 0 {
+		return
+	}
+	var list []string
+	for _, f := range w.c.Etcd.Unmanaged {
+		list = append(list, fmt.Sprintf("%x at %s", f.ID, strings.Join(f.PeerURLs, ",")))
+	}
+	w.forbidden |= membership | cleanup
+	w.ask(v1alpha1.ReasonUnmanagedMember, "etcd lists members at peer URLs that are not this cluster's: "+few(list),
+		"Set the peer URL of a member of this cluster back (etcdctl member update), and remove only what somebody else "+
+			"added (etcdctl member remove)")
+}
+
+// authRequired reports that somebody switched etcd's authentication on and left the operator out. The members serve,
+// and may even answer about themselves, but nobody could finish what is begun here.
+func authRequired(w *walk) {
+	refused := func(m state.Member) bool { return m.Probe.Forbidden }
+	if !w.c.Etcd.Forbidden && !slices.ContainsFunc(w.c.Members, refused) {
+		return
+	}
+	do := "Run etcdctl auth disable --user=root:PASSWORD"
+	if t := w.c.TLS; t != nil {
+		do = "Give it a client certificate that names a user with the role root, or run" + strings.TrimPrefix(do, "Run")
+		if name := t.Certificates[state.OperatorCertificate].CommonName; name != "" {
+			do = fmt.Sprintf("To let it in, grant the role root to the user %q", name)
+		}
+	}
+	w.forbidden |= membership | cleanup | authority | leadership
+	w.ask(v1alpha1.ReasonAuthRequired, "etcd's authentication keeps the operator out, so nobody repairs the cluster", do)
+}
+
+// noMajority forbids every change of the membership while no majority is proven. Members that do not run are started
+// again by a later rule: with a majority of the volumes, raft loses nothing.
+func noMajority(w *walk) {
+	if w.c.Etcd.Serving && w.c.Etcd.Listed && w.project(quorum.None, 0).Allowed {
+		return
+	}
+	w.forbidden |= membership | cleanup
+	switch {
+	case len(w.c.Members) == 0 && len(w.c.Leftovers.Foreign) > 0:
+		w.forbid(everything, v1alpha1.ReasonQuorumLost, "no Pod or volume of a member can be used")
+	case len(w.c.Members) == 0:
+		// The rule about lost data says how to start empty.
+		w.forbid(membership|cleanup, v1alpha1.ReasonQuorumLost, "no member and no volume is left")
+	case w.c.Etcd.Serving && !w.c.Etcd.Listed:
+		w.wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, and changes nothing: "+
+			state.Truncate(w.c.Etcd.Err, maxHeard))
+	case w.c.Etcd.Serving && w.c.DataDiffers():
+		// The alarm says what helps, which is not what helps an unhealthy member.
+	case w.c.Etcd.Serving:
+		w.wait(v1alpha1.ReasonMemberUnhealthy, "etcd serves, but too few voters are healthy for a change: "+
+			w.c.UnhealthyVoters())
+	default:
+		w.wait(v1alpha1.ReasonQuorumLost, "no majority serves: "+cmp.Or(w.c.UnhealthyVoters(), "etcd does not answer"))
+	}
+}
+
+// volumeNames are the claims that carry the cluster's name and are not retired.
+func volumeNames(c *state.Cluster) []string {
+	var names []string
+	for _, m := range c.Members {
+		if m.Volume != nil {
+			names = append(names, m.Volume.Name)
+		}
+	}
+	for _, v := range unretired(c.Leftovers.Volumes) {
+		names = append(names, v.Name)
+	}
+	return names
+}

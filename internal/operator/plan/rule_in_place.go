@@ -1,0 +1,110 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// podMetadata brings labels and annotations of running Pods up to date, which disturbs nobody.
+func podMetadata(w *walk) {
+	for _, m := range w.c.Members {
+		if m.Pod == nil || m.Pod.Terminating {
+			continue
+		}
+		if edit(w.c, m).Metadata {
+			w.ensure(ApplyPodMetadata{Member: m.Name, PodUID: m.Pod.UID})
+		}
+	}
+}
+
+// outliving keeps the announcement up while a container still runs whose image was changed: its Pod is about to be
+// interrupted, and Kubernetes still counts it.
+func outliving(w *walk) {
+	for _, m := range w.c.Voters() {
+		if m.Pod != nil && m.Outlived() && m.Pod.Ready {
+			w.announce = true
+		}
+	}
+}
+
+// resize brings cpu and memory of running Pods up to date: the container runs on. One at a time, and only while all
+// others are healthy, because a limit that is too low ends etcd. A member whose node has no room for more holds up
+// nobody: it may wait for days.
+func resize(w *walk) {
+	c := w.c
+	if !c.Etcd.Listed {
+		return
+	}
+	var wanting []state.Member
+	for _, m := range c.Members {
+		if wantsResize(c, m) {
+			wanting = append(wanting, m)
+		}
+	}
+	if w.tellFitsNoNode() {
+		return
+	}
+	for _, m := range membersThat(c, isResized) {
+		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not changed its cpu and memory yet (%s)",
+			m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard)))
+	}
+	if slices.ContainsFunc(c.Members, mayRunShort) { // it may get what the spec asks for by now, and no other
+		wanting = slices.DeleteFunc(wanting, func(m state.Member) bool { return !mayRunShort(m) })
+	}
+	if len(wanting) == 0 {
+		return
+	}
+	m := slices.MinFunc(wanting, func(a, b state.Member) int { return turn(c, a, b) })
+	for _, other := range c.Voters() {
+		if other.ID != m.ID && (other.Health != state.Healthy || !other.Pod.Ready) {
+			w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("cpu and memory of %s change once %s is healthy and ready", m.Name,
+				other.Name))
+			return
+		}
+	}
+	w.propose(membership, resizeStep(c, m), v1alpha1.ReasonResizing, "spec.podTemplate.spec.resources changed")
+}
+
+func wantsResize(c *state.Cluster, m state.Member) bool {
+	if m.Pod == nil || m.Pod.Terminating || !m.Pod.Running {
+		return false
+	}
+	d := edit(c, m)
+	return d.Resources && len(d.Recreate) == 0 && !unresizable(c, m, d)
+}
+
+// isResized reports whether the member's node has yet to change its cpu and memory.
+func isResized(m state.Member) bool {
+	return m.Pod != nil && m.Pod.Resize.Pending != "" && !m.Pod.Resize.Infeasible
+}
+
+// mayRunShort reports whether the member may be short of cpu or memory once its node has changed them.
+func mayRunShort(m state.Member) bool { return isResized(m) && !m.Pod.Resize.Harmless }
+
+// tellFitsNoNode reports a member that can neither be resized nor be created anew with what the spec asks for.
+func (w *walk) tellFitsNoNode() bool {
+	for _, m := range w.c.Voters() {
+		if !fitsNoNode(w.c, m) {
+			continue
+		}
+		w.call(reasons.NoRoom, "the spec asks for more cpu or memory than the node of "+m.Name+" can give", "")
+		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("%s keeps its cpu and memory, because no node is known that has so "+
+			"much as the spec asks for (%s). Lower podTemplate.spec.resources.requests, add such a node, or change "+
+			"spec.restartedAt to restart the members anyway", m.Name,
+			cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard), whyNot(m))))
+		return true
+	}
+	return false
+}
+
+func whyNot(m state.Member) string {
+	if m.Pod.Resize.TooLarge {
+		return "refused"
+	}
+	return "which takes a new Pod"
+}

@@ -1,0 +1,72 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// keep adds the ensures: Services, ownership, the records of placement, and the seals.
+func keep(w *walk) {
+	c := w.c
+	if c.Latch != nil || len(c.Members) == 0 {
+		w.ensure(ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Prune: noMemberMoves(c)})
+	}
+	w.ensure(ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
+	w.ensure(ApplyMetadata{})
+	w.tieData()
+	w.releaseData()
+	for _, m := range c.Members {
+		if m.Volume != nil && m.Pod != nil && placementDiffers(m) {
+			w.ensure(RecordPlacement{
+				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
+			})
+		}
+		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
+			w.ensure(Adopt{Member: m.Name, PodUID: m.Pod.UID})
+		}
+		if m.Listed && !m.Learner && m.Sealed() && !m.Pod.Voter {
+			w.ensure(MarkVoter{Member: m.Name, PodUID: m.Pod.UID})
+		}
+		if mayBeSealed(c, m) && !m.Sealed() {
+			w.ensure(Seal{
+				Member: m.Name, Incarnation: incarnation(c, m), PodUID: m.Pod.UID, Volume: volumeName(m),
+				Restarts: m.Pod.Restarts,
+			})
+		}
+	}
+}
+
+// noMemberMoves reports whether no member is about to be replaced or moved: its Service, whose address clients know,
+// stays meanwhile.
+func noMemberMoves(c *state.Cluster) bool {
+	moving := slices.ContainsFunc(c.Members, func(m state.Member) bool { return inSurgeSlot(c, m) })
+	return c.Formed() && c.Etcd.Listed && len(c.Voters()) >= c.Replicas() && !moving
+}
+
+// serviceSlots are the slots that clients reach by a name of their own: those of the voters.
+func serviceSlots(c *state.Cluster) []int {
+	if !c.Formed() {
+		return nil
+	}
+	var slots []int
+	for _, m := range c.Voters() {
+		slots = append(slots, m.Slot)
+	}
+	slices.Sort(slots)
+	return slots
+}
+
+// mayBeSealed reports whether the member is proven to run with its data: etcd lists its client URLs and it answers as
+// itself. A member that never ran must not be sealed: it would never start.
+func mayBeSealed(c *state.Cluster, m state.Member) bool {
+	return m.Listed && m.Started && m.Pod != nil && !m.Pod.Terminating && c.Answers(m)
+}
+
+func placementDiffers(m state.Member) bool {
+	v := m.Volume
+	if m.Pod.Node == "" || v.PersistentVolume == "" || v.Rebound() {
+		return false
+	}
+	return v.RecordedPersistentVolume == "" || v.Node != m.Pod.Node
+}

@@ -1,0 +1,81 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// leaderOffCordonedNode moves the leadership away from a node that is cordoned, before an eviction stops the leader
+// there: an orderly transfer costs no election. Where all nodes are cordoned it stays where it is. It goes on beside
+// other changes, which none of its heirs has to undergo: so nobody hands it back.
+func leaderOffCordonedNode(w *walk) {
+	c := w.c
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !cordoned(c, *leader) || !handsOver(c, *leader) {
+		return
+	}
+	if !w.project(quorum.None, 0).Allowed {
+		return
+	}
+	heirs := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !mayInherit(c, m) })
+	if len(heirs) == 0 {
+		return
+	}
+	to := bestHeir(c, heirs)
+	w.propose(leadership, MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
+		v1alpha1.ReasonMovingLeader, "node "+leader.Pod.Node+" is cordoned")
+}
+
+// mayInherit reports whether the voter is healthy and there to stay, on a node that takes new Pods.
+func mayInherit(c *state.Cluster, m state.Member) bool {
+	if m.Health != state.Healthy || !m.Pod.Ready || m.Retiring() || needOf(c, m).how != untouched {
+		return false
+	}
+	if voters := c.Voters(); len(voters) > c.Replicas() && surplus(c, voters).ID == m.ID {
+		return false
+	}
+	n, known := c.Nodes[m.Pod.Node]
+	return known && n.Ready && !n.Unschedulable
+}
+
+// preferredLeader hands the leadership to the member that a person prefers, when there is nothing else to do.
+func preferredLeader(w *walk) {
+	c := w.c
+	name := c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]
+	if name == "" || !c.Etcd.Listed || c.Etcd.Leader == 0 || c.LeaderName() == name {
+		return
+	}
+	var to *state.Member
+	var names []string
+	for _, m := range c.Voters() {
+		names = append(names, m.Name)
+		if m.Name == name {
+			to = &m
+		}
+	}
+	if to == nil {
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %q, but no voter has this name. Set it to "+
+			"one of %s, or remove it", v1alpha1.AnnotationPreferredLeader, name, strings.Join(names, ", ")))
+		return
+	}
+	if w.d.Step != nil || len(w.d.Blocked) > 0 || !c.AllVotersHealthy() {
+		return
+	}
+	if to.Pod.Terminating || !to.Pod.Ready || to.Retiring() || nodeLeaving(c, to.Pod.Node) {
+		w.pend(v1alpha1.ReasonMovingLeader, name+" cannot lead as a person asked, because it or its node is about to stop")
+		return
+	}
+	w.propose(membership, MoveLeader{From: c.LeaderName(), To: name, FromID: c.Etcd.Leader, ToID: to.ID},
+		v1alpha1.ReasonMovingLeader, "a person prefers "+name)
+}
+
+// nodeLeaving reports whether the node is about to be drained, or not to be relied on.
+func nodeLeaving(c *state.Cluster, node string) bool {
+	n, exists := c.Nodes[node]
+	return exists && (n.Unschedulable || n.OutOfService || !n.Ready)
+}

@@ -1,0 +1,110 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// learnerInFlight carries a learner to its promotion, or removes it when it is no longer wanted.
+func learnerInFlight(w *walk) {
+	c, held := w.c, w.forbidden&membership != 0
+	if c.Etcd.Listed && c.PeerService == nil { // a new member would not be found, nor are its flags known
+		w.forbid(membership, v1alpha1.ReasonStartingMember, "Kubernetes does not have the Service of the peers yet")
+		return
+	}
+	l := c.Learner()
+	if l == nil || !c.Etcd.Listed {
+		return
+	}
+	if why := learnerUnwanted(c, *l); why != "" {
+		w.remove(*l, v1alpha1.ReasonScalingDown, why)
+		w.forbid(membership, v1alpha1.ReasonScalingDown, "learner "+l.Name+" is removed, because "+why)
+		return
+	}
+	w.resumeUnwanted(0)
+	if w.promoting = Promotable(c, l.Pod) || justBegan(l.Pod); l.Health == state.Healthy {
+		promote(w, *l)
+	}
+	w.awaitLearner(*l)
+	if l.Probe.Answered && !held {
+		w.wakeAfter(learnerPoll)
+	}
+}
+
+// learnerUnwanted says why a learner is not wanted; empty when it is.
+func learnerUnwanted(c *state.Cluster, l state.Member) string {
+	if voters := len(c.Voters()); voters >= goal(c) && !moverInTrouble(c) {
+		return fmt.Sprintf("etcd has %s already", count(voters, "voter"))
+	}
+	if c.Hibernated() && l.Health != state.Healthy {
+		return "spec.hibernated is set, and it is not in sync yet"
+	}
+	if m := voterRejectingJoiners(c); m != nil && l.Health != state.Healthy {
+		return m.Name + " does not accept it before it restarts"
+	}
+	if why := cmp.Or(otherClass(c, l.Volume), strandedByCordon(c, l)); why != "" {
+		return why
+	}
+	if needsNewPod(c, l) {
+		return "it does not run, and the spec has changed"
+	}
+	return lost(c, l)
+}
+
+// awaitLearner says what a new member waits for, and what a person can do about it.
+func (w *walk) awaitLearner(l state.Member) {
+	w.forbidden |= membership
+	if l.Health == state.Healthy {
+		w.wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" is in sync, and becomes a voter")
+		return
+	}
+	what := "learner " + l.Name + " " + l.Reason
+	if do := cmp.Or(eventsOf(w.c, l), heldByFormer(w.c, l)); do != "" {
+		w.ask(v1alpha1.ReasonScalingUp, what, do)
+		return
+	}
+	w.wait(v1alpha1.ReasonScalingUp, what)
+}
+
+// promote makes a learner in sync a voter, after the budget protects the larger majority.
+func promote(w *walk, l state.Member) {
+	c := w.c
+	verdict := w.project(quorum.Promote, l.ID)
+	if !verdict.Allowed {
+		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot become a voter yet: "+verdict.Reason)
+		return
+	}
+	w.promoting = true
+	if !budgeted(c, protectedMajority(verdict.Voters)) {
+		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" becomes a voter once "+
+			announced(protectedMajority(verdict.Voters)))
+		return
+	}
+	w.propose(membership, Promote{Name: l.Name, ID: l.ID, PodUID: l.Pod.UID}, v1alpha1.ReasonScalingUp,
+		"it is in sync with the leader")
+}
+
+// learnerPod starts a learner that does not run, unless it is about to be removed.
+func learnerPod(w *walk) {
+	c := w.c
+	l := c.Learner()
+	if l == nil || !c.Etcd.Listed || learnerUnwanted(c, *l) != "" {
+		return
+	}
+	switch {
+	case l.Pod == nil && (c.SlotHeld(l.Slot) || startObstacle(c, *l) != ""):
+		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+
+			cmp.Or(startObstacle(c, *l), "a former Pod holds its name"))
+	case l.Pod == nil:
+		w.propose(creation, StartMembers{Members: []Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
+			"learner "+l.Name+" has no Pod")
+	case w.tidyPod(*l, v1alpha1.ReasonScalingUp):
+	case !l.Started && !l.Pod.Sealed && l.Pod.InitialCluster != currentList(c):
+		w.propose(creation, UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: start(c, *l)}, v1alpha1.ReasonScalingUp,
+			"the member list has changed")
+	}
+}

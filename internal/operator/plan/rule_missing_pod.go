@@ -1,0 +1,129 @@
+package plan
+
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// missingPod starts members that have no Pod, on their volumes; more than one at once, because they do not run.
+func missingPod(w *walk) {
+	var launches []Launch
+	var awaited []state.Member
+	for _, m := range w.c.Voters() {
+		switch at, message := w.standing(m); at {
+		case starts:
+			launches = append(launches, launch(w.c, m))
+		case waits:
+			if m.Pod != nil && m.Health != state.Healthy {
+				w.tidyPod(m, v1alpha1.ReasonStartingMember)
+				w.correctImage(m, v1alpha1.ReasonStartingMember)
+			}
+			m.Reason = message
+			awaited = append(awaited, m)
+		case serves, leaves:
+		}
+	}
+	if len(launches) > 0 && !w.dismisses() {
+		why := "it has no Pod"
+		if len(launches) > 1 {
+			why = "they have no Pods"
+		}
+		w.propose(revival, StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
+	}
+	w.await(awaited)
+}
+
+// standing is where a voter is on its way to serve clients.
+type standing int
+
+const (
+	serves standing = iota
+	// starts: nothing is in the way of its Pod.
+	starts
+	// waits for something that passes, or that a person ends.
+	waits
+	// leaves: it is about to be removed, and not started before.
+	leaves
+)
+
+// standing says where the voter is, and what it waits for.
+func (w *walk) standing(m state.Member) (standing, string) {
+	switch c, p := w.c, m.Pod; {
+	case p != nil && p.Terminating:
+		return waits, m.Reason + onNode(c, p.Node)
+	case p != nil && m.Health != state.Healthy:
+		return waits, m.Reason
+	case p != nil && !p.Ready:
+		return waits, "is healthy, but not ready for clients yet" + p.HeldUp()
+	case p != nil:
+		return serves, ""
+	case lost(c, m) != "" && (startObstacle(c, m) != "" || w.removable(m)):
+		return leaves, ""
+	case c.SlotHeld(m.Slot):
+		return waits, "cannot start before the former Pod of its name is gone"
+	case startObstacle(c, m) != "":
+		return waits, "cannot start: " + startObstacle(c, m)
+	default:
+		return starts, ""
+	}
+}
+
+// await says what members wait for, and what a person can do about it.
+func (w *walk) await(members []state.Member) {
+	if len(members) == 0 {
+		return
+	}
+	message, told := state.Told(members), false
+	for _, m := range members {
+		if m.Pod != nil && m.Pod.Terminating && !told && ifOff(w.c, m.Pod.Node) != "" {
+			message, told = m.Name+" "+m.Reason+ifOff(w.c, m.Pod.Node), true
+		}
+		do := wayToStart(w.c, m)
+		if do == "" {
+			continue
+		}
+		w.d.Troubles = append(w.d.Troubles, reasons.Trouble{
+			Cause: reasons.MemberNotStarting, About: m.Name + " " + m.Reason, Do: do, Member: m.Name,
+		})
+		if !told {
+			message, told = m.Name+" "+m.Reason+". "+do, true
+		}
+	}
+	w.wait(v1alpha1.ReasonStartingMember, message)
+}
+
+// removable reports whether a lost member is about to be removed, so that it need not be started. Any other is: its Pod
+// may wait for a node that is yet to come, which an autoscaler adds for a Pod that waits and for nothing else.
+func (w *walk) removable(m state.Member) bool {
+	return w.c.Etcd.Listed && replaceable(w.c, m) && w.project(quorum.Remove, m.ID).Allowed
+}
+
+// dismisses reports whether scaling down is about to remove a voter that has no Pod: the start of one, which may be
+// refused for long, because of a quota for example, does not hold that up.
+func (w *walk) dismisses() bool {
+	voters := w.c.Voters()
+	if !w.c.Etcd.Listed || len(voters) <= goal(w.c) || w.forbidden&membership != 0 {
+		return false
+	}
+	victim := surplus(w.c, voters)
+	return victim.Pod == nil && w.project(quorum.Remove, victim.ID).Allowed
+}
+
+// correctImage gives the only voter, which runs another release than it is to, the image that is wanted by now, such as
+// with the right digest. Any other change waits for its health, which only this brings.
+func (w *walk) correctImage(m state.Member, activity string) {
+	c := w.c
+	if len(c.Voters()) > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||
+		state.Release(m.Probe.Version) == state.Release(m.Pod.Version) {
+		return
+	}
+	version, _ := target(c, m)
+	if state.Minor(m.Probe.Version) == state.Minor(c.Version()) {
+		version = c.Version() // it never left this minor, whatever its Pod was to run
+	}
+	if mendable(c, m, difference(c, m, version), version) {
+		w.propose(creation, patchStep(c, m, version), activity, "it runs another release than spec.version asks for")
+	}
+}

@@ -1,0 +1,227 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// noSpace makes a cluster accept writes again that has reached its quota, as far as it may: larger volumes give a
+// larger quota; unused space is given back, one member at a time; history is dropped only where the spec says so. The
+// alarm is disarmed once every member is well below its quota. Meanwhile no member is removed that is not lost.
+func noSpace(w *walk) {
+	var raised []state.Alarm
+	var names []string
+	for _, a := range w.c.Etcd.Alarms {
+		if a.Means().QuotaReached {
+			raised, names = append(raised, a), append(names, a.Member)
+		}
+	}
+	if len(raised) == 0 {
+		return
+	}
+	if slices.ContainsFunc(w.c.Members, func(m state.Member) bool { return corrupt(w.c, m) }) {
+		// etcd compacts nothing before that is settled (server/etcdserver/apply/corrupt.go, Compaction).
+		w.wait(v1alpha1.ReasonAlarm, few(names)+" has reached its quota. The member with corrupt data is replaced first, "+
+			"so disarm no alarm before")
+		return
+	}
+	full := few(names) + " has reached its quota, so etcd accepts no writes. "
+	if above := aboveQuota(w.c); len(above) == 1 && above[0].Learner {
+		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
+		w.wait(v1alpha1.ReasonAlarm, full+"Learner "+above[0].Name+" is defragmented once it votes")
+		return
+	}
+	message := full + w.makeSpace(raised)
+	if replacing(w.c) {
+		w.wait(v1alpha1.ReasonAlarm, message)
+		return
+	}
+	w.forbid(membership, v1alpha1.ReasonAlarm, message)
+}
+
+// replacing reports whether a member is lost, or the one in its place on its way: restarts that load a larger quota,
+// and defragmentation, wait for it. Of two voters none can be restarted before there is a third.
+func replacing(c *state.Cluster) bool {
+	return c.Learner() != nil || len(c.Voters()) == 2 ||
+		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" })
+}
+
+// makeSpace does the next thing that helps, and says what it is, or what a person has to do.
+func (w *walk) makeSpace(raised []state.Alarm) string {
+	c := w.c
+	if w.forbidden&membership != 0 || !c.Etcd.Listed {
+		return "This is solved after that"
+	}
+	above := aboveQuota(c)
+	if silent := silentMembers(c); silent != "" {
+		return "It goes on once " + silent + " answers"
+	}
+	if len(above) == 0 {
+		w.disarm(raised)
+		return "There is space again, and the alarm is disarmed"
+	}
+	full := membersThat(c, dataFillsQuota)
+	if len(full) > 0 && expanding(c) {
+		return "The quota grows once the volumes are expanded"
+	}
+	// A quota as large as volumes that still grow would let them fill up, and ephemeral data would go with a restart.
+	if small := belowWantedQuota(c); len(small) > 0 && !expanding(c) && !c.Ephemeral() {
+		return w.raiseQuota(small)
+	}
+	switch {
+	case len(full) == 0:
+		return w.defragmentAbove(above)
+	case !c.MayCompact():
+		return w.advice(full)
+	case !c.Etcd.History.Compacted:
+		return w.compact()
+	case slices.ContainsFunc(above, func(m state.Member) bool { return freedUnseen(c, m) }):
+		return w.defragmentAbove(membersThat(c, func(m state.Member) bool { return freedUnseen(c, m) }))
+	default:
+		return w.advice(full)
+	}
+}
+
+// freedUnseen reports whether a compaction may have freed more of the database than the member says: pages count as
+// used until later writes, of which there are none now (bbolt, Stats.FreePageN, is without pending pages). A
+// defragmentation brings it to light; one after the compaction is enough.
+func freedUnseen(c *state.Cluster, m state.Member) bool {
+	return m.Probe.Answered && percent(m.Probe.DBSize, m.Quota()) >= highPercent &&
+		(m.Defragmentation.Ended.IsZero() || m.Defragmentation.Err != "" || beforeCompaction(c, m))
+}
+
+// beforeCompaction reports whether the member's last defragmentation ended before the last compaction.
+func beforeCompaction(c *state.Cluster, m state.Member) bool {
+	return m.Defragmentation.Ended.Before(c.Etcd.Compaction.Ended)
+}
+
+// disarm proposes to end an alarm. Invariant: every member that can be asked is below its quota with room to spare, so
+// that etcd does not raise it again at once; that is looked at live.
+func (w *walk) disarm(raised []state.Alarm) {
+	for _, a := range raised {
+		if a.ID != 0 {
+			w.propose(membership, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
+				"there is space again")
+		}
+	}
+}
+
+// raiseQuota restarts a member whose quota is smaller than the spec and the volumes allow by now.
+func (w *walk) raiseQuota(small []state.Member) string {
+	m := w.lastLeader(small)
+	w.restart(m, v1alpha1.ReasonAlarm, "it has to load a larger quota")
+	return fmt.Sprintf("Members restart one at a time with a quota of %s: %s", size(quotaToGive(w.c)), namesOf(small))
+}
+
+// defragmentAbove gives unused space back: the data itself leaves room in every member that is above.
+func (w *walk) defragmentAbove(above []state.Member) string {
+	var rested []state.Member
+	for _, m := range above {
+		if m.Learner {
+			continue // once it votes; see noSpace
+		}
+		if room(m) < 0 && expanding(w.c) {
+			return m.Name + " is defragmented once its volume is expanded"
+		}
+		if room(m) < 0 {
+			w.call(reasons.DatabaseFull, m.Name, "It can be defragmented once its volume is larger: "+largerVolumes(w.c))
+			return m.Name + " can be defragmented once its volume is larger: " + largerVolumes(w.c)
+		}
+		if !recently(w.c, m.Defragmentation, operationRetry) || beforeCompaction(w.c, m) {
+			rested = append(rested, m)
+		}
+	}
+	if len(rested) == 0 {
+		w.wakeAfter(operationRetry)
+		do := either(append([]string{"delete data"}, largerQuota(w.c)...))
+		w.call(reasons.DatabaseFull, above[0].Name, do)
+		return do + ", because a defragmentation did not help" + because(above[0].Defragmentation)
+	}
+	m := w.lastLeader(rested)
+	w.defragment(m, v1alpha1.ReasonAlarm, "its database file has reached the quota, and much of it is unused")
+	return "Members are defragmented one at a time: " + namesOf(rested)
+}
+
+// compact drops history. Invariant: the spec permits it; only what was overwritten or deleted, and is older than the
+// revisions to keep, is lost. Whether that is still so is looked at live.
+func (w *walk) compact() string {
+	c := w.c
+	switch {
+	case !c.Etcd.History.Known:
+		return "Its history is compacted once etcd reports its latest revision"
+	case recently(c, c.Etcd.Compaction, operationRetry):
+		w.wakeAfter(operationRetry)
+		return "Its history was compacted" + because(c.Etcd.Compaction) + ", which shows in a while or is tried again"
+	}
+	w.propose(membership, Compact{Keep: c.KeepRevisions()}, v1alpha1.ReasonAlarm,
+		"the data and its history fill the quota, and maintenance.compactOnNoSpace is set")
+	return fmt.Sprintf("Its history is compacted, all but the latest %s", count(int(c.KeepRevisions()), "revision"))
+}
+
+// advice is what a person can do where the operator may not, or where what it may does not help.
+func (w *walk) advice(above []state.Member) string {
+	c := w.c
+	todo := []string{"delete data, compact and defragment"}
+	switch {
+	case !c.MayCompact():
+		todo = append(todo, "set maintenance.compactOnNoSpace, which drops etcd's history")
+	case c.KeepRevisions() > 1:
+		todo = append(todo, "lower maintenance.keepRevisions")
+	}
+	do := either(append(todo, largerQuota(c)...))
+	w.call(reasons.DatabaseFull, namesOf(above), do)
+	return do
+}
+
+// either is a sentence of several things of which one helps.
+func either(todo []string) string {
+	return sentence(strings.Join(todo, ", or "))
+}
+
+// largerQuota is how a person gives the members a larger quota; nothing where that would cost their data.
+func largerQuota(c *state.Cluster) []string {
+	const anySize = 1 << 60
+	switch {
+	case c.Ephemeral():
+		return nil
+	case !resources.DerivesQuota(c.Object):
+		return []string{"raise etcd.quotaBackendBytes, within storage.size"}
+	case resources.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
+		return []string{"set etcd.quotaBackendBytes to more than " + size(wantedQuota(c)) + ", within storage.size"}
+	case maxSize(c) > 0:
+		return []string{"raise storage.maxSize"}
+	default:
+		return []string{largerVolumes(c), "set storage.maxSize"}
+	}
+}
+
+// aboveQuota are the members whose database file takes too much of their quota for the alarm to be disarmed.
+func aboveQuota(c *state.Cluster) []state.Member {
+	return membersThat(c, func(m state.Member) bool {
+		return m.Probe.Answered && (m.Quota() == 0 || percent(m.Probe.DBSize, m.Quota()) >= highPercent)
+	})
+}
+
+func dataFillsQuota(m state.Member) bool {
+	return m.Probe.Answered && (m.Quota() == 0 || percent(m.Probe.DBSizeInUse, m.Quota()) >= highPercent)
+}
+
+// silentMembers names a member that may run, and does not tell its size. One that is known not to run counts for
+// nothing: when it is started again and above its quota, it raises the alarm anew.
+func silentMembers(c *state.Cluster) string {
+	return namesOf(membersThat(c, func(m state.Member) bool {
+		return !m.Probe.Answered && m.Pod != nil && (m.Health == state.Unknown || m.Pod.Running)
+	}))
+}
+
+func belowWantedQuota(c *state.Cluster) []state.Member {
+	return membersThat(c, func(m state.Member) bool {
+		return !m.Learner && m.Pod != nil && m.Pod.Quota > 0 && m.Pod.Quota < quotaToGive(c)
+	})
+}

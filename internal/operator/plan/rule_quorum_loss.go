@@ -1,0 +1,172 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// dataLostForGood says when a majority of the voters has lost its data for ever, with the evidence, and begins the
+// recovery once the user agrees to exactly that. Invariant: without a consent that names this evidence nothing is done
+// but to read the volumes that are left; BeginRecovery is planned again on a live observation.
+func dataLostForGood(w *walk) {
+	c := w.c
+	e := examine(c)
+	for _, s := range e.inspect {
+		w.ensure(s)
+	}
+	for _, i := range c.Inspections {
+		if !i.Terminating && (c.Etcd.Serving || i.Orphaned || slices.Contains(e.stale, i.Pod)) {
+			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+		}
+	}
+	if e.wake > 0 {
+		w.wakeAfter(e.wake)
+	}
+	switch {
+	case len(e.unknown) > 0:
+		w.tellDoubts(e.unknown)
+	case e.loss != nil:
+		w.consented(*e.loss)
+	}
+}
+
+// tellDoubts says what has to be known before a loss is proven: what a person can do about it, or else what goes on.
+func (w *walk) tellDoubts(doubts []doubt) {
+	asked := false
+	for _, d := range doubts {
+		if d.do != "" {
+			w.ask(v1alpha1.ReasonQuorumLost, d.what, d.do)
+			asked = true
+		}
+	}
+	if !asked {
+		w.wait(v1alpha1.ReasonQuorumLost, "the operator finds out whether a majority has lost its data for good: "+
+			doubts[0].what)
+	}
+}
+
+// QuorumLoss is the loss that is proven now, or that is recovered from; nil when there is none.
+func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
+	if r := c.Underway(); r != nil {
+		return &r.Loss
+	}
+	return examine(c).loss
+}
+
+// consented begins the recovery if the user agrees to this loss, and says what is missing otherwise.
+func (w *walk) consented(loss state.QuorumLoss) {
+	c, consent := w.c, w.c.Object.Spec.Recovery
+	say := func(message string) {
+		w.wait(v1alpha1.ReasonQuorumLost, "a majority has lost its data for good: "+missingNames(loss)+". "+message)
+		w.call(reasons.DataLost, missingNames(loss), fmt.Sprintf("Bring one of them back, or see the plan: kubectl quorate "+
+			"recover %s -n %s", c.Object.Name, c.Object.Namespace))
+	}
+	if consent == nil {
+		say("Bring one of them back, or agree to the plan in status.quorumLoss with spec.recovery.quorumLossID: " + loss.ID +
+			unconfirmedAdvice(loss, nil))
+		return
+	}
+	unconfirmed := unconfirmed(loss, consent.ConfirmMissing)
+	switch {
+	case consent.QuorumLossID != loss.ID:
+		say(fmt.Sprintf("spec.recovery.quorumLossID is %s, but this loss is %s: read status.quorumLoss before "+
+			"you agree to it",
+			consent.QuorumLossID, loss.ID))
+	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.Loss.ID == loss.ID }):
+		say("The consent to it was used already, and acts only once")
+	case len(unconfirmed) > 0:
+		say("To complete the consent" + strings.Replace(unconfirmedAdvice(loss, consent.ConfirmMissing), " and", "", 1))
+	default:
+		version, size := c.Version(), c.Replicas()
+		if s := loss.ChosenSurvivor(); s != nil {
+			version, size = s.Version, 1
+		}
+		// Whoever names a survivor as well does not make it one whose Pod may be taken for ended.
+		confirmed := slices.DeleteFunc(slices.Clone(consent.ConfirmMissing), func(name string) bool {
+			return !slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.Name == name })
+		})
+		slices.Sort(confirmed)
+		w.propose(creation, BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
+			loss.Words().Activity, loss.Words().Asked)
+	}
+}
+
+func missingNames(loss state.QuorumLoss) string {
+	var names []string
+	for _, m := range loss.Missing {
+		names = append(names, m.Name)
+	}
+	return strings.Join(names, ", ")
+}
+
+// unconfirmed are the missing members that may still run somewhere, as far as is known, and that nobody vouches for.
+func unconfirmed(loss state.QuorumLoss, confirmed []string) []string {
+	var names []string
+	for _, m := range loss.Missing {
+		if !m.Fenced && !slices.Contains(confirmed, m.Name) {
+			names = append(names, m.Name)
+		}
+	}
+	return names
+}
+
+func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) string {
+	names := unconfirmed(loss, confirmed)
+	if len(names) == 0 {
+		return ""
+	}
+	return ", and name in spec.recovery.confirmMissing those that you keep from ever running again: " +
+		strings.Join(names, ", ")
+}
+
+// LossPlan is what the recovery does, in sentences.
+func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
+	plan := []string{"All Pods of the members are stopped. No volume is deleted or changed: all are kept aside."}
+	if s := loss.ChosenSurvivor(); s != nil {
+		plan = append(plan,
+			fmt.Sprintf("The data of %s (volume %s), whose log is the newest (term %d, index %d), is copied to a new volume: "+
+				"everything in its log, under a new cluster ID and new member IDs.", s.Name, s.Volume, s.LastTerm, s.LastIndex),
+			"The revision is raised by 1,000,000,000 and everything before is compacted, so that every watcher notices.",
+			fmt.Sprintf("One member starts on it; then others join until there are %d.", c.Replicas()))
+	} else {
+		plan = append(plan, fmt.Sprintf("No member's data is left: an empty cluster of %d members starts.", c.Replicas()))
+		if kept := keptVolumes(c); len(kept) > 0 {
+			plan = append(plan, fmt.Sprintf("Volumes of former members are still there, and stay: %s. They may hold older data.",
+				strings.Join(kept, ", ")))
+		}
+	}
+	switch {
+	case c.TLS != nil && c.TLS.Managed:
+		plan = append(plan, "New certificate authorities are made: clients must load the client Secret again.")
+	case c.TLS != nil:
+		plan = append(plan, "The certificates come from elsewhere and stay: replace their CA there to lock former clients "+
+			"out.")
+	}
+	return plan
+}
+
+// keptVolumes are the claims of members that are none any more.
+func keptVolumes(c *state.Cluster) []string {
+	var names []string
+	for _, v := range c.Leftovers.Volumes {
+		if v.Retired {
+			names = append(names, v.Name)
+		}
+	}
+	return names
+}
+
+// MayBeLost says which data a recovery cannot bring back.
+func MayBeLost(loss state.QuorumLoss) string {
+	s := loss.ChosenSurvivor()
+	if s == nil {
+		return "everything: no data of the cluster is left. Restore a backup, if there is one."
+	}
+	return fmt.Sprintf("writes that were acknowledged after entry %d of term %d, which only the missing members had. "+
+		"Everything up to that entry is kept, even writes that no client got an answer to.", s.LastIndex, s.LastTerm)
+}

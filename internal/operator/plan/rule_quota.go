@@ -1,0 +1,95 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// quotaEdit holds back an edit of the quota that would have etcd refuse all writes, or fill a volume. The alarm NOSPACE
+// that one member raises is the whole cluster's (server/etcdserver/apply, "applierV3Capped"), so a quota below the
+// database of any member reaches none; see quotaToGive. What fits once the file is defragmented is defragmented first.
+func quotaEdit(w *walk) {
+	c := w.c
+	held := membersThat(c, func(m state.Member) bool { return quotaHeld(c, m) })
+	if len(held) == 0 {
+		return
+	}
+	quota := wantedQuota(c)
+	above := crowding(c, quota)
+	asks := fmt.Sprintf("the new quota of %s, and with it the edit of %s, is held back: ", size(quota), editsOf(c, held))
+	data := slices.DeleteFunc(slices.Clone(above), func(m state.Member) bool {
+		return !m.Probe.Answered || percent(m.Probe.DBSizeInUse, quota) < highPercent
+	})
+	switch {
+	case len(above) == 0:
+		w.wait(v1alpha1.ReasonVolumeGrowing, asks+"the smallest volume has only "+size(quotaSize(c)))
+	case len(data) > 0:
+		field := "etcd.quotaBackendBytes"
+		if c.Ephemeral() {
+			field += " or storage.ephemeral.sizeLimit"
+		}
+		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("%sthe data of %s takes more than %d %% of it", asks, namesOf(data),
+			highPercent), "Delete data, compact and defragment, or raise "+field)
+	case !c.AllVotersHealthy() || !c.Formed():
+		w.wait(v1alpha1.ReasonRollingOut, asks+"database files are defragmented first, once all voters are healthy")
+	default:
+		w.wait(v1alpha1.ReasonRollingOut, asks+w.defragmentForQuota(above))
+	}
+}
+
+// editsOf names what else of the spec waits with the quota.
+func editsOf(c *state.Cluster, held []state.Member) string {
+	var fields []string
+	for _, m := range held {
+		version, _ := target(c, m)
+		d := difference(c, m, version)
+		if fields = append(fields, d.Recreate...); d.Image {
+			fields = append(fields, "etcd "+version)
+		}
+	}
+	slices.Sort(fields)
+	return strings.Join(slices.Compact(fields), ", ")
+}
+
+// defragmentForQuota has one of the members rewrite a file that is too large for the quota, and says what is waited
+// for. What a person has forbidden, or what does not help, is left to one.
+func (w *walk) defragmentForQuota(above []state.Member) string {
+	const by = ". Defragment by hand (etcdctl defrag --cluster), or raise etcd.quotaBackendBytes"
+	c, names := w.c, namesOf(above)
+	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
+	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled ||
+		len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
+		return "the database file of " + names + " is too large, and maintenance.defragmentation forbids to shrink it" + by
+	}
+	switch opens, known := windowOpens(c); {
+	case !known:
+		return "the database file of " + names + " is too large, and maintenance.window is refused"
+	case opens.After(c.Now):
+		w.wakeAfter(opens.Sub(c.Now))
+		return "the database file of " + names + " is defragmented when the maintenance window opens, at " +
+			opens.UTC().Format(time.RFC3339)
+	}
+	for _, m := range above {
+		switch {
+		case room(m) < 0:
+			return m.Name + " cannot be defragmented, because its volume has no space for a copy of the data. To give it " +
+				"some, " + largerVolumes(c)
+		case recently(c, m.Defragmentation, operationRetry):
+			w.wakeAfter(operationRetry - c.Now.Sub(m.Defragmentation.Ended))
+			return "the database file of " + m.Name + " is still too large" + because(m.Defragmentation) + by
+		}
+	}
+	m := w.lastLeader(above)
+	if staysWithLeader(c, m) {
+		return m.Name + " leads, and is defragmented once another voter is on a node that is not cordoned"
+	}
+	w.defragment(m, v1alpha1.ReasonRollingOut, "its file is too large for the new quota")
+	return "database files are defragmented first: " + names
+}

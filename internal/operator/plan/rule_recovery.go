@@ -1,0 +1,270 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// recovery carries out what a record of consent says, level by level of what exists: no Pod of the lost cluster runs;
+// its data is on a new volume; nobody trusts the former CAs; the latch is the new cluster's. No other rule acts
+// meanwhile. Until the latch has changed nothing of the lost cluster is, so deleting the record goes back to before.
+func recovery(w *walk) {
+	c := w.c
+	if c.Latch == nil {
+		w.latchLostInRecovery()
+		return
+	}
+	for _, s := range c.GivenUp {
+		if !s.Terminating { // Invariant: it holds no data, and what it writes to no cluster starts from.
+			w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
+		}
+	}
+	for _, r := range c.Recoveries {
+		w.endStrays(r)
+		if r.Switched(c.Latch) || superseded(c, r) {
+			w.concludeRecovery(r)
+		}
+	}
+	r := c.Underway()
+	if r == nil {
+		return
+	}
+	defer w.end()
+	if why := contradiction(c, r); why != "" {
+		w.forbidden |= everything
+		w.ask(v1alpha1.ReasonQuorumLost, "the recovery has stopped, and nothing is lost so far: "+why, "Undo what has "+
+			"changed, but delete no volume, or give the recovery up: remove spec.recovery and delete the ConfigMap "+r.Object)
+		return
+	}
+	switch {
+	case r.Loss.Restore != nil && restoreEdited(c, r):
+		w.giveUpRestore(r)
+	case r.Loss.Restore != nil && !salvaged(r): // nothing stops before the data is there
+		w.salvage(r)
+	case w.fence(r):
+	case w.confirmEvidence(r):
+	case r.Loss.Chosen != 0 && !salvaged(r):
+		w.salvage(r)
+	case w.replaceAuthorities(r):
+	default:
+		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as started, so that its
+		// member can never start empty; the latch is changed at the version that was seen live.
+		why := r.Loss.Words().Filled
+		if r.Loss.Empty() {
+			why = r.Loss.Words().Asked
+		}
+		w.propose(creation, SwitchCluster{LossID: r.Loss.ID, Empty: r.Loss.Empty()}, r.Loss.Words().Activity, why)
+	}
+}
+
+// restoreEdited reports whether the spec asks for other data now, or for another etcd before that has read the data.
+func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
+	return !r.Restores(c.Object.Spec.Restore) || !salvaged(r) && r.Version != c.Version()
+}
+
+// giveUpRestore goes back to before a restore that the spec does not ask for any more. Invariant: the latch is still
+// that of the former cluster, and the volume was made for this restore: it holds a copy of what is in the archive.
+func (w *walk) giveUpRestore(r *state.Recovery) {
+	const why = "spec.restore or spec.version was edited meanwhile"
+	if r.Salvage != nil && !r.Salvage.Terminating {
+		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	switch {
+	case r.Volume != nil && !r.Volume.Terminating:
+		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, v1alpha1.ReasonRestoring, why)
+	case r.Volume != nil, r.Salvage != nil:
+		w.forbid(everything, v1alpha1.ReasonRestoring, "the restore is given up, because "+why)
+	default:
+		w.propose(creation, GiveUpRestore{Record: r.Object, UID: r.UID}, v1alpha1.ReasonRestoring, why)
+	}
+}
+
+// endStrays deletes Pods that were started for the lost cluster after it was given up: they keep the names of the new
+// cluster's. Invariant: consent is recorded, and their data stays on the volumes.
+func (w *walk) endStrays(r *state.Recovery) {
+	for _, p := range r.Strays {
+		if !p.Terminating {
+			w.ensure(DeleteHelper{Name: p.Name, UID: p.UID})
+		}
+		w.wait(r.Loss.Words().Activity, "Pod "+p.Name+" of the former cluster is stopping")
+	}
+}
+
+// latchLostInRecovery stops while nothing shows which of two clusters is the one: a bootstrap could start either empty.
+func (w *walk) latchLostInRecovery() {
+	for _, r := range w.c.Recoveries {
+		if r.Finished {
+			continue
+		}
+		way := "Create it again as it was, and delete no data: nothing else tells which is the cluster's"
+		if left := w.c.Leftovers; len(w.c.Members)+len(left.Pods)+len(unretired(left.Volumes))+len(left.Foreign) == 0 {
+			way = "Create it again as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
+		}
+		w.forbidden |= everything
+		w.ask(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s is gone in the middle of a %s",
+			resources.LatchName(w.c.Object.Name), r.Loss.Words().Name), way)
+		w.end()
+		return
+	}
+}
+
+// contradiction says what does not fit the evidence any more: a missing member is back, or the chosen volume is
+// another. The rest of the evidence is not looked at again.
+func contradiction(c *state.Cluster, r *state.Recovery) string {
+	for _, gone := range r.Loss.Missing {
+		if why := back(c, gone); why != "" {
+			return why
+		}
+	}
+	chosen := r.Loss.ChosenSurvivor()
+	if chosen == nil || salvaged(r) {
+		return ""
+	}
+	if why := otherLogs(c, r); why != "" {
+		return why
+	}
+	m := c.MemberByID(chosen.MemberID)
+	switch {
+	case m == nil || m.Volume == nil || m.Volume.UID != chosen.VolumeUID:
+		return fmt.Sprintf("the volume %s of %s, whose data was chosen, is not there", chosen.Volume, chosen.Name)
+	case m.Volume.Vanishing() != "", m.Volume.Rebound(),
+		chosen.PersistentVolume != "" && m.Volume.PersistentVolume != chosen.PersistentVolume:
+		return fmt.Sprintf("the volume %s of %s, whose data was chosen, is not what it was", chosen.Volume, chosen.Name)
+	}
+	return ""
+}
+
+// back says what has come back of a member that was missing; empty when nothing has.
+func back(c *state.Cluster, gone state.Missing) string {
+	m := c.MemberByID(gone.MemberID)
+	switch {
+	case m == nil:
+		return ""
+	case m.Probe.Answered && m.Probe.MemberID == m.ID:
+		return fmt.Sprintf("%s, which was missing, answers", m.Name)
+	case m.Volume == nil || m.Volume.Vanishing() != "":
+		return ""
+	case gone.NoNode && !m.Volume.Disk.NoNode():
+		return fmt.Sprintf("there is a node again for the volume %s of %s, which was missing", m.Volume.Name, m.Name)
+	case gone.Volume == "":
+		return fmt.Sprintf("the volume %s of %s, which was missing, is back", m.Volume.Name, m.Name)
+	default:
+		return ""
+	}
+}
+
+// fence stops all Pods of the lost cluster, and those that inspected it, and waits until they are gone. One that cannot
+// end, because its node is gone, is deleted without its kubelet's word: only where the node is gone or out of service,
+// or the user vouches for the member. Invariant: a consent is recorded, and a Pod is no data: every volume stays.
+func (w *walk) fence(r *state.Recovery) bool {
+	c, words, hint := w.c, r.Loss.Words(), ""
+	var waiting []string
+	for _, p := range c.Pods() {
+		if c.Ephemeral() && !p.Finished && !p.Terminating {
+			w.awaitSaving(p)
+			return true
+		}
+		dead := nodeFenced(c, p.Node) || slices.Contains(r.Confirmed, p.Name)
+		if !p.Terminating || dead && !p.Forced {
+			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: words.Stop, Force: p.Terminating}, words.Activity,
+				words.Stop)
+		}
+		waiting, hint = append(waiting, p.Name+onNode(c, p.Node)), cmp.Or(hint, ifOff(c, p.Node))
+	}
+	pods := len(waiting)
+	for _, i := range c.Inspections {
+		if pods == 0 && i.Confirms == r.To {
+			continue
+		}
+		if !i.Terminating {
+			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+		}
+		waiting = append(waiting, i.Pod)
+	}
+	for _, s := range c.GivenUp {
+		waiting = append(waiting, s.Pod)
+	}
+	for _, o := range c.Leftovers.Foreign {
+		if o.Kind == "Pod" {
+			waiting = append(waiting, o.String())
+		}
+	}
+	if len(waiting) == 0 {
+		return false
+	}
+	w.forbid(everything, words.Activity, "the former cluster is stopping: "+few(waiting)+hint)
+	return true
+}
+
+// replaceAuthorities makes CAs that neither a member nor a client of the lost cluster has a certificate of. It
+// reports whether there is still something to do.
+func (w *walk) replaceAuthorities(r *state.Recovery) bool {
+	t := w.c.TLS
+	if t == nil || !t.Managed || r.Loss.Restore != nil { // who trusted the former cluster may go on with this one
+		return false
+	}
+	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
+		if a := t.Authority(side); a.Recorded && a.Recovery != r.Loss.ID {
+			w.propose(creation, SetAuthority{Side: side, Change: ReplaceAuthority, Why: "the quorum was lost"},
+				v1alpha1.ReasonRecovering, "what trusted the former one belongs to the lost cluster")
+			return true
+		}
+	}
+	return false
+}
+
+// superseded reports whether a later recovery or restore has replaced the cluster that this one made.
+func superseded(c *state.Cluster, r *state.Recovery) bool {
+	follows := func(later *state.Recovery) bool { return state.Lineage(later.From) == state.Lineage(r.To) }
+	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Recoveries, follows)
+}
+
+// concludeRecovery tidies up after the switch. Former volumes can turn up after it has finished: they count as those of
+// a superseded recovery until that has finished, too.
+func (w *walk) concludeRecovery(r *state.Recovery) {
+	var keep []string
+	for _, v := range r.Former {
+		keep = append(keep, v.Name)
+	}
+	if len(keep) > 0 {
+		w.ensure(KeepFormerVolumes{Volumes: keep})
+	}
+	if r.Finished {
+		return
+	}
+	for _, i := range w.c.Inspections {
+		if !i.Terminating && !ofMember(w.c, i) {
+			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+		}
+	}
+	if r.Salvage != nil && !r.Salvage.Terminating {
+		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	if len(keep) == 0 && r.Salvage == nil && w.c.Etcd.Serving && w.c.Formed() {
+		w.ensure(FinishRecovery{Record: r.Object})
+	}
+}
+
+// ofMember reports whether the inspection is of a volume that the cluster uses: it may be about to lose its quorum
+// again.
+func ofMember(c *state.Cluster, i state.Inspection) bool {
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return m.Volume != nil && m.Volume.UID == i.VolumeUID
+	})
+}
+
+// awaitSaving stops a recovery that would delete the Pod of an ephemeral member: it starts an empty cluster.
+func (w *walk) awaitSaving(p state.Pod) {
+	if left := mayServeIn(w.c, p); left > 0 {
+		w.wakeAfter(left)
+		w.forbid(everything, v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data, and may still start")
+		return
+	}
+	w.forbidden |= everything
+	w.ask(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data", saveThenDelete(w.c, p))
+}

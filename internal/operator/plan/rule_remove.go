@@ -1,0 +1,88 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// finishRemoval ends what a confirmed removal began: it retires the volume, then deletes the Pod. Invariant: etcd's
+// linearizable list lacks the member, so raft never lets it vote again, whatever its Pod and volume still do.
+func finishRemoval(w *walk) {
+	c := w.c
+	if !c.Etcd.Listed {
+		return
+	}
+	w.trimLaunched()
+	var unretired []string
+	for _, v := range c.Leftovers.Volumes {
+		if v.Rebound() {
+			w.ask(v1alpha1.ReasonOwnershipConflict, "another tool has re-created the claim "+v.Name+" of a removed member",
+				"Delete it or, to keep its data, "+unlabel)
+			continue
+		}
+		if !v.Retired {
+			unretired = append(unretired, v.Name)
+		}
+	}
+	if len(unretired) > 0 {
+		w.propose(cleanup, RecordRetired{Volumes: unretired}, v1alpha1.ReasonScalingDown,
+			"etcd no longer lists the member")
+	}
+	for _, p := range c.Leftovers.Pods {
+		// The removal is the fence: raft ignores the member from now on, also on a node that nobody can reach.
+		n, exists := c.Nodes[p.Node]
+		force := exists && !n.Ready || p.Node != "" && nodeDeleted(c, p.Node)
+		if !p.Terminating || force && !p.Forced {
+			w.propose(cleanup, DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member", Force: force},
+				v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
+		}
+		ends := p.Name + " is leaving" + removedPodHint(c, p)
+		if p.Terminating && len(c.Voters()) > c.Replicas() {
+			w.wait(v1alpha1.ReasonScalingDown, ends) // the next surplus member needs neither its slot nor its node
+			continue
+		}
+		w.forbid(membership, v1alpha1.ReasonScalingDown, ends)
+	}
+}
+
+// trimLaunched keeps the record of launched members to those that etcd lists: were others counted, a majority would
+// seem lost that is not. Invariant: the list was read after the record, a member is listed before it is recorded, and
+// nothing of those that are forgotten could be taken for a member's once the list cannot be read any more.
+func (w *walk) trimLaunched() {
+	if !w.c.Formed() {
+		return
+	}
+	removed := slices.DeleteFunc(slices.Clone(w.c.Latch.Launched), w.c.Remembered)
+	if len(removed) > 0 {
+		w.ensure(TrimLaunched{Removed: removed})
+	}
+}
+
+// removedPodHint says what keeps the Pod of a removed member, and what a person can do.
+func removedPodHint(c *state.Cluster, p state.Pod) string {
+	switch {
+	case p.Forced:
+		return ", and only finalizers keep its Pod. Whoever set them has to take them off"
+	case c.Nodes == nil:
+		return ". If its node is off for good, delete its Pod with --force"
+	default:
+		return ""
+	}
+}
+
+// cleanUp deletes retired volumes once the cluster is healthy without them. Invariant: the volume's record says
+// retired, which was written only after a linearizable list lacked its member.
+func cleanUp(w *walk) {
+	c := w.c
+	if !c.Etcd.Listed || !c.AllVotersHealthy() || len(c.Voters()) != c.Replicas() {
+		return
+	}
+	for _, v := range c.Leftovers.Volumes {
+		if v.Retired && !v.Evidence && !v.Rebound() && !v.Terminating && !c.SlotHeld(v.Slot) {
+			w.propose(cleanup, DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
+				"the cluster is healthy without it")
+		}
+	}
+}

@@ -1,0 +1,48 @@
+package plan
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// unmetRequests answers to what a person asked for and cannot have.
+func unmetRequests(w *walk) {
+	c := w.c
+	asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
+	if asked == "" || !c.Etcd.Listed {
+		return
+	}
+	id, err := resources.ParseID(asked)
+	switch m := c.MemberByID(id); {
+	case err != nil:
+		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is refused: %q is no member ID",
+			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard)), "Set it to one of "+memberIDs(c)+
+			", or remove it")
+	case m == nil:
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %s, but no member has this ID now. Remove "+
+			"it, or set it to one of %s", v1alpha1.AnnotationReplaceMember, asked, memberIDs(c)))
+	case lostByRestart(c, *m): // it is replaced once all others are healthy
+	case m.Health == state.Unknown:
+		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It is replaced, as a person asked, once it is known "+
+			"whether it is healthy", m.Name, m.Reason))
+	case m.Health == state.Unhealthy && lossOf(c, *m).why == "" && loading(c, *m):
+		w.wait(v1alpha1.ReasonMovingMember, m.Name+" is starting. It is replaced, as a person asked, once it is healthy")
+	case m.Health == state.Unhealthy && lossOf(c, *m).why == "":
+		// What runs and may be needed is not removed for trouble that may pass.
+		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It is replaced, as a person asked, once it is healthy or "+
+			"has not been ready for %s", m.Name, m.Reason, requestPatience))
+	}
+}
+
+// memberIDs lists the members with their IDs.
+func memberIDs(c *state.Cluster) string {
+	var list []string
+	for _, m := range c.Members {
+		list = append(list, fmt.Sprintf("%s (%s)", resources.FormatID(m.ID), m.Name))
+	}
+	return strings.Join(list, ", ")
+}

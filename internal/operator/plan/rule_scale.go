@@ -1,0 +1,97 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// scaleUp adds members when more voters are wanted: one at a time, each as a learner first. The rules that start and
+// promote it stand before this one (rule_learner.go).
+func scaleUp(w *walk) {
+	c := w.c
+	if voters := len(c.Voters()); c.Etcd.Listed && voters < c.Replicas() {
+		w.addLearner(c.FreeSlot(), v1alpha1.ReasonScalingUp, otherSize(c))
+	}
+}
+
+// addBeforeMove adds one voter more than wanted when one has to be moved; scaleDown removes the one that moves then.
+func addBeforeMove(w *walk) {
+	c := w.c
+	if !c.Etcd.Listed || len(c.Voters()) != c.Replicas() || w.d.Step != nil {
+		return
+	}
+	if moving := movers(c); len(moving) > 0 {
+		m, n := moving[0], needOf(c, moving[0])
+		w.addLearner(slotInPlaceOf(c, m), n.activity,
+			fmt.Sprintf("%s is replaced by a new member, because %s", m.Name, n.why))
+	}
+}
+
+// slotInPlaceOf is the slot of the member that is added for the one that moves. One that moves out of the surge slot
+// goes back to a slot that was left.
+func slotInPlaceOf(c *state.Cluster, m state.Member) int {
+	if slot, vacant := vacancy(c); vacant && inSurgeSlot(c, m) {
+		return slot
+	}
+	return c.FreeSlot()
+}
+
+// scaleDown removes voters that are too many, one at a time.
+func scaleDown(w *walk) {
+	c := w.c
+	if !c.Etcd.Listed {
+		return
+	}
+	voters := c.Voters()
+	if len(voters) <= c.Replicas() {
+		w.resumeUnwanted(0)
+		return
+	}
+	if leaving := movers(c); len(leaving) > 0 && !inSurgeSlot(c, leaving[0]) && len(voters) == goal(c) {
+		w.resumeUnwanted(leaving[0].ID)
+		w.removeMover(leaving[0])
+		return
+	}
+	why := otherSize(c)
+	if i := slices.IndexFunc(voters, func(m state.Member) bool { return followsOtherLeader(c, m) }); i >= 0 {
+		w.forbid(membership, v1alpha1.ReasonScalingDown, why+". "+voters[i].Name+" does not follow the leader yet")
+		w.wakeAfter(learnerPoll)
+		return
+	}
+	victim := surplus(c, voters)
+	if left := arriving(c, victim); left > 0 && w.mayLinger(victim) {
+		w.forbid(membership, v1alpha1.ReasonScalingDown, why+". "+victim.Name+" is starting")
+		w.wakeAfter(left)
+		return
+	}
+	w.resumeUnwanted(victim.ID)
+	w.remove(victim, v1alpha1.ReasonScalingDown, why)
+	if w.d.Step == nil && !hasReason(w.d.Blocked, v1alpha1.ReasonScalingDown) {
+		w.wait(v1alpha1.ReasonScalingDown, why+". That comes next")
+	}
+}
+
+// followsOtherLeader reports whether a voter serves and names another leader than the others: it hears of the new one
+// in a moment, or ceases to be ready. To remove it would be wrong in the one case, and to remove another in the other.
+func followsOtherLeader(c *state.Cluster, m state.Member) bool {
+	known := c.Etcd.Leader != 0
+	return known && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && c.Answers(m) && m.Probe.Leader != c.Etcd.Leader
+}
+
+// mayLinger reports whether the voter could be removed now, but that no more failures would be tolerated without it.
+func (w *walk) mayLinger(m state.Member) bool {
+	without := w.project(quorum.Remove, m.ID)
+	return without.Allowed && without.FailureTolerance() <= w.project(quorum.None, 0).FailureTolerance()
+}
+
+// removeMover removes the voter that is to be moved, now that there is one more than wanted. Invariant: all others are
+// proven healthy, ready and there to stay.
+func (w *walk) removeMover(m state.Member) {
+	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) {
+		w.remove(m, n.activity, n.why)
+	}
+}

@@ -1,0 +1,53 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// untrusting restarts members that trust nothing of what is published: only an authority that has expired, or whose key
+// and certificates were lost. Invariant: their data is on their volumes, they can start again, and either no majority
+// serves, so that stopping them takes nothing away, or only we cannot reach them, and all others are ready. We may only
+// seem to be locked out while renewed certificates are on their way: that is waited for.
+func untrusting(w *walk) {
+	c := w.c
+	if c.TLS == nil || c.Ephemeral() || !c.TLS.Usable() {
+		return
+	}
+	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
+		a := c.TLS.Authority(side)
+		if !a.Recorded || len(issuedByOthers(w.c, side, a)) > 0 {
+			continue
+		}
+		for _, m := range c.Members {
+			switch {
+			case m.Pod == nil || m.Pod.Terminating || startObstacle(c, m) != "" || c.TLS.PodTrusts(*m.Pod, side, a.Signer):
+			case c.Etcd.Serving && !c.TLS.Knows(*m.Pod):
+			case (c.Etcd.Serving || majorityReady(c) && renewing(c)) &&
+				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):
+			default:
+				why := fmt.Sprintf("it trusts only a %s CA that has no valid certificates any more", side)
+				w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "it trusts nothing of what is published"},
+					v1alpha1.ReasonRotatingCA, why)
+			}
+		}
+	}
+}
+
+// renewing reports whether a member that is ready serves another certificate than the one that is published. The
+// kubelet brings that, within two minutes at the latest.
+func renewing(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.Served(m)
+	})
+}
+
+// othersReady reports whether Kubernetes finds all other members ready, which asks them without certificates.
+func othersReady(c *state.Cluster, m state.Member) bool {
+	return !slices.ContainsFunc(c.Members, func(other state.Member) bool {
+		return other.ID != m.ID && !other.Learner && (other.Pod == nil || !other.Pod.Ready || other.Pod.Terminating)
+	})
+}

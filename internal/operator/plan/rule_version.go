@@ -1,0 +1,154 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// versionEdit says why the wanted version does not reach the members, when its minor is another than theirs.
+func versionEdit(w *walk) {
+	c := w.c
+	if w.settleVersion() && c.Object.Spec.Version == nil {
+		w.end() // what is wanted is what is recorded now: nobody is taken back
+		return
+	}
+	w.correctVersion()
+	w.tellCrashingVersion()
+	if !c.Etcd.Listed {
+		return
+	}
+	w.tellOtherReleases()
+	for _, m := range c.Members {
+		if m.Pod == nil {
+			continue
+		}
+		if _, refused := target(c, m); refused != nil {
+			w.wait(refused.reason, refused.message)
+			w.d.AwaitsEtcd = refused.etcd
+			return
+		}
+	}
+}
+
+// tellOtherReleases reports healthy members that run another release than their image is to be of: somebody rewrites
+// images, such as an admission webhook, or an image is not what its name says.
+func (w *walk) tellOtherReleases() {
+	var names []string
+	for _, m := range w.c.Members {
+		if m.Health == state.Healthy && state.Release(m.Probe.Version) != state.Release(m.Pod.Version) {
+			names = append(names, fmt.Sprintf("%s runs etcd %s instead of %s", m.Name, m.Probe.Version, m.Pod.Version))
+		}
+	}
+	if len(names) > 0 {
+		w.pend(v1alpha1.ReasonAsSpecified, few(names)+". Find out who changes images, such as an admission webhook")
+	}
+}
+
+// tellCrashingVersion says how a member is mended that crashes, perhaps because of its release, where the wanted one is
+// of another minor and cannot reach it: while no majority serves, or before the member has run with its own.
+func (w *walk) tellCrashingVersion() {
+	wanted, until := w.c.Version(), "a majority serves"
+	if w.c.Etcd.Listed {
+		until = "all members serve"
+	}
+	for _, m := range w.c.Members {
+		if m.Pod == nil || m.Pod.Running || m.Pod.LastExit == nil || m.Pod.Restarts < enoughRestarts {
+			continue
+		}
+		if has := versionFor(w.c, m); state.Minor(has) != state.Minor(wanted) {
+			w.ask(v1alpha1.ReasonVersionRefused, fmt.Sprintf("%s crashes with etcd %s, and version %s is refused until %s",
+				m.Name, has, wanted, until), "Set spec.version to another release of "+state.Minor(has))
+			return
+		}
+	}
+}
+
+// settleVersion records the version in the latch that the members have settled on: from then on it is what a cluster
+// without spec.version keeps, and what no member is taken behind. Another may be wanted by now. It reports whether
+// there was something to record.
+func (w *walk) settleVersion() bool {
+	c := w.c
+	if !c.Formed() || !c.Etcd.Listed || !c.AllVotersHealthy() || c.Learner() != nil {
+		return false
+	}
+	version := settled(c)
+	if version == "" || version == c.Latch.Version {
+		return false
+	}
+	w.ensure(RecordVersion{Version: version})
+	return true
+}
+
+// settled is the version that all members run, once the cluster version has followed; of several releases of a minor
+// that is new to the cluster the wanted one, or else the newest. Empty while they change.
+func settled(c *state.Cluster) string {
+	newest := ""
+	for _, m := range c.Members {
+		switch {
+		case m.Pod == nil:
+			return ""
+		case newest == "" || m.Pod.Version == newest:
+			newest = m.Pod.Version
+		case state.Minor(m.Pod.Version) != state.Minor(newest) || state.Minor(newest) == state.Minor(c.Latch.Version):
+			return ""
+		case state.Older(newest, m.Pod.Version):
+			newest = m.Pod.Version
+		}
+	}
+	if minor := state.Minor(newest); minor != state.Minor(c.Latch.Version) && minor != c.Etcd.ClusterVersion {
+		return ""
+	}
+	if slices.ContainsFunc(c.Members, func(m state.Member) bool { return m.Pod.Version == c.Version() }) {
+		return c.Version()
+	}
+	return newest
+}
+
+// tooOld reports whether the etcd of the Pod exited because it is older than its data. The last words may still be
+// those of the version that the Pod had before (server/etcdserver/version/downgrade.go,
+// server/storage/schema/schema.go).
+func tooOld(p state.Pod) bool {
+	if p.LastExit == nil {
+		return false
+	}
+	words, minor := p.LastExit.Message, nextMinor(p.Version)
+	const names = `"current-server-version":"`
+	return strings.Contains(words, "invalid downgrade") &&
+		(!strings.Contains(words, names) || strings.Contains(words, names+state.Minor(p.Version))) ||
+		strings.Contains(words, `version "`+minor+`.0" is not supported`) ||
+		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
+}
+
+// correctVersion lets a member start again that was taken back too far: an upgrade had been completed when nobody saw
+// it. Its etcd itself says so.
+func (w *walk) correctVersion() {
+	wanted := w.c.Version()
+	for _, m := range w.c.Members {
+		p := m.Pod
+		if p == nil || p.Running || !tooOld(*p) {
+			continue
+		}
+		switch later := nextMinor(p.Version); {
+		case later != state.Minor(wanted):
+			w.ask(v1alpha1.ReasonVersionRefused, fmt.Sprintf("version %s is refused: the data of %s is of etcd %s", wanted,
+				m.Name, later), "Set spec.version to a release of "+later)
+		case m.Volume == nil && sameFlags(w.c, m, wanted):
+			w.propose(creation, patchStep(w.c, m, wanted), v1alpha1.ReasonStartingMember, "its data is of a later minor")
+		case m.Volume == nil:
+			way := "To have it replaced, run " + askCommand(w.c, m)
+			if len(w.c.Voters()) == 1 {
+				way = "Copy the data into a new cluster" + howTo
+			}
+			what := fmt.Sprintf("etcd %s does not start on the data of %s, which is of a later minor", p.Version, m.Name)
+			w.call(reasons.VersionTooOld, what, way)
+			w.wait(v1alpha1.ReasonMemberUnhealthy, what+". "+way)
+		case nextMinor(m.Volume.Version) == later:
+			w.ensure(RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
+		}
+	}
+}

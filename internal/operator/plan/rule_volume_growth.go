@@ -1,0 +1,149 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// volumeGrowth has the volumes expanded: to the size in the spec, and with storage.maxSize by as much as is needed. It
+// is done whatever else is waited for, also for members that do not run and without a majority: a full volume may be
+// what they wait for. It takes nothing away: for smaller volumes members are moved (fact_shrinking.go).
+func volumeGrowth(w *walk) {
+	c := w.c
+	if c.Ephemeral() {
+		return
+	}
+	size := presentSize(c)
+	if shrinking(c) && fit(c) != dataTooLarge {
+		size = specSize(c)
+	}
+	step := ResizeVolumes{Size: size, Why: "storage.size asks for it"}
+	if size > specSize(c) {
+		step.Why = "all volumes are to have the same size"
+	}
+	if due := w.automaticGrowth(size); due.to > size {
+		step = ResizeVolumes{Size: due.to, Full: due.full, Why: due.why}
+	}
+	step.SizeInSpec = largestInSpec(c)
+	for _, v := range livingVolumes(c) {
+		// Kubernetes changes the request of bound claims only, and takes it back only above what the volume has.
+		asks := v.Request < step.Size || v.Request > step.Size && v.Capacity < step.Size
+		if asks && v.Capacity > 0 {
+			step.Claims = append(step.Claims, Claim{Name: v.Name, UID: v.UID, Request: v.Request})
+		}
+	}
+	if len(step.Claims) > 0 {
+		w.ensure(step)
+	} else {
+		w.recordSizeInSpec()
+	}
+	w.tellGrowth()
+	w.tellShrinking()
+}
+
+// automaticGrowth is the growth that is due, one at a time: none while volumes are still being expanded. What is
+// needed and not permitted is told.
+func (w *walk) automaticGrowth(size int64) growth {
+	c := w.c
+	if growing(c) {
+		return growth{}
+	}
+	due := dueGrowth(c, size)
+	switch {
+	case due.why == "":
+	case maxSize(c) == 0 && due.full:
+		w.ask(v1alpha1.ReasonVolumeFull, due.why, sentence(largerVolumes(c))+", or set storage.maxSize to let volumes "+
+			"grow by themselves")
+	case maxSize(c) == 0:
+	case due.stuck && due.full:
+		w.ask(v1alpha1.ReasonVolumeFull, due.why, "Raise storage.maxSize, which the volumes have")
+	case due.stuck:
+		w.pend(v1alpha1.ReasonVolumeGrowing, due.why+". Raise storage.maxSize (a quota above 8Gi takes "+
+			"etcd.quotaBackendBytes), or delete data")
+	default:
+		return due
+	}
+	return growth{}
+}
+
+// tellGrowth says which expansions go on, and what Kubernetes says about them.
+func (w *walk) tellGrowth() {
+	c := w.c
+	var waiting, failed, inUse []string
+	behind := false
+	for _, v := range livingVolumes(c) {
+		if !v.Growing() {
+			continue
+		}
+		one := fmt.Sprintf("%s from %s to %s", v.Name, size(v.Capacity), size(v.Request))
+		if v.Growth.Waiting != "" {
+			one += " (" + state.Truncate(v.Growth.Waiting, maxHeard) + ")"
+		}
+		behind = behind || v.Capacity < specSize(c)
+		switch g := v.Growth; {
+		case !g.Failed, g.TooSoon, g.InUse && c.Hibernated():
+			waiting = append(waiting, one)
+		case g.InUse:
+			inUse = append(inUse, v.Name)
+		default:
+			failed = append(failed, one)
+		}
+	}
+	w.tellFailedGrowth(failed, inUse)
+	message := "Kubernetes expands volumes: " + few(waiting)
+	switch {
+	case len(waiting) == 0:
+	case behind && !c.Hibernated(): // a file system grows when a Pod mounts it
+		w.wait(v1alpha1.ReasonVolumeGrowing, message)
+	default:
+		w.pend(v1alpha1.ReasonVolumeGrowing, message)
+	}
+}
+
+// tellFailedGrowth says what a person can do about volumes that the provider does not expand.
+func (w *walk) tellFailedGrowth(failed, inUse []string) {
+	if len(failed) > 0 {
+		field := "storage.size"
+		if maxSize(w.c) > 0 {
+			field = "storage.maxSize" // up to which the claims keep what they asked for
+		}
+		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider fails to expand "+few(failed),
+			"Give it room, or set "+
+				field+" to less, but more than the volumes have now")
+	}
+	if len(inUse) > 0 {
+		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider does not expand volumes that a Pod uses: "+few(inUse),
+			"Stop the cluster with spec.hibernated until they are expanded, or have the members replaced one after the "+
+				"other ("+v1alpha1.AnnotationReplaceMember+")")
+	}
+}
+
+// recordSizeInSpec records a larger size in the spec also where the volumes have it already, and on volumes of a former
+// release.
+func (w *walk) recordSizeInSpec() {
+	for _, v := range livingVolumes(w.c) {
+		if v.SizeInSpec < specSize(w.c) {
+			w.ensure(RecordSizeInSpec{Volume: v.Name, Size: specSize(w.c)})
+		}
+	}
+}
+
+// tellShrinking says why volumes stay larger than the spec asks for.
+func (w *walk) tellShrinking() {
+	c := w.c
+	switch {
+	case growing(c) || maxSize(c) > 0:
+		return
+	case !shrinking(c) && presentSize(c) > specSize(c):
+		w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes have %s and storage.size asks for %s. They stay so "+
+			"large, because not storage.size has made them so", size(presentSize(c)), size(specSize(c))))
+		return
+	case !shrinking(c) || fit(c) != dataTooLarge:
+		return
+	}
+	w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes have %s and storage.size asks for %s. Members move to "+
+		"smaller volumes once the database file is below %s: delete data and defragment", size(presentSize(c)),
+		size(specSize(c)), size(shrunkLimit(c)/100*roomyPercent)))
+}

@@ -1,0 +1,26 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+)
+
+func TestVotersThatShareANode(t *testing.T) {
+	crowded := func(spare string) *statetest.Builder {
+		return statetest.Formed(3).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = spare })
+	}
+	told := []string{"AsSpecified: demo-0 and demo-1 share node node-0, whose loss would cost the quorum. To have one moved, such as to node node-3, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(statetest.Formed(3).ID(1))}
+	scenarios{
+		"are told of, with how to move the one that does not lead": {cluster: crowded("node-3"), pending: told},
+		"are left alone when no other node could run one":          {cluster: crowded("")},
+		"are as good as apart while a majority is elsewhere": {
+			cluster: statetest.Formed(5).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = "node-9" }),
+		},
+		"wait until all else is done": {
+			cluster: crowded("node-3").Crash(2), blocked: []string{"StartingMember: demo-2"},
+		},
+	}.run(t)
+}

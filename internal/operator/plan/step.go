@@ -1,0 +1,274 @@
+package plan
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Step is one thing to do. Ensures are harmless and idempotent, and all of them are done in every reconcile; of the
+// other steps at most one is. Steps are plain data, comparable by value.
+type Step interface {
+	// String is the step as a sentence part, for logs and events.
+	String() string
+	live() bool
+}
+
+// NeedsLiveConfirmation reports whether the cluster is observed once more, live, just before the step is done, and
+// planned again: it is done only when the very same step results. All that cannot be undone needs it, and what would do
+// harm on a view of yesterday.
+func NeedsLiveConfirmation(s Step) bool { return s.live() }
+
+type (
+	// CreateLatch starts a bootstrap: after it, and never again, members may start with state "new".
+	CreateLatch struct {
+		Size    int
+		Version string
+	}
+	// RestartBootstrap gives up a generation that never formed, and starts another with an identity of its own.
+	RestartBootstrap struct {
+		Generation int64
+		Size       int
+		Version    string
+	}
+	// RestoreLatch makes a lost latch anew from what the volumes or Pods record.
+	RestoreLatch struct{ Latch state.Latch }
+	// FormLatch records that a quorum of sealed members was seen: there is no bootstrap any more.
+	FormLatch struct{}
+	// TrimLaunched takes removed members off the latch's record of those that were launched.
+	TrimLaunched struct{ Removed []uint64 }
+	// RecordVersion keeps the latch's record of the chosen version up to date.
+	RecordVersion struct{ Version string }
+	// SwitchVersion records another minor in the latch before the cluster has formed. Invariant: no etcd of the former
+	// one has run on a member's data.
+	SwitchVersion struct{ Version string }
+)
+
+func (s CreateLatch) String() string {
+	return fmt.Sprintf("bootstrap %s of etcd %s", count(s.Size, "member"), s.Version)
+}
+func (s RestartBootstrap) String() string {
+	return fmt.Sprintf("bootstrap again, generation %d", s.Generation)
+}
+func (s RestoreLatch) String() string  { return "restore the record of the bootstrap from the volumes" }
+func (s FormLatch) String() string     { return "record that the cluster has formed" }
+func (s TrimLaunched) String() string  { return "forget the members that were removed" }
+func (s RecordVersion) String() string { return "record the version " + s.Version }
+func (s SwitchVersion) String() string {
+	return "record the version " + s.Version + ", of another minor"
+}
+
+func (CreateLatch) live() bool      { return true }
+func (RestartBootstrap) live() bool { return true }
+func (RestoreLatch) live() bool     { return true }
+func (FormLatch) live() bool        { return false }
+func (TrimLaunched) live() bool     { return false }
+func (RecordVersion) live() bool    { return false }
+func (SwitchVersion) live() bool    { return true }
+
+type (
+	// StartMembers creates the volumes and Pods of members that do not run.
+	StartMembers struct{ Members []Launch }
+	// UpdateStart gives a learner that never started the current member list.
+	UpdateStart struct {
+		Member string
+		PodUID types.UID
+		Start  state.Start
+	}
+	// DeletePod deletes a Pod: to restart its member, to put it to sleep, or because it runs none that counts.
+	DeletePod struct {
+		Name string
+		UID  types.UID
+		Why  string
+		// Force does not wait for the kubelet of a node that is not ready. Only for Pods of removed members, and of those
+		// that a recovery leaves behind.
+		Force bool
+		// Version is recorded on the Volume before: the Pod is created again with it. Both are empty where that is for
+		// the next decision to tell.
+		Volume, Version string
+	}
+)
+
+// Launch is a member to start.
+type Launch struct {
+	Incarnation state.Incarnation
+	Start       state.Start
+	// Volume is the claim's name, empty when ephemeral; VolumeUID its UID, empty when it does not exist.
+	Volume    string
+	VolumeUID types.UID
+	// First means that the incarnation never had a volume (or, when ephemeral, a Pod): the latch must record it before
+	// one is created.
+	First bool
+	// Unused means that it has a volume on which no etcd ever ran.
+	Unused bool
+}
+
+func (s StartMembers) String() string {
+	names := make([]string, 0, len(s.Members))
+	for _, m := range s.Members {
+		names = append(names, strconv.Itoa(m.Incarnation.Slot))
+	}
+	if len(names) == 1 {
+		return "start the member in slot " + names[0]
+	}
+	return "start the members in slots " + strings.Join(names, ", ")
+}
+func (s UpdateStart) String() string { return "give " + s.Member + " the current member list" }
+func (s DeletePod) String() string   { return "delete Pod " + s.Name }
+
+func (StartMembers) live() bool { return false }
+func (UpdateStart) live() bool  { return false }
+func (DeletePod) live() bool    { return true }
+
+type (
+	// AddLearner adds a member for the slot to etcd's list.
+	AddLearner struct {
+		Slot    int
+		Name    string
+		PeerURL string
+	}
+	// Promote makes a learner a voter. Its Pod gets the voter label before, so that the budget counts it.
+	Promote struct {
+		Name   string
+		ID     uint64
+		PodUID types.UID
+	}
+	// MoveLeader hands the leadership over.
+	MoveLeader struct {
+		From, To     string
+		FromID, ToID uint64
+	}
+	// Retire records on the incarnation, before the removal is sent, that it is going to be removed. It is a step of its
+	// own when the removal has to wait.
+	Retire struct {
+		Name   string
+		Volume string
+		PodUID types.UID
+		// Evidence means that the volume's data is corrupt, and has to be kept after the removal.
+		Evidence bool
+	}
+	// Resume withdraws Retire: the member is listed and its removal is no longer wanted.
+	Resume struct {
+		Name   string
+		Volume string
+		PodUID types.UID
+	}
+	// RemoveMember removes a member from etcd's list, for ever, then retires its volume and deletes its Pod. What is not
+	// done of that, because the operator ended meanwhile, finishRemoval does.
+	RemoveMember struct {
+		Name string
+		ID   uint64
+		Why  string
+		// Record is made before; zero when it was.
+		Record Retire
+	}
+	// RecordRetired records that etcd no longer lists the volume's member: it must never be started again.
+	RecordRetired struct{ Volumes []string }
+	// DeleteVolume deletes a retired volume.
+	DeleteVolume struct {
+		Name string
+		UID  types.UID
+	}
+)
+
+func (s AddLearner) String() string { return "add " + s.Name + " as a learner" }
+func (s Promote) String() string    { return "promote " + s.Name + " to a voter" }
+func (s MoveLeader) String() string {
+	return "move the leadership from " + s.From + " to " + s.To
+}
+func (s Retire) String() string       { return "record that " + s.Name + " is about to be removed" }
+func (s Resume) String() string       { return "keep " + s.Name }
+func (s RemoveMember) String() string { return "remove member " + s.Name }
+func (s RecordRetired) String() string {
+	return "retire " + strings.Join(s.Volumes, ", ")
+}
+func (s DeleteVolume) String() string { return "delete the retired volume " + s.Name }
+
+func (AddLearner) live() bool    { return false }
+func (Promote) live() bool       { return false }
+func (MoveLeader) live() bool    { return false }
+func (Retire) live() bool        { return false }
+func (Resume) live() bool        { return false }
+func (RemoveMember) live() bool  { return true }
+func (RecordRetired) live() bool { return true }
+func (DeleteVolume) live() bool  { return true }
+
+// Changes of running Pods in place. ApplyPodMetadata, RecordVolumeVersion and RecordSnapshots are ensures.
+type (
+	// ApplyPodMetadata brings the user's labels and annotations of the Pod up to date.
+	ApplyPodMetadata struct {
+		Member string
+		PodUID types.UID
+	}
+	// RecordSurge records on a member's volume, or on its Pod when ephemeral, that it stands in for one in a lower slot.
+	RecordSurge struct {
+		Member string
+		Volume string
+		PodUID types.UID
+	}
+	// RecordVolumeVersion records on a volume which version is to run on it.
+	RecordVolumeVersion struct{ Volume, Version string }
+	// PatchPod gives a running Pod another image, which restarts its container. The version is recorded on its volume
+	// (empty when ephemeral) before.
+	PatchPod struct {
+		Member  string
+		PodUID  types.UID
+		Volume  string
+		Version string
+		Image   string
+	}
+	// ResizePod gives a running Pod another amount of cpu and memory; its container runs on. Template names the
+	// template that asks for it.
+	ResizePod struct {
+		Member   string
+		PodUID   types.UID
+		Template string
+	}
+)
+
+func (s ApplyPodMetadata) String() string { return "bring the labels of " + s.Member + " up to date" }
+func (s RecordSurge) String() string      { return "record that " + s.Member + " stands in for another" }
+func (s RecordVolumeVersion) String() string {
+	return "record on " + s.Volume + " that etcd " + s.Version + " is to run on it"
+}
+func (s PatchPod) String() string {
+	return "restart " + s.Member + " in place with the image " + s.Image
+}
+func (s ResizePod) String() string { return "change cpu and memory of " + s.Member + " in place" }
+
+func (RecordSurge) live() bool         { return false }
+func (ApplyPodMetadata) live() bool    { return false }
+func (RecordVolumeVersion) live() bool { return false }
+func (PatchPod) live() bool            { return true }
+func (ResizePod) live() bool           { return false }
+
+type (
+	// EnableDowngrade lets etcd lower its cluster version to the minor, such as "3.6", and convert its data. With Save
+	// that is all: members save snapshots for it, and none gets the minor.
+	EnableDowngrade struct {
+		Target string
+		Save   bool
+	}
+	// CancelDowngrade ends that.
+	CancelDowngrade struct{ Target string }
+	// RecordSnapshots records in the latch that these members saved a snapshot at the present minor. Without members it
+	// takes the record back, before one gets the lower minor.
+	RecordSnapshots struct{ Members []uint64 }
+)
+
+func (s EnableDowngrade) String() string { return "enable etcd's downgrade to " + s.Target }
+func (s CancelDowngrade) String() string { return "cancel etcd's downgrade to " + s.Target }
+func (s RecordSnapshots) String() string {
+	if len(s.Members) == 0 {
+		return "forget that members have saved a snapshot"
+	}
+	return "record that all members have saved a snapshot"
+}
+
+func (EnableDowngrade) live() bool { return true }
+func (CancelDowngrade) live() bool { return true }
+func (RecordSnapshots) live() bool { return false }

@@ -1,0 +1,143 @@
+package plan
+
+import (
+	"fmt"
+
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+type (
+	// ApplyServices keeps the Services: the peers' always; the client Service and one for each slot when Clients is
+	// set. Services of other slots are deleted when Prune is set.
+	ApplyServices struct {
+		Clients bool
+		Slots   []int
+		Prune   bool
+	}
+	// ApplyDisruptionBudget keeps the PodDisruptionBudget; MinAvailable 0 means none.
+	ApplyDisruptionBudget struct{ MinAvailable int }
+	// ApplyNetworkPolicy keeps the NetworkPolicy, or removes it when the spec asks for none.
+	ApplyNetworkPolicy struct{ Wanted bool }
+	// ApplyMetadata keeps what volumes, Secrets and ConfigMaps have from spec.inheritedMetadata. Other steps do so with
+	// what they keep as a whole.
+	ApplyMetadata struct{}
+	// ApplyOwners makes the EtcdCluster own its volumes and latch (reclaimPolicy Delete), or nobody (Retain).
+	ApplyOwners struct{ Owned bool }
+	// Adopt makes the EtcdCluster the owner of a member's Pod that has none: its predecessor was deleted and left it.
+	Adopt struct {
+		Member string
+		PodUID types.UID
+	}
+	// Seal records that a member ran, on its volume first, then makes its Pod unable to start empty again.
+	Seal struct {
+		Member      string
+		Incarnation state.Incarnation
+		PodUID      types.UID
+		Volume      string
+		// Restarts of the container so far.
+		Restarts int
+	}
+	// RecordPlacement writes the volume's PersistentVolume and the node of its Pod into its record.
+	RecordPlacement struct {
+		Volume           string
+		PersistentVolume string
+		Node             string
+	}
+	// MarkVoter puts the voter label back on the Pod of a voter that lacks it, so that the budget counts it.
+	MarkVoter struct {
+		Member string
+		PodUID types.UID
+	}
+)
+
+func (s ApplyServices) String() string         { return "keep the Services" }
+func (s ApplyDisruptionBudget) String() string { return "keep the PodDisruptionBudget" }
+func (s ApplyNetworkPolicy) String() string    { return "keep the NetworkPolicy" }
+func (s ApplyMetadata) String() string         { return "keep the inherited labels and annotations" }
+func (s ApplyOwners) String() string           { return "keep the ownership of volumes" }
+func (s Adopt) String() string                 { return "adopt Pod " + s.Member }
+func (s Seal) String() string                  { return "seal " + s.Member }
+func (s RecordPlacement) String() string       { return "record the placement of " + s.Volume }
+func (s MarkVoter) String() string             { return "label " + s.Member + " as a voter" }
+
+func (ApplyServices) live() bool         { return false }
+func (ApplyDisruptionBudget) live() bool { return false }
+func (ApplyNetworkPolicy) live() bool    { return false }
+func (ApplyMetadata) live() bool         { return false }
+func (ApplyOwners) live() bool           { return false }
+func (Adopt) live() bool                 { return false }
+func (Seal) live() bool                  { return false }
+func (RecordPlacement) live() bool       { return false }
+func (MarkVoter) live() bool             { return false }
+
+type (
+	// RequestCertificates keeps what is asked of cert-manager.
+	RequestCertificates struct{}
+	// SetAuthority changes the record of a side's certificate authorities. SwitchAuthority and FinishRotation are steps
+	// of their own; the other changes are ensures, of which only SupplantAuthority takes anything away.
+	SetAuthority struct {
+		Side   state.Side
+		Change AuthorityChange
+		Why    string
+	}
+	// PublishTrust creates the ConfigMap with what members are to trust.
+	PublishTrust struct{ Name string }
+	// PruneTrust deletes such ConfigMaps that no Pod mounts.
+	PruneTrust struct{ Names []string }
+	// PublishCertificate publishes the CAs of its side with a certificate, and a new certificate when Renew is set.
+	PublishCertificate struct {
+		Name  state.CertificateName
+		Renew bool
+		Why   string
+	}
+	// RefreshCertificates changes the Pod so that its kubelet brings the renewed certificates at once.
+	RefreshCertificates struct {
+		Member   string
+		PodUID   types.UID
+		Revision string
+	}
+)
+
+// AuthorityChange is what is done to a side's certificate authorities.
+type AuthorityChange string
+
+const (
+	// CreateAuthority makes the first one.
+	CreateAuthority AuthorityChange = "create"
+	// RestoreAuthority makes a lost record anew from what members trust, with a next one in place of the lost key.
+	RestoreAuthority AuthorityChange = "restore"
+	// SupplantAuthority does the same in the place of a record that is whole, but that no member trusts.
+	SupplantAuthority AuthorityChange = "supplant"
+	// BeginRotation adds the next one, which is trusted from then on.
+	BeginRotation AuthorityChange = "begin to rotate"
+	// SwitchAuthority lets the next one sign.
+	SwitchAuthority AuthorityChange = "switch"
+	// FinishRotation ends the trust in the previous one.
+	FinishRotation AuthorityChange = "finish the rotation of"
+)
+
+// ReplaceAuthority makes a CA from scratch after a lost quorum: nobody who trusted the former one trusts it.
+const ReplaceAuthority AuthorityChange = "replace"
+
+func (s RequestCertificates) String() string { return "keep the requests to cert-manager" }
+func (s SetAuthority) String() string {
+	return fmt.Sprintf("%s the %s CA: %s", s.Change, s.Side, s.Why)
+}
+func (s PublishTrust) String() string { return "publish what members trust" }
+func (s PruneTrust) String() string   { return "delete what no member trusts any more" }
+func (s PublishCertificate) String() string {
+	return fmt.Sprintf("publish the %s certificate: %s", s.Name, s.Why)
+}
+func (s RefreshCertificates) String() string { return "bring renewed certificates to " + s.Member }
+
+func (RequestCertificates) live() bool { return false }
+func (s SetAuthority) live() bool {
+	return s.Change == SwitchAuthority || s.Change == FinishRotation || s.Change == ReplaceAuthority ||
+		s.Change == SupplantAuthority
+}
+func (PublishTrust) live() bool        { return false }
+func (PruneTrust) live() bool          { return false }
+func (PublishCertificate) live() bool  { return false }
+func (RefreshCertificates) live() bool { return false }

@@ -1,0 +1,230 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+func TestUpgrade(t *testing.T) {
+	to := func() *statetest.Builder {
+		return statetest.Formed(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3)
+	}
+	const refused = "VersionRefused: version 3.7.3 is refused: "
+	left := func(who string) string {
+		return "Upgrading: " + oneByOne("is restarted", "etcd 3.7.3 replaces 3.6.16", who)
+	}
+	reports := func(slot int, v string) func(*state.Cluster) {
+		return func(c *state.Cluster) { c.Members[slot].Probe.Version = v }
+	}
+	scenarios{
+		"of a healthy cluster begins with the highest slot, in place": {
+			cluster: to(), step: patched(to(), 2, "3.7.3"), blocked: []string{left("demo-0, demo-1, demo-2")},
+		},
+		"goes on with the next": {
+			cluster: to().RunVersion("3.7.3", 2), step: patched(to(), 1, "3.7.3"), blocked: []string{left("demo-0, demo-1")},
+		},
+		"waits for etcd to tell where it is": {
+			cluster: to().ClusterVersion(""), blocked: []string{"Upgrading: until etcd reports its cluster version"},
+		},
+		"skips no minor": {
+			cluster: to().RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5"), blocked: []string{refused +
+				"the cluster is at etcd 3.5, and minors cannot be skipped. Set spec.version to a release of 3.6 first"},
+		},
+		"needs every member at a release that can be upgraded": {
+			cluster: to().With(reports(1, "3.6.13")), blocked: []string{refused +
+				"demo-1 runs 3.6.13, and only 3.6.14 or later can be upgraded. Set spec.version to it first"},
+			pending: []string{"AsSpecified: demo-1 runs etcd 3.6.13 instead of 3.6.16. Find out who changes images, such as an"},
+		},
+		"goes to no release that is too old": {
+			cluster: to().Spec(version("3.7.1")),
+			blocked: []string{"VersionRefused: version 3.7.1 is refused: releases before 3.7.2 cannot be upgraded to"},
+		},
+		"needs members that agree on who they are": {
+			cluster: to().With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
+			blocked: []string{refused + "the member list of demo-1 differs from the cluster's"},
+		},
+		"needs healthy members": {
+			cluster: to().Crash(1),
+			blocked: []string{"StartingMember: demo-1", refused + "demo-1 is not running"},
+		},
+		"needs a cluster without alarms": {
+			cluster: to().With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}} }),
+			blocked: []string{"Alarm: demo-0", refused + "etcd raises the alarm NOSPACE"},
+		},
+		"once begun, waits for the member that has the new version": {
+			cluster: to().RunVersion("3.7.3", 2).Crash(2), blocked: []string{
+				"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 waits: demo-2 is not running: CrashLoopBackOff"},
+		},
+		"of a crash-looping new version goes to another patch": {
+			cluster: statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.2", 2).Crash(2).Spec(version("3.7.3")),
+			step: plan.DeletePod{
+				Name: "demo-2", UID: podUID(2), Why: "it does not run, and the spec has changed",
+			},
+			blocked: []string{"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 waits"},
+		},
+		"with other flags makes a new Pod, and records the version before": {
+			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).Budget(3),
+			step: plan.DeletePod{
+				Name: "demo-2", UID: podUID(2), Why: "etcd 3.6.16 replaces 3.5.35", Volume: volume(to(), 2), Version: "3.6.16",
+			},
+			blocked: []string{"Upgrading: " + oneByOne("is restarted", "etcd 3.6.16 replaces 3.5.35", "demo-0, demo-1, demo-2")},
+		},
+		"with an edit of flags moves the members first where the data is in the Pods": {
+			cluster: statetest.Ephemeral(3).RunVersion("3.6.16", 0, 1, 2).ClusterVersion("3.6").Spec(version("3.7.3")).
+				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
+			step:    addLearner(3),
+			blocked: []string{"Upgrading: demo-2 is replaced by a new member, because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
+		},
+		"with other flags is refused where the data is in the Pods": {
+			cluster: statetest.Ephemeral(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")),
+			blocked: []string{"VersionRefused: version 3.6.16 is refused: it takes other flags, and with ephemeral storage that"},
+		},
+	}.run(t)
+}
+
+func TestAVolumeThatIsToRunANewVersionIsStartedWithIt(t *testing.T) {
+	l := resumed(3, 2)
+	l.Incarnation.Version = "3.6.16"
+	scenarios{
+		"its Pod was deleted for that": {
+			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).
+				Member(2, func(m *state.Member) { m.Volume.Version = "3.6.16" }).NoPod(2),
+			step: start(l), blocked: []string{"Upgrading: the upgrade to 3.6.16 waits: demo-2 has no Pod"},
+		},
+	}.run(t)
+}
+
+func TestAnUpgradeIsTakenBack(t *testing.T) {
+	// mixed is a cluster in the middle of an upgrade that is no longer wanted.
+	mixed := func() *statetest.Builder {
+		return statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.3", 2).Spec(version("3.6.16")).Budget(3)
+	}
+	const why = "etcd 3.6.16 replaces 3.7.3"
+	remade := plan.DeletePod{
+		Name: "demo-2", UID: podUID(2), Why: "it does not run, and the spec has changed",
+	}
+	single := func() *statetest.Builder {
+		return statetest.Formed(1).Replicas(1).RunVersion("3.7.3", 0).Spec(version("3.6.16"))
+	}
+	scenarios{
+		"by the former binary, while a member still has it": {
+			cluster: mixed(), step: patched(mixed(), 2, "3.6.16"),
+			blocked: []string{"Downgrading: " + oneByOne("is restarted", why, "demo-2")},
+		},
+		"at once where the new one does not run": {
+			cluster: mixed().Crash(2), step: remade, blocked: []string{"StartingMember: demo-2 is not running"},
+		},
+		"also of a single member that the new one never served": {
+			cluster: single().Crash(0).Unlisted(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: remade.Why},
+			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0 is not running"},
+		},
+		"not when its completion was seen: a member that is gone returns as it was": {
+			cluster: single().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }).NoPod(0).Unlisted(),
+			step:    start(with(resumed(1, 0), "3.7.3")), blocked: []string{"QuorumLost: no majority serves"},
+		},
+		"not when etcd tells that it is completed": {
+			cluster: mixed().ClusterVersion("3.7").NoPod(2), step: start(with(resumed(3, 2), "3.7.3")),
+		},
+		"not while it is about to be completed, as no member has the former version": {
+			cluster: mixed().RunVersion("3.7.3", 0, 1), blocked: []string{
+				"Downgrading: the downgrade to 3.6.16 waits until etcd's cluster version follows its members to 3.7"},
+		},
+		"not by two minors": {
+			cluster: mixed().Spec(version("3.5.35")).RunVersion("3.7.3", 0, 1), blocked: []string{
+				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and only one minor back is possible"},
+		},
+	}.run(t)
+}
+
+func TestAnUpgradeIsRecordedOnceItIsCompleted(t *testing.T) {
+	all := func() *statetest.Builder {
+		return statetest.Formed(3).Spec(version("3.7.3")).RunVersion("3.7.3", 0, 1, 2)
+	}
+	at36 := func() *statetest.Builder {
+		return statetest.Formed(3).With(established("3.5.35")).With(told("", "3.6")).ClusterVersion("3.6").Budget(3)
+	}
+	recorded := plan.RecordVersion{Version: "3.7.3"}
+	scenarios{
+		"when the cluster version has followed": {cluster: all().ClusterVersion("3.7"), ensures: []plan.Step{recorded}},
+		"not before":                            {cluster: all().ClusterVersion("3.6"), absent: []plan.Step{recorded}},
+		"a patch at once": {
+			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 0, 1, 2),
+			ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
+		},
+		"not while a member lacks it": {
+			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 1, 2).Budget(3),
+			absent:  []plan.Step{recorded}, step: plan.MoveLeader{
+				From: "demo-0", To: "demo-1", FromID: all().ID(0), ToID: all().ID(1),
+			}, blocked: []string{"RollingOut: demo-0 is restarted, because etcd 3.6.17 replaces 3.6.16"},
+		},
+		"also when the next one is wanted by then": {
+			cluster: at36().Spec(version("3.7.1")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
+			blocked: []string{"VersionRefused: releases before 3.7.2"},
+		},
+		"also when none is wanted any more, which is no wish for the former one": {
+			cluster: at36(), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
+		},
+		"then it is the newest, if the members run several": {
+			cluster: at36().RunVersion("3.6.17", 1), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
+		},
+		"unless an older one of them is wanted, to which they go": {
+			cluster: at36().RunVersion("3.6.17", 1).Spec(version("3.6.16")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
+			step: patched(at36(), 1, "3.6.16"), blocked: []string{"RollingOut: demo-1 is restarted, because"},
+		},
+		"and then nobody is taken back meanwhile": {
+			cluster: statetest.Formed(1).Replicas(1).RunVersion("3.6.17", 0), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
+		},
+		"never again": {
+			cluster: all().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }), absent: []plan.Step{recorded},
+		},
+	}.run(t)
+}
+
+func TestAMemberThatWasTakenBackTooFarStartsAgain(t *testing.T) {
+	tooOld := func(m *state.Member) {
+		m.Pod.LastExit.Message = `{"level":"panic","msg":"invalid downgrade; server version is lower than determined cluster ` +
+			`version","current-server-version":"` + state.Minor(m.Pod.Version) + `.0","determined-cluster-version":"3.7"}`
+	}
+	b := func() *statetest.Builder {
+		return statetest.Formed(1).Replicas(1).Crash(0).Unlisted().Spec(version("3.7.3")).Member(0, tooOld)
+	}
+	inPod := func(wanted, has string) *statetest.Builder {
+		return statetest.Ephemeral(3).RunVersion(wanted, 0, 1).RunVersion(has, 2).ClusterVersion(state.Minor(wanted)).
+			Spec(version(wanted)).Crash(2).Member(2, tooOld)
+	}
+	scenarios{
+		"because its etcd says that its data is of the wanted minor": {
+			cluster: b(), ensures: []plan.Step{plan.RecordVolumeVersion{Volume: volume(b(), 0), Version: "3.7.3"}},
+			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+		},
+		"in its Pod, when its data is there": {
+			cluster: inPod("3.7.3", "3.6.16"), step: patched(inPod("3.7.3", "3.6.16"), 2, "3.7.3"), absent: []plan.Step{plan.RecordVolumeVersion{}},
+			blocked: []string{"StartingMember: demo-2"},
+		},
+		"and until then nobody believes the last words of the former image": {
+			cluster: inPod("3.7.3", "3.6.16").RunVersion("3.7.3", 2).Crash(2), blocked: []string{"StartingMember: demo-2"},
+		},
+		"unless the other minor takes other flags, and so another Pod: a person is told how to have it replaced": {
+			cluster: inPod("3.6.16", "3.5.35"), absent: []plan.Step{plan.RecordVolumeVersion{}},
+			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: etcd 3.5.35 does not start on the data of demo-2, which is of a later minor. To have it replaced, run", "Upgrading: demo-2 is replaced by a new member, because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 is replaced by a new member, because etcd 3.6.16 replaces 3.5.35. A member is"},
+		},
+		"once a person wants that minor again, and is told so until then": {
+			cluster: b().Spec(version("3.6.16")), absent: []plan.Step{plan.RecordVolumeVersion{}},
+			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0", "VersionRefused: version 3.6.16 is refused: the data of demo-0 is of etcd 3.7. Set spec.version to a release of 3.7"},
+		},
+	}.run(t)
+}
+
+func TestAJoinerGetsWhatTheOthersRun(t *testing.T) {
+	// The operator crashed after it had recorded what was about to run, and then the upgrade had to wait.
+	b := statetest.Formed(1).Replicas(3).ClusterVersion("3.6").Spec(version("3.7.3")).Learner(1).
+		Member(0, func(m *state.Member) { m.Volume.Version = "3.7.3" })
+	s, starts := plan.Next(b.Build()).Step.(plan.StartMembers)
+	if !starts || s.Members[0].Incarnation.Version != statetest.Version {
+		t.Errorf("the step is %+v, want the learner started with etcd %s", s, statetest.Version)
+	}
+}

@@ -1,0 +1,54 @@
+package plan_test
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// A rotation of the client CA reaches the Secrets of EtcdUsers before anybody needs what is new in them.
+func TestARotationWaitsForTheSecretsOfEtcdUsers(t *testing.T) {
+	client, everybody := state.ClientSide, "everybody trusts the new one"
+	current := load(introduced(client))
+	users := func(list ...state.User) func(*state.Cluster) { return func(c *state.Cluster) { c.TLS.Users = list } }
+	written := func(name, holds string, after time.Duration) state.User {
+		return state.User{Name: name, Holds: holds, Since: statetest.Now.Add(after)}
+	}
+	behind := written("web/dns", "former", 0)
+	many := make([]state.User, 7)
+	for i := range many {
+		many[i] = written("web/"+string(rune('a'+i)), "former", 0)
+	}
+	const waits = "RotatingCA: the client CA is rotated: the Secrets of these EtcdUsers do not have it yet: "
+	scenarios{
+		"though somebody vouches for the clients": {
+			cluster: introduced(client).With(loaded(current)).With(users(behind)), wake: 5 * time.Second,
+			pending: []string{waits + "web/dns"},
+		},
+		"though the time of the clients is over": {
+			cluster: introduced(client).Later(24 * time.Hour).With(users(behind, written("web/b", current, 0))),
+			pending: []string{waits + "web/dns"},
+		},
+		"and names some of many": {
+			cluster: introduced(client).With(users(many...)),
+			pending: []string{waits + "web/a, web/b, web/c and 4 more"},
+		},
+		"and gives the clients their time from then on": {
+			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, time.Hour))),
+			wake:    time.Hour, mustLoad: current, pending: []string{"RotatingCA: or wait until 2026-11-22T13:00:00Z"},
+		},
+		"and not when they are written": {
+			cluster: introduced(client).With(loaded(current)).With(users(written("web/dns", current, 0))),
+			step:    set(client, plan.SwitchAuthority, everybody),
+		},
+		"but not until the CA expires for all others": {
+			cluster: introduced(client).With(users(behind)).Record(client, func(a *state.Authority) {
+				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-2*time.Hour), statetest.Now.Add(time.Hour)
+			}),
+			step: set(client, plan.SwitchAuthority, everybody),
+		},
+	}.run(t)
+}

@@ -1,0 +1,61 @@
+package plan
+
+import (
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// addLearner adds a member to the slot when all voters are healthy, and none is on its way. It becomes a voter once it
+// is in sync; see learnerInFlight.
+func (w *walk) addLearner(slot int, activity, want string) {
+	c := w.c
+	if c.Learner() != nil {
+		return
+	}
+	if !c.AllVotersHealthy() {
+		w.forbid(membership, activity, want+". A member is added once all voters are healthy: "+c.UnhealthyVoters())
+		return
+	}
+	if c.TLS != nil && !c.TLS.Usable() {
+		w.wait(activity, want+". The certificates are not there yet")
+		return
+	}
+	if m := voterRejectingJoiners(c); m != nil {
+		w.awaitAcceptance(*m, activity, want)
+		return
+	}
+	if verdict := w.project(quorum.AddLearner, 0); !verdict.Allowed {
+		w.forbid(membership, activity, want+". That has to wait: "+verdict.Reason)
+		return
+	}
+	w.propose(membership, AddLearner{
+		Slot: slot, Name: resources.MemberName(c.Object.Name, slot),
+		PeerURL: resources.PeerURL(c.Object, slot),
+	}, activity, want)
+	if w.d.Step == nil && !hasReason(w.d.Blocked, activity) {
+		w.wait(activity, want+". That comes next")
+	}
+}
+
+// awaitAcceptance says what an addition waits for that a voter would not accept, and takes the leadership from one
+// that cannot restart before the addition.
+func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
+	c := w.c
+	want += ". " + m.Name + " accepts no new member before it restarts"
+	if c.Ephemeral() {
+		w.ask(activity, m.Name+" accepts no new member before it restarts, which would cost its data", sentence(saveFirst))
+	} else {
+		w.wait(activity, want)
+	}
+	accepts := func(other state.Member) bool { return other.Health == state.Healthy && !rejectsJoiners(c, other) }
+	fate := "restarted"
+	if startObstacle(c, m) != "" {
+		fate = "replaced"
+	}
+	if (len(c.Voters()) == 2 || fate == "replaced") && handsOver(c, m) && slices.ContainsFunc(c.Voters(), accepts) {
+		w.handOver(m, activity, fate)
+	}
+}

@@ -1,0 +1,170 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// authority makes the certificate authority of a side, and rotates it in three steps, each of which waits for
+// everybody: all trust the next one as well; it signs; nobody trusts the former one any more. Invariant: at no moment
+// does somebody show a certificate of an authority that another does not trust.
+func (w *walk) authority(side state.Side) {
+	a := w.c.TLS.Authority(side)
+	why, urgent := rotationDue(w.c, side, a)
+	if name := disagreeing(w.c.TLS, side); name != "" {
+		w.wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" has another ca.crt than the other Secrets"+reissue(w.c, a))
+	}
+	switch {
+	case !a.Recorded || unrelated(w.c, side):
+		w.establish(side, a)
+	case a.Next != nil:
+		w.introduce(side, a)
+	case a.Previous != nil && !urgent:
+		w.dropPrevious(side, a)
+	case why != "":
+		// The former one goes on being trusted when it was replaced by one that cannot sign, or not for long.
+		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: %s", side, why))
+	}
+}
+
+// establish makes the first authority. Where Pods trust one whose Secret was lost, or certificates of it are published,
+// it is made anew from those, without its key; a rotation follows. A second, unrelated one would cut the members off
+// from each other, and clients off from the members.
+func (w *walk) establish(side state.Side, a state.Authority) {
+	t, name := w.c.TLS, resources.AuthorityName(w.c.Object.Name, side)
+	switch a.Problem {
+	case resources.BelongsToOther:
+		w.forbidden |= creation | revival
+		w.ask(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem, "Delete or rename it")
+		return
+	case resources.BeingDeleted:
+		w.forbid(creation|revival, v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem)
+		return
+	}
+	if _, problem := sourceCA(w.c, side); problem != "" && !t.Managed {
+		w.wait(v1alpha1.ReasonCertificateProblem, problem)
+		return
+	}
+	why, anew := "there is none", RestoreAuthority
+	switch {
+	case a.Recorded:
+		why, anew = "no member trusts the one that is recorded", SupplantAuthority
+		w.forbid(membership|creation|revival, v1alpha1.ReasonCertificateProblem,
+			"no member trusts the CA in Secret "+name+", which somebody has replaced. It is made again from what they trust")
+	case a.Problem != "":
+		why = "its Secret is damaged: " + a.Problem
+	}
+	trusting, known := 0, 0
+	for _, p := range w.c.Pods() {
+		if p.Trust != "" {
+			trusting++
+			if _, found := t.Trusts[p.Trust]; found {
+				known++
+			}
+		}
+	}
+	for _, name := range state.CertificateNames() {
+		if name.Side() == side && t.Certificates[name].Exists {
+			known++
+		}
+	}
+	switch {
+	case known > 0:
+		w.ensure(SetAuthority{Side: side, Change: anew, Why: why})
+	case trusting == 0 && len(unreadablePods(w.c)) > 0:
+		// They may trust one; the rule about ownership waits for them.
+	case trusting == 0:
+		w.ensure(SetAuthority{Side: side, Change: CreateAuthority, Why: why})
+	default:
+		w.ask(v1alpha1.ReasonCertificateProblem, "Secret "+name+" and the ConfigMaps with the CAs that members "+
+			"trust are lost",
+			"Restore them, or "+withoutTrust(w.c))
+	}
+}
+
+// introduce waits until every process, and every client, trusts the next authority; then it signs.
+func (w *walk) introduce(side state.Side, a state.Authority) {
+	if why := whyNextCannotSign(w.c, side, *a.Next); why != "" {
+		// Nothing is signed by the next one yet, so another may take its place.
+		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
+		return
+	}
+	why, waiting := "everybody trusts the new one", distrusting(w.c, side, *a.Next)
+	switch {
+	case worthless(w.c, side, a):
+		why = "the former one has expired, or its certificates are lost"
+	case len(waiting) > 0:
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,
+			few(waiting)))
+		return
+	case side == state.ClientSide && !w.clientsLoaded(a):
+		return
+	}
+	w.propose(authority, SetAuthority{Side: side, Change: SwitchAuthority, Why: why}, v1alpha1.ReasonRotatingCA,
+		why)
+}
+
+// dropPrevious waits until nobody shows a certificate of the former authority any more, and everybody trusts the new
+// one, as they do unless the former has expired before; then it is trusted no longer.
+func (w *walk) dropPrevious(side state.Side, a state.Authority) {
+	waiting := issuedByOthers(w.c, side, a)
+	for _, m := range w.c.Members {
+		if m.Pod != nil && !w.c.TLS.Served(m) {
+			waiting = append(waiting, m.Name)
+		}
+	}
+	distrusting := distrusting(w.c, side, a.Signer)
+	switch {
+	case len(waiting) > 0:
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these have certificates of the former one: %s",
+			side, few(waiting)))
+	case len(distrusting) > 0:
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,
+			few(distrusting)))
+	case side == state.ClientSide && !w.clientsLoaded(a):
+	case otherGoesOn(w.c, side):
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: members restart for it together with the "+
+			"other one", side))
+	default:
+		w.propose(authority, SetAuthority{Side: side, Change: FinishRotation, Why: "nobody uses the former one"},
+			v1alpha1.ReasonRotatingCA, "nobody uses the former one")
+	}
+}
+
+// usersPoll is how often to look whether the Secrets of EtcdUsers are written, which takes moments.
+const usersPoll = 5 * time.Second
+
+// clientsLoaded reports whether the clients were given the time to load what the client Secret holds, or that somebody
+// vouches that they have. A program such as kube-apiserver reads its CA file once, when it starts.
+func (w *walk) clientsLoaded(a state.Authority) bool {
+	c := w.c
+	cert := c.TLS.Certificates[state.ClientCertificate]
+	if lostForGood(w.c, state.ClientCertificate, cert) {
+		return true // it comes with the next authority only
+	}
+	if !cert.Exists || cert.Bundle != a.Bundle {
+		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is rotated: Secret "+cert.Secret+" does not have it yet")
+		return false
+	}
+	if clientsDone(w.c, a) {
+		return true
+	}
+	if behind := usersBehind(c, a); len(behind) > 0 {
+		w.wakeAfter(usersPoll)
+		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is rotated: the Secrets of these EtcdUsers do not have it yet: "+
+			few(behind))
+		return false
+	}
+	load, until := clientsLoad(c), clientsUntil(c, a)
+	w.d.ClientsMustLoad = load
+	w.wakeAfter(until.Sub(c.Now))
+	w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the client CA is rotated: clients must load Secret %s again. Restart "+
+		"those that read it once, such as kube-apiserver, then set the annotation %s=%s, or wait until %s", cert.Secret,
+		v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339)))
+	return false
+}

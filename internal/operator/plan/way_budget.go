@@ -1,0 +1,128 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// budget keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
+func (w *walk) budget() {
+	c := w.c
+	if !c.Object.DeletionTimestamp.IsZero() || c.Latch == nil || w.forbidden == everything && w.ended {
+		return
+	}
+	if !c.Formed() {
+		w.ensure(ApplyDisruptionBudget{MinAvailable: protectedMajority(c.Latch.Size)})
+		return
+	}
+	switch {
+	case w.stopping:
+		w.ensure(ApplyDisruptionBudget{})
+	case c.Etcd.Listed:
+		w.ensure(ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
+	case c.Disruption == nil && len(c.Members) > 0:
+		// It wakes, or somebody deleted the budget: until etcd lists the voters, all that were ever launched may be some.
+		w.ensure(ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
+	}
+}
+
+// minAvailable is the majority of the voters; of one more while a learner is about to be promoted; and all of them
+// while a voter is about to be removed or restarted, until its Pod, which the budget may still count, is gone. So it is
+// while an alarm says that the data of one differs.
+func (w *walk) minAvailable() int {
+	voters := len(w.c.Voters())
+	for _, f := range w.c.Etcd.Unmanaged {
+		if !f.Learner {
+			voters++
+		}
+	}
+	leaving := 0
+	for _, p := range w.c.Leftovers.Pods {
+		if p.Voter {
+			leaving++
+		}
+	}
+	switch {
+	case leaving > 0:
+		return voters + leaving
+	case w.announce, voterPodEnding(w.c) && w.c.Disruption != nil && w.c.Disruption.MinAvailable == voters:
+		return voters
+	case w.promoting:
+		return protectedMajority(voters + 1)
+	case teachesLearner(w.c):
+		return 1
+	case voters > 1 && w.c.DataDiffers():
+		return voters // one that is evicted may not start again beside other data, and cannot be compared any more
+	default:
+		return protectedMajority(voters)
+	}
+}
+
+// protectedMajority is the majority that a budget protects; a single member gets no budget, which would block drains
+// for ever.
+func protectedMajority(voters int) int {
+	if voters <= 1 {
+		return 0
+	}
+	return quorum.Majority(voters)
+}
+
+// budgeted reports whether the disruption controller has seen the budget with this minimum and that no eviction it
+// granted is still pending.
+func budgeted(c *state.Cluster, minAvailable int) bool {
+	if minAvailable == 0 {
+		return true
+	}
+	d := c.Disruption
+	return d != nil && d.Observed && d.MinAvailable == minAvailable
+}
+
+// announced says what has to be so before an eviction can come in between no more.
+func announced(minAvailable int) string {
+	return fmt.Sprintf("Kubernetes has seen minAvailable %d in the PodDisruptionBudget", minAvailable)
+}
+
+// voterPodEnding reports whether the Pod of a voter is about to end on a node whose kubelet will see to that. Until
+// then the budget stays as high as it was raised for it: lowered at once, it could let an eviction pass before the
+// disruption controller has noticed that a Pod is missing.
+func voterPodEnding(c *state.Cluster) bool {
+	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		if m.Pod == nil || !m.Pod.Terminating {
+			return false
+		}
+		n, known := c.Nodes[m.Pod.Node]
+		return !known || n.Ready
+	})
+}
+
+// drainPatience is how long a learner that runs may keep the single voter, from which it learns, from being evicted.
+const drainPatience = 10 * time.Minute
+
+// teachesLearner reports whether a learner gets its data from the only voter: no budget protects a single member, but
+// an eviction would stop both for nothing. Not for ever: a learner that makes no progress does not hold up a drain.
+func teachesLearner(c *state.Cluster) bool {
+	l := c.Learner()
+	return l != nil && len(c.Voters()) == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
+}
+
+// budgetLead is how long the budget protects the majority of one voter more while a new learner starts, so that its
+// promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
+const budgetLead = 15 * time.Second
+
+// justBegan reports whether the learner in the Pod runs for the first time, and not for long.
+func justBegan(p *state.Pod) bool {
+	return p != nil && p.Running && p.Restarts == 0 && p.RunningFor < budgetLead
+}
+
+// Promotable reports whether the learner in the Pod is labelled as a voter, and may become one at any moment, also by a
+// call whose answer got lost. One that does not run is not promoted by etcd, and must not hold up a drain for ever.
+func Promotable(c *state.Cluster, p *state.Pod) bool {
+	if p == nil || !p.Voter {
+		return false
+	}
+	return p.Running || p.Ready || p.LastExit != nil && c.Now.Sub(p.LastExit.At) < time.Minute
+}

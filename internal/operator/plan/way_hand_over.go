@@ -1,0 +1,54 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// handsOver reports whether the member leads and has somebody to hand the leadership to. Only the leader itself can:
+// one that locks us out, or that runs on although its Pod is gone or is another by now, leaves the others to an
+// election.
+func handsOver(c *state.Cluster, m state.Member) bool {
+	reachable := m.Probe.Answered || m.Health == state.Unknown && !lockedOut(c, m)
+	return c.Etcd.Leader == m.ID && len(c.Voters()) > 1 && reachable
+}
+
+// handOver moves the leadership, before the leader is stopped or removed, which would leave the others to wait for an
+// election.
+func (w *walk) handOver(leader state.Member, activity, fate string) {
+	c := w.c
+	heirs := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+		return m.ID == leader.ID || m.Health != state.Healthy
+	})
+	if len(heirs) == 0 {
+		w.forbid(membership, activity, leader.Name+" leads, and no other voter is healthy")
+		return
+	}
+	to := bestHeir(c, heirs)
+	w.propose(membership, MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID}, activity,
+		leader.Name+" is about to be "+fate)
+}
+
+// bestHeir is the member that is to lead next: one that stays, and stays as it is and where it is, if there is one, and
+// of those one that clients reach, which has applied most.
+func bestHeir(c *state.Cluster, heirs []state.Member) state.Member {
+	return slices.MaxFunc(heirs, func(a, b state.Member) int {
+		return cmp.Or(
+			cmp.Compare(rank(b.Retiring()), rank(a.Retiring())),
+			cmp.Compare(needOf(c, b).how, needOf(c, a).how),
+			cmp.Compare(rank(cordoned(c, b)), rank(cordoned(c, a))),
+			cmp.Compare(rank(a.Pod.Ready), rank(b.Pod.Ready)),
+			cmp.Compare(a.Probe.Applied, b.Probe.Applied),
+			cmp.Compare(b.Slot, a.Slot),
+		)
+	})
+}
+
+// staysWithLeader reports whether the leadership would come back at once, were it taken from this leader: all others
+// are on cordoned nodes; see leaderOffCordonedNode.
+func staysWithLeader(c *state.Cluster, m state.Member) bool {
+	return c.Etcd.Leader == m.ID && !cordoned(c, m) && len(c.Voters()) > 1 &&
+		!slices.ContainsFunc(c.Voters(), func(other state.Member) bool { return other.ID != m.ID && !cordoned(c, other) })
+}

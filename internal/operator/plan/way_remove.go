@@ -1,0 +1,115 @@
+package plan
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// remove goes the way of every removal of a listed member: permission by the projection, announcement through the
+// disruption budget, leadership handed over, each as a step of its own, and only then the removal, which records itself
+// before.
+func (w *walk) remove(m state.Member, activity, why string) {
+	c := w.c
+	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
+		w.forbid(membership, activity, fmt.Sprintf("%s cannot leave yet: %s. It has to, because %s", m.Name,
+			verdict.Reason, why))
+		return
+	}
+	if other := terminating(c, m); !m.Learner && m.Pod != nil && other != "" {
+		w.forbid(membership, activity, fmt.Sprintf("%s leaves once %s runs again, because %s", m.Name, other, why))
+		return
+	}
+	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
+	if w.announce {
+		if all := w.minAvailable(); !budgeted(c, all) {
+			w.forbid(membership, activity, fmt.Sprintf("%s leaves, because %s. It goes on once %s", m.Name, why, announced(all)))
+			return
+		}
+	}
+	if handsOver(c, m) {
+		w.handOver(m, activity, "removed")
+		return
+	}
+	if record := surgeRecord(c, m); record != nil {
+		w.propose(membership, record, activity, "it stays when "+m.Name+" leaves")
+		return
+	}
+	record := retirement(c, m)
+	if m.PeerStuck > 0 {
+		if record != (Retire{}) {
+			w.propose(membership, record, activity, why)
+			return
+		}
+		w.forbid(membership, activity, fmt.Sprintf("%s leaves, because %s. It goes on once the leader gives up its "+
+			"connection to it, after %s at most", m.Name, why, m.PeerStuck.Round(time.Second)))
+		return
+	}
+	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
+}
+
+// retirement is what has to be recorded before the member is removed; zero when all is.
+func retirement(c *state.Cluster, m state.Member) Retire {
+	evidence := m.Volume != nil && (corrupt(c, m) || gaveUp(c, m))
+	if m.Volume == nil && m.Pod == nil || m.Retiring() && (!evidence || m.Volume.Evidence) {
+		return Retire{}
+	}
+	r := Retire{Name: m.Name, Volume: volumeName(m), Evidence: evidence}
+	if c.Ephemeral() && m.Pod != nil {
+		r.PodUID = m.Pod.UID
+	}
+	return r
+}
+
+// surgeRecord is the record that is made before a removal that leaves as many voters as wanted, one of them in a slot
+// beyond: it stands in for the one that is left, and is moved back. It may have been added for another reason, before
+// the wanted number was edited. Nil when there is nothing to record.
+func surgeRecord(c *state.Cluster, leaving state.Member) Step {
+	voters := c.Voters()
+	if leaving.Learner || len(voters) != c.Replicas()+1 {
+		return nil
+	}
+	for _, m := range voters {
+		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || m.Volume == nil && (m.Pod == nil || !c.Ephemeral()) {
+			continue
+		}
+		r := RecordSurge{Member: m.Name, Volume: volumeName(m)}
+		if c.Ephemeral() {
+			r.PodUID = m.Pod.UID
+		}
+		return r
+	}
+	return nil
+}
+
+// terminating names another voter whose Pod is being deleted: an eviction that was granted before the budget
+// was raised. Not one on a node that is not ready: the end of its Pod may never be seen, and the projection counts it
+// as dead already.
+func terminating(c *state.Cluster, leaving state.Member) string {
+	for _, m := range c.Voters() {
+		if m.ID != leaving.ID && m.Pod != nil && m.Pod.Terminating {
+			if n, exists := c.Nodes[m.Pod.Node]; exists && !n.Ready || nodeDeleted(c, m.Pod.Node) {
+				continue
+			}
+			return m.Name
+		}
+	}
+	return ""
+}
+
+// resumeUnwanted withdraws the record of removals that are no longer wanted.
+func (w *walk) resumeUnwanted(wanted uint64) {
+	for _, m := range w.c.Members {
+		if !m.Listed || !m.Retiring() || m.ID == wanted {
+			continue
+		}
+		r := Resume{Name: m.Name, Volume: volumeName(m)}
+		if w.c.Ephemeral() && m.Pod != nil {
+			r.PodUID = m.Pod.UID
+		}
+		w.propose(membership, r, v1alpha1.ReasonScalingDown, "its removal is no longer wanted")
+	}
+}

@@ -1,0 +1,127 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// restart stops a voter, which is then started again on its volume by another rule. Invariant: a proven-healthy
+// majority stays without it (of a single member nothing can); no other member is stopped or is about to be; the data is
+// on the volume; the others will accept it.
+func (w *walk) restart(m state.Member, activity, why string) {
+	if !w.mayInterrupt(m, activity, why) {
+		return
+	}
+	step := DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
+	if version, _ := target(w.c, m); m.Volume != nil && m.Volume.Version != version {
+		step.Volume, step.Version = m.Volume.Name, version
+	}
+	w.propose(membership, step, activity, why)
+}
+
+// patchPod changes the image of a running Pod, which restarts its container. Invariants: as for restart; the data stays
+// where it is, and its record names the version before it runs.
+func (w *walk) patchPod(m state.Member, activity, why string) {
+	if !w.mayInterrupt(m, activity, why) {
+		return
+	}
+	version, _ := target(w.c, m)
+	w.propose(membership, patchStep(w.c, m, version), activity, why)
+}
+
+// mayInterrupt reports whether a voter may be stopped now to start again: it is permitted, announced to Kubernetes, and
+// the member does not lead. What is missing is proposed or waited for.
+func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
+	c := w.c
+	if !w.mayStop(m, quorum.Stop, activity, why) {
+		return false
+	}
+	w.announce = true
+	if voters := len(c.Voters()); voters > 1 && !budgeted(c, voters) {
+		w.forbid(membership, activity, fmt.Sprintf("%s is restarted, because %s. It goes on once %s", m.Name, why,
+			announced(voters)))
+		return false
+	}
+	if handsOver(c, m) {
+		w.handOver(m, activity, "restarted")
+		return false
+	}
+	return true
+}
+
+// fates are what becomes of a member that may be stopped, by the kind of the change.
+var fates = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: "replaced"}
+
+// mayStop reports whether a member may be stopped by our own wish: all others are healthy, ready and there to stay.
+// What it waits for may be for a later rule to do, such as the addition or removal of another member, so it forbids
+// nothing.
+func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) bool {
+	c := w.c
+	if m.Pod != nil && m.Pod.Terminating || w.forbidden&membership != 0 {
+		return false
+	}
+	wait := func(first string) bool {
+		w.wait(activity, fmt.Sprintf("%s is %s, because %s. %s", m.Name, fates[kind], why, first))
+		return false
+	}
+	if kind == quorum.Stop {
+		if problem := returnProblem(c, m); problem != "" {
+			if do := wayOut(c, m); do != "" {
+				w.call(reasons.MemberNotStarting, m.Name+" cannot be restarted: "+problem, do)
+			}
+			return wait("It would not come back: " + problem)
+		}
+	}
+	if len(c.Voters()) < c.Replicas() && !quotaReached(c) && !rejectsJoiners(c, m) {
+		return wait("A voter is added first")
+	}
+	for _, other := range c.Voters() {
+		p := other.Pod
+		if other.ID != m.ID && (other.Health != state.Healthy || p == nil || !p.Ready || p.Terminating) {
+			w.meanwhile(m, activity, fates[kind])
+			return wait(other.Name + " has to be healthy and ready first")
+		}
+	}
+	if verdict := w.project(kind, m.ID); !verdict.Allowed && len(c.Voters()) > 1 {
+		return wait("That has to wait: " + verdict.Reason)
+	}
+	if name := memberRejectingReturn(c, m); name != "" {
+		return wait(name + " would not accept it, because it trusts only a CA that has no valid certificates any more")
+	}
+	return true
+}
+
+// meanwhile does what can go on while the member that was stopped before this one, and serves again, becomes ready for
+// clients: the next stop is announced, so that the disruption controller has seen it by then, and a leader hands over.
+// One that takes longer may be evicted: it holds up no drain.
+func (w *walk) meanwhile(m state.Member, activity, fate string) {
+	c, left := w.c, budgetLead
+	for _, other := range c.Voters() {
+		switch {
+		case other.ID == m.ID:
+		case other.Health != state.Healthy:
+			return
+		case !other.Pod.Ready:
+			left = min(left, budgetLead-other.Pod.RunningFor)
+		}
+	}
+	if left <= 0 {
+		return
+	}
+	w.announce = true
+	w.wakeAfter(left)
+	if handsOver(c, m) {
+		w.handOver(m, activity, fate)
+	}
+}
+
+// returnProblem says why a member that is stopped would not come back; empty when it would.
+func returnProblem(c *state.Cluster, m state.Member) string {
+	if problem := startObstacle(c, m); problem != "" {
+		return problem
+	}
+	return placementObstacle(c, m)
+}

@@ -1,0 +1,90 @@
+package plan
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// salvage brings the data of the chosen survivor onto the new cluster's volume.
+func (w *walk) salvage(r *state.Recovery) {
+	c := w.c
+	in := resources.RecoveredMember(c.Object, *r)
+	volume, words := resources.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Loss.Words()
+	switch s := r.Salvage; {
+	case c.OperatorImage == "":
+		w.forbidden |= everything
+		w.ask(words.Activity, "the operator does not know its own image", "Set its flag --image")
+	case r.Volume != nil && r.Volume.Terminating && s != nil:
+		w.salvageAgain(r, "the new volume is being deleted")
+	case r.Volume != nil && r.Volume.Terminating:
+		w.forbid(everything, words.Activity, "the new volume is being deleted, and is made again then")
+	case r.Volume == nil && s != nil:
+		w.salvageAgain(r, "the new volume is gone")
+	case s == nil:
+		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
+		setSizes(c, state.Member{}, &in)
+		w.propose(creation, Salvage{
+			LossID: r.Loss.ID, Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
+		}, words.Activity, words.Asked)
+	case s.Report != nil && s.Report.QuorumLossID == r.Loss.ID:
+		why := fmt.Sprintf("%d keys were brought there and read back, at revision %d", s.Report.Digest.Keys,
+			s.Report.Digest.Revision)
+		if s.Report.State != "" {
+			why = fmt.Sprintf("%d keys came back from the archive: those of %s", s.Report.Digest.Keys, s.Report.State)
+		}
+		w.propose(creation, RecordSalvaged{Volume: volume, ClusterID: in.ClusterID}, words.Activity, why)
+	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
+		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
+		w.forbidden |= everything
+		w.ask(words.Activity, failedSalvage(r)+", and is tried again in a minute", r.GiveUp())
+	case s.Finished:
+		w.salvageAgain(r, failedSalvage(r))
+	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
+		w.salvageAgain(r, "the spec has changed")
+	default:
+		w.awaitSalvage(r)
+	}
+}
+
+// awaitSalvage says what the Pod that brings the data waits for, and what a person can do.
+func (w *walk) awaitSalvage(r *state.Recovery) {
+	w.forbidden |= everything
+	words, waiting, do := r.Loss.Words(), r.Salvage.Waiting, r.GiveUp()
+	switch v := r.Volume; {
+	case v != nil && v.Trouble() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
+		waiting = state.What(v.Trouble())
+		do = "When the spec names another StorageClass by now, delete the claim " + v.Name + ", which is made again"
+	case waiting == "":
+		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
+		return
+	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):
+		do = "When no node reaches both volumes, delete the claim " + v.Name + ", which is made again"
+	}
+	why := fmt.Sprintf("Pod %s cannot %s yet: %s", r.Salvage.Pod, words.Fill, state.Truncate(waiting, maxHeard))
+	w.wait(words.Activity, why+". "+do)
+	w.call(reasons.MemberNotStarting, why, r.GiveUp()) // it may never start
+}
+
+// failedSalvage says why a Pod that its kubelet does not start again has not brought the data.
+func failedSalvage(r *state.Recovery) string {
+	return "Pod " + r.Salvage.Pod + " has failed to " + r.Loss.Words().Fill + " (" +
+		state.Truncate(r.Salvage.Waiting, maxHeard) + ")"
+}
+
+// salvageAgain ends the Pod that brings the data: it may begin again at any time.
+func (w *walk) salvageAgain(r *state.Recovery, why string) {
+	if !r.Salvage.Terminating {
+		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	w.forbid(everything, r.Loss.Words().Activity, "the "+r.Loss.Words().Name+" begins again, because "+why)
+}
+
+// salvaged reports whether the data is on the new volume, and recorded to be. A claim that is being deleted does not
+// count: no member can start on it.
+func salvaged(r *state.Recovery) bool {
+	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
+}

@@ -1,0 +1,110 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// tidyPod proposes to delete a Pod of the member that does not run and never will as it is: its containers ended, or it
+// was made from an older template. It reports whether it did.
+func (w *walk) tidyPod(m state.Member, activity string) bool {
+	p := m.Pod
+	if p == nil || p.Terminating {
+		return false
+	}
+	if w.c.Ephemeral() && mayHoldData(w.c, m) {
+		// Its data would go with it: such a member is removed first, never just deleted.
+		return w.mendPod(m, activity)
+	}
+	if !w.c.Ephemeral() && (m.Volume == nil || m.Volume.Vanishing() != "") {
+		// The Pod is all that still keeps the data: a claim that is being deleted goes when its last Pod does.
+		return false
+	}
+	why := hopelessPod(w.c, m)
+	if why == "" {
+		w.awaitAdmission(*p, activity)
+		return false
+	}
+	kind := creation
+	if p.Finished || p.Node == "" { // nothing that was made from the former spec has run, or will
+		kind = revival
+	}
+	w.propose(kind, DeletePod{Name: p.Name, UID: p.UID, Why: why}, activity,
+		why)
+	return true
+}
+
+// hopelessPod says why the Pod never will run as it is; empty when it may.
+func hopelessPod(c *state.Cluster, m state.Member) string {
+	p := m.Pod
+	stopped := !p.Running && !m.Probe.Answered
+	switch {
+	case p.Node == "" && p.Pinned != pin(c, m):
+		return "it has to go to another node"
+	case p.Finished && admissionRetryIn(c, *p) == 0:
+		return "its containers ended for good"
+	case stopped && outdated(c, m):
+		return "it does not run, and the spec has changed"
+	case c.TLS.Outdated(*p) && startObstacle(c, m) == "" && (!c.Formed() || stopped):
+		return "it has to load other CAs"
+	case stopped && c.TLS.Remade(*p) && p.LastExit != nil && startObstacle(c, m) == "":
+		return "it does not run, and its CAs were published again"
+	default:
+		return ""
+	}
+}
+
+// awaitAdmission reports the pause.
+func (w *walk) awaitAdmission(p state.Pod, activity string) {
+	if rest := admissionRetryIn(w.c, p); rest > 0 {
+		why := state.Truncate(p.Waiting, maxHeard)
+		w.call(reasons.PodNotStarting, p.Node+" refuses it: "+why, "")
+		w.wait(activity, fmt.Sprintf("node %s refuses to run %s (%s). Another Pod is tried every %s", p.Node, p.Name, why,
+			admissionPause))
+		w.wakeAfter(rest)
+	}
+}
+
+// mayHoldData reports whether an ephemeral member ran, or that it may have: somebody may have stopped its container
+// before it was seen to serve, and without a majority nobody knows that the others do without it.
+func mayHoldData(c *state.Cluster, m state.Member) bool {
+	ran := m.Pod.Running || m.Pod.LastExit != nil || m.Pod.Restarts > 0
+	return m.Started || m.RecordedStarted() || c.Formed() && !c.Etcd.Listed && ran
+}
+
+// mendPod gives a Pod that does not run, and that keeps the data of its member, the newest image, cpu and memory. It
+// stops nothing.
+func (w *walk) mendPod(m state.Member, activity string) bool {
+	c := w.c
+	if m.Pod.Running || m.Probe.Answered || m.Pod.Finished {
+		return false
+	}
+	version := versionFor(c, m)
+	d := difference(c, m, version)
+	const why = "it does not run, and its %s"
+	switch {
+	case mendable(c, m, d, version):
+		w.propose(creation, patchStep(c, m, version), activity, fmt.Sprintf(why, "image has changed"))
+	case d.Resources && !unresizable(c, m, d):
+		w.propose(creation, resizeStep(c, m), activity, fmt.Sprintf(why, "cpu and memory have changed"))
+	default:
+		return false
+	}
+	return true
+}
+
+func patchStep(c *state.Cluster, m state.Member, version string) PatchPod {
+	return PatchPod{
+		Member: m.Name, PodUID: m.Pod.UID, Volume: volumeName(m), Version: version,
+		Image: resources.Image(c, version),
+	}
+}
+
+func resizeStep(c *state.Cluster, m state.Member) ResizePod {
+	return ResizePod{
+		Member: m.Name, PodUID: m.Pod.UID, Template: resources.TemplateHash(resources.Applied(c.Object, m.Pod.Version)),
+	}
+}

@@ -1,0 +1,240 @@
+package gather
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	coordinationv1 "k8s.io/api/coordination/v1"
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+const (
+	// patience bounds each question.
+	patience = 10 * time.Second
+	// operatorNamespace is where the operator is, unless somebody has chosen another one.
+	operatorNamespace = "quorate-system"
+)
+
+// Scope is what is looked at.
+type Scope struct {
+	// Namespace of the clusters; empty for all.
+	Namespace string
+	// Name of one cluster; empty for all in the namespace.
+	Name string
+	// Members has the members be asked, too: what only they know is their databases, raft and certificates.
+	Members bool
+}
+
+// Known reads all that can be read. Only without the clusters themselves there is nothing to see.
+func (s *Source) Known(ctx context.Context, scope Scope) (view.Known, error) {
+	r := reading{source: s, scope: scope, known: view.Known{}}
+	var err error
+	if r.known.Clusters, err = s.clusters(ctx, scope); err != nil {
+		return r.known, err
+	}
+	r.together(ctx, r.pods, r.claims, r.events, r.archives, r.users, r.operator)
+	r.together(ctx, r.nodes, r.answers)
+	r.known.Time = s.Now()
+	return r.known, nil
+}
+
+func (s *Source) clusters(ctx context.Context, scope Scope) ([]v1alpha1.EtcdCluster, error) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if scope.Name != "" {
+		c, err := s.Cluster(ctx, types.NamespacedName{Namespace: scope.Namespace, Name: scope.Name})
+		if err != nil {
+			return nil, err
+		}
+		return []v1alpha1.EtcdCluster{*c}, nil
+	}
+	var list v1alpha1.EtcdClusterList
+	if err := s.Client.List(ctx, &list, client.InNamespace(scope.Namespace)); err != nil {
+		return nil, fmt.Errorf("list EtcdClusters: %w", err)
+	}
+	return list.Items, nil
+}
+
+// reading collects what several questions find out at the same time.
+type reading struct {
+	source *Source
+	scope  Scope
+	mu     sync.Mutex
+	known  view.Known
+}
+
+func (r *reading) together(ctx context.Context, questions ...func(context.Context)) {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	var all sync.WaitGroup
+	for _, ask := range questions {
+		all.Go(func() { ask(ctx) })
+	}
+	all.Wait()
+}
+
+// miss names what could not be read.
+func (r *reading) miss(what string, err error) {
+	if err == nil {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.known.Unread = append(r.known.Unread, view.Gap{What: what, Why: Why(err)})
+}
+
+var refused = regexp.MustCompile(`cannot (\w+) resource "([^"]+)"`)
+
+// Why is an error as a person is told of it.
+func Why(err error) string {
+	var status apierrors.APIStatus
+	// An error about a port or a command has only the words of the API server.
+	if found := refused.FindStringSubmatch(err.Error()); found != nil {
+		return fmt.Sprintf("you have no right to %s %s", found[1], found[2])
+	}
+	switch {
+	case apierrors.IsForbidden(err) && errors.As(err, &status) && status.Status().Details != nil:
+		return fmt.Sprintf("you have no right to read %s", strings.TrimSpace(status.Status().Details.Kind))
+	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
+		return "no answer in time"
+	default:
+		return err.Error()
+	}
+}
+
+// of selects what belongs to the clusters that are looked at.
+func (r *reading) of() []client.ListOption {
+	options := []client.ListOption{client.InNamespace(r.scope.Namespace)}
+	if r.scope.Name != "" {
+		return append(options, client.MatchingLabels{resources.LabelCluster: r.scope.Name})
+	}
+	return append(options, client.HasLabels{resources.LabelCluster})
+}
+
+func (r *reading) pods(ctx context.Context) {
+	var list corev1.PodList
+	r.miss("Pods", r.source.Client.List(ctx, &list, r.of()...))
+	r.known.Pods = list.Items
+}
+
+func (r *reading) claims(ctx context.Context) {
+	var list corev1.PersistentVolumeClaimList
+	r.miss("volume claims", r.source.Client.List(ctx, &list, r.of()...))
+	r.known.Claims = list.Items
+}
+
+func (r *reading) events(ctx context.Context) {
+	var list corev1.EventList
+	about := client.MatchingFields{"involvedObject.kind": "EtcdCluster"}
+	if r.scope.Name != "" {
+		about["involvedObject.name"] = r.scope.Name
+	}
+	r.miss("what happened recently", r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace), about))
+	r.known.Events = list.Items
+}
+
+func (r *reading) archives(ctx context.Context) {
+	var list v1alpha1.EtcdArchiveList
+	r.miss("archives", r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace)))
+	r.known.Archives = list.Items
+}
+
+// users are read in the namespaces that the one cluster permits. So nobody needs a right in all namespaces.
+func (r *reading) users(ctx context.Context) {
+	if r.scope.Name == "" || r.known.Clusters[0].Spec.Access == nil {
+		return
+	}
+	var namespaces []string
+	for _, entry := range r.known.Clusters[0].Spec.Access.Users {
+		namespaces = append(namespaces, entry.Namespaces...)
+	}
+	slices.Sort(namespaces)
+	var failure error
+	for _, namespace := range slices.Compact(namespaces) {
+		var list v1alpha1.EtcdUserList
+		failure = cmp.Or(r.source.Client.List(ctx, &list, client.InNamespace(namespace)), failure)
+		r.known.Users = append(r.known.Users, list.Items...)
+	}
+	r.miss("users of some namespaces", failure)
+}
+
+func (r *reading) operator(ctx context.Context) {
+	found, err := r.source.Operator(ctx)
+	r.miss("whether the operator runs", err)
+	r.known.Operator = found
+}
+
+// Operator looks for the Lease that the operator holds; nil when it may be where the user cannot look.
+func (s *Source) Operator(ctx context.Context) (*view.Operator, error) {
+	var list coordinationv1.LeaseList
+	err := s.Client.List(ctx, &list, client.MatchingFields{"metadata.name": resources.OperatorLease})
+	if apierrors.IsForbidden(err) {
+		var one coordinationv1.Lease
+		key := types.NamespacedName{Namespace: operatorNamespace, Name: resources.OperatorLease}
+		if err = s.Client.Get(ctx, key, &one); err == nil {
+			list.Items = append(list.Items, one)
+		}
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return nil, fmt.Errorf("look for the operator's Lease: %w", err)
+	}
+	found := &view.Operator{}
+	if err != nil {
+		found = nil
+	}
+	for _, l := range list.Items {
+		if l.Spec.RenewTime != nil && l.Spec.RenewTime.After(found.Renewed) {
+			found = &view.Operator{Namespace: l.Namespace, Renewed: l.Spec.RenewTime.Time}
+		}
+	}
+	return found, nil
+}
+
+// nodes are read one by one for one cluster: there may be thousands.
+func (r *reading) nodes(ctx context.Context) {
+	if r.scope.Name == "" {
+		var list corev1.NodeList
+		r.miss("nodes", r.source.Client.List(ctx, &list))
+		r.known.Nodes = list.Items
+		return
+	}
+	seen := map[string]bool{"": true}
+	for _, pod := range r.known.Pods {
+		if name := pod.Spec.NodeName; !seen[name] {
+			seen[name] = true
+			var node corev1.Node
+			err := r.source.Client.Get(ctx, types.NamespacedName{Name: name}, &node)
+			if err == nil {
+				r.known.Nodes = append(r.known.Nodes, node)
+			}
+			if client.IgnoreNotFound(err) != nil {
+				r.miss("nodes", err)
+				return
+			}
+		}
+	}
+}
+
+func (r *reading) answers(ctx context.Context) {
+	if !r.scope.Members {
+		return
+	}
+	answers, err := r.source.Ask(ctx, r.known.Pods)
+	r.known.Answers = answers
+	r.miss("databases and raft of members", err)
+	r.miss("certificates of members", r.source.certificateError(r.known.Pods))
+}

@@ -1,0 +1,55 @@
+package gather
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/client-go/kubernetes/scheme"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/etcd/metrics"
+)
+
+// Log reads the last lines of a container's log, or of the container that ran before it.
+func (s *Source) Log(
+	ctx context.Context, pod *corev1.Pod, container string, previous bool, lines int64,
+) ([]byte, error) {
+	core, err := s.Core()
+	if err != nil {
+		return nil, err
+	}
+	text, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
+		VersionedParams(&corev1.PodLogOptions{
+			Container: container, Previous: previous, Timestamps: true, TailLines: &lines,
+		}, scheme.ParameterCodec).DoRaw(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("read the log of %s in Pod %s: %w", container, pod.Name, err)
+	}
+	return text, nil
+}
+
+// RawMetrics is what a member tells of itself, as text.
+func (s *Source) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, answerTime)
+	defer cancel()
+	forward, err := s.member(ctx, pod)
+	if err != nil {
+		return nil, err
+	}
+	body, err := openMetrics(ctx, forward)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = body.Close() }() // it was only read
+	text, err := io.ReadAll(body)
+	if err != nil {
+		return nil, fmt.Errorf("read the metrics of %s: %w", pod.Name, err)
+	}
+	return text, nil
+}
+
+func openMetrics(ctx context.Context, member *Forward) (io.ReadCloser, error) {
+	return metrics.Open(ctx, direct, "http://"+member.Address(resources.MetricsPort)+"/metrics")
+}

@@ -1,0 +1,165 @@
+// Package ui serves the page of clusters on loopback, to whoever has its address.
+package ui
+
+import (
+	"context"
+	"crypto/rand"
+	"crypto/subtle"
+	"fmt"
+	"net"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/page"
+)
+
+// Server is the page. All fields are set before it serves.
+type Server struct {
+	// Look reads what a page shows.
+	Look func(context.Context, page.Place) (view.Overview, error)
+	// Why tells a person of an error.
+	Why func(error) string
+	// Context names the Kubernetes cluster, as in the kubeconfig.
+	Context string
+	// Every is how often a page that is open looks again.
+	Every time.Duration
+
+	token string
+	once  atomic.Pointer[string]
+}
+
+// Path is where the page is. Nobody can guess it: other users and programs of the machine can reach the port, too.
+func (s *Server) Path() string {
+	if s.token == "" {
+		s.token = rand.Text()
+	}
+	return "/" + s.token + "/"
+}
+
+// Once is a path that leads to the page a single time. The program that opens a browser gets this one: other users of
+// the machine see the arguments of all programs.
+func (s *Server) Once() string {
+	path := "/" + rand.Text()
+	s.once.Store(&path)
+	return path
+}
+
+// Handler answers only whoever knows the path, and only under a name of this machine: with a name of its own, which it
+// lets point to loopback, a foreign web site would count as the same origin.
+func (s *Server) Handler() http.Handler {
+	path := s.Path()
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /{$}", s.document)
+	mux.HandleFunc("GET /{namespace}/{name}", s.document)
+	mux.HandleFunc("GET /events", s.events)
+	mux.HandleFunc("GET /style.css", file("text/css; charset=utf-8", page.Style))
+	mux.HandleFunc("GET /live.js", file("text/javascript; charset=utf-8", page.Script))
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		protect(w.Header())
+		given := r.URL.Path[:min(len(r.URL.Path), len(path))]
+		switch {
+		case !loopback(r.Host):
+			http.Error(w, "This page is only there under localhost or 127.0.0.1.", http.StatusForbidden)
+		case s.isOnce(r.URL.Path):
+			http.Redirect(w, r, path, http.StatusSeeOther)
+		case subtle.ConstantTimeCompare([]byte(given), []byte(path)) != 1:
+			http.Error(w, "Open the whole address that kubectl quorate ui has printed.", http.StatusNotFound)
+		default:
+			http.StripPrefix(strings.TrimSuffix(path, "/"), mux).ServeHTTP(w, r)
+		}
+	})
+}
+
+func (s *Server) isOnce(path string) bool {
+	once := s.once.Load()
+	return once != nil && subtle.ConstantTimeCompare([]byte(path), []byte(*once)) == 1 && s.once.CompareAndSwap(once, nil)
+}
+
+// loopback reports whether the Host header names this machine. The port may be another one: that of an SSH tunnel.
+func loopback(host string) bool {
+	if name, _, err := net.SplitHostPort(host); err == nil {
+		host = name
+	}
+	switch strings.Trim(host, "[]") {
+	case "localhost", "127.0.0.1", "::1":
+		return true
+	default:
+		return false
+	}
+}
+
+// protect has the browser run, load and show nothing but what comes from here, and tell nobody the address.
+func protect(h http.Header) {
+	h.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "+
+		"img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
+	h.Set("Cache-Control", "no-store")
+	h.Set("Cross-Origin-Resource-Policy", "same-origin")
+	h.Set("Referrer-Policy", "no-referrer")
+	h.Set("X-Content-Type-Options", "nosniff")
+}
+
+func file(kind string, content []byte) http.HandlerFunc {
+	return func(w http.ResponseWriter, _ *http.Request) {
+		w.Header().Set("Content-Type", kind)
+		_, _ = w.Write(content) // the browser has gone
+	}
+}
+
+// look reads a page anew. What was read last stays when nothing can be read, and the page says so.
+func (s *Server) look(ctx context.Context, was page.Page) page.Page {
+	overview, err := s.Look(ctx, was.Place)
+	switch {
+	case err == nil:
+		was.Overview, was.Trouble = overview, ""
+	case apierrors.IsNotFound(err) && was.Name != "":
+		was.Overview, was.Trouble = view.Overview{Time: time.Now()}, ""
+	default:
+		was.Trouble = s.Why(err)
+	}
+	return was
+}
+
+func (s *Server) document(w http.ResponseWriter, r *http.Request) {
+	place := page.Place{Namespace: r.PathValue("namespace"), Name: r.PathValue("name")}
+	html, err := s.look(r.Context(), page.Page{Place: place, Context: s.Context}).Document()
+	if err != nil {
+		http.Error(w, err.Error(), http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	_, _ = w.Write(html) // the browser has gone
+}
+
+// events sends the changing part of a page whenever it has changed, until the page is closed.
+func (s *Server) events(w http.ResponseWriter, r *http.Request) {
+	w.Header().Set("Content-Type", "text/event-stream")
+	place := page.Place{Namespace: r.URL.Query().Get("namespace"), Name: r.URL.Query().Get("name")}
+	shown, last := page.Page{Place: place, Context: s.Context}, ""
+	for {
+		shown = s.look(r.Context(), shown)
+		html, err := shown.Main()
+		if err != nil {
+			return // the browser asks again, and says that the page is not live
+		}
+		if string(html) != last {
+			last = string(html)
+			fmt.Fprintf(w, "event: main\ndata: %s\n\n", strings.ReplaceAll(last, "\n", "\ndata: "))
+		}
+		if shown.Read() {
+			fmt.Fprintf(w, "event: seen\ndata: %s\n\n", shown.Clock())
+		}
+		if err := http.NewResponseController(w).Flush(); err != nil {
+			return
+		}
+		select {
+		case <-r.Context().Done():
+			return
+		case <-time.After(s.Every):
+		}
+	}
+}

@@ -1,0 +1,210 @@
+package view
+
+import (
+	"fmt"
+	"regexp"
+	"strings"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+const (
+	nothingToDo = "nothing to do"
+	// AsTold is the advice when the message has it.
+	AsTold = "do what the message says"
+	// patience is how long a majority may be away before a person is called: members that merely restart are back by then.
+	patience = time.Minute
+)
+
+// moment is how the operator writes a time.
+var moment = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)`)
+
+// setHeadline tells the state, whether anybody has to act, and why.
+func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
+	conditions := conditionsOf(obj)
+	available, progressing := conditions[v1alpha1.ConditionAvailable], conditions[v1alpha1.ConditionProgressing]
+	c.State, c.Advice = state(obj, conditions), nothingToDo
+	since := conditions[v1alpha1.ConditionReady]
+	switch {
+	case !c.State.Serves():
+		since = available
+		c.tell(available)
+		if explains(progressing, available) {
+			c.tell(progressing)
+		}
+	case progressing.Message != nothingToDo:
+		c.tell(progressing)
+	}
+	if !since.LastTransitionTime.IsZero() {
+		c.Since = ptr.To(since.LastTransitionTime.Time)
+	}
+	c.callPerson(k, obj, conditions)
+	if quiet, silent := silentSince(k, obj); silent {
+		c.unwatch(k, quiet)
+	}
+	c.Until = next(c.Message, k.Time)
+}
+
+// tell takes over what a condition says.
+func (c *Cluster) tell(cond metav1.Condition) { c.Reason, c.Message = cond.Reason, cond.Message }
+
+// explains reports whether what the operator does or waits for says more than that nobody is served.
+func explains(progressing, available metav1.Condition) bool {
+	return progressing.Status == metav1.ConditionTrue && progressing.Message != "" &&
+		available.Reason != v1alpha1.ReasonHibernated
+}
+
+func conditionsOf(obj *v1alpha1.EtcdCluster) map[string]metav1.Condition {
+	conditions := make(map[string]metav1.Condition, len(obj.Status.Conditions))
+	for _, cond := range obj.Status.Conditions {
+		conditions[cond.Type] = cond
+	}
+	return conditions
+}
+
+func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) State {
+	available, progressing := conditions[v1alpha1.ConditionAvailable], conditions[v1alpha1.ConditionProgressing]
+	serves := available.Status == metav1.ConditionTrue
+	switch {
+	case !obj.DeletionTimestamp.IsZero() || progressing.Reason == v1alpha1.ReasonDeleting:
+		return Deleting
+	case !serves && (progressing.Reason == v1alpha1.ReasonRecovering || progressing.Reason == v1alpha1.ReasonRestoring):
+		return Restoring
+	case available.Reason == v1alpha1.ReasonHibernated:
+		return Hibernated
+	case available.Reason == "", available.Reason == v1alpha1.ReasonBootstrapping,
+		available.Reason == v1alpha1.ReasonWaking:
+		return Starting
+	case available.Status == metav1.ConditionUnknown:
+		return Unknown
+	case !serves:
+		return Down
+	case progressing.Reason == v1alpha1.ReasonPaused:
+		return Paused
+	case conditions[v1alpha1.ConditionReady].Status == metav1.ConditionTrue:
+		return Serving
+	case reasons.Of(progressing.Reason).Works && !reasons.Of(progressing.Reason).NeedsPerson:
+		return Working
+	default:
+		return Waiting
+	}
+}
+
+// callPerson tells whether a person has to act, as the operator says it.
+func (c *Cluster) callPerson(k Known, obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
+	action, known := conditions[v1alpha1.ConditionActionRequired]
+	switch {
+	case !known && len(conditions) > 0:
+		c.callAsFormerly(k, obj, conditions)
+	case ptr.Deref(obj.Status.ObservedGeneration, 0) < obj.Generation:
+		c.Advice = "wait until the operator has taken up the last edit"
+	case action.Status == metav1.ConditionTrue:
+		c.callFor(obj.Status.Waits, action)
+	}
+	if !c.Act && c.State == Paused {
+		c.Advice = fmt.Sprintf("resume it when you are done: kubectl quorate resume %s -n %s", c.Name, c.Namespace)
+	}
+}
+
+// callFor tells what is wrong, and what a person can do about the first of it.
+func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
+	c.tell(action)
+	c.act(AsTold)
+	if c.State == Working {
+		c.State = Waiting
+	}
+	if len(waits) == 0 {
+		return
+	}
+	first := waits[0]
+	if first.Since != nil {
+		c.Since = &first.Since.Time
+	}
+	c.Message = first.Message
+	if len(first.Members) > 0 {
+		c.Message += " (" + strings.Join(first.Members, ", ") + ")"
+	}
+	if first.Action != nil {
+		c.act(*first.Action)
+	}
+	for _, w := range waits[1:] {
+		if ptr.Deref(w.ActionRequired, false) {
+			c.Also = append(c.Also, strings.TrimSpace(w.Message+". "+ptr.Deref(w.Action, "")))
+		}
+	}
+}
+
+// callAsFormerly reads the status of an operator that has no condition for it.
+func (c *Cluster) callAsFormerly(k Known, obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
+	for _, name := range []string{
+		v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionCertificatesValid,
+		v1alpha1.ConditionReady,
+	} {
+		if cond := conditions[name]; reasons.Of(cond.Reason).NeedsPerson {
+			c.tell(cond)
+			c.act(AsTold)
+			return
+		}
+	}
+	loss := obj.Status.QuorumLoss
+	switch away := c.Since != nil && k.Time.Sub(*c.Since) > patience; {
+	case loss != nil && !ptr.Deref(loss.Recovering, false):
+		c.tell(conditions[v1alpha1.ConditionAvailable])
+		c.act(fmt.Sprintf("bring a missing member back, or see the plan: kubectl quorate recover %s -n %s", c.Name,
+			c.Namespace))
+	case c.State == Down && away:
+		c.act("bring nodes and volumes back: with a majority of them nothing is lost")
+	case c.State == Unknown && away:
+		c.act("look whether the operator can reach the members, and delete nothing")
+	}
+}
+
+func (c *Cluster) act(advice string) { c.Act, c.Advice = true, advice }
+
+// unwatch tells that no operator looks after the cluster since then: what the status says is old.
+func (c *Cluster) unwatch(k Known, since time.Time) {
+	c.Reason, c.Since = "", &since
+	switch {
+	case c.State == Hibernated:
+		c.Message = "the operator does not answer, so the cluster cannot be woken"
+	case c.Quorum.Healthy < c.Quorum.Required || c.Quorum.Voters == 0:
+		c.State, c.Message = Down, "the operator does not answer, so no member is started or repaired"
+	default:
+		c.State = Unwatched
+		c.Message = "the operator does not answer. etcd serves without it, but nothing is repaired and no certificate renewed"
+	}
+	if k.Operator.Renewed.IsZero() {
+		c.Message = "no operator has run here yet, so nobody looks after the cluster"
+		c.act("install the operator. This shows what it needs: kubectl quorate check")
+		return
+	}
+	c.act("look whether the operator runs: kubectl get pods -n " + k.Operator.Namespace)
+}
+
+// silentSince reports whether no operator looks after the cluster, and since when. Its Lease tells.
+func silentSince(k Known, obj *v1alpha1.EtcdCluster) (time.Time, bool) {
+	if k.Operator == nil || !k.Operator.Silent(k.Time) {
+		return time.Time{}, false
+	}
+	if k.Operator.Renewed.IsZero() {
+		return obj.CreationTimestamp.Time, true
+	}
+	return k.Operator.Renewed, true
+}
+
+// next is the first moment to come that a message names.
+func next(message string, now time.Time) *time.Time {
+	var first *time.Time
+	for _, text := range moment.FindAllString(message, -1) {
+		at, err := time.Parse(time.RFC3339, text)
+		if err == nil && at.After(now) && (first == nil || at.Before(*first)) {
+			first = &at
+		}
+	}
+	return first
+}

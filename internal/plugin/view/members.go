@@ -1,0 +1,295 @@
+package view
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+)
+
+// Role of a member, as people speak of it.
+type Role string
+
+// Roles.
+const (
+	RoleLeader   Role = "leader"
+	RoleVoter    Role = "voter"
+	RoleLearner  Role = "learner"
+	RoleStarting Role = "starting"
+	// RoleLeaving is a member that etcd does not list any more, or soon will not.
+	RoleLeaving Role = "leaving"
+	// RoleLost is a member of which nothing is left.
+	RoleLost Role = "lost"
+)
+
+// Member is what a person needs to see of one member. What is nil is not known.
+type Member struct {
+	Name    string                `json:"name"`
+	ID      string                `json:"id,omitempty"`
+	Role    Role                  `json:"role"`
+	Health  v1alpha1.MemberHealth `json:"health"`
+	Message string                `json:"message,omitempty"`
+	Version string                `json:"version,omitempty"`
+	Node    string                `json:"node,omitempty"`
+	// NodeReady is nil when nodes cannot be read.
+	NodeReady *bool  `json:"nodeReady,omitempty"`
+	Zone      string `json:"zone,omitempty"`
+	Volume    string `json:"volume,omitempty"`
+	// VolumeBytes is what the volume holds.
+	VolumeBytes *int64    `json:"volumeBytes,omitempty"`
+	Database    *Database `json:"database,omitempty"`
+	// Behind is how many entries of raft's log the member has yet to apply that a majority has.
+	Behind *int64 `json:"behind,omitempty"`
+	// CertificateEnds is when the certificate expires that the member shows to clients.
+	CertificateEnds *time.Time `json:"certificateEnds,omitempty"`
+	// Started is when etcd last started.
+	Started  *time.Time `json:"started,omitempty"`
+	Restarts int32      `json:"restarts,omitempty"`
+}
+
+// Database is the size of a member's database, in bytes.
+type Database struct {
+	Size  int64 `json:"size"`
+	InUse int64 `json:"inUse"`
+	Quota int64 `json:"quota,omitempty"`
+}
+
+// Percent of the quota that the file takes; 0 when the quota is not known.
+func (d Database) Percent() int {
+	if d.Quota <= 0 {
+		return 0
+	}
+	return int(100 * float64(d.Size) / float64(d.Quota))
+}
+
+// String is as in "1.1 of 3.0 GiB".
+func (d Database) String() string {
+	size, quota := Bytes(d.Size), Bytes(d.Quota)
+	if d.Quota <= 0 {
+		return size
+	}
+	number, unit, _ := strings.Cut(size, " ")
+	if strings.HasSuffix(quota, " "+unit) {
+		return number + " of " + quota
+	}
+	return size + " of " + quota
+}
+
+// members are those of the status, those of which only a Pod is known, and those that are lost.
+func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
+	list := []Member{}
+	_, silent := silentSince(k, obj)
+	pods := podsOf(k, obj)
+	for _, st := range obj.Status.Members {
+		m := Member{
+			Name: st.Name, ID: ptr.Deref(st.ID, ""), Role: Role(strings.ToLower(string(st.Role))), Health: st.Health,
+			Message: ptr.Deref(st.Message, ""), Version: ptr.Deref(st.Version, ""), Node: ptr.Deref(st.Node, ""),
+			Volume: ptr.Deref(st.Volume, ""),
+		}
+		if st.Name == ptr.Deref(obj.Status.Leader, "") {
+			m.Role = RoleLeader
+		}
+		pod := pods[st.Name]
+		delete(pods, st.Name)
+		if leaves(k, obj, m.Volume, pod) {
+			m.Role = RoleLeaving
+		}
+		if silent {
+			m.judgeByPod(pod)
+		}
+		list = append(list, m.with(k, obj, pod))
+	}
+	for name, pod := range pods {
+		m := Member{Name: name, Role: RoleStarting}
+		m.judgeByPod(pod)
+		if pod.DeletionTimestamp != nil || leaves(k, obj, claimOf(pod), pod) {
+			m.Role, m.Message = RoleLeaving, ""
+		}
+		list = append(list, m.with(k, obj, pod))
+	}
+	for _, m := range lost(obj, list) {
+		list = append(list, m.with(k, obj, nil))
+	}
+	slices.SortFunc(list, func(a, b Member) int {
+		return cmp.Or(cmp.Compare(len(a.Name), len(b.Name)), strings.Compare(a.Name, b.Name))
+	})
+	setLag(k, obj, list)
+	return list
+}
+
+// leaves reports whether the operator has recorded that the member is being removed.
+func leaves(k Known, obj *v1alpha1.EtcdCluster, claim string, pod *corev1.Pod) bool {
+	recorded := func(annotations map[string]string) bool {
+		return annotations[resources.AnnotationRetiring] != "" || annotations[resources.AnnotationRetired] != ""
+	}
+	if pod != nil && recorded(pod.Annotations) {
+		return true
+	}
+	return slices.ContainsFunc(k.Claims, func(c corev1.PersistentVolumeClaim) bool {
+		return claim != "" && c.Namespace == obj.Namespace && c.Name == claim && recorded(c.Annotations)
+	})
+}
+
+func claimOf(pod *corev1.Pod) string {
+	for _, v := range pod.Spec.Volumes {
+		if v.PersistentVolumeClaim != nil {
+			return v.PersistentVolumeClaim.ClaimName
+		}
+	}
+	return ""
+}
+
+// mostEndpoints is how many the status has at most.
+const mostEndpoints = 16
+
+// lost are the members of which nothing is left, while too few are there for etcd to list them. The plan of a recovery
+// names them, or clients still have their endpoints.
+func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
+	var list []Member
+	add := func(m Member) {
+		if !slices.ContainsFunc(slices.Concat(known, list), func(k Member) bool { return k.Name == m.Name }) {
+			m.Role, m.Health = RoleLost, v1alpha1.HealthUnhealthy
+			list = append(list, m)
+		}
+	}
+	if loss := obj.Status.QuorumLoss; loss != nil {
+		for _, gone := range loss.Missing {
+			add(Member{Name: gone.Name, ID: gone.MemberID, Message: gone.Reason, Node: ptr.Deref(gone.Node, "")})
+		}
+	}
+	for slot := range mostEndpoints {
+		if slices.Contains(obj.Status.Endpoints, resources.ClientURL(obj, slot)) {
+			add(Member{Name: resources.MemberName(obj.Name, slot), Message: "neither its Pod nor its volume is there"})
+		}
+	}
+	return list
+}
+
+func podsOf(k Known, obj *v1alpha1.EtcdCluster) map[string]*corev1.Pod {
+	pods := map[string]*corev1.Pod{}
+	selector := resources.Selector(obj.Name).AsSelector()
+	for i, pod := range k.Pods {
+		if pod.Namespace == obj.Namespace && selector.Matches(labels.Set(pod.Labels)) {
+			pods[pod.Name] = &k.Pods[i]
+		}
+	}
+	return pods
+}
+
+// judgeByPod takes the kubelet's word where the operator's is old or missing. The leader may have changed since.
+func (m *Member) judgeByPod(pod *corev1.Pod) {
+	m.Health, m.Message = v1alpha1.HealthUnhealthy, "its Pod is not ready"
+	if pod == nil {
+		m.Message = "it has no Pod"
+	}
+	if pod != nil && podReady(pod) {
+		m.Health, m.Message = v1alpha1.HealthHealthy, ""
+	}
+	if m.Role == RoleLeader {
+		m.Role = RoleVoter
+	}
+}
+
+func podReady(pod *corev1.Pod) bool {
+	return slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+// with adds what Pod, node, volume and the member itself tell.
+func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member {
+	if pod != nil {
+		m.Node = cmp.Or(pod.Spec.NodeName, m.Node)
+		m.Zone = pod.Labels[corev1.LabelTopologyZone]
+		for _, st := range pod.Status.ContainerStatuses {
+			if running := st.State.Running; running != nil && st.Name == resources.EtcdContainer {
+				m.Started = ptr.To(running.StartedAt.Time)
+			}
+			m.Restarts += st.RestartCount
+		}
+	}
+	for i := range k.Nodes {
+		if k.Nodes[i].Name == m.Node {
+			m.NodeReady = ptr.To(nodeReady(&k.Nodes[i]))
+			m.Zone = cmp.Or(k.Nodes[i].Labels[corev1.LabelTopologyZone], m.Zone)
+		}
+	}
+	for _, claim := range k.Claims {
+		if size, known := claim.Status.Capacity[corev1.ResourceStorage]; known &&
+			claim.Namespace == obj.Namespace && claim.Name == m.Volume {
+			m.VolumeBytes = ptr.To(size.Value())
+		}
+	}
+	if a := answerOf(k, obj, m.Name); a != nil {
+		m.listen(a, pod)
+	}
+	return m
+}
+
+func nodeReady(node *corev1.Node) bool {
+	return slices.ContainsFunc(node.Status.Conditions, func(c corev1.NodeCondition) bool {
+		return c.Type == corev1.NodeReady && c.Status == corev1.ConditionTrue
+	})
+}
+
+func answerOf(k Known, obj *v1alpha1.EtcdCluster, member string) *Answer {
+	for i, a := range k.Answers {
+		if a.Namespace == obj.Namespace && a.Member == member {
+			return &k.Answers[i]
+		}
+	}
+	return nil
+}
+
+// listen takes over what the member said of itself.
+func (m *Member) listen(a *Answer, pod *corev1.Pod) {
+	m.Version = cmp.Or(a.Version, m.Version)
+	if a.Leader {
+		m.Role = RoleLeader
+	}
+	if a.Size > 0 {
+		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
+	}
+	if !a.CertificateEnds.IsZero() {
+		m.CertificateEnds = &a.CertificateEnds
+	}
+}
+
+// quotaOf is the quota that etcd was started with; 0 when it is not known.
+func quotaOf(pod *corev1.Pod) int64 {
+	if pod == nil {
+		return 0
+	}
+	for _, container := range pod.Spec.Containers {
+		for _, arg := range container.Args {
+			if value, found := strings.CutPrefix(arg, "--quota-backend-bytes="); found {
+				quota, _ := resource.ParseQuantity(value) // 0 when somebody else wrote something else
+				return quota.Value()
+			}
+		}
+	}
+	return 0
+}
+
+// setLag compares what members have applied with the highest entry of which one of them knows that a majority has it.
+func setLag(k Known, obj *v1alpha1.EtcdCluster, list []Member) {
+	committed := int64(0)
+	for _, a := range k.Answers {
+		if a.Namespace == obj.Namespace && slices.ContainsFunc(list, func(m Member) bool { return m.Name == a.Member }) {
+			committed = max(committed, a.Committed)
+		}
+	}
+	for i := range list {
+		if a := answerOf(k, obj, list[i].Name); a != nil && a.Applied > 0 {
+			list[i].Behind = ptr.To(max(0, committed-a.Applied))
+		}
+	}
+}

@@ -1,0 +1,113 @@
+package view
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
+
+// maxRecent is how much of the past is shown.
+const maxRecent = 20
+
+// notes are what people forget that they asked for.
+func notes(obj *v1alpha1.EtcdCluster) []string {
+	var list []string
+	if ptr.Deref(obj.Spec.Paused, false) {
+		list = append(list, "paused: nothing is repaired and no certificate renewed until spec.paused is removed")
+	}
+	if ptr.Deref(obj.Spec.Hibernated, false) {
+		list = append(list, "hibernated: the members stay stopped until spec.hibernated is removed")
+	}
+	if r := obj.Spec.Repair; r != nil && ptr.Deref(r.Mode, v1alpha1.RepairAutomatic) == v1alpha1.RepairManual {
+		list = append(list, "repair by hand: a lost member is replaced only when somebody asks for it")
+	}
+	if wish := obj.Annotations[v1alpha1.AnnotationPreferredLeader]; wish != "" {
+		list = append(list, fmt.Sprintf("preferred leader: %s leads whenever all members are healthy", wish))
+	}
+	id := obj.Annotations[v1alpha1.AnnotationReplaceMember]
+	for _, m := range obj.Status.Members {
+		if id != "" && id == ptr.Deref(m.ID, "") {
+			list = append(list, fmt.Sprintf("asked for: the replacement of %s (%s)", m.Name, id))
+		}
+	}
+	if tls := obj.Status.TLS; tls != nil && ptr.Deref(tls.ClientsMustLoad, "") != "" {
+		list = append(list, fmt.Sprintf("a CA is rotated: all clients have to load Secret %s anew",
+			ptr.Deref(tls.ClientSecret, "")))
+	}
+	return list
+}
+
+// archives are those of the cluster, the ones with trouble first.
+func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
+	var list []Archive
+	for _, a := range k.Archives {
+		if a.Namespace != obj.Namespace || a.Spec.ClusterName != obj.Name {
+			continue
+		}
+		archiving := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionArchiving)
+		proven := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionProven)
+		action := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionActionRequired)
+		shown := Archive{Name: a.Name, Gaps: len(a.Status.Gaps), Message: "the operator has not looked at it yet"}
+		if from := a.Status.RecoverableFrom; from != nil {
+			shown.From = &from.Time
+		}
+		if archiving != nil {
+			shown.OK, shown.Message = archiving.Status == "True", archiving.Message
+		}
+		if shown.OK && proven != nil {
+			shown.OK = proven.Status != "False"
+			shown.Message += "; " + proven.Message
+		}
+		if action != nil && action.Status == metav1.ConditionTrue {
+			shown.OK, shown.Act, shown.Message = false, true, action.Message
+		}
+		list = append(list, shown)
+	}
+	slices.SortStableFunc(list, func(a, b Archive) int {
+		if a.OK != b.OK {
+			return map[bool]int{false: -1, true: 1}[a.OK]
+		}
+		return cmp.Compare(a.Name, b.Name)
+	})
+	return list
+}
+
+// recent is what happened lately, the newest first: what the status remembers, and events that it does not have.
+func recent(k Known, obj *v1alpha1.EtcdCluster) []Happening {
+	var list []Happening
+	for _, e := range k.Events {
+		if e.InvolvedObject.Kind != "EtcdCluster" || e.Namespace != obj.Namespace || e.InvolvedObject.Name != obj.Name ||
+			e.InvolvedObject.UID != "" && e.InvolvedObject.UID != obj.UID {
+			continue
+		}
+		at := e.EventTime.Time
+		if e.Series != nil {
+			at = e.Series.LastObservedTime.Time
+		}
+		if at.IsZero() {
+			at = e.LastTimestamp.Time
+		}
+		list = append(list, Happening{
+			Time: at, Reason: e.Reason, Message: e.Message, Warning: e.Type == corev1.EventTypeWarning,
+		})
+	}
+	for _, h := range obj.Status.Recent {
+		if !slices.ContainsFunc(list, func(l Happening) bool { return l.Reason == h.Reason && l.Message == h.Message }) {
+			means := reasons.Of(h.Reason)
+			list = append(list, Happening{
+				Time: ptr.Deref(h.Time, metav1.Time{}).Time, Reason: h.Reason, Message: h.Message,
+				Warning: means.NeedsPerson || means.Degrades && !means.Works,
+			})
+		}
+	}
+	slices.SortStableFunc(list, func(a, b Happening) int { return b.Time.Compare(a.Time) })
+	return list[:min(len(list), maxRecent)]
+}

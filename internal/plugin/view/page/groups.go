@@ -1,0 +1,108 @@
+package page
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// Group is the clusters that are in the same sort of trouble.
+type Group struct {
+	ID, Title string
+	// Calm clusters need little room: there is nothing to tell of them.
+	Calm     bool
+	Clusters []view.Cluster
+}
+
+// Groups are all clusters, those in most trouble first.
+func (p Page) Groups() []Group {
+	groups := []Group{
+		{ID: "act", Title: "Waiting for you"},
+		{ID: "down", Title: "Not serving yet"},
+		{ID: "work", Title: "Being changed, waiting or paused"},
+		{ID: "serving", Title: "Serving", Calm: true},
+		{ID: "hibernated", Title: "Hibernated", Calm: true},
+	}
+	for _, c := range p.Overview.Clusters {
+		place := 2
+		switch {
+		case c.Act:
+			place = 0
+		case c.State == view.Serving:
+			place = 3
+		case c.State == view.Hibernated:
+			place = 4
+		case !c.State.Serves() && c.State != view.Deleting:
+			place = 1
+		}
+		groups[place].Clusters = append(groups[place].Clusters, c)
+	}
+	return slices.DeleteFunc(groups, func(g Group) bool { return len(g.Clusters) == 0 })
+}
+
+// Zone is the members that a failure of one zone takes away.
+type Zone struct {
+	Name    string
+	Members []view.Member
+}
+
+// Title of the zone. Many names begin with the word.
+func (z Zone) Title() string {
+	switch {
+	case z.Name == "":
+		return "Zone not known"
+	case strings.HasPrefix(strings.ToLower(z.Name), "zone"):
+		return capital(z.Name)
+	default:
+		return "Zone " + z.Name
+	}
+}
+
+// Zones are those of the cluster's members.
+func (p Page) Zones(c view.Cluster) []Zone {
+	var zones []Zone
+	for _, m := range c.Members {
+		at := slices.IndexFunc(zones, func(z Zone) bool { return z.Name == m.Zone })
+		if at < 0 {
+			at, zones = len(zones), append(zones, Zone{Name: m.Zone})
+		}
+		zones[at].Members = append(zones[at].Members, m)
+	}
+	slices.SortStableFunc(zones, func(a, b Zone) int {
+		return cmp.Or(cmp.Compare(min(1, len(b.Name)), min(1, len(a.Name))), strings.Compare(a.Name, b.Name))
+	})
+	return zones
+}
+
+// Day is what happened on one day, the newest first.
+type Day struct {
+	Name       string
+	Happenings []view.Happening
+}
+
+// condition is how events of conditions begin. What the condition means comes after it.
+var condition = regexp.MustCompile(`^(ActionRequired|Available|Progressing|Degraded|CertificatesValid) is ` +
+	`(True|False|Unknown): `)
+
+// Days are the cluster's past.
+func (p Page) Days(c view.Cluster) []Day {
+	var days []Day
+	for _, h := range c.Recent {
+		at := h.Time.In(p.Overview.Time.Location())
+		h.Time, h.Message = at, condition.ReplaceAllString(h.Message, "")
+		name := at.Format("Monday, " + time.DateOnly)
+		if at.Format(time.DateOnly) == p.Overview.Time.Format(time.DateOnly) {
+			name = "Today"
+		}
+		if len(days) == 0 || days[len(days)-1].Name != name {
+			days = append(days, Day{Name: name})
+		}
+		last := &days[len(days)-1]
+		last.Happenings = append(last.Happenings, h)
+	}
+	return days
+}

@@ -1,0 +1,105 @@
+package page_test
+
+import (
+	"flag"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/page"
+	"github.com/quorate/quorate/internal/plugin/view/viewtest"
+)
+
+var update = flag.Bool("update", false, "write the golden files anew instead of comparing with them")
+
+func TestPageOfACluster(t *testing.T) {
+	for name := range viewtest.Scenes {
+		t.Run(name, func(t *testing.T) {
+			p := page.Page{
+				Place: page.Place{Namespace: "shop", Name: "demo"}, Context: "prod-eu", Overview: view.Look(*viewtest.In(name)),
+			}
+			compare(t, name, p.Main)
+		})
+	}
+}
+
+func TestPageOfAllClusters(t *testing.T) {
+	all := viewtest.Many(12, "serving", "quorum-lost", "hibernated", "node-away", "upgrading", "starting", "other-scripts")
+	all.Unread = []view.Gap{{What: "nodes", Why: "you may not list them"}}
+	p := page.Page{Context: "prod-eu", Overview: view.Look(*all)}
+	compare(t, "all-clusters", p.Document)
+}
+
+func TestPageNamesWhatCannotBeRead(t *testing.T) {
+	for name, p := range map[string]page.Page{
+		"nothing-read": {Trouble: "dial tcp 192.0.2.1:6443: i/o timeout"},
+		"not-read-any-more": {
+			Place:    page.Place{Namespace: "shop", Name: "demo"},
+			Overview: view.Look(*viewtest.In("serving")), Trouble: "no answer in time",
+		},
+		"no-such-cluster": {
+			Place: page.Place{Namespace: "shop", Name: "demo"}, Overview: view.Overview{Time: viewtest.Now},
+		},
+		"no-cluster": {Overview: view.Look(view.Known{Time: viewtest.Now})},
+	} {
+		t.Run(name, func(t *testing.T) { compare(t, name, p.Main) })
+	}
+}
+
+func TestTextOfUsersStaysText(t *testing.T) {
+	k := viewtest.In("serving")
+	k.Unread = []view.Gap{{What: "<img src=x onerror=alert(1)>", Why: "</main><script>alert(2)</script>"}}
+	html, err := page.Page{Overview: view.Look(*k), Context: `"><script>alert(3)</script>`}.Document()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := strings.Count(string(html), "<script"); got != 1 || strings.Contains(string(html), "<img") {
+		t.Errorf("%d scripts, want the page's own alone:\n%s", got, html)
+	}
+}
+
+func compare(t *testing.T, name string, render func() ([]byte, error)) {
+	t.Helper()
+	got, err := render()
+	if err != nil {
+		t.Fatal(err)
+	}
+	path := filepath.Join("testdata", name+".html")
+	if *update {
+		if err := os.WriteFile(path, got, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+	want, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(string(got), "\n")); diff != "" {
+		t.Errorf("page of %s (-want, +got; write it anew with -update):\n%s", name, diff)
+	}
+}
+
+func TestAddressesAndCommandsOfAMessageStandApart(t *testing.T) {
+	const manual = "https://github.com/quorate/quorate/blob/main/docs/runbooks/member-lost.md#memberlost"
+	for message, want := range map[string][]page.Part{
+		"it is lost: run kubectl annotate etcdcluster demo a=b; see " + manual: {
+			{Text: "It is lost: run"}, {Command: "kubectl annotate etcdcluster demo a=b"}, {Link: manual, Name: "What to do"},
+		},
+		"demo-1 waits; see " + manual + ". demo-2 waits, too": {
+			{Text: "demo-1 waits"}, {Link: manual, Name: "What to do"}, {Text: ". demo-2 waits, too"},
+		},
+		"etcd cannot ask https://store.example:9000/bucket: refused": {
+			{Text: "etcd cannot ask"}, {Link: "https://store.example:9000/bucket", Name: "store.example:9000"}, {Text: ": refused"},
+		},
+		"": nil,
+	} {
+		if diff := cmp.Diff(want, page.Page{}.Say(message), cmpopts.EquateEmpty()); diff != "" {
+			t.Errorf("%s (-want, +got):\n%s", message, diff)
+		}
+	}
+}

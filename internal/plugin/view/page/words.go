@@ -1,0 +1,211 @@
+package page
+
+import (
+	"fmt"
+	"net/url"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// unknown stands for what could not be found out. The page names the reason.
+const unknown = "not known"
+
+// Answer tells whether anybody has to act.
+func (p Page) Answer() string {
+	c := p.Cluster()
+	switch {
+	case !p.Read():
+		return "Nothing could be read yet"
+	case c != nil && c.Act:
+		return strings.TrimSuffix("You have to act: "+p.cause(c.Message), ": ")
+	case c != nil && !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
+		return "Nothing to do yet"
+	case c != nil && c.ArchiveWaits():
+		return "The archive waits for you"
+	case c != nil:
+		return "Nothing to do"
+	case p.Name != "":
+		return "There is no such cluster"
+	default:
+		answer, _ := p.cutSummary()
+		return answer
+	}
+}
+
+// Rest is what else the summary of all clusters says.
+func (p Page) Rest() string {
+	_, rest := p.cutSummary()
+	return capital(rest)
+}
+
+func (p Page) cutSummary() (answer, rest string) {
+	summary := strings.TrimSuffix(p.Overview.Summary, ".")
+	if answer, rest, nothing := strings.Cut(summary, ": "); nothing {
+		return answer, rest
+	}
+	answer, rest, _ = strings.Cut(summary, ", ")
+	return answer, rest
+}
+
+// Act reports whether anybody has to act.
+func (p Page) Act() bool {
+	c := p.Cluster()
+	return c != nil && c.Act || p.Name == "" && len(p.Overview.Clusters) > 0 && p.Overview.Clusters[0].Act
+}
+
+// Title is what the browser shows for the page. It answers, too.
+func (p Page) Title() string {
+	title := "etcd clusters"
+	if p.Name != "" {
+		title = p.Namespace + "/" + p.Name
+	}
+	if p.Act() {
+		return "(!) " + title + ": " + p.Answer()
+	}
+	return title + ": " + p.Answer()
+}
+
+// Plain is a message within a sentence.
+func (p Page) Plain(message string) string { return view.Clean(view.Local(message, p.Overview.Time)) }
+
+// Part of a message is text, a command that is there to be copied, or a link with its name.
+type Part struct{ Text, Command, Link, Name string }
+
+// special are the addresses and commands of a message. What leads to an address goes with it.
+var special = regexp.MustCompile(`(?:;? ?\bsee )?(https?://\S*[^\s.,;:)])|\b(kubectl .+?)(?:\. |; |$)`)
+
+// Say makes a message readable: moments by the reader's clock, and nothing in it that steers the page.
+func (p Page) Say(message string) []Part {
+	text, end := p.Plain(message), 0
+	var parts []Part
+	for _, at := range special.FindAllStringSubmatchIndex(text, -1) {
+		parts = append(parts, Part{Text: strings.TrimRight(text[end:at[0]], " ")})
+		if at[2] >= 0 {
+			parts = append(parts, linkTo(text[at[2]:at[3]]))
+		} else {
+			parts = append(parts, Part{Command: text[at[4]:at[5]]})
+		}
+		end = at[1]
+	}
+	parts = append(parts, Part{Text: strings.TrimRight(text[end:], " ")})
+	parts = slices.DeleteFunc(parts, func(part Part) bool { return part == Part{} })
+	if len(parts) > 0 {
+		parts[0].Text = capital(parts[0].Text)
+	}
+	return parts
+}
+
+// linkTo names an address. The operator's messages lead to its manual.
+func linkTo(address string) Part {
+	to := Part{Link: address, Name: "What to do"}
+	if at, err := url.Parse(address); err == nil && !strings.Contains(at.Path, "/docs/") {
+		to.Name = at.Host
+	}
+	return to
+}
+
+// roomy is how many letters a card has room for, and prominent how many the answer has.
+const roomy, prominent = 90, 80
+
+// Short is a message without addresses that fits into a card.
+func (p Page) Short(message string) string {
+	message, _, _ = strings.Cut(p.Plain(message), "; see http")
+	text := ""
+	for _, word := range strings.Fields(message) {
+		if utf8.RuneCountInString(text+word) > roomy {
+			return strings.TrimRight(text, " .,:;") + "…"
+		}
+		text += word + " "
+	}
+	return strings.TrimSpace(text)
+}
+
+// Long are the members that have more to say than fits into their cards.
+func (p Page) Long(c view.Cluster) []view.Member {
+	return slices.DeleteFunc(slices.Clone(c.Members), func(m view.Member) bool {
+		return c.State == view.Hibernated || !strings.HasSuffix(p.Short(m.Message), "…")
+	})
+}
+
+// cause is what is wrong, in large letters: the details stand below.
+func (p Page) cause(message string) string {
+	text := p.Plain(message)
+	for _, end := range []string{"; see http", ". ", ": ", " ("} {
+		if utf8.RuneCountInString(text) > prominent {
+			text, _, _ = strings.Cut(text, end)
+		}
+	}
+	if utf8.RuneCountInString(text) > prominent {
+		return ""
+	}
+	return text
+}
+
+// Advises reports whether there is something to do that the message does not say.
+func (p Page) Advises(c view.Cluster) bool { return c.Act && c.Advice != view.AsTold }
+
+// Told reports whether the answer says all that the cluster's message does.
+func (p Page) Told(c view.Cluster) bool { return c.Act && p.cause(c.Message) == p.Plain(c.Message) }
+
+// capital begins a sentence. A name, such as demo-0 and etcd, stays as it is.
+func capital(text string) string {
+	first, size := utf8.DecodeRuneInString(text)
+	word, _, _ := strings.Cut(text, " ")
+	if text == "" || word == "etcd" || strings.ContainsAny(word, "-./0123456789") {
+		return text
+	}
+	return string(unicode.ToUpper(first)) + text[size:]
+}
+
+// Moment is a time by the reader's clock.
+func (p Page) Moment(at time.Time) string { return view.Moment(at, p.Overview.Time) }
+
+// Left is how long it is until then.
+func (p Page) Left(until time.Time) string { return view.Age(until.Sub(p.Overview.Time)) }
+
+// Ago is how long it is since then.
+func (p Page) Ago(since time.Time) string { return view.Age(p.Overview.Time.Sub(since)) }
+
+// Clock is when the clusters were looked at.
+func (p Page) Clock() string { return p.Overview.Time.Format(time.TimeOnly) }
+
+// State is a state as in a sentence.
+func (p Page) State(s view.State) string { return capital(strings.ToLower(string(s))) }
+
+// Explains reports whether the reason of the cluster's state is worth a look into the runbook.
+func (p Page) Explains(c view.Cluster) bool {
+	return c.Reason != "" && c.State != view.Hibernated && (c.State != view.Serving || c.Act)
+}
+
+// Unread reports whether something of the name could not be read.
+func (p Page) Unread(what string) bool {
+	for _, gap := range p.Overview.Missing {
+		if strings.Contains(gap.What, what) {
+			return true
+		}
+	}
+	return false
+}
+
+// Away reports whether the member's node is known not to be ready.
+func (p Page) Away(m view.Member) bool { return m.NodeReady != nil && !*m.NodeReady }
+
+// Behind is how far a member is behind the others.
+func (p Page) Behind(m view.Member) string {
+	switch {
+	case m.Behind == nil:
+		return unknown
+	case *m.Behind == 0:
+		return "up to date"
+	case *m.Behind == 1:
+		return "1 entry behind"
+	default:
+		return fmt.Sprintf("%d entries behind", *m.Behind)
+	}
+}

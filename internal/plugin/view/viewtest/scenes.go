@@ -1,0 +1,220 @@
+package viewtest
+
+import (
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+const away = "demo-1 runs on node-b, which is not ready"
+
+// Scene is a cluster in some state, and what a script is told of it.
+type Scene struct {
+	Change func(k *view.Known, c *v1alpha1.EtcdCluster)
+	State  view.State
+	Act    bool
+	Health int
+}
+
+// Scenes are all states, by their names.
+var Scenes = map[string]Scene{
+	"serving": {State: view.Serving, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		defragmented := "defragment demo-0: 55 % of its database is unused"
+		happened(k, 3*time.Hour, "Normal", v1alpha1.ReasonDefragmenting, defragmented)
+		c.Status.Recent = []v1alpha1.Happening{
+			{Time: ago(3 * time.Hour), Reason: v1alpha1.ReasonDefragmenting, Message: defragmented},
+			{Time: ago(26 * time.Hour), Reason: v1alpha1.ReasonQuorate, Message: "Available is True: a majority serves"},
+		}
+	}},
+	"node-away": {State: view.Waiting, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		fail(k, away, 1)
+		k.Nodes[1].Status.Conditions[0].Status = "Unknown"
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy,
+			"demo-1: "+away+"; unless it comes back, it is replaced after 2026-12-21T02:04:00Z")
+		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: "+away)
+	}},
+	"upgrading": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+		message := "change the image of demo-2 in its Pod: etcd 3.6.16 is wanted, it runs 3.6.14"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
+	}},
+	"image-not-found": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		message := "waiting for demo-2"
+		fail(k, "is not running: ImagePullBackOff", 2)
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
+		call(c, v1alpha1.Wait{
+			Reason: "ImageNotFound", Message: "image registry.k8s.io/etcd:v3.6.98-0 does not exist",
+			Action: ptr.To("Correct spec.version or spec.image"), Members: []string{"demo-2"},
+		}, v1alpha1.Wait{
+			Reason: "QuotaExceeded", Message: "ResourceQuota team-a is used up", Action: ptr.To("Raise the quota"),
+		})
+	}},
+	"just-edited": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+		message := "demo-2 waits for its image"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
+		call(c, v1alpha1.Wait{Reason: "ImageNotFound", Message: "image registry.k8s.io/etcd:v3.6.98-0 does not exist"})
+		c.Generation++
+	}},
+	"waiting-for-a-person": {State: view.Waiting, Act: true, Health: 1, Change: func(
+		k *view.Known, c *v1alpha1.EtcdCluster,
+	) {
+		message := "demo-2 is lost: its volume is gone. spec.repair.mode is Manual: to have it replaced, run " +
+			"kubectl annotate --overwrite etcdcluster demo -n shop quorate.dev/replace-member=8e9e05c521646942; see " +
+			"https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/member-lost.md#memberlost"
+		fail(k, "its volume is gone", 2)
+		c.Spec.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual)}
+		formerly(c)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberLost, message)
+		set(c, v1alpha1.ConditionDegraded, "True", v1alpha1.ReasonMemberLost, message)
+	}},
+	"all-members-restart": {State: view.Down, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		fail(k, "its Pod is not ready", 0, 1, 2)
+		c.Status.Leader = nil
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost, "no majority serves, so clients cannot write")
+		c.Status.Conditions[len(c.Status.Conditions)-1].LastTransitionTime = metav1.NewTime(Now.Add(-10 * time.Second))
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "waiting until demo-0, demo-1, demo-2 run")
+	}},
+	"quorum-lost": {State: view.Down, Act: true, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		fail(k, "its volume is gone", 1, 2)
+		c.Status.Leader, c.Status.Members, k.Pods = nil, c.Status.Members[:2], k.Pods[:2]
+		c.Status.QuorumLoss = &v1alpha1.QuorumLossStatus{
+			ID: "bf3e4140961f62b0", Chosen: ptr.To("demo-0"),
+			Missing: []v1alpha1.MissingStatus{
+				{Name: "demo-1", MemberID: "8e9e05c521646941", Reason: "its volume is gone"},
+				{Name: "demo-2", MemberID: "8e9e05c521646942", Node: ptr.To("node-c"), Reason: "its volume is gone"},
+			},
+		}
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost, "a majority of the members has lost its "+
+			"data for good: status.quorumLoss shows what is left and how to recover")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "waiting for your consent")
+		call(c, v1alpha1.Wait{
+			Reason: v1alpha1.ReasonQuorumLost, Message: "a majority has lost its data for good: demo-1, demo-2",
+			Action: ptr.To("Bring one of them back, or see the plan: kubectl quorate recover demo -n shop"),
+		})
+	}},
+	"out-of-memory": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		fail(k, "was killed, because it needs more memory than its limit of 256Mi: raise spec.podTemplate.spec.resources."+
+			"limits.memory to about twice the size of the database; see https://github.com/quorate/quorate/blob/v0.2.0/docs/"+
+			"operate/change.md#memory", 1)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy, "waiting until demo-1 runs")
+		call(c, v1alpha1.Wait{
+			Reason: "OutOfMemory", Message: "etcd was killed at its memory limit of 256Mi",
+			Action: ptr.To("Set spec.podTemplate.spec.resources.limits.memory to 512Mi or more"), Members: []string{"demo-1"},
+		})
+		happened(k, 4*time.Minute, "Warning", "OutOfMemory", "ActionRequired is True: etcd was killed at its memory limit "+
+			"of 256Mi (demo-1 waits). Set spec.podTemplate.spec.resources.limits.memory to 512Mi or more; see "+
+			"https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/pod.md#outofmemory")
+	}},
+	"scaling-down": {State: view.Working, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		leaving := pod("demo-3", "node-a")
+		leaving.DeletionTimestamp = ago(time.Second)
+		k.Pods = append(k.Pods, leaving)
+		message := "waiting until the Pod of demo-3, which was removed, is gone"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonScalingDown, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonScalingDown, message)
+	}},
+	"hibernated": {State: view.Hibernated, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		k.Pods, k.Answers, c.Spec.Hibernated, c.Status.Leader = nil, nil, ptr.To(true), nil
+		for i := range c.Status.Members {
+			c.Status.Members[i].Health, c.Status.Members[i].Node = v1alpha1.HealthUnhealthy, nil
+		}
+		voters(c, 0)
+		message := "spec.hibernated is set: the members are stopped, and their data is kept"
+		set(c, v1alpha1.ConditionReady, "True", v1alpha1.ReasonHibernated, message)
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonHibernated, message)
+		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonHibernated, message)
+	}},
+	"paused": {State: view.Paused, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+		c.Spec.Paused = ptr.To(true)
+		c.Annotations = map[string]string{v1alpha1.AnnotationPreferredLeader: "demo-2"}
+		message := "spec.paused is set: only the status is kept"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonPaused, message)
+		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonPaused, message)
+	}},
+	"operator-gone": {State: view.Unwatched, Act: true, Health: 1, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
+		k.Operator.Renewed = Now.Add(-20 * time.Minute)
+		k.Pods[2].Status.Conditions[0].Status = "False"
+	}},
+	"never-looked-at": {State: view.Down, Act: true, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		k.Operator, k.Pods, k.Answers, k.Claims = &view.Operator{}, nil, nil, nil
+		c.Status = v1alpha1.EtcdClusterStatus{ObservedGeneration: ptr.To[int64](-1)}
+		c.CreationTimestamp = metav1.NewTime(Now.Add(-10 * time.Minute))
+	}},
+	"starting": {State: view.Starting, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		k.Answers = nil
+		c.Status.Leader = nil
+		for i := range c.Status.Members {
+			c.Status.Members[i].Role, c.Status.Members[i].Health = v1alpha1.RoleStarting, v1alpha1.HealthUnhealthy
+		}
+		voters(c, 0)
+		const first = "the members are starting for the first time: no majority has served yet"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonBootstrapping, first)
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonBootstrapping, first)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonBootstrapping, "demo-1 pulls its image")
+	}},
+	"few-rights": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
+		k.Nodes, k.Claims, k.Answers, k.Operator = nil, nil, nil, nil
+		k.Unread = []view.Gap{
+			{What: "nodes", Why: "you may not list them"},
+			{What: "databases, raft, certificates", Why: "you may not forward ports to Pods (create pods/portforward)"},
+		}
+	}},
+	"archived": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
+		good, bad := archive("demo"), archive("offsite")
+		const problem = "what is written to the cluster does not reach the store: the bucket backups does not exist"
+		condition(&bad, v1alpha1.ConditionArchiving, "False", problem)
+		condition(&bad, v1alpha1.ConditionActionRequired, "True", problem+". Correct spec.destination or its Secret, or "+
+			"bring the store back")
+		k.Archives = []v1alpha1.EtcdArchive{good, bad}
+	}},
+	"other-scripts": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+		message := "admission webhook \"политика.example\" denied the request: ラベル「担当者」が必要です \x1b[2J\u202egnp.exe"
+		c.Annotations = map[string]string{v1alpha1.AnnotationPreferredLeader: "リーダー"}
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonInvalidSpec, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonInvalidSpec, message)
+		call(c, v1alpha1.Wait{Reason: v1alpha1.ReasonInvalidSpec, Message: message})
+		happened(k, time.Minute, "Warning", "InvalidSpec", "Progressing is True: "+message)
+	}},
+}
+
+// call has the status say that a person has to end these.
+func call(c *v1alpha1.EtcdCluster, waits ...v1alpha1.Wait) {
+	for i := range waits {
+		waits[i].ActionRequired, waits[i].Since = ptr.To(true), ago(4*time.Minute)
+	}
+	c.Status.Waits = waits
+	set(c, v1alpha1.ConditionActionRequired, "True", waits[0].Reason, waits[0].Message)
+}
+
+// formerly makes it the status of an operator that does not say who has to act.
+func formerly(c *v1alpha1.EtcdCluster) {
+	meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionActionRequired)
+}
+
+func archive(name string) v1alpha1.EtcdArchive {
+	a := v1alpha1.EtcdArchive{
+		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Spec:       v1alpha1.EtcdArchiveSpec{ClusterName: "demo"},
+		Status:     v1alpha1.EtcdArchiveStatus{RecoverableFrom: ptr.To(metav1.NewTime(Now.Add(-700 * time.Hour)))},
+	}
+	condition(&a, v1alpha1.ConditionArchiving, "True", "every revision is stored")
+	condition(&a, v1alpha1.ConditionProven, "True", "revision 8812345 came back in etcd 3.6.16")
+	return a
+}
+
+func condition(a *v1alpha1.EtcdArchive, kind string, status metav1.ConditionStatus, message string) {
+	for i, c := range a.Status.Conditions {
+		if c.Type == kind {
+			a.Status.Conditions[i].Status, a.Status.Conditions[i].Message = status, message
+			return
+		}
+	}
+	a.Status.Conditions = append(a.Status.Conditions, metav1.Condition{Type: kind, Status: status, Message: message})
+}
