@@ -2,15 +2,17 @@
 
 ##@ Release
 
-# Architectures of the operator's image, and platforms of the kubectl plugin.
+## ARCHITECTURES: The architectures of a release's image (default: amd64 arm64)
 ARCHITECTURES ?= amd64 arm64
+## PLATFORMS: The platforms of a release's kubectl plugin, such as linux-amd64 (default: all six)
 PLATFORMS ?= $(foreach system,linux darwin windows,$(system)-amd64 $(system)-arm64)
-# Where the release goes, and what is made on the way to it.
+## DIST_DIR: Where dist writes the release (default dist)
 DIST_DIR ?= dist
 WORK := bin/dist
 CHART_VERSION = $(patsubst v%,%,$(VERSION))
-# Where publish pushes the release, and who signs it there: a key of cosign, or "keyless" for whoever is logged in.
+## REGISTRY: Where publish pushes the release
 REGISTRY ?=
+## SIGN: The cosign key that publish signs with, or "keyless" to sign as the logged-in identity
 SIGN ?=
 # The files name no services: without them cosign would ask Sigstore's public ones, which only SIGN=keyless means to do.
 signer = $(if $(filter keyless,$(SIGN)),,--key '$(SIGN)' --signing-config hack/dist/cosign/signing-config.json \
@@ -29,7 +31,7 @@ define manifest
 endef
 
 .PHONY: dist
-dist: bin/kube $(KUSTOMIZE) $(HELM) ## Write what a release consists of to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
+dist: bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
 	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { \
 		echo "VERSION is $(VERSION): give the release's, as in VERSION=v0.2.0" >&2; exit 1; }
 	@[[ '$(IMG)' =~ ^[^:@]+(:[0-9]+/[^:@]+)?$$ ]] || { \
@@ -64,7 +66,7 @@ dist: bin/kube $(KUSTOMIZE) $(HELM) ## Write what a release consists of to dist/
 	@ls -l $(DIST_DIR)
 
 .PHONY: publish
-publish: bin/kube $(if $(SIGN),$(COSIGN)) ## Make a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team, SIGN=cosign.key)
+publish: bin/kube $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
 	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
 		echo "REGISTRY is '$(REGISTRY)': give the host and perhaps a path, as in REGISTRY=registry.example/team" >&2; exit 1; }
 	$(MAKE) --no-print-directory dist IMG=$(REGISTRY)/quorate
@@ -74,9 +76,9 @@ publish: bin/kube $(if $(SIGN),$(COSIGN)) ## Make a release and push it to a reg
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \
 		'  helm upgrade --install quorate oci://$(REGISTRY)/charts/quorate --version $(CHART_VERSION) --namespace quorate-system --create-namespace'
 
-# The release before this one; empty: there is none.
+## SINCE: The release that notes compares with (default: the previous tag)
 SINCE ?= $(shell git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)
 
 .PHONY: notes
-notes: ## Print what users notice of a release, such as new fields and other defaults (VERSION=v0.2.0 SINCE=v0.1.0; with make -s)
+notes: ## Print release notes, such as new fields and changed defaults (VERSION=v0.2.0 SINCE=v0.1.0; use make -s)
 	@go run ./hack/notes -source $(SOURCE) -version $(VERSION) -since '$(SINCE)'

@@ -1,0 +1,25 @@
+##@ Chaos tests
+
+## FOR: Roughly how long chaos runs, such as 8h (default 10m)
+FOR ?= 10m
+## SEED: The seed of the first chaos plan, to repeat a run (default: random)
+SEED ?=
+## LIES: "no" makes chaos skip the operators with deliberate bugs
+LIES ?=
+
+.PHONY: chaos
+chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, LIES)
+	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
+	$(if $(filter no,$(LIES)),,bin/quorate-chaos lies)
+
+.PHONY: chaos-short
+chaos-short: kube-up deploy ## Run a short chaos test with a fixed plan, as CI does
+	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestAShortLife .
+
+.PHONY: chaos-compare
+chaos-compare: kube-up deploy bin/quorate-chaos ## Measure how long each fault blocks writes, with and without the operator
+	bin/quorate-chaos compare
+
+.PHONY: bin/quorate-chaos
+bin/quorate-chaos:
+	go -C test/chaos build -o $(CURDIR)/$@ .

@@ -1,0 +1,98 @@
+##@ Deployment
+
+## NAMESPACES: The namespaces that deploy restricts the operator to, such as a,b (default: all)
+NAMESPACES ?=
+## ARCH: The architecture of the image, amd64 or arm64 (default: this machine's)
+ARCH ?= $(shell go env GOARCH)
+## CONFIRM: "yes" confirms uninstall-crds
+
+comma := ,
+WATCHED = $(strip $(subst $(comma), ,$(NAMESPACES)))
+# Where deploy writes its kustomization. It must be two directories below the repository root.
+DEPLOY_DIR ?= bin/deploy
+# The namespaces in which a restricted operator currently has permissions.
+bound_namespaces = $(KUBECTL) get rolebindings --all-namespaces --field-selector metadata.name=quorate-manager \
+	--selector app.kubernetes.io/part-of=quorate --output 'jsonpath={range .items[*]}{.metadata.namespace}{"\n"}{end}'
+
+# Where pack puts the programs and the image.
+PACK_DIR ?= bin/image
+
+.PHONY: pack
+pack: bin/kube
+	GOOS=linux GOARCH=$(ARCH) $(GO_BUILD) -o $(PACK_DIR)/quorate .
+	GOOS=linux GOARCH=$(ARCH) $(GO_BUILD) -o $(PACK_DIR)/quorate-archive ./cmd/quorate-archive
+	bin/kube pack --ref $(IMG) --arch $(ARCH) --out $(PACK_DIR)/quorate.tar --ca --entrypoint /quorate \
+		--file $(PACK_DIR)/quorate=/quorate --file $(PACK_DIR)/quorate-archive=/quorate-archive
+
+.PHONY: image
+image: pack ## Build the image as bin/quorate.tar without Docker, and also with Docker if it is running
+	mv $(PACK_DIR)/quorate.tar bin/quorate.tar
+	@if docker info >/dev/null 2>&1; then \
+		docker build --platform linux/$(ARCH) --build-arg VERSION=$(VERSION) --tag $(IMG) .; fi
+
+.PHONY: load
+load: image ## Load the image into the nodes of the local Kubernetes, or of kind with PROVIDER=current
+	bin/kube load bin/quorate.tar
+
+.PHONY: install
+install: bin/kube $(KUSTOMIZE) ## Install the CRDs
+	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
+
+.PHONY: manifests
+manifests: $(KUSTOMIZE) ## Print the manifests that deploy applies (use make -s)
+	@mkdir -p $(DEPLOY_DIR)
+	@digest=$(if $(wildcard bin/quorate.tar),$$(git hash-object bin/quorate.tar | cut -c1-16),none); \
+	printf '%s\n' \
+		'# Written by make. The digest makes the Deployment roll when the image behind its tag has changed.' \
+		'apiVersion: kustomize.config.k8s.io/v1beta1' \
+		'kind: Kustomization' \
+		'resources:' \
+		'  - ../../config/$(if $(WATCHED),namespaced/operator,default)' \
+		$(foreach namespace,$(WATCHED),'  - $(namespace)') \
+		'patches:' \
+		'  - target: {kind: Deployment, name: quorate-controller-manager}' \
+		'    patch: |-' \
+		'      - {op: replace, path: /spec/template/spec/containers/0/image, value: "$(IMG)"}' \
+		"      - {op: add, path: /spec/template/metadata/annotations/quorate.dev~1image-digest, value: \"$$digest\"}" \
+		$(if $(WATCHED),'      - op: add' \
+			'        path: /spec/template/spec/containers/0/args/-' \
+			'        value: "--namespaces=$(NAMESPACES)"') \
+		> $(DEPLOY_DIR)/kustomization.yaml
+	@for namespace in $(WATCHED); do \
+		mkdir -p $(DEPLOY_DIR)/$$namespace; \
+		printf '%s\n' \
+			'apiVersion: kustomize.config.k8s.io/v1beta1' \
+			'kind: Kustomization' \
+			"namespace: $$namespace" \
+			'resources: [../../../config/namespaced/binding]' \
+			> $(DEPLOY_DIR)/$$namespace/kustomization.yaml; \
+	done
+	@$(KUSTOMIZE) build $(DEPLOY_DIR)
+
+.PHONY: deploy
+deploy: $(if $(filter current,$(PROVIDER)),,load) bin/kube $(KUSTOMIZE) ## Install the CRDs and the operator (with PROVIDER=current, push IMG or run `make load` first)
+	@$(MAKE) --no-print-directory manifests > bin/deploy.yaml
+	$(KUBECTL) apply --server-side --force-conflicts -f bin/deploy.yaml
+	@# Remove the permissions that an earlier deployment had and this one does not.
+	$(if $(WATCHED),$(KUBECTL) delete --ignore-not-found clusterrolebinding quorate-manager)
+	@$(bound_namespaces) | while read -r namespace; do \
+		case ' $(WATCHED) ' in (*" $$namespace "*) ;; \
+			(*) $(KUBECTL) --namespace "$$namespace" delete rolebinding quorate-manager </dev/null;; esac; done
+	$(KUBECTL) --namespace quorate-system rollout status deployment/quorate-controller-manager --timeout 3m
+
+.PHONY: undeploy
+undeploy: bin/kube $(KUSTOMIZE) ## Remove the operator; the CRDs and clusters are kept, and etcd keeps serving
+	@# The operator needs its permissions until it exits, to release its Lease. Otherwise its successor has to wait.
+	$(KUBECTL) --namespace quorate-system delete --ignore-not-found --cascade=foreground deployment quorate-controller-manager
+	$(KUSTOMIZE) build config/operator | $(KUBECTL) delete --ignore-not-found -f -
+	@$(bound_namespaces) | while read -r namespace; do \
+		$(KUBECTL) --namespace "$$namespace" delete rolebinding quorate-manager </dev/null; done
+	@echo "The CRDs, all clusters and the namespace quorate-system are still there." \
+		"To delete them too: make uninstall-crds CONFIRM=yes"
+
+.PHONY: uninstall-crds
+uninstall-crds: bin/kube $(KUSTOMIZE) ## Delete the CRDs, which deletes ALL CLUSTERS (needs CONFIRM=yes)
+	@if [ "$(CONFIRM)" != yes ]; then \
+		echo "This deletes every EtcdCluster of the Kubernetes cluster, and the data of those with reclaimPolicy Delete" \
+			"or ephemeral storage. If you mean it: make uninstall-crds CONFIRM=yes" >&2; exit 1; fi
+	$(KUSTOMIZE) build config/crd | $(KUBECTL) delete --ignore-not-found -f -

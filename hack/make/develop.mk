@@ -1,0 +1,55 @@
+##@ Development
+
+# What `make generate` writes.
+GENERATED := api/v1alpha1/zz_generated.deepcopy.go api/v1alpha1/applyconfiguration config/crd/bases config/rbac/role.yaml \
+	docs/reference/spec.md config/grafana README.md SECURITY.md docs/operate/install.md docs/develop/release.md \
+	charts/quorate/README.md config/prometheus/alerts.yaml internal/operator/pages/pages.go
+
+.PHONY: build
+build: ## Compile the operator to bin/quorate
+	$(GO_BUILD) -o bin/quorate .
+
+.PHONY: generate
+generate: addresses $(CONTROLLER_GEN) ## Generate deepcopy functions, CRDs, apply configurations, RBAC, the field reference, dashboards and project URLs
+	rm -rf api/v1alpha1/applyconfiguration
+	$(CONTROLLER_GEN) object paths=./api/...
+	$(CONTROLLER_GEN) crd paths=./api/... output:crd:dir=config/crd/bases
+	@# The generator's pattern admits exponents of quantities that Go does not, such as 1e0.5.
+	sed -i.generated 's/(\[eE\](\\+|-)?((\[0-9\]+(\\\.\[0-9\]\*)?)|(\\\.\[0-9\]+)))/([eE](\\+|-)?[0-9]{1,2})/' config/crd/bases/*.yaml
+	rm config/crd/bases/*.generated
+	$(CONTROLLER_GEN) applyconfiguration paths=./api/...
+	$(CONTROLLER_GEN) rbac:roleName=quorate-manager paths=./controllers/... output:rbac:dir=config/rbac
+	go run ./hack/fields
+	go -C hack/tools/dashboards run . $(CURDIR)/config/grafana
+
+.PHONY: verify
+verify: $(KUSTOMIZE) ## Check that generated files are current, manifests render and every dependency is documented
+	@before=$$(mktemp -d); trap 'rm -rf "$$before"' EXIT; \
+	cp -a --parents $(GENERATED) "$$before" 2>/dev/null || true; \
+	$(MAKE) --no-print-directory generate; \
+	for path in $(GENERATED); do \
+		diff -ruN "$$before/$$path" "$$path" || { \
+			echo "stale: $$path was not what 'make generate' makes; it is now, commit it" >&2; exit 1; }; \
+	done
+	@for dir in crd default operator namespaced prometheus samples; do \
+		$(KUSTOMIZE) build config/$$dir >/dev/null || { echo "config/$$dir does not render" >&2; exit 1; }; \
+	done
+	@for module in $$(awk '/^require/ {on = 1} /^\)/ {on = 0} on && /^\t/ && !/\/\/ indirect/ {print $$1}' go.mod hack/kube/go.mod test/chaos/go.mod hack/tools/dashboards/go.mod); do \
+		grep -qF "\`$$module\`" docs/develop/dependencies.md || { echo "docs/develop/dependencies.md does not say why $$module" >&2; exit 1; }; \
+	done
+	@echo "generated files are current, manifests render, dependencies are explained"
+
+.PHONY: lint
+lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Run golangci-lint with the Kubernetes API linter, and check the workflows
+	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yaml
+	$(GOLANGCI_LINT) run ./...
+	cd hack/kube && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
+	cd test/chaos && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
+
+.PHONY: run
+run: ## Run the operator from the shell against the cluster (see PROVIDER)
+	go run . $(ARGS)
+
+.PHONY: clean
+clean: ## Remove bin/ and dist/; the cache is kept
+	rm -rf bin dist

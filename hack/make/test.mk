@@ -1,0 +1,59 @@
+##@ Tests
+
+## PART: The part of e2e-full to run, such as 1/3 (default: all)
+PART ?=
+## SIM_RUNS: How many schedules sim runs (default 10000)
+## SEQUENCES: How many sequences conformance runs for each etcd version (default 20)
+
+TESTCOUNT := go run ./hack/testcount
+
+.PHONY: unit
+unit: ## Run the tests that need neither root nor Kubernetes
+	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module test/chaos -- -short $(ARGS) ./...
+
+.PHONY: test
+test: kube-build $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMTOOL) ## Run the unit and integration tests of all modules, against a real kube-apiserver
+	@# These tests mostly wait for servers, so run more at once than there are CPUs.
+	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
+		$(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
+		-tags=integration -parallel 4 -timeout 45m $(ARGS) ./...
+
+# Not part of test: Node and Azurite take 250 MB.
+.PHONY: test-azure
+test-azure: $(AZURE_SERVER) ## Test backups to Azure Blob Storage against Azurite (installs Node.js if it is missing)
+	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
+		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive
+
+.PHONY: sim
+sim: ## Simulate random fault schedules (SIM_RUNS), report their coverage, and check that every mutant is caught
+	mkdir -p bin
+	SIM_RUNS=$(or $(SIM_RUNS),10000) $(TESTCOUNT) -v -- -count=1 -timeout 300m ./test/sim/... $(ARGS) 2>&1 | tee bin/sim.log
+
+.PHONY: conformance
+conformance: kube-build ## Compare the etcd model with real servers on random sequences of requests (SEQUENCES)
+	QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
+		-run TestTheModelAnswersLikeEtcd -parallel 6 ./internal/etcd $(ARGS)
+
+# The last -run wins, so one in ARGS can select any end-to-end test.
+.PHONY: e2e
+e2e: kube-up deploy ## Run the journeys, the end-to-end tests of what users rely on most, as CI does
+	$(TESTCOUNT) -v -out bin/counts/e2e.json -- -tags=e2e -count=1 -timeout 30m -run=^TestJourney $(ARGS) ./test/e2e/...
+
+# Clients of etcd's JSON gateway, from Debian.
+.PHONY: gateway-clients
+gateway-clients:
+	command -v patroni >/dev/null && test -d /usr/lib/python3/dist-packages/etcd3gw || { apt-get update -qq && \
+		DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq --no-install-recommends patroni postgresql python3-etcd3gw; }
+
+# The first part also runs the Azure tests.
+.PHONY: e2e-full
+e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure) gateway-clients kube-up deploy $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
+	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
+		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_E2E_PART=$(PART) $(TESTCOUNT) -v -out bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART))).json -- \
+		-tags=e2e -count=1 -timeout $(if $(PART),60m,150m) $(ARGS) ./test/e2e/...
+
+.PHONY: browser
+browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); screenshots go to bin/pictures
+	command -v chromium >/dev/null || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq \
+		--no-install-recommends chromium fonts-inter fonts-noto-core fonts-ipafont-gothic; }
+	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
