@@ -23,7 +23,8 @@ func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decis
 	switch wanted := rights.WantsAuthentication(c.Object); {
 	case s.Obstacle.Do != "":
 		wait.Reason, wait.Message = v1alpha1.ReasonAuthChangeRefused, s.Obstacle.What+". "+s.Obstacle.Do
-		wait.Trouble = &reasons.Trouble{Cause: reasons.AuthChangeRefused, About: s.Obstacle.What, Do: s.Obstacle.Do}
+		s.Obstacle.Cause = reasons.AuthChangeRefused
+		wait.Trouble = &s.Obstacle
 		d.Troubles = append(d.Troubles, *wait.Trouble)
 	case s.Obstacle.What != "":
 	case s.Enabled && s.ClusterID != resources.FormatID(c.Etcd.ClusterID):

@@ -45,8 +45,7 @@ func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *
 	before := obj.Status.DeepCopy()
 	obj.Status.ObservedGeneration = new(obj.Generation)
 	obj.Status.Waits = reasons.Waits(r.Observer.Now(), []reasons.Trouble{{
-		Cause: &reasons.Cause{Reason: v1alpha1.ReasonInvalidSpec, Says: "%s", Do: "Correct the spec"},
-		About: unreadable.Error(),
+		Cause: reasons.Of(v1alpha1.ReasonInvalidSpec), About: unreadable.Error(),
 	}}, before.Waits)
 	for _, cond := range append(unreadableConditions(obj, unreadable), reasons.ActionRequired(obj.Status.Waits)) {
 		cond.Reason, cond.ObservedGeneration = v1alpha1.ReasonInvalidSpec, obj.Generation

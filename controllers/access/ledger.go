@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/operator/memory"
 )
@@ -25,12 +26,8 @@ type Grant struct {
 	Signer string
 }
 
-// Obstacle is what a person has to end before authentication is as the spec asks.
-type Obstacle struct {
-	What string
-	// Do is empty when it ends by itself.
-	Do string
-}
+// Obstacle keeps authentication from matching the spec. Its Do is empty if it clears by itself.
+type Obstacle = reasons.Trouble
 
 // Standing is how the authentication of a cluster stands.
 type Standing struct {

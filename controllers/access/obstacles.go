@@ -16,22 +16,22 @@ import (
 func (o observation) againstOn() Obstacle {
 	c := o.cluster
 	if o.store.Foreign(rights.Client) && !rights.ClientHasAllRights(c) {
-		return Obstacle{"the user client keeps its rights, because the operator has not made it",
-			"Run etcdctl user delete client"}
+		return Obstacle{What: "the user client keeps its rights, because the operator has not made it",
+			Do: "Run etcdctl user delete client"}
 	}
 	if o.store.Enabled {
 		return Obstacle{}
 	}
 	for _, name := range o.withAllRights() {
 		if o.store.Foreign(name) && !o.store.User(name).All {
-			return Obstacle{"authentication stays off: somebody else has made the user " + name + ", without all rights",
-				fmt.Sprintf("Run etcdctl user delete %s, and the operator makes it again", name)}
+			return Obstacle{What: "authentication stays off: user " + name + " was created by hand without all rights",
+				Do: fmt.Sprintf("Run etcdctl user delete %s, and the operator makes it again", name)}
 		}
 	}
 	// A cluster that was created with authentication has had no clients without it.
 	if resources.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
-		return Obstacle{"authentication stays off: the JSON gateway would refuse every certificate with a common name",
-			"Give its clients an EtcdUser with a password and withCommonName: false, then set " +
+		return Obstacle{What: "authentication stays off: the JSON gateway would reject any certificate with a common name",
+			Do: "Give its clients an EtcdUser with a password and withCommonName: false, then set " +
 				"spec.access.gatewayClientsHavePasswords: true"}
 	}
 	return Obstacle{}
@@ -54,8 +54,8 @@ func (o observation) againstOff(users []rights.User, record resources.RootUser) 
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
-		return Obstacle{stays + ", or these users would get all rights: " + few(tenants),
-			"Delete them, or set spec.access.authentication: Enabled"}
+		return Obstacle{What: stays + ", or these users would get all rights: " + few(tenants),
+			Do: "Delete them, or set spec.access.authentication: Enabled"}
 	case !o.acceptsTenants(record):
 		return Obstacle{}
 	case !overlap(record.TenantCAs, ptr.Deref(o.authority.Next, o.authority.Signer).Certificates):
@@ -65,7 +65,7 @@ func (o observation) againstOff(users []rights.User, record resources.RootUser) 
 	if resources.HasSource(o.cluster) {
 		do = "Give the issuer of the clients a new CA"
 	}
-	return Obstacle{stays + ", or the certificates of former users would open all keys", do}
+	return Obstacle{What: stays + ", or the certificates of former users would open all keys", Do: do}
 }
 
 // tenants are the users without all rights: the operator's, and those of others.

@@ -79,7 +79,7 @@ func status(b *v1alpha1.EtcdBackup, o observation, now time.Time) v1alpha1.EtcdB
 	s := *b.Status.DeepCopy()
 	ready := o.ready(b)
 	ready.Type = v1alpha1.ConditionReady
-	waits, action := reasons.OfArchive(now, ready, s.Waits)
+	waits, action := reasons.OfReady(now, ready, s.Waits)
 	s.Waits = waits
 	for _, c := range []metav1.Condition{action, ready} {
 		c.ObservedGeneration = b.Generation

@@ -112,7 +112,7 @@ func (r *Reconciler) report(ctx context.Context, u *v1alpha1.EtcdUser, d decisio
 	s := &u.Status
 	s.ObservedGeneration, s.UserName = &u.Generation, new(rights.Name(u))
 	d.ready.Type, d.ready.Message = v1alpha1.ConditionReady, state.Truncate(d.ready.Message, maxMessage)
-	waits, action := reasons.OfArchive(now, d.ready, s.Waits)
+	waits, action := reasons.OfReady(now, d.ready, s.Waits)
 	s.Waits = waits
 	for _, cond := range []metav1.Condition{d.ready, action} {
 		cond.ObservedGeneration = u.Generation

@@ -1,80 +1,107 @@
-// Package reasons says what the reasons of an EtcdCluster's conditions mean for people. The operator chooses by it whom
-// it warns, and whatever shows a cluster whether anybody has to act.
+// Package reasons is the table of all condition reasons: what each means, how long it may clear by itself, what to do
+// about it, and which runbook covers it. The operator, the plugin and the manual's tests all read this one table.
+//
+// To add a reason, add one row to the table_*.go file of its topic. Nothing else has to be kept in step.
 package reasons
 
 import (
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Meaning of a condition's reason for people.
-type Meaning struct {
-	// NeedsPerson: nothing goes on until a person does something.
+// Cause is a row of the table.
+type Cause struct {
+	// Reason is the word that appears in conditions, events and metrics.
+	Reason string
+
+	// NeedsPerson means that a wait with this reason blocks the operator until an administrator acts.
 	NeedsPerson bool
-	// Passes is how long it may end by itself before it does, because GitOps applies objects in any order.
-	Passes time.Duration
-	// Degrades: a member, its data or its volume is in trouble, so the cluster counts as Degraded.
+	// Degrades means that a member, its data or its volume is affected, so the cluster is Degraded.
 	Degrades bool
-	// Asked: the user asked for it, so nobody is warned.
+	// Asked means that the user requested this state, so it causes no warning.
 	Asked bool
-	// Works: the operator is changing the cluster.
+	// Works means that the operator is changing the cluster.
 	Works bool
+
+	// Passes is the grace time: how long the problem may clear by itself before ActionRequired becomes True.
+	Passes time.Duration
+	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case.
+	Runbook string
+	// Says is what is wrong. A %s stands for Trouble.About. If it is empty, About is the whole text.
+	Says string
+	// Do is the advice, unless the Trouble has a more specific one. Only rows with advice can be ActionRequired.
+	Do string
+	// OwnAdvice means that a message of several sentences already ends with its advice, so Do is not repeated.
+	OwnAdvice bool
 }
 
-// Of is what a reason means. One that is not known, as of a newer operator, means nothing in particular.
-func Of(reason string) Meaning { return meanings[reason] }
+// Grace times.
+const (
+	// applied allows for GitOps tools, which apply objects in any order.
+	applied = 2 * time.Minute
+	// scaled allows an autoscaler to add a node.
+	scaled = 5 * time.Minute
+	// unknown is for problems that are often temporary, and whose cause the operator cannot tell.
+	unknown = 10 * time.Minute
+)
 
-// meanings has a line for every reason of the API.
-var meanings = map[string]Meaning{
-	v1alpha1.ReasonNone:                {},
-	v1alpha1.ReasonAsSpecified:         {},
-	v1alpha1.ReasonSingleMember:        {},
-	v1alpha1.ReasonQuorate:             {},
-	v1alpha1.ReasonQuorumLost:          {Degrades: true},
-	v1alpha1.ReasonRecovering:          {Works: true},
-	v1alpha1.ReasonRestoring:           {Asked: true, Works: true},
-	v1alpha1.ReasonRestoreRefused:      {NeedsPerson: true},
-	v1alpha1.ReasonAllMembersHealthy:   {},
-	v1alpha1.ReasonMemberUnhealthy:     {},
-	v1alpha1.ReasonAlarm:               {Degrades: true},
-	v1alpha1.ReasonPaused:              {},
-	v1alpha1.ReasonHibernating:         {Works: true},
-	v1alpha1.ReasonHibernated:          {Asked: true},
-	v1alpha1.ReasonWaking:              {Asked: true, Works: true},
-	v1alpha1.ReasonBootstrapping:       {Works: true},
-	v1alpha1.ReasonResuming:            {Works: true},
-	v1alpha1.ReasonScalingUp:           {Works: true},
-	v1alpha1.ReasonScalingDown:         {Works: true},
-	v1alpha1.ReasonStartingMember:      {Works: true},
-	v1alpha1.ReasonReplacingMember:     {Degrades: true, Works: true},
-	v1alpha1.ReasonMovingMember:        {Works: true},
-	v1alpha1.ReasonMemberLost:          {NeedsPerson: true, Degrades: true},
-	v1alpha1.ReasonMovingLeader:        {Works: true},
-	v1alpha1.ReasonWaiting:             {},
-	v1alpha1.ReasonInvalidSpec:         {NeedsPerson: true},
-	v1alpha1.ReasonOwnershipConflict:   {NeedsPerson: true, Passes: applied},
-	v1alpha1.ReasonWrongClusterID:      {NeedsPerson: true, Degrades: true},
-	v1alpha1.ReasonUnmanagedMember:     {NeedsPerson: true},
-	v1alpha1.ReasonRollingOut:          {Works: true},
-	v1alpha1.ReasonResizing:            {Works: true},
-	v1alpha1.ReasonUpgrading:           {Works: true},
-	v1alpha1.ReasonDowngrading:         {Works: true},
-	v1alpha1.ReasonVersionRefused:      {NeedsPerson: true},
-	v1alpha1.ReasonVolumeWiped:         {NeedsPerson: true, Degrades: true},
-	v1alpha1.ReasonDeleting:            {},
-	v1alpha1.ReasonObservationFailed:   {},
-	v1alpha1.ReasonCertificatesValid:   {},
-	v1alpha1.ReasonCertificateProblem:  {NeedsPerson: true, Passes: applied},
-	v1alpha1.ReasonCertificateExpired:  {},
-	v1alpha1.ReasonCertificateRenewing: {Works: true},
-	v1alpha1.ReasonRotatingCA:          {Works: true},
-	v1alpha1.ReasonAuthRequired:        {NeedsPerson: true},
-	v1alpha1.ReasonAuthChanging:        {Works: true},
-	v1alpha1.ReasonAuthChangeRefused:   {},
-	v1alpha1.ReasonActionFailed:        {NeedsPerson: true},
-	v1alpha1.ReasonVolumeGrowing:       {Works: true},
-	v1alpha1.ReasonVolumeGrowthRefused: {NeedsPerson: true, Degrades: true},
-	v1alpha1.ReasonVolumeFull:          {NeedsPerson: true, Degrades: true},
-	v1alpha1.ReasonDefragmenting:       {Works: true},
+var table = map[string]*Cause{}
+
+// row adds a row to the table.
+func row(c Cause) *Cause {
+	if table[c.Reason] != nil {
+		panic("reason " + c.Reason + " has two rows; use variant for another text")
+	}
+	table[c.Reason] = &c
+	return &c
+}
+
+// variant is the same reason with another text and advice.
+func (c *Cause) variant(says, do string) *Cause {
+	v := *c
+	v.Says, v.Do = says, do
+	return &v
+}
+
+// after is the same cause with another grace time.
+func (c *Cause) after(passes time.Duration) *Cause {
+	v := *c
+	v.Passes = passes
+	return &v
+}
+
+// Of returns the row of a reason. An unknown reason, for example from a newer operator, gets an empty row.
+func Of(reason string) *Cause {
+	if c := table[reason]; c != nil {
+		return c
+	}
+	return &Cause{Reason: reason}
+}
+
+// Words returns all reasons that ActionRequired can have, in alphabetical order.
+func Words() []string {
+	var words []string
+	for reason, c := range table {
+		if c.Do != "" {
+			words = append(words, reason)
+		}
+	}
+	slices.Sort(words)
+	return words
+}
+
+// Page returns the runbook for a condition, such as docs/runbooks/member-lost.md#memberlost, or "" if it has none.
+// The message, which may be empty, tells etcd's alarms apart.
+func Page(reason, message string) string {
+	if reason == v1alpha1.ReasonAlarm && strings.Contains(strings.ToUpper(message), "CORRUPT") {
+		return "docs/runbooks/alarm-corrupt.md#corrupt"
+	}
+	runbook := Of(reason).Runbook
+	if runbook == "" {
+		return ""
+	}
+	return "docs/runbooks/" + runbook + ".md#" + strings.ToLower(reason)
 }

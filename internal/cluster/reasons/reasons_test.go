@@ -1,27 +1,32 @@
 package reasons
 
 import (
-	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
 )
 
-func TestEveryReasonHasAMeaning(t *testing.T) {
+func TestEveryReasonOfAClusterHasARow(t *testing.T) {
 	source, err := os.ReadFile(filepath.Join("..", "..", "..", "api", "v1alpha1", "conditions.go"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	var constants []string
-	for _, found := range regexp.MustCompile(`(?m)^\s*Reason\w+\s*= "(\w+)"$`).FindAllStringSubmatch(string(source), -1) {
-		constants = append(constants, found[1])
+	all := regexp.MustCompile(`(?m)^\s*Reason\w+\s*= "(\w+)"$`).FindAllStringSubmatch(string(source), -1)
+	if len(all) == 0 {
+		t.Fatal("the API has no reasons")
 	}
-	slices.Sort(constants)
-	if diff := cmp.Diff(constants, slices.Sorted(maps.Keys(meanings))); diff != "" {
-		t.Errorf("reasons (-of the API, +with a meaning):\n%s", diff)
+	for _, found := range all {
+		if table[found[1]] == nil {
+			t.Errorf("reason %s has no row", found[1])
+		}
+	}
+}
+
+func TestEveryProblemHasAdviceAndARunbook(t *testing.T) {
+	for reason, c := range table {
+		if problem := c.NeedsPerson || c.Passes > 0 || c.Says != "" || c.Do != ""; problem && (c.Do == "" || c.Runbook == "") {
+			t.Errorf("%s has the advice %q and the runbook %q", reason, c.Do, c.Runbook)
+		}
 	}
 }

@@ -13,26 +13,41 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Trouble is something that a person may have to end.
+// Trouble is one occurrence of a Cause: a problem that an administrator may have to fix.
 type Trouble struct {
 	Cause *Cause
-	// About is what the cause names, such as an image.
+	// About is the subject that the text of the cause names, such as an image.
 	About string
-	// Do is what ends it where that differs from what the cause says.
+	// What replaces the text of the cause.
+	What string
+	// Do replaces the advice of the cause.
 	Do string
-	// Member that waits for its end; empty when the whole cluster does.
+	// Member is the affected member; empty if the problem affects the whole cluster.
 	Member string
-	// Since is when it began; zero where only the status remembers that.
+	// Since is when the problem began; zero if only the status remembers that.
 	Since time.Time
 }
 
-// wait is the trouble as a status shows it.
-func (t Trouble) wait() v1alpha1.Wait {
-	w := v1alpha1.Wait{
-		Reason: t.Cause.Reason, Message: short(fmt.Sprintf(t.Cause.Says, t.About), maxMessage),
-		Members: withMember(nil, t.Member),
+// Text says what is wrong.
+func (t Trouble) Text() string {
+	if t.What != "" {
+		return t.What
 	}
-	if do := cmp.Or(t.Do, t.Cause.Do); do != "" {
+	return strings.Replace(cmp.Or(t.Cause.Says, "%s"), "%s", t.About, 1)
+}
+
+// Advice says what to do; empty if the text already does.
+func (t Trouble) Advice() string {
+	if t.Do != "" || t.Cause.OwnAdvice && strings.Contains(t.What, ". ") {
+		return t.Do
+	}
+	return t.Cause.Do
+}
+
+// wait is the problem as status.waits shows it.
+func (t Trouble) wait() v1alpha1.Wait {
+	w := v1alpha1.Wait{Reason: t.Cause.Reason, Message: short(t.Text(), maxMessage), Members: withMember(nil, t.Member)}
+	if do := t.Advice(); do != "" {
 		w.Action = &do
 	}
 	return w
@@ -159,8 +174,18 @@ func OfBlocked(reason, message string, known *Trouble) *Trouble {
 	case known != nil:
 		return known
 	case Of(reason).NeedsPerson:
-		return &Trouble{Cause: &Cause{Reason: reason, Passes: Of(reason).Passes, Says: "%s"}, About: message}
+		return &Trouble{Cause: Of(reason), What: message}
 	default:
 		return nil
 	}
+}
+
+// OfReady derives status.waits and ActionRequired from the Ready condition of an EtcdArchive, EtcdBackup or EtcdUser.
+func OfReady(now time.Time, ready metav1.Condition, before []v1alpha1.Wait) ([]v1alpha1.Wait, metav1.Condition) {
+	var all []Trouble
+	if cause := Of(ready.Reason); cause.Do != "" && ready.Status != metav1.ConditionTrue {
+		all = []Trouble{{Cause: cause, What: ready.Message}}
+	}
+	waits := Waits(now, all, before)
+	return waits, ActionRequired(waits)
 }

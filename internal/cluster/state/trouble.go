@@ -55,7 +55,7 @@ func (v *Volume) Trouble() *reasons.Trouble {
 }
 
 // What is wrong, as a part of a sentence.
-func What(t *reasons.Trouble) string { return fmt.Sprintf(t.Cause.Says, t.About) }
+func What(t *reasons.Trouble) string { return t.Text() }
 
 // refusesPeers reports whether etcd does not start, because a peer has other data.
 func (m *Member) refusesPeers() bool {

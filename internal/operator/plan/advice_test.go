@@ -1,7 +1,6 @@
 package plan_test
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +28,7 @@ func everythingTold(d plan.Decision) string {
 		messages = append(messages, b.Message)
 	}
 	for _, t := range d.Troubles {
-		messages = append(messages, fmt.Sprintf(t.Cause.Says, t.About)+". "+t.Do)
+		messages = append(messages, t.Text()+". "+t.Do)
 	}
 	return strings.Join(messages, "\n")
 }

@@ -66,9 +66,8 @@ func (w *walk) wait(reason, message string) {
 
 // ask adds something that only a person can end: what is wrong, and what ends it, in a sentence each.
 func (w *walk) ask(reason, what, do string) {
-	cause := &reasons.Cause{Reason: reason, Passes: reasons.Of(reason).Passes, Says: "%s"}
 	w.d.Blocked = append(w.d.Blocked, Blocked{
-		Reason: reason, Message: what + ". " + do, Trouble: &reasons.Trouble{Cause: cause, About: what, Do: do},
+		Reason: reason, Message: what + ". " + do, Trouble: &reasons.Trouble{Cause: reasons.Of(reason), What: what, Do: do},
 	})
 	w.spoke()
 }

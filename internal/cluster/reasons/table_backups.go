@@ -1,0 +1,47 @@
+package reasons
+
+import "github.com/quorate/quorate/api/v1alpha1"
+
+// Reasons why an EtcdArchive or EtcdBackup is not Ready.
+var (
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNoCluster, Passes: unknown, Runbook: "archive-late",
+		Do: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNoArchive, Passes: applied, Runbook: "archive-late",
+		Do: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonArchiverNotRunning, Passes: applied, Runbook: "archive-late",
+		Do: "Check the archiver Pod with kubectl describe pod, and that NetworkPolicies let the operator reach it",
+	})
+	NotStored = row(Cause{
+		Reason: v1alpha1.ReasonNotStored, Passes: applied, Runbook: "archive-late",
+		Do: "Correct spec.destination or its Secret, or make the object storage reachable",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNotApplied, Runbook: "archive-late",
+		Do: "Correct the spec, or revert your last change to it",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonBadSchedule, Runbook: "archive-late",
+		Do: "Correct spec.snapshots.schedule",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonSnapshotMissing, Passes: unknown, Runbook: "archive-late",
+		Do: "Check the logs of the snapshot Pods, and that the cluster and the object storage are available",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonRehearsalFailed, Runbook: "archive-late",
+		Do: "Run a restore by hand to find the cause: docs/operate/archive.md",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonRetrying, Passes: unknown, Runbook: "archive-late",
+		Do: "Check the log of the backup Pod, and that the cluster and the object storage are available",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNothingStored, OwnAdvice: true, Runbook: "archive-late",
+		Do: "Fix the cause, then delete this EtcdBackup and create it again",
+	})
+)

@@ -1,0 +1,120 @@
+package reasons
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// Quorum and members.
+var (
+	QuorumLost = row(Cause{
+		Reason: v1alpha1.ReasonQuorumLost, Degrades: true, Passes: time.Minute, Runbook: "quorum-lost",
+		Says: "the cluster has no quorum: %s",
+		Do:   "Bring these members back: check their Pods, nodes and volumes, and do not delete any PVC",
+	})
+	DataLost = QuorumLost.after(0).variant(
+		"a majority of the members has permanently lost its data: %s",
+		"Bring one of them back, or review the recovery plan with kubectl quorate recover")
+	Unreachable = row(Cause{
+		Reason: "MembersUnreachable", Passes: applied, Runbook: "blind",
+		Says: "the operator cannot reach the members: %s",
+		Do:   "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonMemberLost, NeedsPerson: true, Degrades: true, OwnAdvice: true, Runbook: "member-lost",
+		Do: "Bring its node or volume back, or replace the member with kubectl quorate replace",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonVolumeWiped, NeedsPerson: true, Degrades: true, OwnAdvice: true, Runbook: "member-lost",
+		Do: "Put its data back, or replace the member with kubectl quorate replace",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonWrongClusterID, NeedsPerson: true, Degrades: true, OwnAdvice: true,
+		Runbook: "stuck-change",
+		Do:      "Put back the volumes that hold this cluster's data",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonUnmanagedMember, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
+		Do: "Check the peer URLs with etcdctl member list, and remove only members that were added by hand",
+	})
+)
+
+// Data and disk space.
+var (
+	DataDiffers = row(Cause{
+		Reason: "DataDiffers", Runbook: "alarm-corrupt",
+		Says: "etcd rejects writes because the members' data is inconsistent: %s",
+		Do:   "Find out which member has the correct data before you delete anything",
+	})
+	DiffersFromPeers = DataDiffers.variant(
+		"a member refuses to start because its data differs from a peer's",
+		"Find out which member has the correct data before you delete anything")
+	UnknownAlarm = row(Cause{
+		Reason: v1alpha1.ReasonAlarm, Degrades: true, Runbook: "alarm-nospace",
+		Says: "etcd raised the alarm %s, which this operator does not recognize",
+		Do:   "Look it up in the documentation of your etcd version, fix its cause, and run etcdctl alarm disarm",
+	})
+	DatabaseFull = row(Cause{
+		Reason: "DatabaseFull", Runbook: "alarm-nospace",
+		Says: "etcd rejects writes because %s reached the database quota",
+		Do:   "Delete keys and compact the history, or raise spec.etcd.quotaBackendBytes",
+	})
+	VolumeFull = row(Cause{
+		Reason: v1alpha1.ReasonVolumeFull, NeedsPerson: true, Degrades: true, OwnAdvice: true,
+		Runbook: "alarm-nospace",
+		Do:      "Raise spec.storage.size, or set spec.storage.maxSize to let volumes grow automatically",
+	})
+)
+
+// The spec, and objects that it conflicts with.
+var (
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonInvalidSpec, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
+		Do: "Correct the spec, or revert your last change to it",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonOwnershipConflict, NeedsPerson: true, OwnAdvice: true, Passes: applied,
+		Runbook: "stuck-change",
+		Do:      "Find out what owns the conflicting object, then rename or delete that object, or use another name",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonVersionRefused, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
+		Do: "Set spec.version back to the version that the members run",
+	})
+	VersionTooOld = row(Cause{
+		Reason: "VersionTooOld", Runbook: "stuck-change",
+		Do: "Upgrade spec.version one minor version at a time",
+	})
+	WrongImage = row(Cause{
+		Reason: "WrongImage", Runbook: "stuck-change",
+		Says: "spec.image contains %s",
+		Do:   "Correct spec.image or spec.version",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonRestoreRefused, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
+		Do: "Correct spec.restore, or remove it",
+	})
+)
+
+// Certificates and authentication.
+var (
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonCertificateProblem, NeedsPerson: true, OwnAdvice: true, Passes: applied,
+		Runbook: "certificates",
+		Do:      "Check the Secrets and their issuer with kubectl quorate status",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonAuthRequired, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
+		Do: "Give the operator's user the root role in etcd, or run etcdctl auth disable",
+	})
+	AuthChangeRefused = row(Cause{
+		Reason: v1alpha1.ReasonAuthChangeRefused, Runbook: "authentication",
+		Do: "Revert the change to spec.access.authentication",
+	})
+	UsersNotWritten = row(Cause{
+		Reason: "UsersNotWritten", Passes: applied, Runbook: "authentication",
+		Says: "the operator cannot update etcd's users: %s",
+		Do:   "Check that etcd accepts writes and that its user root still has the root role",
+	})
+)

@@ -1,0 +1,27 @@
+package reasons
+
+import "github.com/quorate/quorate/api/v1alpha1"
+
+// Reasons why an EtcdUser is not Ready.
+var (
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNotPermitted, OwnAdvice: true, Passes: applied, Runbook: "certificates",
+		Do: "Request fewer permissions, or ask the cluster's owner to allow them in spec.access",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonAuthenticationDisabled, OwnAdvice: true, Passes: applied, Runbook: "authentication",
+		Do: "Set spec.access.authentication of the EtcdCluster to Enabled",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonUserExists, OwnAdvice: true, Runbook: "authentication",
+		Do: "Choose another name, or delete the existing user with etcdctl user delete",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNameTooLong, OwnAdvice: true, Runbook: "certificates",
+		Do: "Create an EtcdUser with a shorter name",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonNoCertificate, OwnAdvice: true, Passes: unknown, Runbook: "certificates",
+		Do: "Check the CertificatesValid condition of the EtcdCluster, and the issuer of its client certificates",
+	})
+)
