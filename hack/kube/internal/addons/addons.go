@@ -23,6 +23,9 @@ var manifests string
 type Values struct {
 	DNSService   string
 	CoreDNSImage string
+	// DNSCache is how many seconds DNS caches an answer. That includes "no such name": CoreDNS gives those answers the
+	// same TTL, as on clusters that use Kubernetes' CoreDNS add-on (cluster/addons/dns/coredns).
+	DNSCache int
 }
 
 // Render returns the manifests with the values of this cluster.
@@ -41,12 +44,20 @@ func render(text string, values any) ([]byte, error) {
 }
 
 // Apply applies the add-ons with kubectl.
-func Apply(ctx context.Context, l layout.Layout, ranges network.Ranges, artifacts build.Artifacts) error {
-	rendered, err := Render(Values{DNSService: ranges.DNSService().String(), CoreDNSImage: build.CoreDNSImage})
+func Apply(ctx context.Context, l layout.Layout, ranges network.Ranges, artifacts build.Artifacts, dnsCache int) error {
+	rendered, err := Render(Values{
+		DNSService: ranges.DNSService().String(), CoreDNSImage: build.CoreDNSImage, DNSCache: dnsCache,
+	})
 	if err != nil {
 		return err
 	}
 	return apply(ctx, l, artifacts, rendered, "-")
+}
+
+// WaitForDNS waits until every CoreDNS Pod runs with the configuration that was applied last.
+func WaitForDNS(ctx context.Context, l layout.Layout, artifacts build.Artifacts) error {
+	return command.RunWithInput(ctx, bytes.NewReader(nil), kubectl(l, artifacts,
+		"--namespace", "kube-system", "rollout", "status", "daemonset/coredns", "--timeout", "3m")...)
 }
 
 // apply applies the manifests in a file or directory, or the input when it is "-".

@@ -12,7 +12,7 @@ import (
 )
 
 func TestRenderedManifestsAreObjects(t *testing.T) {
-	rendered, err := Render(Values{DNSService: "10.96.0.10", CoreDNSImage: "coredns:1"})
+	rendered, err := Render(Values{DNSService: "10.96.0.10", CoreDNSImage: "coredns:1", DNSCache: 17})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -20,7 +20,7 @@ func TestRenderedManifestsAreObjects(t *testing.T) {
 	if found["StorageClass"] != 2 || found["DaemonSet"] != 1 || found["Service"] != 1 {
 		t.Errorf("kinds are %v, want two storage classes, a daemon set and a service among them", found)
 	}
-	for _, want := range []string{"clusterIP: 10.96.0.10", "image: coredns:1"} {
+	for _, want := range []string{"clusterIP: 10.96.0.10", "image: coredns:1", "ttl 17\n", "cache 17\n", `dns-cache: "17"`} {
 		if !strings.Contains(string(rendered), want) {
 			t.Errorf("the manifests lack %q", want)
 		}

@@ -53,9 +53,9 @@ data:
         ready
         kubernetes cluster.local in-addr.arpa ip6.arpa {
             pods insecure
-            ttl 1
+            ttl {{.DNSCache}}
         }
-        cache 1
+        cache {{.DNSCache}}
         loadbalance
     }
 ---
@@ -67,7 +67,10 @@ spec:
   selector: {matchLabels: {k8s-app: kube-dns}}
   updateStrategy: {type: RollingUpdate, rollingUpdate: {maxUnavailable: 1}}
   template:
-    metadata: {labels: {k8s-app: kube-dns}}
+    metadata:
+      labels: {k8s-app: kube-dns}
+      # CoreDNS reads the Corefile once, so a new value has to replace its Pods.
+      annotations: {quorate.dev/dns-cache: "{{.DNSCache}}"}
     spec:
       serviceAccountName: coredns
       priorityClassName: system-cluster-critical

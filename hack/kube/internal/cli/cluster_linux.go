@@ -1,8 +1,11 @@
 package cli
 
 import (
+	"fmt"
+
 	"github.com/spf13/cobra"
 
+	"github.com/quorate/quorate/hack/kube/internal/cluster"
 	"github.com/quorate/quorate/hack/kube/internal/provider"
 )
 
@@ -47,7 +50,7 @@ func (e *environment) buildCommand() *cobra.Command {
 }
 
 func (e *environment) upCommand() *cobra.Command {
-	workers := 3
+	workers, dnsCache := 3, 0
 	var etcd etcdReleases
 	var kubernetes kubernetesMinor
 	command := &cobra.Command{
@@ -72,7 +75,7 @@ func (e *environment) upCommand() *cobra.Command {
 			if builder.Kubernetes, err = kubernetes.chosen(); err != nil {
 				return err
 			}
-			if err := c.Up(cmd.Context(), builder, workers); err != nil {
+			if err := c.Up(cmd.Context(), builder, workers, dnsCache); err != nil {
 				return err
 			}
 			e.print("use it with: export KUBECONFIG=%s", c.Layout.Kubeconfig())
@@ -80,6 +83,9 @@ func (e *environment) upCommand() *cobra.Command {
 		},
 	}
 	command.Flags().IntVar(&workers, "workers", workers, "number of worker nodes")
+	command.Flags().IntVar(&dnsCache, "dns-cache", dnsCache, fmt.Sprintf(
+		"seconds for which DNS caches answers; without it a running cluster keeps its value, and a new one gets %d",
+		cluster.DefaultDNSCache))
 	etcd.bind(command)
 	kubernetes.bind(command)
 	return command

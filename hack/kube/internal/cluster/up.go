@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -18,15 +19,19 @@ import (
 )
 
 // Up brings the cluster to a state in which all is up, from whatever state it is in. A cluster that had come up
-// keeps its data; one that never had is thrown away first.
-func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers int) error {
+// keeps its data; one that never had is thrown away first. With a dnsCache of 0, a running cluster keeps its DNS
+// settings and a new one gets DefaultDNSCache.
+func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCache int) error {
+	if dnsCache < 0 || dnsCache > maxDNSCache {
+		return fmt.Errorf("--dns-cache must be between 1 and %d seconds, got %d", maxDNSCache, dnsCache)
+	}
 	if workers < 1 || workers > network.MaxNodes {
 		return fmt.Errorf("--workers must be between 1 and %d, got %d", network.MaxNodes, workers)
 	}
 	state, err := c.running()
 	switch {
 	case errors.Is(err, ErrNotRunning):
-		return c.create(ctx, builder, workers)
+		return c.create(ctx, builder, workers, cmp.Or(dnsCache, DefaultDNSCache))
 	case err != nil:
 		return err
 	case state.Workers != workers:
@@ -38,6 +43,9 @@ func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers int) e
 	if c.healthy(state) == nil {
 		c.Report.Say("already up with %d workers", workers)
 	} else if state, err = c.complete(ctx, builder, state); err != nil {
+		return err
+	}
+	if state, err = c.setDNSCache(ctx, state, dnsCache); err != nil {
 		return err
 	}
 	return c.addEtcd(ctx, builder, state)
@@ -67,7 +75,7 @@ func (c *Cluster) addEtcd(ctx context.Context, builder *build.Builder, state Sta
 }
 
 // create starts a new cluster on a machine from which everything of an earlier one was removed.
-func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers int) error {
+func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers, dnsCache int) error {
 	if leftovers := c.Leftovers(ctx); len(leftovers) > 0 {
 		c.Report.Say("an earlier cluster is half there: removing it")
 		if err := c.Down(ctx); err != nil {
@@ -82,6 +90,7 @@ func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers in
 	if err != nil {
 		return err
 	}
+	state.DNSCache = dnsCache
 	if err := c.start(ctx, state); err != nil {
 		return err
 	}
@@ -128,7 +137,7 @@ func (c *Cluster) start(ctx context.Context, state State) error {
 	}
 	apiserver := make(chan error, 1)
 	go func() {
-		apiserver <- c.Report.Step("control plane is ready", func() error { return c.startControlPlane(ctx, plane) })
+		apiserver <- c.Report.Step("control plane is ready", func() error { return c.startControlPlane(ctx, state) })
 	}()
 	err = c.Report.Step("container runtimes are ready", func() error {
 		return forEachNode(state.Workers, func(number int) error {
@@ -164,11 +173,13 @@ func (c *Cluster) prepare(
 	return forEachNode(state.Workers, nodes.Prepare)
 }
 
-func (c *Cluster) startControlPlane(ctx context.Context, plane controlplane.ControlPlane) error {
+func (c *Cluster) startControlPlane(ctx context.Context, state State) error {
+	plane := c.controlPlane(state)
 	if err := plane.Start(); err != nil {
 		return err
 	}
-	if err := addons.Apply(ctx, c.Layout, plane.Ranges, plane.Artifacts); err != nil {
+	dnsCache := cmp.Or(state.DNSCache, DefaultDNSCache) // older state files have none
+	if err := addons.Apply(ctx, c.Layout, plane.Ranges, plane.Artifacts, dnsCache); err != nil {
 		return err
 	}
 	return plane.StartProvisioner()
@@ -187,8 +198,8 @@ func (c *Cluster) complete(ctx context.Context, builder *build.Builder, state St
 	if err := c.saveState(state); err != nil {
 		return state, err
 	}
-	plane, nodes := c.controlPlane(state), c.nodes(state)
-	err = c.Report.Step("control plane is ready", func() error { return c.startControlPlane(ctx, plane) })
+	nodes := c.nodes(state)
+	err = c.Report.Step("control plane is ready", func() error { return c.startControlPlane(ctx, state) })
 	if err != nil {
 		return state, err
 	}
