@@ -222,7 +222,7 @@ func withoutClients(c *state.Cluster) string {
 // restoring reports whether restored data is taking the place of what the cluster had.
 func restoring(c *state.Cluster) bool {
 	r := c.Underway()
-	return r != nil && r.Loss.Restore != nil
+	return r != nil && r.Restore != nil
 }
 
 // unreachable reports whether a majority may serve although the operator cannot reach it. The kubelet calls enough

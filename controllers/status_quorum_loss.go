@@ -15,7 +15,7 @@ const maxLossText = 1000
 // quorumLossStatus shows a proven loss, or the loss from which the cluster is being recovered; nil without a loss.
 func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	loss := plan.QuorumLoss(c)
-	if loss == nil || loss.Restore != nil {
+	if loss == nil {
 		return nil
 	}
 	s := &v1alpha1.QuorumLossStatus{

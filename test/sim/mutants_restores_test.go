@@ -25,8 +25,8 @@ func restoreMutants() []mutant {
 			breaks: "the members go on until the restored data is on a volume",
 			in:     "TestRestores",
 			edits: []mutation{{
-				"internal/operator/plan/rule_recovery.go", "case r.Loss.Restore != nil && !salvaged(r):",
-				"case r.Loss.Restore != nil && !salvaged(r) && !(MUTANT && w.fence(r)):",
+				"internal/operator/plan/rule_recovery.go", "case r.Restore != nil && !salvaged(r):",
+				"case r.Restore != nil && !salvaged(r) && !(MUTANT && w.fence(r)):",
 			}},
 		},
 	}

@@ -25,7 +25,7 @@ func (w *world) latch() state.Latch {
 // restoring is the record of the restore that has begun and has not switched; nil when there is none.
 func (w *world) restoring() *state.Recovery {
 	for _, r := range w.recoveries() {
-		if r.Loss.Restore != nil && r.From == w.latch().Token {
+		if r.Restore != nil && r.From == w.latch().Token {
 			return r
 		}
 	}
@@ -54,14 +54,14 @@ func (w *world) dataRestored(r *state.Recovery) bool {
 	return slices.ContainsFunc(w.claimsWith(r.To), func(claim *corev1.PersistentVolumeClaim) bool {
 		return w.stays(claim) && w.kube.usable(claim.Spec.VolumeName) && slices.Equal(
 			w.etcd.AcknowledgedWrites(w.kube.disks[claim.Spec.VolumeName].dir.ClusterID()),
-			archived(*r.Loss.Restore.Asked.To.Revision))
+			archived(*r.Restore.Asked.To.Revision))
 	})
 }
 
 // checkGivingWay: a cluster gives way to a restore only while the spec asks for it, with consent, and when the data is
 // there.
 func (w *world) checkGivingWay(r *state.Recovery, what string) {
-	switch asked := &r.Loss.Restore.Asked; {
+	switch asked := &r.Restore.Asked; {
 	case !equal(w.cluster().Spec.Restore, asked):
 		w.fail("%s for a restore that was taken back", what)
 	case !w.permitted(asked):
@@ -82,10 +82,10 @@ func (w *world) checkSwitch(cm *corev1.ConfigMap) {
 // noteRestored follows the switch to a restored cluster. A restore acts once, and only with consent.
 func (w *world) noteRestored(latch state.Latch) {
 	for _, r := range w.recoveries() {
-		if r.Loss.Restore == nil || r.To != latch.Token || latch.ClusterID == w.formed {
+		if r.Restore == nil || r.To != latch.Token || latch.ClusterID == w.formed {
 			continue
 		}
-		asked, how := &r.Loss.Restore.Asked, restoredOver
+		asked, how := &r.Restore.Asked, restoredOver
 		if !w.permitted(asked) || w.carriedOut(asked) {
 			w.fail("cluster %x is replaced without consent, or by a restore that has acted before", w.formed)
 		}

@@ -63,7 +63,7 @@ func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
 	i := LatchMembers(c.Object, latch)[0]
 	i.Slot = 10
 	restored := state.Recovery{
-		Size: 1, To: testToken, Loss: state.QuorumLoss{ID: "0123456789abcdef", Restore: &state.Restore{}},
+		Size: 1, To: testToken, Restore: &state.Restore{ID: "0123456789abcdef"},
 	}
 	record, err := RecoveryRecord(c.Object, restored)
 	if err != nil {

@@ -58,7 +58,7 @@ func (scc restrictedV2) refuses(s corev1.PodSpec) (why []string) {
 // everyPod is one of each kind that runs for a cluster.
 func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 	c, a, restored := observed.Object, archive(), testRecovery()
-	restored.Loss.Restore = &state.Restore{Archive: v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}}
+	restored.Restore = &state.Restore{Archive: v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}}
 	start := state.Start{Trust: testTrust, PlatformIDs: observed.PlatformIDs}
 	return map[string]corev1.PodSpec{
 		"a member":               Pod(c, bootstrapped(c, 0, "3.6.16"), start).Spec,

@@ -38,19 +38,46 @@ func LossID(l state.QuorumLoss) string {
 	for _, m := range l.Missing {
 		evidence += fmt.Sprintf("\nmissing %x", m.MemberID)
 	}
-	if l.Restore != nil {
-		restore, err := json.Marshal(l.Restore)
-		if err != nil {
-			panic(err) // it came as JSON
-		}
-		evidence += "\nrestore " + string(restore)
-	}
 	return shortHash(evidence)
 }
 
-// RecoveryRecord is the ConfigMap that records a recovery. Plan and evidence cannot be changed any more.
+// RestoreID identifies a restore by the cluster that it replaces and the backup that it selects.
+func RestoreID(r state.Restore) string {
+	selected, err := json.Marshal(r)
+	if err != nil {
+		panic(err) // it was decoded from JSON
+	}
+	return shortHash(FormatID(r.ClusterID) + "\nrestore " + string(selected))
+}
+
+// storedCause is the stored format of the key "loss". A restore is stored as a loss without survivors or missing
+// members, with the additional field "restore".
+type storedCause struct {
+	state.QuorumLoss
+	Restore *state.Restore `json:"restore,omitempty"`
+}
+
+func causeOf(r state.Recovery) storedCause {
+	if r.Restore == nil {
+		return storedCause{QuorumLoss: r.Loss}
+	}
+	return storedCause{state.QuorumLoss{ID: r.Restore.ID, ClusterID: r.Restore.ClusterID}, r.Restore}
+}
+
+// decode sets either r.Loss or r.Restore, and reports whether the stored ID matches the content.
+func (s storedCause) decode(r *state.Recovery) bool {
+	if s.Restore == nil {
+		r.Loss = s.QuorumLoss
+		return s.ID == LossID(r.Loss)
+	}
+	r.Restore = s.Restore
+	r.Restore.ID, r.Restore.ClusterID = s.ID, s.ClusterID
+	return s.ID == RestoreID(*r.Restore)
+}
+
+// RecoveryRecord returns the immutable ConfigMap that records a recovery or a restore.
 func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMap, error) {
-	loss, err := json.MarshalIndent(r.Loss, "", "  ")
+	loss, err := json.MarshalIndent(causeOf(r), "", "  ")
 	if err != nil {
 		return nil, fmt.Errorf("encode the evidence: %w", err)
 	}
@@ -61,7 +88,7 @@ func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMa
 	cm := &corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: RecoveryName(c.Name, r.Loss.ID), Labels: objectLabels(c.Name, ComponentRecovery),
+			Namespace: c.Namespace, Name: RecoveryName(c.Name, r.ID()), Labels: objectLabels(c.Name, ComponentRecovery),
 		},
 		Immutable: new(true),
 		Data: map[string]string{
@@ -88,12 +115,13 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 		Size: int(r.positive(recoverySize)), Version: r.text(recoveryVersion),
 		Finished: cm.Annotations[AnnotationFinished] == recordTrue,
 	}
-	for key, into := range map[string]any{recoveryLoss: &out.Loss, recoveryConfirmed: &out.Confirmed} {
+	var cause storedCause
+	for key, into := range map[string]any{recoveryLoss: &cause, recoveryConfirmed: &out.Confirmed} {
 		if err := json.Unmarshal([]byte(cm.Data[key]), into); err != nil {
 			r.fail(key, "cannot be read")
 		}
 	}
-	if r.err == nil && (out.Loss.ID != LossID(out.Loss) || cm.Name != RecoveryName(cluster, out.Loss.ID)) {
+	if r.err == nil && (!cause.decode(out) || cm.Name != RecoveryName(cluster, out.ID())) {
 		r.fail(recoveryLoss, "does not fit the name")
 	}
 	if r.err != nil {
@@ -109,7 +137,7 @@ func RecordFinished(cm *corev1.ConfigMap) { setFlag(cm, AnnotationFinished, true
 // formed: a member of it must never start empty.
 func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
 	l := NewLatch(c, r.Generation, r.To, r.Size, r.Version)
-	if r.Loss.Empty() {
+	if r.Empty() {
 		return l
 	}
 	l.Formed = true

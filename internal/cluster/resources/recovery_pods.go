@@ -91,11 +91,11 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 // under the new identity. The operator's program, put beside them, runs both. The old volume is mounted for reading.
 func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	c := observed.Object
-	if r.Loss.Restore != nil {
+	if r.Restore != nil {
 		return restorePod(observed, r)
 	}
 	chosen, member := *r.Loss.ChosenSurvivor(), RecoveredMember(c, r)
-	pod := helperPod(observed, SalvageName(c.Name, r.Loss.ID), ComponentSalvage, "")
+	pod := helperPod(observed, SalvageName(c.Name, r.ID()), ComponentSalvage, "")
 	program := toolsPath + OperatorProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		claimVolume(sourceVolume, chosen.Volume),
@@ -107,7 +107,7 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		[]string{OperatorProgram, "install", program}, corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
 	salvage := helper(c, helperContainer, Image(observed, member.Version), []string{
 		program, "salvage-data",
-		"--quorum-loss-id=" + r.Loss.ID,
+		"--quorum-loss-id=" + r.ID(),
 		"--source=" + sourcePath + "/data",
 		"--work=" + workPath,
 		"--target=" + dataDir,

@@ -15,8 +15,8 @@ import (
 // the data of a survivor.
 func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	c := observed.Object
-	restore, member := r.Loss.Restore, RecoveredMember(c, r)
-	pod := helperPod(observed, SalvageName(c.Name, r.Loss.ID), ComponentSalvage, "")
+	restore, member := r.Restore, RecoveredMember(c, r)
+	pod := helperPod(observed, SalvageName(c.Name, r.ID()), ComponentSalvage, "")
 	program := toolsPath + ArchiveProgram
 	pod.Spec.Volumes = []corev1.Volume{
 		claimVolume(dataVolume, VolumeName(c.Name, member.Slot, member.MemberID)),
@@ -33,7 +33,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	}
 	command = append(command, restoreTarget(*restore)...)
 	command = append(command,
-		"--id="+r.Loss.ID,
+		"--id="+r.ID(),
 		"--work="+workPath,
 		"--target="+dataDir,
 		"--etcd-version="+member.Version,

@@ -4,10 +4,8 @@ import (
 	"slices"
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
@@ -61,74 +59,18 @@ type QuorumLoss struct {
 	Missing []Missing `json:"missing"`
 	// Chosen is the ID of the survivor with the newest log; 0 when nothing is left.
 	Chosen uint64 `json:"chosen,omitempty"`
-	// Restore is what is brought back from an archive instead; nil when a quorum was lost.
-	Restore *Restore `json:"restore,omitempty"`
 }
 
-// Restore is a state in an archive that a cluster is to have.
-type Restore struct {
-	// Asked is spec.restore as it was carried out.
-	Asked v1alpha1.RestoreSpec `json:"asked"`
-	// Archive is where that was found.
-	Archive v1alpha1.ArchiveLocation `json:"archive"`
-	// Lineage is where the EtcdBackup says that its copy is; empty when there is none of that name any more.
-	Lineage string `json:"lineage,omitempty"`
-}
+// Empty reports whether the new cluster starts without data.
+func (r *Recovery) Empty() bool { return r.Loss.Chosen == 0 && r.Restore == nil }
 
-// Words are how people are told what goes on while other data takes the place of a cluster's. A restore goes the way of
-// a recovery, but nothing was lost.
-type Words struct {
-	// Activity is the reason of the API.
-	Activity string
-	// Name of the undertaking, Begin its first step, and Fill what brings the data.
-	Name, Begin, Fill string
-	// Asked says who wants it, Stop why a Pod is deleted, Filled that the data is there, and giveUp how it is ended.
-	Asked, Stop, Filled, giveUp string
-}
-
-var (
-	recovery = Words{
-		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from the lost quorum",
-		Fill: "salvage the data", Filled: "the salvaged data is there",
-		Asked: "spec.recovery agrees to it", Stop: "the cluster is recovered, and its volumes are kept",
-		giveUp: "To give the recovery up, remove spec.recovery and delete the ConfigMap ",
+// ID identifies the quorum loss or the restore.
+func (r *Recovery) ID() string {
+	if r.Restore != nil {
+		return r.Restore.ID
 	}
-	restore = Words{
-		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
-		Fill: "restore the data", Filled: "the restored data is there",
-		Asked: "spec.restore asks for it", Stop: "restored data takes the place of its data, and its volume is kept",
-		giveUp: "Correct spec.restore, or remove it to give the restore up",
-	}
-)
-
-// Words are those of a recovery or of a restore.
-func (l QuorumLoss) Words() Words {
-	if l.Restore != nil {
-		return restore
-	}
-	return recovery
+	return r.Loss.ID
 }
-
-// GiveUp is how a person ends the undertaking.
-func (r *Recovery) GiveUp() string {
-	if r.Loss.Restore != nil {
-		return restore.giveUp
-	}
-	return recovery.giveUp + r.Object
-}
-
-// Restored reports whether what spec.restore asks for was begun already. It acts once.
-func (c *Cluster) Restored() bool {
-	return slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool { return r.Restores(c.Object.Spec.Restore) })
-}
-
-// Restores reports whether it brings just the data that a spec asks for.
-func (r *Recovery) Restores(spec *v1alpha1.RestoreSpec) bool {
-	return r.Loss.Restore != nil && equality.Semantic.DeepEqual(&r.Loss.Restore.Asked, spec)
-}
-
-// Empty reports whether the cluster that takes the lost one's place has no data.
-func (l QuorumLoss) Empty() bool { return l.Chosen == 0 && l.Restore == nil }
 
 // Survivor is a member that still has its data.
 type Survivor struct {
@@ -200,14 +142,16 @@ type Inspection struct {
 	Trouble *reasons.Trouble
 }
 
-// Recovery is the record of a recovery from a lost quorum, and how far it has come.
+// Recovery records that a new cluster replaces the current one, after a quorum loss or for a restore, and the progress.
 type Recovery struct {
 	// UID and ResourceVersion of the object that holds the record.
 	UID             types.UID
 	ResourceVersion string
 	Object          string
-	// Loss that the user agreed to recover from.
+	// Loss is the quorum loss that the user agreed to recover from. It is zero for a restore.
 	Loss QuorumLoss
+	// Restore is the backup that the new cluster starts from. It is nil for a recovery from a quorum loss.
+	Restore *Restore
 	// Confirmed are the missing members for which the user vouches that they never come back.
 	Confirmed []string
 	// From is the token of the cluster that was lost, To that of the one that takes its place.

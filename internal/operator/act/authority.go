@@ -85,7 +85,7 @@ func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 		return resources.Authority{}, fmt.Errorf("no recovery is under way: %w", errChanged)
 	}
 	signer, err := newAuthority(ctx, w, c, side)
-	return resources.Authority{Signer: signer, Rotation: resources.CARotation(w.cluster), Recovery: r.Loss.ID}, err
+	return resources.Authority{Signer: signer, Rotation: resources.CARotation(w.cluster), Recovery: r.ID()}, err
 }
 
 // bundleOf is the hash of the CAs that the recorded authority trusts; empty when it cannot be read.

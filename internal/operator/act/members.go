@@ -246,7 +246,7 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 // deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
 func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s plan.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
-	if r := c.Underway(); r != nil && r.Loss.Restore != nil && r.Volume != nil {
+	if r := c.Underway(); r != nil && r.Restore != nil && r.Volume != nil {
 		candidates = append(candidates, *r.Volume) // it was made for a restore that was taken back
 	}
 	for _, v := range candidates {

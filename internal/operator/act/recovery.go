@@ -64,7 +64,8 @@ func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluste
 	// A later generation, as after any bootstrap that is begun anew.
 	generation := c.Latch.Generation + 1
 	record, err := resources.RecoveryRecord(w.cluster, state.Recovery{
-		Loss: s.Loss, Confirmed: s.Confirmed, From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
+		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
+		From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
 		Generation: generation, Size: s.Size, Version: s.Version,
 	})
 	if err != nil {
@@ -97,7 +98,7 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 	if r == nil {
 		return fmt.Errorf("the record of the recovery is gone: %w", errChanged)
 	}
-	if r.Loss.Empty() {
+	if r.Empty() {
 		if err := closeClientServices(ctx, w); err != nil {
 			return err
 		}

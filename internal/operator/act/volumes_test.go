@@ -213,7 +213,7 @@ func TestACopyThatMayBeLeftIsRecordedBeforeItIsMade(t *testing.T) {
 func TestTheVolumeOfARestoreIsDeletedOnlyBeforeItsClusterHasItsPlace(t *testing.T) {
 	for name, switched := range map[string]bool{"before": false, "after": true} {
 		t.Run(name, func(t *testing.T) {
-			cluster := statetest.Formed(3).Recover(state.QuorumLoss{ID: "1", Restore: &state.Restore{}}).Salvaged().Build()
+			cluster := statetest.Formed(3).Restoring(&state.Restore{ID: "1"}).Salvaged().Build()
 			r := cluster.Recoveries[0]
 			claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
 				Namespace: cluster.Object.Namespace, Name: r.Volume.Name, UID: r.Volume.UID,

@@ -73,7 +73,7 @@ func recovered(c *state.Cluster, o objects) objects {
 		return o // it is not known which of them is the cluster
 	}
 	for _, r := range c.Recoveries {
-		name := resources.SalvageName(c.Object.Name, r.Loss.ID)
+		name := resources.SalvageName(c.Object.Name, r.ID())
 		if s, found := o.salvages[name]; found {
 			r.Salvage = &s
 			delete(o.salvages, name)

@@ -21,16 +21,17 @@ func asks(b *statetest.Builder, replaces *string) *statetest.Builder {
 
 func begins(b *statetest.Builder) plan.BeginRecovery {
 	c := b.Build()
-	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID, Restore: c.Restore}
-	loss.ID = resources.LossID(loss)
-	return plan.BeginRecovery{Loss: loss, Size: 1, Version: c.Version()}
+	restore := *c.Restore
+	restore.ClusterID = c.Latch.ClusterID
+	restore.ID = resources.RestoreID(restore)
+	return plan.BeginRecovery{Restore: &restore, Size: 1, Version: c.Version()}
 }
 
 func TestRestore(t *testing.T) {
 	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	consented, fresh := asks(statetest.Formed(3), id), asks(statetest.Bootstrap(3), nil)
 	again := func(b *statetest.Builder) *statetest.Builder {
-		return b.Recover(begins(b).Loss).Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true })
+		return b.Restoring(begins(b).Restore).Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true })
 	}
 	unknown := func(b *statetest.Builder) *statetest.Builder {
 		return asks(b, nil).With(func(c *state.Cluster) { c.Restore, c.RestoreProblem = nil, "there is no such archive" })
@@ -54,7 +55,10 @@ func TestRestore(t *testing.T) {
 			blocked: []string{"RestoreRefused: because the cluster has data", "Bootstrapping: the members start for the first time: demo-0"},
 		},
 		"by consent it is": {cluster: consented, step: begins(consented)},
-		"but only once":    {cluster: again(asks(statetest.Formed(3), id))},
+		"the same data is restored again with consent for the cluster that an earlier restore created": {
+			cluster: asks(again(asks(statetest.Formed(3), new("1234"))), id), step: begins(consented),
+		},
+		"but only once": {cluster: again(asks(statetest.Formed(3), id))},
 		"and a cluster that serves goes on where nobody knows the archive": {
 			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused: nothing is restored: there is no such archive"},
 		},
@@ -74,16 +78,20 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	begun := func() *statetest.Builder {
 		b := asks(statetest.Formed(3), id)
-		return b.Recover(begins(b).Loss)
+		return b.Restoring(begins(b).Restore)
 	}
-	loss := begins(asks(statetest.Formed(3), id)).Loss
+	restore := begins(asks(statetest.Formed(3), id)).Restore
 	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
 	scenarios{
 		"first the data is brought onto a new volume": {
-			cluster: begun(), step: plan.Salvage{LossID: loss.ID, Volume: volume}, absent: []plan.Step{plan.DeletePod{}},
+			cluster: begun(), step: plan.Salvage{LossID: restore.ID, Volume: volume}, absent: []plan.Step{plan.DeletePod{}},
 		},
 		"which can be corrected": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.To = &v1alpha1.RestoreTarget{Revision: new(int64(7))} }),
+			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+		},
+		"or canceled by removing the consent": {
+			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.Replaces = nil }),
 			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
 		"by an etcd that can read it": {
@@ -99,7 +107,7 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 				former := *c.Recoveries[0]
 				former.From, former.Finished = "a former token", true
 				asked := v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("former")}}
-				former.Loss.Restore = &state.Restore{Asked: asked}
+				former.Restore = &state.Restore{Asked: asked}
 				c.Recoveries, c.Object.Spec.Restore = append(c.Recoveries, &former), &asked
 			}),
 			step: plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
@@ -113,7 +121,7 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 			blocked: []string{"Restoring: the former cluster is stopping: demo-0, demo-1, demo-2"},
 		},
 		"then the new cluster takes their place, with the same certificates": {
-			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: plan.SwitchCluster{LossID: loss.ID},
+			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: plan.SwitchCluster{LossID: restore.ID},
 			absent: []plan.Step{plan.SetAuthority{}},
 		},
 	}.run(t)

@@ -52,10 +52,14 @@ func (w *walk) tellDoubts(doubts []doubt) {
 
 // QuorumLoss is the loss that is proven now, or that is recovered from; nil when there is none.
 func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
-	if r := c.Underway(); r != nil {
+	switch r := c.Underway(); {
+	case r == nil:
+		return examine(c).loss
+	case r.Restore == nil:
 		return &r.Loss
+	default:
+		return nil
 	}
-	return examine(c).loss
 }
 
 // consented begins the recovery if the user agrees to this loss, and says what is missing otherwise.
@@ -77,7 +81,7 @@ func (w *walk) consented(loss state.QuorumLoss) {
 		say(fmt.Sprintf("spec.recovery.quorumLossID is %s, but this loss is %s: read status.quorumLoss before "+
 			"you agree to it",
 			consent.QuorumLossID, loss.ID))
-	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.Loss.ID == loss.ID }):
+	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.ID() == loss.ID }):
 		say("The consent to it was used already, and acts only once")
 	case len(unconfirmed) > 0:
 		say("To complete the consent" + strings.Replace(unconfirmedAdvice(loss, consent.ConfirmMissing), " and", "", 1))
@@ -92,7 +96,7 @@ func (w *walk) consented(loss state.QuorumLoss) {
 		})
 		slices.Sort(confirmed)
 		w.propose(creation, BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
-			loss.Words().Activity, loss.Words().Asked)
+			state.RecoveryWords.Activity, state.RecoveryWords.Asked)
 	}
 }
 

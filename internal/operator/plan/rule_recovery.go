@@ -42,9 +42,9 @@ func recovery(w *walk) {
 		return
 	}
 	switch {
-	case r.Loss.Restore != nil && restoreEdited(c, r):
+	case r.Restore != nil && restoreEdited(c, r):
 		w.giveUpRestore(r)
-	case r.Loss.Restore != nil && !salvaged(r): // nothing stops before the data is there
+	case r.Restore != nil && !salvaged(r): // nothing stops before the data is there
 		w.salvage(r)
 	case w.fence(r):
 	case w.confirmEvidence(r):
@@ -54,17 +54,17 @@ func recovery(w *walk) {
 	default:
 		// Invariant: no Pod of the lost cluster exists, and with data the new volume is recorded as started, so that its
 		// member can never start empty; the latch is changed at the version that was seen live.
-		why := r.Loss.Words().Filled
-		if r.Loss.Empty() {
-			why = r.Loss.Words().Asked
+		why := r.Words().Filled
+		if r.Empty() {
+			why = r.Words().Asked
 		}
-		w.propose(creation, SwitchCluster{LossID: r.Loss.ID, Empty: r.Loss.Empty()}, r.Loss.Words().Activity, why)
+		w.propose(creation, SwitchCluster{LossID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
 	}
 }
 
 // restoreEdited reports whether the spec asks for other data now, or for another etcd before that has read the data.
 func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
-	return !r.Restores(c.Object.Spec.Restore) || !salvaged(r) && r.Version != c.Version()
+	return !r.RequestedBy(c.Object.Spec.Restore) || !salvaged(r) && r.Version != c.Version()
 }
 
 // giveUpRestore goes back to before a restore that the spec does not ask for any more. Invariant: the latch is still
@@ -91,7 +91,7 @@ func (w *walk) endStrays(r *state.Recovery) {
 		if !p.Terminating {
 			w.ensure(DeleteHelper{Name: p.Name, UID: p.UID})
 		}
-		w.wait(r.Loss.Words().Activity, "Pod "+p.Name+" of the former cluster is stopping")
+		w.wait(r.Words().Activity, "Pod "+p.Name+" of the former cluster is stopping")
 	}
 }
 
@@ -107,7 +107,7 @@ func (w *walk) latchLostInRecovery() {
 		}
 		w.forbidden |= everything
 		w.ask(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s is gone in the middle of a %s",
-			resources.LatchName(w.c.Object.Name), r.Loss.Words().Name), way)
+			resources.LatchName(w.c.Object.Name), r.Words().Name), way)
 		w.end()
 		return
 	}
@@ -162,7 +162,7 @@ func back(c *state.Cluster, gone state.Missing) string {
 // end, because its node is gone, is deleted without its kubelet's word: only where the node is gone or out of service,
 // or the user vouches for the member. Invariant: a consent is recorded, and a Pod is no data: every volume stays.
 func (w *walk) fence(r *state.Recovery) bool {
-	c, words, hint := w.c, r.Loss.Words(), ""
+	c, words, hint := w.c, r.Words(), ""
 	var waiting []string
 	for _, p := range c.Pods() {
 		if c.Ephemeral() && !p.Finished && !p.Terminating {
@@ -205,11 +205,11 @@ func (w *walk) fence(r *state.Recovery) bool {
 // reports whether there is still something to do.
 func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	t := w.c.TLS
-	if t == nil || !t.Managed || r.Loss.Restore != nil { // who trusted the former cluster may go on with this one
+	if t == nil || !t.Managed || r.Restore != nil { // who trusted the former cluster may go on with this one
 		return false
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if a := t.Authority(side); a.Recorded && a.Recovery != r.Loss.ID {
+		if a := t.Authority(side); a.Recorded && a.Recovery != r.ID() {
 			w.propose(creation, SetAuthority{Side: side, Change: ReplaceAuthority, Why: "the quorum was lost"},
 				v1alpha1.ReasonRecovering, "what trusted the former one belongs to the lost cluster")
 			return true

@@ -27,10 +27,11 @@ func restore(w *walk) {
 		w.ask(v1alpha1.ReasonRestoreRefused, "nothing is restored, because the cluster has data", "To replace its data "+
 			"and keep the volumes, set spec.restore.replaces to "+id+", else remove spec.restore")
 	default:
-		loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID, Restore: want}
-		loss.ID = resources.LossID(loss)
-		w.propose(creation, BeginRecovery{Loss: loss, Size: 1, Version: c.Version()}, loss.Words().Activity,
-			loss.Words().Asked)
+		begun := *want
+		begun.ClusterID = c.Latch.ClusterID
+		begun.ID = resources.RestoreID(begun)
+		w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
+			state.RestoreWords.Asked)
 		w.end()
 	}
 }

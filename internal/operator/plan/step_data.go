@@ -119,7 +119,9 @@ type (
 	}
 	// BeginRecovery freezes evidence, plan and consent in an object of its own. The step itself destroys nothing.
 	BeginRecovery struct {
+		// Either Loss or Restore is set.
 		Loss      state.QuorumLoss
+		Restore   *state.Restore
 		Confirmed []string
 		Size      int
 		Version   string
@@ -156,8 +158,10 @@ type (
 
 func (s InspectVolume) String() string { return "read what is on volume " + s.Volume }
 func (s DeleteHelper) String() string  { return "delete Pod " + s.Name }
-func (s BeginRecovery) String() string { return s.Loss.Words().Begin }
-func (s Salvage) String() string       { return "bring the data onto the new volume " + s.Volume }
+func (s BeginRecovery) String() string {
+	return (&state.Recovery{Restore: s.Restore}).Words().Begin
+}
+func (s Salvage) String() string { return "bring the data onto the new volume " + s.Volume }
 func (s RecordSalvaged) String() string {
 	return "record that volume " + s.Volume + " holds the data"
 }

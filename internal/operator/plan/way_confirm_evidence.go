@@ -44,7 +44,7 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	if stuck {
 		message += ". " + r.GiveUp()
 	}
-	w.forbid(everything, r.Loss.Words().Activity, message)
+	w.forbid(everything, r.Words().Activity, message)
 	return true
 }
 

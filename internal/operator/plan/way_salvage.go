@@ -13,7 +13,7 @@ import (
 func (w *walk) salvage(r *state.Recovery) {
 	c := w.c
 	in := resources.RecoveredMember(c.Object, *r)
-	volume, words := resources.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Loss.Words()
+	volume, words := resources.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
 	switch s := r.Salvage; {
 	case c.OperatorImage == "":
 		w.forbidden |= everything
@@ -28,9 +28,9 @@ func (w *walk) salvage(r *state.Recovery) {
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		setSizes(c, state.Member{}, &in)
 		w.propose(creation, Salvage{
-			LossID: r.Loss.ID, Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
+			LossID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
 		}, words.Activity, words.Asked)
-	case s.Report != nil && s.Report.QuorumLossID == r.Loss.ID:
+	case s.Report != nil && s.Report.QuorumLossID == r.ID():
 		why := fmt.Sprintf("%d keys were brought there and read back, at revision %d", s.Report.Digest.Keys,
 			s.Report.Digest.Revision)
 		if s.Report.State != "" {
@@ -53,7 +53,7 @@ func (w *walk) salvage(r *state.Recovery) {
 // awaitSalvage says what the Pod that brings the data waits for, and what a person can do.
 func (w *walk) awaitSalvage(r *state.Recovery) {
 	w.forbidden |= everything
-	words, waiting, do := r.Loss.Words(), r.Salvage.Waiting, r.GiveUp()
+	words, waiting, do := r.Words(), r.Salvage.Waiting, r.GiveUp()
 	switch v := r.Volume; {
 	case v != nil && v.Trouble() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
 		waiting = state.What(v.Trouble())
@@ -71,7 +71,7 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 
 // failedSalvage says why a Pod that its kubelet does not start again has not brought the data.
 func failedSalvage(r *state.Recovery) string {
-	return "Pod " + r.Salvage.Pod + " has failed to " + r.Loss.Words().Fill + " (" +
+	return "Pod " + r.Salvage.Pod + " has failed to " + r.Words().Fill + " (" +
 		state.Truncate(r.Salvage.Waiting, maxHeard) + ")"
 }
 
@@ -80,7 +80,7 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	if !r.Salvage.Terminating {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
-	w.forbid(everything, r.Loss.Words().Activity, "the "+r.Loss.Words().Name+" begins again, because "+why)
+	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" begins again, because "+why)
 }
 
 // salvaged reports whether the data is on the new volume, and recorded to be. A claim that is being deleted does not

@@ -76,6 +76,13 @@ func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 	return b
 }
 
+// Restoring records a restore that has begun.
+func (b *Builder) Restoring(restore *state.Restore) *Builder {
+	return b.Recover(state.QuorumLoss{}).Recovery(func(r *state.Recovery) {
+		r.Object, r.Restore, r.Size = resources.RecoveryName(Name, restore.ID), restore, 1
+	})
+}
+
 // Recovery changes the record that was made last.
 func (b *Builder) Recovery(change func(*state.Recovery)) *Builder {
 	change(b.c.Recoveries[len(b.c.Recoveries)-1])

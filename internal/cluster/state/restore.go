@@ -1,0 +1,82 @@
+package state
+
+import (
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// Restore is the backup that spec.restore selects. Its JSON is part of a stored format.
+type Restore struct {
+	// ID is a hash of the other fields, and ClusterID identifies the cluster that is replaced. Both are set when the
+	// restore begins, and are stored next to this JSON.
+	ID        string `json:"-"`
+	ClusterID uint64 `json:"-"`
+	// Asked is spec.restore at the time the restore began.
+	Asked v1alpha1.RestoreSpec `json:"asked"`
+	// Archive is the resolved location of the backup.
+	Archive v1alpha1.ArchiveLocation `json:"archive"`
+	// Lineage is the history that holds the EtcdBackup's copy. It is empty if that EtcdBackup no longer exists.
+	Lineage string `json:"lineage,omitempty"`
+}
+
+// Restored reports whether the restore in spec.restore has already begun. A restore runs only once.
+func (c *Cluster) Restored() bool {
+	return slices.ContainsFunc(c.Recoveries, func(r *Recovery) bool { return r.RequestedBy(c.Object.Spec.Restore) })
+}
+
+// Restores reports whether r restores the data that spec selects: the same source and the same target.
+func (r *Recovery) Restores(spec *v1alpha1.RestoreSpec) bool {
+	return r.Restore != nil && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&
+		equality.Semantic.DeepEqual(r.Restore.Asked.To, spec.To)
+}
+
+// RequestedBy reports whether spec selects r's data and gives the consent that r began with. Removing the consent
+// cancels a restore, and consent for another cluster ID requests the same data again. No other field matters.
+func (r *Recovery) RequestedBy(spec *v1alpha1.RestoreSpec) bool {
+	return r.Restores(spec) && ptr.Equal(r.Restore.Asked.Replaces, spec.Replaces)
+}
+
+// Words are the parts of messages that differ between a recovery from a quorum loss and a restore.
+type Words struct {
+	// Activity is the condition reason.
+	Activity string
+	// Name names the operation, Begin its first step, and Fill the copying of the data.
+	Name, Begin, Fill string
+	// Asked says who requested it, Stop why a Pod is deleted, and Filled that the data is ready.
+	Asked, Stop, Filled string
+}
+
+var (
+	// RecoveryWords describe a recovery from a quorum loss.
+	RecoveryWords = Words{
+		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from the lost quorum",
+		Fill: "salvage the data", Filled: "the salvaged data is there",
+		Asked: "spec.recovery agrees to it", Stop: "the cluster is recovered, and its volumes are kept",
+	}
+	// RestoreWords describe a restore.
+	RestoreWords = Words{
+		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
+		Fill: "restore the data", Filled: "the restored data is there",
+		Asked: "spec.restore asks for it", Stop: "restored data takes the place of its data, and its volume is kept",
+	}
+)
+
+// Words returns the wording that fits r.
+func (r *Recovery) Words() Words {
+	if r.Restore != nil {
+		return RestoreWords
+	}
+	return RecoveryWords
+}
+
+// GiveUp tells the user how to cancel r.
+func (r *Recovery) GiveUp() string {
+	if r.Restore != nil {
+		return "Correct spec.restore, or remove it to give the restore up"
+	}
+	return "To give the recovery up, remove spec.recovery and delete the ConfigMap " + r.Object
+}
