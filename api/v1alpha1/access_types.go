@@ -1,64 +1,67 @@
 package v1alpha1
 
-// Authentication says whether etcd checks the rights of its users.
+// Authentication selects whether etcd enforces per-user permissions.
 // +kubebuilder:validation:Enum=Enabled;Disabled
 type Authentication string
 
 const (
-	// AuthenticationEnabled gives each client the rights of its user.
+	// AuthenticationEnabled limits each client to the permissions of its user.
 	AuthenticationEnabled Authentication = "Enabled"
-	// AuthenticationDisabled gives all rights to every client with a certificate.
+	// AuthenticationDisabled gives full access to every client with a valid certificate.
 	AuthenticationDisabled Authentication = "Disabled"
 )
 
-// ClientSecretRights are the rights of the certificate in the Secret NAME-client-tls.
+// ClientSecretRights is the access level of the certificate in the Secret NAME-client-tls.
 // +kubebuilder:validation:Enum=AllRights;NoRights
 type ClientSecretRights string
 
 const (
-	// ClientSecretAllRights is etcd's role root.
+	// ClientSecretAllRights grants etcd's root role.
 	ClientSecretAllRights ClientSecretRights = "AllRights"
-	// ClientSecretNoRights opens no key.
+	// ClientSecretNoRights grants access to no keys.
 	ClientSecretNoRights ClientSecretRights = "NoRights"
 )
 
-// KeyPrefix is how keys begin. It ends with a slash.
+// KeyPrefix is an etcd key prefix. It must end with a slash.
 // +kubebuilder:validation:MinLength=1
 // +kubebuilder:validation:MaxLength=256
-// +kubebuilder:validation:XValidation:rule="self.endsWith('/')",message="a prefix must end with '/': /shop would also open /shopping"
+// +kubebuilder:validation:XValidation:rule="self.endsWith('/')",message="a prefix must end with '/': /shop would also match /shopping"
 type KeyPrefix string
 
-// AccessSpec says which namespaces get access with an EtcdUser. Nobody gets more by creating one.
+// AccessSpec configures authentication and the namespaces in which EtcdUsers are allowed. An EtcdUser never gets more
+// access than is granted here.
 //
-// +kubebuilder:validation:XValidation:rule="!has(self.clientSecret) || self.clientSecret == 'AllRights' || (has(self.authentication) && self.authentication == 'Enabled')",fieldPath=".clientSecret",message="without authentication every certificate has all rights: set authentication: Enabled, or remove clientSecret"
+// +kubebuilder:validation:XValidation:rule="!has(self.clientSecret) || self.clientSecret == 'AllRights' || (has(self.authentication) && self.authentication == 'Enabled')",fieldPath=".clientSecret",message="without authentication every certificate has full access: set authentication: Enabled, or remove clientSecret"
 type AccessSpec struct {
-	// authentication is Enabled or Disabled (the default). Rights on prefixes and passwords need Enabled. The operator
-	// switches it off again only when no certificate of a user with fewer rights is accepted any more. Disabled leaves an
-	// authentication alone that you switched on with etcdctl.
+	// authentication turns on etcd authentication (RBAC), which prefix permissions and passwords require. Defaults to
+	// Disabled. The operator turns it off again only after etcd has stopped accepting the certificates of all
+	// restricted users. Disabled does not turn off authentication that you enabled with etcdctl.
 	// +optional
 	Authentication *Authentication `json:"authentication,omitempty"`
 
-	// clientSecret is what the Secret NAME-client-tls may do with authentication: AllRights (the default) or NoRights.
+	// clientSecret is the access level of the Secret NAME-client-tls while authentication is enabled. Defaults to
+	// AllRights.
 	// +optional
 	ClientSecret *ClientSecretRights `json:"clientSecret,omitempty"`
 
-	// gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password, and a certificate without
-	// a common name. With authentication etcd refuses all others, so a running cluster with the gateway waits for this.
+	// gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password and a certificate
+	// without a common name. etcd rejects other gateway clients once authentication is on, so a running cluster with
+	// the gateway enabled waits for this confirmation.
 	// +optional
 	GatewayClientsHavePasswords *bool `json:"gatewayClientsHavePasswords,omitempty"`
 
-	// users lists the namespaces whose EtcdUsers get access. The cluster's own namespace is no exception.
+	// users lists the namespaces in which EtcdUsers are allowed. The cluster's own namespace must be listed too.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=64
 	Users []UserAccess `json:"users,omitempty"`
 }
 
-// UserAccess is what the EtcdUsers of some namespaces may have.
+// UserAccess is the maximum access for the EtcdUsers in a set of namespaces.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.allRights) != has(self.prefixes)",message="set exactly one of prefixes and allRights"
 type UserAccess struct {
-	// namespaces by name.
+	// namespaces lists the names of the namespaces that this entry applies to.
 	// +required
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
@@ -68,15 +71,15 @@ type UserAccess struct {
 	// +kubebuilder:validation:items:Pattern=`^[a-z0-9]([-a-z0-9]*[a-z0-9])?$`
 	Namespaces []string `json:"namespaces,omitempty"`
 
-	// prefixes on which these users may have rights, and on all prefixes below them.
+	// prefixes lists the key prefixes on which these users may request permissions, including any longer prefix.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=64
 	Prefixes []KeyPrefix `json:"prefixes,omitempty"`
 
-	// allRights lets these users read and write all keys, and call every API of etcd.
+	// allRights allows these users to read and write all keys and to call every etcd API.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self",message="allRights must be true: to give a namespace no access, leave it out"
+	// +kubebuilder:validation:XValidation:rule="self",message="allRights must be true: to deny a namespace access, remove it from the list"
 	AllRights *bool `json:"allRights,omitempty"`
 }

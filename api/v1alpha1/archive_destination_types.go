@@ -1,120 +1,120 @@
 package v1alpha1
 
-// ArchiveDestination is a store. Set exactly one field.
+// ArchiveDestination is the object storage or volume that holds backups. Set exactly one field.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.s3), has(self.gcs), has(self.azure), has(self.volume)].filter(x, x).size() == 1",message="destination needs exactly one of s3, gcs, azure and volume"
 type ArchiveDestination struct {
-	// s3 is a bucket of Amazon S3, or of a store that speaks its protocol, such as Ceph, Cloudflare R2 or MinIO.
+	// s3 is a bucket in Amazon S3 or in S3-compatible storage such as Ceph, Cloudflare R2 or MinIO.
 	// +optional
 	S3 *S3Destination `json:"s3,omitempty"`
 
-	// gcs is a bucket of Google Cloud Storage.
+	// gcs is a Google Cloud Storage bucket.
 	// +optional
 	GCS *GCSDestination `json:"gcs,omitempty"`
 
-	// azure is a container of Azure Blob Storage.
+	// azure is an Azure Blob Storage container.
 	// +optional
 	Azure *AzureDestination `json:"azure,omitempty"`
 
-	// volume is a PersistentVolumeClaim. It must be able to outlive the cluster, so it is best on another storage system.
+	// volume is a PersistentVolumeClaim (PVC). It has to outlive the cluster, so prefer a separate storage system.
 	// +optional
 	Volume *VolumeDestination `json:"volume,omitempty"`
 }
 
-// S3Destination is a bucket of S3.
+// S3Destination is an S3 bucket.
 type S3Destination struct {
-	// bucket is its name.
+	// bucket is the name of the bucket.
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=63
 	Bucket string `json:"bucket,omitempty"`
 
-	// prefix is the folder in it. Slashes at its ends do not count.
+	// prefix is the path within the bucket. Leading and trailing slashes are ignored.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
 	Prefix *string `json:"prefix,omitempty"`
 
-	// region of the bucket.
+	// region is the region of the bucket.
 	// +optional
 	// +kubebuilder:validation:MaxLength=64
 	Region *string `json:"region,omitempty"`
 
-	// endpoint is the URL of a store other than Amazon's, such as https://s3.example.com. A path in it does not count.
+	// endpoint is the URL of S3-compatible storage, such as https://s3.example.com. Any path in it is ignored.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule="self == '' || self.startsWith('https://') || self.startsWith('http://')",message="endpoint must be a URL that begins with https:// or http://"
+	// +kubebuilder:validation:XValidation:rule="self == '' || self.startsWith('https://') || self.startsWith('http://')",message="endpoint must be a URL that starts with https:// or http://"
 	Endpoint *string `json:"endpoint,omitempty"`
 
-	// caSecret is a Secret whose ca.crt signs the certificate of the endpoint.
+	// caSecret references a Secret whose ca.crt is used to verify the endpoint's certificate.
 	// +optional
 	CASecret *SecretName `json:"caSecret,omitempty"`
 
-	// credentialsSecret is a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. You can change them without
-	// a restart. Without this Secret the identity of serviceAccountName counts.
+	// credentialsSecret references a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They can be
+	// rotated without a restart. If unset, the workload identity of serviceAccountName is used.
 	// +optional
 	CredentialsSecret *SecretName `json:"credentialsSecret,omitempty"`
 }
 
-// GCSDestination is a bucket of Google Cloud Storage.
+// GCSDestination is a Google Cloud Storage bucket.
 type GCSDestination struct {
-	// bucket is its name.
+	// bucket is the name of the bucket.
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=222
 	Bucket string `json:"bucket,omitempty"`
 
-	// prefix is the folder in it. Slashes at its ends do not count.
+	// prefix is the path within the bucket. Leading and trailing slashes are ignored.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
 	Prefix *string `json:"prefix,omitempty"`
 
-	// endpoint is the URL of the store. Set it if that is not the public one, as with Private Service Connect.
+	// endpoint overrides the public URL of the service, for example for Private Service Connect.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule="self == '' || self.startsWith('https://') || self.startsWith('http://')",message="endpoint must be a URL that begins with https:// or http://"
+	// +kubebuilder:validation:XValidation:rule="self == '' || self.startsWith('https://') || self.startsWith('http://')",message="endpoint must be a URL that starts with https:// or http://"
 	Endpoint *string `json:"endpoint,omitempty"`
 
-	// credentialsSecret is a Secret whose key GOOGLE_APPLICATION_CREDENTIALS has the JSON of a service account's key.
-	// Without this Secret the identity of serviceAccountName counts.
+	// credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
+	// unset, the workload identity of serviceAccountName is used.
 	// +optional
 	CredentialsSecret *SecretName `json:"credentialsSecret,omitempty"`
 }
 
-// AzureDestination is a container of Azure Blob Storage.
+// AzureDestination is an Azure Blob Storage container.
 type AzureDestination struct {
-	// account is the storage account.
+	// account is the name of the storage account.
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=24
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]+$')",message="account must be the name of a storage account: lower-case letters and digits"
 	Account string `json:"account,omitempty"`
 
-	// container is the name of the container in it.
+	// container is the name of the container.
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=63
 	Container string `json:"container,omitempty"`
 
-	// prefix is the folder in it. Slashes at its ends do not count.
+	// prefix is the path within the container. Leading and trailing slashes are ignored.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
 	Prefix *string `json:"prefix,omitempty"`
 
-	// endpoint is the URL of the account. Set it if that is not https://ACCOUNT.blob.core.windows.net, as in other clouds.
+	// endpoint overrides the URL https://ACCOUNT.blob.core.windows.net, for example in other Azure clouds.
 	// +optional
 	// +kubebuilder:validation:MaxLength=512
-	// +kubebuilder:validation:XValidation:rule="self == '' || self.startsWith('https://') || self.startsWith('http://')",message="endpoint must be a URL that begins with https:// or http://"
+	// +kubebuilder:validation:XValidation:rule="self == '' || self.startsWith('https://') || self.startsWith('http://')",message="endpoint must be a URL that starts with https:// or http://"
 	Endpoint *string `json:"endpoint,omitempty"`
 
-	// credentialsSecret is a Secret with the key AZURE_STORAGE_KEY (a key of the account) or AZURE_STORAGE_SAS_TOKEN (a
-	// shared access signature). Without this Secret the identity of serviceAccountName counts.
+	// credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
+	// shared access signature). If unset, the workload identity of serviceAccountName is used.
 	// +optional
 	CredentialsSecret *SecretName `json:"credentialsSecret,omitempty"`
 }
 
-// SecretName names a Secret in the same namespace.
+// SecretName references a Secret in the same namespace.
 type SecretName struct {
-	// name of the Secret.
+	// name is the name of the Secret.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
@@ -123,7 +123,7 @@ type SecretName struct {
 
 // VolumeDestination is a PersistentVolumeClaim in the same namespace.
 type VolumeDestination struct {
-	// claimName is its name.
+	// claimName is the name of a PVC in the same namespace.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

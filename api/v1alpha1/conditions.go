@@ -2,20 +2,21 @@ package v1alpha1
 
 // Condition types of an EtcdCluster.
 const (
-	// ConditionReady is True when the cluster is as the spec asks: all members are healthy voters, and there is nothing to
-	// do. It follows the kstatus convention, so that kubectl wait, Argo CD and Flux understand it.
+	// ConditionReady is True when the cluster matches its spec: all members are healthy voters and no change is
+	// pending. It follows the kstatus convention, so kubectl wait, Argo CD and Flux understand it.
 	ConditionReady = "Ready"
-	// ConditionAvailable is True when a majority serves, which a linearizable read has proven.
+	// ConditionAvailable is True when the cluster has quorum, as verified by a linearizable read.
 	ConditionAvailable = "Available"
-	// ConditionProgressing is True while the operator changes the cluster, or waits. Its message says for what.
+	// ConditionProgressing is True while the operator is changing the cluster or waiting to. The message shows the
+	// current step.
 	ConditionProgressing = "Progressing"
 	// ConditionDegraded is True when a member is unhealthy or an alarm is raised.
 	ConditionDegraded = "Degraded"
-	// ConditionCertificatesValid is True when every certificate in use is valid, and no certificate needs a person. It is
-	// absent in mode Disabled.
+	// ConditionCertificatesValid is True when all certificates in use are valid and none needs manual action. It is
+	// absent when TLS is disabled.
 	ConditionCertificatesValid = "CertificatesValid"
-	// ConditionActionRequired is True when something goes on only once a person acts. Its message says what is wrong, and
-	// what ends it. All kinds have it.
+	// ConditionActionRequired is True when a problem needs manual intervention. The message describes the problem and
+	// the fix. Every kind has this condition.
 	ConditionActionRequired = "ActionRequired"
 )
 

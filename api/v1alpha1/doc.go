@@ -1,5 +1,5 @@
-// Package v1alpha1 is the API of Quorate: the EtcdCluster kind, its validation rules, and the conditions and reasons
-// that its status reports.
+// Package v1alpha1 defines the quorate.dev API: the EtcdCluster, EtcdArchive, EtcdBackup and EtcdUser kinds, their
+// validation rules, and their status conditions and reasons.
 //
 // +kubebuilder:object:generate=true
 // +kubebuilder:ac:generate=true

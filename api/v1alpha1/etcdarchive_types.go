@@ -4,15 +4,15 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Deleting this definition would end every archive, so tools that prune what is no longer in Git must leave it.
+// Deleting this CRD would stop all backups, so GitOps tools must not prune it.
 //
 // +kubebuilder:metadata:annotations="argocd.argoproj.io/sync-options=Prune=false,Delete=false"
 // +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
 // +kubebuilder:metadata:annotations="helm.sh/resource-policy=keep"
 
-// EtcdArchive stores an EtcdCluster outside of it, so that you can restore any moment of the last days. It stores every
-// revision, or with snapshots a copy by schedule. If you delete the EtcdArchive, it stores nothing more, and the store
-// stays as it is.
+// EtcdArchive continuously backs up an EtcdCluster to object storage or a volume, for point-in-time recovery. It stores
+// every revision, or scheduled snapshots if spec.snapshots is set. Deleting the EtcdArchive stops the backup and keeps
+// the data that is already stored.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -34,11 +34,11 @@ type EtcdArchive struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec says what to archive, and where.
+	// spec defines which cluster to back up, and where.
 	// +required
 	Spec EtcdArchiveSpec `json:"spec,omitzero"`
 
-	// status is the archive as it was last observed.
+	// status is the most recently observed state of the archive.
 	// +optional
 	Status EtcdArchiveStatus `json:"status,omitzero"` //nolint:kubeapilinter // a value, as in every Kubernetes kind
 }
@@ -52,95 +52,95 @@ type EtcdArchiveList struct {
 	Items           []EtcdArchive `json:"items"`
 }
 
-// EtcdArchiveSpec says what to archive, and where.
+// EtcdArchiveSpec defines which cluster to back up, and where.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.encryption) == has(oldSelf.encryption)",fieldPath=".encryption",message="encryption cannot be added or removed: create another EtcdArchive"
 type EtcdArchiveSpec struct {
-	// clusterName is the EtcdCluster in the same namespace. It cannot be changed.
+	// clusterName is the EtcdCluster to back up, in the same namespace. Immutable.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=45
 	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="clusterName cannot be changed: create another EtcdArchive for another cluster"
 	ClusterName string `json:"clusterName,omitempty"`
 
-	// destination is the store. The archive is in the folder NAMESPACE/NAME below its prefix. You can change the
-	// credentials, but not the place.
+	// destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The credentials can be changed; the
+	// location is immutable.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="[self.?s3.?bucket, self.?s3.?prefix, self.?gcs.?bucket, self.?gcs.?prefix, self.?azure.?account, self.?azure.?container, self.?azure.?prefix, self.?volume.?claimName] == [oldSelf.?s3.?bucket, oldSelf.?s3.?prefix, oldSelf.?gcs.?bucket, oldSelf.?gcs.?prefix, oldSelf.?azure.?account, oldSelf.?azure.?container, oldSelf.?azure.?prefix, oldSelf.?volume.?claimName]",message="the place of an archive cannot be changed: create another EtcdArchive for another place"
+	// +kubebuilder:validation:XValidation:rule="[self.?s3.?bucket, self.?s3.?prefix, self.?gcs.?bucket, self.?gcs.?prefix, self.?azure.?account, self.?azure.?container, self.?azure.?prefix, self.?volume.?claimName] == [oldSelf.?s3.?bucket, oldSelf.?s3.?prefix, oldSelf.?gcs.?bucket, oldSelf.?gcs.?prefix, oldSelf.?azure.?account, oldSelf.?azure.?container, oldSelf.?azure.?prefix, oldSelf.?volume.?claimName]",message="the location of an archive cannot be changed: create another EtcdArchive for the new location"
 	Destination ArchiveDestination `json:"destination,omitzero"` //nolint:kubeapilinter // its rules demand a field
 
-	// serviceAccountName is the service account of the archive's Pods. Set it when the store uses workload identity.
-	// Without it the Pods use the namespace's default account, but no token.
+	// serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
+	// use the namespace's default ServiceAccount without a token.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 
-	// encryption has all keys and values encrypted before they leave the cluster. Names of objects and times stay
-	// readable. It cannot be added or removed later.
+	// encryption encrypts all keys and values before they are uploaded. Object names and timestamps are not encrypted.
+	// It cannot be added or removed later.
 	// +optional
 	Encryption *ArchiveEncryption `json:"encryption,omitempty"`
 
-	// interval is the time from one write to the store to the next. If you lose everything at once, you can lose the
-	// writes of this time. Default 10s. Each write to the store costs a request. Not used with snapshots.
+	// interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
+	// RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
 	// +optional
 	// +default="10s"
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self) >= duration('1s') && duration(self) <= duration('10m')",message="interval must be a duration between 1s and 10m, such as 10s"
 	Interval *metav1.Duration `json:"interval,omitempty"`
 
-	// snapshots stores a copy of the whole database by schedule, instead of every revision. Then you can restore only the
-	// states of these copies. You can add and remove it at any time.
+	// snapshots stores full snapshots on a schedule instead of every revision. You can then restore only those
+	// snapshots. It can be added or removed at any time.
 	// +optional
 	Snapshots *ArchiveSnapshots `json:"snapshots,omitempty"`
 
-	// retention says how long every moment can be restored.
+	// retention configures how long backups are kept.
 	// +optional
 	Retention *ArchiveRetention `json:"retention,omitempty"`
 
-	// rehearsal says how often a restore is tried. Not used with snapshots, because every snapshot is tried.
+	// rehearsal configures the periodic restore test. Ignored if snapshots is set, because every snapshot is tested.
 	// +optional
 	Rehearsal *ArchiveRehearsal `json:"rehearsal,omitempty"`
 }
 
 // ArchiveEncryption encrypts an archive with age (age-encryption.org).
 type ArchiveEncryption struct {
-	// identitySecret is a Secret whose key identity has the output of "age-keygen". Keep a copy of this Secret elsewhere:
-	// without it nobody can read the archive.
+	// identitySecret references a Secret with the output of "age-keygen" under the key "identity". Keep a copy outside
+	// the cluster: the backups cannot be decrypted without it.
 	// +required
 	IdentitySecret SecretName `json:"identitySecret,omitzero"`
 }
 
-// ArchiveSnapshots says when the database is copied.
+// ArchiveSnapshots is a snapshot schedule.
 type ArchiveSnapshots struct {
-	// schedule has the format of cron: minute, hour, day of the month, month, day of the week. For example, "0 */6 * * *"
-	// is every six hours. The first copy is made at once.
+	// schedule is a five-field cron expression, such as "0 */6 * * *" for every six hours. The first snapshot is taken
+	// immediately.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
-	// +kubebuilder:validation:XValidation:rule="self.matches('^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[^ ]+( +[^ ]+){4})$') && !self.contains('TZ')",message="schedule must have five fields as in cron, such as '0 */6 * * *', or be @daily, @hourly and so on; the time zone is a field of its own"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[^ ]+( +[^ ]+){4})$') && !self.contains('TZ')",message="schedule must be a five-field cron expression such as '0 */6 * * *', or a macro such as @daily; set the time zone in timeZone"
 	Schedule string `json:"schedule,omitempty"`
 
-	// timeZone of schedule: a name of the IANA time zone database, for example "Europe/Berlin". Default "UTC".
+	// timeZone is the IANA time zone of the schedule, such as "Europe/Berlin". Defaults to UTC.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64
 	TimeZone *string `json:"timeZone,omitempty"`
 }
 
-// ArchiveRetention says how long every moment can be restored.
+// ArchiveRetention configures how long backups are kept.
 type ArchiveRetention struct {
-	// window is how far back you can restore. Default 720h, which is 30 days. Older data is deleted only after its
-	// replacement is proven to work.
+	// window is how far back you can restore. Defaults to 720h (30 days). Older data is deleted only after the backup
+	// that replaces it has passed a restore test.
 	// +optional
 	// +default="720h"
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self) >= duration('1h')",message="window must be a duration of 1h or more, such as 720h for 30 days: there is no unit for days"
 	Window *metav1.Duration `json:"window,omitempty"`
 }
 
-// ArchiveRehearsal says how often a restore is tried.
+// ArchiveRehearsal configures the periodic restore test.
 type ArchiveRehearsal struct {
-	// every is the time from one rehearsal to the next: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Default 24h. Each rehearsal
-	// makes the next full copy from the last one and the log, starts an etcd on it, and compares the data.
+	// every is the time between restore tests: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Defaults to 24h. Each test builds a
+	// new full backup from the previous one and the log, starts etcd on it and compares the data.
 	// +optional
 	// +default="24h"
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self) in [duration('1h'), duration('2h'), duration('3h'), duration('4h'), duration('6h'), duration('8h'), duration('12h'), duration('24h')]",message="every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h"
@@ -149,41 +149,41 @@ type ArchiveRehearsal struct {
 
 // Conditions of an EtcdArchive, in addition to Ready.
 const (
-	// ConditionArchiving says whether new writes reach the store.
+	// ConditionArchiving reports whether new writes are being backed up.
 	ConditionArchiving = "Archiving"
-	// ConditionProven says whether the last rehearsal brought the data back.
+	// ConditionProven reports whether the last restore test succeeded.
 	ConditionProven = "Proven"
 )
 
 // Reasons of the conditions of an EtcdArchive.
 const (
-	// ReasonArchived: everything is in order.
+	// ReasonArchived means that the backup is up to date.
 	ReasonArchived = "Archived"
-	// ReasonNoCluster: the EtcdCluster does not exist, or has no members yet.
+	// ReasonNoCluster means that the EtcdCluster does not exist or has no members yet.
 	ReasonNoCluster = "NoCluster"
-	// ReasonStarting: the archive begins, and nothing is wrong.
+	// ReasonStarting means that the backup is starting normally.
 	ReasonStarting = "Starting"
-	// ReasonArchiverNotRunning: the Pod that archives does not run.
+	// ReasonArchiverNotRunning means that the archiver Pod is not running.
 	ReasonArchiverNotRunning = "ArchiverNotRunning"
-	// ReasonNotStored: the archiver cannot store, or cannot read the cluster.
+	// ReasonNotStored means that the archiver cannot upload, or cannot read from the cluster.
 	ReasonNotStored = "NotStored"
-	// ReasonNotApplied: Kubernetes refuses an edit of the archive, which goes on as it was.
+	// ReasonNotApplied means that Kubernetes rejected a change. The backup continues with its previous settings.
 	ReasonNotApplied = "NotApplied"
-	// ReasonRevisionsMissing: the store lacks revisions without which the newest state cannot be restored.
+	// ReasonRevisionsMissing means that revisions needed to restore the latest state are missing from storage.
 	ReasonRevisionsMissing = "RevisionsMissing"
-	// ReasonBadSchedule: spec.snapshots names no schedule or time zone.
+	// ReasonBadSchedule means that spec.snapshots has an invalid schedule or time zone.
 	ReasonBadSchedule = "BadSchedule"
-	// ReasonSnapshotMissing: the last snapshot that was due is not in the store.
+	// ReasonSnapshotMissing means that the last scheduled snapshot is not in storage.
 	ReasonSnapshotMissing = "SnapshotMissing"
-	// ReasonRehearsed: a restore was tried, and the data was right.
+	// ReasonRehearsed means that the last restore test succeeded.
 	ReasonRehearsed = "Rehearsed"
-	// ReasonNotRehearsed: no restore was tried yet.
+	// ReasonNotRehearsed means that no restore test has run yet.
 	ReasonNotRehearsed = "NotRehearsed"
-	// ReasonRehearsalFailed: the last restore that was tried did not bring the data back.
+	// ReasonRehearsalFailed means that the last restore test failed.
 	ReasonRehearsalFailed = "RehearsalFailed"
 )
 
-// EtcdArchiveStatus is the archive as it was last observed. Values that change all the time are metrics instead.
+// EtcdArchiveStatus is the observed state of an archive. Fast-changing values are exposed as metrics instead.
 type EtcdArchiveStatus struct {
 	// conditions are ActionRequired, Ready, Archiving and Proven.
 	// +optional
@@ -193,74 +193,74 @@ type EtcdArchiveStatus struct {
 	// +patchMergeKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty" patchStrategy:"merge" patchMergeKey:"type" protobuf:"bytes,1,rep,name=conditions"` //nolint:lll // tags as the API linter wants them
 
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Waits []Wait `json:"waits,omitempty"`
 
-	// observedGeneration is the generation of the spec that the status is about.
+	// observedGeneration is the metadata.generation that this status reflects.
 	// +optional
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 
-	// lineage is the current history of revisions: a folder in the store.
+	// lineage identifies the current revision history. Each lineage has its own folder in storage.
 	// +optional
 	Lineage *string `json:"lineage,omitempty"`
 
-	// recoverableFrom is the earliest moment of the lineage that can be restored.
+	// recoverableFrom is the earliest point in time in this lineage that can be restored.
 	// +optional
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
 
-	// newestSnapshot is the last state that can be restored. Only set with spec.snapshots.
+	// newestSnapshot is the latest snapshot that can be restored. It is set only with spec.snapshots.
 	// +optional
 	NewestSnapshot *ArchivedState `json:"newestSnapshot,omitempty"`
 
-	// gaps are stretches of time after recoverableFrom that cannot be restored, the newest last.
+	// gaps lists the periods after recoverableFrom that cannot be restored, oldest first.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=20
 	Gaps []ArchiveGap `json:"gaps,omitempty"`
 }
 
-// ArchivedState is a copy of the database that can be restored.
+// ArchivedState is a snapshot that can be restored.
 type ArchivedState struct {
-	// time is when the cluster had this state.
+	// time is when the snapshot was taken.
 	// +required
 	Time *metav1.Time `json:"time,omitempty"`
 
-	// revision of etcd that the copy has.
+	// revision is the etcd revision of the snapshot.
 	// +required
 	Revision *int64 `json:"revision,omitempty"`
 
-	// version is the release of etcd that served the copy when it was tried.
+	// version is the etcd version with which the snapshot was tested.
 	// +optional
 	Version *string `json:"version,omitempty"`
 }
 
-// ArchiveGap is a stretch of time whose moments cannot be restored. The cluster has lost no data, and the state at the
+// ArchiveGap is a period that point-in-time recovery cannot target. The cluster has lost no data, and the state at the
 // end of the gap can be restored.
 type ArchiveGap struct {
-	// from is the last moment before the gap that can be restored.
+	// from is the last restorable time before the gap.
 	// +required
 	From *metav1.Time `json:"from,omitempty"`
 
-	// to is the first moment after the gap. While the gap is open, it is the time when the gap was noticed.
+	// to is the first restorable time after the gap. While the gap is open, it is when the gap was detected.
 	// +required
 	To *metav1.Time `json:"to,omitempty"`
 
-	// firstRevision is the first revision whose state cannot be restored.
+	// firstRevision is the first revision that cannot be restored.
 	// +optional
 	FirstRevision *int64 `json:"firstRevision,omitempty"`
 
-	// lastRevision is the last revision whose state cannot be restored.
+	// lastRevision is the last revision that cannot be restored.
 	// +optional
 	LastRevision *int64 `json:"lastRevision,omitempty"`
 
-	// open is true until the next full copy ends the gap. Until then the archive is not ready.
+	// open is true until the next full backup closes the gap. The archive is not Ready while a gap is open.
 	// +optional
 	Open *bool `json:"open,omitempty"`
 
-	// noticed is when the operator found the gap.
+	// noticed is when the operator detected the gap.
 	// +optional
 	Noticed *metav1.Time `json:"noticed,omitempty"`
 }

@@ -5,15 +5,14 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// Deleting this definition would let retention delete every named point, so tools that prune what is no longer in Git
-// must leave it.
+// Deleting this CRD would let retention delete every named backup, so GitOps tools must not prune it.
 //
 // +kubebuilder:metadata:annotations="argocd.argoproj.io/sync-options=Prune=false,Delete=false"
 // +kubebuilder:metadata:annotations="kustomize.toolkit.fluxcd.io/prune=disabled"
 // +kubebuilder:metadata:annotations="helm.sh/resource-policy=keep"
 
-// EtcdBackup is one named state in an EtcdArchive, such as before-upgrade. The operator stores the state when you
-// create the EtcdBackup. You can restore it as long as the EtcdBackup exists, whatever the archive's retention says.
+// EtcdBackup is a named, on-demand backup in an EtcdArchive, such as before-upgrade. The operator takes it when you
+// create the object. It is exempt from the archive's retention for as long as the object exists.
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
@@ -26,7 +25,7 @@ import (
 // +kubebuilder:printcolumn:name="Size",type=string,JSONPath=`.status.size`
 // +kubebuilder:printcolumn:name="Taken",type=date,JSONPath=`.status.time`
 // +kubebuilder:printcolumn:name="Status",type=string,priority=1,JSONPath=`.status.conditions[?(@.type=="Ready")].message`
-// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 45 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must have lower-case letters, digits and '-' only, and at most 45 of them: a Pod is named after it"
+// +kubebuilder:validation:XValidation:rule="size(self.metadata.name) <= 45 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')",message="metadata.name must have lower-case letters, digits and '-' only, and at most 45 characters: a Pod is named after it"
 type EtcdBackup struct {
 	metav1.TypeMeta `json:",inline"`
 
@@ -34,12 +33,12 @@ type EtcdBackup struct {
 	// +optional
 	metav1.ObjectMeta `json:"metadata,omitempty"`
 
-	// spec says what to store. It cannot be changed.
+	// spec defines the backup to take. Immutable.
 	// +required
-	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="an EtcdBackup cannot be changed: create another one for another state"
+	// +kubebuilder:validation:XValidation:rule="self == oldSelf",message="an EtcdBackup cannot be changed: create another one to take a new backup"
 	Spec EtcdBackupSpec `json:"spec,omitzero"`
 
-	// status is what was stored.
+	// status describes the stored backup.
 	// +optional
 	Status EtcdBackupStatus `json:"status,omitzero"` //nolint:kubeapilinter // a value, as in every Kubernetes kind
 }
@@ -53,9 +52,9 @@ type EtcdBackupList struct {
 	Items           []EtcdBackup `json:"items"`
 }
 
-// EtcdBackupSpec says what to store.
+// EtcdBackupSpec defines the backup to take.
 type EtcdBackupSpec struct {
-	// archiveName is an EtcdArchive in the same namespace. Its cluster is copied, and the copy goes to its store.
+	// archiveName is an EtcdArchive in the same namespace. It determines the cluster and the destination.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=45
@@ -64,21 +63,21 @@ type EtcdBackupSpec struct {
 
 // Reasons of the condition Ready of an EtcdBackup, in addition to NoCluster.
 const (
-	// ReasonStored: the copy is in the store, and an etcd has served it.
+	// ReasonStored means that the backup is stored and has passed a restore test.
 	ReasonStored = "Stored"
-	// ReasonNoArchive: there is no such EtcdArchive, or it has not begun.
+	// ReasonNoArchive means that the EtcdArchive does not exist or has not started.
 	ReasonNoArchive = "NoArchive"
-	// ReasonStoring: the copy is being made.
+	// ReasonStoring means that the backup is in progress.
 	ReasonStoring = "Storing"
-	// ReasonRetrying: the last attempt has failed, and there will be another one.
+	// ReasonRetrying means that the last attempt failed and will be retried.
 	ReasonRetrying = "Retrying"
-	// ReasonNothingStored: all attempts have failed. There is no copy, and the operator will not try again.
+	// ReasonNothingStored means that all attempts failed. No backup exists, and the operator will not retry.
 	ReasonNothingStored = "NothingStored"
 )
 
-// EtcdBackupStatus is what was stored.
+// EtcdBackupStatus describes the stored backup.
 type EtcdBackupStatus struct {
-	// conditions are ActionRequired and Ready: the state can be restored.
+	// conditions are ActionRequired and Ready. Ready means that the backup can be restored.
 	// +optional
 	// +listType=map
 	// +listMapKey=type
@@ -86,25 +85,25 @@ type EtcdBackupStatus struct {
 	// +patchMergeKey=type
 	Conditions []metav1.Condition `json:"conditions,omitempty" patchStrategy:"merge" patchMergeKey:"type" protobuf:"bytes,1,rep,name=conditions"` //nolint:lll // tags as the API linter wants them
 
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Waits []Wait `json:"waits,omitempty"`
 
-	// time is when the cluster had this state.
+	// time is when the backup was taken.
 	// +optional
 	Time *metav1.Time `json:"time,omitempty"`
 
-	// revision of etcd that the copy has.
+	// revision is the etcd revision of the backup.
 	// +optional
 	Revision *int64 `json:"revision,omitempty"`
 
-	// lineage is the history of the archive that the copy belongs to: a folder in the store.
+	// lineage is the revision history (a folder in storage) that the backup belongs to.
 	// +optional
 	Lineage *string `json:"lineage,omitempty"`
 
-	// size of the database. The copy in the store is compressed.
+	// size is the size of the database before compression.
 	// +optional
 	Size *resource.Quantity `json:"size,omitempty"`
 }

@@ -4,84 +4,86 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// PodTemplate holds the fields of the member Pods that you can set. All others belong to the operator.
+// PodTemplate holds the configurable fields of the member Pods. The operator manages all others.
 type PodTemplate struct {
-	// metadata is added to the member Pods.
+	// metadata adds labels and annotations to the member Pods.
 	// +optional
 	Metadata *PodMetadata `json:"metadata,omitempty"`
 
-	// spec holds the permitted fields of the Pod.
+	// spec holds the supported Pod fields.
 	// +optional
 	Spec *PodSpec `json:"spec,omitempty"`
 }
 
-// PodMetadata is added to the member Pods. Keys of the domain quorate.dev and app.kubernetes.io belong to the operator.
+// PodMetadata is added to the member Pods. Keys under quorate.dev and app.kubernetes.io are reserved.
 type PodMetadata struct {
-	// labels to add.
+	// labels are labels to add.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/') && !k.startsWith('app.kubernetes.io/'))",message="labels of quorate.dev and app.kubernetes.io belong to the operator: remove them"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/') && !k.startsWith('app.kubernetes.io/'))",message="labels of quorate.dev and app.kubernetes.io are reserved for the operator: remove them"
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// annotations to add.
+	// annotations are annotations to add.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))",message="annotations of quorate.dev belong to the operator: remove them"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))",message="annotations of quorate.dev are reserved for the operator: remove them"
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 
-// PodSpec holds the permitted fields of the member Pods. Each has the same meaning as in a Pod.
+// PodSpec holds the supported fields of the member Pods. Each has the same meaning as in a Pod.
 type PodSpec struct {
-	// resources of the etcd container. What you do not set of cpu and memory keeps its default request: 100m and 100Mi.
-	// There are no limits by default.
+	// resources sets the requests and limits of the etcd container. Unless you set them, it requests 100m CPU and 100Mi
+	// of memory and has no limits.
 	// +optional
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
 
-	// affinity of the Pod. Default: members prefer different nodes and zones.
+	// affinity sets the scheduling affinity. By default members prefer different nodes and zones.
 	// +optional
 	Affinity *corev1.Affinity `json:"affinity,omitempty"`
 
-	// nodeSelector of the Pod. Default: kubernetes.io/os: linux.
+	// nodeSelector restricts the Pods to matching nodes. Defaults to kubernetes.io/os: linux.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
 
-	// tolerations of the Pod.
+	// tolerations lists the taints that the Pods tolerate.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32
 	Tolerations []corev1.Toleration `json:"tolerations,omitempty"`
 
-	// topologySpreadConstraints of the Pod. A constraint without labelSelector selects the cluster's members.
+	// topologySpreadConstraints spreads the Pods across failure domains. A constraint without a labelSelector selects
+	// the cluster's members.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=8
 	TopologySpreadConstraints []corev1.TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
 
-	// priorityClassName of the Pod.
+	// priorityClassName is the PriorityClass of the Pods.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	PriorityClassName *string `json:"priorityClassName,omitempty"`
 
-	// schedulerName of the Pod.
+	// schedulerName is the scheduler of the Pods.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	SchedulerName *string `json:"schedulerName,omitempty"`
 
-	// runtimeClassName of the Pod.
+	// runtimeClassName is the RuntimeClass of the Pods.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	RuntimeClassName *string `json:"runtimeClassName,omitempty"`
 
-	// securityContext of the Pod. Default: non-root, seccomp RuntimeDefault, and 65532 as user, group and fsGroup. On
-	// OpenShift the namespace decides these three. An empty securityContext changes nothing.
+	// securityContext is the Pod security context. Defaults to non-root, the RuntimeDefault seccomp profile, and 65532
+	// as user, group and fsGroup (on OpenShift the namespace assigns these IDs). An empty value keeps the defaults.
 	// +optional
 	SecurityContext *corev1.PodSecurityContext `json:"securityContext,omitempty"`
 
-	// terminationGracePeriodSeconds of the Pod: 30 to 600. Default 30: etcd hands over its leadership when it stops.
+	// terminationGracePeriodSeconds is the time that etcd gets to transfer leadership and shut down, from 30 to 600.
+	// Defaults to 30.
 	// +optional
 	// +kubebuilder:validation:Minimum=30
 	// +kubebuilder:validation:Maximum=600
@@ -92,24 +94,24 @@ type PodSpec struct {
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.loadBalancerClass) || (has(self.type) && self.type == 'LoadBalancer')",fieldPath=".loadBalancerClass",message="loadBalancerClass is only for a Service of type LoadBalancer: set type to LoadBalancer or remove loadBalancerClass"
 type ClientServiceSpec struct {
-	// type of the Service: ClusterIP, NodePort or LoadBalancer. Default ClusterIP.
+	// type is the Service type. Defaults to ClusterIP.
 	// +optional
 	// +kubebuilder:validation:Enum=ClusterIP;NodePort;LoadBalancer
 	Type *corev1.ServiceType `json:"type,omitempty"`
 
-	// labels to add to the Service.
+	// labels are labels to add to the Service.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/') && !k.startsWith('app.kubernetes.io/'))",message="labels of quorate.dev and app.kubernetes.io belong to the operator: remove them"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/') && !k.startsWith('app.kubernetes.io/'))",message="labels of quorate.dev and app.kubernetes.io are reserved for the operator: remove them"
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// annotations to add to the Service, for example for a cloud load balancer.
+	// annotations are annotations to add to the Service, for example for a cloud load balancer.
 	// +optional
 	// +kubebuilder:validation:MaxProperties=32
-	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))",message="annotations of quorate.dev belong to the operator: remove them"
+	// +kubebuilder:validation:XValidation:rule="self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))",message="annotations of quorate.dev are reserved for the operator: remove them"
 	Annotations map[string]string `json:"annotations,omitempty"`
 
-	// loadBalancerClass of a Service of type LoadBalancer.
+	// loadBalancerClass selects the load balancer implementation. It requires type LoadBalancer.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253

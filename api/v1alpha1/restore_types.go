@@ -1,17 +1,17 @@
 package v1alpha1
 
-// RestoreSpec says which data a cluster starts with, or which data replaces its own. It acts once.
+// RestoreSpec selects a backup that initializes a new cluster or replaces an existing cluster's data. It runs once.
 type RestoreSpec struct {
-	// from is where the data is.
+	// from is the source of the backup. Set exactly one field.
 	// +required
 	From RestoreSource `json:"from,omitzero"` //nolint:kubeapilinter // its rules demand a field
 
-	// to is the state that you want. Default: the newest state.
+	// to is the recovery target. Defaults to the latest state.
 	// +optional
 	To *RestoreTarget `json:"to,omitempty"`
 
-	// replaces is your consent to replace the data of a cluster that has data. Set it to the cluster's status.clusterID.
-	// The old volumes are kept, and never deleted. Without this consent a cluster that has data stays as it is.
+	// replaces confirms that the data of an existing cluster should be replaced. Set it to status.clusterID. Without
+	// it, a cluster that has data is left unchanged. The operator never deletes the old volumes.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=16
@@ -19,7 +19,7 @@ type RestoreSpec struct {
 	Replaces *string `json:"replaces,omitempty"`
 }
 
-// RestoreSource is where the data is. Set exactly one field.
+// RestoreSource is the source of a backup. Set exactly one field.
 //
 // +kubebuilder:validation:XValidation:rule="[has(self.archiveName), has(self.archive), has(self.snapshot)].filter(x, x).size() == 1",message="from needs exactly one of archiveName, archive and snapshot"
 type RestoreSource struct {
@@ -29,82 +29,85 @@ type RestoreSource struct {
 	// +kubebuilder:validation:MaxLength=45
 	ArchiveName *string `json:"archiveName,omitempty"`
 
-	// archive is an archive without an EtcdArchive in this namespace, for example because cluster and namespace are gone.
+	// archive is the location of an archive that has no EtcdArchive in this namespace, for example because the
+	// namespace was deleted.
 	// +optional
 	Archive *ArchiveLocation `json:"archive,omitempty"`
 
-	// snapshot is a file that "etcdctl snapshot save" has written, from any cluster.
+	// snapshot is a file written by "etcdctl snapshot save" on any etcd cluster.
 	// +optional
 	Snapshot *SnapshotLocation `json:"snapshot,omitempty"`
 }
 
-// SnapshotLocation is where a snapshot file is.
+// SnapshotLocation is the location of a snapshot file.
 type SnapshotLocation struct {
-	// destination is the store that has the file.
+	// destination is the storage that holds the file.
 	// +required
 	Destination ArchiveDestination `json:"destination,omitzero"` //nolint:kubeapilinter // its rules demand a field
 
-	// path of the file below the prefix of the store. The file may be packed with gzip, zstd or zip.
+	// path is the path of the file, relative to the destination's prefix. It may be compressed with gzip, zstd or zip.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
 	Path string `json:"path,omitempty"`
 
-	// serviceAccountName is the service account of the Pod that restores. Set it when the store uses workload identity.
+	// serviceAccountName is the ServiceAccount of the restore Pod. Set it to use workload identity.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 }
 
-// ArchiveLocation is where an archive is.
+// ArchiveLocation is the location of an archive.
 type ArchiveLocation struct {
-	// destination is the store, as it was in the EtcdArchive.
+	// destination is the destination of the original EtcdArchive.
 	// +required
 	Destination ArchiveDestination `json:"destination,omitzero"` //nolint:kubeapilinter // as above
 
-	// folder of the archive below the prefix of the store: NAMESPACE/NAME of the EtcdArchive.
+	// folder is the NAMESPACE/NAME of the original EtcdArchive, which is its path under the prefix.
 	// +required
 	// +kubebuilder:validation:MinLength=3
 	// +kubebuilder:validation:MaxLength=128
 	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9][-a-z0-9]*/[a-z][-a-z0-9]*$')",message="folder must be NAMESPACE/NAME of the EtcdArchive"
 	Folder string `json:"folder,omitempty"`
 
-	// serviceAccountName is the service account of the Pod that restores. Set it when the store uses workload identity.
+	// serviceAccountName is the ServiceAccount of the restore Pod. Set it to use workload identity.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 
-	// encryption of the EtcdArchive, if it had any.
+	// encryption is the encryption setting of the original EtcdArchive, if it had one.
 	// +optional
 	Encryption *ArchiveEncryption `json:"encryption,omitempty"`
 }
 
-// RestoreTarget is the state that you want.
+// RestoreTarget is the state to restore.
 //
-// +kubebuilder:validation:XValidation:rule="[has(self.time), has(self.revision), has(self.backupName)].filter(x, x).size() <= 1",message="to needs one of time, revision and backupName, not several"
+// +kubebuilder:validation:XValidation:rule="[has(self.time), has(self.revision), has(self.backupName)].filter(x, x).size() <= 1",message="to accepts at most one of time, revision and backupName"
 type RestoreTarget struct {
-	// time is a moment, such as 2026-01-31T12:00:00Z. Everything that was written until then comes back, and nothing else.
-	// With snapshots you get the newest snapshot before that moment.
+	// time is the point in time to restore, such as 2026-01-31T12:00:00Z. All writes up to that time are restored, and
+	// no later ones. With scheduled snapshots, the latest snapshot before that time is used.
 	// +optional
 	// +kubebuilder:validation:MinLength=20
 	// +kubebuilder:validation:MaxLength=32
-	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(Z|[+-][0-9]{2}:[0-9]{2})$')",message="time must be given as in 2026-01-31T12:00:00Z"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(Z|[+-][0-9]{2}:[0-9]{2})$')",message="time must be an RFC 3339 timestamp in whole seconds, such as 2026-01-31T12:00:00Z"
 	Time *string `json:"time,omitempty"`
 
-	// revision of etcd whose exact state comes back.
+	// revision is the exact etcd revision to restore.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	Revision *int64 `json:"revision,omitempty"`
 
-	// backupName is the name of an EtcdBackup. It need not exist any more, because the store knows the name, too.
+	// backupName is the name of an EtcdBackup. The object does not have to exist, because the name is also recorded in
+	// storage.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=45
 	BackupName *string `json:"backupName,omitempty"`
 
-	// lineage is needed only where several histories of the archive can be meant. The message lists them.
+	// lineage selects a revision history when the target matches more than one. The status message lists the
+	// candidates.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=64

@@ -4,7 +4,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// EtcdClusterStatus is the cluster as it was last observed. Values that change all the time are metrics instead.
+// EtcdClusterStatus is the observed state of a cluster. Fast-changing values are exposed as metrics instead.
 type EtcdClusterStatus struct {
 	// conditions are ActionRequired, Ready, Available, Progressing, Degraded and, with TLS, CertificatesValid.
 	// +optional
@@ -15,19 +15,19 @@ type EtcdClusterStatus struct {
 	// +kubebuilder:validation:MaxItems=16
 	Conditions []metav1.Condition `json:"conditions,omitempty" patchStrategy:"merge" patchMergeKey:"type" protobuf:"bytes,1,rep,name=conditions"` //nolint:lll // tags as the API linter wants them
 
-	// observedGeneration is the metadata.generation that this status belongs to.
+	// observedGeneration is the metadata.generation that this status reflects.
 	// +optional
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
 
-	// replicas is the number of voting members that etcd lists.
+	// replicas is the number of voting members in etcd's member list.
 	// +optional
 	Replicas *int32 `json:"replicas,omitempty"`
 
-	// readyReplicas is the number of voting members that are proven healthy.
+	// readyReplicas is the number of voting members that passed the health check.
 	// +optional
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
 
-	// selector selects the member Pods (for the scale subresource).
+	// selector is the label selector of the member Pods, for the scale subresource.
 	// +optional
 	Selector *string `json:"selector,omitempty"`
 
@@ -35,11 +35,11 @@ type EtcdClusterStatus struct {
 	// +optional
 	ClusterID *string `json:"clusterID,omitempty"`
 
-	// version is the lowest etcd version that a member runs, or the version to start with before the first one runs.
+	// version is the lowest etcd version among the members or, before any has started, the initial version.
 	// +optional
 	Version *string `json:"version,omitempty"`
 
-	// leader is the name of the member that leads. Not set when there is no leader.
+	// leader is the name of the current leader. Unset if there is none.
 	// +optional
 	Leader *string `json:"leader,omitempty"`
 
@@ -49,65 +49,64 @@ type EtcdClusterStatus struct {
 	// +kubebuilder:validation:MaxItems=16
 	Endpoints []string `json:"endpoints,omitempty"`
 
-	// quorum says how many more members may fail before the cluster stops serving.
+	// quorum reports how many more members can fail before the cluster loses quorum.
 	// +optional
 	Quorum *QuorumStatus `json:"quorum,omitempty"`
 
-	// quorumLoss is set when a majority of the voters has lost its data for good. It shows what is left and what you can
-	// do.
+	// quorumLoss is set when a majority of voters have permanently lost their data. It shows the recovery plan.
 	// +optional
 	QuorumLoss *QuorumLossStatus `json:"quorumLoss,omitempty"`
 
-	// tls names the Secret for clients and says when certificates expire. Not set in mode Disabled.
+	// tls reports the client Secret and certificate expiry. Unset when TLS is disabled.
 	// +optional
 	TLS *TLSStatus `json:"tls,omitempty"`
 
-	// authentication is Enabled while the operator keeps etcd's authentication on. Otherwise it is not set.
+	// authentication is Enabled while the operator manages etcd authentication, and unset otherwise.
 	// +optional
 	Authentication *Authentication `json:"authentication,omitempty"`
 
-	// members are the members that etcd lists, and those that are being started.
+	// members lists etcd's members, including those that are still starting.
 	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MaxItems=16
 	Members []MemberStatus `json:"members,omitempty"`
 
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
 	Waits []Wait `json:"waits,omitempty"`
 
-	// recent is what happened last, the newest first: steps that were done, and conditions that changed. Kubernetes
-	// forgets its events after an hour. Each sentence appears here once, with the time when it was last true.
+	// recent lists completed steps and condition changes, newest first. Unlike Kubernetes events, they do not expire
+	// after an hour. Each message appears once, with the time of its latest occurrence.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=20
 	Recent []Happening `json:"recent,omitempty"`
 }
 
-// Wait is something that is wrong.
+// Wait is a current problem that the operator is waiting on.
 type Wait struct {
-	// reason is one word for the cause, such as ImageNotFound.
+	// reason is a machine-readable cause, such as ImageNotFound.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
 	Reason string `json:"reason,omitempty"`
 
-	// message says what is wrong.
+	// message describes the problem.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=2048
 	Message string `json:"message,omitempty"`
 
-	// action is what a person can do about it. Not set when the message says that.
+	// action describes the fix. Unset if the message already includes it.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
 	Action *string `json:"action,omitempty"`
 
-	// members that wait for its end. Not set when it concerns everything.
+	// members lists the affected members. Unset if the problem is not specific to any.
 	// +optional
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=16
@@ -115,49 +114,49 @@ type Wait struct {
 	// +kubebuilder:validation:items:MaxLength=63
 	Members []string `json:"members,omitempty"`
 
-	// since is when it began.
+	// since is when the problem started.
 	// +required
 	Since *metav1.Time `json:"since,omitempty"`
 
-	// actionRequired is true when only a person can end it. Not set while it may still end by itself.
+	// actionRequired is true if the problem needs manual intervention. Unset while it may still resolve on its own.
 	// +optional
 	ActionRequired *bool `json:"actionRequired,omitempty"`
 }
 
-// Happening is something that happened to the cluster. There was an event with the same words.
+// Happening is an entry in the cluster's recent history. It is also emitted as a Kubernetes event.
 type Happening struct {
-	// time at which it happened.
+	// time is when it happened.
 	// +required
 	Time *metav1.Time `json:"time,omitempty"`
 
-	// reason is one word for what happened, as in conditions.
+	// reason is a machine-readable cause, as in conditions.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=128
 	Reason string `json:"reason,omitempty"`
 
-	// message says what happened.
+	// message describes what happened.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=1024
 	Message string `json:"message,omitempty"`
 }
 
-// QuorumStatus says how many more members may fail before the cluster stops serving.
+// QuorumStatus reports how many more members can fail before the cluster loses quorum.
 type QuorumStatus struct {
 	// voters is the number of voting members.
 	// +required
 	Voters *int32 `json:"voters,omitempty"`
 
-	// healthy is the number of voters that are proven healthy.
+	// healthy is the number of voters that passed the health check.
 	// +required
 	Healthy *int32 `json:"healthy,omitempty"`
 
-	// required is the number of healthy voters that a majority needs.
+	// required is the number of healthy voters needed for quorum.
 	// +required
 	Required *int32 `json:"required,omitempty"`
 
-	// failureTolerance is the number of healthy voters that may fail before the majority is lost.
+	// failureTolerance is the number of healthy voters that can fail without losing quorum.
 	// +required
 	FailureTolerance *int32 `json:"failureTolerance,omitempty"`
 
@@ -168,7 +167,7 @@ type QuorumStatus struct {
 	Summary string `json:"summary,omitempty"`
 }
 
-// MemberRole is the role of a member in raft.
+// MemberRole is the Raft role of a member.
 // +kubebuilder:validation:Enum=Voter;Learner;Starting
 type MemberRole string
 
@@ -181,22 +180,23 @@ const (
 	RoleStarting MemberRole = "Starting"
 )
 
-// MemberHealth says whether a member serves, as far as that is known.
+// MemberHealth is the result of a member's health check.
 // +kubebuilder:validation:Enum=Healthy;Unhealthy;Unknown
 type MemberHealth string
 
 const (
-	// HealthHealthy is a member that answered as itself, follows the leader and has applied its log.
+	// HealthHealthy means that the member responded with the expected ID, follows the leader and has applied its log.
 	HealthHealthy MemberHealth = "Healthy"
-	// HealthUnhealthy is a member that does not serve.
+	// HealthUnhealthy means that the member is not serving requests.
 	HealthUnhealthy MemberHealth = "Unhealthy"
-	// HealthUnknown is a member that the operator cannot reach although its Pod is ready. It is never removed for that.
+	// HealthUnknown means that the operator cannot reach the member although its Pod is ready. This alone never causes
+	// a member to be removed.
 	HealthUnknown MemberHealth = "Unknown"
 )
 
-// MemberStatus is one member.
+// MemberStatus is the observed state of a member.
 type MemberStatus struct {
-	// name of the member and of its Pod.
+	// name is the name of the member and its Pod.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
@@ -214,11 +214,11 @@ type MemberStatus struct {
 	// +required
 	Health MemberHealth `json:"health,omitempty"`
 
-	// version of etcd that the member runs, or is started with.
+	// version is the etcd version that the member is running or starting with.
 	// +optional
 	Version *string `json:"version,omitempty"`
 
-	// node on which the Pod runs.
+	// node is the node on which the Pod runs.
 	// +optional
 	Node *string `json:"node,omitempty"`
 
@@ -226,7 +226,7 @@ type MemberStatus struct {
 	// +optional
 	Volume *string `json:"volume,omitempty"`
 
-	// message says why the member is not healthy.
+	// message explains why the member is not healthy.
 	// +optional
 	// +kubebuilder:validation:MaxLength=1024
 	Message *string `json:"message,omitempty"`

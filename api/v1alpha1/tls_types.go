@@ -4,35 +4,34 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// TLSMode says who makes the certificates.
+// TLSMode selects who issues the certificates.
 // +kubebuilder:validation:Enum=Managed;CertManager;Secrets;Disabled
 type TLSMode string
 
 const (
-	// TLSManaged has the operator issue the certificates, with two certificate authorities of the cluster's own.
+	// TLSManaged means that the operator issues the certificates from two CAs dedicated to the cluster.
 	TLSManaged TLSMode = "Managed"
-	// TLSCertManager has cert-manager issue them.
+	// TLSCertManager means that cert-manager issues the certificates.
 	TLSCertManager TLSMode = "CertManager"
-	// TLSSecrets takes them from Secrets that you keep up to date.
+	// TLSSecrets means that you provide and renew the certificates in Secrets.
 	TLSSecrets TLSMode = "Secrets"
-	// TLSDisabled uses no TLS: everybody who can connect to a member can read and write everything.
+	// TLSDisabled turns TLS off: anyone who can connect to a member can read and write all data.
 	TLSDisabled TLSMode = "Disabled"
 )
 
-// TLSSpec secures the cluster with mutual TLS, between members and with clients. Members and clients have separate
-// certificate authorities, so nobody can join as a member with a client's certificate.
+// TLSSpec configures mutual TLS for peer and client traffic. Peers and clients use separate certificate authorities
+// (CAs), so a client certificate cannot be used to join the cluster.
 //
-// +kubebuilder:validation:XValidation:rule="has(self.certManager) == (has(self.mode) && self.mode == 'CertManager')",message="certManager belongs to mode CertManager and is required by it: set the mode, or remove certManager"
-// +kubebuilder:validation:XValidation:rule="has(self.secrets) == (has(self.mode) && self.mode == 'Secrets')",message="secrets belongs to mode Secrets and is required by it: set the mode, or remove secrets"
+// +kubebuilder:validation:XValidation:rule="has(self.certManager) == (has(self.mode) && self.mode == 'CertManager')",message="certManager must be set if and only if mode is CertManager: set the mode, or remove certManager"
+// +kubebuilder:validation:XValidation:rule="has(self.secrets) == (has(self.mode) && self.mode == 'Secrets')",message="secrets must be set if and only if mode is Secrets: set the mode, or remove secrets"
 // +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'Disabled' || (!has(self.extraSANs) && !has(self.caLifetime) && !has(self.certificateLifetime) && !has(self.clientGrace) && !has(self.caRotation))",message="mode Disabled uses no certificates: remove the other fields of tls"
-// +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'CertManager' || !has(self.certificateLifetime) || !self.certificateLifetime.matches('^([0-9]+(ms|[hms]))+$') || duration(self.certificateLifetime) >= duration('1h')",fieldPath=".certificateLifetime",message="certificateLifetime must be at least 1h in mode CertManager: cert-manager refuses less"
+// +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'CertManager' || !has(self.certificateLifetime) || !self.certificateLifetime.matches('^([0-9]+(ms|[hms]))+$') || duration(self.certificateLifetime) >= duration('1h')",fieldPath=".certificateLifetime",message="certificateLifetime must be at least 1h in mode CertManager: cert-manager rejects shorter lifetimes"
 type TLSSpec struct {
-	// mode is Managed, CertManager, Secrets or Disabled. Default Managed. It cannot be changed from or to Disabled.
+	// mode selects who issues the certificates. Defaults to Managed. It cannot be changed from or to Disabled.
 	// +optional
 	Mode *TLSMode `json:"mode,omitempty"`
 
-	// extraSANs are more DNS names and IP addresses that clients connect to, for example the address of a proxy. The
-	// members' certificates become valid for them.
+	// extraSANs adds DNS names and IP addresses to the server certificates, for example the address of a proxy.
 	// +optional
 	// +listType=set
 	// +kubebuilder:validation:MaxItems=64
@@ -41,133 +40,129 @@ type TLSSpec struct {
 	// +kubebuilder:validation:XValidation:rule="self.all(s, isIP(s) || s.matches('^([*][.])?[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$'))",message="extraSANs must be IP addresses or lower-case DNS names, such as 192.0.2.10 or etcd.example.com; the first label may be '*'"
 	ExtraSANs []string `json:"extraSANs,omitempty"`
 
-	// certificateLifetime of the certificates of members and clients, from 2m to 876000h. Default 8760h (a year). They are
-	// renewed after two thirds of it, without a restart. Not used in mode Secrets.
+	// certificateLifetime is the lifetime of member and client certificates, from 2m to 876000h. Defaults to 8760h (one
+	// year). They are renewed after two thirds of it, without a restart. Ignored in mode Secrets.
 	// +optional
-	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('2m') && duration(self) <= duration('876000h')",message="certificateLifetime must be a duration such as 8760h or 1h30m, from 2m to 876000h: Kubernetes needs up to that long to bring a renewed certificate to the members"
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('2m') && duration(self) <= duration('876000h')",message="certificateLifetime must be a duration such as 8760h or 1h30m, from 2m to 876000h: Kubernetes can take 2m to deliver a renewed certificate to the members"
 	CertificateLifetime *metav1.Duration `json:"certificateLifetime,omitempty"`
 
-	// caLifetime of the certificate authorities in mode Managed, from 5m to 876000h. Default 87600h (ten years). They are
-	// rotated after two thirds of it: see caRotation.
+	// caLifetime is the lifetime of the CAs in mode Managed, from 5m to 876000h. Defaults to 87600h (ten years). They
+	// are rotated after two thirds of it, as described for caRotation.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('5m') && duration(self) <= duration('876000h')",message="caLifetime must be a duration such as 87600h or 1h30m, from 5m to 876000h"
 	CALifetime *metav1.Duration `json:"caLifetime,omitempty"`
 
-	// caRotation is any text, such as a date. Change it to replace both certificate authorities (mode Managed). Members
-	// and clients first trust the old and the new ones. Then they get new certificates, and at last they trust only the
-	// new authorities.
+	// caRotation rotates both CAs in mode Managed whenever its value changes. Use a date, for example. Members and
+	// clients first trust both the old and new CAs, then get new certificates, and finally stop trusting the old CAs.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
 	CARotation *string `json:"caRotation,omitempty"`
 
-	// clientGrace is how long a rotation waits for clients to load the new content of the client Secret. It waits twice.
-	// Default 24h. To end the wait at once, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value
-	// of status.tls.clientsMustLoad.
+	// clientGrace is how long a CA rotation waits for clients to reload the client Secret. A rotation waits twice.
+	// Defaults to 24h. To skip a wait, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value of
+	// status.tls.clientsMustLoad.
 	// +optional
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('0s')",message="clientGrace must be a duration such as 24h, 1h30m or 0s"
 	ClientGrace *metav1.Duration `json:"clientGrace,omitempty"`
 
-	// certManager names the issuers in mode CertManager. Give each cluster issuers whose CAs have signed themselves.
-	// Members trust what issuers put into ca.crt. If another CA has signed the issuer's CA, that is the root. Then every
-	// issuer below the root opens the cluster.
+	// certManager references the issuers for mode CertManager. Give each cluster its own issuers with self-signed CAs.
+	// Members trust the issuer's ca.crt, which for an intermediate CA is the root, so every issuer under that root
+	// could grant access.
 	// +optional
 	CertManager *CertManagerTLS `json:"certManager,omitempty"`
 
-	// secrets names the Secrets in mode Secrets. Members let in everybody with a certificate of the CA in their ca.crt, or
-	// of any CA below it. To let in only what an intermediate CA has signed, put that CA alone into ca.crt, not the root.
+	// secrets references the Secrets for mode Secrets. Members accept any certificate that chains to their ca.crt. To
+	// accept only certificates from an intermediate CA, put that CA in ca.crt without the root.
 	// +optional
 	Secrets *SecretsTLS `json:"secrets,omitempty"`
 }
 
-// CertManagerTLS names the issuers of cert-manager.
+// CertManagerTLS references cert-manager issuers.
 type CertManagerTLS struct {
-	// peerIssuer issues the certificates by which members recognise one another. It should issue nothing else. Everybody
-	// can join as a member who has a certificate of this issuer with the cluster's common name. The same holds for every
-	// other issuer below the same root.
+	// peerIssuer issues the peer certificates and should issue nothing else. Any certificate with the cluster's common
+	// name from this issuer, or from another under the same root, can be used to join the cluster.
 	// +required
 	PeerIssuer IssuerReference `json:"peerIssuer,omitzero"`
 
-	// clientIssuer issues the certificates that members show to clients, and the clients' own. Everybody with a client
-	// certificate from it, or from another issuer below the same root, has access to the data.
+	// clientIssuer issues the server and client certificates. Any client certificate from this issuer, or from another
+	// under the same root, grants access to the data.
 	// +required
 	ClientIssuer IssuerReference `json:"clientIssuer,omitzero"`
 }
 
-// IssuerReference names an issuer of cert-manager. It must put its CA, or the root above that, into ca.crt, as issuers
-// of the types CA and Vault do.
+// IssuerReference references a cert-manager issuer. It must write its CA or root CA to ca.crt, as CA and Vault issuers
+// do.
 type IssuerReference struct {
-	// name of the issuer.
+	// name is the name of the issuer.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Name string `json:"name,omitempty"`
 
-	// kind is Issuer, ClusterIssuer, or one of another group. Default Issuer.
+	// kind is the kind of the issuer: Issuer (the default), ClusterIssuer, or a kind from another API group.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=63
 	Kind *string `json:"kind,omitempty"`
 
-	// group of the issuer. Default cert-manager.io.
+	// group is the API group of the issuer. Defaults to cert-manager.io.
 	// +optional
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Group *string `json:"group,omitempty"`
 }
 
-// SecretsTLS names Secrets of the cluster's namespace, each with ca.crt, tls.crt and tls.key. If they have the label
-// quorate.dev/cluster: NAME, the operator notices changes at once.
+// SecretsTLS references Secrets in the cluster's namespace, each with ca.crt, tls.crt and tls.key. Label them
+// quorate.dev/cluster: NAME so that the operator detects changes immediately.
 type SecretsTLS struct {
-	// peer holds the certificate by which members recognise one another. It must be for server and client
-	// authentication, and valid for *.NAME-peers.NAMESPACE.svc. Everybody with a certificate of its ca.crt can become a
-	// member.
+	// peer is the Secret with the peer certificate. It must allow server and client authentication and be valid for
+	// *.NAME-peers.NAMESPACE.svc. Any certificate that chains to its ca.crt can be used to join the cluster.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Peer string `json:"peer,omitempty"`
 
-	// server holds the certificate that members show to clients. It must be for server and client authentication, and
-	// valid for the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Everybody with a
-	// client certificate of its ca.crt has access.
+	// server is the Secret with the server certificate. It must allow server and client authentication and be valid for
+	// the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Any client certificate that
+	// chains to its ca.crt grants access.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Server string `json:"server,omitempty"`
 
-	// client holds the operator's client certificate, issued by the server Secret's ca.crt. While etcd's authentication is
-	// on, its common name must be the name of a user with the role root.
+	// client is the Secret with the operator's client certificate, issued by the server Secret's ca.crt. While etcd
+	// authentication is on, its common name must be a user with the root role.
 	// +required
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	Client string `json:"client,omitempty"`
 }
 
-// TLSStatus is what clients and people need to know about the certificates.
+// TLSStatus reports the state of the certificates.
 type TLSStatus struct {
-	// clientSecret is the name of the Secret with ca.crt, tls.crt and tls.key for clients. Copy it to another namespace
-	// without its ownerReferences: Kubernetes deletes a copy that has them.
+	// clientSecret is the Secret with ca.crt, tls.crt and tls.key for clients. If you copy it to another namespace,
+	// remove its ownerReferences, or Kubernetes garbage-collects the copy.
 	// +optional
 	ClientSecret *string `json:"clientSecret,omitempty"`
 
-	// certificatesExpire is when the first of the certificates in use expires.
+	// certificatesExpire is the earliest expiry among the certificates in use.
 	// +optional
 	CertificatesExpire *metav1.Time `json:"certificatesExpire,omitempty"`
 
-	// certificatesIssued is when the operator made the oldest of the certificates in use. Only in mode Managed.
+	// certificatesIssued is when the oldest certificate in use was issued. It is set only in mode Managed.
 	// +optional
 	CertificatesIssued *metav1.Time `json:"certificatesIssued,omitempty"`
 
-	// clientsMustLoad is set while a rotation waits for clients to load the new content of the client Secret. Once all
-	// clients have loaded it, set the annotation quorate.dev/clients-loaded on the EtcdCluster to this value. The rotation
-	// then goes on at once.
+	// clientsMustLoad is set while a CA rotation waits for clients to reload the client Secret. Once they all have, set
+	// the annotation quorate.dev/clients-loaded on the EtcdCluster to this value to continue immediately.
 	// +optional
 	ClientsMustLoad *string `json:"clientsMustLoad,omitempty"`
 }
 
-// AnnotationRenewCertificates on an EtcdCluster asks for new certificates, but not for new CAs. Its value is a time, as
-// in 2026-11-30T12:00:00Z. Certificates that were issued before it are renewed.
+// AnnotationRenewCertificates on an EtcdCluster renews the certificates issued before the time in its value, such as
+// 2026-11-30T12:00:00Z. It does not rotate the CAs.
 const AnnotationRenewCertificates = "quorate.dev/renew-certificates"
 
-// AnnotationClientsLoaded on an EtcdCluster says that all clients have loaded status.tls.clientsMustLoad.
+// AnnotationClientsLoaded on an EtcdCluster confirms that all clients have loaded status.tls.clientsMustLoad.
 const AnnotationClientsLoaded = "quorate.dev/clients-loaded"

@@ -12,17 +12,20 @@ const formerFields = `## EtcdCluster
 | ` + "`replicas`" + ` | integer | replicas is the number of members. Default 3. |
 | ` + "`repair.after`" + ` | string | after is a time. Default 5m. A member counts as lost then. |
 | ` + "`old`" + ` | string | old goes. |
+| ` + "`restore.from.archive.destination.s3`" + ` | object | s3 is a bucket. |
 `
 
 const presentFields = `## EtcdCluster
 | field | type | meaning |
 | --- | --- | --- |
 | ` + "`replicas`" + ` | integer | replicas is how many members vote. Default 3. |
-| ` + "`repair.after`" + ` | string | after is a time. Default 10m, in all modes. |
+| ` + "`repair.after`" + ` | string | after is a time. Defaults to 10m, in all modes. |
 ## EtcdArchive
 | field | type | meaning |
 | --- | --- | --- |
 | ` + "`replicas`" + ` | integer | replicas is new here. Nobody knew it. |
+## Backup destination
+| ` + "`destination.s3`" + ` | object | A bucket. |
 ## Records of the operator
 | ` + "`quorate.dev/secret`" + ` | what nobody sets |
 `

@@ -20,7 +20,7 @@ const internal = "Records of the operator"
 var (
 	sentence = regexp.MustCompile(`^.*?[.:](?: |$)`)
 	// Other defaults are explained in words, which may change without them.
-	standard = regexp.MustCompile(`\bDefault:? ([0-9A-Z][^ ]*?|true|false)[.,;]?(?: |$)`)
+	standard = regexp.MustCompile(`\bDefault(?::|s to)? ([0-9A-Z][^ ]*?|true|false)[.,;]?(?: |$)`)
 	divider  = regexp.MustCompile(` \| `)
 )
 
@@ -41,7 +41,9 @@ func read(page string) table {
 		}
 		cells := divider.Split(strings.Trim(line, "| "), -1)
 		name, meaning := cells[0], cells[len(cells)-1]
-		if strings.HasPrefix(section, "Etcd") {
+		if _, field, found := strings.Cut(name, "destination."); found {
+			name = "`destination." + field // shared by several kinds, and listed under each by some releases
+		} else if strings.HasPrefix(section, "Etcd") {
 			name += " of " + section
 		}
 		r := row{meaning: strings.TrimRight(sentence.FindString(meaning+"."), ".: ")}

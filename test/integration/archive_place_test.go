@@ -9,7 +9,7 @@ import (
 
 const (
 	wantOneStore  = "destination needs exactly one of s3, gcs, azure and volume"
-	wantSamePlace = "the place of an archive cannot be changed"
+	wantSamePlace = "the location of an archive cannot be changed"
 )
 
 // archiveChanges are destinations of an EtcdArchive, and others that take their place; the same twice is a creation.

@@ -33,8 +33,8 @@ func TestSchedulesOfSnapshots(t *testing.T) {
 		t.Fatal(err)
 	}
 	for schedule, want := range map[string]string{
-		"0 */6 * * *": "", "@hourly": "", "": "Required value", "6h": "schedule must have five fields as in cron",
-		"TZ=UTC 0 3 * *": "the time zone is a field of its own",
+		"0 */6 * * *": "", "@hourly": "", "": "Required value", "6h": "schedule must be a five-field cron expression",
+		"TZ=UTC 0 3 * *": "set the time zone in timeZone",
 	} {
 		archive.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: schedule}
 		refusedWith(t, "the schedule "+schedule, server.Client.Update(t.Context(), archive.DeepCopy(), client.DryRunAll), want)

@@ -17,13 +17,13 @@ const (
 	wantVolume     = "a cluster with ephemeral storage cannot be hibernated"
 	wantOneMedium  = "storage is either a volume (size, maxSize, storageClassName, reclaimPolicy) or ephemeral, not both"
 	wantMaxSize    = "storage.maxSize must be at least storage.size (8Gi when not set)"
-	wantSchedule   = "schedule must have five fields as in cron"
+	wantSchedule   = "schedule must be a five-field cron expression"
 	wantWindow     = "duration must be between 1m and 168h"
 	wantElection   = "electionTimeout (1s when not set) must be at least 5 times heartbeatInterval (100ms when not set)"
 	wantQuota      = "quotaBackendBytes must not be above storage.size (8Gi when not set)"
 	wantQuotaLimit = "quotaBackendBytes must not be above storage.ephemeral.sizeLimit"
-	wantLabels     = "labels of quorate.dev and app.kubernetes.io belong to the operator"
-	wantNotes      = "annotations of quorate.dev belong to the operator"
+	wantLabels     = "labels of quorate.dev and app.kubernetes.io are reserved for the operator"
+	wantNotes      = "annotations of quorate.dev are reserved for the operator"
 	wantImageName  = "repository must be an image name without tag and digest"
 	wantDigest     = "digest must be 'sha256:' and 64 lower-case hexadecimal digits"
 )
@@ -119,12 +119,12 @@ func refusedSpecs() []specCase {
 		{"an annotation of the operator",
 			`{podTemplate: {metadata: {annotations: {quorate.dev/initial-cluster: x}}}}`, wantNotes},
 		{"an inherited label of the operator", `{inheritedMetadata: {labels: {quorate.dev/cluster: x}}}`,
-			"labels of quorate.dev belong to the operator"},
+			"labels of quorate.dev are reserved for the operator"},
 		{"an inherited label by which others prune",
-			`{inheritedMetadata: {labels: {app.kubernetes.io/instance: x}}}`, "other tools find what they delete"},
+			`{inheritedMetadata: {labels: {app.kubernetes.io/instance: x}}}`, "other tools prune objects"},
 		{"an inherited annotation of the operator", `{inheritedMetadata: {annotations: {quorate.dev/retired: x}}}`, wantNotes},
 		{"an inherited annotation by which Argo CD prunes",
-			`{inheritedMetadata: {annotations: {argocd.argoproj.io/tracking-id: x}}}`, "Argo CD finds what it deletes"},
+			`{inheritedMetadata: {annotations: {argocd.argoproj.io/tracking-id: x}}}`, "Argo CD prunes objects"},
 		{"a Service label of the operator", `{clientService: {labels: {quorate.dev/cluster: x}}}`, wantLabels},
 		{"a Service annotation of the operator", `{clientService: {annotations: {quorate.dev/x: x}}}`, wantNotes},
 		{"a Service type that does not exist", `{clientService: {type: Ingress}}`, `supported values: "ClusterIP"`},
@@ -179,8 +179,8 @@ func refusedFlags() []specCase {
 		specCase{"an allowed flag with its value in the name", extraArg("log-level=debug", "debug"), wantAllowList},
 		specCase{"a second flag in the name", extraArg("log-level --force-new-cluster", "debug"), wantAllowList},
 		specCase{"an unknown log level",
-			extraArg("log-level", "verbose"), "log-level is debug, info, warn, error, panic or fatal"},
-		specCase{"an unknown level of metrics", extraArg("metrics", "all"), "metrics is basic or extensive"},
+			extraArg("log-level", "verbose"), "log-level must be debug, info, warn, error, panic or fatal"},
+		specCase{"an unknown level of metrics", extraArg("metrics", "all"), "metrics must be basic or extensive"},
 		specCase{"an unknown freelist", extraArg("backend-bbolt-freelist-type", "tree"), "array or map"},
 		specCase{"a duration without a unit", extraArg("grpc-keepalive-interval", "10"), wantDuration},
 		specCase{"a negative duration", extraArg("warning-apply-duration", "-1s"), wantDuration},
@@ -188,7 +188,7 @@ func refusedFlags() []specCase {
 		specCase{"a negative number", extraArg("max-txn-ops", "-1"), wantNumber},
 		specCase{"a number that is no number", extraArg("max-wals", "1 --force-new-cluster"), wantNumber},
 		specCase{"a gateway that is neither on nor off", extraArg("enable-grpc-gateway", "1"),
-			"enable-grpc-gateway is true or false"},
+			"enable-grpc-gateway must be true or false"},
 		specCase{"a flag given twice",
 			`{etcd: {extraArgs: [{name: max-wals, value: "5"}, {name: max-wals, value: "6"}]}}`, "Duplicate value"},
 		specCase{"a flag without a value", `{etcd: {extraArgs: [{name: max-wals}]}}`, "value: Required value"},

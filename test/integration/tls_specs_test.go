@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	wantCertManager   = "certManager belongs to mode CertManager and is required by it: set the mode, or remove certManager"
-	wantSecrets       = "secrets belongs to mode Secrets and is required by it: set the mode, or remove secrets"
+	wantCertManager   = "certManager must be set if and only if mode is CertManager: set the mode, or remove certManager"
+	wantSecrets       = "secrets must be set if and only if mode is Secrets: set the mode, or remove secrets"
 	wantNoOtherFields = "mode Disabled uses no certificates: remove the other fields of tls"
 	wantSANs          = "extraSANs must be IP addresses or lower-case DNS names"
 	wantCertificate   = "certificateLifetime must be a duration such as 8760h or 1h30m, from 2m to 876000h"
