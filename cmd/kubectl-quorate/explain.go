@@ -20,7 +20,7 @@ var (
 	// row is a reason and its meaning in that table.
 	row = regexp.MustCompile("(?m)^\\| `(\\w+)` \\| (.*) \\|$")
 	// follows is the link to the page that is shown below anyway.
-	follows = regexp.MustCompile(`\[Do\]\([^)]*\)`)
+	follows = regexp.MustCompile(`\[Runbook\]\([^)]*\)`)
 	// anchors are names under which a place of a page is found, such as reasons and alerts.
 	anchors = regexp.MustCompile(`<a id="([^"]+)"></a>`)
 )

@@ -95,7 +95,7 @@ func (p manualPage) below(i int) string {
 func (p manualPage) advice() string {
 	text := ""
 	for _, part := range p.parts {
-		if title := slug(part.title); title == "is-data-at-risk" || title == "do" {
+		if title := slug(part.title); title == "is-data-at-risk" || title == "what-to-do" {
 			text += part.text
 		}
 	}

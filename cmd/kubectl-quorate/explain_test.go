@@ -49,8 +49,8 @@ func TestWhateverWaitsForAPersonIsExplainedWithACommand(t *testing.T) {
 // TestWhatPeopleSeeIsExplainedInShort has words that stand in a Pod's status, in events and in etcd's errors.
 func TestWhatPeopleSeeIsExplainedInShort(t *testing.T) {
 	for word, want := range map[string]string{
-		"OOMKilled": `"limits":{"memory"`, "memory": `"limits":{"memory"`, "CrashLoopBackOff": "logs demo demo-1 --previous",
-		"Pending": "Insufficient cpu", "quota": "ResourceQuota", "StartingMember": "kubectl quorate status", "MemberLost": "Do not delete the claim",
+		"OOMKilled": "resources.limits.memory", "memory": "resources.limits.memory", "CrashLoopBackOff": "logs demo-1 --previous",
+		"Pending": "Insufficient cpu", "quota": "ResourceQuota", "StartingMember": "kubectl quorate status", "MemberLost": "Do not delete the member's PVC",
 		"ActionFailed": "a policy, a webhook", "change/memory": "Raise the limit",
 	} {
 		text, err := explain(word, 80)
