@@ -49,9 +49,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EtcdArchive stores an EtcdCluster outside of it, so that you can restore any moment of the last days. It stores every
-          revision, or with snapshots a copy by schedule. If you delete the EtcdArchive, it stores nothing more, and the store
-          stays as it is.
+          EtcdArchive continuously backs up an EtcdCluster to object storage or a volume, for point-in-time recovery. It stores
+          every revision, or scheduled snapshots if spec.snapshots is set. Deleting the EtcdArchive stops the backup and keeps
+          the data that is already stored.
         properties:
           apiVersion:
             description: |-
@@ -71,11 +71,11 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says what to archive, and where.
+            description: spec defines which cluster to back up, and where.
             properties:
               clusterName:
-                description: clusterName is the EtcdCluster in the same namespace.
-                  It cannot be changed.
+                description: clusterName is the EtcdCluster to back up, in the same
+                  namespace. Immutable.
                 maxLength: 45
                 minLength: 1
                 type: string
@@ -85,14 +85,14 @@ spec:
                   rule: self == oldSelf
               destination:
                 description: |-
-                  destination is the store. The archive is in the folder NAMESPACE/NAME below its prefix. You can change the
-                  credentials, but not the place.
+                  destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The credentials can be changed; the
+                  location is immutable.
                 properties:
                   azure:
-                    description: azure is a container of Azure Blob Storage.
+                    description: azure is an Azure Blob Storage container.
                     properties:
                       account:
-                        description: account is the storage account.
+                        description: account is the name of the storage account.
                         maxLength: 24
                         minLength: 3
                         type: string
@@ -101,17 +101,17 @@ spec:
                             lower-case letters and digits'
                           rule: self.matches('^[a-z0-9]+$')
                       container:
-                        description: container is the name of the container in it.
+                        description: container is the name of the container.
                         maxLength: 63
                         minLength: 3
                         type: string
                       credentialsSecret:
                         description: |-
-                          credentialsSecret is a Secret with the key AZURE_STORAGE_KEY (a key of the account) or AZURE_STORAGE_SAS_TOKEN (a
-                          shared access signature). Without this Secret the identity of serviceAccountName counts.
+                          credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
+                          shared access signature). If unset, the workload identity of serviceAccountName is used.
                         properties:
                           name:
-                            description: name of the Secret.
+                            description: name is the name of the Secret.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -119,18 +119,17 @@ spec:
                         - name
                         type: object
                       endpoint:
-                        description: endpoint is the URL of the account. Set it if
-                          that is not https://ACCOUNT.blob.core.windows.net, as in
-                          other clouds.
+                        description: endpoint overrides the URL https://ACCOUNT.blob.core.windows.net,
+                          for example in other Azure clouds.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
-                        - message: endpoint must be a URL that begins with https://
+                        - message: endpoint must be a URL that starts with https://
                             or http://
                           rule: self == '' || self.startsWith('https://') || self.startsWith('http://')
                       prefix:
-                        description: prefix is the folder in it. Slashes at its ends
-                          do not count.
+                        description: prefix is the path within the container. Leading
+                          and trailing slashes are ignored.
                         maxLength: 512
                         type: string
                     required:
@@ -138,20 +137,20 @@ spec:
                     - container
                     type: object
                   gcs:
-                    description: gcs is a bucket of Google Cloud Storage.
+                    description: gcs is a Google Cloud Storage bucket.
                     properties:
                       bucket:
-                        description: bucket is its name.
+                        description: bucket is the name of the bucket.
                         maxLength: 222
                         minLength: 3
                         type: string
                       credentialsSecret:
                         description: |-
-                          credentialsSecret is a Secret whose key GOOGLE_APPLICATION_CREDENTIALS has the JSON of a service account's key.
-                          Without this Secret the identity of serviceAccountName counts.
+                          credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
+                          unset, the workload identity of serviceAccountName is used.
                         properties:
                           name:
-                            description: name of the Secret.
+                            description: name is the name of the Secret.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -159,37 +158,37 @@ spec:
                         - name
                         type: object
                       endpoint:
-                        description: endpoint is the URL of the store. Set it if that
-                          is not the public one, as with Private Service Connect.
+                        description: endpoint overrides the public URL of the service,
+                          for example for Private Service Connect.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
-                        - message: endpoint must be a URL that begins with https://
+                        - message: endpoint must be a URL that starts with https://
                             or http://
                           rule: self == '' || self.startsWith('https://') || self.startsWith('http://')
                       prefix:
-                        description: prefix is the folder in it. Slashes at its ends
-                          do not count.
+                        description: prefix is the path within the bucket. Leading
+                          and trailing slashes are ignored.
                         maxLength: 512
                         type: string
                     required:
                     - bucket
                     type: object
                   s3:
-                    description: s3 is a bucket of Amazon S3, or of a store that speaks
-                      its protocol, such as Ceph, Cloudflare R2 or MinIO.
+                    description: s3 is a bucket in Amazon S3 or in S3-compatible storage
+                      such as Ceph, Cloudflare R2 or MinIO.
                     properties:
                       bucket:
-                        description: bucket is its name.
+                        description: bucket is the name of the bucket.
                         maxLength: 63
                         minLength: 3
                         type: string
                       caSecret:
-                        description: caSecret is a Secret whose ca.crt signs the certificate
-                          of the endpoint.
+                        description: caSecret references a Secret whose ca.crt is
+                          used to verify the endpoint's certificate.
                         properties:
                           name:
-                            description: name of the Secret.
+                            description: name is the name of the Secret.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -198,11 +197,11 @@ spec:
                         type: object
                       credentialsSecret:
                         description: |-
-                          credentialsSecret is a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. You can change them without
-                          a restart. Without this Secret the identity of serviceAccountName counts.
+                          credentialsSecret references a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They can be
+                          rotated without a restart. If unset, the workload identity of serviceAccountName is used.
                         properties:
                           name:
-                            description: name of the Secret.
+                            description: name is the name of the Secret.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -210,32 +209,32 @@ spec:
                         - name
                         type: object
                       endpoint:
-                        description: endpoint is the URL of a store other than Amazon's,
-                          such as https://s3.example.com. A path in it does not count.
+                        description: endpoint is the URL of S3-compatible storage,
+                          such as https://s3.example.com. Any path in it is ignored.
                         maxLength: 512
                         type: string
                         x-kubernetes-validations:
-                        - message: endpoint must be a URL that begins with https://
+                        - message: endpoint must be a URL that starts with https://
                             or http://
                           rule: self == '' || self.startsWith('https://') || self.startsWith('http://')
                       prefix:
-                        description: prefix is the folder in it. Slashes at its ends
-                          do not count.
+                        description: prefix is the path within the bucket. Leading
+                          and trailing slashes are ignored.
                         maxLength: 512
                         type: string
                       region:
-                        description: region of the bucket.
+                        description: region is the region of the bucket.
                         maxLength: 64
                         type: string
                     required:
                     - bucket
                     type: object
                   volume:
-                    description: volume is a PersistentVolumeClaim. It must be able
-                      to outlive the cluster, so it is best on another storage system.
+                    description: volume is a PersistentVolumeClaim (PVC). It has to
+                      outlive the cluster, so prefer a separate storage system.
                     properties:
                       claimName:
-                        description: claimName is its name.
+                        description: claimName is the name of a PVC in the same namespace.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -244,8 +243,8 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'the place of an archive cannot be changed: create another
-                    EtcdArchive for another place'
+                - message: 'the location of an archive cannot be changed: create another
+                    EtcdArchive for the new location'
                   rule: '[self.?s3.?bucket, self.?s3.?prefix, self.?gcs.?bucket, self.?gcs.?prefix,
                     self.?azure.?account, self.?azure.?container, self.?azure.?prefix,
                     self.?volume.?claimName] == [oldSelf.?s3.?bucket, oldSelf.?s3.?prefix,
@@ -256,16 +255,16 @@ spec:
                     x).size() == 1'
               encryption:
                 description: |-
-                  encryption has all keys and values encrypted before they leave the cluster. Names of objects and times stay
-                  readable. It cannot be added or removed later.
+                  encryption encrypts all keys and values before they are uploaded. Object names and timestamps are not encrypted.
+                  It cannot be added or removed later.
                 properties:
                   identitySecret:
                     description: |-
-                      identitySecret is a Secret whose key identity has the output of "age-keygen". Keep a copy of this Secret elsewhere:
-                      without it nobody can read the archive.
+                      identitySecret references a Secret with the output of "age-keygen" under the key "identity". Keep a copy outside
+                      the cluster: the backups cannot be decrypted without it.
                     properties:
                       name:
-                        description: name of the Secret.
+                        description: name is the name of the Secret.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -278,8 +277,8 @@ spec:
               interval:
                 default: 10s
                 description: |-
-                  interval is the time from one write to the store to the next. If you lose everything at once, you can lose the
-                  writes of this time. Default 10s. Each write to the store costs a request. Not used with snapshots.
+                  interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
+                  RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
                 type: string
                 x-kubernetes-validations:
                 - message: interval must be a duration between 1s and 10m, such as
@@ -287,14 +286,14 @@ spec:
                   rule: self.matches('^([0-9.]+(h|m|s|ms|us|ns))+$') && duration(self)
                     >= duration('1s') && duration(self) <= duration('10m')
               rehearsal:
-                description: rehearsal says how often a restore is tried. Not used
-                  with snapshots, because every snapshot is tried.
+                description: rehearsal configures the periodic restore test. Ignored
+                  if snapshots is set, because every snapshot is tested.
                 properties:
                   every:
                     default: 24h
                     description: |-
-                      every is the time from one rehearsal to the next: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Default 24h. Each rehearsal
-                      makes the next full copy from the last one and the log, starts an etcd on it, and compares the data.
+                      every is the time between restore tests: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Defaults to 24h. Each test builds a
+                      new full backup from the previous one and the log, starts etcd on it and compares the data.
                     type: string
                     x-kubernetes-validations:
                     - message: every must be 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h
@@ -303,13 +302,13 @@ spec:
                         duration('6h'), duration('8h'), duration('12h'), duration('24h')]
                 type: object
               retention:
-                description: retention says how long every moment can be restored.
+                description: retention configures how long backups are kept.
                 properties:
                   window:
                     default: 720h
                     description: |-
-                      window is how far back you can restore. Default 720h, which is 30 days. Older data is deleted only after its
-                      replacement is proven to work.
+                      window is how far back you can restore. Defaults to 720h (30 days). Older data is deleted only after the backup
+                      that replaces it has passed a restore test.
                     type: string
                     x-kubernetes-validations:
                     - message: 'window must be a duration of 1h or more, such as 720h
@@ -319,32 +318,32 @@ spec:
                 type: object
               serviceAccountName:
                 description: |-
-                  serviceAccountName is the service account of the archive's Pods. Set it when the store uses workload identity.
-                  Without it the Pods use the namespace's default account, but no token.
+                  serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
+                  use the namespace's default ServiceAccount without a token.
                 maxLength: 253
                 minLength: 1
                 type: string
               snapshots:
                 description: |-
-                  snapshots stores a copy of the whole database by schedule, instead of every revision. Then you can restore only the
-                  states of these copies. You can add and remove it at any time.
+                  snapshots stores full snapshots on a schedule instead of every revision. You can then restore only those
+                  snapshots. It can be added or removed at any time.
                 properties:
                   schedule:
                     description: |-
-                      schedule has the format of cron: minute, hour, day of the month, month, day of the week. For example, "0 */6 * * *"
-                      is every six hours. The first copy is made at once.
+                      schedule is a five-field cron expression, such as "0 */6 * * *" for every six hours. The first snapshot is taken
+                      immediately.
                     maxLength: 128
                     minLength: 1
                     type: string
                     x-kubernetes-validations:
-                    - message: schedule must have five fields as in cron, such as
-                        '0 */6 * * *', or be @daily, @hourly and so on; the time zone
-                        is a field of its own
+                    - message: schedule must be a five-field cron expression such
+                        as '0 */6 * * *', or a macro such as @daily; set the time
+                        zone in timeZone
                       rule: self.matches('^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[^
                         ]+( +[^ ]+){4})$') && !self.contains('TZ')
                   timeZone:
-                    description: 'timeZone of schedule: a name of the IANA time zone
-                      database, for example "Europe/Berlin". Default "UTC".'
+                    description: timeZone is the IANA time zone of the schedule, such
+                      as "Europe/Berlin". Defaults to UTC.
                     maxLength: 64
                     minLength: 1
                     type: string
@@ -360,7 +359,7 @@ spec:
               message: 'encryption cannot be added or removed: create another EtcdArchive'
               rule: has(self.encryption) == has(oldSelf.encryption)
           status:
-            description: status is the archive as it was last observed.
+            description: status is the most recently observed state of the archive.
             properties:
               conditions:
                 description: conditions are ActionRequired, Ready, Archiving and Proven.
@@ -423,39 +422,38 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               gaps:
-                description: gaps are stretches of time after recoverableFrom that
-                  cannot be restored, the newest last.
+                description: gaps lists the periods after recoverableFrom that cannot
+                  be restored, oldest first.
                 items:
                   description: |-
-                    ArchiveGap is a stretch of time whose moments cannot be restored. The cluster has lost no data, and the state at the
+                    ArchiveGap is a period that point-in-time recovery cannot target. The cluster has lost no data, and the state at the
                     end of the gap can be restored.
                   properties:
                     firstRevision:
-                      description: firstRevision is the first revision whose state
-                        cannot be restored.
+                      description: firstRevision is the first revision that cannot
+                        be restored.
                       format: int64
                       type: integer
                     from:
-                      description: from is the last moment before the gap that can
-                        be restored.
+                      description: from is the last restorable time before the gap.
                       format: date-time
                       type: string
                     lastRevision:
-                      description: lastRevision is the last revision whose state cannot
-                        be restored.
+                      description: lastRevision is the last revision that cannot be
+                        restored.
                       format: int64
                       type: integer
                     noticed:
-                      description: noticed is when the operator found the gap.
+                      description: noticed is when the operator detected the gap.
                       format: date-time
                       type: string
                     open:
-                      description: open is true until the next full copy ends the
-                        gap. Until then the archive is not ready.
+                      description: open is true until the next full backup closes
+                        the gap. The archive is not Ready while a gap is open.
                       type: boolean
                     to:
-                      description: to is the first moment after the gap. While the
-                        gap is open, it is the time when the gap was noticed.
+                      description: to is the first restorable time after the gap.
+                        While the gap is open, it is when the gap was detected.
                       format: date-time
                       type: string
                   required:
@@ -466,58 +464,59 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               lineage:
-                description: 'lineage is the current history of revisions: a folder
-                  in the store.'
+                description: lineage identifies the current revision history. Each
+                  lineage has its own folder in storage.
                 type: string
               newestSnapshot:
-                description: newestSnapshot is the last state that can be restored.
-                  Only set with spec.snapshots.
+                description: newestSnapshot is the latest snapshot that can be restored.
+                  It is set only with spec.snapshots.
                 properties:
                   revision:
-                    description: revision of etcd that the copy has.
+                    description: revision is the etcd revision of the snapshot.
                     format: int64
                     type: integer
                   time:
-                    description: time is when the cluster had this state.
+                    description: time is when the snapshot was taken.
                     format: date-time
                     type: string
                   version:
-                    description: version is the release of etcd that served the copy
-                      when it was tried.
+                    description: version is the etcd version with which the snapshot
+                      was tested.
                     type: string
                 required:
                 - revision
                 - time
                 type: object
               observedGeneration:
-                description: observedGeneration is the generation of the spec that
-                  the status is about.
+                description: observedGeneration is the metadata.generation that this
+                  status reflects.
                 format: int64
                 type: integer
               recoverableFrom:
-                description: recoverableFrom is the earliest moment of the lineage
-                  that can be restored.
+                description: recoverableFrom is the earliest point in time in this
+                  lineage that can be restored.
                 format: date-time
                 type: string
               waits:
-                description: waits are the things that are wrong, first those that
-                  a person has to end. ActionRequired sums them up.
+                description: waits lists current problems, starting with those that
+                  need manual action. ActionRequired summarizes them.
                 items:
-                  description: Wait is something that is wrong.
+                  description: Wait is a current problem that the operator is waiting
+                    on.
                   properties:
                     action:
-                      description: action is what a person can do about it. Not set
-                        when the message says that.
+                      description: action describes the fix. Unset if the message
+                        already includes it.
                       maxLength: 1024
                       minLength: 1
                       type: string
                     actionRequired:
-                      description: actionRequired is true when only a person can end
-                        it. Not set while it may still end by itself.
+                      description: actionRequired is true if the problem needs manual
+                        intervention. Unset while it may still resolve on its own.
                       type: boolean
                     members:
-                      description: members that wait for its end. Not set when it
-                        concerns everything.
+                      description: members lists the affected members. Unset if the
+                        problem is not specific to any.
                       items:
                         maxLength: 63
                         minLength: 1
@@ -526,17 +525,17 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     message:
-                      description: message says what is wrong.
+                      description: message describes the problem.
                       maxLength: 2048
                       minLength: 1
                       type: string
                     reason:
-                      description: reason is one word for the cause, such as ImageNotFound.
+                      description: reason is a machine-readable cause, such as ImageNotFound.
                       maxLength: 128
                       minLength: 1
                       type: string
                     since:
-                      description: since is when it began.
+                      description: since is when the problem started.
                       format: date-time
                       type: string
                   required:

@@ -46,8 +46,8 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EtcdBackup is one named state in an EtcdArchive, such as before-upgrade. The operator stores the state when you
-          create the EtcdBackup. You can restore it as long as the EtcdBackup exists, whatever the archive's retention says.
+          EtcdBackup is a named, on-demand backup in an EtcdArchive, such as before-upgrade. The operator takes it when you
+          create the object. It is exempt from the archive's retention for as long as the object exists.
         properties:
           apiVersion:
             description: |-
@@ -67,11 +67,11 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says what to store. It cannot be changed.
+            description: spec defines the backup to take. Immutable.
             properties:
               archiveName:
                 description: archiveName is an EtcdArchive in the same namespace.
-                  Its cluster is copied, and the copy goes to its store.
+                  It determines the cluster and the destination.
                 maxLength: 45
                 minLength: 1
                 type: string
@@ -79,15 +79,15 @@ spec:
             - archiveName
             type: object
             x-kubernetes-validations:
-            - message: 'an EtcdBackup cannot be changed: create another one for another
-                state'
+            - message: 'an EtcdBackup cannot be changed: create another one to take
+                a new backup'
               rule: self == oldSelf
           status:
-            description: status is what was stored.
+            description: status describes the stored backup.
             properties:
               conditions:
-                description: 'conditions are ActionRequired and Ready: the state can
-                  be restored.'
+                description: conditions are ActionRequired and Ready. Ready means
+                  that the backup can be restored.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -147,43 +147,44 @@ spec:
                 - type
                 x-kubernetes-list-type: map
               lineage:
-                description: 'lineage is the history of the archive that the copy
-                  belongs to: a folder in the store.'
+                description: lineage is the revision history (a folder in storage)
+                  that the backup belongs to.
                 type: string
               revision:
-                description: revision of etcd that the copy has.
+                description: revision is the etcd revision of the backup.
                 format: int64
                 type: integer
               size:
                 anyOf:
                 - type: integer
                 - type: string
-                description: size of the database. The copy in the store is compressed.
+                description: size is the size of the database before compression.
                 pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                 x-kubernetes-int-or-string: true
               time:
-                description: time is when the cluster had this state.
+                description: time is when the backup was taken.
                 format: date-time
                 type: string
               waits:
-                description: waits are the things that are wrong, first those that
-                  a person has to end. ActionRequired sums them up.
+                description: waits lists current problems, starting with those that
+                  need manual action. ActionRequired summarizes them.
                 items:
-                  description: Wait is something that is wrong.
+                  description: Wait is a current problem that the operator is waiting
+                    on.
                   properties:
                     action:
-                      description: action is what a person can do about it. Not set
-                        when the message says that.
+                      description: action describes the fix. Unset if the message
+                        already includes it.
                       maxLength: 1024
                       minLength: 1
                       type: string
                     actionRequired:
-                      description: actionRequired is true when only a person can end
-                        it. Not set while it may still end by itself.
+                      description: actionRequired is true if the problem needs manual
+                        intervention. Unset while it may still resolve on its own.
                       type: boolean
                     members:
-                      description: members that wait for its end. Not set when it
-                        concerns everything.
+                      description: members lists the affected members. Unset if the
+                        problem is not specific to any.
                       items:
                         maxLength: 63
                         minLength: 1
@@ -192,17 +193,17 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     message:
-                      description: message says what is wrong.
+                      description: message describes the problem.
                       maxLength: 2048
                       minLength: 1
                       type: string
                     reason:
-                      description: reason is one word for the cause, such as ImageNotFound.
+                      description: reason is a machine-readable cause, such as ImageNotFound.
                       maxLength: 128
                       minLength: 1
                       type: string
                     since:
-                      description: since is when it began.
+                      description: since is when the problem started.
                       format: date-time
                       type: string
                   required:
@@ -219,7 +220,7 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,
-            and at most 45 of them: a Pod is named after it'
+            and at most 45 characters: a Pod is named after it'
           rule: size(self.metadata.name) <= 45 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
     served: true
     storage: true

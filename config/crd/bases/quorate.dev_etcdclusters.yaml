@@ -50,8 +50,8 @@ spec:
     name: v1alpha1
     schema:
       openAPIV3Schema:
-        description: 'EtcdCluster is a highly available etcd cluster: 1, 3, 5 or 7
-          members in Pods, each on its own volume.'
+        description: EtcdCluster is an etcd cluster of 1, 3, 5 or 7 members, each
+          with its own Pod and volume.
         properties:
           apiVersion:
             description: |-
@@ -71,52 +71,54 @@ spec:
           metadata:
             type: object
           spec:
-            description: 'spec is the cluster that you want. An empty one is valid:
-              three members with TLS, each on a volume of its own.'
+            description: spec is the desired state of the cluster. An empty spec creates
+              three members with TLS and persistent volumes.
             properties:
               access:
-                description: |-
-                  access says which namespaces get access to this cluster with an EtcdUser, and whether etcd checks rights. When not
-                  set, no namespace gets access.
+                description: access configures authentication and the namespaces in
+                  which EtcdUsers are allowed. By default none is allowed.
                 properties:
                   authentication:
                     description: |-
-                      authentication is Enabled or Disabled (the default). Rights on prefixes and passwords need Enabled. The operator
-                      switches it off again only when no certificate of a user with fewer rights is accepted any more. Disabled leaves an
-                      authentication alone that you switched on with etcdctl.
+                      authentication turns on etcd authentication (RBAC), which prefix permissions and passwords require. Defaults to
+                      Disabled. The operator turns it off again only after etcd has stopped accepting the certificates of all
+                      restricted users. Disabled does not turn off authentication that you enabled with etcdctl.
                     enum:
                     - Enabled
                     - Disabled
                     type: string
                   clientSecret:
-                    description: 'clientSecret is what the Secret NAME-client-tls
-                      may do with authentication: AllRights (the default) or NoRights.'
+                    description: |-
+                      clientSecret is the access level of the Secret NAME-client-tls while authentication is enabled. Defaults to
+                      AllRights.
                     enum:
                     - AllRights
                     - NoRights
                     type: string
                   gatewayClientsHavePasswords:
                     description: |-
-                      gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password, and a certificate without
-                      a common name. With authentication etcd refuses all others, so a running cluster with the gateway waits for this.
+                      gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password and a certificate
+                      without a common name. etcd rejects other gateway clients once authentication is on, so a running cluster with
+                      the gateway enabled waits for this confirmation.
                     type: boolean
                   users:
-                    description: users lists the namespaces whose EtcdUsers get access.
-                      The cluster's own namespace is no exception.
+                    description: users lists the namespaces in which EtcdUsers are
+                      allowed. The cluster's own namespace must be listed too.
                     items:
-                      description: UserAccess is what the EtcdUsers of some namespaces
-                        may have.
+                      description: UserAccess is the maximum access for the EtcdUsers
+                        in a set of namespaces.
                       properties:
                         allRights:
-                          description: allRights lets these users read and write all
-                            keys, and call every API of etcd.
+                          description: allRights allows these users to read and write
+                            all keys and to call every etcd API.
                           type: boolean
                           x-kubernetes-validations:
-                          - message: 'allRights must be true: to give a namespace
-                              no access, leave it out'
+                          - message: 'allRights must be true: to deny a namespace
+                              access, remove it from the list'
                             rule: self
                         namespaces:
-                          description: namespaces by name.
+                          description: namespaces lists the names of the namespaces
+                            that this entry applies to.
                           items:
                             maxLength: 63
                             minLength: 1
@@ -127,17 +129,17 @@ spec:
                           type: array
                           x-kubernetes-list-type: set
                         prefixes:
-                          description: prefixes on which these users may have rights,
-                            and on all prefixes below them.
+                          description: prefixes lists the key prefixes on which these
+                            users may request permissions, including any longer prefix.
                           items:
-                            description: KeyPrefix is how keys begin. It ends with
-                              a slash.
+                            description: KeyPrefix is an etcd key prefix. It must
+                              end with a slash.
                             maxLength: 256
                             minLength: 1
                             type: string
                             x-kubernetes-validations:
                             - message: 'a prefix must end with ''/'': /shop would
-                                also open /shopping'
+                                also match /shopping'
                               rule: self.endsWith('/')
                           maxItems: 64
                           minItems: 1
@@ -155,45 +157,44 @@ spec:
                 type: object
                 x-kubernetes-validations:
                 - fieldPath: .clientSecret
-                  message: 'without authentication every certificate has all rights:
+                  message: 'without authentication every certificate has full access:
                     set authentication: Enabled, or remove clientSecret'
                   rule: '!has(self.clientSecret) || self.clientSecret == ''AllRights''
                     || (has(self.authentication) && self.authentication == ''Enabled'')'
               clientService:
-                description: |-
-                  clientService sets the type, labels and annotations of the Service NAME-client, through which clients reach the
-                  members.
+                description: clientService configures the Service NAME-client, which
+                  clients connect to.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations to add to the Service, for example for
-                      a cloud load balancer.
+                    description: annotations are annotations to add to the Service,
+                      for example for a cloud load balancer.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: 'annotations of quorate.dev belong to the operator:
+                    - message: 'annotations of quorate.dev are reserved for the operator:
                         remove them'
                       rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels to add to the Service.
+                    description: labels are labels to add to the Service.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: 'labels of quorate.dev and app.kubernetes.io belong
-                        to the operator: remove them'
+                    - message: 'labels of quorate.dev and app.kubernetes.io are reserved
+                        for the operator: remove them'
                       rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/')
                         && !k.startsWith('app.kubernetes.io/'))
                   loadBalancerClass:
-                    description: loadBalancerClass of a Service of type LoadBalancer.
+                    description: loadBalancerClass selects the load balancer implementation.
+                      It requires type LoadBalancer.
                     maxLength: 253
                     minLength: 1
                     type: string
                   type:
-                    description: 'type of the Service: ClusterIP, NodePort or LoadBalancer.
-                      Default ClusterIP.'
+                    description: type is the Service type. Defaults to ClusterIP.
                     enum:
                     - ClusterIP
                     - NodePort
@@ -207,22 +208,23 @@ spec:
                   rule: '!has(self.loadBalancerClass) || (has(self.type) && self.type
                     == ''LoadBalancer'')'
               etcd:
-                description: etcd holds options of the etcd servers.
+                description: etcd configures the etcd servers.
                 properties:
                   autoCompaction:
                     description: |-
-                      autoCompaction drops old revisions. Off when not set. Leave it off when a kube-apiserver uses the cluster, because
-                      kube-apiserver compacts by itself.
+                      autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
+                      grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction.
                     properties:
                       mode:
-                        description: mode is Periodic or Revision.
+                        description: mode selects whether history is retained by age
+                          (Periodic) or by number of revisions (Revision).
                         enum:
                         - Periodic
                         - Revision
                         type: string
                       retention:
-                        description: retention is a duration ("10h") with Periodic,
-                          a number of revisions ("10000") with Revision.
+                        description: 'retention is how much history to keep: a duration
+                          ("10h") for Periodic, a count ("10000") for Revision.'
                         maxLength: 32
                         minLength: 1
                         type: string
@@ -239,8 +241,8 @@ spec:
                         : self.retention.matches(''^[1-9][0-9]*$'')'
                   electionTimeout:
                     description: |-
-                      electionTimeout of a raft follower, for example "1s" (the default). Whole milliseconds, at least 5 times
-                      heartbeatInterval and at most 50s.
+                      electionTimeout is the Raft election timeout in whole milliseconds: at least 5 times heartbeatInterval and at
+                      most 50s. Defaults to 1s.
                     type: string
                     x-kubernetes-validations:
                     - message: 'electionTimeout must be a duration in whole milliseconds
@@ -249,25 +251,25 @@ spec:
                         && duration(self) <= duration('50s')
                   extraArgs:
                     description: |-
-                      extraArgs are more etcd flags from an allow-list, without leading dashes. Use the names of etcd 3.7: the operator
-                      translates them for older minors. The flags grpc-keepalive-* work only without TLS. For them, 0 as interval or
-                      timeout means gRPC's defaults for both, 2h and 20s, and 0 as min-time permits any number of pings. Set
-                      enable-grpc-gateway to "true" for clients that speak HTTP and JSON, such as Patroni, APISIX and OpenStack.
+                      extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
+                      older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
+                      OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
                     items:
-                      description: ExtraArg is one etcd flag. A value that etcd cannot
-                        parse would stop every member, so values are checked too.
+                      description: ExtraArg is an etcd flag. Values are validated
+                        too, because one that etcd cannot parse would crash every
+                        member.
                       properties:
                         name:
-                          description: name of the flag, as in etcd 3.7, without leading
-                            dashes.
+                          description: name is the etcd 3.7 name of the flag, without
+                            leading dashes.
                           maxLength: 64
                           minLength: 1
                           type: string
                           x-kubernetes-validations:
                           - message: 'this flag is not in the allow-list: flags for
                               identity, membership, URLs, the data directory, TLS
-                              and durability belong to the operator. Allowed, without
-                              leading dashes: auth-token-ttl, backend-batch-interval,
+                              and durability are managed by the operator. Allowed,
+                              without leading dashes: auth-token-ttl, backend-batch-interval,
                               backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
                               compaction-batch-limit, compaction-sleep-interval, enable-grpc-gateway,
                               grpc-keepalive-interval, grpc-keepalive-min-time, grpc-keepalive-timeout,
@@ -283,7 +285,7 @@ spec:
                               'max-wals', 'metrics', 'warning-apply-duration', 'warning-unary-request-duration',
                               'watch-progress-notify-interval']
                         value:
-                          description: value of the flag.
+                          description: value is the value of the flag.
                           maxLength: 128
                           minLength: 1
                           type: string
@@ -306,18 +308,19 @@ spec:
                           ''max-request-bytes'', ''max-snapshots'', ''max-txn-ops'',
                           ''max-wals'']) || self.value.matches(''^(0|[1-9][0-9]{0,8})$'')'
                       - fieldPath: .value
-                        message: log-level is debug, info, warn, error, panic or fatal
+                        message: log-level must be debug, info, warn, error, panic
+                          or fatal
                         rule: self.name != 'log-level' || self.value in ['debug',
                           'info', 'warn', 'error', 'panic', 'fatal']
                       - fieldPath: .value
-                        message: metrics is basic or extensive
+                        message: metrics must be basic or extensive
                         rule: self.name != 'metrics' || self.value in ['basic', 'extensive']
                       - fieldPath: .value
-                        message: backend-bbolt-freelist-type is array or map
+                        message: backend-bbolt-freelist-type must be array or map
                         rule: self.name != 'backend-bbolt-freelist-type' || self.value
                           in ['array', 'map']
                       - fieldPath: .value
-                        message: enable-grpc-gateway is true or false
+                        message: enable-grpc-gateway must be true or false
                         rule: self.name != 'enable-grpc-gateway' || self.value in
                           ['true', 'false']
                     maxItems: 32
@@ -326,8 +329,8 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   heartbeatInterval:
-                    description: heartbeatInterval of the raft leader, for example
-                      "100ms" (the default). Whole milliseconds, 10ms to 10s.
+                    description: heartbeatInterval is the Raft heartbeat interval
+                      in whole milliseconds, from 10ms to 10s. Defaults to 100ms.
                     type: string
                     x-kubernetes-validations:
                     - message: heartbeatInterval must be a duration in whole milliseconds
@@ -340,8 +343,8 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      quotaBackendBytes is the database size at which etcd stops accepting writes, for example "2Gi".
-                      Default: 40 % of the volume, at most 8Gi.
+                      quotaBackendBytes is the database size at which etcd raises the NOSPACE alarm and rejects writes, for example
+                      "2Gi". Defaults to 40% of the volume, up to 8Gi.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -351,9 +354,9 @@ spec:
                         >= 0
                   snapshotCount:
                     description: |-
-                      snapshotCount is the number of entries in the write-ahead log after which etcd takes a raft snapshot. It can then
-                      delete them. Default: the number of requests of the largest size that fit into a fifth of the volume, from 100 to
-                      10000. With a higher number large requests can fill the volume.
+                      snapshotCount is the number of write-ahead log (WAL) entries after which etcd takes a Raft snapshot and can
+                      delete them. Defaults to the number of maximum-size requests that fit in a fifth of the volume, between 100 and
+                      10000. With a higher value, large requests can fill the volume.
                     format: int64
                     maximum: 1000000
                     minimum: 100
@@ -371,15 +374,15 @@ spec:
                     ? duration(self.heartbeatInterval) : duration(''100ms'')).getMilliseconds()'
               hibernated:
                 description: |-
-                  hibernated stops the member Pods and keeps volumes, Services and certificates. Set it to false, or remove it, and
-                  all members start again with their data. The operator first finishes a membership change that has begun.
+                  hibernated stops all member Pods and keeps the volumes, Services and certificates. A membership change in
+                  progress finishes first. Unset it or set it to false to start the members again with their data.
                 type: boolean
               image:
-                description: image says where the etcd image comes from.
+                description: image configures the etcd container image.
                 properties:
                   digest:
-                    description: digest pins the image, for example "sha256:<64 hex
-                      digits>". It must be the digest of the version's image.
+                    description: digest pins the image, as "sha256:<64 hex digits>".
+                      It must match the version.
                     maxLength: 71
                     minLength: 71
                     type: string
@@ -388,21 +391,21 @@ spec:
                         digits
                       rule: self.matches('^sha256:[0-9a-f]{64}$')
                   pullPolicy:
-                    description: 'pullPolicy of the image: Always, IfNotPresent or
-                      Never. Default IfNotPresent.'
+                    description: pullPolicy is the image pull policy. Defaults to
+                      IfNotPresent.
                     enum:
                     - Always
                     - IfNotPresent
                     - Never
                     type: string
                   pullSecrets:
-                    description: pullSecrets name Secrets of the cluster's namespace
-                      with registry credentials.
+                    description: pullSecrets references Secrets with registry credentials
+                      in the cluster's namespace.
                     items:
-                      description: PullSecret names a Secret with registry credentials.
+                      description: PullSecret references a Secret with registry credentials.
                       properties:
                         name:
-                          description: name of the Secret, in the cluster's namespace.
+                          description: name is the name of the Secret.
                           maxLength: 253
                           minLength: 1
                           type: string
@@ -416,9 +419,9 @@ spec:
                     x-kubernetes-list-type: map
                   repository:
                     description: |-
-                      repository is the image without tag and digest. Default: the operator's setting, which is
-                      gcr.io/etcd-development/etcd unless you changed it. The image must have etcd, etcdctl and etcdutl in its PATH, like
-                      the official one. A recovery needs etcdutl.
+                      repository is the image name without a tag or digest. Defaults to the operator's setting, normally
+                      gcr.io/etcd-development/etcd. Like the official image, it must have etcd, etcdctl and etcdutl (for recovery) in
+                      its PATH.
                     maxLength: 255
                     minLength: 1
                     type: string
@@ -430,120 +433,118 @@ spec:
                 type: object
               inheritedMetadata:
                 description: |-
-                  inheritedMetadata is added to all objects that the operator makes for the cluster: Pods, volume claims, Services,
-                  Secrets, ConfigMaps and the others.
+                  inheritedMetadata adds labels and annotations to every object that the operator creates for the cluster,
+                  including Pods, PVCs, Services, Secrets and ConfigMaps.
                 properties:
                   annotations:
                     additionalProperties:
                       type: string
-                    description: annotations to add.
+                    description: annotations are annotations to add.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: 'annotations of quorate.dev belong to the operator:
+                    - message: 'annotations of quorate.dev are reserved for the operator:
                         remove them'
                       rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))
-                    - message: 'by the annotation argocd.argoproj.io/tracking-id Argo
-                        CD finds what it deletes, and the volumes would have it too:
-                        remove it'
+                    - message: 'Argo CD prunes objects by the annotation argocd.argoproj.io/tracking-id,
+                        and could delete the PVCs: remove this annotation'
                       rule: '!(''argocd.argoproj.io/tracking-id'' in self)'
                   labels:
                     additionalProperties:
                       type: string
-                    description: labels to add.
+                    description: labels are labels to add.
                     maxProperties: 32
                     type: object
                     x-kubernetes-validations:
-                    - message: 'labels of quorate.dev belong to the operator: remove
-                        them'
+                    - message: 'labels of quorate.dev are reserved for the operator:
+                        remove them'
                       rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))
-                    - message: 'by the labels app.kubernetes.io/instance, argocd.argoproj.io/instance
-                        and applyset.kubernetes.io/part-of other tools find what they
-                        delete, and the volumes would have them too: remove them'
+                    - message: 'other tools prune objects by the labels app.kubernetes.io/instance,
+                        argocd.argoproj.io/instance and applyset.kubernetes.io/part-of,
+                        and could delete the PVCs: remove these labels'
                       rule: '!(''app.kubernetes.io/instance'' in self || ''argocd.argoproj.io/instance''
                         in self || ''applyset.kubernetes.io/part-of'' in self)'
                 type: object
               maintenance:
-                description: maintenance says how the members' databases are kept
-                  small.
+                description: maintenance configures defragmentation and the response
+                  to a NOSPACE alarm.
                 properties:
                   compactOnNoSpace:
                     description: |-
-                      compactOnNoSpace lets the operator compact etcd's history when the quota is reached, and larger volumes and
-                      defragmentation do not help enough. Default false, because a compaction drops history for ever: watches and reads at
-                      older revisions then fail.
+                      compactOnNoSpace allows the operator to compact etcd's history when the quota is reached and neither volume
+                      expansion nor defragmentation frees enough space. Defaults to false, because compaction is irreversible: watches
+                      and reads at older revisions fail afterward.
                     type: boolean
                   defragmentation:
-                    description: defragmentation frees the space that deleted and
-                      compacted data has left in the database files. On when not set.
+                    description: |-
+                      defragmentation reclaims the space that deleted and compacted data leaves in the database files. Enabled by
+                      default.
                     properties:
                       minUnused:
                         anyOf:
                         - type: integer
                         - type: string
-                        description: minUnused is the unused space below which a member
-                          is not defragmented. Default 100Mi.
+                        description: minUnused is the least unused space for which
+                          a member is defragmented. Defaults to 100Mi.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
                         - message: minUnused must be a quantity above 0, such as 100Mi
                           rule: isQuantity(string(self)) && quantity(string(self)).isGreaterThan(quantity('0'))
                       mode:
-                        description: mode is Automatic or Disabled. Default Automatic.
+                        description: mode turns routine defragmentation on or off.
+                          Defaults to Automatic.
                         enum:
                         - Automatic
                         - Disabled
                         type: string
                       singleMember:
-                        description: |-
-                          singleMember also allows this for the only member of a cluster, which does not answer clients during that time.
-                          Default false.
+                        description: singleMember allows defragmenting a single-member
+                          cluster, which is unavailable meanwhile. Defaults to false.
                         type: boolean
                       unusedPercent:
-                        description: unusedPercent is the unused part of the file,
-                          in percent, above which a member is defragmented. Default
-                          50.
+                        description: unusedPercent is the unused percentage of the
+                          file above which a member is defragmented. Defaults to 50.
                         format: int32
                         maximum: 95
                         minimum: 10
                         type: integer
                     type: object
                   keepRevisions:
-                    description: keepRevisions is the number of latest revisions that
-                      compactOnNoSpace leaves. Default 1000.
+                    description: keepRevisions is the number of recent revisions that
+                      compactOnNoSpace keeps. Defaults to 1000.
                     format: int64
                     minimum: 1
                     type: integer
                   window:
                     description: |-
-                      window limits defragmentation to certain times. When not set, it can happen at any time. A cluster that accepts no
-                      writes (alarm NOSPACE) is repaired at once, whatever the window.
+                      window restricts defragmentation to a maintenance window. If unset, it can run at any time. A NOSPACE alarm is
+                      always handled immediately.
                     properties:
                       duration:
-                        description: |-
-                          duration is how long the window stays open, from 1m to 168h. A defragmentation that has begun may end after the
-                          window.
+                        description: duration is the length of the window, from 1m
+                          to 168h. A running defragmentation may finish after it closes.
                         type: string
                         x-kubernetes-validations:
                         - message: duration must be between 1m and 168h, such as 2h
                           rule: self.matches('^([0-9]+(h|m|s))+$') && duration(self)
                             >= duration('1m') && duration(self) <= duration('168h')
                       schedule:
-                        description: |-
-                          schedule says when the window opens, in cron format: minute, hour, day of the month, month, day of the week.
-                          For example "0 3 * * 6" is each Saturday at 3 o'clock.
+                        description: schedule is a five-field cron expression for
+                          the start of the window, such as "0 3 * * 6" for Saturdays
+                          at 03:00.
                         maxLength: 128
                         minLength: 1
                         type: string
                         x-kubernetes-validations:
-                        - message: schedule must have five fields as in cron, such
-                            as '0 3 * * 6', or be @daily, @weekly and so on; the time
-                            zone is a field of its own
+                        - message: schedule must be a five-field cron expression such
+                            as '0 3 * * 6', or a macro such as @weekly; set the time
+                            zone in timeZone
                           rule: self.matches('^(@(yearly|annually|monthly|weekly|daily|midnight|hourly)|[^
                             ]+( +[^ ]+){4})$') && !self.contains('TZ')
                       timeZone:
-                        description: 'timeZone of schedule: a name of the IANA time
-                          zone database, for example "Europe/Berlin". Default "UTC".'
+                        description: timeZone is the IANA time zone of the schedule,
+                          such as "Europe/Berlin". Defaults to UTC.
                         maxLength: 64
                         minLength: 1
                         type: string
@@ -554,12 +555,12 @@ spec:
                 type: object
               networkPolicy:
                 description: |-
-                  networkPolicy limits who can connect to the members. When not set, there is no NetworkPolicy; an empty one ({}) lets
-                  in only the operator.
+                  networkPolicy restricts who can connect to the members. If unset, no NetworkPolicy is created. An empty value
+                  ({}) admits only the operator.
                 properties:
                   clients:
-                    description: clients may connect to port 2379. When empty, only
-                      the operator may.
+                    description: clients lists the sources allowed to connect to port
+                      2379. If empty, only the operator can.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -697,8 +698,8 @@ spec:
                     x-kubernetes-list-type: atomic
                   monitoring:
                     description: |-
-                      monitoring may read metrics and health on port 2381, which needs no certificate. When empty, only the operator and
-                      the kubelet of the member's node may.
+                      monitoring lists the sources allowed to read metrics and health on port 2381, which requires no certificate. If
+                      empty, only the operator and the node's kubelet can.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -837,44 +838,45 @@ spec:
                 type: object
               paused:
                 description: |-
-                  paused stops the operator from changing the cluster. etcd runs on, and the status is still updated, but nothing is
-                  repaired.
+                  paused stops the operator from changing or repairing the cluster. etcd keeps running, and the status is still
+                  updated.
                 type: boolean
               podTemplate:
-                description: podTemplate sets resources, scheduling, labels and other
-                  permitted fields of the member Pods.
+                description: podTemplate sets resources, scheduling, labels and the
+                  other supported fields of the member Pods.
                 properties:
                   metadata:
-                    description: metadata is added to the member Pods.
+                    description: metadata adds labels and annotations to the member
+                      Pods.
                     properties:
                       annotations:
                         additionalProperties:
                           type: string
-                        description: annotations to add.
+                        description: annotations are annotations to add.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: 'annotations of quorate.dev belong to the operator:
-                            remove them'
+                        - message: 'annotations of quorate.dev are reserved for the
+                            operator: remove them'
                           rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/'))
                       labels:
                         additionalProperties:
                           type: string
-                        description: labels to add.
+                        description: labels are labels to add.
                         maxProperties: 32
                         type: object
                         x-kubernetes-validations:
-                        - message: 'labels of quorate.dev and app.kubernetes.io belong
-                            to the operator: remove them'
+                        - message: 'labels of quorate.dev and app.kubernetes.io are
+                            reserved for the operator: remove them'
                           rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/')
                             && !k.startsWith('app.kubernetes.io/'))
                     type: object
                   spec:
-                    description: spec holds the permitted fields of the Pod.
+                    description: spec holds the supported Pod fields.
                     properties:
                       affinity:
-                        description: 'affinity of the Pod. Default: members prefer
-                          different nodes and zones.'
+                        description: affinity sets the scheduling affinity. By default
+                          members prefer different nodes and zones.
                         properties:
                           nodeAffinity:
                             description: Describes node affinity scheduling rules
@@ -1800,19 +1802,20 @@ spec:
                       nodeSelector:
                         additionalProperties:
                           type: string
-                        description: 'nodeSelector of the Pod. Default: kubernetes.io/os:
-                          linux.'
+                        description: 'nodeSelector restricts the Pods to matching
+                          nodes. Defaults to kubernetes.io/os: linux.'
                         maxProperties: 32
                         type: object
                       priorityClassName:
-                        description: priorityClassName of the Pod.
+                        description: priorityClassName is the PriorityClass of the
+                          Pods.
                         maxLength: 253
                         minLength: 1
                         type: string
                       resources:
                         description: |-
-                          resources of the etcd container. What you do not set of cpu and memory keeps its default request: 100m and 100Mi.
-                          There are no limits by default.
+                          resources sets the requests and limits of the etcd container. Unless you set them, it requests 100m CPU and 100Mi
+                          of memory and has no limits.
                         properties:
                           claims:
                             description: |-
@@ -1871,19 +1874,19 @@ spec:
                             type: object
                         type: object
                       runtimeClassName:
-                        description: runtimeClassName of the Pod.
+                        description: runtimeClassName is the RuntimeClass of the Pods.
                         maxLength: 253
                         minLength: 1
                         type: string
                       schedulerName:
-                        description: schedulerName of the Pod.
+                        description: schedulerName is the scheduler of the Pods.
                         maxLength: 253
                         minLength: 1
                         type: string
                       securityContext:
                         description: |-
-                          securityContext of the Pod. Default: non-root, seccomp RuntimeDefault, and 65532 as user, group and fsGroup. On
-                          OpenShift the namespace decides these three. An empty securityContext changes nothing.
+                          securityContext is the Pod security context. Defaults to non-root, the RuntimeDefault seccomp profile, and 65532
+                          as user, group and fsGroup (on OpenShift the namespace assigns these IDs). An empty value keeps the defaults.
                         properties:
                           appArmorProfile:
                             description: |-
@@ -2113,15 +2116,15 @@ spec:
                             type: object
                         type: object
                       terminationGracePeriodSeconds:
-                        description: 'terminationGracePeriodSeconds of the Pod: 30
-                          to 600. Default 30: etcd hands over its leadership when
-                          it stops.'
+                        description: |-
+                          terminationGracePeriodSeconds is the time that etcd gets to transfer leadership and shut down, from 30 to 600.
+                          Defaults to 30.
                         format: int64
                         maximum: 600
                         minimum: 30
                         type: integer
                       tolerations:
-                        description: tolerations of the Pod.
+                        description: tolerations lists the taints that the Pods tolerate.
                         items:
                           description: |-
                             The pod this Toleration is attached to tolerates any taint that matches
@@ -2163,8 +2166,9 @@ spec:
                         type: array
                         x-kubernetes-list-type: atomic
                       topologySpreadConstraints:
-                        description: topologySpreadConstraints of the Pod. A constraint
-                          without labelSelector selects the cluster's members.
+                        description: |-
+                          topologySpreadConstraints spreads the Pods across failure domains. A constraint without a labelSelector selects
+                          the cluster's members.
                         items:
                           description: TopologySpreadConstraint specifies how to spread
                             matching pods among the given topology.
@@ -2343,13 +2347,13 @@ spec:
                 type: object
               recovery:
                 description: |-
-                  recovery is your consent to recover after a majority of the members has lost its data. status.quorumLoss shows the
-                  plan.
+                  recovery approves disaster recovery after a majority of members have lost their data. Review the plan in
+                  status.quorumLoss first.
                 properties:
                   confirmMissing:
                     description: |-
-                      confirmMissing names missing members that are not fenced (status.quorumLoss.missing). Name one only after you have
-                      made sure that it never runs again.
+                      confirmMissing lists the members in status.quorumLoss.missing that are not fenced. List a member only after you
+                      have made sure that it can never run again.
                     items:
                       maxLength: 63
                       minLength: 1
@@ -2358,8 +2362,8 @@ spec:
                     type: array
                     x-kubernetes-list-type: set
                   quorumLossID:
-                    description: quorumLossID is the id in status.quorumLoss. By copying
-                      it you agree to the plan that is shown there.
+                    description: quorumLossID is the value of status.quorumLoss.id.
+                      Setting it approves the plan shown there.
                     maxLength: 16
                     minLength: 16
                     type: string
@@ -2371,13 +2375,13 @@ spec:
                 - quorumLossID
                 type: object
               repair:
-                description: repair says when a lost member is replaced. When not
-                  set, the operator replaces it after 5 minutes.
+                description: repair configures the replacement of lost members. By
+                  default they are replaced after 5 minutes.
                 properties:
                   after:
                     description: |-
-                      after is the time after which a member counts as lost, if its node is not ready or it crashes on its own data.
-                      Default 5m. A member whose volume is gone or was wiped is lost at once.
+                      after is how long a member's node can be NotReady, or the member can crash on its own data, before it is
+                      considered lost. Defaults to 5m. A member whose volume was deleted or wiped is lost immediately.
                     type: string
                     x-kubernetes-validations:
                     - message: after must be a duration such as 5m, 1h30m or 0s
@@ -2385,8 +2389,8 @@ spec:
                         && self != '' && duration(self) >= duration('0s')
                   mode:
                     description: |-
-                      mode is Automatic or Manual. Default Automatic. With Manual the operator only reports a lost member. The status has
-                      the command that asks for the replacement: it sets the annotation quorate.dev/replace-member on the EtcdCluster to
+                      mode selects whether lost members are replaced automatically. Defaults to Automatic. With Manual, the status
+                      reports the member and shows the command to replace it, which sets the annotation quorate.dev/replace-member to
                       the member's ID.
                     enum:
                     - Automatic
@@ -2396,8 +2400,8 @@ spec:
               replicas:
                 default: 3
                 description: |-
-                  replicas is the number of voting members: 1, 3, 5 or 7. Default 3. A new cluster starts with this many members.
-                  Later changes add or remove one member at a time. To stop all members, set hibernated.
+                  replicas is the number of voting members: 1, 3, 5 or 7. Defaults to 3. A new cluster bootstraps at this size;
+                  scaling adds or removes one member at a time. To stop all members, set hibernated.
                 format: int32
                 maximum: 7
                 minimum: 0
@@ -2411,32 +2415,34 @@ spec:
                     than 7 make every write slower'
                   rule: self in [0, 1, 3, 5, 7]
               restartedAt:
-                description: restartedAt restarts all members, one at a time, whenever
-                  you change its value, for example to the current time.
+                description: restartedAt triggers a rolling restart whenever its value
+                  changes. Use the current time, for example.
                 maxLength: 64
                 minLength: 1
                 type: string
               restore:
-                description: 'restore brings data back from an archive: a new cluster
-                  begins with it. It acts once, and may stay in the manifest.'
+                description: restore loads the cluster's data from a backup. It runs
+                  once and can stay in the manifest afterward.
                 properties:
                   from:
-                    description: from is where the data is.
+                    description: from is the source of the backup. Set exactly one
+                      field.
                     properties:
                       archive:
-                        description: archive is an archive without an EtcdArchive
-                          in this namespace, for example because cluster and namespace
-                          are gone.
+                        description: |-
+                          archive is the location of an archive that has no EtcdArchive in this namespace, for example because the
+                          namespace was deleted.
                         properties:
                           destination:
-                            description: destination is the store, as it was in the
+                            description: destination is the destination of the original
                               EtcdArchive.
                             properties:
                               azure:
-                                description: azure is a container of Azure Blob Storage.
+                                description: azure is an Azure Blob Storage container.
                                 properties:
                                   account:
-                                    description: account is the storage account.
+                                    description: account is the name of the storage
+                                      account.
                                     maxLength: 24
                                     minLength: 3
                                     type: string
@@ -2445,18 +2451,17 @@ spec:
                                         account: lower-case letters and digits'
                                       rule: self.matches('^[a-z0-9]+$')
                                   container:
-                                    description: container is the name of the container
-                                      in it.
+                                    description: container is the name of the container.
                                     maxLength: 63
                                     minLength: 3
                                     type: string
                                   credentialsSecret:
                                     description: |-
-                                      credentialsSecret is a Secret with the key AZURE_STORAGE_KEY (a key of the account) or AZURE_STORAGE_SAS_TOKEN (a
-                                      shared access signature). Without this Secret the identity of serviceAccountName counts.
+                                      credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
+                                      shared access signature). If unset, the workload identity of serviceAccountName is used.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2464,19 +2469,18 @@ spec:
                                     - name
                                     type: object
                                   endpoint:
-                                    description: endpoint is the URL of the account.
-                                      Set it if that is not https://ACCOUNT.blob.core.windows.net,
-                                      as in other clouds.
+                                    description: endpoint overrides the URL https://ACCOUNT.blob.core.windows.net,
+                                      for example in other Azure clouds.
                                     maxLength: 512
                                     type: string
                                     x-kubernetes-validations:
-                                    - message: endpoint must be a URL that begins
+                                    - message: endpoint must be a URL that starts
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
                                   prefix:
-                                    description: prefix is the folder in it. Slashes
-                                      at its ends do not count.
+                                    description: prefix is the path within the container.
+                                      Leading and trailing slashes are ignored.
                                     maxLength: 512
                                     type: string
                                 required:
@@ -2484,20 +2488,20 @@ spec:
                                 - container
                                 type: object
                               gcs:
-                                description: gcs is a bucket of Google Cloud Storage.
+                                description: gcs is a Google Cloud Storage bucket.
                                 properties:
                                   bucket:
-                                    description: bucket is its name.
+                                    description: bucket is the name of the bucket.
                                     maxLength: 222
                                     minLength: 3
                                     type: string
                                   credentialsSecret:
                                     description: |-
-                                      credentialsSecret is a Secret whose key GOOGLE_APPLICATION_CREDENTIALS has the JSON of a service account's key.
-                                      Without this Secret the identity of serviceAccountName counts.
+                                      credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
+                                      unset, the workload identity of serviceAccountName is used.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2505,40 +2509,39 @@ spec:
                                     - name
                                     type: object
                                   endpoint:
-                                    description: endpoint is the URL of the store.
-                                      Set it if that is not the public one, as with
-                                      Private Service Connect.
+                                    description: endpoint overrides the public URL
+                                      of the service, for example for Private Service
+                                      Connect.
                                     maxLength: 512
                                     type: string
                                     x-kubernetes-validations:
-                                    - message: endpoint must be a URL that begins
+                                    - message: endpoint must be a URL that starts
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
                                   prefix:
-                                    description: prefix is the folder in it. Slashes
-                                      at its ends do not count.
+                                    description: prefix is the path within the bucket.
+                                      Leading and trailing slashes are ignored.
                                     maxLength: 512
                                     type: string
                                 required:
                                 - bucket
                                 type: object
                               s3:
-                                description: s3 is a bucket of Amazon S3, or of a
-                                  store that speaks its protocol, such as Ceph, Cloudflare
-                                  R2 or MinIO.
+                                description: s3 is a bucket in Amazon S3 or in S3-compatible
+                                  storage such as Ceph, Cloudflare R2 or MinIO.
                                 properties:
                                   bucket:
-                                    description: bucket is its name.
+                                    description: bucket is the name of the bucket.
                                     maxLength: 63
                                     minLength: 3
                                     type: string
                                   caSecret:
-                                    description: caSecret is a Secret whose ca.crt
-                                      signs the certificate of the endpoint.
+                                    description: caSecret references a Secret whose
+                                      ca.crt is used to verify the endpoint's certificate.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2547,11 +2550,11 @@ spec:
                                     type: object
                                   credentialsSecret:
                                     description: |-
-                                      credentialsSecret is a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. You can change them without
-                                      a restart. Without this Secret the identity of serviceAccountName counts.
+                                      credentialsSecret references a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They can be
+                                      rotated without a restart. If unset, the workload identity of serviceAccountName is used.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2559,35 +2562,36 @@ spec:
                                     - name
                                     type: object
                                   endpoint:
-                                    description: endpoint is the URL of a store other
-                                      than Amazon's, such as https://s3.example.com.
-                                      A path in it does not count.
+                                    description: endpoint is the URL of S3-compatible
+                                      storage, such as https://s3.example.com. Any
+                                      path in it is ignored.
                                     maxLength: 512
                                     type: string
                                     x-kubernetes-validations:
-                                    - message: endpoint must be a URL that begins
+                                    - message: endpoint must be a URL that starts
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
                                   prefix:
-                                    description: prefix is the folder in it. Slashes
-                                      at its ends do not count.
+                                    description: prefix is the path within the bucket.
+                                      Leading and trailing slashes are ignored.
                                     maxLength: 512
                                     type: string
                                   region:
-                                    description: region of the bucket.
+                                    description: region is the region of the bucket.
                                     maxLength: 64
                                     type: string
                                 required:
                                 - bucket
                                 type: object
                               volume:
-                                description: volume is a PersistentVolumeClaim. It
-                                  must be able to outlive the cluster, so it is best
-                                  on another storage system.
+                                description: volume is a PersistentVolumeClaim (PVC).
+                                  It has to outlive the cluster, so prefer a separate
+                                  storage system.
                                 properties:
                                   claimName:
-                                    description: claimName is its name.
+                                    description: claimName is the name of a PVC in
+                                      the same namespace.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
@@ -2601,16 +2605,16 @@ spec:
                               rule: '[has(self.s3), has(self.gcs), has(self.azure),
                                 has(self.volume)].filter(x, x).size() == 1'
                           encryption:
-                            description: encryption of the EtcdArchive, if it had
-                              any.
+                            description: encryption is the encryption setting of the
+                              original EtcdArchive, if it had one.
                             properties:
                               identitySecret:
                                 description: |-
-                                  identitySecret is a Secret whose key identity has the output of "age-keygen". Keep a copy of this Secret elsewhere:
-                                  without it nobody can read the archive.
+                                  identitySecret references a Secret with the output of "age-keygen" under the key "identity". Keep a copy outside
+                                  the cluster: the backups cannot be decrypted without it.
                                 properties:
                                   name:
-                                    description: name of the Secret.
+                                    description: name is the name of the Secret.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
@@ -2621,8 +2625,8 @@ spec:
                             - identitySecret
                             type: object
                           folder:
-                            description: 'folder of the archive below the prefix of
-                              the store: NAMESPACE/NAME of the EtcdArchive.'
+                            description: folder is the NAMESPACE/NAME of the original
+                              EtcdArchive, which is its path under the prefix.
                             maxLength: 128
                             minLength: 3
                             type: string
@@ -2630,9 +2634,8 @@ spec:
                             - message: folder must be NAMESPACE/NAME of the EtcdArchive
                               rule: self.matches('^[a-z0-9][-a-z0-9]*/[a-z][-a-z0-9]*$')
                           serviceAccountName:
-                            description: serviceAccountName is the service account
-                              of the Pod that restores. Set it when the store uses
-                              workload identity.
+                            description: serviceAccountName is the ServiceAccount
+                              of the restore Pod. Set it to use workload identity.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -2646,17 +2649,19 @@ spec:
                         minLength: 1
                         type: string
                       snapshot:
-                        description: snapshot is a file that "etcdctl snapshot save"
-                          has written, from any cluster.
+                        description: snapshot is a file written by "etcdctl snapshot
+                          save" on any etcd cluster.
                         properties:
                           destination:
-                            description: destination is the store that has the file.
+                            description: destination is the storage that holds the
+                              file.
                             properties:
                               azure:
-                                description: azure is a container of Azure Blob Storage.
+                                description: azure is an Azure Blob Storage container.
                                 properties:
                                   account:
-                                    description: account is the storage account.
+                                    description: account is the name of the storage
+                                      account.
                                     maxLength: 24
                                     minLength: 3
                                     type: string
@@ -2665,18 +2670,17 @@ spec:
                                         account: lower-case letters and digits'
                                       rule: self.matches('^[a-z0-9]+$')
                                   container:
-                                    description: container is the name of the container
-                                      in it.
+                                    description: container is the name of the container.
                                     maxLength: 63
                                     minLength: 3
                                     type: string
                                   credentialsSecret:
                                     description: |-
-                                      credentialsSecret is a Secret with the key AZURE_STORAGE_KEY (a key of the account) or AZURE_STORAGE_SAS_TOKEN (a
-                                      shared access signature). Without this Secret the identity of serviceAccountName counts.
+                                      credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
+                                      shared access signature). If unset, the workload identity of serviceAccountName is used.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2684,19 +2688,18 @@ spec:
                                     - name
                                     type: object
                                   endpoint:
-                                    description: endpoint is the URL of the account.
-                                      Set it if that is not https://ACCOUNT.blob.core.windows.net,
-                                      as in other clouds.
+                                    description: endpoint overrides the URL https://ACCOUNT.blob.core.windows.net,
+                                      for example in other Azure clouds.
                                     maxLength: 512
                                     type: string
                                     x-kubernetes-validations:
-                                    - message: endpoint must be a URL that begins
+                                    - message: endpoint must be a URL that starts
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
                                   prefix:
-                                    description: prefix is the folder in it. Slashes
-                                      at its ends do not count.
+                                    description: prefix is the path within the container.
+                                      Leading and trailing slashes are ignored.
                                     maxLength: 512
                                     type: string
                                 required:
@@ -2704,20 +2707,20 @@ spec:
                                 - container
                                 type: object
                               gcs:
-                                description: gcs is a bucket of Google Cloud Storage.
+                                description: gcs is a Google Cloud Storage bucket.
                                 properties:
                                   bucket:
-                                    description: bucket is its name.
+                                    description: bucket is the name of the bucket.
                                     maxLength: 222
                                     minLength: 3
                                     type: string
                                   credentialsSecret:
                                     description: |-
-                                      credentialsSecret is a Secret whose key GOOGLE_APPLICATION_CREDENTIALS has the JSON of a service account's key.
-                                      Without this Secret the identity of serviceAccountName counts.
+                                      credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
+                                      unset, the workload identity of serviceAccountName is used.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2725,40 +2728,39 @@ spec:
                                     - name
                                     type: object
                                   endpoint:
-                                    description: endpoint is the URL of the store.
-                                      Set it if that is not the public one, as with
-                                      Private Service Connect.
+                                    description: endpoint overrides the public URL
+                                      of the service, for example for Private Service
+                                      Connect.
                                     maxLength: 512
                                     type: string
                                     x-kubernetes-validations:
-                                    - message: endpoint must be a URL that begins
+                                    - message: endpoint must be a URL that starts
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
                                   prefix:
-                                    description: prefix is the folder in it. Slashes
-                                      at its ends do not count.
+                                    description: prefix is the path within the bucket.
+                                      Leading and trailing slashes are ignored.
                                     maxLength: 512
                                     type: string
                                 required:
                                 - bucket
                                 type: object
                               s3:
-                                description: s3 is a bucket of Amazon S3, or of a
-                                  store that speaks its protocol, such as Ceph, Cloudflare
-                                  R2 or MinIO.
+                                description: s3 is a bucket in Amazon S3 or in S3-compatible
+                                  storage such as Ceph, Cloudflare R2 or MinIO.
                                 properties:
                                   bucket:
-                                    description: bucket is its name.
+                                    description: bucket is the name of the bucket.
                                     maxLength: 63
                                     minLength: 3
                                     type: string
                                   caSecret:
-                                    description: caSecret is a Secret whose ca.crt
-                                      signs the certificate of the endpoint.
+                                    description: caSecret references a Secret whose
+                                      ca.crt is used to verify the endpoint's certificate.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2767,11 +2769,11 @@ spec:
                                     type: object
                                   credentialsSecret:
                                     description: |-
-                                      credentialsSecret is a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. You can change them without
-                                      a restart. Without this Secret the identity of serviceAccountName counts.
+                                      credentialsSecret references a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They can be
+                                      rotated without a restart. If unset, the workload identity of serviceAccountName is used.
                                     properties:
                                       name:
-                                        description: name of the Secret.
+                                        description: name is the name of the Secret.
                                         maxLength: 253
                                         minLength: 1
                                         type: string
@@ -2779,35 +2781,36 @@ spec:
                                     - name
                                     type: object
                                   endpoint:
-                                    description: endpoint is the URL of a store other
-                                      than Amazon's, such as https://s3.example.com.
-                                      A path in it does not count.
+                                    description: endpoint is the URL of S3-compatible
+                                      storage, such as https://s3.example.com. Any
+                                      path in it is ignored.
                                     maxLength: 512
                                     type: string
                                     x-kubernetes-validations:
-                                    - message: endpoint must be a URL that begins
+                                    - message: endpoint must be a URL that starts
                                         with https:// or http://
                                       rule: self == '' || self.startsWith('https://')
                                         || self.startsWith('http://')
                                   prefix:
-                                    description: prefix is the folder in it. Slashes
-                                      at its ends do not count.
+                                    description: prefix is the path within the bucket.
+                                      Leading and trailing slashes are ignored.
                                     maxLength: 512
                                     type: string
                                   region:
-                                    description: region of the bucket.
+                                    description: region is the region of the bucket.
                                     maxLength: 64
                                     type: string
                                 required:
                                 - bucket
                                 type: object
                               volume:
-                                description: volume is a PersistentVolumeClaim. It
-                                  must be able to outlive the cluster, so it is best
-                                  on another storage system.
+                                description: volume is a PersistentVolumeClaim (PVC).
+                                  It has to outlive the cluster, so prefer a separate
+                                  storage system.
                                 properties:
                                   claimName:
-                                    description: claimName is its name.
+                                    description: claimName is the name of a PVC in
+                                      the same namespace.
                                     maxLength: 253
                                     minLength: 1
                                     type: string
@@ -2821,15 +2824,15 @@ spec:
                               rule: '[has(self.s3), has(self.gcs), has(self.azure),
                                 has(self.volume)].filter(x, x).size() == 1'
                           path:
-                            description: path of the file below the prefix of the
-                              store. The file may be packed with gzip, zstd or zip.
+                            description: path is the path of the file, relative to
+                              the destination's prefix. It may be compressed with
+                              gzip, zstd or zip.
                             maxLength: 1024
                             minLength: 1
                             type: string
                           serviceAccountName:
-                            description: serviceAccountName is the service account
-                              of the Pod that restores. Set it when the store uses
-                              workload identity.
+                            description: serviceAccountName is the ServiceAccount
+                              of the restore Pod. Set it to use workload identity.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -2845,8 +2848,8 @@ spec:
                         x).size() == 1'
                   replaces:
                     description: |-
-                      replaces is your consent to replace the data of a cluster that has data. Set it to the cluster's status.clusterID.
-                      The old volumes are kept, and never deleted. Without this consent a cluster that has data stays as it is.
+                      replaces confirms that the data of an existing cluster should be replaced. Set it to status.clusterID. Without
+                      it, a cluster that has data is left unchanged. The operator never deletes the old volumes.
                     maxLength: 16
                     minLength: 1
                     type: string
@@ -2855,40 +2858,42 @@ spec:
                         hexadecimal digits'
                       rule: self.matches('^[0-9a-f]+$')
                   to:
-                    description: 'to is the state that you want. Default: the newest
-                      state.'
+                    description: to is the recovery target. Defaults to the latest
+                      state.
                     properties:
                       backupName:
-                        description: backupName is the name of an EtcdBackup. It need
-                          not exist any more, because the store knows the name, too.
+                        description: |-
+                          backupName is the name of an EtcdBackup. The object does not have to exist, because the name is also recorded in
+                          storage.
                         maxLength: 45
                         minLength: 1
                         type: string
                       lineage:
-                        description: lineage is needed only where several histories
-                          of the archive can be meant. The message lists them.
+                        description: |-
+                          lineage selects a revision history when the target matches more than one. The status message lists the
+                          candidates.
                         maxLength: 64
                         minLength: 1
                         type: string
                       revision:
-                        description: revision of etcd whose exact state comes back.
+                        description: revision is the exact etcd revision to restore.
                         format: int64
                         minimum: 1
                         type: integer
                       time:
                         description: |-
-                          time is a moment, such as 2026-01-31T12:00:00Z. Everything that was written until then comes back, and nothing else.
-                          With snapshots you get the newest snapshot before that moment.
+                          time is the point in time to restore, such as 2026-01-31T12:00:00Z. All writes up to that time are restored, and
+                          no later ones. With scheduled snapshots, the latest snapshot before that time is used.
                         maxLength: 32
                         minLength: 20
                         type: string
                         x-kubernetes-validations:
-                        - message: time must be given as in 2026-01-31T12:00:00Z
+                        - message: time must be an RFC 3339 timestamp in whole seconds,
+                            such as 2026-01-31T12:00:00Z
                           rule: self.matches('^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}(Z|[+-][0-9]{2}:[0-9]{2})$')
                     type: object
                     x-kubernetes-validations:
-                    - message: to needs one of time, revision and backupName, not
-                        several
+                    - message: to accepts at most one of time, revision and backupName
                       rule: '[has(self.time), has(self.revision), has(self.backupName)].filter(x,
                         x).size() <= 1'
                 required:
@@ -2896,16 +2901,16 @@ spec:
                 type: object
               storage:
                 default: {}
-                description: storage is where the members keep their data.
+                description: storage configures the members' data volumes.
                 properties:
                   ephemeral:
                     description: |-
-                      ephemeral keeps the data in the Pod. A member without its Pod has lost its data, and is replaced. If a majority of
-                      the Pods goes at once, all data is lost.
+                      ephemeral stores the data in an emptyDir instead of a PVC. A member that loses its Pod loses its data and is
+                      replaced. If a majority of the Pods are deleted at once, all data is lost.
                     properties:
                       medium:
-                        description: medium is Disk (the node's disk) or Memory (tmpfs).
-                          Default Disk.
+                        description: medium selects the node's disk or a tmpfs. Defaults
+                          to Disk.
                         enum:
                         - Disk
                         - Memory
@@ -2915,9 +2920,9 @@ spec:
                         - type: integer
                         - type: string
                         description: |-
-                          sizeLimit of the data. When not set, the node's limit applies. Below 2Gi fast writes can reach it, and the member is
-                          lost with its data. With medium Memory, set it below the Pod's memory limit, because Kubernetes kills members at
-                          that limit.
+                          sizeLimit limits the size of the data. If unset, the node's limit applies. Below 2Gi, heavy writes can reach the
+                          limit, and the member is lost with its data. With medium Memory, keep it below the Pod's memory limit to avoid
+                          OOM kills.
                         pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                         x-kubernetes-int-or-string: true
                         x-kubernetes-validations:
@@ -2938,11 +2943,10 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      maxSize lets the operator expand the volumes up to this size. Each step adds half of the current size, and at least
-                      1Gi. The volumes grow when the data fills 80 % of etcd's quota, unless etcd.quotaBackendBytes sets the quota. They
-                      also grow when the database takes 60 % of the volume, or earlier below 2Gi, where the write-ahead log needs more.
-                      And they grow when a member stops because its volume is full. When not set, the volumes have storage.size, or the
-                      size to which somebody has expanded one of them.
+                      maxSize enables automatic volume expansion up to this size, in steps of 50% and at least 1Gi. Volumes grow when
+                      the data reaches 80% of the quota (unless etcd.quotaBackendBytes is set), when the database takes 60% of the
+                      volume (earlier below 2Gi, to leave room for the WAL), or when a member crashes on a full volume. If unset,
+                      volumes stay at storage.size or at the size to which you expanded one of them.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2951,8 +2955,8 @@ spec:
                       rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi'))
                         >= 0
                   reclaimPolicy:
-                    description: 'reclaimPolicy says what happens to the volumes when
-                      the EtcdCluster is deleted: Retain or Delete. Default Retain.'
+                    description: reclaimPolicy determines whether the PVCs are kept
+                      when the EtcdCluster is deleted. Defaults to Retain.
                     enum:
                     - Retain
                     - Delete
@@ -2962,11 +2966,10 @@ spec:
                     - type: integer
                     - type: string
                     description: |-
-                      size of each member's volume. Default 8Gi. At least 100Mi. Below 2Gi fast writes can fill the volume, and stop the
-                      cluster. A larger size expands the volumes of all members while they run, if their StorageClass allows it. A smaller
-                      size takes back an expansion that has not happened yet. Without maxSize, a smaller size also moves members to new
-                      volumes, one at a time, if the data fits there. If you expand the claim of one member, the operator expands all
-                      others to the same size.
+                      size is the size of each member's volume. Defaults to 8Gi; the minimum is 100Mi. Below 2Gi, heavy writes can fill
+                      the volume and stop the cluster. Increasing it expands all volumes online if the StorageClass allows that.
+                      Decreasing it cancels a pending expansion and, unless maxSize is set, moves members to smaller volumes one at a
+                      time if the data fits. If you expand one member's PVC, the operator expands the others to match.
                     pattern: ^(\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -2975,9 +2978,8 @@ spec:
                       rule: isQuantity(string(self)) && quantity(string(self)).compareTo(quantity('100Mi'))
                         >= 0
                   storageClassName:
-                    description: |-
-                      storageClassName of the volumes. When not set, the default StorageClass of the Kubernetes cluster. There must be one
-                      then.
+                    description: storageClassName is the StorageClass of the volumes.
+                      If unset, a default StorageClass must exist.
                     maxLength: 253
                     minLength: 1
                     type: string
@@ -2995,13 +2997,13 @@ spec:
                     ? string(self.size) : ''8Gi'')) >= 0'
               tls:
                 description: |-
-                  tls encrypts the traffic among members and with clients. When not set, the operator issues and renews the
+                  tls configures mutual TLS for peer and client traffic. By default the operator issues and renews the
                   certificates.
                 properties:
                   caLifetime:
                     description: |-
-                      caLifetime of the certificate authorities in mode Managed, from 5m to 876000h. Default 87600h (ten years). They are
-                      rotated after two thirds of it: see caRotation.
+                      caLifetime is the lifetime of the CAs in mode Managed, from 5m to 876000h. Defaults to 87600h (ten years). They
+                      are rotated after two thirds of it, as described for caRotation.
                     type: string
                     x-kubernetes-validations:
                     - message: caLifetime must be a duration such as 87600h or 1h30m,
@@ -3011,36 +3013,37 @@ spec:
                         <= duration('876000h')
                   caRotation:
                     description: |-
-                      caRotation is any text, such as a date. Change it to replace both certificate authorities (mode Managed). Members
-                      and clients first trust the old and the new ones. Then they get new certificates, and at last they trust only the
-                      new authorities.
+                      caRotation rotates both CAs in mode Managed whenever its value changes. Use a date, for example. Members and
+                      clients first trust both the old and new CAs, then get new certificates, and finally stop trusting the old CAs.
                     maxLength: 63
                     minLength: 1
                     type: string
                   certManager:
                     description: |-
-                      certManager names the issuers in mode CertManager. Give each cluster issuers whose CAs have signed themselves.
-                      Members trust what issuers put into ca.crt. If another CA has signed the issuer's CA, that is the root. Then every
-                      issuer below the root opens the cluster.
+                      certManager references the issuers for mode CertManager. Give each cluster its own issuers with self-signed CAs.
+                      Members trust the issuer's ca.crt, which for an intermediate CA is the root, so every issuer under that root
+                      could grant access.
                     properties:
                       clientIssuer:
                         description: |-
-                          clientIssuer issues the certificates that members show to clients, and the clients' own. Everybody with a client
-                          certificate from it, or from another issuer below the same root, has access to the data.
+                          clientIssuer issues the server and client certificates. Any client certificate from this issuer, or from another
+                          under the same root, grants access to the data.
                         properties:
                           group:
-                            description: group of the issuer. Default cert-manager.io.
+                            description: group is the API group of the issuer. Defaults
+                              to cert-manager.io.
                             maxLength: 253
                             minLength: 1
                             type: string
                           kind:
-                            description: kind is Issuer, ClusterIssuer, or one of
-                              another group. Default Issuer.
+                            description: 'kind is the kind of the issuer: Issuer (the
+                              default), ClusterIssuer, or a kind from another API
+                              group.'
                             maxLength: 63
                             minLength: 1
                             type: string
                           name:
-                            description: name of the issuer.
+                            description: name is the name of the issuer.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -3049,23 +3052,24 @@ spec:
                         type: object
                       peerIssuer:
                         description: |-
-                          peerIssuer issues the certificates by which members recognise one another. It should issue nothing else. Everybody
-                          can join as a member who has a certificate of this issuer with the cluster's common name. The same holds for every
-                          other issuer below the same root.
+                          peerIssuer issues the peer certificates and should issue nothing else. Any certificate with the cluster's common
+                          name from this issuer, or from another under the same root, can be used to join the cluster.
                         properties:
                           group:
-                            description: group of the issuer. Default cert-manager.io.
+                            description: group is the API group of the issuer. Defaults
+                              to cert-manager.io.
                             maxLength: 253
                             minLength: 1
                             type: string
                           kind:
-                            description: kind is Issuer, ClusterIssuer, or one of
-                              another group. Default Issuer.
+                            description: 'kind is the kind of the issuer: Issuer (the
+                              default), ClusterIssuer, or a kind from another API
+                              group.'
                             maxLength: 63
                             minLength: 1
                             type: string
                           name:
-                            description: name of the issuer.
+                            description: name is the name of the issuer.
                             maxLength: 253
                             minLength: 1
                             type: string
@@ -3078,21 +3082,21 @@ spec:
                     type: object
                   certificateLifetime:
                     description: |-
-                      certificateLifetime of the certificates of members and clients, from 2m to 876000h. Default 8760h (a year). They are
-                      renewed after two thirds of it, without a restart. Not used in mode Secrets.
+                      certificateLifetime is the lifetime of member and client certificates, from 2m to 876000h. Defaults to 8760h (one
+                      year). They are renewed after two thirds of it, without a restart. Ignored in mode Secrets.
                     type: string
                     x-kubernetes-validations:
                     - message: 'certificateLifetime must be a duration such as 8760h
-                        or 1h30m, from 2m to 876000h: Kubernetes needs up to that
-                        long to bring a renewed certificate to the members'
+                        or 1h30m, from 2m to 876000h: Kubernetes can take 2m to deliver
+                        a renewed certificate to the members'
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
                         && self != '' && duration(self) >= duration('2m') && duration(self)
                         <= duration('876000h')
                   clientGrace:
                     description: |-
-                      clientGrace is how long a rotation waits for clients to load the new content of the client Secret. It waits twice.
-                      Default 24h. To end the wait at once, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value
-                      of status.tls.clientsMustLoad.
+                      clientGrace is how long a CA rotation waits for clients to reload the client Secret. A rotation waits twice.
+                      Defaults to 24h. To skip a wait, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value of
+                      status.tls.clientsMustLoad.
                     type: string
                     x-kubernetes-validations:
                     - message: clientGrace must be a duration such as 24h, 1h30m or
@@ -3100,9 +3104,8 @@ spec:
                       rule: self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
                         && self != '' && duration(self) >= duration('0s')
                   extraSANs:
-                    description: |-
-                      extraSANs are more DNS names and IP addresses that clients connect to, for example the address of a proxy. The
-                      members' certificates become valid for them.
+                    description: extraSANs adds DNS names and IP addresses to the
+                      server certificates, for example the address of a proxy.
                     items:
                       maxLength: 253
                       minLength: 1
@@ -3116,8 +3119,8 @@ spec:
                         be '*'
                       rule: self.all(s, isIP(s) || s.matches('^([*][.])?[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$'))
                   mode:
-                    description: mode is Managed, CertManager, Secrets or Disabled.
-                      Default Managed. It cannot be changed from or to Disabled.
+                    description: mode selects who issues the certificates. Defaults
+                      to Managed. It cannot be changed from or to Disabled.
                     enum:
                     - Managed
                     - CertManager
@@ -3126,29 +3129,28 @@ spec:
                     type: string
                   secrets:
                     description: |-
-                      secrets names the Secrets in mode Secrets. Members let in everybody with a certificate of the CA in their ca.crt, or
-                      of any CA below it. To let in only what an intermediate CA has signed, put that CA alone into ca.crt, not the root.
+                      secrets references the Secrets for mode Secrets. Members accept any certificate that chains to their ca.crt. To
+                      accept only certificates from an intermediate CA, put that CA in ca.crt without the root.
                     properties:
                       client:
                         description: |-
-                          client holds the operator's client certificate, issued by the server Secret's ca.crt. While etcd's authentication is
-                          on, its common name must be the name of a user with the role root.
+                          client is the Secret with the operator's client certificate, issued by the server Secret's ca.crt. While etcd
+                          authentication is on, its common name must be a user with the root role.
                         maxLength: 253
                         minLength: 1
                         type: string
                       peer:
                         description: |-
-                          peer holds the certificate by which members recognise one another. It must be for server and client
-                          authentication, and valid for *.NAME-peers.NAMESPACE.svc. Everybody with a certificate of its ca.crt can become a
-                          member.
+                          peer is the Secret with the peer certificate. It must allow server and client authentication and be valid for
+                          *.NAME-peers.NAMESPACE.svc. Any certificate that chains to its ca.crt can be used to join the cluster.
                         maxLength: 253
                         minLength: 1
                         type: string
                       server:
                         description: |-
-                          server holds the certificate that members show to clients. It must be for server and client authentication, and
-                          valid for the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Everybody with a
-                          client certificate of its ca.crt has access.
+                          server is the Secret with the server certificate. It must allow server and client authentication and be valid for
+                          the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Any client certificate that
+                          chains to its ca.crt grants access.
                         maxLength: 253
                         minLength: 1
                         type: string
@@ -3159,11 +3161,11 @@ spec:
                     type: object
                 type: object
                 x-kubernetes-validations:
-                - message: 'certManager belongs to mode CertManager and is required
-                    by it: set the mode, or remove certManager'
+                - message: 'certManager must be set if and only if mode is CertManager:
+                    set the mode, or remove certManager'
                   rule: has(self.certManager) == (has(self.mode) && self.mode == 'CertManager')
-                - message: 'secrets belongs to mode Secrets and is required by it:
-                    set the mode, or remove secrets'
+                - message: 'secrets must be set if and only if mode is Secrets: set
+                    the mode, or remove secrets'
                   rule: has(self.secrets) == (has(self.mode) && self.mode == 'Secrets')
                 - message: 'mode Disabled uses no certificates: remove the other fields
                     of tls'
@@ -3172,23 +3174,24 @@ spec:
                     !has(self.clientGrace) && !has(self.caRotation))'
                 - fieldPath: .certificateLifetime
                   message: 'certificateLifetime must be at least 1h in mode CertManager:
-                    cert-manager refuses less'
+                    cert-manager rejects shorter lifetimes'
                   rule: '!has(self.mode) || self.mode != ''CertManager'' || !has(self.certificateLifetime)
                     || !self.certificateLifetime.matches(''^([0-9]+(ms|[hms]))+$'')
                     || duration(self.certificateLifetime) >= duration(''1h'')'
               version:
                 description: |-
-                  version is the etcd release to run, without a leading "v", for example "3.6.16". When not set, the cluster keeps the
-                  operator's default from the time when it was created.
+                  version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the
+                  version that was the operator's default when the cluster was created.
                 maxLength: 64
                 type: string
                 x-kubernetes-validations:
                 - message: version must be a full etcd release number without a leading
-                    'v', such as 3.6.16
+                    'v', in the form MAJOR.MINOR.PATCH
                   rule: self.matches('^[0-9]+[.][0-9]+[.][0-9]+$')
                 - message: 'version must be 3.5.32 or later, 3.6.14 or later, or 3.7.2
-                    or later of etcd 3.5, 3.6 and 3.7: older patch releases lose learner
-                    promotions or refuse repairs, and other minors are not supported'
+                    or later: older patch releases lose learner promotions or reject
+                    repairs, and minor versions other than 3.5, 3.6 and 3.7 are not
+                    supported'
                   rule: '!self.matches(''^[0-9]+[.][0-9]+[.][0-9]+$'') || self.matches(''^3[.](5[.](3[2-9]|[4-9][0-9]|[1-9][0-9][0-9])|6[.](1[4-9]|[2-9][0-9]|[1-9][0-9][0-9])|7[.]([2-9]|[1-9][0-9]|[1-9][0-9][0-9]))$'')'
             type: object
             x-kubernetes-validations:
@@ -3211,9 +3214,9 @@ spec:
                 || !isQuantity(string(self.storage.ephemeral.sizeLimit)) || quantity(string(self.etcd.quotaBackendBytes)).compareTo(quantity(string(self.storage.ephemeral.sizeLimit)))
                 <= 0'
             - fieldPath: .tls.mode
-              message: 'tls.mode cannot be changed from or to Disabled, because members
-                that speak TLS and members that do not cannot talk to one another:
-                create a new cluster and copy the data: https://github.com/quorate/quorate/blob/main/docs/operate/copy-data.md'
+              message: 'tls.mode cannot be changed from or to Disabled, because TLS
+                and plaintext members cannot communicate: create a new cluster and
+                copy the data: https://github.com/quorate/quorate/blob/main/docs/operate/copy-data.md'
               rule: (has(self.tls) && has(self.tls.mode) && self.tls.mode == 'Disabled')
                 == (has(oldSelf.tls) && has(oldSelf.tls.mode) && oldSelf.tls.mode
                 == 'Disabled')
@@ -3224,17 +3227,17 @@ spec:
                 || !has(self.image.digest)'
             - fieldPath: .hibernated
               message: 'a cluster with ephemeral storage cannot be hibernated, because
-                its data would go with its Pods: let it run, or copy the data into
-                a cluster with volumes'
+                its data would be deleted with its Pods: keep it running, or copy
+                the data into a cluster with volumes'
               rule: '!has(self.hibernated) || !self.hibernated || !has(self.storage.ephemeral)'
             - fieldPath: .restore
-              message: 'a cluster with ephemeral storage cannot be restored: give
-                it volumes'
+              message: 'a cluster with ephemeral storage cannot be restored: use persistent
+                volumes'
               rule: '!has(self.restore) || !has(self.storage.ephemeral)'
             - fieldPath: .access.authentication
               message: 'authentication needs a CA that serves this cluster alone,
-                because whoever gets certificates from it can be root: use tls.mode
-                Managed, or CertManager with an Issuer of its own'
+                because anyone who can get a certificate from it can become root:
+                use tls.mode Managed, or CertManager with a dedicated Issuer'
               rule: '!has(self.access) || !has(self.access.authentication) || self.access.authentication
                 != ''Enabled'' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode
                 == ''Managed'' || (self.tls.mode == ''CertManager'' && !(has(self.tls.certManager)
@@ -3242,11 +3245,11 @@ spec:
           status:
             default:
               observedGeneration: -1
-            description: status is the cluster as it was last observed.
+            description: status is the most recently observed state of the cluster.
             properties:
               authentication:
-                description: authentication is Enabled while the operator keeps etcd's
-                  authentication on. Otherwise it is not set.
+                description: authentication is Enabled while the operator manages
+                  etcd authentication, and unset otherwise.
                 enum:
                 - Enabled
                 - Disabled
@@ -3326,14 +3329,14 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               leader:
-                description: leader is the name of the member that leads. Not set
-                  when there is no leader.
+                description: leader is the name of the current leader. Unset if there
+                  is none.
                 type: string
               members:
-                description: members are the members that etcd lists, and those that
-                  are being started.
+                description: members lists etcd's members, including those that are
+                  still starting.
                 items:
-                  description: MemberStatus is one member.
+                  description: MemberStatus is the observed state of a member.
                   properties:
                     health:
                       description: health is Healthy, Unhealthy or Unknown.
@@ -3346,16 +3349,16 @@ spec:
                       description: id is etcd's member ID in hexadecimal.
                       type: string
                     message:
-                      description: message says why the member is not healthy.
+                      description: message explains why the member is not healthy.
                       maxLength: 1024
                       type: string
                     name:
-                      description: name of the member and of its Pod.
+                      description: name is the name of the member and its Pod.
                       maxLength: 63
                       minLength: 1
                       type: string
                     node:
-                      description: node on which the Pod runs.
+                      description: node is the node on which the Pod runs.
                       type: string
                     role:
                       description: role is Voter, Learner or Starting.
@@ -3365,8 +3368,8 @@ spec:
                       - Starting
                       type: string
                     version:
-                      description: version of etcd that the member runs, or is started
-                        with.
+                      description: version is the etcd version that the member is
+                        running or starting with.
                       type: string
                     volume:
                       description: volume is the PersistentVolumeClaim of the member.
@@ -3383,25 +3386,26 @@ spec:
                 x-kubernetes-list-type: map
               observedGeneration:
                 description: observedGeneration is the metadata.generation that this
-                  status belongs to.
+                  status reflects.
                 format: int64
                 type: integer
               quorum:
-                description: quorum says how many more members may fail before the
-                  cluster stops serving.
+                description: quorum reports how many more members can fail before
+                  the cluster loses quorum.
                 properties:
                   failureTolerance:
                     description: failureTolerance is the number of healthy voters
-                      that may fail before the majority is lost.
+                      that can fail without losing quorum.
                     format: int32
                     type: integer
                   healthy:
-                    description: healthy is the number of voters that are proven healthy.
+                    description: healthy is the number of voters that passed the health
+                      check.
                     format: int32
                     type: integer
                   required:
-                    description: required is the number of healthy voters that a majority
-                      needs.
+                    description: required is the number of healthy voters needed for
+                      quorum.
                     format: int32
                     type: integer
                   summary:
@@ -3421,35 +3425,34 @@ spec:
                 - voters
                 type: object
               quorumLoss:
-                description: |-
-                  quorumLoss is set when a majority of the voters has lost its data for good. It shows what is left and what you can
-                  do.
+                description: quorumLoss is set when a majority of voters have permanently
+                  lost their data. It shows the recovery plan.
                 properties:
                   chosen:
-                    description: chosen is the survivor whose data the new cluster
-                      gets, because its log is the newest. Not set when no data is
-                      left.
+                    description: chosen is the survivor with the newest log, from
+                      which the cluster is rebuilt. Unset if no data is left.
                     type: string
                   id:
-                    description: id of this loss. Copy it to spec.recovery.quorumLossID
-                      to agree to the plan. It changes when the evidence does.
+                    description: |-
+                      id identifies this quorum loss. Copy it to spec.recovery.quorumLossID to approve the plan. It changes whenever
+                      the evidence changes.
                     maxLength: 16
                     minLength: 16
                     type: string
                   mayBeLost:
-                    description: mayBeLost says which data may be lost.
+                    description: mayBeLost describes the data that may be lost.
                     maxLength: 1024
                     minLength: 1
                     type: string
                   missing:
-                    description: missing are the voters that have lost their data.
+                    description: missing lists the voters that have lost their data.
                     items:
                       description: MissingStatus is a voter that has lost its data.
                       properties:
                         fenced:
                           description: |-
-                            fenced is true when the node is gone or out of service, so the member cannot run again. If it is false, you must
-                            name the member in spec.recovery.confirmMissing.
+                            fenced is true if the node is deleted or out of service, so the member cannot run again. If false, you must list
+                            the member in spec.recovery.confirmMissing.
                           type: boolean
                         memberID:
                           description: memberID is etcd's member ID in hexadecimal.
@@ -3457,17 +3460,17 @@ spec:
                           minLength: 1
                           type: string
                         name:
-                          description: name of the member, or its ID if the name is
-                            not known.
+                          description: name is the name of the member, or its ID if
+                            the name is unknown.
                           maxLength: 63
                           minLength: 1
                           type: string
                         node:
-                          description: node on which it last ran. Not set when that
-                            is not known.
+                          description: node is the node on which it last ran, if known.
                           type: string
                         reason:
-                          description: reason why its data counts as lost.
+                          description: reason explains why its data is considered
+                            lost.
                           maxLength: 1024
                           minLength: 1
                           type: string
@@ -3484,7 +3487,8 @@ spec:
                     - name
                     x-kubernetes-list-type: map
                   plan:
-                    description: plan says what the operator will do once you agree.
+                    description: plan lists the steps that the operator takes once
+                      you approve.
                     items:
                       maxLength: 1024
                       type: string
@@ -3493,22 +3497,22 @@ spec:
                     type: array
                     x-kubernetes-list-type: atomic
                   recovering:
-                    description: recovering is true while the plan is being carried
-                      out, after you agreed.
+                    description: recovering is true while the approved plan is running.
                     type: boolean
                   survivors:
-                    description: survivors are the members that still have their data,
-                      and what their write-ahead logs hold.
+                    description: survivors lists the members that still have their
+                      data, with the position of their write-ahead logs.
                     items:
                       description: SurvivorStatus is a member that still has its data.
                       properties:
                         committed:
-                          description: committed is the last index that a majority
-                            had, as far as this member knows.
+                          description: committed is the highest index that this member
+                            knows to be committed.
                           format: int64
                           type: integer
                         index:
-                          description: index of the last entry in its log.
+                          description: index is the Raft index of the last entry in
+                            its log.
                           format: int64
                           type: integer
                         memberID:
@@ -3517,12 +3521,13 @@ spec:
                           minLength: 1
                           type: string
                         name:
-                          description: name of the member.
+                          description: name is the name of the member.
                           maxLength: 63
                           minLength: 1
                           type: string
                         term:
-                          description: term of the last entry in its log.
+                          description: term is the Raft term of the last entry in
+                            its log.
                           format: int64
                           type: integer
                         volume:
@@ -3550,30 +3555,30 @@ spec:
                 - plan
                 type: object
               readyReplicas:
-                description: readyReplicas is the number of voting members that are
-                  proven healthy.
+                description: readyReplicas is the number of voting members that passed
+                  the health check.
                 format: int32
                 type: integer
               recent:
                 description: |-
-                  recent is what happened last, the newest first: steps that were done, and conditions that changed. Kubernetes
-                  forgets its events after an hour. Each sentence appears here once, with the time when it was last true.
+                  recent lists completed steps and condition changes, newest first. Unlike Kubernetes events, they do not expire
+                  after an hour. Each message appears once, with the time of its latest occurrence.
                 items:
-                  description: Happening is something that happened to the cluster.
-                    There was an event with the same words.
+                  description: Happening is an entry in the cluster's recent history.
+                    It is also emitted as a Kubernetes event.
                   properties:
                     message:
-                      description: message says what happened.
+                      description: message describes what happened.
                       maxLength: 1024
                       minLength: 1
                       type: string
                     reason:
-                      description: reason is one word for what happened, as in conditions.
+                      description: reason is a machine-readable cause, as in conditions.
                       maxLength: 128
                       minLength: 1
                       type: string
                     time:
-                      description: time at which it happened.
+                      description: time is when it happened.
                       format: date-time
                       type: string
                   required:
@@ -3585,61 +3590,63 @@ spec:
                 type: array
                 x-kubernetes-list-type: atomic
               replicas:
-                description: replicas is the number of voting members that etcd lists.
+                description: replicas is the number of voting members in etcd's member
+                  list.
                 format: int32
                 type: integer
               selector:
-                description: selector selects the member Pods (for the scale subresource).
+                description: selector is the label selector of the member Pods, for
+                  the scale subresource.
                 type: string
               tls:
-                description: tls names the Secret for clients and says when certificates
-                  expire. Not set in mode Disabled.
+                description: tls reports the client Secret and certificate expiry.
+                  Unset when TLS is disabled.
                 properties:
                   certificatesExpire:
-                    description: certificatesExpire is when the first of the certificates
-                      in use expires.
+                    description: certificatesExpire is the earliest expiry among the
+                      certificates in use.
                     format: date-time
                     type: string
                   certificatesIssued:
-                    description: certificatesIssued is when the operator made the
-                      oldest of the certificates in use. Only in mode Managed.
+                    description: certificatesIssued is when the oldest certificate
+                      in use was issued. It is set only in mode Managed.
                     format: date-time
                     type: string
                   clientSecret:
                     description: |-
-                      clientSecret is the name of the Secret with ca.crt, tls.crt and tls.key for clients. Copy it to another namespace
-                      without its ownerReferences: Kubernetes deletes a copy that has them.
+                      clientSecret is the Secret with ca.crt, tls.crt and tls.key for clients. If you copy it to another namespace,
+                      remove its ownerReferences, or Kubernetes garbage-collects the copy.
                     type: string
                   clientsMustLoad:
                     description: |-
-                      clientsMustLoad is set while a rotation waits for clients to load the new content of the client Secret. Once all
-                      clients have loaded it, set the annotation quorate.dev/clients-loaded on the EtcdCluster to this value. The rotation
-                      then goes on at once.
+                      clientsMustLoad is set while a CA rotation waits for clients to reload the client Secret. Once they all have, set
+                      the annotation quorate.dev/clients-loaded on the EtcdCluster to this value to continue immediately.
                     type: string
                 type: object
               version:
-                description: version is the lowest etcd version that a member runs,
-                  or the version to start with before the first one runs.
+                description: version is the lowest etcd version among the members
+                  or, before any has started, the initial version.
                 type: string
               waits:
-                description: waits are the things that are wrong, first those that
-                  a person has to end. ActionRequired sums them up.
+                description: waits lists current problems, starting with those that
+                  need manual action. ActionRequired summarizes them.
                 items:
-                  description: Wait is something that is wrong.
+                  description: Wait is a current problem that the operator is waiting
+                    on.
                   properties:
                     action:
-                      description: action is what a person can do about it. Not set
-                        when the message says that.
+                      description: action describes the fix. Unset if the message
+                        already includes it.
                       maxLength: 1024
                       minLength: 1
                       type: string
                     actionRequired:
-                      description: actionRequired is true when only a person can end
-                        it. Not set while it may still end by itself.
+                      description: actionRequired is true if the problem needs manual
+                        intervention. Unset while it may still resolve on its own.
                       type: boolean
                     members:
-                      description: members that wait for its end. Not set when it
-                        concerns everything.
+                      description: members lists the affected members. Unset if the
+                        problem is not specific to any.
                       items:
                         maxLength: 63
                         minLength: 1
@@ -3648,17 +3655,17 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     message:
-                      description: message says what is wrong.
+                      description: message describes the problem.
                       maxLength: 2048
                       minLength: 1
                       type: string
                     reason:
-                      description: reason is one word for the cause, such as ImageNotFound.
+                      description: reason is a machine-readable cause, such as ImageNotFound.
                       maxLength: 128
                       minLength: 1
                       type: string
                     since:
-                      description: since is when it began.
+                      description: since is when the problem started.
                       format: date-time
                       type: string
                   required:

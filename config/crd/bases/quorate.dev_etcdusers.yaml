@@ -46,9 +46,9 @@ spec:
     schema:
       openAPIV3Schema:
         description: |-
-          EtcdUser gives an application access to an EtcdCluster. The operator issues a client certificate, writes it into
-          Secrets of this namespace in the form that the application expects, and renews it. spec.access of the EtcdCluster has
-          to permit it.
+          EtcdUser gives an application access to an EtcdCluster. The operator issues and renews a client certificate and
+          writes it to Secrets in this namespace, in the format that the application expects. The EtcdCluster must allow the
+          user in spec.access.
         properties:
           apiVersion:
             description: |-
@@ -68,39 +68,40 @@ spec:
           metadata:
             type: object
           spec:
-            description: spec says what to get access to, and in which form.
+            description: spec defines the requested access and the Secrets to write.
             properties:
               allRights:
-                description: allRights takes the place of permissions. It lets the
-                  user read and write all keys, and call every API of etcd.
+                description: allRights allows the user to read and write all keys
+                  and to call every etcd API. Set either this or permissions.
                 type: boolean
                 x-kubernetes-validations:
-                - message: 'allRights must be true: for fewer rights, set permissions
-                    in its place'
+                - message: 'allRights must be true: for restricted access, set permissions
+                    instead'
                   rule: self
               certificate:
-                description: certificate sets the lifetime of the certificate, and
-                  the kind of its key.
+                description: certificate configures the lifetime and the private key
+                  of the client certificate.
                 properties:
                   algorithm:
-                    description: 'algorithm of the key: ECDSA (the default) or RSA.'
+                    description: algorithm is the private key algorithm. Defaults
+                      to ECDSA.
                     enum:
                     - ECDSA
                     - RSA
                     type: string
                   encoding:
                     description: |-
-                      encoding of the key: PKCS8 (the default), or Traditional for programs that only read RSA PRIVATE KEY or EC PRIVATE
-                      KEY.
+                      encoding is the private key encoding. Defaults to PKCS8. Use Traditional for programs that read only RSA PRIVATE
+                      KEY or EC PRIVATE KEY blocks.
                     enum:
                     - PKCS8
                     - Traditional
                     type: string
                   lifetime:
                     description: |-
-                      lifetime of the certificate, for example "720h". Default, and the longest possible: tls.certificateLifetime of the
-                      EtcdCluster. The certificate is renewed after two thirds of it. Applications that read it only once need a longer
-                      lifetime than their processes.
+                      lifetime is how long the certificate is valid, such as "720h". The default and maximum is the EtcdCluster's
+                      tls.certificateLifetime. It is renewed after two thirds of that time. If the application does not reload
+                      certificates, choose a lifetime longer than its process runs.
                     type: string
                     x-kubernetes-validations:
                     - message: lifetime must be a duration such as 720h or 1h30m,
@@ -110,55 +111,54 @@ spec:
                         <= duration('876000h')
                   withCommonName:
                     description: |-
-                      withCommonName is true by default: the certificate names the user. Clients of the JSON gateway need false and a
-                      password once authentication is on.
+                      withCommonName puts the user name in the certificate's common name. Defaults to true. With authentication
+                      enabled, JSON gateway clients need false and a password.
                     type: boolean
                 type: object
               clusterName:
-                description: clusterName is the EtcdCluster. It cannot be changed,
-                  and neither can clusterNamespace.
+                description: clusterName is the name of the EtcdCluster. Immutable.
                 maxLength: 45
                 minLength: 1
                 type: string
               clusterNamespace:
-                description: 'clusterNamespace is the namespace of the EtcdCluster.
-                  Default: the namespace of the EtcdUser.'
+                description: clusterNamespace is the namespace of the EtcdCluster.
+                  Defaults to the EtcdUser's namespace. Immutable.
                 maxLength: 63
                 minLength: 1
                 type: string
               password:
-                description: 'password gives the user a generated password, in addition
-                  to the certificate. Write password: {}.'
+                description: 'password generates a password in addition to the certificate.
+                  Enable it with "password: {}".'
                 properties:
                   rotation:
-                    description: rotation is any text. Changing it gives the user
-                      a new password, and the old one stops working at once.
+                    description: rotation rotates the password whenever its value
+                      changes. The old password stops working immediately.
                     maxLength: 64
                     minLength: 1
                     type: string
                 type: object
               permissions:
                 description: |-
-                  permissions are the keys that the user can read or write. They need spec.access.authentication: Enabled in the
-                  EtcdCluster.
+                  permissions lists the key prefixes that the user can read or write. It requires spec.access.authentication:
+                  Enabled on the EtcdCluster.
                 items:
-                  description: Permission is a right on all keys with a prefix.
+                  description: Permission grants access to all keys with a prefix.
                   properties:
                     access:
-                      description: access is Read, Write or ReadWrite.
+                      description: access is the type of access to grant.
                       enum:
                       - Read
                       - Write
                       - ReadWrite
                       type: string
                     prefix:
-                      description: prefix of the keys, for example /skydns/. It ends
-                        with a slash.
+                      description: prefix is the key prefix, such as /skydns/. It
+                        must end with a slash.
                       maxLength: 256
                       minLength: 1
                       type: string
                       x-kubernetes-validations:
-                      - message: 'a prefix must end with ''/'': /shop would also open
+                      - message: 'a prefix must end with ''/'': /shop would also match
                           /shopping'
                         rule: self.endsWith('/')
                   required:
@@ -173,15 +173,14 @@ spec:
                 x-kubernetes-list-type: map
               secrets:
                 description: |-
-                  secrets are the Secrets to write, in the namespace of the EtcdUser. Default: one Secret NAME-etcd with ca.crt,
-                  tls.crt and tls.key, and with username and password if the user has a password.
+                  secrets lists the Secrets to write in the EtcdUser's namespace. Defaults to one Secret, NAME-etcd, with ca.crt,
+                  tls.crt and tls.key, plus username and password if the user has a password.
                 items:
                   description: UserSecret is a Secret that the operator writes.
                   properties:
                     data:
                       additionalProperties:
-                        description: UserValue is what the operator writes under a
-                          key of a Secret.
+                        description: UserValue selects the content of a key in a Secret.
                         enum:
                         - CA
                         - Certificate
@@ -193,32 +192,32 @@ spec:
                         - ServiceURL
                         type: string
                       description: |-
-                        data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, UserName, Password,
-                        Endpoints (URLs, separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: the keys of
-                        the default Secret.
+                        data maps each key of the Secret to its content: CA, Certificate, PrivateKey, UserName, Password, Endpoints
+                        (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. Defaults to the keys of the default
+                        Secret.
                       maxProperties: 16
                       minProperties: 1
                       type: object
                       x-kubernetes-validations:
-                      - message: keys of a Secret have letters, digits, '-', '_' and
-                          '.' only, and at most 253 of them
+                      - message: Secret keys must have letters, digits, '-', '_' and
+                          '.' only, and at most 253 characters
                         rule: self.all(k, size(k) <= 253 && k.matches('^[-._a-zA-Z0-9]+$'))
                     labels:
                       additionalProperties:
                         type: string
-                      description: labels of the Secret, for programs that look for
-                        some.
+                      description: labels are labels to add, for applications that
+                        select Secrets by label.
                       maxProperties: 16
                       type: object
                       x-kubernetes-validations:
                       - message: 'labels of quorate.dev, app.kubernetes.io/managed-by
-                          and app.kubernetes.io/component belong to the operator:
+                          and app.kubernetes.io/component are reserved for the operator:
                           remove them'
                         rule: self.all(k, !k.startsWith('quorate.dev/') && !k.contains('.quorate.dev/')
                           && !(k in ['app.kubernetes.io/managed-by', 'app.kubernetes.io/component']))
                     name:
-                      description: name of the Secret. A Secret that somebody else
-                        made is never changed.
+                      description: name is the name of the Secret. The operator never
+                        modifies a Secret that it did not create.
                       maxLength: 253
                       minLength: 1
                       type: string
@@ -226,11 +225,11 @@ spec:
                       - message: the name must have lower-case letters, digits, '-'
                           and '.' only
                         rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
-                      - message: 'a Secret with this name could belong to an EtcdCluster:
-                          its names end in -client-tls, -client-ca and the like'
+                      - message: 'this name could collide with a Secret of an EtcdCluster:
+                          avoid suffixes such as -client-tls and -client-ca'
                         rule: '!self.matches(''-((peer|client)-ca|(peer|server|client|operator)-(tls|issued)|root-user)$'')'
                     type:
-                      description: type of the Secret. Default Opaque.
+                      description: type is the Secret type. Defaults to Opaque.
                       enum:
                       - Opaque
                       - kubernetes.io/tls
@@ -259,8 +258,8 @@ spec:
             - message: set exactly one of permissions and allRights
               rule: has(self.allRights) != has(self.permissions)
             - fieldPath: .certificate.withCommonName
-              message: 'a certificate without a common name names no user: add password:
-                {}'
+              message: 'a certificate without a common name does not identify a user:
+                add password: {}'
               rule: has(self.password) || !has(self.certificate) || !has(self.certificate.withCommonName)
                 || self.certificate.withCommonName
             - fieldPath: .secrets
@@ -275,12 +274,12 @@ spec:
                 == v)))'
             - fieldPath: .clusterName
               message: 'the cluster of a user cannot be changed, because it would
-                lose its access at once: delete the EtcdUser and create it again'
+                lose access immediately: delete the EtcdUser and create it again'
               rule: self.clusterName == oldSelf.clusterName && has(self.clusterNamespace)
                 == has(oldSelf.clusterNamespace) && (!has(self.clusterNamespace) ||
                 self.clusterNamespace == oldSelf.clusterNamespace)
           status:
-            description: status is the user as it was last observed.
+            description: status is the most recently observed state of the user.
             properties:
               certificateExpires:
                 description: certificateExpires is when the certificate in the Secrets
@@ -349,17 +348,18 @@ spec:
                 x-kubernetes-list-type: map
               issuer:
                 description: |-
-                  issuer is what the Secrets hold, in the form of status.tls.clientsMustLoad of the EtcdCluster: by it a rotation of
-                  the CA knows that they are up to date.
+                  issuer identifies the CAs in the Secrets, in the format of the EtcdCluster's status.tls.clientsMustLoad. A CA
+                  rotation uses it to check that the Secrets are up to date.
                 properties:
                   id:
-                    description: id of the CAs, and of the one that has issued the
-                      certificate.
+                    description: id identifies the trusted CAs and the CA that issued
+                      the certificate.
                     maxLength: 64
                     minLength: 1
                     type: string
                   since:
-                    description: since is when all Secrets held them.
+                    description: since is when the last of the Secrets was updated
+                      with these CAs.
                     format: date-time
                     type: string
                 required:
@@ -367,8 +367,8 @@ spec:
                 - since
                 type: object
               observedGeneration:
-                description: observedGeneration is the generation of the spec that
-                  the status is about.
+                description: observedGeneration is the metadata.generation that this
+                  status reflects.
                 format: int64
                 type: integer
               userName:
@@ -376,24 +376,25 @@ spec:
                   name of the certificate: NAMESPACE.NAME.'
                 type: string
               waits:
-                description: waits are the things that are wrong, first those that
-                  a person has to end. ActionRequired sums them up.
+                description: waits lists current problems, starting with those that
+                  need manual action. ActionRequired summarizes them.
                 items:
-                  description: Wait is something that is wrong.
+                  description: Wait is a current problem that the operator is waiting
+                    on.
                   properties:
                     action:
-                      description: action is what a person can do about it. Not set
-                        when the message says that.
+                      description: action describes the fix. Unset if the message
+                        already includes it.
                       maxLength: 1024
                       minLength: 1
                       type: string
                     actionRequired:
-                      description: actionRequired is true when only a person can end
-                        it. Not set while it may still end by itself.
+                      description: actionRequired is true if the problem needs manual
+                        intervention. Unset while it may still resolve on its own.
                       type: boolean
                     members:
-                      description: members that wait for its end. Not set when it
-                        concerns everything.
+                      description: members lists the affected members. Unset if the
+                        problem is not specific to any.
                       items:
                         maxLength: 63
                         minLength: 1
@@ -402,17 +403,17 @@ spec:
                       type: array
                       x-kubernetes-list-type: atomic
                     message:
-                      description: message says what is wrong.
+                      description: message describes the problem.
                       maxLength: 2048
                       minLength: 1
                       type: string
                     reason:
-                      description: reason is one word for the cause, such as ImageNotFound.
+                      description: reason is a machine-readable cause, such as ImageNotFound.
                       maxLength: 128
                       minLength: 1
                       type: string
                     since:
-                      description: since is when it began.
+                      description: since is when the problem started.
                       format: date-time
                       type: string
                   required:
@@ -429,8 +430,8 @@ spec:
         type: object
         x-kubernetes-validations:
         - message: 'metadata.name must have lower-case letters, digits and ''-'' only,
-            and at most 61 of them: with the namespace it becomes the common name
-            of a certificate'
+            and at most 61 characters: NAMESPACE.NAME becomes the certificate''s common
+            name'
           rule: size(self.metadata.name) <= 61 && self.metadata.name.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
         - message: 'root, client and etcd-server are names of the operator''s own
             certificates: choose another name'

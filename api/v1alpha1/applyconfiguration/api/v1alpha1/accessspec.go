@@ -9,18 +9,21 @@ import (
 // AccessSpecApplyConfiguration represents a declarative configuration of the AccessSpec type for use
 // with apply.
 //
-// AccessSpec says which namespaces get access with an EtcdUser. Nobody gets more by creating one.
+// AccessSpec configures authentication and the namespaces in which EtcdUsers are allowed. An EtcdUser never gets more
+// access than is granted here.
 type AccessSpecApplyConfiguration struct {
-	// authentication is Enabled or Disabled (the default). Rights on prefixes and passwords need Enabled. The operator
-	// switches it off again only when no certificate of a user with fewer rights is accepted any more. Disabled leaves an
-	// authentication alone that you switched on with etcdctl.
+	// authentication turns on etcd authentication (RBAC), which prefix permissions and passwords require. Defaults to
+	// Disabled. The operator turns it off again only after etcd has stopped accepting the certificates of all
+	// restricted users. Disabled does not turn off authentication that you enabled with etcdctl.
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
-	// clientSecret is what the Secret NAME-client-tls may do with authentication: AllRights (the default) or NoRights.
+	// clientSecret is the access level of the Secret NAME-client-tls while authentication is enabled. Defaults to
+	// AllRights.
 	ClientSecret *apiv1alpha1.ClientSecretRights `json:"clientSecret,omitempty"`
-	// gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password, and a certificate without
-	// a common name. With authentication etcd refuses all others, so a running cluster with the gateway waits for this.
+	// gatewayClientsHavePasswords confirms that every client of the JSON gateway has a password and a certificate
+	// without a common name. etcd rejects other gateway clients once authentication is on, so a running cluster with
+	// the gateway enabled waits for this confirmation.
 	GatewayClientsHavePasswords *bool `json:"gatewayClientsHavePasswords,omitempty"`
-	// users lists the namespaces whose EtcdUsers get access. The cluster's own namespace is no exception.
+	// users lists the namespaces in which EtcdUsers are allowed. The cluster's own namespace must be listed too.
 	Users []UserAccessApplyConfiguration `json:"users,omitempty"`
 }
 

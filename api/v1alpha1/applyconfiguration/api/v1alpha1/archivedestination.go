@@ -5,15 +5,15 @@ package v1alpha1
 // ArchiveDestinationApplyConfiguration represents a declarative configuration of the ArchiveDestination type for use
 // with apply.
 //
-// ArchiveDestination is a store. Set exactly one field.
+// ArchiveDestination is the object storage or volume that holds backups. Set exactly one field.
 type ArchiveDestinationApplyConfiguration struct {
-	// s3 is a bucket of Amazon S3, or of a store that speaks its protocol, such as Ceph, Cloudflare R2 or MinIO.
+	// s3 is a bucket in Amazon S3 or in S3-compatible storage such as Ceph, Cloudflare R2 or MinIO.
 	S3 *S3DestinationApplyConfiguration `json:"s3,omitempty"`
-	// gcs is a bucket of Google Cloud Storage.
+	// gcs is a Google Cloud Storage bucket.
 	GCS *GCSDestinationApplyConfiguration `json:"gcs,omitempty"`
-	// azure is a container of Azure Blob Storage.
+	// azure is an Azure Blob Storage container.
 	Azure *AzureDestinationApplyConfiguration `json:"azure,omitempty"`
-	// volume is a PersistentVolumeClaim. It must be able to outlive the cluster, so it is best on another storage system.
+	// volume is a PersistentVolumeClaim (PVC). It has to outlive the cluster, so prefer a separate storage system.
 	Volume *VolumeDestinationApplyConfiguration `json:"volume,omitempty"`
 }
 

@@ -9,13 +9,13 @@ import (
 // ArchivedStateApplyConfiguration represents a declarative configuration of the ArchivedState type for use
 // with apply.
 //
-// ArchivedState is a copy of the database that can be restored.
+// ArchivedState is a snapshot that can be restored.
 type ArchivedStateApplyConfiguration struct {
-	// time is when the cluster had this state.
+	// time is when the snapshot was taken.
 	Time *v1.Time `json:"time,omitempty"`
-	// revision of etcd that the copy has.
+	// revision is the etcd revision of the snapshot.
 	Revision *int64 `json:"revision,omitempty"`
-	// version is the release of etcd that served the copy when it was tried.
+	// version is the etcd version with which the snapshot was tested.
 	Version *string `json:"version,omitempty"`
 }
 

@@ -7,8 +7,8 @@ package v1alpha1
 //
 // ArchiveEncryption encrypts an archive with age (age-encryption.org).
 type ArchiveEncryptionApplyConfiguration struct {
-	// identitySecret is a Secret whose key identity has the output of "age-keygen". Keep a copy of this Secret elsewhere:
-	// without it nobody can read the archive.
+	// identitySecret references a Secret with the output of "age-keygen" under the key "identity". Keep a copy outside
+	// the cluster: the backups cannot be decrypted without it.
 	IdentitySecret *SecretNameApplyConfiguration `json:"identitySecret,omitempty"`
 }
 

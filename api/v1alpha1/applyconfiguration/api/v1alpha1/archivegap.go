@@ -9,20 +9,20 @@ import (
 // ArchiveGapApplyConfiguration represents a declarative configuration of the ArchiveGap type for use
 // with apply.
 //
-// ArchiveGap is a stretch of time whose moments cannot be restored. The cluster has lost no data, and the state at the
+// ArchiveGap is a period that point-in-time recovery cannot target. The cluster has lost no data, and the state at the
 // end of the gap can be restored.
 type ArchiveGapApplyConfiguration struct {
-	// from is the last moment before the gap that can be restored.
+	// from is the last restorable time before the gap.
 	From *v1.Time `json:"from,omitempty"`
-	// to is the first moment after the gap. While the gap is open, it is the time when the gap was noticed.
+	// to is the first restorable time after the gap. While the gap is open, it is when the gap was detected.
 	To *v1.Time `json:"to,omitempty"`
-	// firstRevision is the first revision whose state cannot be restored.
+	// firstRevision is the first revision that cannot be restored.
 	FirstRevision *int64 `json:"firstRevision,omitempty"`
-	// lastRevision is the last revision whose state cannot be restored.
+	// lastRevision is the last revision that cannot be restored.
 	LastRevision *int64 `json:"lastRevision,omitempty"`
-	// open is true until the next full copy ends the gap. Until then the archive is not ready.
+	// open is true until the next full backup closes the gap. The archive is not Ready while a gap is open.
 	Open *bool `json:"open,omitempty"`
-	// noticed is when the operator found the gap.
+	// noticed is when the operator detected the gap.
 	Noticed *v1.Time `json:"noticed,omitempty"`
 }
 

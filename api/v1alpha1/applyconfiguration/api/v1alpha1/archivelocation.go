@@ -5,15 +5,15 @@ package v1alpha1
 // ArchiveLocationApplyConfiguration represents a declarative configuration of the ArchiveLocation type for use
 // with apply.
 //
-// ArchiveLocation is where an archive is.
+// ArchiveLocation is the location of an archive.
 type ArchiveLocationApplyConfiguration struct {
-	// destination is the store, as it was in the EtcdArchive.
+	// destination is the destination of the original EtcdArchive.
 	Destination *ArchiveDestinationApplyConfiguration `json:"destination,omitempty"`
-	// folder of the archive below the prefix of the store: NAMESPACE/NAME of the EtcdArchive.
+	// folder is the NAMESPACE/NAME of the original EtcdArchive, which is its path under the prefix.
 	Folder *string `json:"folder,omitempty"`
-	// serviceAccountName is the service account of the Pod that restores. Set it when the store uses workload identity.
+	// serviceAccountName is the ServiceAccount of the restore Pod. Set it to use workload identity.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
-	// encryption of the EtcdArchive, if it had any.
+	// encryption is the encryption setting of the original EtcdArchive, if it had one.
 	Encryption *ArchiveEncryptionApplyConfiguration `json:"encryption,omitempty"`
 }
 

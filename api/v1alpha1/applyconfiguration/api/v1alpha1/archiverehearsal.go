@@ -9,10 +9,10 @@ import (
 // ArchiveRehearsalApplyConfiguration represents a declarative configuration of the ArchiveRehearsal type for use
 // with apply.
 //
-// ArchiveRehearsal says how often a restore is tried.
+// ArchiveRehearsal configures the periodic restore test.
 type ArchiveRehearsalApplyConfiguration struct {
-	// every is the time from one rehearsal to the next: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Default 24h. Each rehearsal
-	// makes the next full copy from the last one and the log, starts an etcd on it, and compares the data.
+	// every is the time between restore tests: 1h, 2h, 3h, 4h, 6h, 8h, 12h or 24h. Defaults to 24h. Each test builds a
+	// new full backup from the previous one and the log, starts etcd on it and compares the data.
 	Every *v1.Duration `json:"every,omitempty"`
 }
 

@@ -9,10 +9,10 @@ import (
 // ArchiveRetentionApplyConfiguration represents a declarative configuration of the ArchiveRetention type for use
 // with apply.
 //
-// ArchiveRetention says how long every moment can be restored.
+// ArchiveRetention configures how long backups are kept.
 type ArchiveRetentionApplyConfiguration struct {
-	// window is how far back you can restore. Default 720h, which is 30 days. Older data is deleted only after its
-	// replacement is proven to work.
+	// window is how far back you can restore. Defaults to 720h (30 days). Older data is deleted only after the backup
+	// that replaces it has passed a restore test.
 	Window *v1.Duration `json:"window,omitempty"`
 }
 

@@ -5,12 +5,12 @@ package v1alpha1
 // ArchiveSnapshotsApplyConfiguration represents a declarative configuration of the ArchiveSnapshots type for use
 // with apply.
 //
-// ArchiveSnapshots says when the database is copied.
+// ArchiveSnapshots is a snapshot schedule.
 type ArchiveSnapshotsApplyConfiguration struct {
-	// schedule has the format of cron: minute, hour, day of the month, month, day of the week. For example, "0 */6 * * *"
-	// is every six hours. The first copy is made at once.
+	// schedule is a five-field cron expression, such as "0 */6 * * *" for every six hours. The first snapshot is taken
+	// immediately.
 	Schedule *string `json:"schedule,omitempty"`
-	// timeZone of schedule: a name of the IANA time zone database, for example "Europe/Berlin". Default "UTC".
+	// timeZone is the IANA time zone of the schedule, such as "Europe/Berlin". Defaults to UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
 }
 

@@ -9,11 +9,11 @@ import (
 // AutoCompactionApplyConfiguration represents a declarative configuration of the AutoCompaction type for use
 // with apply.
 //
-// AutoCompaction drops old revisions.
+// AutoCompaction configures automatic compaction of old revisions.
 type AutoCompactionApplyConfiguration struct {
-	// mode is Periodic or Revision.
+	// mode selects whether history is retained by age (Periodic) or by number of revisions (Revision).
 	Mode *apiv1alpha1.AutoCompactionMode `json:"mode,omitempty"`
-	// retention is a duration ("10h") with Periodic, a number of revisions ("10000") with Revision.
+	// retention is how much history to keep: a duration ("10h") for Periodic, a count ("10000") for Revision.
 	Retention *string `json:"retention,omitempty"`
 }
 

@@ -5,18 +5,18 @@ package v1alpha1
 // AzureDestinationApplyConfiguration represents a declarative configuration of the AzureDestination type for use
 // with apply.
 //
-// AzureDestination is a container of Azure Blob Storage.
+// AzureDestination is an Azure Blob Storage container.
 type AzureDestinationApplyConfiguration struct {
-	// account is the storage account.
+	// account is the name of the storage account.
 	Account *string `json:"account,omitempty"`
-	// container is the name of the container in it.
+	// container is the name of the container.
 	Container *string `json:"container,omitempty"`
-	// prefix is the folder in it. Slashes at its ends do not count.
+	// prefix is the path within the container. Leading and trailing slashes are ignored.
 	Prefix *string `json:"prefix,omitempty"`
-	// endpoint is the URL of the account. Set it if that is not https://ACCOUNT.blob.core.windows.net, as in other clouds.
+	// endpoint overrides the URL https://ACCOUNT.blob.core.windows.net, for example in other Azure clouds.
 	Endpoint *string `json:"endpoint,omitempty"`
-	// credentialsSecret is a Secret with the key AZURE_STORAGE_KEY (a key of the account) or AZURE_STORAGE_SAS_TOKEN (a
-	// shared access signature). Without this Secret the identity of serviceAccountName counts.
+	// credentialsSecret references a Secret with AZURE_STORAGE_KEY (an account key) or AZURE_STORAGE_SAS_TOKEN (a
+	// shared access signature). If unset, the workload identity of serviceAccountName is used.
 	CredentialsSecret *SecretNameApplyConfiguration `json:"credentialsSecret,omitempty"`
 }
 

@@ -5,14 +5,13 @@ package v1alpha1
 // CertManagerTLSApplyConfiguration represents a declarative configuration of the CertManagerTLS type for use
 // with apply.
 //
-// CertManagerTLS names the issuers of cert-manager.
+// CertManagerTLS references cert-manager issuers.
 type CertManagerTLSApplyConfiguration struct {
-	// peerIssuer issues the certificates by which members recognise one another. It should issue nothing else. Everybody
-	// can join as a member who has a certificate of this issuer with the cluster's common name. The same holds for every
-	// other issuer below the same root.
+	// peerIssuer issues the peer certificates and should issue nothing else. Any certificate with the cluster's common
+	// name from this issuer, or from another under the same root, can be used to join the cluster.
 	PeerIssuer *IssuerReferenceApplyConfiguration `json:"peerIssuer,omitempty"`
-	// clientIssuer issues the certificates that members show to clients, and the clients' own. Everybody with a client
-	// certificate from it, or from another issuer below the same root, has access to the data.
+	// clientIssuer issues the server and client certificates. Any client certificate from this issuer, or from another
+	// under the same root, grants access to the data.
 	ClientIssuer *IssuerReferenceApplyConfiguration `json:"clientIssuer,omitempty"`
 }
 

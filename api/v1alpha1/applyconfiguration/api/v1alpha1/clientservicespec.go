@@ -11,13 +11,13 @@ import (
 //
 // ClientServiceSpec describes the Service NAME-client.
 type ClientServiceSpecApplyConfiguration struct {
-	// type of the Service: ClusterIP, NodePort or LoadBalancer. Default ClusterIP.
+	// type is the Service type. Defaults to ClusterIP.
 	Type *v1.ServiceType `json:"type,omitempty"`
-	// labels to add to the Service.
+	// labels are labels to add to the Service.
 	Labels map[string]string `json:"labels,omitempty"`
-	// annotations to add to the Service, for example for a cloud load balancer.
+	// annotations are annotations to add to the Service, for example for a cloud load balancer.
 	Annotations map[string]string `json:"annotations,omitempty"`
-	// loadBalancerClass of a Service of type LoadBalancer.
+	// loadBalancerClass selects the load balancer implementation. It requires type LoadBalancer.
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
 }
 

@@ -10,18 +10,17 @@ import (
 // DefragmentationApplyConfiguration represents a declarative configuration of the Defragmentation type for use
 // with apply.
 //
-// Defragmentation frees unused space in the database files. A member does not answer while it is defragmented. So this
-// happens one member at a time, the leader last, and only while all members are healthy and nothing else needs to be
-// done.
+// Defragmentation reclaims unused space in the database files. A member is unresponsive while it is defragmented, so
+// the operator handles one member at a time, the leader last, and only while all members are healthy and no other
+// change is pending.
 type DefragmentationApplyConfiguration struct {
-	// mode is Automatic or Disabled. Default Automatic.
+	// mode turns routine defragmentation on or off. Defaults to Automatic.
 	Mode *apiv1alpha1.DefragmentationMode `json:"mode,omitempty"`
-	// unusedPercent is the unused part of the file, in percent, above which a member is defragmented. Default 50.
+	// unusedPercent is the unused percentage of the file above which a member is defragmented. Defaults to 50.
 	UnusedPercent *int32 `json:"unusedPercent,omitempty"`
-	// minUnused is the unused space below which a member is not defragmented. Default 100Mi.
+	// minUnused is the least unused space for which a member is defragmented. Defaults to 100Mi.
 	MinUnused *resource.Quantity `json:"minUnused,omitempty"`
-	// singleMember also allows this for the only member of a cluster, which does not answer clients during that time.
-	// Default false.
+	// singleMember allows defragmenting a single-member cluster, which is unavailable meanwhile. Defaults to false.
 	SingleMember *bool `json:"singleMember,omitempty"`
 }
 

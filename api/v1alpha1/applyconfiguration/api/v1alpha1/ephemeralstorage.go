@@ -10,13 +10,13 @@ import (
 // EphemeralStorageApplyConfiguration represents a declarative configuration of the EphemeralStorage type for use
 // with apply.
 //
-// EphemeralStorage is storage that lives as long as its Pod.
+// EphemeralStorage is storage that is deleted with its Pod.
 type EphemeralStorageApplyConfiguration struct {
-	// medium is Disk (the node's disk) or Memory (tmpfs). Default Disk.
+	// medium selects the node's disk or a tmpfs. Defaults to Disk.
 	Medium *apiv1alpha1.EphemeralMedium `json:"medium,omitempty"`
-	// sizeLimit of the data. When not set, the node's limit applies. Below 2Gi fast writes can reach it, and the member is
-	// lost with its data. With medium Memory, set it below the Pod's memory limit, because Kubernetes kills members at
-	// that limit.
+	// sizeLimit limits the size of the data. If unset, the node's limit applies. Below 2Gi, heavy writes can reach the
+	// limit, and the member is lost with its data. With medium Memory, keep it below the Pod's memory limit to avoid
+	// OOM kills.
 	SizeLimit *resource.Quantity `json:"sizeLimit,omitempty"`
 }
 

@@ -14,18 +14,18 @@ import (
 // EtcdArchiveApplyConfiguration represents a declarative configuration of the EtcdArchive type for use
 // with apply.
 //
-// Deleting this definition would end every archive, so tools that prune what is no longer in Git must leave it.
+// Deleting this CRD would stop all backups, so GitOps tools must not prune it.
 //
-// EtcdArchive stores an EtcdCluster outside of it, so that you can restore any moment of the last days. It stores every
-// revision, or with snapshots a copy by schedule. If you delete the EtcdArchive, it stores nothing more, and the store
-// stays as it is.
+// EtcdArchive continuously backs up an EtcdCluster to object storage or a volume, for point-in-time recovery. It stores
+// every revision, or scheduled snapshots if spec.snapshots is set. Deleting the EtcdArchive stops the backup and keeps
+// the data that is already stored.
 type EtcdArchiveApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec says what to archive, and where.
+	// spec defines which cluster to back up, and where.
 	Spec *EtcdArchiveSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is the archive as it was last observed.
+	// status is the most recently observed state of the archive.
 	Status *EtcdArchiveStatusApplyConfiguration `json:"status,omitempty"`
 }
 

@@ -9,28 +9,28 @@ import (
 // EtcdArchiveSpecApplyConfiguration represents a declarative configuration of the EtcdArchiveSpec type for use
 // with apply.
 //
-// EtcdArchiveSpec says what to archive, and where.
+// EtcdArchiveSpec defines which cluster to back up, and where.
 type EtcdArchiveSpecApplyConfiguration struct {
-	// clusterName is the EtcdCluster in the same namespace. It cannot be changed.
+	// clusterName is the EtcdCluster to back up, in the same namespace. Immutable.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// destination is the store. The archive is in the folder NAMESPACE/NAME below its prefix. You can change the
-	// credentials, but not the place.
+	// destination is where backups are stored, under PREFIX/NAMESPACE/NAME. The credentials can be changed; the
+	// location is immutable.
 	Destination *ArchiveDestinationApplyConfiguration `json:"destination,omitempty"`
-	// serviceAccountName is the service account of the archive's Pods. Set it when the store uses workload identity.
-	// Without it the Pods use the namespace's default account, but no token.
+	// serviceAccountName is the ServiceAccount of the backup Pods. Set it to use workload identity. If unset, the Pods
+	// use the namespace's default ServiceAccount without a token.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
-	// encryption has all keys and values encrypted before they leave the cluster. Names of objects and times stay
-	// readable. It cannot be added or removed later.
+	// encryption encrypts all keys and values before they are uploaded. Object names and timestamps are not encrypted.
+	// It cannot be added or removed later.
 	Encryption *ArchiveEncryptionApplyConfiguration `json:"encryption,omitempty"`
-	// interval is the time from one write to the store to the next. If you lose everything at once, you can lose the
-	// writes of this time. Default 10s. Each write to the store costs a request. Not used with snapshots.
+	// interval is the time between uploads, and so the most data you can lose if the whole cluster is destroyed (the
+	// RPO). Each upload is one storage request. Defaults to 10s. Ignored if snapshots is set.
 	Interval *v1.Duration `json:"interval,omitempty"`
-	// snapshots stores a copy of the whole database by schedule, instead of every revision. Then you can restore only the
-	// states of these copies. You can add and remove it at any time.
+	// snapshots stores full snapshots on a schedule instead of every revision. You can then restore only those
+	// snapshots. It can be added or removed at any time.
 	Snapshots *ArchiveSnapshotsApplyConfiguration `json:"snapshots,omitempty"`
-	// retention says how long every moment can be restored.
+	// retention configures how long backups are kept.
 	Retention *ArchiveRetentionApplyConfiguration `json:"retention,omitempty"`
-	// rehearsal says how often a restore is tried. Not used with snapshots, because every snapshot is tried.
+	// rehearsal configures the periodic restore test. Ignored if snapshots is set, because every snapshot is tested.
 	Rehearsal *ArchiveRehearsalApplyConfiguration `json:"rehearsal,omitempty"`
 }
 

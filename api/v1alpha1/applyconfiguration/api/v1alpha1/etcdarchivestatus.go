@@ -10,21 +10,21 @@ import (
 // EtcdArchiveStatusApplyConfiguration represents a declarative configuration of the EtcdArchiveStatus type for use
 // with apply.
 //
-// EtcdArchiveStatus is the archive as it was last observed. Values that change all the time are metrics instead.
+// EtcdArchiveStatus is the observed state of an archive. Fast-changing values are exposed as metrics instead.
 type EtcdArchiveStatusApplyConfiguration struct {
 	// conditions are ActionRequired, Ready, Archiving and Proven.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
-	// observedGeneration is the generation of the spec that the status is about.
+	// observedGeneration is the metadata.generation that this status reflects.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// lineage is the current history of revisions: a folder in the store.
+	// lineage identifies the current revision history. Each lineage has its own folder in storage.
 	Lineage *string `json:"lineage,omitempty"`
-	// recoverableFrom is the earliest moment of the lineage that can be restored.
+	// recoverableFrom is the earliest point in time in this lineage that can be restored.
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
-	// newestSnapshot is the last state that can be restored. Only set with spec.snapshots.
+	// newestSnapshot is the latest snapshot that can be restored. It is set only with spec.snapshots.
 	NewestSnapshot *ArchivedStateApplyConfiguration `json:"newestSnapshot,omitempty"`
-	// gaps are stretches of time after recoverableFrom that cannot be restored, the newest last.
+	// gaps lists the periods after recoverableFrom that cannot be restored, oldest first.
 	Gaps []ArchiveGapApplyConfiguration `json:"gaps,omitempty"`
 }
 

@@ -14,18 +14,17 @@ import (
 // EtcdBackupApplyConfiguration represents a declarative configuration of the EtcdBackup type for use
 // with apply.
 //
-// Deleting this definition would let retention delete every named point, so tools that prune what is no longer in Git
-// must leave it.
+// Deleting this CRD would let retention delete every named backup, so GitOps tools must not prune it.
 //
-// EtcdBackup is one named state in an EtcdArchive, such as before-upgrade. The operator stores the state when you
-// create the EtcdBackup. You can restore it as long as the EtcdBackup exists, whatever the archive's retention says.
+// EtcdBackup is a named, on-demand backup in an EtcdArchive, such as before-upgrade. The operator takes it when you
+// create the object. It is exempt from the archive's retention for as long as the object exists.
 type EtcdBackupApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec says what to store. It cannot be changed.
+	// spec defines the backup to take. Immutable.
 	Spec *EtcdBackupSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is what was stored.
+	// status describes the stored backup.
 	Status *EtcdBackupStatusApplyConfiguration `json:"status,omitempty"`
 }
 

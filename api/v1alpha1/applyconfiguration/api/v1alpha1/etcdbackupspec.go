@@ -5,9 +5,9 @@ package v1alpha1
 // EtcdBackupSpecApplyConfiguration represents a declarative configuration of the EtcdBackupSpec type for use
 // with apply.
 //
-// EtcdBackupSpec says what to store.
+// EtcdBackupSpec defines the backup to take.
 type EtcdBackupSpecApplyConfiguration struct {
-	// archiveName is an EtcdArchive in the same namespace. Its cluster is copied, and the copy goes to its store.
+	// archiveName is an EtcdArchive in the same namespace. It determines the cluster and the destination.
 	ArchiveName *string `json:"archiveName,omitempty"`
 }
 

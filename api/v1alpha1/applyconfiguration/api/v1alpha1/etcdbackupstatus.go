@@ -11,19 +11,19 @@ import (
 // EtcdBackupStatusApplyConfiguration represents a declarative configuration of the EtcdBackupStatus type for use
 // with apply.
 //
-// EtcdBackupStatus is what was stored.
+// EtcdBackupStatus describes the stored backup.
 type EtcdBackupStatusApplyConfiguration struct {
-	// conditions are ActionRequired and Ready: the state can be restored.
+	// conditions are ActionRequired and Ready. Ready means that the backup can be restored.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
-	// time is when the cluster had this state.
+	// time is when the backup was taken.
 	Time *metav1.Time `json:"time,omitempty"`
-	// revision of etcd that the copy has.
+	// revision is the etcd revision of the backup.
 	Revision *int64 `json:"revision,omitempty"`
-	// lineage is the history of the archive that the copy belongs to: a folder in the store.
+	// lineage is the revision history (a folder in storage) that the backup belongs to.
 	Lineage *string `json:"lineage,omitempty"`
-	// size of the database. The copy in the store is compressed.
+	// size is the size of the database before compression.
 	Size *resource.Quantity `json:"size,omitempty"`
 }
 

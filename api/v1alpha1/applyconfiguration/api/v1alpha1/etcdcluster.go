@@ -14,16 +14,16 @@ import (
 // EtcdClusterApplyConfiguration represents a declarative configuration of the EtcdCluster type for use
 // with apply.
 //
-// Deleting this definition would delete every cluster, so tools that prune what is no longer in Git must leave it.
+// Deleting this CRD would delete every cluster, so GitOps tools must not prune it.
 //
-// EtcdCluster is a highly available etcd cluster: 1, 3, 5 or 7 members in Pods, each on its own volume.
+// EtcdCluster is an etcd cluster of 1, 3, 5 or 7 members, each with its own Pod and volume.
 type EtcdClusterApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec is the cluster that you want. An empty one is valid: three members with TLS, each on a volume of its own.
+	// spec is the desired state of the cluster. An empty spec creates three members with TLS and persistent volumes.
 	Spec *EtcdClusterSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is the cluster as it was last observed.
+	// status is the most recently observed state of the cluster.
 	Status *EtcdClusterStatusApplyConfiguration `json:"status,omitempty"`
 }
 

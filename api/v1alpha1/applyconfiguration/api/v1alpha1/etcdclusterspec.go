@@ -5,53 +5,51 @@ package v1alpha1
 // EtcdClusterSpecApplyConfiguration represents a declarative configuration of the EtcdClusterSpec type for use
 // with apply.
 //
-// EtcdClusterSpec is the cluster that you want.
+// EtcdClusterSpec is the desired state of a cluster.
 type EtcdClusterSpecApplyConfiguration struct {
-	// replicas is the number of voting members: 1, 3, 5 or 7. Default 3. A new cluster starts with this many members.
-	// Later changes add or remove one member at a time. To stop all members, set hibernated.
+	// replicas is the number of voting members: 1, 3, 5 or 7. Defaults to 3. A new cluster bootstraps at this size;
+	// scaling adds or removes one member at a time. To stop all members, set hibernated.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// version is the etcd release to run, without a leading "v", for example "3.6.16". When not set, the cluster keeps the
-	// operator's default from the time when it was created.
+	// version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the
+	// version that was the operator's default when the cluster was created.
 	Version *string `json:"version,omitempty"`
-	// image says where the etcd image comes from.
+	// image configures the etcd container image.
 	Image *ImageSpecApplyConfiguration `json:"image,omitempty"`
-	// storage is where the members keep their data.
+	// storage configures the members' data volumes.
 	Storage *StorageSpecApplyConfiguration `json:"storage,omitempty"`
-	// etcd holds options of the etcd servers.
+	// etcd configures the etcd servers.
 	Etcd *EtcdOptionsApplyConfiguration `json:"etcd,omitempty"`
-	// tls encrypts the traffic among members and with clients. When not set, the operator issues and renews the
+	// tls configures mutual TLS for peer and client traffic. By default the operator issues and renews the
 	// certificates.
 	TLS *TLSSpecApplyConfiguration `json:"tls,omitempty"`
-	// access says which namespaces get access to this cluster with an EtcdUser, and whether etcd checks rights. When not
-	// set, no namespace gets access.
+	// access configures authentication and the namespaces in which EtcdUsers are allowed. By default none is allowed.
 	Access *AccessSpecApplyConfiguration `json:"access,omitempty"`
-	// networkPolicy limits who can connect to the members. When not set, there is no NetworkPolicy; an empty one ({}) lets
-	// in only the operator.
+	// networkPolicy restricts who can connect to the members. If unset, no NetworkPolicy is created. An empty value
+	// ({}) admits only the operator.
 	NetworkPolicy *NetworkPolicySpecApplyConfiguration `json:"networkPolicy,omitempty"`
-	// inheritedMetadata is added to all objects that the operator makes for the cluster: Pods, volume claims, Services,
-	// Secrets, ConfigMaps and the others.
+	// inheritedMetadata adds labels and annotations to every object that the operator creates for the cluster,
+	// including Pods, PVCs, Services, Secrets and ConfigMaps.
 	InheritedMetadata *InheritedMetadataApplyConfiguration `json:"inheritedMetadata,omitempty"`
-	// podTemplate sets resources, scheduling, labels and other permitted fields of the member Pods.
+	// podTemplate sets resources, scheduling, labels and the other supported fields of the member Pods.
 	PodTemplate *PodTemplateApplyConfiguration `json:"podTemplate,omitempty"`
-	// restartedAt restarts all members, one at a time, whenever you change its value, for example to the current time.
+	// restartedAt triggers a rolling restart whenever its value changes. Use the current time, for example.
 	RestartedAt *string `json:"restartedAt,omitempty"`
-	// clientService sets the type, labels and annotations of the Service NAME-client, through which clients reach the
-	// members.
+	// clientService configures the Service NAME-client, which clients connect to.
 	ClientService *ClientServiceSpecApplyConfiguration `json:"clientService,omitempty"`
-	// repair says when a lost member is replaced. When not set, the operator replaces it after 5 minutes.
+	// repair configures the replacement of lost members. By default they are replaced after 5 minutes.
 	Repair *RepairSpecApplyConfiguration `json:"repair,omitempty"`
-	// maintenance says how the members' databases are kept small.
+	// maintenance configures defragmentation and the response to a NOSPACE alarm.
 	Maintenance *MaintenanceSpecApplyConfiguration `json:"maintenance,omitempty"`
-	// recovery is your consent to recover after a majority of the members has lost its data. status.quorumLoss shows the
-	// plan.
+	// recovery approves disaster recovery after a majority of members have lost their data. Review the plan in
+	// status.quorumLoss first.
 	Recovery *RecoverySpecApplyConfiguration `json:"recovery,omitempty"`
-	// restore brings data back from an archive: a new cluster begins with it. It acts once, and may stay in the manifest.
+	// restore loads the cluster's data from a backup. It runs once and can stay in the manifest afterward.
 	Restore *RestoreSpecApplyConfiguration `json:"restore,omitempty"`
-	// paused stops the operator from changing the cluster. etcd runs on, and the status is still updated, but nothing is
-	// repaired.
+	// paused stops the operator from changing or repairing the cluster. etcd keeps running, and the status is still
+	// updated.
 	Paused *bool `json:"paused,omitempty"`
-	// hibernated stops the member Pods and keeps volumes, Services and certificates. Set it to false, or remove it, and
-	// all members start again with their data. The operator first finishes a membership change that has begun.
+	// hibernated stops all member Pods and keeps the volumes, Services and certificates. A membership change in
+	// progress finishes first. Unset it or set it to false to start the members again with their data.
 	Hibernated *bool `json:"hibernated,omitempty"`
 }
 

@@ -10,41 +10,40 @@ import (
 // EtcdClusterStatusApplyConfiguration represents a declarative configuration of the EtcdClusterStatus type for use
 // with apply.
 //
-// EtcdClusterStatus is the cluster as it was last observed. Values that change all the time are metrics instead.
+// EtcdClusterStatus is the observed state of a cluster. Fast-changing values are exposed as metrics instead.
 type EtcdClusterStatusApplyConfiguration struct {
 	// conditions are ActionRequired, Ready, Available, Progressing, Degraded and, with TLS, CertificatesValid.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// observedGeneration is the metadata.generation that this status belongs to.
+	// observedGeneration is the metadata.generation that this status reflects.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// replicas is the number of voting members that etcd lists.
+	// replicas is the number of voting members in etcd's member list.
 	Replicas *int32 `json:"replicas,omitempty"`
-	// readyReplicas is the number of voting members that are proven healthy.
+	// readyReplicas is the number of voting members that passed the health check.
 	ReadyReplicas *int32 `json:"readyReplicas,omitempty"`
-	// selector selects the member Pods (for the scale subresource).
+	// selector is the label selector of the member Pods, for the scale subresource.
 	Selector *string `json:"selector,omitempty"`
 	// clusterID is etcd's cluster ID in hexadecimal. It does not change once the cluster has formed.
 	ClusterID *string `json:"clusterID,omitempty"`
-	// version is the lowest etcd version that a member runs, or the version to start with before the first one runs.
+	// version is the lowest etcd version among the members or, before any has started, the initial version.
 	Version *string `json:"version,omitempty"`
-	// leader is the name of the member that leads. Not set when there is no leader.
+	// leader is the name of the current leader. Unset if there is none.
 	Leader *string `json:"leader,omitempty"`
 	// endpoints are the client URLs of the voting members. They stay the same when a member is replaced.
 	Endpoints []string `json:"endpoints,omitempty"`
-	// quorum says how many more members may fail before the cluster stops serving.
+	// quorum reports how many more members can fail before the cluster loses quorum.
 	Quorum *QuorumStatusApplyConfiguration `json:"quorum,omitempty"`
-	// quorumLoss is set when a majority of the voters has lost its data for good. It shows what is left and what you can
-	// do.
+	// quorumLoss is set when a majority of voters have permanently lost their data. It shows the recovery plan.
 	QuorumLoss *QuorumLossStatusApplyConfiguration `json:"quorumLoss,omitempty"`
-	// tls names the Secret for clients and says when certificates expire. Not set in mode Disabled.
+	// tls reports the client Secret and certificate expiry. Unset when TLS is disabled.
 	TLS *TLSStatusApplyConfiguration `json:"tls,omitempty"`
-	// authentication is Enabled while the operator keeps etcd's authentication on. Otherwise it is not set.
+	// authentication is Enabled while the operator manages etcd authentication, and unset otherwise.
 	Authentication *apiv1alpha1.Authentication `json:"authentication,omitempty"`
-	// members are the members that etcd lists, and those that are being started.
+	// members lists etcd's members, including those that are still starting.
 	Members []MemberStatusApplyConfiguration `json:"members,omitempty"`
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
-	// recent is what happened last, the newest first: steps that were done, and conditions that changed. Kubernetes
-	// forgets its events after an hour. Each sentence appears here once, with the time when it was last true.
+	// recent lists completed steps and condition changes, newest first. Unlike Kubernetes events, they do not expire
+	// after an hour. Each message appears once, with the time of its latest occurrence.
 	Recent []HappeningApplyConfiguration `json:"recent,omitempty"`
 }
 

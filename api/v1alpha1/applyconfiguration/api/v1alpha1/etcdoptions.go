@@ -10,27 +10,26 @@ import (
 // EtcdOptionsApplyConfiguration represents a declarative configuration of the EtcdOptions type for use
 // with apply.
 //
-// EtcdOptions are options of the etcd servers, the same for every member.
+// EtcdOptions configures the etcd servers. The options apply to every member.
 type EtcdOptionsApplyConfiguration struct {
-	// quotaBackendBytes is the database size at which etcd stops accepting writes, for example "2Gi".
-	// Default: 40 % of the volume, at most 8Gi.
+	// quotaBackendBytes is the database size at which etcd raises the NOSPACE alarm and rejects writes, for example
+	// "2Gi". Defaults to 40% of the volume, up to 8Gi.
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
-	// autoCompaction drops old revisions. Off when not set. Leave it off when a kube-apiserver uses the cluster, because
-	// kube-apiserver compacts by itself.
+	// autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
+	// grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction.
 	AutoCompaction *AutoCompactionApplyConfiguration `json:"autoCompaction,omitempty"`
-	// snapshotCount is the number of entries in the write-ahead log after which etcd takes a raft snapshot. It can then
-	// delete them. Default: the number of requests of the largest size that fit into a fifth of the volume, from 100 to
-	// 10000. With a higher number large requests can fill the volume.
+	// snapshotCount is the number of write-ahead log (WAL) entries after which etcd takes a Raft snapshot and can
+	// delete them. Defaults to the number of maximum-size requests that fit in a fifth of the volume, between 100 and
+	// 10000. With a higher value, large requests can fill the volume.
 	SnapshotCount *int64 `json:"snapshotCount,omitempty"`
-	// heartbeatInterval of the raft leader, for example "100ms" (the default). Whole milliseconds, 10ms to 10s.
+	// heartbeatInterval is the Raft heartbeat interval in whole milliseconds, from 10ms to 10s. Defaults to 100ms.
 	HeartbeatInterval *v1.Duration `json:"heartbeatInterval,omitempty"`
-	// electionTimeout of a raft follower, for example "1s" (the default). Whole milliseconds, at least 5 times
-	// heartbeatInterval and at most 50s.
+	// electionTimeout is the Raft election timeout in whole milliseconds: at least 5 times heartbeatInterval and at
+	// most 50s. Defaults to 1s.
 	ElectionTimeout *v1.Duration `json:"electionTimeout,omitempty"`
-	// extraArgs are more etcd flags from an allow-list, without leading dashes. Use the names of etcd 3.7: the operator
-	// translates them for older minors. The flags grpc-keepalive-* work only without TLS. For them, 0 as interval or
-	// timeout means gRPC's defaults for both, 2h and 20s, and 0 as min-time permits any number of pings. Set
-	// enable-grpc-gateway to "true" for clients that speak HTTP and JSON, such as Patroni, APISIX and OpenStack.
+	// extraArgs sets additional etcd flags from an allow-list. Use the etcd 3.7 names; the operator translates them for
+	// older versions. For example, set enable-grpc-gateway to "true" for HTTP/JSON clients such as Patroni, APISIX and
+	// OpenStack. See https://github.com/quorate/quorate/blob/main/docs/reference/extra-args.md
 	ExtraArgs []ExtraArgApplyConfiguration `json:"extraArgs,omitempty"`
 }
 

@@ -14,19 +14,18 @@ import (
 // EtcdUserApplyConfiguration represents a declarative configuration of the EtcdUser type for use
 // with apply.
 //
-// Deleting this definition would delete the Secrets of every application, so tools that prune what is no longer in Git
-// must leave it.
+// Deleting this CRD would delete every application's Secrets, so GitOps tools must not prune it.
 //
-// EtcdUser gives an application access to an EtcdCluster. The operator issues a client certificate, writes it into
-// Secrets of this namespace in the form that the application expects, and renews it. spec.access of the EtcdCluster has
-// to permit it.
+// EtcdUser gives an application access to an EtcdCluster. The operator issues and renews a client certificate and
+// writes it to Secrets in this namespace, in the format that the application expects. The EtcdCluster must allow the
+// user in spec.access.
 type EtcdUserApplyConfiguration struct {
 	v1.TypeMetaApplyConfiguration `json:""`
 	// metadata is the standard object metadata.
 	*v1.ObjectMetaApplyConfiguration `json:"metadata,omitempty"`
-	// spec says what to get access to, and in which form.
+	// spec defines the requested access and the Secrets to write.
 	Spec *EtcdUserSpecApplyConfiguration `json:"spec,omitempty"`
-	// status is the user as it was last observed.
+	// status is the most recently observed state of the user.
 	Status *EtcdUserStatusApplyConfiguration `json:"status,omitempty"`
 }
 

@@ -5,23 +5,23 @@ package v1alpha1
 // EtcdUserSpecApplyConfiguration represents a declarative configuration of the EtcdUserSpec type for use
 // with apply.
 //
-// EtcdUserSpec says what to get access to, and in which form.
+// EtcdUserSpec defines the requested access and the Secrets to write.
 type EtcdUserSpecApplyConfiguration struct {
-	// clusterName is the EtcdCluster. It cannot be changed, and neither can clusterNamespace.
+	// clusterName is the name of the EtcdCluster. Immutable.
 	ClusterName *string `json:"clusterName,omitempty"`
-	// clusterNamespace is the namespace of the EtcdCluster. Default: the namespace of the EtcdUser.
+	// clusterNamespace is the namespace of the EtcdCluster. Defaults to the EtcdUser's namespace. Immutable.
 	ClusterNamespace *string `json:"clusterNamespace,omitempty"`
-	// permissions are the keys that the user can read or write. They need spec.access.authentication: Enabled in the
-	// EtcdCluster.
+	// permissions lists the key prefixes that the user can read or write. It requires spec.access.authentication:
+	// Enabled on the EtcdCluster.
 	Permissions []PermissionApplyConfiguration `json:"permissions,omitempty"`
-	// allRights takes the place of permissions. It lets the user read and write all keys, and call every API of etcd.
+	// allRights allows the user to read and write all keys and to call every etcd API. Set either this or permissions.
 	AllRights *bool `json:"allRights,omitempty"`
-	// certificate sets the lifetime of the certificate, and the kind of its key.
+	// certificate configures the lifetime and the private key of the client certificate.
 	Certificate *UserCertificateApplyConfiguration `json:"certificate,omitempty"`
-	// password gives the user a generated password, in addition to the certificate. Write password: {}.
+	// password generates a password in addition to the certificate. Enable it with "password: {}".
 	Password *UserPasswordApplyConfiguration `json:"password,omitempty"`
-	// secrets are the Secrets to write, in the namespace of the EtcdUser. Default: one Secret NAME-etcd with ca.crt,
-	// tls.crt and tls.key, and with username and password if the user has a password.
+	// secrets lists the Secrets to write in the EtcdUser's namespace. Defaults to one Secret, NAME-etcd, with ca.crt,
+	// tls.crt and tls.key, plus username and password if the user has a password.
 	Secrets []UserSecretApplyConfiguration `json:"secrets,omitempty"`
 }
 

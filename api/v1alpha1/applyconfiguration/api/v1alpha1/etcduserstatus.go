@@ -10,20 +10,20 @@ import (
 // EtcdUserStatusApplyConfiguration represents a declarative configuration of the EtcdUserStatus type for use
 // with apply.
 //
-// EtcdUserStatus is the user as it was last observed.
+// EtcdUserStatus is the observed state of a user.
 type EtcdUserStatusApplyConfiguration struct {
 	// conditions are Ready and ActionRequired.
 	Conditions []v1.ConditionApplyConfiguration `json:"conditions,omitempty"`
-	// observedGeneration is the generation of the spec that the status is about.
+	// observedGeneration is the metadata.generation that this status reflects.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
-	// waits are the things that are wrong, first those that a person has to end. ActionRequired sums them up.
+	// waits lists current problems, starting with those that need manual action. ActionRequired summarizes them.
 	Waits []WaitApplyConfiguration `json:"waits,omitempty"`
 	// userName is the name of the user in etcd, and the common name of the certificate: NAMESPACE.NAME.
 	UserName *string `json:"userName,omitempty"`
 	// certificateExpires is when the certificate in the Secrets expires.
 	CertificateExpires *metav1.Time `json:"certificateExpires,omitempty"`
-	// issuer is what the Secrets hold, in the form of status.tls.clientsMustLoad of the EtcdCluster: by it a rotation of
-	// the CA knows that they are up to date.
+	// issuer identifies the CAs in the Secrets, in the format of the EtcdCluster's status.tls.clientsMustLoad. A CA
+	// rotation uses it to check that the Secrets are up to date.
 	Issuer *UserIssuerApplyConfiguration `json:"issuer,omitempty"`
 }
 

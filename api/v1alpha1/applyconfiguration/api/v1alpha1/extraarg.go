@@ -5,11 +5,11 @@ package v1alpha1
 // ExtraArgApplyConfiguration represents a declarative configuration of the ExtraArg type for use
 // with apply.
 //
-// ExtraArg is one etcd flag. A value that etcd cannot parse would stop every member, so values are checked too.
+// ExtraArg is an etcd flag. Values are validated too, because one that etcd cannot parse would crash every member.
 type ExtraArgApplyConfiguration struct {
-	// name of the flag, as in etcd 3.7, without leading dashes.
+	// name is the etcd 3.7 name of the flag, without leading dashes.
 	Name *string `json:"name,omitempty"`
-	// value of the flag.
+	// value is the value of the flag.
 	Value *string `json:"value,omitempty"`
 }
 

@@ -5,16 +5,16 @@ package v1alpha1
 // GCSDestinationApplyConfiguration represents a declarative configuration of the GCSDestination type for use
 // with apply.
 //
-// GCSDestination is a bucket of Google Cloud Storage.
+// GCSDestination is a Google Cloud Storage bucket.
 type GCSDestinationApplyConfiguration struct {
-	// bucket is its name.
+	// bucket is the name of the bucket.
 	Bucket *string `json:"bucket,omitempty"`
-	// prefix is the folder in it. Slashes at its ends do not count.
+	// prefix is the path within the bucket. Leading and trailing slashes are ignored.
 	Prefix *string `json:"prefix,omitempty"`
-	// endpoint is the URL of the store. Set it if that is not the public one, as with Private Service Connect.
+	// endpoint overrides the public URL of the service, for example for Private Service Connect.
 	Endpoint *string `json:"endpoint,omitempty"`
-	// credentialsSecret is a Secret whose key GOOGLE_APPLICATION_CREDENTIALS has the JSON of a service account's key.
-	// Without this Secret the identity of serviceAccountName counts.
+	// credentialsSecret references a Secret with a JSON service account key under GOOGLE_APPLICATION_CREDENTIALS. If
+	// unset, the workload identity of serviceAccountName is used.
 	CredentialsSecret *SecretNameApplyConfiguration `json:"credentialsSecret,omitempty"`
 }
 

@@ -9,13 +9,13 @@ import (
 // HappeningApplyConfiguration represents a declarative configuration of the Happening type for use
 // with apply.
 //
-// Happening is something that happened to the cluster. There was an event with the same words.
+// Happening is an entry in the cluster's recent history. It is also emitted as a Kubernetes event.
 type HappeningApplyConfiguration struct {
-	// time at which it happened.
+	// time is when it happened.
 	Time *v1.Time `json:"time,omitempty"`
-	// reason is one word for what happened, as in conditions.
+	// reason is a machine-readable cause, as in conditions.
 	Reason *string `json:"reason,omitempty"`
-	// message says what happened.
+	// message describes what happened.
 	Message *string `json:"message,omitempty"`
 }
 

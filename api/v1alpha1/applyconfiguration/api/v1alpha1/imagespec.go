@@ -9,17 +9,17 @@ import (
 // ImageSpecApplyConfiguration represents a declarative configuration of the ImageSpec type for use
 // with apply.
 //
-// ImageSpec says where the etcd image comes from. Its tag is always "v" followed by the version.
+// ImageSpec configures the etcd container image. The tag is always "v" followed by the version.
 type ImageSpecApplyConfiguration struct {
-	// repository is the image without tag and digest. Default: the operator's setting, which is
-	// gcr.io/etcd-development/etcd unless you changed it. The image must have etcd, etcdctl and etcdutl in its PATH, like
-	// the official one. A recovery needs etcdutl.
+	// repository is the image name without a tag or digest. Defaults to the operator's setting, normally
+	// gcr.io/etcd-development/etcd. Like the official image, it must have etcd, etcdctl and etcdutl (for recovery) in
+	// its PATH.
 	Repository *string `json:"repository,omitempty"`
-	// digest pins the image, for example "sha256:<64 hex digits>". It must be the digest of the version's image.
+	// digest pins the image, as "sha256:<64 hex digits>". It must match the version.
 	Digest *string `json:"digest,omitempty"`
-	// pullPolicy of the image: Always, IfNotPresent or Never. Default IfNotPresent.
+	// pullPolicy is the image pull policy. Defaults to IfNotPresent.
 	PullPolicy *v1.PullPolicy `json:"pullPolicy,omitempty"`
-	// pullSecrets name Secrets of the cluster's namespace with registry credentials.
+	// pullSecrets references Secrets with registry credentials in the cluster's namespace.
 	PullSecrets []PullSecretApplyConfiguration `json:"pullSecrets,omitempty"`
 }
 

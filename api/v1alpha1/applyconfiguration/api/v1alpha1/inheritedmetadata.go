@@ -5,14 +5,15 @@ package v1alpha1
 // InheritedMetadataApplyConfiguration represents a declarative configuration of the InheritedMetadata type for use
 // with apply.
 //
-// InheritedMetadata is added to all objects that the operator makes for the cluster. Use it for policies that demand
-// labels, or for cost reports. Existing objects are changed in place, and no member restarts.
+// InheritedMetadata is added to every object that the operator creates for the cluster, for example for label policies
+// or cost reports. Existing objects are updated in place, without restarting members.
 //
-// The operator's own labels win. So do podTemplate.metadata on Pods, and clientService on the Service NAME-client.
+// The operator's own labels take precedence, as do podTemplate.metadata on Pods and clientService on the Service
+// NAME-client.
 type InheritedMetadataApplyConfiguration struct {
-	// labels to add.
+	// labels are labels to add.
 	Labels map[string]string `json:"labels,omitempty"`
-	// annotations to add.
+	// annotations are annotations to add.
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 

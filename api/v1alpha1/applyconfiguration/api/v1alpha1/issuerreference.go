@@ -5,14 +5,14 @@ package v1alpha1
 // IssuerReferenceApplyConfiguration represents a declarative configuration of the IssuerReference type for use
 // with apply.
 //
-// IssuerReference names an issuer of cert-manager. It must put its CA, or the root above that, into ca.crt, as issuers
-// of the types CA and Vault do.
+// IssuerReference references a cert-manager issuer. It must write its CA or root CA to ca.crt, as CA and Vault issuers
+// do.
 type IssuerReferenceApplyConfiguration struct {
-	// name of the issuer.
+	// name is the name of the issuer.
 	Name *string `json:"name,omitempty"`
-	// kind is Issuer, ClusterIssuer, or one of another group. Default Issuer.
+	// kind is the kind of the issuer: Issuer (the default), ClusterIssuer, or a kind from another API group.
 	Kind *string `json:"kind,omitempty"`
-	// group of the issuer. Default cert-manager.io.
+	// group is the API group of the issuer. Defaults to cert-manager.io.
 	Group *string `json:"group,omitempty"`
 }
 

@@ -5,18 +5,19 @@ package v1alpha1
 // MaintenanceSpecApplyConfiguration represents a declarative configuration of the MaintenanceSpec type for use
 // with apply.
 //
-// MaintenanceSpec says how the members' databases are kept small.
+// MaintenanceSpec configures defragmentation and the response to a NOSPACE alarm.
 type MaintenanceSpecApplyConfiguration struct {
-	// window limits defragmentation to certain times. When not set, it can happen at any time. A cluster that accepts no
-	// writes (alarm NOSPACE) is repaired at once, whatever the window.
+	// window restricts defragmentation to a maintenance window. If unset, it can run at any time. A NOSPACE alarm is
+	// always handled immediately.
 	Window *MaintenanceWindowApplyConfiguration `json:"window,omitempty"`
-	// defragmentation frees the space that deleted and compacted data has left in the database files. On when not set.
+	// defragmentation reclaims the space that deleted and compacted data leaves in the database files. Enabled by
+	// default.
 	Defragmentation *DefragmentationApplyConfiguration `json:"defragmentation,omitempty"`
-	// compactOnNoSpace lets the operator compact etcd's history when the quota is reached, and larger volumes and
-	// defragmentation do not help enough. Default false, because a compaction drops history for ever: watches and reads at
-	// older revisions then fail.
+	// compactOnNoSpace allows the operator to compact etcd's history when the quota is reached and neither volume
+	// expansion nor defragmentation frees enough space. Defaults to false, because compaction is irreversible: watches
+	// and reads at older revisions fail afterward.
 	CompactOnNoSpace *bool `json:"compactOnNoSpace,omitempty"`
-	// keepRevisions is the number of latest revisions that compactOnNoSpace leaves. Default 1000.
+	// keepRevisions is the number of recent revisions that compactOnNoSpace keeps. Defaults to 1000.
 	KeepRevisions *int64 `json:"keepRevisions,omitempty"`
 }
 

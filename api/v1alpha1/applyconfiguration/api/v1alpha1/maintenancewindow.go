@@ -9,15 +9,13 @@ import (
 // MaintenanceWindowApplyConfiguration represents a declarative configuration of the MaintenanceWindow type for use
 // with apply.
 //
-// MaintenanceWindow is a recurring time.
+// MaintenanceWindow is a recurring period for maintenance.
 type MaintenanceWindowApplyConfiguration struct {
-	// schedule says when the window opens, in cron format: minute, hour, day of the month, month, day of the week.
-	// For example "0 3 * * 6" is each Saturday at 3 o'clock.
+	// schedule is a five-field cron expression for the start of the window, such as "0 3 * * 6" for Saturdays at 03:00.
 	Schedule *string `json:"schedule,omitempty"`
-	// timeZone of schedule: a name of the IANA time zone database, for example "Europe/Berlin". Default "UTC".
+	// timeZone is the IANA time zone of the schedule, such as "Europe/Berlin". Defaults to UTC.
 	TimeZone *string `json:"timeZone,omitempty"`
-	// duration is how long the window stays open, from 1m to 168h. A defragmentation that has begun may end after the
-	// window.
+	// duration is the length of the window, from 1m to 168h. A running defragmentation may finish after it closes.
 	Duration *v1.Duration `json:"duration,omitempty"`
 }
 

@@ -9,9 +9,9 @@ import (
 // MemberStatusApplyConfiguration represents a declarative configuration of the MemberStatus type for use
 // with apply.
 //
-// MemberStatus is one member.
+// MemberStatus is the observed state of a member.
 type MemberStatusApplyConfiguration struct {
-	// name of the member and of its Pod.
+	// name is the name of the member and its Pod.
 	Name *string `json:"name,omitempty"`
 	// id is etcd's member ID in hexadecimal.
 	ID *string `json:"id,omitempty"`
@@ -19,13 +19,13 @@ type MemberStatusApplyConfiguration struct {
 	Role *apiv1alpha1.MemberRole `json:"role,omitempty"`
 	// health is Healthy, Unhealthy or Unknown.
 	Health *apiv1alpha1.MemberHealth `json:"health,omitempty"`
-	// version of etcd that the member runs, or is started with.
+	// version is the etcd version that the member is running or starting with.
 	Version *string `json:"version,omitempty"`
-	// node on which the Pod runs.
+	// node is the node on which the Pod runs.
 	Node *string `json:"node,omitempty"`
 	// volume is the PersistentVolumeClaim of the member.
 	Volume *string `json:"volume,omitempty"`
-	// message says why the member is not healthy.
+	// message explains why the member is not healthy.
 	Message *string `json:"message,omitempty"`
 }
 

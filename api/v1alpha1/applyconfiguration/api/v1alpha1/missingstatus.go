@@ -7,16 +7,16 @@ package v1alpha1
 //
 // MissingStatus is a voter that has lost its data.
 type MissingStatusApplyConfiguration struct {
-	// name of the member, or its ID if the name is not known.
+	// name is the name of the member, or its ID if the name is unknown.
 	Name *string `json:"name,omitempty"`
 	// memberID is etcd's member ID in hexadecimal.
 	MemberID *string `json:"memberID,omitempty"`
-	// node on which it last ran. Not set when that is not known.
+	// node is the node on which it last ran, if known.
 	Node *string `json:"node,omitempty"`
-	// fenced is true when the node is gone or out of service, so the member cannot run again. If it is false, you must
-	// name the member in spec.recovery.confirmMissing.
+	// fenced is true if the node is deleted or out of service, so the member cannot run again. If false, you must list
+	// the member in spec.recovery.confirmMissing.
 	Fenced *bool `json:"fenced,omitempty"`
-	// reason why its data counts as lost.
+	// reason explains why its data is considered lost.
 	Reason *string `json:"reason,omitempty"`
 }
 

@@ -9,15 +9,15 @@ import (
 // NetworkPolicySpecApplyConfiguration represents a declarative configuration of the NetworkPolicySpec type for use
 // with apply.
 //
-// NetworkPolicySpec limits who can connect to the members. It only protects them if the network of the Kubernetes
-// cluster enforces NetworkPolicies.
+// NetworkPolicySpec restricts who can connect to the members. It requires a network plugin (CNI) that enforces
+// NetworkPolicies.
 //
-// Members always reach one another on 2380, and the operator reaches the members on 2379, 2380 and 2381.
+// Members can always reach each other on port 2380, and the operator can reach them on 2379, 2380 and 2381.
 type NetworkPolicySpecApplyConfiguration struct {
-	// clients may connect to port 2379. When empty, only the operator may.
+	// clients lists the sources allowed to connect to port 2379. If empty, only the operator can.
 	Clients []v1.NetworkPolicyPeer `json:"clients,omitempty"`
-	// monitoring may read metrics and health on port 2381, which needs no certificate. When empty, only the operator and
-	// the kubelet of the member's node may.
+	// monitoring lists the sources allowed to read metrics and health on port 2381, which requires no certificate. If
+	// empty, only the operator and the node's kubelet can.
 	Monitoring []v1.NetworkPolicyPeer `json:"monitoring,omitempty"`
 }
 

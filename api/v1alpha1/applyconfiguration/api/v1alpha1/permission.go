@@ -9,11 +9,11 @@ import (
 // PermissionApplyConfiguration represents a declarative configuration of the Permission type for use
 // with apply.
 //
-// Permission is a right on all keys with a prefix.
+// Permission grants access to all keys with a prefix.
 type PermissionApplyConfiguration struct {
-	// prefix of the keys, for example /skydns/. It ends with a slash.
+	// prefix is the key prefix, such as /skydns/. It must end with a slash.
 	Prefix *apiv1alpha1.KeyPrefix `json:"prefix,omitempty"`
-	// access is Read, Write or ReadWrite.
+	// access is the type of access to grant.
 	Access *apiv1alpha1.KeyAccess `json:"access,omitempty"`
 }
 

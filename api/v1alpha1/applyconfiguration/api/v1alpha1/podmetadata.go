@@ -5,11 +5,11 @@ package v1alpha1
 // PodMetadataApplyConfiguration represents a declarative configuration of the PodMetadata type for use
 // with apply.
 //
-// PodMetadata is added to the member Pods. Keys of the domain quorate.dev and app.kubernetes.io belong to the operator.
+// PodMetadata is added to the member Pods. Keys under quorate.dev and app.kubernetes.io are reserved.
 type PodMetadataApplyConfiguration struct {
-	// labels to add.
+	// labels are labels to add.
 	Labels map[string]string `json:"labels,omitempty"`
-	// annotations to add.
+	// annotations are annotations to add.
 	Annotations map[string]string `json:"annotations,omitempty"`
 }
 

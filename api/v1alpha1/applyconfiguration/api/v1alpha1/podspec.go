@@ -9,29 +9,31 @@ import (
 // PodSpecApplyConfiguration represents a declarative configuration of the PodSpec type for use
 // with apply.
 //
-// PodSpec holds the permitted fields of the member Pods. Each has the same meaning as in a Pod.
+// PodSpec holds the supported fields of the member Pods. Each has the same meaning as in a Pod.
 type PodSpecApplyConfiguration struct {
-	// resources of the etcd container. What you do not set of cpu and memory keeps its default request: 100m and 100Mi.
-	// There are no limits by default.
+	// resources sets the requests and limits of the etcd container. Unless you set them, it requests 100m CPU and 100Mi
+	// of memory and has no limits.
 	Resources *v1.ResourceRequirements `json:"resources,omitempty"`
-	// affinity of the Pod. Default: members prefer different nodes and zones.
+	// affinity sets the scheduling affinity. By default members prefer different nodes and zones.
 	Affinity *v1.Affinity `json:"affinity,omitempty"`
-	// nodeSelector of the Pod. Default: kubernetes.io/os: linux.
+	// nodeSelector restricts the Pods to matching nodes. Defaults to kubernetes.io/os: linux.
 	NodeSelector map[string]string `json:"nodeSelector,omitempty"`
-	// tolerations of the Pod.
+	// tolerations lists the taints that the Pods tolerate.
 	Tolerations []v1.Toleration `json:"tolerations,omitempty"`
-	// topologySpreadConstraints of the Pod. A constraint without labelSelector selects the cluster's members.
+	// topologySpreadConstraints spreads the Pods across failure domains. A constraint without a labelSelector selects
+	// the cluster's members.
 	TopologySpreadConstraints []v1.TopologySpreadConstraint `json:"topologySpreadConstraints,omitempty"`
-	// priorityClassName of the Pod.
+	// priorityClassName is the PriorityClass of the Pods.
 	PriorityClassName *string `json:"priorityClassName,omitempty"`
-	// schedulerName of the Pod.
+	// schedulerName is the scheduler of the Pods.
 	SchedulerName *string `json:"schedulerName,omitempty"`
-	// runtimeClassName of the Pod.
+	// runtimeClassName is the RuntimeClass of the Pods.
 	RuntimeClassName *string `json:"runtimeClassName,omitempty"`
-	// securityContext of the Pod. Default: non-root, seccomp RuntimeDefault, and 65532 as user, group and fsGroup. On
-	// OpenShift the namespace decides these three. An empty securityContext changes nothing.
+	// securityContext is the Pod security context. Defaults to non-root, the RuntimeDefault seccomp profile, and 65532
+	// as user, group and fsGroup (on OpenShift the namespace assigns these IDs). An empty value keeps the defaults.
 	SecurityContext *v1.PodSecurityContext `json:"securityContext,omitempty"`
-	// terminationGracePeriodSeconds of the Pod: 30 to 600. Default 30: etcd hands over its leadership when it stops.
+	// terminationGracePeriodSeconds is the time that etcd gets to transfer leadership and shut down, from 30 to 600.
+	// Defaults to 30.
 	TerminationGracePeriodSeconds *int64 `json:"terminationGracePeriodSeconds,omitempty"`
 }
 

@@ -5,11 +5,11 @@ package v1alpha1
 // PodTemplateApplyConfiguration represents a declarative configuration of the PodTemplate type for use
 // with apply.
 //
-// PodTemplate holds the fields of the member Pods that you can set. All others belong to the operator.
+// PodTemplate holds the configurable fields of the member Pods. The operator manages all others.
 type PodTemplateApplyConfiguration struct {
-	// metadata is added to the member Pods.
+	// metadata adds labels and annotations to the member Pods.
 	Metadata *PodMetadataApplyConfiguration `json:"metadata,omitempty"`
-	// spec holds the permitted fields of the Pod.
+	// spec holds the supported Pod fields.
 	Spec *PodSpecApplyConfiguration `json:"spec,omitempty"`
 }
 

@@ -5,9 +5,9 @@ package v1alpha1
 // PullSecretApplyConfiguration represents a declarative configuration of the PullSecret type for use
 // with apply.
 //
-// PullSecret names a Secret with registry credentials.
+// PullSecret references a Secret with registry credentials.
 type PullSecretApplyConfiguration struct {
-	// name of the Secret, in the cluster's namespace.
+	// name is the name of the Secret.
 	Name *string `json:"name,omitempty"`
 }
 

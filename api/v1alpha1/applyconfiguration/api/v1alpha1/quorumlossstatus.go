@@ -5,21 +5,22 @@ package v1alpha1
 // QuorumLossStatusApplyConfiguration represents a declarative configuration of the QuorumLossStatus type for use
 // with apply.
 //
-// QuorumLossStatus says that a majority of the voters has lost its data for good, and what can be done about it.
+// QuorumLossStatus describes a permanent loss of quorum and the proposed recovery.
 type QuorumLossStatusApplyConfiguration struct {
-	// id of this loss. Copy it to spec.recovery.quorumLossID to agree to the plan. It changes when the evidence does.
+	// id identifies this quorum loss. Copy it to spec.recovery.quorumLossID to approve the plan. It changes whenever
+	// the evidence changes.
 	ID *string `json:"id,omitempty"`
-	// survivors are the members that still have their data, and what their write-ahead logs hold.
+	// survivors lists the members that still have their data, with the position of their write-ahead logs.
 	Survivors []SurvivorStatusApplyConfiguration `json:"survivors,omitempty"`
-	// missing are the voters that have lost their data.
+	// missing lists the voters that have lost their data.
 	Missing []MissingStatusApplyConfiguration `json:"missing,omitempty"`
-	// chosen is the survivor whose data the new cluster gets, because its log is the newest. Not set when no data is left.
+	// chosen is the survivor with the newest log, from which the cluster is rebuilt. Unset if no data is left.
 	Chosen *string `json:"chosen,omitempty"`
-	// plan says what the operator will do once you agree.
+	// plan lists the steps that the operator takes once you approve.
 	Plan []string `json:"plan,omitempty"`
-	// mayBeLost says which data may be lost.
+	// mayBeLost describes the data that may be lost.
 	MayBeLost *string `json:"mayBeLost,omitempty"`
-	// recovering is true while the plan is being carried out, after you agreed.
+	// recovering is true while the approved plan is running.
 	Recovering *bool `json:"recovering,omitempty"`
 }
 

@@ -5,15 +5,15 @@ package v1alpha1
 // QuorumStatusApplyConfiguration represents a declarative configuration of the QuorumStatus type for use
 // with apply.
 //
-// QuorumStatus says how many more members may fail before the cluster stops serving.
+// QuorumStatus reports how many more members can fail before the cluster loses quorum.
 type QuorumStatusApplyConfiguration struct {
 	// voters is the number of voting members.
 	Voters *int32 `json:"voters,omitempty"`
-	// healthy is the number of voters that are proven healthy.
+	// healthy is the number of voters that passed the health check.
 	Healthy *int32 `json:"healthy,omitempty"`
-	// required is the number of healthy voters that a majority needs.
+	// required is the number of healthy voters needed for quorum.
 	Required *int32 `json:"required,omitempty"`
-	// failureTolerance is the number of healthy voters that may fail before the majority is lost.
+	// failureTolerance is the number of healthy voters that can fail without losing quorum.
 	FailureTolerance *int32 `json:"failureTolerance,omitempty"`
 	// summary is "healthy/voters", for example "3/3".
 	Summary *string `json:"summary,omitempty"`

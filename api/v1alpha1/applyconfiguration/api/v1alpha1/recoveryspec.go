@@ -5,13 +5,13 @@ package v1alpha1
 // RecoverySpecApplyConfiguration represents a declarative configuration of the RecoverySpec type for use
 // with apply.
 //
-// RecoverySpec is your consent to recover after a majority of the members has lost its data. It is valid only for the
-// loss that it names, and acts once.
+// RecoverySpec approves disaster recovery after a majority of members have lost their data. It applies once, and only
+// to the quorum loss that it identifies.
 type RecoverySpecApplyConfiguration struct {
-	// quorumLossID is the id in status.quorumLoss. By copying it you agree to the plan that is shown there.
+	// quorumLossID is the value of status.quorumLoss.id. Setting it approves the plan shown there.
 	QuorumLossID *string `json:"quorumLossID,omitempty"`
-	// confirmMissing names missing members that are not fenced (status.quorumLoss.missing). Name one only after you have
-	// made sure that it never runs again.
+	// confirmMissing lists the members in status.quorumLoss.missing that are not fenced. List a member only after you
+	// have made sure that it can never run again.
 	ConfirmMissing []string `json:"confirmMissing,omitempty"`
 }
 

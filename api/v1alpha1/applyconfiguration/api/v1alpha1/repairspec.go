@@ -10,14 +10,14 @@ import (
 // RepairSpecApplyConfiguration represents a declarative configuration of the RepairSpec type for use
 // with apply.
 //
-// RepairSpec says how lost members are replaced.
+// RepairSpec configures the replacement of lost members.
 type RepairSpecApplyConfiguration struct {
-	// mode is Automatic or Manual. Default Automatic. With Manual the operator only reports a lost member. The status has
-	// the command that asks for the replacement: it sets the annotation quorate.dev/replace-member on the EtcdCluster to
+	// mode selects whether lost members are replaced automatically. Defaults to Automatic. With Manual, the status
+	// reports the member and shows the command to replace it, which sets the annotation quorate.dev/replace-member to
 	// the member's ID.
 	Mode *apiv1alpha1.RepairMode `json:"mode,omitempty"`
-	// after is the time after which a member counts as lost, if its node is not ready or it crashes on its own data.
-	// Default 5m. A member whose volume is gone or was wiped is lost at once.
+	// after is how long a member's node can be NotReady, or the member can crash on its own data, before it is
+	// considered lost. Defaults to 5m. A member whose volume was deleted or wiped is lost immediately.
 	After *v1.Duration `json:"after,omitempty"`
 }
 

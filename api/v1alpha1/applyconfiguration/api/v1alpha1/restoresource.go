@@ -5,13 +5,14 @@ package v1alpha1
 // RestoreSourceApplyConfiguration represents a declarative configuration of the RestoreSource type for use
 // with apply.
 //
-// RestoreSource is where the data is. Set exactly one field.
+// RestoreSource is the source of a backup. Set exactly one field.
 type RestoreSourceApplyConfiguration struct {
 	// archiveName is an EtcdArchive in the same namespace.
 	ArchiveName *string `json:"archiveName,omitempty"`
-	// archive is an archive without an EtcdArchive in this namespace, for example because cluster and namespace are gone.
+	// archive is the location of an archive that has no EtcdArchive in this namespace, for example because the
+	// namespace was deleted.
 	Archive *ArchiveLocationApplyConfiguration `json:"archive,omitempty"`
-	// snapshot is a file that "etcdctl snapshot save" has written, from any cluster.
+	// snapshot is a file written by "etcdctl snapshot save" on any etcd cluster.
 	Snapshot *SnapshotLocationApplyConfiguration `json:"snapshot,omitempty"`
 }
 

@@ -5,14 +5,14 @@ package v1alpha1
 // RestoreSpecApplyConfiguration represents a declarative configuration of the RestoreSpec type for use
 // with apply.
 //
-// RestoreSpec says which data a cluster starts with, or which data replaces its own. It acts once.
+// RestoreSpec selects a backup that initializes a new cluster or replaces an existing cluster's data. It runs once.
 type RestoreSpecApplyConfiguration struct {
-	// from is where the data is.
+	// from is the source of the backup. Set exactly one field.
 	From *RestoreSourceApplyConfiguration `json:"from,omitempty"`
-	// to is the state that you want. Default: the newest state.
+	// to is the recovery target. Defaults to the latest state.
 	To *RestoreTargetApplyConfiguration `json:"to,omitempty"`
-	// replaces is your consent to replace the data of a cluster that has data. Set it to the cluster's status.clusterID.
-	// The old volumes are kept, and never deleted. Without this consent a cluster that has data stays as it is.
+	// replaces confirms that the data of an existing cluster should be replaced. Set it to status.clusterID. Without
+	// it, a cluster that has data is left unchanged. The operator never deletes the old volumes.
 	Replaces *string `json:"replaces,omitempty"`
 }
 

@@ -5,16 +5,18 @@ package v1alpha1
 // RestoreTargetApplyConfiguration represents a declarative configuration of the RestoreTarget type for use
 // with apply.
 //
-// RestoreTarget is the state that you want.
+// RestoreTarget is the state to restore.
 type RestoreTargetApplyConfiguration struct {
-	// time is a moment, such as 2026-01-31T12:00:00Z. Everything that was written until then comes back, and nothing else.
-	// With snapshots you get the newest snapshot before that moment.
+	// time is the point in time to restore, such as 2026-01-31T12:00:00Z. All writes up to that time are restored, and
+	// no later ones. With scheduled snapshots, the latest snapshot before that time is used.
 	Time *string `json:"time,omitempty"`
-	// revision of etcd whose exact state comes back.
+	// revision is the exact etcd revision to restore.
 	Revision *int64 `json:"revision,omitempty"`
-	// backupName is the name of an EtcdBackup. It need not exist any more, because the store knows the name, too.
+	// backupName is the name of an EtcdBackup. The object does not have to exist, because the name is also recorded in
+	// storage.
 	BackupName *string `json:"backupName,omitempty"`
-	// lineage is needed only where several histories of the archive can be meant. The message lists them.
+	// lineage selects a revision history when the target matches more than one. The status message lists the
+	// candidates.
 	Lineage *string `json:"lineage,omitempty"`
 }
 

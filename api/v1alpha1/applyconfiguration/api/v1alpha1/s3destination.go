@@ -5,20 +5,20 @@ package v1alpha1
 // S3DestinationApplyConfiguration represents a declarative configuration of the S3Destination type for use
 // with apply.
 //
-// S3Destination is a bucket of S3.
+// S3Destination is an S3 bucket.
 type S3DestinationApplyConfiguration struct {
-	// bucket is its name.
+	// bucket is the name of the bucket.
 	Bucket *string `json:"bucket,omitempty"`
-	// prefix is the folder in it. Slashes at its ends do not count.
+	// prefix is the path within the bucket. Leading and trailing slashes are ignored.
 	Prefix *string `json:"prefix,omitempty"`
-	// region of the bucket.
+	// region is the region of the bucket.
 	Region *string `json:"region,omitempty"`
-	// endpoint is the URL of a store other than Amazon's, such as https://s3.example.com. A path in it does not count.
+	// endpoint is the URL of S3-compatible storage, such as https://s3.example.com. Any path in it is ignored.
 	Endpoint *string `json:"endpoint,omitempty"`
-	// caSecret is a Secret whose ca.crt signs the certificate of the endpoint.
+	// caSecret references a Secret whose ca.crt is used to verify the endpoint's certificate.
 	CASecret *SecretNameApplyConfiguration `json:"caSecret,omitempty"`
-	// credentialsSecret is a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. You can change them without
-	// a restart. Without this Secret the identity of serviceAccountName counts.
+	// credentialsSecret references a Secret with the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. They can be
+	// rotated without a restart. If unset, the workload identity of serviceAccountName is used.
 	CredentialsSecret *SecretNameApplyConfiguration `json:"credentialsSecret,omitempty"`
 }
 

@@ -5,9 +5,9 @@ package v1alpha1
 // SecretNameApplyConfiguration represents a declarative configuration of the SecretName type for use
 // with apply.
 //
-// SecretName names a Secret in the same namespace.
+// SecretName references a Secret in the same namespace.
 type SecretNameApplyConfiguration struct {
-	// name of the Secret.
+	// name is the name of the Secret.
 	Name *string `json:"name,omitempty"`
 }
 

@@ -5,19 +5,18 @@ package v1alpha1
 // SecretsTLSApplyConfiguration represents a declarative configuration of the SecretsTLS type for use
 // with apply.
 //
-// SecretsTLS names Secrets of the cluster's namespace, each with ca.crt, tls.crt and tls.key. If they have the label
-// quorate.dev/cluster: NAME, the operator notices changes at once.
+// SecretsTLS references Secrets in the cluster's namespace, each with ca.crt, tls.crt and tls.key. Label them
+// quorate.dev/cluster: NAME so that the operator detects changes immediately.
 type SecretsTLSApplyConfiguration struct {
-	// peer holds the certificate by which members recognise one another. It must be for server and client
-	// authentication, and valid for *.NAME-peers.NAMESPACE.svc. Everybody with a certificate of its ca.crt can become a
-	// member.
+	// peer is the Secret with the peer certificate. It must allow server and client authentication and be valid for
+	// *.NAME-peers.NAMESPACE.svc. Any certificate that chains to its ca.crt can be used to join the cluster.
 	Peer *string `json:"peer,omitempty"`
-	// server holds the certificate that members show to clients. It must be for server and client authentication, and
-	// valid for the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Everybody with a
-	// client certificate of its ca.crt has access.
+	// server is the Secret with the server certificate. It must allow server and client authentication and be valid for
+	// the names in status.endpoints, *.NAME-peers.NAMESPACE.svc, localhost and 127.0.0.1. Any client certificate that
+	// chains to its ca.crt grants access.
 	Server *string `json:"server,omitempty"`
-	// client holds the operator's client certificate, issued by the server Secret's ca.crt. While etcd's authentication is
-	// on, its common name must be the name of a user with the role root.
+	// client is the Secret with the operator's client certificate, issued by the server Secret's ca.crt. While etcd
+	// authentication is on, its common name must be a user with the root role.
 	Client *string `json:"client,omitempty"`
 }
 

@@ -5,13 +5,13 @@ package v1alpha1
 // SnapshotLocationApplyConfiguration represents a declarative configuration of the SnapshotLocation type for use
 // with apply.
 //
-// SnapshotLocation is where a snapshot file is.
+// SnapshotLocation is the location of a snapshot file.
 type SnapshotLocationApplyConfiguration struct {
-	// destination is the store that has the file.
+	// destination is the storage that holds the file.
 	Destination *ArchiveDestinationApplyConfiguration `json:"destination,omitempty"`
-	// path of the file below the prefix of the store. The file may be packed with gzip, zstd or zip.
+	// path is the path of the file, relative to the destination's prefix. It may be compressed with gzip, zstd or zip.
 	Path *string `json:"path,omitempty"`
-	// serviceAccountName is the service account of the Pod that restores. Set it when the store uses workload identity.
+	// serviceAccountName is the ServiceAccount of the restore Pod. Set it to use workload identity.
 	ServiceAccountName *string `json:"serviceAccountName,omitempty"`
 }
 

@@ -10,27 +10,24 @@ import (
 // StorageSpecApplyConfiguration represents a declarative configuration of the StorageSpec type for use
 // with apply.
 //
-// StorageSpec is where the members keep their data: a volume each (the default), or ephemeral storage.
+// StorageSpec configures the members' data volumes: one PVC per member (the default), or ephemeral storage.
 type StorageSpecApplyConfiguration struct {
-	// size of each member's volume. Default 8Gi. At least 100Mi. Below 2Gi fast writes can fill the volume, and stop the
-	// cluster. A larger size expands the volumes of all members while they run, if their StorageClass allows it. A smaller
-	// size takes back an expansion that has not happened yet. Without maxSize, a smaller size also moves members to new
-	// volumes, one at a time, if the data fits there. If you expand the claim of one member, the operator expands all
-	// others to the same size.
+	// size is the size of each member's volume. Defaults to 8Gi; the minimum is 100Mi. Below 2Gi, heavy writes can fill
+	// the volume and stop the cluster. Increasing it expands all volumes online if the StorageClass allows that.
+	// Decreasing it cancels a pending expansion and, unless maxSize is set, moves members to smaller volumes one at a
+	// time if the data fits. If you expand one member's PVC, the operator expands the others to match.
 	Size *resource.Quantity `json:"size,omitempty"`
-	// maxSize lets the operator expand the volumes up to this size. Each step adds half of the current size, and at least
-	// 1Gi. The volumes grow when the data fills 80 % of etcd's quota, unless etcd.quotaBackendBytes sets the quota. They
-	// also grow when the database takes 60 % of the volume, or earlier below 2Gi, where the write-ahead log needs more.
-	// And they grow when a member stops because its volume is full. When not set, the volumes have storage.size, or the
-	// size to which somebody has expanded one of them.
+	// maxSize enables automatic volume expansion up to this size, in steps of 50% and at least 1Gi. Volumes grow when
+	// the data reaches 80% of the quota (unless etcd.quotaBackendBytes is set), when the database takes 60% of the
+	// volume (earlier below 2Gi, to leave room for the WAL), or when a member crashes on a full volume. If unset,
+	// volumes stay at storage.size or at the size to which you expanded one of them.
 	MaxSize *resource.Quantity `json:"maxSize,omitempty"`
-	// storageClassName of the volumes. When not set, the default StorageClass of the Kubernetes cluster. There must be one
-	// then.
+	// storageClassName is the StorageClass of the volumes. If unset, a default StorageClass must exist.
 	StorageClassName *string `json:"storageClassName,omitempty"`
-	// reclaimPolicy says what happens to the volumes when the EtcdCluster is deleted: Retain or Delete. Default Retain.
+	// reclaimPolicy determines whether the PVCs are kept when the EtcdCluster is deleted. Defaults to Retain.
 	ReclaimPolicy *apiv1alpha1.ReclaimPolicy `json:"reclaimPolicy,omitempty"`
-	// ephemeral keeps the data in the Pod. A member without its Pod has lost its data, and is replaced. If a majority of
-	// the Pods goes at once, all data is lost.
+	// ephemeral stores the data in an emptyDir instead of a PVC. A member that loses its Pod loses its data and is
+	// replaced. If a majority of the Pods are deleted at once, all data is lost.
 	Ephemeral *EphemeralStorageApplyConfiguration `json:"ephemeral,omitempty"`
 }
 

@@ -7,17 +7,17 @@ package v1alpha1
 //
 // SurvivorStatus is a member that still has its data.
 type SurvivorStatusApplyConfiguration struct {
-	// name of the member.
+	// name is the name of the member.
 	Name *string `json:"name,omitempty"`
 	// memberID is etcd's member ID in hexadecimal.
 	MemberID *string `json:"memberID,omitempty"`
 	// volume is its PersistentVolumeClaim.
 	Volume *string `json:"volume,omitempty"`
-	// term of the last entry in its log.
+	// term is the Raft term of the last entry in its log.
 	Term *int64 `json:"term,omitempty"`
-	// index of the last entry in its log.
+	// index is the Raft index of the last entry in its log.
 	Index *int64 `json:"index,omitempty"`
-	// committed is the last index that a majority had, as far as this member knows.
+	// committed is the highest index that this member knows to be committed.
 	Committed *int64 `json:"committed,omitempty"`
 }
 

@@ -10,34 +10,32 @@ import (
 // TLSSpecApplyConfiguration represents a declarative configuration of the TLSSpec type for use
 // with apply.
 //
-// TLSSpec secures the cluster with mutual TLS, between members and with clients. Members and clients have separate
-// certificate authorities, so nobody can join as a member with a client's certificate.
+// TLSSpec configures mutual TLS for peer and client traffic. Peers and clients use separate certificate authorities
+// (CAs), so a client certificate cannot be used to join the cluster.
 type TLSSpecApplyConfiguration struct {
-	// mode is Managed, CertManager, Secrets or Disabled. Default Managed. It cannot be changed from or to Disabled.
+	// mode selects who issues the certificates. Defaults to Managed. It cannot be changed from or to Disabled.
 	Mode *apiv1alpha1.TLSMode `json:"mode,omitempty"`
-	// extraSANs are more DNS names and IP addresses that clients connect to, for example the address of a proxy. The
-	// members' certificates become valid for them.
+	// extraSANs adds DNS names and IP addresses to the server certificates, for example the address of a proxy.
 	ExtraSANs []string `json:"extraSANs,omitempty"`
-	// certificateLifetime of the certificates of members and clients, from 2m to 876000h. Default 8760h (a year). They are
-	// renewed after two thirds of it, without a restart. Not used in mode Secrets.
+	// certificateLifetime is the lifetime of member and client certificates, from 2m to 876000h. Defaults to 8760h (one
+	// year). They are renewed after two thirds of it, without a restart. Ignored in mode Secrets.
 	CertificateLifetime *v1.Duration `json:"certificateLifetime,omitempty"`
-	// caLifetime of the certificate authorities in mode Managed, from 5m to 876000h. Default 87600h (ten years). They are
-	// rotated after two thirds of it: see caRotation.
+	// caLifetime is the lifetime of the CAs in mode Managed, from 5m to 876000h. Defaults to 87600h (ten years). They
+	// are rotated after two thirds of it, as described for caRotation.
 	CALifetime *v1.Duration `json:"caLifetime,omitempty"`
-	// caRotation is any text, such as a date. Change it to replace both certificate authorities (mode Managed). Members
-	// and clients first trust the old and the new ones. Then they get new certificates, and at last they trust only the
-	// new authorities.
+	// caRotation rotates both CAs in mode Managed whenever its value changes. Use a date, for example. Members and
+	// clients first trust both the old and new CAs, then get new certificates, and finally stop trusting the old CAs.
 	CARotation *string `json:"caRotation,omitempty"`
-	// clientGrace is how long a rotation waits for clients to load the new content of the client Secret. It waits twice.
-	// Default 24h. To end the wait at once, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value
-	// of status.tls.clientsMustLoad.
+	// clientGrace is how long a CA rotation waits for clients to reload the client Secret. A rotation waits twice.
+	// Defaults to 24h. To skip a wait, set the annotation quorate.dev/clients-loaded on the EtcdCluster to the value of
+	// status.tls.clientsMustLoad.
 	ClientGrace *v1.Duration `json:"clientGrace,omitempty"`
-	// certManager names the issuers in mode CertManager. Give each cluster issuers whose CAs have signed themselves.
-	// Members trust what issuers put into ca.crt. If another CA has signed the issuer's CA, that is the root. Then every
-	// issuer below the root opens the cluster.
+	// certManager references the issuers for mode CertManager. Give each cluster its own issuers with self-signed CAs.
+	// Members trust the issuer's ca.crt, which for an intermediate CA is the root, so every issuer under that root
+	// could grant access.
 	CertManager *CertManagerTLSApplyConfiguration `json:"certManager,omitempty"`
-	// secrets names the Secrets in mode Secrets. Members let in everybody with a certificate of the CA in their ca.crt, or
-	// of any CA below it. To let in only what an intermediate CA has signed, put that CA alone into ca.crt, not the root.
+	// secrets references the Secrets for mode Secrets. Members accept any certificate that chains to their ca.crt. To
+	// accept only certificates from an intermediate CA, put that CA in ca.crt without the root.
 	Secrets *SecretsTLSApplyConfiguration `json:"secrets,omitempty"`
 }
 

@@ -9,18 +9,17 @@ import (
 // TLSStatusApplyConfiguration represents a declarative configuration of the TLSStatus type for use
 // with apply.
 //
-// TLSStatus is what clients and people need to know about the certificates.
+// TLSStatus reports the state of the certificates.
 type TLSStatusApplyConfiguration struct {
-	// clientSecret is the name of the Secret with ca.crt, tls.crt and tls.key for clients. Copy it to another namespace
-	// without its ownerReferences: Kubernetes deletes a copy that has them.
+	// clientSecret is the Secret with ca.crt, tls.crt and tls.key for clients. If you copy it to another namespace,
+	// remove its ownerReferences, or Kubernetes garbage-collects the copy.
 	ClientSecret *string `json:"clientSecret,omitempty"`
-	// certificatesExpire is when the first of the certificates in use expires.
+	// certificatesExpire is the earliest expiry among the certificates in use.
 	CertificatesExpire *v1.Time `json:"certificatesExpire,omitempty"`
-	// certificatesIssued is when the operator made the oldest of the certificates in use. Only in mode Managed.
+	// certificatesIssued is when the oldest certificate in use was issued. It is set only in mode Managed.
 	CertificatesIssued *v1.Time `json:"certificatesIssued,omitempty"`
-	// clientsMustLoad is set while a rotation waits for clients to load the new content of the client Secret. Once all
-	// clients have loaded it, set the annotation quorate.dev/clients-loaded on the EtcdCluster to this value. The rotation
-	// then goes on at once.
+	// clientsMustLoad is set while a CA rotation waits for clients to reload the client Secret. Once they all have, set
+	// the annotation quorate.dev/clients-loaded on the EtcdCluster to this value to continue immediately.
 	ClientsMustLoad *string `json:"clientsMustLoad,omitempty"`
 }
 

@@ -9,13 +9,13 @@ import (
 // UserAccessApplyConfiguration represents a declarative configuration of the UserAccess type for use
 // with apply.
 //
-// UserAccess is what the EtcdUsers of some namespaces may have.
+// UserAccess is the maximum access for the EtcdUsers in a set of namespaces.
 type UserAccessApplyConfiguration struct {
-	// namespaces by name.
+	// namespaces lists the names of the namespaces that this entry applies to.
 	Namespaces []string `json:"namespaces,omitempty"`
-	// prefixes on which these users may have rights, and on all prefixes below them.
+	// prefixes lists the key prefixes on which these users may request permissions, including any longer prefix.
 	Prefixes []apiv1alpha1.KeyPrefix `json:"prefixes,omitempty"`
-	// allRights lets these users read and write all keys, and call every API of etcd.
+	// allRights allows these users to read and write all keys and to call every etcd API.
 	AllRights *bool `json:"allRights,omitempty"`
 }
 

@@ -10,19 +10,19 @@ import (
 // UserCertificateApplyConfiguration represents a declarative configuration of the UserCertificate type for use
 // with apply.
 //
-// UserCertificate is what a client certificate is like.
+// UserCertificate configures a client certificate.
 type UserCertificateApplyConfiguration struct {
-	// lifetime of the certificate, for example "720h". Default, and the longest possible: tls.certificateLifetime of the
-	// EtcdCluster. The certificate is renewed after two thirds of it. Applications that read it only once need a longer
-	// lifetime than their processes.
+	// lifetime is how long the certificate is valid, such as "720h". The default and maximum is the EtcdCluster's
+	// tls.certificateLifetime. It is renewed after two thirds of that time. If the application does not reload
+	// certificates, choose a lifetime longer than its process runs.
 	Lifetime *v1.Duration `json:"lifetime,omitempty"`
-	// algorithm of the key: ECDSA (the default) or RSA.
+	// algorithm is the private key algorithm. Defaults to ECDSA.
 	Algorithm *apiv1alpha1.KeyAlgorithm `json:"algorithm,omitempty"`
-	// encoding of the key: PKCS8 (the default), or Traditional for programs that only read RSA PRIVATE KEY or EC PRIVATE
-	// KEY.
+	// encoding is the private key encoding. Defaults to PKCS8. Use Traditional for programs that read only RSA PRIVATE
+	// KEY or EC PRIVATE KEY blocks.
 	Encoding *apiv1alpha1.KeyEncoding `json:"encoding,omitempty"`
-	// withCommonName is true by default: the certificate names the user. Clients of the JSON gateway need false and a
-	// password once authentication is on.
+	// withCommonName puts the user name in the certificate's common name. Defaults to true. With authentication
+	// enabled, JSON gateway clients need false and a password.
 	WithCommonName *bool `json:"withCommonName,omitempty"`
 }
 

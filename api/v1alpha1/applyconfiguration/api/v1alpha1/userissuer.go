@@ -9,11 +9,11 @@ import (
 // UserIssuerApplyConfiguration represents a declarative configuration of the UserIssuer type for use
 // with apply.
 //
-// UserIssuer names the CAs that a user's Secrets hold.
+// UserIssuer identifies the CAs in a user's Secrets.
 type UserIssuerApplyConfiguration struct {
-	// id of the CAs, and of the one that has issued the certificate.
+	// id identifies the trusted CAs and the CA that issued the certificate.
 	ID *string `json:"id,omitempty"`
-	// since is when all Secrets held them.
+	// since is when the last of the Secrets was updated with these CAs.
 	Since *v1.Time `json:"since,omitempty"`
 }
 

@@ -7,7 +7,7 @@ package v1alpha1
 //
 // UserPassword is a password that the operator generates.
 type UserPasswordApplyConfiguration struct {
-	// rotation is any text. Changing it gives the user a new password, and the old one stops working at once.
+	// rotation rotates the password whenever its value changes. The old password stops working immediately.
 	Rotation *string `json:"rotation,omitempty"`
 }
 

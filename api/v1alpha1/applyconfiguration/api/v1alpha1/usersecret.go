@@ -11,15 +11,15 @@ import (
 //
 // UserSecret is a Secret that the operator writes.
 type UserSecretApplyConfiguration struct {
-	// name of the Secret. A Secret that somebody else made is never changed.
+	// name is the name of the Secret. The operator never modifies a Secret that it did not create.
 	Name *string `json:"name,omitempty"`
-	// type of the Secret. Default Opaque.
+	// type is the Secret type. Defaults to Opaque.
 	Type *apiv1alpha1.UserSecretType `json:"type,omitempty"`
-	// labels of the Secret, for programs that look for some.
+	// labels are labels to add, for applications that select Secrets by label.
 	Labels map[string]string `json:"labels,omitempty"`
-	// data has the keys of the Secret, and what to write under each: CA, Certificate, PrivateKey, UserName, Password,
-	// Endpoints (URLs, separated by commas), Hosts (host:port, separated by commas) or ServiceURL. Default: the keys of
-	// the default Secret.
+	// data maps each key of the Secret to its content: CA, Certificate, PrivateKey, UserName, Password, Endpoints
+	// (comma-separated URLs), Hosts (comma-separated host:port) or ServiceURL. Defaults to the keys of the default
+	// Secret.
 	Data map[string]apiv1alpha1.UserValue `json:"data,omitempty"`
 }
 

@@ -7,7 +7,7 @@ package v1alpha1
 //
 // VolumeDestination is a PersistentVolumeClaim in the same namespace.
 type VolumeDestinationApplyConfiguration struct {
-	// claimName is its name.
+	// claimName is the name of a PVC in the same namespace.
 	ClaimName *string `json:"claimName,omitempty"`
 }
 

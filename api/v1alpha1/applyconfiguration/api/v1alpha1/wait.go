@@ -9,19 +9,19 @@ import (
 // WaitApplyConfiguration represents a declarative configuration of the Wait type for use
 // with apply.
 //
-// Wait is something that is wrong.
+// Wait is a current problem that the operator is waiting on.
 type WaitApplyConfiguration struct {
-	// reason is one word for the cause, such as ImageNotFound.
+	// reason is a machine-readable cause, such as ImageNotFound.
 	Reason *string `json:"reason,omitempty"`
-	// message says what is wrong.
+	// message describes the problem.
 	Message *string `json:"message,omitempty"`
-	// action is what a person can do about it. Not set when the message says that.
+	// action describes the fix. Unset if the message already includes it.
 	Action *string `json:"action,omitempty"`
-	// members that wait for its end. Not set when it concerns everything.
+	// members lists the affected members. Unset if the problem is not specific to any.
 	Members []string `json:"members,omitempty"`
-	// since is when it began.
+	// since is when the problem started.
 	Since *v1.Time `json:"since,omitempty"`
-	// actionRequired is true when only a person can end it. Not set while it may still end by itself.
+	// actionRequired is true if the problem needs manual intervention. Unset while it may still resolve on its own.
 	ActionRequired *bool `json:"actionRequired,omitempty"`
 }
 
