@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // These tests need servers of stores, which make builds and names in the environment.
@@ -48,7 +49,7 @@ func server(t *testing.T, variable string, env []string, args ...string) string 
 			return "http://" + address
 		}
 		if time.Now().After(end) {
-			t.Fatalf("%s does not listen", program)
+			verdict.TimedOut(t, "%s does not listen", program)
 		}
 	}
 }

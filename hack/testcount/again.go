@@ -6,8 +6,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-
-	"github.com/quorate/quorate/test/verdict"
 )
 
 // mostAgain is how many failures may be a coincidence. When there are more, none is run again.
@@ -16,9 +14,9 @@ const mostAgain = 10
 // failure is a test that failed, with its subtests, or a package that failed otherwise.
 type failure struct {
 	module, pkg, test string
-	// again is the flag by which go test chooses what runs a second time; without it nothing does.
-	again  string
-	counts counts
+	// timedOut is set for a test whose failures are all timeouts.
+	timedOut bool
+	counts   counts
 	// printed is all that what failed has printed.
 	printed string
 }
@@ -30,17 +28,14 @@ func (f failure) String() string {
 	return fmt.Sprintf("%s (%s)", f.test, f.pkg)
 }
 
-// mayPass reports whether a second run could excuse the failure.
-func (f failure) mayPass() bool { return f.again != "" && !strings.Contains(f.printed, verdict.Mark) }
-
-// runAgain gives each failure one more run, alone. It counts what came of them, and returns those that passed then.
+// runAgain retries each test that timed out, alone. It counts all failures, and returns the tests that passed on retry.
 func runAgain(ctx context.Context, o options, failures []failure, out io.Writer) (total counts, flaky []failure) {
 	for _, f := range failures {
-		if !f.mayPass() || len(failures) > mostAgain || ctx.Err() != nil {
+		if !f.timedOut || len(failures) > mostAgain || ctx.Err() != nil {
 			total = total.plus(f.counts)
 			continue
 		}
-		_, _ = fmt.Fprintf(out, "\n--- failed, and runs once more, alone: %s\n", f)
+		_, _ = fmt.Fprintf(out, "\n--- timed out, retrying alone: %s\n", f)
 		second := test(f.module, f.arguments(o.args), o.stream, out)
 		if c := second.total(); c.verdict() == nil {
 			total = total.plus(c)
@@ -55,5 +50,5 @@ func runAgain(ctx context.Context, o options, failures []failure, out io.Writer)
 // arguments are those of the first go test, with this package instead of all.
 func (f failure) arguments(first []string) []string {
 	flags := slices.DeleteFunc(slices.Clone(first), func(arg string) bool { return strings.HasPrefix(arg, ".") })
-	return append(flags, "-count=1", f.again, f.pkg)
+	return append(flags, "-count=1", "-run=^"+f.test+"$", f.pkg)
 }

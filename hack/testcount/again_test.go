@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -22,7 +23,7 @@ func firstTime(name string) bool {
 }
 `
 
-func TestWhatFailsRunsOnceMore(t *testing.T) {
+func TestOnlyATimeoutIsRetried(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		// tests are the functions of the package.
@@ -34,13 +35,13 @@ func TestWhatFailsRunsOnceMore(t *testing.T) {
 		runs map[string]int
 	}{
 		{
-			name: "a test that fails the first time",
+			name: "a subtest that times out the first time",
 			tests: `
 func TestGood(t *testing.T) {}
 func TestFlaky(t *testing.T) {
 	t.Run("good", func(t *testing.T) {})
 	t.Run("flaky", func(t *testing.T) {
-		if firstTime("flaky") { t.Fatal("the machine stood still") }
+		if firstTime("flaky") { verdict.TimedOut(t, "the machine stood still") }
 	})
 }`,
 			last:  "4 passed, 0 failed",
@@ -48,73 +49,162 @@ func TestFlaky(t *testing.T) {
 			runs:  map[string]int{"TestGood": 1, "TestFlaky": 2},
 		},
 		{
-			name: "a test that fails always",
+			name: "a timeout between a log message and a diagnosis",
 			tests: `
-func TestGood(t *testing.T) {}
-func TestBad(t *testing.T) { t.Fatal("want 1") }`,
-			last: "1 passed, 1 failed",
-			runs: map[string]int{"TestGood": 1, "TestBad": 2},
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		t.Log("started")
+		t.Cleanup(func() { verdict.Diagnose(t, "log:\nmain.go:1: ready") })
+		verdict.Fatal(t, verdict.Timeout(os.ErrClosed))
+	}
+}`,
+			last:  "1 passed, 0 failed",
+			flaky: []string{"TestBad"},
+			runs:  map[string]int{"TestBad": 2},
+		},
+		{
+			name: "a timeout each time",
+			tests: `
+func TestBad(t *testing.T) { verdict.TimedOut(t, "slow") }`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 2},
 		},
 		{
 			name: "a test that is skipped the second time",
 			tests: `
 func TestBad(t *testing.T) {
-	if firstTime("bad") { t.Fatal("want 1") }
+	if firstTime("bad") { verdict.TimedOut(t, "slow") }
 	t.Skip("not today")
 }`,
 			last: "0 passed, 1 failed",
 			runs: map[string]int{"TestBad": 2},
 		},
 		{
-			name: "a broken promise",
+			name: "a failure without a mark",
 			tests: `
-func TestWrites(t *testing.T) {
-	t.Run("read", func(t *testing.T) {
-		if firstTime("writes") { t.Fatal("` + verdict.Mark + `a write is lost") }
-	})
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		t.Fatal("want 1")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
+			name: "an error before a timeout",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		t.Error("want 1")
+		verdict.TimedOut(t, "slow")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
+			name: "an error after a timeout",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		t.Cleanup(func() { t.Error("want 1") })
+		verdict.TimedOut(t, "slow")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
+			name: "a subtest that times out and one that fails",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		t.Run("a", func(t *testing.T) { verdict.TimedOut(t, "slow") })
+		t.Run("b", func(t *testing.T) { t.Fail() })
+	}
+}`,
+			last: "0 passed, 3 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
+			name: "an error in the parent of a subtest that times out",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		t.Error("want 1")
+		t.Run("a", func(t *testing.T) { verdict.TimedOut(t, "slow") })
+	}
 }`,
 			last: "0 passed, 2 failed",
-			runs: map[string]int{"TestWrites": 1},
+			runs: map[string]int{"TestBad": 1},
 		},
 		{
-			name: "a panic, which hides the tests after it",
+			name: "a broken promise",
 			tests: `
-func TestGood(t *testing.T) {}
-func TestPanics(t *testing.T) { if firstTime("panics") { panic("oops") } }
-func TestLast(t *testing.T) {}`,
-			last:  "3 passed, 0 failed",
-			flaky: []string{"example.com/tests", "panic: oops"},
-			runs:  map[string]int{"TestGood": 1, "TestPanics": 2, "TestLast": 1},
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		verdict.Broken(t, "a write is lost")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
 		},
 		{
-			name: "a panic each time",
+			name: "a data race and a timeout",
 			tests: `
-func TestGood(t *testing.T) {}
-func TestPanics(t *testing.T) { panic("oops") }
-func TestLast(t *testing.T) {}`,
-			last: "1 passed, 1 failed",
-			runs: map[string]int{"TestGood": 1, "TestPanics": 2},
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		println("WARNING: DATA RACE")
+		verdict.TimedOut(t, "slow")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
 		},
 		{
-			name: "a time limit",
+			name: "a panic",
 			tests: `
-func TestGood(t *testing.T) {}
-func TestHangs(t *testing.T) { if firstTime("hangs") { time.Sleep(time.Hour) } }`,
-			last:  "2 passed, 0 failed",
-			flaky: []string{"example.com/tests", "test timed out"},
-			runs:  map[string]int{"TestGood": 1, "TestHangs": 2},
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		panic("oops")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
+			name: "a panic after a timeout",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		defer panic("oops")
+		verdict.TimedOut(t, "slow")
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
+		},
+		{
+			name: "the time limit of go test",
+			tests: `
+func TestBad(t *testing.T) {
+	if firstTime("bad") {
+		time.Sleep(time.Hour)
+	}
+}`,
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestBad": 1},
 		},
 		{
 			name: "a package that fails before its tests",
 			tests: `
 func TestMain(m *testing.M) {
-	if firstTime("main") { println("no server"); os.Exit(1) }
+	if firstTime("main") { os.Exit(1) }
 	m.Run()
 }
 func TestGood(t *testing.T) {}`,
-			last:  "1 passed, 0 failed",
-			flaky: []string{"example.com/tests", "no server"},
-			runs:  map[string]int{"TestGood": 1},
+			last: "0 passed, 1 failed",
+			runs: map[string]int{"TestGood": 0},
 		},
 		{
 			name: "a package that fails after its tests",
@@ -135,7 +225,7 @@ func TestMain(m *testing.M) {
 	if firstTime("main") { println("` + verdict.Mark + `a request was refused") }
 	os.Exit(code)
 }
-func TestFlaky(t *testing.T) { if firstTime("flaky") { t.Fatal("slow") } }`,
+func TestFlaky(t *testing.T) { if firstTime("flaky") { verdict.TimedOut(t, "slow") } }`,
 			last:  "1 passed, 1 failed",
 			flaky: []string{"TestFlaky (example.com/tests)", "slow"},
 			runs:  map[string]int{"TestFlaky": 2},
@@ -183,7 +273,7 @@ func TestFlaky(t *testing.T) { if firstTime("flaky") { t.Fatal("slow") } }`,
 func manyFailures(n int) string {
 	var tests strings.Builder
 	for i := range n {
-		fmt.Fprintf(&tests, "func Test%d(t *testing.T) { t.Fail() }\n", i+1)
+		fmt.Fprintf(&tests, "func Test%d(t *testing.T) { verdict.TimedOut(t, `slow`) }\n", i+1)
 	}
 	return tests.String()
 }
@@ -192,9 +282,14 @@ func manyFailures(n int) string {
 func runModule(t *testing.T, tests string) (string, error) {
 	t.Helper()
 	dir := t.TempDir()
+	marks, err := os.ReadFile("../../test/verdict/verdict.go")
+	if err = errors.Join(err, os.Mkdir(filepath.Join(dir, "verdict"), 0o700)); err != nil {
+		t.Fatal(err)
+	}
 	for name, content := range map[string]string{
-		"go.mod": "module example.com/tests\n",
-		"a_test.go": "package tests\n\nimport (\n\t\"os\"\n\t\"testing\"\n\t\"time\"\n)\n\nvar _ = time.Now\n" + firstTime +
+		"verdict/verdict.go": string(marks),
+		"go.mod":             "module example.com/tests\n\ngo 1.26\n",
+		"a_test.go": "package tests\n\nimport (\n\t\"os\"\n\t\"testing\"\n\t\"time\"\n\t\"example.com/tests/verdict\"\n)\n\nvar _, _ = time.Now, verdict.Mark\n" + firstTime +
 			tests,
 	} {
 		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600); err != nil {
@@ -202,6 +297,6 @@ func runModule(t *testing.T, tests string) (string, error) {
 		}
 	}
 	var out strings.Builder
-	err := run([]string{"-v", "-module", dir, "--", "-vet=off", "-timeout=5s", "-run=.", "./..."}, &out)
+	err = run([]string{"-v", "-module", dir, "--", "-vet=off", "-timeout=5s", "-run=.", "./..."}, &out)
 	return out.String(), err
 }

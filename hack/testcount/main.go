@@ -7,14 +7,12 @@
 // With -out the closing lines are written to a file too; -sum adds such files up. It fails when a test failed, when go
 // test itself failed, and when no test ran at all. Package patterns begin with a dot, as in ./..., and flags do not.
 //
-// What fails runs once more, alone, after everything else. When it passes then, it counts as passed, and the closing
-// lines name it as FLAKY, with the beginning of what it printed the first time:
+// A test whose only failure is marked as a timeout (package test/verdict) is retried once, alone, after everything else.
+// If it passes then, it counts as passed, and the closing lines list it as FLAKY with the beginning of its first output.
+// A test is retried with all its subtests, and only if every failed subtest timed out.
 //
-//   - a test runs again with all its subtests;
-//   - a package that a panic, the time limit or its TestMain ended early runs again without the tests that had passed;
-//   - nothing runs again when more than ten failed, which is no coincidence, nor what cannot come out differently: a
-//     package that does not compile, and one that failed after its tests;
-//   - a failure with the mark of package test/verdict stands: no second run brings a lost write back.
+// Every other failure is final: a wrong result, a broken promise, a data race, a panic, the -timeout of go test, and a
+// failure of the package outside its tests. Nothing is retried if more than ten tests failed.
 package main
 
 import (
@@ -90,7 +88,7 @@ func run(args []string, stdout io.Writer) error {
 	result := outcome{counts: total.plus(failed)}
 	for _, f := range flaky {
 		result.Flaky = append(result.Flaky,
-			fmt.Sprintf("FLAKY: %s failed, and passed when it ran again. It had printed:\n%.*s", f, reminder, f.printed))
+			fmt.Sprintf("FLAKY: %s timed out, and passed on retry. It had printed:\n%.*s", f, reminder, f.printed))
 	}
 	result.print(stdout)
 	if o.out != "" {

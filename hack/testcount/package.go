@@ -4,8 +4,6 @@ import (
 	"maps"
 	"slices"
 	"strings"
-
-	"github.com/quorate/quorate/test/verdict"
 )
 
 // packageRun is what is known of a package's tests until they end.
@@ -14,6 +12,8 @@ type packageRun struct {
 	tests map[string]*topTest
 	// output is what was printed by the tests that have not ended and, under an empty name, by the package beside them.
 	output map[string]*strings.Builder
+	// failedParents are the tests that have a failed subtest.
+	failedParents map[string]bool
 	// complete is set when the tests ran to their end, which a panic, a time limit and TestMain can prevent.
 	complete bool
 	// reminders are the beginnings of what failed tests printed, when that was streamed.
@@ -26,10 +26,14 @@ type topTest struct {
 	ended  bool
 	// failure is what it and its subtests printed, as far as they failed.
 	failure string
+	// final is set when it or a subtest failed in another way than by a timeout.
+	final bool
 }
 
 func newPackageRun() *packageRun {
-	return &packageRun{tests: map[string]*topTest{}, output: map[string]*strings.Builder{}}
+	return &packageRun{
+		tests: map[string]*topTest{}, output: map[string]*strings.Builder{}, failedParents: map[string]bool{},
+	}
 }
 
 func (p *packageRun) keep(e event) {
@@ -65,6 +69,12 @@ func (p *packageRun) testEnded(e event) string {
 	case "fail":
 		top.counts.Failed++
 		top.failure += printed
+		top.final = top.final || !onlyTimedOut(printed, p.failedParents[e.Test])
+		for i, letter := range e.Test {
+			if letter == '/' {
+				p.failedParents[e.Test[:i]] = true
+			}
+		}
 	case "skip":
 		top.counts.Skipped++
 	}
@@ -83,25 +93,20 @@ func (p *packageRun) leftovers() string {
 // ended separates the tests that passed or were skipped from the failures.
 func (p *packageRun) ended(e event) (passed counts, failures []failure) {
 	rest := failure{pkg: e.Package, printed: p.leftovers()}
-	var done []string
 	for _, name := range slices.Sorted(maps.Keys(p.tests)) {
 		switch top := p.tests[name]; {
 		case top.ended && top.counts.Failed == 0:
 			passed = passed.plus(top.counts)
-			done = append(done, name)
 		case p.complete:
 			failures = append(failures,
-				failure{pkg: e.Package, test: name, again: "-run=^" + name + "$", counts: top.counts, printed: top.failure})
+				failure{pkg: e.Package, test: name, timedOut: !top.final, counts: top.counts, printed: top.failure})
 		default:
 			rest.counts = rest.counts.plus(top.counts)
 			rest.printed = top.failure + rest.printed
 		}
 	}
-	switch {
-	case e.Action != "fail", len(failures) > 0 && !strings.Contains(rest.printed, verdict.Mark):
+	if e.Action != "fail" || len(failures) > 0 && !serious(rest.printed) {
 		return passed, failures
-	case !p.complete && e.FailedBuild == "":
-		rest.again = "-skip=^(" + strings.Join(done, "|") + ")$"
 	}
 	rest.counts.Failed = max(1, rest.counts.Failed)
 	return passed, append(failures, rest)

@@ -15,6 +15,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/verdict"
 )
 
 const long = 2 * time.Minute
@@ -50,7 +51,7 @@ func reaches(t *testing.T, a *Archiver, revision int64) {
 	t.Helper()
 	for end := time.Now().Add(long); a.State().Revision < revision; time.Sleep(20 * time.Millisecond) {
 		if time.Now().After(end) {
-			t.Fatalf("revision %d is not archived: %+v", revision, a.State())
+			verdict.TimedOut(t, "revision %d is not archived: %+v", revision, a.State())
 		}
 	}
 }

@@ -235,7 +235,7 @@ func (s *scenario) until(what string, condition func() bool) {
 	s.Helper()
 	for end := s.now().Add(patience); !condition(); s.wait() {
 		if s.now().After(end) {
-			s.Fatalf("not within %s: %s", patience, what)
+			verdict.TimedOut(s, "not within %s: %s", patience, what)
 		}
 	}
 }
@@ -247,7 +247,7 @@ func answer[T any](s *scenario, what string, ask func() (T, error)) T {
 	got, err := ask()
 	for end := s.now().Add(patience); err != nil; got, err = ask() {
 		if s.now().After(end) {
-			s.Fatalf("%s: %v", what, err)
+			verdict.TimedOut(s, "%s: %v", what, err)
 		}
 		s.wait()
 	}

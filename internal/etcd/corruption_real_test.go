@@ -13,6 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // The model says the same (TestWhomTheModelNamesForCorruptData).
@@ -60,7 +61,7 @@ func untilReal(t *testing.T, what string, done func() bool) {
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
-	t.Fatalf("waited in vain until %s", what)
+	verdict.TimedOut(t, "waited in vain until %s", what)
 }
 
 // falsified changes the text in the member's database, below the running etcd, and reports whether it was there.

@@ -10,6 +10,8 @@ import (
 
 	pb "go.etcd.io/etcd/api/v3/etcdserverpb"
 	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // longEnough is more than a busy machine takes for anything: only a defect takes longer.
@@ -21,7 +23,7 @@ func eventually(t *testing.T, attempt func() error) {
 	err := attempt()
 	for pause := 10 * time.Millisecond; err != nil; pause *= 2 {
 		if pause > longEnough {
-			t.Fatal(err)
+			verdict.TimedOut(t, "%v", err)
 		}
 		time.Sleep(pause)
 		err = attempt()

@@ -106,7 +106,7 @@ func (c *cluster) await(what string, check func(*v1alpha1.EtcdCluster) string) *
 	defer cancel()
 	obj, err := c.AwaitCluster(ctx, c.key, check)
 	if err != nil {
-		c.t.Fatalf("%s: %v", what, err)
+		verdict.Fatal(c.t, fmt.Errorf("%s: %w", what, err))
 	}
 	return obj
 }

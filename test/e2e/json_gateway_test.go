@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // gateway lets clients in that speak HTTP and JSON.
@@ -191,7 +192,7 @@ func (p *patroni) start(i int) {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		_ = cmd.Wait()
 		if content, err := os.ReadFile(log.Name()); err == nil && p.t.Failed() {
-			p.t.Logf("Patroni %d:\n%s", i, content[max(0, len(content)-6000):])
+			verdict.Diagnose(p.t, "Patroni %d:\n%s", i, content[max(0, len(content)-6000):])
 		}
 	})
 }

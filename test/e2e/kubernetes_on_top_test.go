@@ -83,7 +83,7 @@ func (c *cluster) kubernetesOnTop(flags ...string) *onTop {
 	plane, err := tenant.Start(c.ctx, c.Environment, c.key, c.t.TempDir(), flags...)
 	c.t.Cleanup(func() {
 		if c.t.Failed() {
-			c.t.Log(plane.Logs(60))
+			verdict.Diagnose(c.t, "%s", plane.Logs(60))
 		}
 		if err := plane.Stop(); err != nil {
 			c.t.Error(err)

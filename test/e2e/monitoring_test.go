@@ -31,6 +31,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/monitoring"
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // TestAnUntouchedClusterFillsTheDashboardsAndRaisesNoAlert has a real Prometheus read what the monitors of config/
@@ -126,7 +127,7 @@ func (w *world) prometheus() prometheus {
 		_ = server.Process.Kill() // it may have ended
 		_ = server.Wait()         // it was killed
 		if text, err := os.ReadFile(log.Name()); err == nil && w.t.Failed() {
-			w.t.Logf("Prometheus:\n%s", text[max(0, len(text)-4000):])
+			verdict.Diagnose(w.t, "Prometheus:\n%s", text[max(0, len(text)-4000):])
 		}
 		_ = log.Close()
 	})

@@ -45,7 +45,7 @@ func TestMain(m *testing.M) {
 	if !given {
 		set("test.parallel", strconv.Itoa(parallel))
 	}
-	code := m.Run()
+	code := runAndCheckForCrashes(m)
 	if chosen != "" {
 		fmt.Printf("rights of the operator: not compared with its requests: only some tests were chosen (%s)\n", chosen)
 		os.Exit(code)
@@ -92,10 +92,10 @@ func newWorld(t *testing.T) *world {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
 		if t.Failed() {
-			t.Log(e.Diagnose(ctx, w.namespace))
+			verdict.Diagnose(t, "%s", e.Diagnose(ctx, w.namespace))
 		}
 		if os.Getenv("QUORATE_E2E_KEEP") != "" {
-			t.Logf("namespace %s is kept", w.namespace)
+			verdict.Diagnose(t, "namespace %s is kept", w.namespace)
 			return
 		}
 		ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: w.namespace}}
@@ -128,7 +128,7 @@ func (w *world) locally(what string, do func()) {
 func (w *world) must(err error) {
 	w.t.Helper()
 	if err != nil {
-		w.t.Fatal(err)
+		verdict.Fatal(w.t, err)
 	}
 }
 
@@ -150,7 +150,7 @@ func (w *world) eventually(what string, d time.Duration, check func(context.Cont
 	ctx, cancel := w.within(d)
 	defer cancel()
 	if err := framework.Eventually(ctx, check); err != nil {
-		w.t.Fatalf("%s: %v", what, err)
+		verdict.Fatal(w.t, fmt.Errorf("%s: %w", what, err))
 	}
 }
 

@@ -17,6 +17,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/test/verdict"
 )
 
 const readyPoll = 50 * time.Millisecond
@@ -82,7 +84,7 @@ func (s *Server) Run(flags ...string) {
 		}
 		if time.Now().After(end) {
 			s.Stop()
-			s.t.Fatalf("etcd does not serve: %v\n%s", err, s.log.String())
+			verdict.TimedOut(s.t, "etcd does not serve: %v\n%s", err, s.log.String())
 		}
 	}
 }

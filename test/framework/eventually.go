@@ -2,17 +2,20 @@ package framework
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // interval between two looks of Eventually.
 const interval = 150 * time.Millisecond
 
 // Eventually looks until check returns an empty string; anything else says what is still missing. When the context
-// ends, the error tells the last of it.
+// ends, the error tells the last of it. An expired deadline is marked as a timeout, for verdict.Fatal.
 func Eventually(ctx context.Context, check func(context.Context) string) error {
 	start := time.Now()
 	ticker := time.NewTicker(interval)
@@ -29,7 +32,11 @@ func Eventually(ctx context.Context, check func(context.Context) string) error {
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("after %s still: %s (%w)", time.Since(start).Round(time.Second), missing, ctx.Err())
+			err := fmt.Errorf("after %s still: %s (%w)", time.Since(start).Round(time.Second), missing, ctx.Err())
+			if errors.Is(err, context.DeadlineExceeded) {
+				return verdict.Timeout(err)
+			}
+			return err
 		case <-ticker.C:
 		}
 	}

@@ -16,10 +16,11 @@ import (
 // Log is what the members of a cluster log that is of interest. It is followed from the start of each process, so that
 // the logs of Pods that are replaced meanwhile count as well.
 type Log struct {
-	members *Members
-	words   []string
-	stop    context.CancelFunc
-	done    sync.WaitGroup
+	env  *Environment
+	pods func(context.Context) ([]corev1.Pod, error)
+	keep func(line string) bool
+	stop context.CancelFunc
+	done sync.WaitGroup
 
 	mu    sync.Mutex
 	lines []string
@@ -31,8 +32,16 @@ type Log struct {
 
 // Log starts to follow the logs of all members; only lines that contain one of the words are kept.
 func (m *Members) Log(ctx context.Context, words ...string) *Log {
+	return m.env.followLogs(ctx, m.Pods, func(line string) bool {
+		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(line, word) })
+	})
+}
+
+func (e *Environment) followLogs(
+	ctx context.Context, pods func(context.Context) ([]corev1.Pod, error), keep func(line string) bool,
+) *Log {
 	ctx, stop := context.WithCancel(ctx)
-	l := &Log{members: m, words: words, stop: stop, processes: map[string]bool{}, unread: map[string]string{}}
+	l := &Log{env: e, pods: pods, keep: keep, stop: stop, processes: map[string]bool{}, unread: map[string]string{}}
 	l.done.Go(func() { l.run(ctx) })
 	return l
 }
@@ -61,7 +70,7 @@ func (l *Log) run(ctx context.Context) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
-		pods, err := l.members.Pods(ctx)
+		pods, err := l.pods(ctx)
 		if err == nil { // else the next look finds them
 			l.followAll(ctx, pods)
 		}
@@ -96,7 +105,7 @@ func (l *Log) followAll(ctx context.Context, pods []corev1.Pod) {
 }
 
 func (l *Log) follow(ctx context.Context, pod *corev1.Pod, container, process string) {
-	log, err := l.members.env.Clientset.CoreV1().Pods(pod.Namespace).
+	log, err := l.env.Clientset.CoreV1().Pods(pod.Namespace).
 		GetLogs(pod.Name, &corev1.PodLogOptions{Container: container, Follow: true}).Stream(ctx)
 	if l.cannotRead(ctx, process, pod.Name, err) {
 		return
@@ -105,8 +114,7 @@ func (l *Log) follow(ctx context.Context, pod *corev1.Pod, container, process st
 	lines := bufio.NewScanner(log)
 	lines.Buffer(nil, 1<<20)
 	for lines.Scan() {
-		line := lines.Text()
-		if slices.ContainsFunc(l.words, func(word string) bool { return strings.Contains(line, word) }) {
+		if line := lines.Text(); l.keep(line) {
 			l.add(pod.Name + ": " + line)
 		}
 	}

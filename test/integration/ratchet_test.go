@@ -10,6 +10,8 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/test/verdict"
 )
 
 // ratchetGroup holds a second copy of the CRD, whose rules the test may take away and bring back.
@@ -123,6 +125,6 @@ func eventually(t *testing.T, what string, done func(context.Context) bool) {
 	err := wait.PollUntilContextTimeout(t.Context(), 50*time.Millisecond, 2*time.Minute, true,
 		func(ctx context.Context) (bool, error) { return done(ctx), nil })
 	if err != nil {
-		t.Fatalf("waited for: %s: %v", what, err)
+		verdict.TimedOut(t, "waited for: %s: %v", what, err)
 	}
 }
