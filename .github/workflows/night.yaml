@@ -1,4 +1,4 @@
-# What takes too long for each change. Each part can be run by hand, by its command.
+# The checks that take too long to run on every change. You can run each command locally.
 name: Night
 on:
   schedule:
@@ -14,6 +14,8 @@ jobs:
       fail-fast: false
       matrix:
         command:
+          - make race RACE=all
+          - make govulncheck
           - make sim
           - make conformance
           - make e2e-full PART=1/3
@@ -22,6 +24,7 @@ jobs:
           - make e2e KUBERNETES=1.34
           - make chaos FOR=4h
           - make chaos-compare
+          - make bench ARGS=-enforce
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-go@v7

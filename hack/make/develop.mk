@@ -46,6 +46,10 @@ lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Run golangci-lint with the Kubernetes AP
 	cd hack/kube && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
 	cd test/chaos && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
 
+.PHONY: govulncheck
+govulncheck: $(GOVULNCHECK) ## Check the released programs for known vulnerabilities (downloads Go's vulnerability database)
+	$(GOVULNCHECK) $(ARGS) . ./cmd/...
+
 .PHONY: run
 run: ## Run the operator from the shell against the cluster (see PROVIDER)
 	go run . $(ARGS)

@@ -2,6 +2,8 @@
 
 ## PART: The part of e2e-full to run, such as 1/3 (default: all)
 PART ?=
+## RACE: "all" makes race test every package
+RACE ?=
 ## SIM_RUNS: How many schedules sim runs (default 10000)
 ## SEQUENCES: How many sequences conformance runs for each etcd version (default 20)
 
@@ -17,6 +19,15 @@ test: kube-build $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMTOOL) ## Run the unit 
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
 		$(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
 		-tags=integration -parallel 4 -timeout 45m $(ARGS) ./...
+
+# The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
+RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
+	./internal/etcd ./internal/archive ./internal/plugin/gather ./internal/plugin/ui ./cmd/quorate-archive
+
+.PHONY: race
+race: ## Run the unit tests of the concurrent packages with the race detector (needs gcc; RACE=all for every package)
+	CGO_ENABLED=1 $(TESTCOUNT) -out bin/counts/race.json $(if $(filter all,$(RACE)),-module . -module hack/kube -module test/chaos) -- \
+		-race -short -timeout 60m $(ARGS) $(if $(filter all,$(RACE)),./...,$(RACE_PACKAGES))
 
 # Not part of test: Node and Azurite take 250 MB.
 .PHONY: test-azure

@@ -17,6 +17,7 @@ COSIGN := $(call tool,cosign-$(call pinned,cosign,github.com/sigstore/cosign/v3)
 PROMETHEUS := $(QUORATE_CACHE)/tools/prometheus-debian/usr/bin/prometheus
 PROMTOOL := $(dir $(PROMETHEUS))promtool
 ACTIONLINT := $(call tool,actionlint-$(call pinned,actionlint,github.com/rhysd/actionlint),actionlint)
+GOVULNCHECK := $(call tool,govulncheck-$(call pinned,govulncheck,golang.org/x/vuln),govulncheck)
 LINT_VERSION := $(call pinned,lint,github.com/golangci/golangci-lint/v2)-$(call pinned,lint,sigs.k8s.io/kube-api-linter)
 GOLANGCI_LINT := $(call tool,golangci-lint-$(LINT_VERSION),golangci-lint)
 
@@ -55,6 +56,9 @@ $(AZURE_SERVER):
 
 $(ACTIONLINT):
 	go -C hack/tools/actionlint build -o $@ github.com/rhysd/actionlint/cmd/actionlint
+
+$(GOVULNCHECK):
+	go -C hack/tools/govulncheck build -o $@ golang.org/x/vuln/cmd/govulncheck
 
 $(GOLANGCI_LINT):
 	go -C hack/tools/lint build -ldflags "-s -w" -o $@ sigs.k8s.io/kube-api-linter/cmd/golangci-lint-kube-api-linter
