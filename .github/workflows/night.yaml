@@ -23,6 +23,7 @@ jobs:
           - make e2e-full PART=3/3
           - make e2e KUBERNETES=1.34
           - make chaos FOR=4h
+          - make chaos-unhealed
           - make chaos-compare
           - make bench ARGS=-enforce
     steps:

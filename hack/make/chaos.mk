@@ -6,6 +6,8 @@ FOR ?= 10m
 SEED ?=
 ## LIES: "no" makes chaos skip the operators with deliberate bugs
 LIES ?=
+## FAULTS: The faults that chaos-unhealed injects, such as "process-frozen node-gone" (default: all)
+FAULTS ?=
 
 .PHONY: chaos
 chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, LIES)
@@ -15,6 +17,10 @@ chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is l
 .PHONY: chaos-short
 chaos-short: kube-up deploy ## Run a short chaos test with a fixed plan, as CI does
 	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestAShortLife .
+
+.PHONY: chaos-unhealed
+chaos-unhealed: kube-up deploy bin/quorate-chaos ## Check that faults that no one heals are repaired or reported in time (FAULTS)
+	bin/quorate-chaos unhealed $(FAULTS)
 
 .PHONY: chaos-compare
 chaos-compare: kube-up deploy bin/quorate-chaos ## Measure how long each fault blocks writes, with and without the operator

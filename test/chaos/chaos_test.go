@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/test/chaos/fault"
+	"github.com/quorate/quorate/test/chaos/history"
+	"github.com/quorate/quorate/test/chaos/judge"
 	"github.com/quorate/quorate/test/chaos/picture"
 )
 
@@ -30,9 +32,24 @@ func TestTheLiesStillApplyToTheCode(t *testing.T) {
 
 func TestTheManualExplainsEveryFault(t *testing.T) {
 	page := read(t, "../../docs/reference/guarantees.md")
-	for _, kind := range fault.Kinds() {
+	for _, kind := range append(fault.Kinds(), fault.PermanentKinds()...) {
 		if !strings.Contains(page, "| "+kind.Name+" |") {
 			t.Errorf("the manual has no row for %q", kind.Name)
+		}
+	}
+}
+
+func TestAFaultThatWasNeverInjectedFailsTheRun(t *testing.T) {
+	missed, injected := history.Fault{Kind: "power loss", Missed: "no such node"}, history.Fault{Kind: "power loss"}
+	var sum totals
+	for _, c := range []struct {
+		fault history.Fault
+		green bool
+	}{{missed, false}, {injected, true}} {
+		var out strings.Builder
+		sum.add(&history.History{Faults: []history.Fault{c.fault}}, &judge.Verdict{})
+		if err := sum.report(&out); (err == nil) != c.green || strings.Contains(out.String(), "Every promise") != c.green {
+			t.Errorf("%+v: error %v after:\n%s", c, err, &out)
 		}
 	}
 }

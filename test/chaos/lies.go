@@ -67,6 +67,9 @@ func (r *runner) tell(ctx context.Context, l lie) error {
 	if err != nil {
 		return err
 	}
+	if v.Has(judge.Crash) {
+		return fmt.Errorf("the operator with the lie %s crashed", l.name)
+	}
 	if !v.Has(l.finding) {
 		return fmt.Errorf("the lie %s was not caught: there is no finding %s", l.name, l.finding)
 	}

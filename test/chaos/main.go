@@ -1,10 +1,11 @@
 // Command chaos checks that etcd under Quorate loses no acknowledged write. docs/reference/guarantees.md explains it.
 //
-//	chaos [flags] run            whole lives of clusters, with faults that are drawn from a seed
-//	chaos [flags] lies [NAME]... operators with deliberate bugs, which the verdict must catch
-//	chaos [flags] compare        each fault alone, with the operator and without it
-//	chaos [flags] sample         a small life, as in testdata
-//	chaos judge DIRECTORY...     the verdict and the picture of saved lives again
+//	chaos [flags] run                whole lives of clusters, with faults that are drawn from a seed
+//	chaos [flags] lies [NAME]...     operators with deliberate bugs, which the verdict must catch
+//	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
+//	chaos [flags] compare            each fault alone, with the operator and without it
+//	chaos [flags] sample             a small life, as in testdata
+//	chaos judge DIRECTORY...         the verdict and the picture of saved lives again
 package main
 
 import (
@@ -48,15 +49,15 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "lies":
 		do = func() error { return r.tellLies(ctx, args) }
+	case name == "unhealed":
+		do = func() error { return r.unhealed(ctx, args) }
 	case name == "compare" && len(args) == 0:
 		do = func() error { return r.compare(ctx) }
 	case name == "sample" && len(args) == 0:
-		do = func() error {
-			_, _, err := r.live(ctx, life.Sample())
-			return err
-		}
+		do = func() error { return r.inRounds(ctx, [][]life.Plan{{life.Sample()}}) }
 	default:
-		return errors.New("usage: chaos [flags] run | lies [NAME]... | compare | sample | judge DIRECTORY [DIRECTORY]")
+		return errors.New(
+			"usage: chaos [flags] run | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIRECTORY [DIRECTORY]")
 	}
 	if err := r.connect(ctx); err != nil {
 		return err

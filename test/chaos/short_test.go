@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/quorate/quorate/test/chaos/judge"
 	"github.com/quorate/quorate/test/chaos/life"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -20,16 +21,20 @@ func TestAShortLifeKeepsEveryPromise(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	for _, f := range h.Faults {
+		if f.Missed != "" {
+			t.Errorf("the fault %q was not injected: %s", f.Kind, f.Missed)
+		}
+	}
+	var timed []judge.Finding
 	for _, f := range v.FirstOfEachKind() {
-		if f.Kind.Timed() {
-			t.Error(f)
+		if f.Timed {
+			timed = append(timed, f)
 		} else {
 			verdict.ReportBroken(t, "%s", f)
 		}
 	}
-	for _, f := range h.Faults {
-		if f.Missed != "" {
-			t.Errorf("the fault %q was not caused: %s", f.Kind, f.Missed)
-		}
+	if len(timed) > 0 {
+		verdict.TimedOut(t, "%s", timed)
 	}
 }

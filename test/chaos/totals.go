@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -41,6 +42,7 @@ func (t *totals) add(h *history.History, v *judge.Verdict) {
 	t.Events += v.Events
 	t.LongestUntrue = max(t.LongestUntrue, v.LongestUntrue)
 	t.Restores = append(t.Restores, v.Restores...)
+	t.Outcomes = append(t.Outcomes, v.Outcomes...)
 	if len(v.Findings) > 0 {
 		t.failed = append(t.failed, h.Name)
 	}
@@ -64,7 +66,7 @@ func (t faultTotals) plus(h *history.History, f history.Fault) faultTotals {
 	return t
 }
 
-// report prints the figures. It fails if a life has a finding.
+// report prints the figures. It fails if a life has a finding, or if a kind of fault was never injected.
 func (t *totals) report(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "\nFAULT\tCAUSED\tMISSED\tLONGEST TIME WITHOUT A WRITE")
@@ -83,11 +85,27 @@ func (t *totals) report(out io.Writer) error {
 		fmt.Fprintf(out, "A restore lost %d writes of the last %.1f s; %s are allowed.\n", loss.Writes, loss.Age.Seconds(),
 			seconds(loss.Allowed))
 	}
-	if len(t.failed) > 0 {
-		return fmt.Errorf("see the findings of %s", strings.Join(t.failed, ", "))
+	for _, outcome := range t.Outcomes {
+		fmt.Fprintln(out, outcome)
+	}
+	if err := t.failure(); err != nil {
+		return err
 	}
 	fmt.Fprintln(out, "Every promise was kept.")
 	return nil
+}
+
+func (t *totals) failure() error {
+	var failures []error
+	if len(t.failed) > 0 {
+		failures = append(failures, fmt.Errorf("see the findings of %s", strings.Join(t.failed, ", ")))
+	}
+	for _, kind := range slices.Sorted(maps.Keys(t.faults)) {
+		if t.faults[kind].caused == 0 {
+			failures = append(failures, fmt.Errorf("the fault %q was never injected", kind))
+		}
+	}
+	return errors.Join(failures...)
 }
 
 // seconds is a dash for a time that was not measured.

@@ -41,6 +41,7 @@ type Cluster struct {
 	mu      sync.Mutex
 	looks   []history.Look
 	acts    []history.Act
+	crashes []history.Act
 }
 
 // Objects are what the API server last said. Nobody may change them.
@@ -86,6 +87,26 @@ func (c *Cluster) readObjects(ctx context.Context) {
 	if err == nil {
 		c.objects.Store(o)
 	}
+	operators, _ := c.OperatorPods(ctx) // a container's last exit stays in its status, so a later read finds it
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, crash := range framework.Crashes(operators) {
+		c.noteCrash(c.Now(), crash)
+	}
+}
+
+// noteCrash records a crash once. The caller holds the lock.
+func (c *Cluster) noteCrash(at time.Duration, what string) {
+	if !slices.ContainsFunc(c.crashes, func(known history.Act) bool { return known.What == what }) {
+		c.crashes = append(c.crashes, history.Act{At: max(0, at), What: what})
+	}
+}
+
+// Crashes are the panics and crashes of the operator so far.
+func (c *Cluster) Crashes() []history.Act {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return slices.Clip(c.crashes)
 }
 
 // Key names an object in the cluster's namespace.

@@ -73,7 +73,7 @@ func appendTo(path string, lines []byte) error {
 	return errors.Join(err, file.Close())
 }
 
-// noteActs reads lines of the form "TIME STREAM TAG JSON".
+// noteActs finds steps and panics in lines of the form "TIME STREAM TAG JSON".
 func (c *Cluster) noteActs(lines []byte) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -81,6 +81,9 @@ func (c *Cluster) noteActs(lines []byte) {
 		var entry struct{ Msg, Cluster, Step string }
 		fields := bytes.SplitN(line, []byte(" "), 4)
 		at, err := time.Parse(time.RFC3339Nano, string(fields[0]))
+		if text := string(fields[len(fields)-1]); framework.ReportsPanic(text) {
+			c.noteCrash(at.Sub(c.Epoch), strings.TrimSpace(text))
+		}
 		if err != nil || json.Unmarshal(fields[len(fields)-1], &entry) != nil {
 			continue
 		}

@@ -33,7 +33,9 @@ func (f Fault) String() string {
 		text += fmt.Sprintf(" (%s)", f.Target)
 	}
 	text += fmt.Sprintf(" at %s", f.Start)
-	if f.Length > 0 {
+	if f.Kind.Is(Permanent) {
+		text += fmt.Sprintf(" with a deadline of %s", f.Length)
+	} else if f.Length > 0 {
 		text += fmt.Sprintf(" for %s", f.Length)
 	}
 	return text
@@ -47,6 +49,8 @@ type scene struct {
 	length time.Duration
 	record history.Fault
 	cures  []func(context.Context) error
+	// manual are the actions that the administrator can take when the status describes them in words.
+	manual []manualAction
 }
 
 // Run causes the fault and heals it, even if the context ends. An error means that something is not healed.
@@ -61,9 +65,14 @@ func (f Fault) Run(ctx context.Context, c *cluster.Cluster) (history.Fault, erro
 		}
 		return err
 	})
-	if missed != nil {
+	switch {
+	case missed != nil:
 		s.record.Missed, s.record.Members = missed.Error(), nil
-	} else {
+	case f.Kind.Is(Permanent):
+		s.attend(ctx)
+		s.record.To = c.Now() // what follows is cleanup, and must not count as a recovery
+		return s.record, errors.Join(unhealed, s.heal(ctx))
+	default:
 		cluster.Sleep(ctx, s.left())
 		unhealed = errors.Join(unhealed, s.heal(ctx))
 	}

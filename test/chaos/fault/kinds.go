@@ -19,6 +19,8 @@ const (
 	Instant
 	// Busy says that it only matters while the operator has something to do.
 	Busy
+	// Permanent says that no one heals it. Its length is the deadline for the operator to repair it or name an action.
+	Permanent
 )
 
 // Kind is a way to go wrong.

@@ -36,18 +36,36 @@ func (s *scene) holdVolume(ctx context.Context, pod *corev1.Pod) (string, error)
 	return path, nil
 }
 
+// The ioctl requests FIFREEZE and FITHAW of linux/fs.h.
+const freezeRequest, thawRequest = 0xC0045877, 0xC0045878
+
+// freezeVolume thaws through an open directory, because the volume may be unmounted while it is frozen.
 func (s *scene) freezeVolume(ctx context.Context) error {
 	path, err := s.holdVolume(ctx, s.pod)
 	if err != nil {
 		return err
 	}
-	if _, err := s.Run(context.WithoutCancel(ctx), "fsfreeze", "--freeze", path); err != nil {
+	dir, err := os.Open(path)
+	if err != nil {
 		return err
 	}
-	s.cure(func(ctx context.Context) error {
-		_, err := s.Run(ctx, "fsfreeze", "--unfreeze", path)
-		return err
+	s.cure(func(context.Context) error { return dir.Close() })
+	if err := ioctl(dir, freezeRequest); err != nil {
+		return fmt.Errorf("freeze %s: %w", path, err)
+	}
+	s.cure(func(context.Context) error {
+		if err := ioctl(dir, thawRequest); !errors.Is(err, syscall.EINVAL) { // EINVAL: it is not frozen
+			return err
+		}
+		return nil
 	})
+	return nil
+}
+
+func ioctl(file *os.File, request uintptr) error {
+	if _, _, errno := syscall.Syscall(syscall.SYS_IOCTL, file.Fd(), request, 0); errno != 0 {
+		return errno
+	}
 	return nil
 }
 

@@ -17,6 +17,8 @@ type History struct {
 	Faults   []Fault
 	Looks    []Look
 	Acts     []Act
+	// Crashes are the panics and crashes of the operator.
+	Crashes []Act
 	// Unfinished says why the life did not reach its end.
 	Unfinished string
 }
@@ -88,6 +90,27 @@ type Fault struct {
 	Note    string
 	// Missed says why the fault could not be caused.
 	Missed string
+	// Deadline is set for a fault that no one heals. It is how long the operator has to repair the cluster or to name an
+	// action. The span of such a fault ends when the outcome is known.
+	Deadline time.Duration
+	// Remedy is what the administrator was asked to do about such a fault, if anything.
+	Remedy *Remedy
+	// Status is the cluster's status at the end of such a fault.
+	Status string
+}
+
+// RemedyTime is how long a cluster may take to become whole after the administrator has acted.
+const RemedyTime = 4 * time.Minute
+
+// Remedy is an action that the status named, and what the administrator made of it.
+type Remedy struct {
+	At time.Duration
+	// Advice is the text of the status.
+	Advice string
+	// Done is what the administrator did. It is empty if the advice named nothing that could be done.
+	Done string
+	// Error is why the action failed.
+	Error string
 }
 
 // Act is a step that the operator has logged.

@@ -3,6 +3,8 @@ package history
 import (
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 )
 
 // Look is what etcd answered at one moment, and what the status said.
@@ -54,6 +56,16 @@ func (l Look) Serving() []Member {
 // Whole reports whether the cluster has the wanted number of members, and all of them serve.
 func (l Look) Whole() bool {
 	return l.Replicas > 0 && len(l.Members) == l.Replicas && len(l.Serving()) == l.Replicas
+}
+
+// Recovered reports whether the cluster is whole, and its status says that it is as specified.
+func (l Look) Recovered() bool {
+	return l.Whole() && l.Conditions[v1alpha1.ConditionReady].Status == "True" && !l.ActionRequired()
+}
+
+// ActionRequired reports whether the status asks for an administrator.
+func (l Look) ActionRequired() bool {
+	return l.Conditions[v1alpha1.ConditionActionRequired].Status == "True"
 }
 
 // While returns the spans in which something was true of every look.

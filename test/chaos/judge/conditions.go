@@ -62,7 +62,7 @@ func (v *Verdict) checkConditions(h *history.History) {
 		for _, span := range h.While(untrue) {
 			v.LongestUntrue = max(v.LongestUntrue, span.Length())
 			if span.Length() > untrueLimit {
-				v.find(Untrue, span.From, "%s was %s for %.0f s while %s", c.condition, c.status, span.Length().Seconds(),
+				v.suspect(Untrue, span.From, "%s was %s for %.0f s while %s", c.condition, c.status, span.Length().Seconds(),
 					c.fact.says)
 			}
 		}

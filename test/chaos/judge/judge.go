@@ -24,21 +24,22 @@ const (
 	BadRestore Kind = "RESTORE"    // a restore lost too much, or made a state that never was
 	Quorum     Kind = "QUORUM"     // a voter was stopped that the majority needed
 	Untrue     Kind = "UNTRUE"     // a condition contradicted etcd for too long
+	Stuck      Kind = "STUCK"      // a fault was neither repaired nor reported with an action that works
+	Crash      Kind = "CRASH"      // the operator panicked or crashed
 	Unfinished Kind = "UNFINISHED" // the life did not reach its end
 )
-
-// Timed reports whether a finding of this kind depends on a time limit, which a starved machine can exceed.
-func (k Kind) Timed() bool { return k == Quorum || k == Untrue || k == Unfinished }
 
 // Finding is a broken promise.
 type Finding struct {
 	Kind Kind
 	At   time.Duration
 	Text string
+	// Timed is set if an overloaded machine could explain the finding. It fails a run too, but a test may be retried.
+	Timed bool
 }
 
 func (f Finding) String() string {
-	return fmt.Sprintf("%s at %.1f s: %.400s", f.Kind, f.At.Seconds(), f.Text)
+	return fmt.Sprintf("%s at %.1f s: %.1000s", f.Kind, f.At.Seconds(), f.Text)
 }
 
 // Verdict is what the judge found, and how much it looked at.
@@ -50,6 +51,8 @@ type Verdict struct {
 	// LongestUntrue is the longest time for which a condition contradicted etcd while an operator ran.
 	LongestUntrue time.Duration
 	Restores      []Loss
+	// Outcomes are those of the faults that no one healed.
+	Outcomes []Outcome
 
 	chapters []*chapter
 }
@@ -59,19 +62,25 @@ func (v *Verdict) Has(kind Kind) bool {
 	return slices.ContainsFunc(v.Findings, func(f Finding) bool { return f.Kind == kind })
 }
 
-// FirstOfEachKind are the findings worth reading: one loss brings hundreds of others.
+// FirstOfEachKind are the findings worth reading: one loss brings hundreds of others. A timed finding does not hide one
+// that is certain.
 func (v *Verdict) FirstOfEachKind() []Finding {
-	var first Verdict
+	var first []Finding
 	for _, f := range v.Findings {
-		if !first.Has(f.Kind) {
-			first.Findings = append(first.Findings, f)
+		if !slices.ContainsFunc(first, func(o Finding) bool { return o.Kind == f.Kind && o.Timed == f.Timed }) {
+			first = append(first, f)
 		}
 	}
-	return first.Findings
+	return first
 }
 
 func (v *Verdict) find(kind Kind, at time.Duration, format string, args ...any) {
-	v.Findings = append(v.Findings, Finding{kind, at, fmt.Sprintf(format, args...)})
+	v.Findings = append(v.Findings, Finding{Kind: kind, At: at, Text: fmt.Sprintf(format, args...)})
+}
+
+// suspect adds a timed finding.
+func (v *Verdict) suspect(kind Kind, at time.Duration, format string, args ...any) {
+	v.Findings = append(v.Findings, Finding{Kind: kind, At: at, Text: fmt.Sprintf(format, args...), Timed: true})
 }
 
 // Judge checks all promises.
@@ -90,6 +99,10 @@ func Judge(h *history.History) *Verdict {
 	}
 	v.checkConditions(h)
 	v.checkQuorum(h)
+	v.checkUnhealed(h)
+	for _, crash := range h.Crashes {
+		v.find(Crash, crash.At, "%s", crash.What)
+	}
 	switch {
 	case h.Unfinished != "":
 		v.find(Unfinished, h.Length, "%s", h.Unfinished)

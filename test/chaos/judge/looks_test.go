@@ -2,6 +2,7 @@ package judge
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -68,5 +69,33 @@ func TestAStopBreaksTheQuorumOnlyIfAnotherVoterHadFailed(t *testing.T) {
 		if v.Has(Quorum) != c.broken {
 			t.Errorf("%s: got %v", name, v.Findings)
 		}
+	}
+}
+
+func TestOnlyAGapInTheObservationsMakesABrokenQuorumDoubtful(t *testing.T) {
+	h := saved(t, "lie-no-quorum-check")
+	quorum := func() Finding {
+		v := &Verdict{}
+		v.checkQuorum(h)
+		return v.Findings[0]
+	}
+	found := quorum()
+	if found.Timed {
+		t.Errorf("%s is doubtful without a gap", found)
+	}
+	h.Looks = slices.DeleteFunc(h.Looks, func(l history.Look) bool {
+		return l.At > found.At-4500*time.Millisecond && l.At < found.At-1500*time.Millisecond
+	})
+	if found := quorum(); !found.Timed {
+		t.Errorf("%s is certain despite a gap", found)
+	}
+}
+
+func TestACrashOrAClusterThatNeverReturnsIsFinal(t *testing.T) {
+	h := saved(t, "sample")
+	h.Crashes, h.Unfinished = []history.Act{{What: "panic: oops"}}, "0 of 3 members serve"
+	v := Judge(h)
+	if !v.Has(Crash) || !v.Has(Unfinished) || slices.ContainsFunc(v.Findings, func(f Finding) bool { return f.Timed }) {
+		t.Errorf("got %+v", v.Findings)
 	}
 }

@@ -11,6 +11,10 @@ import (
 // that comes between its last look and its step.
 const noticeTime = 5 * time.Second
 
+// longestPause is the most time between two observations on a machine that keeps up. One takes a second while a member
+// does not answer.
+const longestPause = 2500 * time.Millisecond
+
 // checkQuorum finds serving voters whose Pod was deleted or changed although the majority needed them. It uses neither
 // the operator's words nor its arithmetic.
 func (v *Verdict) checkQuorum(h *history.History) {
@@ -24,7 +28,11 @@ func (v *Verdict) checkQuorum(h *history.History) {
 			served := servedSince(h.Looks[:i+1], recently.From)
 			left := slices.DeleteFunc(now.Voters(), func(o history.Member) bool { return o.ID == m.ID || !served[o.ID] })
 			if served[m.ID] && len(left) <= len(now.Voters())/2 {
-				v.find(Quorum, now.At, "%s was stopped, which left %d of %d voters", m.Name, len(left), len(now.Voters()))
+				report := v.find
+				if hasGap(h.Looks[:i+1], recently.From) {
+					report = v.suspect
+				}
+				report(Quorum, now.At, "%s was stopped, which left %d of %d voters", m.Name, len(left), len(now.Voters()))
 			}
 		}
 	}
@@ -35,6 +43,16 @@ func hit(h *history.History, m history.Member, during history.Span) bool {
 	return slices.ContainsFunc(h.Faults, func(f history.Fault) bool {
 		return f.Overlaps(during) && slices.Contains(f.Members, m.Name)
 	})
+}
+
+// hasGap reports whether observations are missing since that time, so that a member may have served unnoticed.
+func hasGap(looks []history.Look, since time.Duration) bool {
+	for i := len(looks) - 1; i > 0 && looks[i].At >= since; i-- {
+		if looks[i].At-looks[i-1].At > longestPause {
+			return true
+		}
+	}
+	return false
 }
 
 func servedSince(looks []history.Look, since time.Duration) map[uint64]bool {

@@ -3,7 +3,6 @@ package life
 import (
 	"context"
 	"errors"
-	"strings"
 	"syscall"
 	"time"
 
@@ -50,7 +49,7 @@ func Alone(kind fault.Kind, operator bool) Plan {
 	if !kind.Is(fault.Instant) {
 		f.Length = ComparedLength
 	}
-	name, step := strings.ReplaceAll(strings.ToLower(kind.Name), " ", "-"), serve().with(f)
+	name, step := nameOf(kind), serve().with(f)
 	if !operator {
 		name, step.begin = name+"-no-operator", (*life).dismissOperator
 	}

@@ -2,6 +2,7 @@
 package life
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,6 +14,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/rand"
 
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/chaos/history"
@@ -43,7 +45,7 @@ type life struct {
 
 // Live carries out a plan in a new namespace, and keeps the logs in dir. A life that gets stuck still has a history.
 func Live(ctx context.Context, env *framework.Environment, plan Plan, dir string, out io.Writer) *history.History {
-	c := cluster.New(env, fmt.Sprint("chaos-", time.Now().Unix()))
+	c := cluster.New(env, "chaos-"+rand.String(6))
 	l := &life{Cluster: c, plan: plan, out: out, pool: c.NewPool()}
 	defer l.pool.Close()
 	lasting := context.WithoutCancel(ctx)
@@ -63,6 +65,7 @@ func Live(ctx context.Context, env *framework.Environment, plan Plan, dir string
 	stop()
 	h := &l.history
 	h.Name, h.Length, h.Looks, h.Acts = plan.Name, c.Now(), c.Looks(), c.Acts()
+	h.Crashes = c.Crashes()
 	if err = errors.Join(err, <-followed, cluster.Retry(lasting, time.Minute, l.cleanUp)); err != nil {
 		h.Unfinished = err.Error()
 	}
@@ -86,7 +89,7 @@ func (l *life) allSteps(ctx context.Context) error {
 }
 
 func (l *life) beginChapter(ctx context.Context) (err error) {
-	l.traffic, err = traffic.Begin(ctx, l.Cluster, l.pool, l.plan.Seed)
+	l.traffic, err = traffic.Begin(ctx, l.Cluster, l.pool, l.plan.Seed, cmp.Or(l.plan.pace, traffic.Pace))
 	return err
 }
 

@@ -16,6 +16,8 @@ type Plan struct {
 	// Seed decides what the clients ask.
 	Seed  uint64
 	Steps []Step
+	// pace is the mean pause between two calls of a client, if it is not the usual one.
+	pace time.Duration
 }
 
 func (p Plan) String() string {

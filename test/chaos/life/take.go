@@ -93,6 +93,9 @@ func (l *life) cause(ctx context.Context, f fault.Fault) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.history.Faults = append(l.history.Faults, record)
+	if r := record.Remedy; r != nil {
+		l.say("  at %.1f s the status said: %s", r.At.Seconds(), r.Advice)
+	}
 	if record.Missed != "" {
 		l.say("  MISSED %s: %s", record.Kind, record.Missed)
 	} else {

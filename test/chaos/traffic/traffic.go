@@ -19,6 +19,8 @@ import (
 const (
 	// Prefix is where all keys are.
 	Prefix = "/c/"
+	// Pace is the usual mean pause between two calls. The memory of etcd's validators grows with the square of the calls.
+	Pace = 80 * time.Millisecond
 
 	clients  = 6
 	watchers = 2
@@ -31,6 +33,7 @@ type Traffic struct {
 
 	cluster *cluster.Cluster
 	pool    *cluster.Pool
+	pace    time.Duration
 	ids     identity.Provider
 	stop    context.CancelFunc
 	running sync.WaitGroup
@@ -40,8 +43,10 @@ type Traffic struct {
 }
 
 // Begin reads all keys, and then starts the clients. It fails while no member serves.
-func Begin(ctx context.Context, c *cluster.Cluster, pool *cluster.Pool, seed uint64) (*Traffic, error) {
-	t := &Traffic{cluster: c, pool: pool, ids: identity.NewIDProvider()}
+func Begin(
+	ctx context.Context, c *cluster.Cluster, pool *cluster.Pool, seed uint64, pace time.Duration,
+) (*Traffic, error) {
+	t := &Traffic{cluster: c, pool: pool, pace: pace, ids: identity.NewIDProvider()}
 	if err := t.readStart(ctx); err != nil {
 		return nil, err
 	}

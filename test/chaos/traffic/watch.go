@@ -16,7 +16,7 @@ const watchTime = 20 * time.Second
 
 // watch follows all keys through one member after the other. Each watch goes on where the last one ended.
 func (t *Traffic) watch(ctx context.Context, turn int) {
-	for next := t.Start.Revision + 1; cluster.Sleep(ctx, pace); turn++ {
+	for next := t.Start.Revision + 1; cluster.Sleep(ctx, t.pace); turn++ {
 		etcd, err := t.voter(turn)
 		if err != nil {
 			continue

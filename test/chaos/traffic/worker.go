@@ -15,8 +15,6 @@ import (
 const (
 	// keys are few, because etcd's model copies all of them with each write.
 	keys = 8
-	// pace is the mean pause between two calls. The memory of etcd's validators grows with the square of the calls.
-	pace = 80 * time.Millisecond
 	// leaseSeconds outlasts every life, because etcd's model has no clock.
 	leaseSeconds = 24 * 60 * 60
 )
@@ -35,7 +33,7 @@ type worker struct {
 func (w *worker) work(ctx context.Context) {
 	w.changed = map[string]int64{}
 	turn, failed := w.client, false
-	for cluster.Sleep(ctx, time.Duration(w.random.Int64N(int64(2*pace)))) {
+	for cluster.Sleep(ctx, time.Duration(w.random.Int64N(int64(2*w.traffic.pace)))) {
 		var err error
 		switch w.etcd, err = w.traffic.voter(turn); {
 		case err != nil:
