@@ -29,7 +29,7 @@ func restoreCommand(p *plugin) *cobra.Command {
 		Short: "Create a new cluster with the data of an archive",
 		Long: "Create a new cluster with the data that an EtcdArchive has, of now or of a former moment. It gets the\n" +
 			"spec of the archived cluster, if that is still there. A cluster that exists is never touched: to put its\n" +
-			"data back under its own name, see kubectl quorate explain archive.",
+			"data back under its own name, see kubectl quorate explain restore.",
 		Example: "  kubectl quorate restore demo2 --archive demo --time 2026-01-31T12:00:00Z",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return p.restore(cmd.Context(), o, args[0]) },

@@ -1,4 +1,4 @@
-# Any moment of the last 30 days of the cluster demo can be restored from this bucket. docs/operate/archive.md explains it.
+# Continuous backup of the cluster demo, restorable to any point in the last 30 days. See docs/operate/backup.md.
 # The Secret s3 has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdArchive
@@ -13,6 +13,6 @@ spec:
       region: eu-central-1
       credentialsSecret:
         name: s3
-  # For a copy every six hours, in place of every moment:
+  # For a snapshot every six hours instead of continuous backup:
   # snapshots:
   #   schedule: "0 */6 * * *"

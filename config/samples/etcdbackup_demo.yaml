@@ -1,4 +1,4 @@
-# The state of the cluster demo when this is created. It can be restored until this is deleted.
+# An on-demand backup of the cluster demo. It can be restored until you delete this object.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdBackup
 metadata:

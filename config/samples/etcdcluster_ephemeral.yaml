@@ -1,11 +1,15 @@
-# For tests and caches: a member whose Pod is gone starts again without data and gets it from the others. When a
-# majority of the Pods is gone at once, the data is lost.
+# For tests and caches. A member whose Pod is deleted is replaced and copies the data from the others. If a majority of
+# the Pods is deleted at once, the data is lost.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
   name: cache
 spec:
   replicas: 3
+  etcd:
+    autoCompaction:
+      mode: Periodic
+      retention: 1h
   storage:
     ephemeral:
       medium: Memory

@@ -1,4 +1,4 @@
-# Every field that a production cluster might set. Remove what you do not need: all of them have sound defaults.
+# Every field that a production cluster might set. All are optional. See docs/operate/production.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
@@ -13,12 +13,12 @@ spec:
       - name: registry-credentials
   storage:
     size: 20Gi
-    maxSize: 60Gi # volumes grow by themselves up to this
+    maxSize: 60Gi # volumes grow automatically up to this size
     storageClassName: fast # it must exist: kubectl get storageclass. Leave it out for the default class
     reclaimPolicy: Retain # the volumes outlive the EtcdCluster
   etcd:
     quotaBackendBytes: 8Gi
-    autoCompaction: # leave this out below a kube-apiserver: it compacts itself
+    autoCompaction: # omit this if a kube-apiserver uses the cluster: it does its own compaction
       mode: Periodic
       retention: 1h
     snapshotCount: 900
@@ -31,12 +31,12 @@ spec:
         value: "1572864"
   tls: # mutual TLS is the default, also without any of this
     mode: Managed # or CertManager, Secrets, Disabled
-    extraSANs: # further names and addresses at which clients reach the members
+    extraSANs: # additional names and addresses that clients use
       - etcd.example.com
     certificateLifetime: 8760h # renewed after two thirds, without a restart
     caLifetime: 87600h # rotated after two thirds
     caRotation: "2026-11" # any text; changing it rotates the certificate authorities now
-    clientGrace: 24h # how long clients get, twice in a rotation, to load what is new
+    clientGrace: 24h # how long clients get, twice per rotation, to reload their Secret
   networkPolicy: # effective where the network enforces NetworkPolicies
     clients:
       - podSelector:
@@ -56,8 +56,8 @@ spec:
       unusedPercent: 50
       minUnused: 100Mi
     compactOnNoSpace: false # true drops history when nothing else frees enough
-    keepRevisions: 1000 # what such a compaction leaves
-  inheritedMetadata: # on all objects of the cluster, also volume claims, Services and Secrets
+    keepRevisions: 1000 # how many revisions that compaction keeps
+  inheritedMetadata: # on all objects of the cluster, including PVCs, Services and Secrets
     labels:
       cost-center: "4711"
     annotations:
@@ -95,6 +95,6 @@ spec:
       example.com/purpose: application-state
   repair:
     mode: Automatic # Manual reports lost members only
-    after: 5m # how long a node that is not ready is waited for
+    after: 5m # how long to wait for a NotReady node
   hibernated: false # true stops the Pods and keeps the volumes
   paused: false # true stops all changes; the status is still reported

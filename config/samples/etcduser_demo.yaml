@@ -1,5 +1,5 @@
-# The Secret dns-etcd, with a client certificate of the cluster demo, for a program in this namespace. The EtcdCluster has to
-# permit it: spec.access.users: [{namespaces: [default], allRights: true}]. docs/operate/connect.md explains it.
+# Creates the Secret dns-etcd with a client certificate for the cluster demo. The EtcdCluster must allow it with
+# spec.access.users: [{namespaces: [default], allRights: true}]. See docs/operate/connect.md.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdUser
 metadata:

@@ -68,3 +68,9 @@ browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); 
 	command -v chromium >/dev/null || { apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install --yes -qq \
 		--no-install-recommends chromium fonts-inter fonts-noto-core fonts-ipafont-gothic; }
 	go -C hack/tools/browser test -mod=mod -count=1 -v $(ARGS) .
+
+.PHONY: readme
+readme: ## Regenerate the README's status sample and screenshot
+	go test ./internal/plugin/view -count=1 -run Readme -update
+	$(MAKE) --no-print-directory browser ARGS=-run=Readme
+	cp bin/pictures/readme.png docs/images/ui.png

@@ -13,8 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// Kubernetes deletes a copy that names the EtcdCluster as its owner, because there is none in the other namespace. The
-// command is that of docs/operate/tls.md.
+// Kubernetes deletes a copy that names the EtcdCluster as its owner, because there is none in the other namespace.
 func TestACopyOfTheClientSecretInAnotherNamespaceStays(t *testing.T) {
 	t.Parallel()
 	c, shop := newWorld(t).create("demo", spec(1)), newWorld(t)

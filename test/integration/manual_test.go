@@ -70,7 +70,7 @@ func objectsOf(t *testing.T, block manual.Block) []*unstructured.Unstructured {
 			object.SetAPIVersion("quorate.dev/v1alpha1")
 			object.SetKind("EtcdCluster")
 			object.SetName("demo")
-			if strings.Contains(block.Page, "archive") {
+			if strings.Contains(block.Page, "archive") || strings.Contains(block.Page, "backup") {
 				object.SetKind("EtcdArchive")
 				rest := map[string]any{"clusterName": "demo", "destination": map[string]any{"volume": map[string]any{"claimName": "a"}}}
 				maps.Copy(rest, spec)

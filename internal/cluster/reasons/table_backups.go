@@ -34,7 +34,7 @@ var (
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRehearsalFailed, Runbook: "archive-late",
-		Do: "Run a restore by hand to find the cause: docs/operate/archive.md",
+		Do: "Run a restore by hand to find the cause: docs/operate/restore.md",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRetrying, Passes: unknown, Runbook: "archive-late",

@@ -12,8 +12,8 @@ import (
 // snapshot makes of it, and one is for the write-ahead log.
 
 const (
-	// SmallestVolume is the smallest one, in bytes, that large values do not fill although the quota admits them; found by
-	// trying (docs/operate/space.md has the figures).
+	// SmallestVolume is the smallest one, in bytes, that large values do not fill although the quota admits them; see
+	// docs/reference/measurements.md#free-disk-space.
 	SmallestVolume = 2 << 30
 	// logSegment is the size of a file of the log (etcd server/storage/wal/wal.go, SegmentSizeBytes).
 	logSegment = 64_000_000

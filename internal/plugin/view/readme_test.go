@@ -1,0 +1,35 @@
+package view_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/viewtest"
+)
+
+func TestTheReadmeShowsTheCurrentStatusOutput(t *testing.T) {
+	const path, prompt, fence = "../../../README.md", "$ kubectl quorate status demo\n", "```"
+	readme, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before, rest, _ := strings.Cut(string(readme), prompt)
+	sample, after, found := strings.Cut(rest, fence)
+	if !found {
+		t.Fatalf("README.md has no code block with %q", prompt)
+	}
+	output := view.Look(*viewtest.In("node-away")).Clusters[0].Text(viewtest.Now, 105)
+	if *update {
+		if err := os.WriteFile(path, []byte(before+prompt+output+fence+after), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		return
+	}
+	if diff := cmp.Diff(output, sample); diff != "" {
+		t.Errorf("README.md is out of date; run make readme (-the plugin, +README.md):\n%s", diff)
+	}
+}
