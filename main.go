@@ -85,27 +85,27 @@ func parse(args []string) (options, error) {
 
 func flags(o *options) *flag.FlagSet {
 	fs := flag.NewFlagSet("quorate", flag.ContinueOnError)
-	fs.StringVar(&o.metricsAddress, "metrics-bind-address", ":8443", "address of the metrics endpoint; 0 turns it off")
-	fs.BoolVar(&o.metricsSecure, "metrics-secure", true, "serve metrics over HTTPS to authorised clients")
+	fs.StringVar(&o.metricsAddress, "metrics-bind-address", ":8443", "address of the metrics endpoint; 0 disables it")
+	fs.BoolVar(&o.metricsSecure, "metrics-secure", true, "serve metrics over HTTPS and require authorization")
 	fs.StringVar(&o.probeAddress, "health-probe-bind-address", ":8081", "address of /healthz and /readyz")
 	fs.StringVar(&o.pprofAddress, "pprof-bind-address", "0",
-		"address of Go's profiles of the operator, such as 127.0.0.1:6060: what takes its time and memory; 0 turns it off")
-	fs.BoolVar(&o.leaderElect, "leader-elect", false, "let only one of several operators act")
-	fs.StringVar(&o.leaseNamespace, "leader-election-namespace", "", "namespace of the Lease; default: the operator's own")
+		"address for Go CPU and memory profiles, such as 127.0.0.1:6060; 0 disables them")
+	fs.BoolVar(&o.leaderElect, "leader-elect", false, "enable leader election, so that only one replica is active")
+	fs.StringVar(&o.leaseNamespace, "leader-election-namespace", "", "namespace of the Lease; defaults to the "+
+		"operator's")
 	fs.StringVar(&o.namespaces, "namespaces", os.Getenv("WATCH_NAMESPACE"),
-		"comma-separated namespaces to watch; default: all (WATCH_NAMESPACE)")
+		"comma-separated namespaces to watch; defaults to WATCH_NAMESPACE, or all")
 	fs.StringVar(&o.DefaultVersion, "default-etcd-version", defaultEtcdVersion,
-		"etcd version of new clusters without spec.version")
-	fs.Func("etcd-image-repository", "image of etcd, without tag, for clusters without spec.image.repository; members "+
-		"that run keep theirs; default: "+resources.DefaultImageRepository, setRepository(&o.ImageRepository))
+		"etcd version for new clusters without spec.version")
+	fs.Func("etcd-image-repository", "etcd image, without a tag, for clusters without spec.image.repository; running "+
+		"members keep their image; defaults to "+resources.DefaultImageRepository, setRepository(&o.ImageRepository))
 	fs.BoolVar(&o.Nodes, "nodes", true,
-		"read nodes, PersistentVolumes and StorageClasses, to tell a failed node from a deleted Pod and repair it; needs a "+
-			"ClusterRole")
+		"read Nodes, PersistentVolumes and StorageClasses to detect and repair node failures; requires a ClusterRole")
 	fs.StringVar(&o.OperatorImage, "image", "",
-		"image of this operator, which reads the members' volumes when a quorum is lost; default: that of its own Pod")
-	fs.IntVar(&o.Workers, "workers", defaultWorkers, "clusters that are reconciled at the same time")
+		"the operator's image, used to inspect volumes after quorum loss; defaults to the image of its own Pod")
+	fs.IntVar(&o.Workers, "workers", defaultWorkers, "number of clusters to reconcile concurrently")
 	fs.StringVar((*string)(&o.Manual), "docs-url", string(pages.Of(version)),
-		"where the pages of the manual are that messages refer to; empty: they name paths in the repository")
+		"base URL for documentation links in messages; if empty, messages use repository paths")
 	o.log.BindFlags(fs)
 	return fs
 }

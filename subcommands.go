@@ -13,17 +13,17 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// subcommands are what the program does beside being the operator: in Pods of its own, after a quorum was lost.
+// subcommands run in helper Pods during disaster recovery.
 var subcommands = map[string]func(context.Context, []string) error{ //nolint:gochecknoglobals // a table, never changed
 	"inspect-data": inspectData,
 	"install":      install,
 	"salvage-data": salvageData,
 }
 
-// inspectData tells, as its termination message, what a data directory holds.
+// inspectData reports the contents of a data directory in its termination message.
 func inspectData(_ context.Context, args []string) error {
 	fs := flag.NewFlagSet("quorate inspect-data", flag.ContinueOnError)
-	dir := fs.String("data-dir", "", "data directory of an etcd; it is only read")
+	dir := fs.String("data-dir", "", "etcd data directory to inspect (read-only)")
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
@@ -34,21 +34,21 @@ func inspectData(_ context.Context, args []string) error {
 	return salvage.Tell(report)
 }
 
-// salvageData brings the data of a survivor into the data directory of a new cluster.
+// salvageData rebuilds a new cluster's data directory from a surviving member's.
 func salvageData(ctx context.Context, args []string) error {
 	var job salvage.Job
 	fs := flag.NewFlagSet("quorate salvage-data", flag.ContinueOnError)
-	fs.StringVar(&job.QuorumLossID, "quorum-loss-id", "", "the loss that was consented to; none to salvage by hand")
-	fs.StringVar(&job.Source, "source", "", "data directory of the survivor; it is only read")
-	fs.StringVar(&job.Work, "work", "", "empty directory for a copy")
+	fs.StringVar(&job.QuorumLossID, "quorum-loss-id", "", "ID of the approved quorum loss; empty for a manual recovery")
+	fs.StringVar(&job.Source, "source", "", "data directory of the surviving member (read-only)")
+	fs.StringVar(&job.Work, "work", "", "empty scratch directory for a copy of the data")
 	fs.StringVar(&job.Target, "target", "", "data directory of the new cluster's member")
 	fs.Uint64Var(&job.LastTerm, "last-term", 0, "term of the last entry of the survivor's log")
 	fs.Uint64Var(&job.LastIndex, "last-index", 0, "index of the last entry of the survivor's log")
 	fs.StringVar(&job.NewName, "new-name", "salvaged", "name of the new member")
 	fs.StringVar(&job.NewPeerURL, "new-peer-url", "http://127.0.0.1:2380", "peer URL of the new member")
 	fs.StringVar(&job.NewToken, "new-token", "salvaged", "token of the new cluster")
-	fs.StringVar(&job.Etcd, "etcd", "etcd", "the program etcd")
-	fs.StringVar(&job.Etcdutl, "etcdutl", "etcdutl", "the program etcdutl")
+	fs.StringVar(&job.Etcd, "etcd", "etcd", "path to the etcd binary")
+	fs.StringVar(&job.Etcdutl, "etcdutl", "etcdutl", "path to the etcdutl binary")
 	fs.IntVar(&job.FirstPort, "first-port", 2379, "first of three ports on the loopback interface")
 	job.Authentication.Flags(fs)
 	for name, into := range map[string]*uint64{
@@ -69,7 +69,7 @@ func salvageData(ctx context.Context, args []string) error {
 	return salvage.Tell(report)
 }
 
-// install copies the program, or another one of its image, to where a container of another image finds it.
+// install copies this binary, or another from the same image, to a path shared with another container.
 func install(_ context.Context, args []string) (err error) {
 	if len(args) != 1 && len(args) != 2 {
 		return errors.New("usage: quorate install PATH [PROGRAM]")

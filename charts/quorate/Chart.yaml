@@ -1,8 +1,8 @@
 apiVersion: v2
 name: quorate
-description: Highly available etcd clusters that look after themselves
+description: A Kubernetes operator for highly available etcd clusters, with automatic repair, upgrades and backups
 type: application
-# `make dist VERSION=v0.2.0` packages the chart with the release's version, image and digest. These are the checkout's.
+# Placeholders: `make dist VERSION=v0.2.0` sets the version, image and digest when it packages the chart.
 version: 0.0.0
 appVersion: dev
 kubeVersion: ">=1.34.0-0"
@@ -20,22 +20,22 @@ annotations:
       version: v1alpha1
       name: etcdclusters.quorate.dev
       displayName: etcd cluster
-      description: An etcd cluster that is repaired, upgraded and kept safe
+      description: An etcd cluster with automatic repair and rolling upgrades
     - kind: EtcdArchive
       version: v1alpha1
       name: etcdarchives.quorate.dev
-      displayName: Archive of an etcd cluster
-      description: Any moment of the last days of a cluster can be restored
+      displayName: Continuous backup
+      description: Continuous backup of an etcd cluster, for point-in-time recovery
     - kind: EtcdBackup
       version: v1alpha1
       name: etcdbackups.quorate.dev
-      displayName: Named state in an archive
-      description: A state such as before-upgrade, which can be restored until the object is deleted
+      displayName: On-demand backup
+      description: A named backup that is kept until the object is deleted
     - kind: EtcdUser
       version: v1alpha1
       name: etcdusers.quorate.dev
-      displayName: Access of an application to an etcd cluster
-      description: A client certificate in Secrets of the form that the application expects
+      displayName: etcd user
+      description: Client credentials for an application, written to Secrets
   artifacthub.io/crdsExamples: |
     - apiVersion: quorate.dev/v1alpha1
       kind: EtcdCluster

@@ -1,40 +1,40 @@
-# The operator's image. A chart of `make dist` names the registry for which it was made.
+# The operator image. A chart packaged by `make dist` defaults to the registry that it was built for.
 image:
   repository: quorate.dev/quorate
-  # The chart's appVersion when empty.
+  # Defaults to the chart's appVersion.
   tag: ""
-  # Such as sha256:... When tag and digest are both empty, a released chart names the digest of its own image.
+  # For example sha256:... If tag and digest are both empty, a released chart pins the digest of its own image.
   digest: ""
   pullPolicy: IfNotPresent
 
-# What names of objects begin with: "quorate" by default. With nameOverride it is the release's name and this one, with
-# fullnameOverride that alone. The label app.kubernetes.io/name stays, because members know the operator by it.
+# Object names start with "quorate" by default, with RELEASE-nameOverride, or with fullnameOverride. The label
+# app.kubernetes.io/name does not change, because the members' NetworkPolicies select the operator by it.
 nameOverride: ""
 fullnameOverride: ""
 
-# Names of Secrets for a registry that asks for a login, as in [{name: registry}].
+# Pull Secrets for a private registry, for example [{name: registry}].
 imagePullSecrets: []
 
-# Where etcd's image comes from for clusters without spec.image.repository, such as registry.example/etcd.
-# When empty: gcr.io/etcd-development/etcd. Members that run keep the image that they have.
+# The etcd image for clusters without spec.image.repository, for example registry.example/etcd. Defaults to
+# gcr.io/etcd-development/etcd. Running members keep their image.
 etcdImage:
   repository: ""
 
-# The only namespaces in which the operator has rights and looks after clusters; they must exist. When empty: all.
-# Then the operator does not read nodes either, and cannot tell a failed node from one that restarts.
+# Restricts the operator and its RBAC permissions to these namespaces, which must exist. Empty means all namespaces. A
+# restricted operator cannot read nodes, so it cannot detect node failures.
 namespaces: []
 
-# One is enough: etcd serves without the operator. With more, one leads and the others wait.
+# One replica is enough, because etcd keeps running without the operator. Extra replicas are standbys.
 replicas: 1
 
 crds:
-  # Install the CRDs and keep them current. Without them in this release, somebody else has to.
+  # Install and upgrade the CRDs with this release. If false, you must manage them separately.
   enabled: true
-  # Leave the CRDs, and with them all clusters, when the release is uninstalled.
+  # Keep the CRDs, and therefore all clusters, when the release is uninstalled.
   keep: true
 
 serviceAccount:
-  # Such as those by which a cloud gives the operator an identity.
+  # For example, for a cloud provider's workload identity.
   annotations: {}
 
 resources:
@@ -46,7 +46,7 @@ resources:
 
 # Added to kubernetes.io/os: linux.
 nodeSelector: {}
-# Added to those by which the operator leaves a failed node after 30 s.
+# Added to the default tolerations, which evict the operator from a failed node after 30 seconds.
 tolerations: []
 affinity: {}
 topologySpreadConstraints: []
@@ -56,13 +56,13 @@ deploymentAnnotations: {}
 podLabels: {}
 podAnnotations: {}
 
-# Further flags of the operator, as in [--zap-log-level=debug].
+# Additional operator flags, for example [--zap-log-level=debug].
 extraArgs: []
-# Further environment variables, as in [{name: HTTPS_PROXY, value: "http://proxy.example:3128"}].
+# Additional environment variables, for example [{name: HTTPS_PROXY, value: "http://proxy.example:3128"}].
 extraEnv: []
 
-# What Prometheus and Grafana need: see docs/operate/monitoring.md. All but the dashboards needs the CRDs of the Prometheus
-# operator, which kube-prometheus-stack brings.
+# Prometheus and Grafana integration; see docs/operate/monitoring.md. Everything except the dashboards requires the
+# Prometheus Operator CRDs, which kube-prometheus-stack includes.
 monitoring:
   # Scrape the operator: quorate_*.
   operator:
@@ -72,15 +72,15 @@ monitoring:
     enabled: false
   alerts:
     enabled: false
-  # A ConfigMap for each dashboard, with the labels by which Grafana's sidecar finds it.
+  # Creates a ConfigMap for each dashboard, labeled for Grafana's sidecar.
   dashboards:
     enabled: false
     labels:
       grafana_dashboard: "1"
   interval: 30s
-  # By these many a Prometheus selects what it reads, as in {release: kube-prometheus-stack}.
+  # Labels that your Prometheus selects monitors and rules by, for example {release: kube-prometheus-stack}.
   labels: {}
-  # The ServiceAccount of your Prometheus. The operator refuses its metrics to others.
+  # The ServiceAccount of your Prometheus, which is granted access to the operator's metrics.
   prometheus:
     namespace: monitoring
     serviceAccount: ""

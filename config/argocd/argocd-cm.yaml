@@ -1,4 +1,4 @@
-# Made of the files beside it by: go test ./test/argocd -update
+# Generated from resource_customizations/ by: go test ./test/argocd -update
 data:
   resource.customizations.actions.quorate.dev_EtcdArchive: |
     definitions:
@@ -108,7 +108,7 @@ data:
         conditions[condition.type] = condition
     end
 
-    -- An operator that has no ActionRequired says it with these reasons of other conditions.
+    -- Operator versions without ActionRequired report the same through these reasons.
     local needsPerson = {
         ActionFailed = true,
         AuthRequired = true,

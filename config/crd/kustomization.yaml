@@ -1,4 +1,4 @@
-# The CRDs alone: kubectl apply --server-side -k config/crd
+# Only the CRDs: kubectl apply --server-side -k config/crd
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -1,5 +1,5 @@
-# Tells kustomize where EtcdClusters, EtcdArchives, EtcdBackups and EtcdUsers name other objects, so that these names follow
-# when it changes them (namePrefix, nameSuffix, secretGenerator). See docs/operate/gitops.md.
+# Tells kustomize which fields of Quorate's kinds reference other objects, so that it updates them when it renames those
+# objects (namePrefix, nameSuffix, secretGenerator). See docs/operate/gitops.md.
 nameReference:
   - kind: EtcdCluster
     group: quorate.dev

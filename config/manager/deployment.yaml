@@ -5,7 +5,7 @@ metadata:
   labels:
     app.kubernetes.io/component: controller-manager
 spec:
-  # One is enough: etcd serves without the operator. With more, one leads and the others wait.
+  # One replica is enough, because etcd keeps running without the operator. Extra replicas are standbys.
   replicas: 1
   selector:
     matchLabels:
@@ -25,11 +25,11 @@ spec:
       enableServiceLinks: false
       nodeSelector:
         kubernetes.io/os: linux
-      # When its own node fails, it is to repair the members there, and not to be waited for 5 minutes first.
+      # Leave a failed node sooner than the default 5 minutes, so that the operator can repair the members on it.
       tolerations:
         - {key: node.kubernetes.io/not-ready, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
         - {key: node.kubernetes.io/unreachable, operator: Exists, effect: NoExecute, tolerationSeconds: 30}
-      # The image says by which user it runs. OpenShift wants one from the namespace's own range.
+      # No runAsUser: the image sets the user, and OpenShift assigns one from the namespace's range.
       securityContext:
         runAsNonRoot: true
         seccompProfile:
@@ -41,7 +41,7 @@ spec:
           args:
             - --leader-elect
           env:
-            # By these the operator finds its own image, which also reads the members' volumes when a quorum is lost.
+            # The operator uses these to find its own image, which it runs to inspect volumes after quorum loss.
             - name: CONTAINER_NAME
               value: manager
             - name: POD_NAME
@@ -57,7 +57,7 @@ spec:
               containerPort: 8443
             - name: health
               containerPort: 8081
-          # It answers once the Kubernetes API does, for which it waits: an hour, then it is started anew.
+          # The operator waits for the Kubernetes API before it responds. Allow an hour before restarting it.
           startupProbe:
             httpGet:
               path: /healthz

@@ -1,4 +1,4 @@
-# Some providers (GKE) admit Pods of this priority class only where a quota for it exists.
+# Some providers, such as GKE, admit Pods of this PriorityClass only in namespaces that have a quota for it.
 apiVersion: v1
 kind: ResourceQuota
 metadata:

@@ -1,5 +1,5 @@
-# The operator for clusters in its own namespace only. `make deploy NAMESPACES=a,b` writes the same for other namespaces;
-# docs/operate/namespaces-and-rights.md shows how to write it by hand.
+# An operator that manages only its own namespace. `make deploy NAMESPACES=a,b` generates the equivalent for other
+# namespaces, and docs/operate/namespaces-and-rights.md shows how to write it by hand.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: quorate-system

@@ -1,4 +1,4 @@
-# etcd's own metrics for OpenShift's monitoring of user projects, of the clusters in the namespace that this is applied to:
+# Scrapes the etcd members in the namespace that you apply this to, for OpenShift user workload monitoring. See
 # docs/operate/platforms.md.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor

@@ -1,6 +1,6 @@
-# The operator's metrics for OpenShift's monitoring of user projects: docs/operate/platforms.md. That reads no files, so the
-# token comes from a Secret. It gives each series the namespace of this monitor, so the cluster's own namespace goes
-# before its name, as in shop/demo.
+# Scrapes the operator for OpenShift user workload monitoring, which cannot read token files, so the token comes from a
+# Secret. OpenShift overwrites the namespace label, so the cluster's namespace is prefixed to its name, as in shop/demo.
+# See docs/operate/platforms.md.
 apiVersion: v1
 kind: ServiceAccount
 metadata:

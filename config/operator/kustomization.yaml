@@ -1,4 +1,4 @@
-# The operator without CRDs and namespace: what can be removed while all clusters live on.
+# The operator without its CRDs and namespace. Deleting these objects leaves all clusters running.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: quorate-system

@@ -1,4 +1,4 @@
-# Alerts for clusters and for the operator. Each runbook_url leads to what to do; the tests are in test/monitoring.
+# Alerts for clusters, backups and the operator. The tests are in test/monitoring.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
@@ -15,8 +15,8 @@ spec:
           for: 1m
           labels: {severity: critical}
           annotations:
-            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} has no majority that serves'
-            description: 'Clients can neither write nor read. What the operator waits for: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
+            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} has lost quorum'
+            description: 'Clients cannot write or make linearizable reads. For the cause, run: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/quorum-lost.md#quorateclusterunavailable
         - alert: QuorateClusterAtRisk
           expr: |-
@@ -26,11 +26,11 @@ spec:
           for: 15m
           labels: {severity: warning}
           annotations:
-            summary: 'the next failure stops etcd {{ $labels.namespace }}/{{ $labels.name }}'
-            description: 'Only {{ $value }} voters are healthy, and a majority needs all of them.'
+            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} is one failure away from losing quorum'
+            description: 'Only {{ $value }} voters are healthy, the minimum for quorum.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/member-lost.md#quorateclusteratrisk
         - alert: QuorateClusterNeedsYou
-          # QuorateClusterUnavailable has already called somebody. Routes may go by the label reason, which the first metric has.
+          # Suppressed while QuorateClusterUnavailable applies. The first metric provides the reason label for routing.
           expr: |-
             (
               max by (namespace, name, reason) (quorate_cluster_needs_person == 1)
@@ -45,8 +45,8 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} waits for a person{{ with $labels.reason }}: {{ . }}{{ end }}'
-            description: 'The operator does not go on by itself. ActionRequired in the status says what to do: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
+            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} needs manual action{{ with $labels.reason }}: {{ . }}{{ end }}'
+            description: 'The operator cannot resolve this by itself. For the fix, see the ActionRequired condition: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/stuck-change.md#quorateclusterneedsyou
         - alert: QuorateClusterStuck
           expr: |-
@@ -56,27 +56,27 @@ spec:
           for: 1h
           labels: {severity: warning}
           annotations:
-            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} has waited for an hour: {{ $labels.reason }}'
-            description: 'What for is in the status: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
+            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} has made no progress for an hour: {{ $labels.reason }}'
+            description: 'The Progressing condition shows what the operator is waiting for: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/stuck-change.md#quorateclusterstuck
         - alert: QuorateOperatorBlind
           expr: time() - quorate_cluster_observed_timestamp_seconds > 600 or absent(quorate_build_info)
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: '{{ if $labels.name }}nobody looks after etcd {{ $labels.namespace }}/{{ $labels.name }}{{ else }}no Quorate operator is scraped{{ end }}'
-            description: 'etcd goes on serving, but nothing is repaired, no certificate is renewed, and the other alerts about clusters may be silent.'
+            summary: '{{ if $labels.name }}The operator is not reconciling etcd {{ $labels.namespace }}/{{ $labels.name }}{{ else }}The Quorate operator is down or not scraped{{ end }}'
+            description: 'etcd keeps running, but nothing is repaired, certificates are not renewed, and other cluster alerts may not fire.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/blind.md#quorateoperatorblind
         - alert: QuorateCertificateExpires
-          # The operator renews after two thirds of a certificate's life. Three quarters of the rest have passed as well.
+          # Renewal is due after two thirds of the lifetime. This fires once three quarters of the rest have passed.
           expr: |-
             quorate_certificate_expiry_timestamp_seconds - time()
               < clamp_max((quorate_certificate_expiry_timestamp_seconds - quorate_certificate_renewal_timestamp_seconds) / 4, 7 * 86400)
           for: 1h
           labels: {severity: warning}
           annotations:
-            summary: 'the {{ $labels.certificate }} certificate of etcd {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}'
-            description: 'It should have been renewed long ago. Once it has expired, new connections fail.'
+            summary: 'The {{ $labels.certificate }} certificate of etcd {{ $labels.namespace }}/{{ $labels.name }} expires in {{ $value | humanizeDuration }}'
+            description: 'Renewal is long overdue. New connections fail once the certificate expires.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/certificates.md#quoratecertificateexpires
     - name: quorate-space
       rules:
@@ -85,30 +85,30 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: '{{ $labels.namespace }}/{{ $labels.member }} has used {{ $value | humanizePercentage }} of its quota'
-            description: 'At 100 % etcd refuses all writes. Delete data, or give the volumes more room.'
+            summary: 'etcd member {{ $labels.namespace }}/{{ $labels.member }} is using {{ $value | humanizePercentage }} of its quota'
+            description: 'At 100% etcd raises the NOSPACE alarm and rejects writes. Compact or delete data, or expand the volumes.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/alarm-nospace.md#quoratedatabasealmostfull
         - alert: QuorateDatabaseAlmostFull
           expr: quorate_member_db_size_bytes / quorate_member_db_quota_bytes > 0.95
           for: 10m
           labels: {severity: critical}
           annotations:
-            summary: 'the database file of {{ $labels.namespace }}/{{ $labels.member }} is at {{ $value | humanizePercentage }} of its quota'
-            description: 'At 100 % etcd refuses all writes. Delete data, or give the volumes more room.'
+            summary: 'The database file of {{ $labels.namespace }}/{{ $labels.member }} is at {{ $value | humanizePercentage }} of its quota'
+            description: 'At 100% etcd raises the NOSPACE alarm and rejects writes. Compact or delete data, or expand the volumes.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/alarm-nospace.md#quoratedatabasealmostfull
         - alert: QuorateDatabaseFillsSoon
-          # Not within the first hour: whoever fills a new database stops soon.
+          # Ignores the first hour, because an initial import grows quickly and then stops.
           expr: |-
             predict_linear(quorate_member_db_size_in_use_bytes[4h], 4 * 3600) > quorate_member_db_quota_bytes
               and quorate_member_db_size_in_use_bytes offset 1h
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: 'the database of {{ $labels.namespace }}/{{ $labels.member }} reaches its quota within four hours'
-            description: 'It has grown that fast during the last hours. At its quota etcd refuses all writes.'
+            summary: 'The database of {{ $labels.namespace }}/{{ $labels.member }} will reach its quota within four hours'
+            description: 'This is based on its growth over the last four hours. At the quota etcd rejects writes.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/alarm-nospace.md#quoratedatabasefillssoon
         - alert: QuorateVolumeAlmostFull
-          # Members without a volume have no claim. Two with the same labels would silence the alert for all volumes.
+          # Ephemeral members have no PVC. Their duplicate labels would break the join for all volumes.
           expr: |-
             (kubelet_volume_stats_available_bytes / kubelet_volume_stats_capacity_bytes < 0.1)
               * on (namespace, persistentvolumeclaim) group_left (name, member)
@@ -116,13 +116,13 @@ spec:
           for: 10m
           labels: {severity: critical}
           annotations:
-            summary: 'only {{ $value | humanizePercentage }} of the volume of {{ $labels.namespace }}/{{ $labels.member }} is free'
-            description: 'etcd stops when its volume is full.'
+            summary: 'The volume of {{ $labels.namespace }}/{{ $labels.member }} has only {{ $value | humanizePercentage }} free space'
+            description: 'etcd crashes when its disk is full.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/alarm-nospace.md#quoratevolumealmostfull
     - name: quorate-archives
       rules:
         - alert: QuorateArchiveOverdue
-          # Of a hibernated cluster nothing new comes.
+          # A hibernated cluster has no new writes to back up.
           expr: |-
             max by (namespace, name) (
               time() - quorate_archive_recoverable_until_timestamp_seconds > 300 + 2 * quorate_archive_interval_seconds
@@ -134,8 +134,8 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: 'what is written to etcd does not reach the archive {{ $labels.namespace }}/{{ $labels.name }}'
-            description: 'The latest writes cannot be restored. Why: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
+            summary: 'Backups of EtcdArchive {{ $labels.namespace }}/{{ $labels.name }} are failing or late'
+            description: 'Recent writes cannot be restored. For the cause, run: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/archive-late.md#quoratearchiveoverdue
         - alert: QuorateArchiveUnproven
           expr: |-
@@ -148,28 +148,28 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: 'nobody knows whether the archive {{ $labels.namespace }}/{{ $labels.name }} can be restored'
-            description: 'The last rehearsals failed, or did not take place. Why: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
+            summary: 'Restore tests of EtcdArchive {{ $labels.namespace }}/{{ $labels.name }} are failing or overdue'
+            description: 'The backup has not been verified recently. For the cause, run: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/archive-late.md#quoratearchiveunproven
         - alert: QuorateArchiveHole
-          # The operator counts a gap for a day: nobody can close an old one. Before that the archiver tries to.
+          # A gap counts for a day, because old gaps cannot be filled. The delay gives the archiver time to catch up.
           expr: quorate_archive_new_gaps > 0
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: 'moments are missing in the archive {{ $labels.namespace }}/{{ $labels.name }}'
-            description: 'Revisions were written that are not in the store. Which moments cannot be restored: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
+            summary: 'The backup of EtcdArchive {{ $labels.namespace }}/{{ $labels.name }} has a gap'
+            description: 'Revisions are missing from storage. To see which times cannot be restored, run: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/archive-late.md#quoratearchivehole
         - alert: QuorateArchiveNeedsYou
-          # The other alerts have already called somebody when nothing is stored, or no restore succeeds.
+          # Suppressed while backups or restore tests fail, because other alerts cover that.
           expr: |-
             max by (namespace, name) (quorate_archive_condition{condition="ActionRequired", status="True"})
               unless on (namespace, name) quorate_archive_condition{condition=~"Archiving|Proven", status="False"}
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'the archive {{ $labels.namespace }}/{{ $labels.name }} waits for a person'
-            description: 'ActionRequired in the status says what to do: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
+            summary: 'EtcdArchive {{ $labels.namespace }}/{{ $labels.name }} needs manual action'
+            description: 'For the fix, see the ActionRequired condition: kubectl -n {{ $labels.namespace }} describe etcdarchive {{ $labels.name }}'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/archive-late.md#quoratearchiveneedsyou
     - name: quorate-members
       rules:
@@ -180,8 +180,8 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: 'the disk of {{ $labels.namespace }}/{{ $labels.member }} needs {{ $value | humanizeDuration }} to make a write durable'
-            description: 'One write in a hundred takes that long. Slow disks make etcd slow, and have it change its leader.'
+            summary: 'Slow disk on {{ $labels.namespace }}/{{ $labels.member }}: p99 fsync latency is {{ $value | humanizeDuration }}'
+            description: 'A slow disk delays writes and causes leader elections.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/slow.md#quorateslowdisk
         - alert: QuorateSlowNetwork
           expr: |-
@@ -190,8 +190,8 @@ spec:
           for: 10m
           labels: {severity: warning}
           annotations:
-            summary: '{{ $labels.namespace }}/{{ $labels.member }} waits {{ $value | humanizeDuration }} for answers of a peer'
-            description: 'One answer in a hundred of member {{ $labels.To }} takes that long. Each write waits for a majority.'
+            summary: 'Slow network on {{ $labels.namespace }}/{{ $labels.member }}: p99 peer round-trip time is {{ $value | humanizeDuration }}'
+            description: 'Member {{ $labels.To }} is responding slowly. Every write waits for a majority of members.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/slow.md#quorateslownetwork
         - alert: QuorateLeaderUnstable
           expr: |-
@@ -199,14 +199,14 @@ spec:
           for: 5m
           labels: {severity: warning}
           annotations:
-            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} has changed its leader {{ printf "%.0f" $value }} times in 15 minutes'
-            description: 'Writes wait during each change. Mostly the disks, the network or the processors are too slow.'
+            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} has had {{ printf "%.0f" $value }} leader changes in 15 minutes'
+            description: 'Writes pause during each election. The usual causes are a slow disk, a slow network or CPU throttling.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/slow.md#quorateleaderunstable
         - alert: QuorateMembersNotScraped
           expr: quorate_member_healthy == 1 unless on (namespace, name, member) up{job="quorate-members"} == 1
           for: 15m
           labels: {severity: info}
           annotations:
-            summary: 'Prometheus does not read the metrics of {{ $labels.namespace }}/{{ $labels.member }}'
-            description: 'Alerts about its disk and network are silent, and dashboards show gaps. A network policy may keep Prometheus out.'
+            summary: 'Prometheus is not scraping etcd member {{ $labels.namespace }}/{{ $labels.member }}'
+            description: 'Its disk and network alerts cannot fire, and dashboards have gaps. Check whether a NetworkPolicy blocks Prometheus.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/blind.md#quoratemembersnotscraped

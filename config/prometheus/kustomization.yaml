@@ -1,4 +1,4 @@
-# What the Prometheus operator needs to watch Quorate and all etcd clusters: docs/operate/monitoring.md.
+# Monitors and alerts for the Prometheus Operator. See docs/operate/monitoring.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: quorate-system

@@ -1,5 +1,4 @@
-# etcd's own metrics, of all members of all clusters: etcd_*. They have the labels namespace, name and member, as those of
-# the operator.
+# Scrapes etcd_* from the members of all clusters, labeled namespace, name and member like the operator's metrics.
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
@@ -17,6 +16,6 @@ spec:
       relabelings:
         - {sourceLabels: [__meta_kubernetes_pod_label_quorate_dev_cluster], targetLabel: name}
         - {sourceLabels: [__meta_kubernetes_pod_label_quorate_dev_member], targetLabel: member}
-        # Not a name with "etcd" in it: alerts of kube-prometheus for the etcd of the control plane select by that, and
-        # would take each member for a cluster of its own.
+        # The job name must not contain "etcd": the control plane alerts of kube-prometheus match on that, and would
+        # treat each member as a separate cluster.
         - {targetLabel: job, replacement: quorate-members}

@@ -12,16 +12,16 @@ spec:
     - port: https
       scheme: https
       interval: 30s
-      # The label namespace is the cluster's. Without this it would become exported_namespace.
+      # Keep the cluster's namespace label instead of renaming it to exported_namespace.
       honorLabels: true
       bearerTokenFile: /var/run/secrets/kubernetes.io/serviceaccount/token
-      # The operator makes its own certificate when it starts.
+      # The operator generates a self-signed certificate at startup.
       tlsConfig:
         insecureSkipVerify: true
       relabelings:
         - {targetLabel: job, replacement: quorate-operator}
-      # What is told of a cluster is not a property of the Pod that tells it. With its labels every restart of the operator
-      # would begin new series, and alerts that have to last would begin anew. The empty group is what takes their place.
+      # Drop the operator Pod's labels from cluster metrics by replacing them with an empty group. Otherwise every
+      # operator restart would start new series and reset pending alerts.
       metricRelabelings:
         - {sourceLabels: [__name__], regex: '()quorate_(archive|certificate|cluster|member)_.+', targetLabel: pod}
         - {sourceLabels: [__name__], regex: '()quorate_(archive|certificate|cluster|member)_.+', targetLabel: instance}

@@ -1,4 +1,4 @@
-# For those who have the role admin in a namespace. The status belongs to the operator alone.
+# Aggregated to the admin role. Only the operator writes the status.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -1,4 +1,4 @@
-# For those who have the role edit in a namespace.
+# Aggregated to the edit role.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

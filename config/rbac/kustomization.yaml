@@ -1,17 +1,17 @@
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
-  # What the operator runs as, and its rights; role.yaml is generated from the markers in controllers/.
+  # The operator's ServiceAccount and permissions. role.yaml is generated from the markers in controllers/.
   - service_account.yaml
   - role.yaml
   - role_binding.yaml
   - leader_election_role.yaml
   - leader_election_role_binding.yaml
-  # Who may read the operator's metrics.
+  # Access to the operator's metrics.
   - metrics_auth_role.yaml
   - metrics_auth_role_binding.yaml
   - metrics_reader_role.yaml
-  # What people may do with clusters; aggregated to admin, edit and view.
+  # User-facing roles, aggregated to admin, edit and view.
   - etcdcluster_admin_role.yaml
   - etcdcluster_edit_role.yaml
   - etcdcluster_view_role.yaml

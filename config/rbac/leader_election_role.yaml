@@ -1,5 +1,5 @@
-# The Lease by which one of several operators leads. Its creation cannot be limited to a name. And the operator's own Pod,
-# by which it knows its image.
+# The leader election Lease (RBAC cannot restrict create by name), and the operator's own Pod, from which it reads its
+# image.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:

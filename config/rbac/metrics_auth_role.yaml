@@ -1,4 +1,4 @@
-# Lets the operator ask the API server who reads its metrics, and whether they may.
+# Lets the operator authenticate and authorize metrics clients.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:

@@ -19,4 +19,4 @@ spec:
       resources:
         requests:
           cpu: 100m
-          memory: 1536Mi # the data in memory counts too
+          memory: 1536Mi # includes the data in the tmpfs

@@ -5,7 +5,7 @@ metadata:
   name: production
 spec:
   replicas: 5 # 1, 3, 5 or 7; change it at any time, also with kubectl scale
-  version: 3.6.17 # pinned; without it the operator's default at creation is chosen once and kept
+  version: 3.6.17 # if unset, the operator's default at creation is used and kept
   image:
     repository: gcr.io/etcd-development/etcd # or your mirror of it
     pullPolicy: IfNotPresent
@@ -29,7 +29,7 @@ spec:
         value: info
       - name: max-request-bytes
         value: "1572864"
-  tls: # mutual TLS is the default, also without any of this
+  tls: # mutual TLS is on by default
     mode: Managed # or CertManager, Secrets, Disabled
     extraSANs: # additional names and addresses that clients use
       - etcd.example.com
@@ -47,7 +47,7 @@ spec:
           matchLabels:
             kubernetes.io/metadata.name: monitoring
   maintenance:
-    window: # when members may be defragmented; leave it out for any time
+    window: # when defragmentation can run; omit it to allow any time
       schedule: "0 3 * * 6"
       timeZone: Europe/Berlin
       duration: 3h
@@ -76,7 +76,7 @@ spec:
         limits:
           memory: 2Gi
       nodeSelector:
-        kubernetes.io/os: linux # which is the default
+        kubernetes.io/os: linux # the default
       tolerations:
         - key: dedicated
           operator: Equal
@@ -85,7 +85,7 @@ spec:
       topologySpreadConstraints:
         - maxSkew: 1
           topologyKey: topology.kubernetes.io/zone
-          whenUnsatisfiable: ScheduleAnyway # with DoNotSchedule, members wait where nodes have no zone
+          whenUnsatisfiable: ScheduleAnyway # with DoNotSchedule, Pods stay Pending if nodes have no zone label
       # On GKE the namespace needs a ResourceQuota for it, such as config/manager/priority_quota.yaml.
       priorityClassName: system-cluster-critical
       terminationGracePeriodSeconds: 60

@@ -205,7 +205,7 @@ func TestTheConfigurationHasAllScripts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := "# Made of the files beside it by: go test ./test/argocd -update\n" + string(patch)
+	want := "# Generated from resource_customizations/ by: go test ./test/argocd -update\n" + string(patch)
 	if *update {
 		if err := os.WriteFile(config, []byte(want), 0o600); err != nil {
 			t.Fatal(err)

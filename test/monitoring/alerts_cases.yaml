@@ -13,7 +13,7 @@ tests:
         alertname: QuorateClusterUnavailable
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, name: demo}
-            exp_annotations: {summary: 'etcd shop/demo has no majority that serves'}
+            exp_annotations: {summary: 'etcd shop/demo has lost quorum'}
   - name: a hibernated cluster is silent
     interval: 1m
     input_series:
@@ -50,7 +50,7 @@ tests:
         alertname: QuorateClusterAtRisk
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo}
-            exp_annotations: {summary: 'the next failure stops etcd shop/demo'}
+            exp_annotations: {summary: 'etcd shop/demo is one failure away from losing quorum'}
   - name: one cluster waits for a person, one for a node, and one is paused
     interval: 1m
     input_series:
@@ -67,13 +67,13 @@ tests:
         alertname: QuorateClusterNeedsYou
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, reason: MemberLost}
-            exp_annotations: {summary: 'etcd shop/demo waits for a person: MemberLost'}
+            exp_annotations: {summary: 'etcd shop/demo needs manual action: MemberLost'}
       - {eval_time: 50m, alertname: QuorateClusterStuck, exp_alerts: []}
       - eval_time: 70m
         alertname: QuorateClusterStuck
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: one, reason: StartingMember}
-            exp_annotations: {summary: 'etcd shop/one has waited for an hour: StartingMember'}
+            exp_annotations: {summary: 'etcd shop/one has made no progress for an hour: StartingMember'}
   - name: one cluster has lost its majority, a new one has an image that does not exist, and one has an older operator
     interval: 1m
     input_series:
@@ -90,14 +90,14 @@ tests:
         alertname: QuorateClusterUnavailable
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, name: demo}
-            exp_annotations: {summary: 'etcd shop/demo has no majority that serves'}
+            exp_annotations: {summary: 'etcd shop/demo has lost quorum'}
       - eval_time: 80m
         alertname: QuorateClusterNeedsYou
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: new}
-            exp_annotations: {summary: 'etcd shop/new waits for a person'}
+            exp_annotations: {summary: 'etcd shop/new needs manual action'}
           - exp_labels: {severity: warning, namespace: shop, name: old, reason: InvalidSpec}
-            exp_annotations: {summary: 'etcd shop/old waits for a person: InvalidSpec'}
+            exp_annotations: {summary: 'etcd shop/old needs manual action: InvalidSpec'}
       - {eval_time: 80m, alertname: QuorateClusterStuck, exp_alerts: []}
   - name: an edit does not reach one archive, and another one stores nothing
     interval: 1m
@@ -112,7 +112,7 @@ tests:
         alertname: QuorateArchiveNeedsYou
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo}
-            exp_annotations: {summary: 'the archive shop/demo waits for a person'}
+            exp_annotations: {summary: 'EtcdArchive shop/demo needs manual action'}
   - name: the operator looks after one cluster only
     interval: 1m
     input_series:
@@ -125,7 +125,7 @@ tests:
         alertname: QuorateOperatorBlind
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo}
-            exp_annotations: {summary: 'nobody looks after etcd shop/demo'}
+            exp_annotations: {summary: 'The operator is not reconciling etcd shop/demo'}
   - name: there is no operator
     interval: 1m
     input_series:
@@ -136,7 +136,7 @@ tests:
         alertname: QuorateOperatorBlind
         exp_alerts:
           - exp_labels: {severity: warning}
-            exp_annotations: {summary: 'no Quorate operator is scraped'}
+            exp_annotations: {summary: 'The Quorate operator is down or not scraped'}
   - name: certificates of a year and of a day, of which one is not renewed
     interval: 5m
     input_series:
@@ -150,7 +150,7 @@ tests:
         alertname: QuorateCertificateExpires
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, certificate: peer}
-            exp_annotations: {summary: 'the peer certificate of etcd shop/demo expires in 3d 22h 0m 0s'}
+            exp_annotations: {summary: 'The peer certificate of etcd shop/demo expires in 3d 22h 0m 0s'}
   - name: databases that are nearly full, full of history, and half full
     interval: 1m
     input_series:
@@ -169,9 +169,9 @@ tests:
         alertname: QuorateDatabaseAlmostFull
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0}
-            exp_annotations: {summary: 'shop/demo-0 has used 85% of its quota'}
+            exp_annotations: {summary: 'etcd member shop/demo-0 is using 85% of its quota'}
           - exp_labels: {severity: critical, namespace: shop, name: one, member: one-0}
-            exp_annotations: {summary: 'the database file of shop/one-0 is at 96% of its quota'}
+            exp_annotations: {summary: 'The database file of shop/one-0 is at 96% of its quota'}
   - name: one database grows by 6 a minute, and a new one is being filled
     interval: 1m
     input_series:
@@ -185,7 +185,7 @@ tests:
         alertname: QuorateDatabaseFillsSoon
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0}
-            exp_annotations: {summary: 'the database of shop/demo-0 reaches its quota within four hours'}
+            exp_annotations: {summary: 'The database of shop/demo-0 will reach its quota within four hours'}
   - name: one volume is nearly full, and so is one that is none of ours, while other members have no volume
     interval: 1m
     input_series:
@@ -202,7 +202,7 @@ tests:
         alertname: QuorateVolumeAlmostFull
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, name: demo, member: demo-0, persistentvolumeclaim: demo-0-1a}
-            exp_annotations: {summary: 'only 5% of the volume of shop/demo-0 is free'}
+            exp_annotations: {summary: 'The volume of shop/demo-0 has only 5% free space'}
   - name: 'archives: one falls behind, one has no archiver, one is complete, and the cluster of one hibernates'
     interval: 1m
     input_series:
@@ -240,9 +240,9 @@ tests:
         alertname: QuorateArchiveOverdue
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: behind}
-            exp_annotations: {summary: 'what is written to etcd does not reach the archive shop/behind'}
+            exp_annotations: {summary: 'Backups of EtcdArchive shop/behind are failing or late'}
           - exp_labels: {severity: warning, namespace: shop, name: none}
-            exp_annotations: {summary: 'what is written to etcd does not reach the archive shop/none'}
+            exp_annotations: {summary: 'Backups of EtcdArchive shop/none are failing or late'}
   - name: 'rehearsals: one took place long ago, one has failed, and one succeeds each hour'
     interval: 1m
     input_series:
@@ -273,9 +273,9 @@ tests:
         alertname: QuorateArchiveUnproven
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: failed}
-            exp_annotations: {summary: 'nobody knows whether the archive shop/failed can be restored'}
+            exp_annotations: {summary: 'Restore tests of EtcdArchive shop/failed are failing or overdue'}
           - exp_labels: {severity: warning, namespace: shop, name: old}
-            exp_annotations: {summary: 'nobody knows whether the archive shop/old can be restored'}
+            exp_annotations: {summary: 'Restore tests of EtcdArchive shop/old are failing or overdue'}
   - name: 'archives: one lacks moments for some time, one has an old gap, and one lacks nothing'
     interval: 1m
     input_series:
@@ -291,7 +291,7 @@ tests:
         alertname: QuorateArchiveHole
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: hole}
-            exp_annotations: {summary: 'moments are missing in the archive shop/hole'}
+            exp_annotations: {summary: 'The backup of EtcdArchive shop/hole has a gap'}
       - {eval_time: 45m, alertname: QuorateArchiveHole, exp_alerts: []}
   - name: one disk and one way to a peer are slow
     interval: 1m
@@ -315,12 +315,12 @@ tests:
         alertname: QuorateSlowDisk
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0}
-            exp_annotations: {summary: 'the disk of shop/demo-0 needs 793ms to make a write durable'}
+            exp_annotations: {summary: 'Slow disk on shop/demo-0: p99 fsync latency is 793ms'}
       - eval_time: 30m
         alertname: QuorateSlowNetwork
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo, member: demo-0, To: 1a}
-            exp_annotations: {summary: 'shop/demo-0 waits 793ms for answers of a peer'}
+            exp_annotations: {summary: 'Slow network on shop/demo-0: p99 peer round-trip time is 793ms'}
   - name: one cluster changes its leader every two minutes, and one did once
     interval: 1m
     input_series:
@@ -332,7 +332,7 @@ tests:
         alertname: QuorateLeaderUnstable
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo}
-            exp_annotations: {summary: 'etcd shop/demo has changed its leader 7 times in 15 minutes'}
+            exp_annotations: {summary: 'etcd shop/demo has had 7 leader changes in 15 minutes'}
   - name: one member is scraped and one is not
     interval: 1m
     input_series:
@@ -345,4 +345,4 @@ tests:
         alertname: QuorateMembersNotScraped
         exp_alerts:
           - exp_labels: {severity: info, namespace: shop, name: demo, member: demo-0}
-            exp_annotations: {summary: 'Prometheus does not read the metrics of shop/demo-0'}
+            exp_annotations: {summary: 'Prometheus is not scraping etcd member shop/demo-0'}

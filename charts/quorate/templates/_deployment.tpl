@@ -1,5 +1,5 @@
 {{- /*
-quorate.configure writes into the operator's Deployment what the values say. It prints nothing.
+quorate.configure applies the values to the operator's Deployment. It renders nothing.
 */ -}}
 {{- define "quorate.configure" }}
 {{- $values := .root.Values }}
@@ -9,12 +9,12 @@ quorate.configure writes into the operator's Deployment what the values say. It 
 {{- $container := first $pod.containers }}
 {{- $_ := set $spec "replicas" $values.replicas }}
 {{- $metadata := .deployment.metadata }}
-{{- /* Upgrades with --reuse-values lack what the chart of the former release did not have. */}}
+{{- /* With --reuse-values, values added since the installed chart version are missing. */}}
 {{- $_ := set $metadata "labels" (merge $metadata.labels (default (dict) $values.deploymentLabels)) }}
 {{- with $values.deploymentAnnotations }}
 {{- $_ := set $metadata "annotations" . }}
 {{- end }}
-{{- /* The selector's labels stay: Kubernetes cannot change it, and NetworkPolicies of members admit them. */}}
+{{- /* Keep the selector labels: the selector is immutable, and the members' NetworkPolicies match them. */}}
 {{- $release := include "quorate.labels" .root | fromYaml }}
 {{- $_ := set $template.metadata "labels" (merge $template.metadata.labels $values.podLabels $release) }}
 {{- $_ := set $template.metadata "annotations" (merge (dict) $values.podAnnotations $template.metadata.annotations) }}
@@ -35,7 +35,7 @@ quorate.configure writes into the operator's Deployment what the values say. It 
 {{- end }}
 
 {{- /*
-quorate.image is the operator's image. The digest of a release belongs to its own tag: with another one it does not count.
+quorate.image is the operator's image. The release's digest is ignored if the tag is overridden.
 */ -}}
 {{- define "quorate.image" }}
 {{- $image := .Values.image }}
@@ -48,7 +48,7 @@ quorate.image is the operator's image. The digest of a release belongs to its ow
 {{- end }}
 
 {{- /*
-quorate.args are the flags that follow from the values, as a YAML list.
+quorate.args are the flags derived from the values, as a YAML list.
 */ -}}
 {{- define "quorate.args" }}
 {{- $args := list }}

@@ -1,5 +1,5 @@
 {{- /*
-quorate.prefix is what the names of all objects begin with. 36 characters leave room for the longest ending of a Service.
+quorate.prefix is the prefix of all object names. The limit of 36 characters leaves room for the longest Service suffix.
 */ -}}
 {{- define "quorate.prefix" }}
 {{- $prefix := "quorate" }}
@@ -10,14 +10,14 @@ quorate.prefix is what the names of all objects begin with. 36 characters leave 
 {{- end }}
 
 {{- /*
-quorate.name is what an object is called here that config/ calls name.
+quorate.name maps an object name from config/ to its name in this release.
 */ -}}
 {{- define "quorate.name" }}
 {{- include "quorate.prefix" .root }}{{ trimPrefix "quorate" .name }}
 {{- end }}
 
 {{- /*
-quorate.labels are the labels that tell from which release of Helm an object is.
+quorate.labels are the labels that identify the Helm release.
 */ -}}
 {{- define "quorate.labels" }}
 {{- $chart := printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}

@@ -1,6 +1,6 @@
 {{- /*
-quorate.object prints an object with its name and the labels that all have, in its namespace.
-object: what a file of config/ holds. namespace: where it goes. operator: the namespace in which the operator runs.
+quorate.object renders an object with its release name, namespace and common labels.
+object: a manifest from config/. namespace: its target namespace. operator: the operator's namespace.
 */ -}}
 {{- define "quorate.object" }}
 {{- $metadata := .object.metadata }}

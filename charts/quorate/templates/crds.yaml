@@ -1,4 +1,4 @@
-{{- /* Templates, because Helm never upgrades what lies in crds/. The CRDs themselves ask Helm to keep them. */ -}}
+{{- /* These are templates because Helm never upgrades crds/. Their resource-policy annotation keeps them on uninstall. */ -}}
 {{- if .Values.crds.enabled }}
 {{- range $path, $_ := .Files.Glob "files/crds/*.yaml" }}
 {{- $crd := $.Files.Get $path | fromYaml }}

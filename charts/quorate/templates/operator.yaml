@@ -1,12 +1,12 @@
-{{- /* The objects of config/rbac and config/manager as they are, with what the values say. */ -}}
+{{- /* The objects of config/rbac and config/manager, with the values applied. */ -}}
 {{- $place := dict "root" . "operator" .Release.Namespace }}
 {{- $left := list }}
 {{- if .Values.namespaces }}
-{{- /* The RoleBindings below take its place. */}}
+{{- /* The RoleBindings below replace it. */}}
 {{- $left = append $left "ClusterRoleBinding/quorate-manager" }}
 {{- end }}
 {{- if or (ne .Values.priorityClassName "system-cluster-critical") (eq .Release.Namespace "kube-system") }}
-{{- /* It admits Pods of that priority. Where they need no quota, it would only limit those of others. */}}
+{{- /* The quota admits Pods of that PriorityClass. With another class it would only limit other workloads. */}}
 {{- $left = append $left "ResourceQuota/quorate-critical-pods" }}
 {{- end }}
 {{- range $directory := list "rbac" "manager" }}

@@ -1,4 +1,4 @@
-# What the operator may do in one namespace; an overlay says in which.
+# The operator's permissions in one namespace. An overlay sets the namespace.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 labels:

@@ -1,6 +1,5 @@
-# The operator without any right in a namespace: an overlay adds ../binding for each, and names them in --namespaces.
-# Without the right to read nodes, and with nothing bound cluster-wide but the right to ask who reads its metrics, which
-# can only be given cluster-wide.
+# The operator without namespace permissions. An overlay adds ../binding for each namespace and lists them in
+# --namespaces. It cannot read nodes. Its only cluster-wide permission is to authenticate and authorize metrics clients.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

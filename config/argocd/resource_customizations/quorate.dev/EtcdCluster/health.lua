@@ -7,7 +7,7 @@ for _, condition in ipairs(obj.status.conditions or {}) do
     conditions[condition.type] = condition
 end
 
--- An operator that has no ActionRequired says it with these reasons of other conditions.
+-- Operator versions without ActionRequired report the same through these reasons.
 local needsPerson = {
     ActionFailed = true,
     AuthRequired = true,
