@@ -19,13 +19,13 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// Variables by which etcdctl finds a user of etcd.
+// Environment variables from which etcdctl reads the etcd user.
 const (
 	userVariable     = "ETCDCTL_USER"
 	passwordVariable = "ETCDCTL_PASSWORD"
 )
 
-// access is how programs on this machine reach the members of a cluster.
+// access holds the port forwards and credentials with which local programs connect to a cluster.
 type access struct {
 	cluster *v1alpha1.EtcdCluster
 	members []reached
@@ -34,13 +34,14 @@ type access struct {
 	credentials gather.Credentials
 }
 
-// reached is a member, and its address on this machine.
+// reached is a member and its local port-forward address.
 type reached struct {
 	pod     *corev1.Pod
 	address string
 }
 
-// reach opens the members that run, or only the named one, until the context ends. Close deletes the certificate.
+// reach forwards a port to each running member, or only to the named one, until the context is canceled. The caller
+// must close the result to delete the certificate files.
 func (p *plugin) reach(ctx context.Context, name, member string) (*access, error) {
 	if err := p.connect(); err != nil {
 		return nil, err
@@ -94,7 +95,7 @@ func (p *plugin) open(
 	return a, err
 }
 
-// runningVoters are the Pods that can answer clients: the leader last, because the others have less to do.
+// runningVoters returns the Pods that can serve clients. The leader is last, because followers are less busy.
 func (p *plugin) runningVoters(ctx context.Context, c *v1alpha1.EtcdCluster, member string) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	selector := client.MatchingLabels(resources.VoterSelector(c.Name))
@@ -112,9 +113,10 @@ func (p *plugin) runningVoters(ctx context.Context, c *v1alpha1.EtcdCluster, mem
 	})
 	switch {
 	case len(pods) == 0 && member != "":
-		return nil, fmt.Errorf("%s is no voting member of %s that runs: kubectl quorate status %s", member, c.Name, c.Name)
+		return nil, fmt.Errorf("%s is not a running voting member of %s: run kubectl quorate status "+
+			"%s", member, c.Name, c.Name)
 	case len(pods) == 0:
-		return nil, fmt.Errorf("no member of %s runs: kubectl quorate status %s", c.Name, c.Name)
+		return nil, fmt.Errorf("no member of %s is running: run kubectl quorate status %s", c.Name, c.Name)
 	}
 	return pods, nil
 }
@@ -126,11 +128,11 @@ func ptrString(s *string) string {
 	return *s
 }
 
-// writeCertificate puts the files where only this user can read them.
+// writeCertificate writes the TLS files to a directory that only the current user can read.
 func (a *access) writeCertificate() error {
 	var err error
 	if a.dir, err = os.MkdirTemp("", "quorate-"); err != nil {
-		return fmt.Errorf("make a directory for the certificate: %w", err)
+		return fmt.Errorf("create a directory for the certificate: %w", err)
 	}
 	for name, content := range map[string][]byte{
 		"ca.crt": a.credentials.CA, "tls.crt": a.credentials.Certificate, "tls.key": a.credentials.Key,
@@ -177,7 +179,7 @@ func (a *access) variables() []string {
 	return list
 }
 
-// legend tells which address is whose.
+// legend maps each local address to its member.
 func (a *access) legend() string {
 	var list []string
 	for _, m := range a.members {
@@ -186,7 +188,7 @@ func (a *access) legend() string {
 	return strings.Join(list, ", ")
 }
 
-// userOf reads the user whom etcdctl would name in this environment, if any.
+// userOf returns the user and password that etcdctl would take from this environment, if any.
 func userOf(environment func(string) string) (name, password string) {
 	name, password = environment(userVariable), environment(passwordVariable)
 	if password == "" {
@@ -195,11 +197,12 @@ func userOf(environment func(string) string) (name, password string) {
 	return name, password
 }
 
-// explained adds to an error what helps where etcd's authentication keeps the certificate for clients out.
+// explained adds a hint to errors caused by etcd authentication.
 func explained(err error) error {
 	if !etcd.Forbidden(err) {
 		return err
 	}
-	return fmt.Errorf("%w (etcd's authentication is on: name a user with the role root, %s=root:PASSWORD)", err,
+	return fmt.Errorf("%w (etcd authentication is enabled: set %s=root:PASSWORD, or another user with the root "+
+		"role)", err,
 		userVariable)
 }

@@ -41,7 +41,7 @@ func TestAUserNamesItsCluster(t *testing.T) {
 	for line, want := range map[string]string{
 		"env demo -- bash": "", "env --user dns -- bash": "", "env --user dns": "",
 		"env":                           "requires at least 1 arg",
-		"env demo --user dns -- bash":   "leave CLUSTER out",
+		"env demo --user dns -- bash":   "omit CLUSTER",
 		"env --user dns etcdctl get /a": "put -- before the command",
 	} {
 		cmd, args, err := root(streams{in: strings.NewReader(""), out: io.Discard, err: io.Discard}).Find(strings.Fields(line))

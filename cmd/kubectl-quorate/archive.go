@@ -19,7 +19,7 @@ import (
 )
 
 func archiveCommand(p *plugin) *cobra.Command {
-	cmd := &cobra.Command{Use: "archive", Short: "See what can be restored", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "archive", Short: "Inspect backups", Args: cobra.NoArgs}
 	cmd.AddCommand(archiveListCommand(p))
 	return cmd
 }
@@ -34,10 +34,12 @@ func archiveListCommand(p *plugin) *cobra.Command {
 	var o archiveOptions
 	cmd := &cobra.Command{
 		Use:   "list [ARCHIVE]",
-		Short: "Say which moments can be restored, and how",
-		Long: "Say which moments can be restored from an archive, and print what brings the newest one back.\n\n" +
-			"When nothing but the store is left, name the manifest of the EtcdArchive with -f, or the store itself. Then\n" +
-			"a Pod with the operator's image reads the store, and is deleted in the end. Nothing else is changed.",
+		Short: "List the restore points in an archive",
+		Long: "List the backups and points in time that can be restored from an archive, and print the command or\n" +
+			"manifest that restores the latest one.\n\n" +
+			"If only the storage is left, pass the EtcdArchive manifest with -f or the location with\n" +
+			"--destination. A temporary Pod with the operator's image then reads the storage. Nothing else is\n" +
+			"changed.",
 		Example: "  kubectl quorate archive list demo\n  kubectl quorate archive list -f archive.yaml\n" +
 			"  kubectl quorate archive list --folder=shop/demo \\\n" +
 			`    --destination='{"s3": {"bucket": "backups", "prefix": "etcd", "credentialsSecret": {"name": "s3"}}}'`,
@@ -47,32 +49,33 @@ func archiveListCommand(p *plugin) *cobra.Command {
 		},
 	}
 	flags := cmd.Flags()
-	flags.StringVarP(&o.file, "filename", "f", "", "a manifest of the EtcdArchive, or of an EtcdCluster that is restored "+
-		"from one; - reads it from the input")
-	flags.StringVar(&o.destination, "destination", "", "the store, as in spec.destination of an EtcdArchive")
-	flags.StringVar(&o.folder, "folder", "", "the folder in it: NAMESPACE/NAME of the EtcdArchive")
-	flags.StringVar(&o.serviceAccount, "service-account", "", "for --destination: the service account whose identity the "+
-		"store accepts")
-	flags.StringVar(&o.identity, "identity-secret", "", "for --destination: the Secret with the identity of an encrypted "+
-		"archive")
-	flags.StringVar(&o.image, "image", "", "image of the operator; default: that of its Deployment")
-	flags.StringVarP(&o.output, "output", "o", "text", "text, or json for scripts")
+	flags.StringVarP(&o.file, "filename", "f", "", "manifest of the EtcdArchive, or of an EtcdCluster that restores "+
+		"from one; - reads standard input")
+	flags.StringVar(&o.destination, "destination", "", "storage location, in the format of an EtcdArchive's "+
+		"spec.destination")
+	flags.StringVar(&o.folder, "folder", "", "with --destination: NAMESPACE/NAME of the EtcdArchive")
+	flags.StringVar(&o.serviceAccount, "service-account", "", "with --destination: ServiceAccount for workload "+
+		"identity")
+	flags.StringVar(&o.identity, "identity-secret", "", "with --destination: Secret with the age identity of an "+
+		"encrypted archive")
+	flags.StringVar(&o.image, "image", "", "operator image; defaults to the image of its Deployment")
+	flags.StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	cmd.MarkFlagsMutuallyExclusive("filename", "destination")
 	return cmd
 }
 
-// wantedArchive is the archive that somebody asks for.
+// wantedArchive is the archive that the user selected.
 type wantedArchive struct {
 	at v1alpha1.ArchiveLocation
-	// name of its EtcdArchive; empty when that is not here.
+	// name is the EtcdArchive's name, or empty if the object does not exist.
 	name string
-	// cluster to restore it to. Of one that is not here it has what is known.
+	// cluster is the restore target. If it does not exist, only the known fields are set.
 	cluster *v1alpha1.EtcdCluster
 }
 
 func (p *plugin) listArchive(ctx context.Context, o archiveOptions, name string) error {
 	if o.output != "text" && o.output != "json" {
-		return fmt.Errorf("-o %s is not known: choose text or json", o.output)
+		return fmt.Errorf("unknown output format %s: choose text or json", o.output)
 	}
 	if err := p.connect(); err != nil {
 		return err
@@ -87,7 +90,7 @@ func (p *plugin) listArchive(ctx context.Context, o archiveOptions, name string)
 	case err != nil:
 		return err
 	case json.Unmarshal([]byte(told), &found) != nil && o.output == "json":
-		return errors.New("the operator's image is of an older release, which tells it as text only: leave -o json out")
+		return errors.New("this operator version supports only text output: remove -o json")
 	case o.output == "json" || len(found.Histories) == 0:
 		fmt.Fprintln(p.out, strings.TrimSpace(told))
 		return nil
@@ -99,7 +102,7 @@ func (p *plugin) listArchive(ctx context.Context, o archiveOptions, name string)
 	return p.tellWayBack(ctx, a, found)
 }
 
-// wanted finds the archive by its name here, in a manifest, or by its place.
+// wanted resolves the archive from its name, a manifest or a storage location.
 func (p *plugin) wanted(ctx context.Context, o archiveOptions, name string) (wantedArchive, error) {
 	switch {
 	case o.file != "":
@@ -107,7 +110,7 @@ func (p *plugin) wanted(ctx context.Context, o archiveOptions, name string) (wan
 	case o.destination != "":
 		a := wantedArchive{at: v1alpha1.ArchiveLocation{Folder: strings.Trim(o.folder, "/")}}
 		if err := yaml.UnmarshalStrict([]byte(o.destination), &a.at.Destination); err != nil {
-			return a, fmt.Errorf("--destination is not as in spec.destination of an EtcdArchive: %w", err)
+			return a, fmt.Errorf("--destination is not a valid EtcdArchive spec.destination: %w", err)
 		}
 		if o.serviceAccount != "" {
 			a.at.ServiceAccountName = &o.serviceAccount
@@ -118,7 +121,7 @@ func (p *plugin) wanted(ctx context.Context, o archiveOptions, name string) (wan
 		a.cluster = p.newCluster(a.at.Folder[strings.LastIndex(a.at.Folder, "/")+1:])
 		return a, nil
 	case o.folder != "":
-		return wantedArchive{}, errors.New("--folder needs --destination: the store that it is in")
+		return wantedArchive{}, errors.New("--folder needs --destination")
 	default:
 		return p.archiveHere(ctx, name)
 	}
@@ -128,7 +131,7 @@ func (p *plugin) newCluster(name string) *v1alpha1.EtcdCluster {
 	return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: name}}
 }
 
-// archiveHere finds an EtcdArchive of the namespace. Without a name there has to be one only.
+// archiveHere finds an EtcdArchive in the namespace. The name is optional if there is only one.
 func (p *plugin) archiveHere(ctx context.Context, name string) (wantedArchive, error) {
 	var list v1alpha1.EtcdArchiveList
 	if name != "" {
@@ -144,8 +147,8 @@ func (p *plugin) archiveHere(ctx context.Context, name string) (wantedArchive, e
 	}
 	switch len(list.Items) {
 	case 0:
-		return wantedArchive{}, fmt.Errorf("there is no EtcdArchive %sin namespace %s. If only the store is left, name the "+
-			"manifest with -f, or the store with --destination", spaced(name), p.namespace)
+		return wantedArchive{}, fmt.Errorf("there is no EtcdArchive %sin namespace %s. If only the storage is left, "+
+			"pass the manifest with -f or the location with --destination", spaced(name), p.namespace)
 	case 1:
 		return p.archiveOf(ctx, &list.Items[0])
 	default:
@@ -153,7 +156,7 @@ func (p *plugin) archiveHere(ctx context.Context, name string) (wantedArchive, e
 		for _, a := range list.Items {
 			names = append(names, a.Name)
 		}
-		return wantedArchive{}, fmt.Errorf("name one of the archives %s", strings.Join(names, ", "))
+		return wantedArchive{}, fmt.Errorf("specify one of the archives %s", strings.Join(names, ", "))
 	}
 }
 
@@ -164,7 +167,7 @@ func spaced(name string) string {
 	return name + " "
 }
 
-// archiveOf is an EtcdArchive that is here, and its cluster.
+// archiveOf resolves an existing EtcdArchive and its cluster.
 func (p *plugin) archiveOf(ctx context.Context, a *v1alpha1.EtcdArchive) (wantedArchive, error) {
 	cluster, err := p.source.Cluster(ctx, p.key(a.Spec.ClusterName))
 	if apierrors.IsNotFound(err) {

@@ -14,10 +14,10 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// jsonFlag has the archive's program answer in data. Older releases know no such flag, and answer in text.
+// jsonFlag requests JSON from quorate-archive. Older versions reject it and print only text.
 const jsonFlag, unknownFlag = "-o=json", "flag provided but not defined: -o"
 
-// askStore has the archive's program tell what the store holds: that in the archiver's Pod, or else one in a new Pod.
+// askStore lists the archive by running quorate-archive in the archiver Pod, or else in a temporary Pod.
 func (p *plugin) askStore(ctx context.Context, a wantedArchive, image string) (string, error) {
 	if pod := p.archiver(ctx, a.name); pod != nil {
 		told, err := p.askArchiver(ctx, pod, jsonFlag)
@@ -28,7 +28,7 @@ func (p *plugin) askStore(ctx context.Context, a wantedArchive, image string) (s
 		if err == nil || errors.As(err, &refused) || ctx.Err() != nil {
 			return told, err
 		}
-		fmt.Fprintf(p.err, "The archiver cannot be asked (%s): another Pod reads the store.\n", gather.Why(err))
+		fmt.Fprintf(p.err, "Cannot query the archiver (%s). Using a temporary Pod instead.\n", gather.Why(err))
 	}
 	told, err := p.askInPod(ctx, a, image, jsonFlag)
 	if refused := new(refusedError); errors.As(err, &refused) && strings.Contains(refused.text, unknownFlag) {
@@ -37,7 +37,7 @@ func (p *plugin) askStore(ctx context.Context, a wantedArchive, image string) (s
 	return told, err
 }
 
-// refusedError is what the program says when it cannot do its work.
+// refusedError is an error printed by quorate-archive.
 type refusedError struct{ text string }
 
 func (e *refusedError) Error() string {
@@ -64,7 +64,7 @@ func (p *plugin) archiver(ctx context.Context, archive string) *corev1.Pod {
 	return nil
 }
 
-// askArchiver runs the program once more, next to the one that archives, at the same place.
+// askArchiver runs a second quorate-archive process in the archiver Pod.
 func (p *plugin) askArchiver(ctx context.Context, pod *corev1.Pod, flags ...string) (string, error) {
 	var out, errOut bytes.Buffer
 	status, err := p.source.Exec(ctx, pod, resources.ArchiveContainer, listLike(pod, flags...), nil, &out, &errOut)
@@ -77,7 +77,7 @@ func (p *plugin) askArchiver(ctx context.Context, pod *corev1.Pod, flags ...stri
 	return out.String(), nil
 }
 
-// listLike is a command for the place that the program in a Pod was told.
+// listLike builds a list command with the same storage flags as the Pod's archiver.
 func listLike(pod *corev1.Pod, flags ...string) []string {
 	command := []string{resources.ArchiveProgram, "list"}
 	for _, container := range pod.Spec.Containers {

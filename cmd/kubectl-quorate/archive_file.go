@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// archiveInFile finds the archive that a manifest names. With a name others in the file are passed over.
+// archiveInFile finds the archive in a manifest. A name selects one of several.
 func (p *plugin) archiveInFile(file, name string) (wantedArchive, error) {
 	in := p.in
 	if file != "-" {
@@ -42,7 +42,8 @@ func (p *plugin) archiveInFile(file, name string) (wantedArchive, error) {
 	case len(found) == 0:
 		return wantedArchive{}, fmt.Errorf("%s has neither an EtcdArchive nor an EtcdCluster with restore.from.archive", file)
 	case len(chosen) != 1:
-		return wantedArchive{}, fmt.Errorf("%s has the archives of %s: name one of them", file, strings.Join(names, ", "))
+		return wantedArchive{}, fmt.Errorf("%s has the archives of %s: specify one of "+
+			"them", file, strings.Join(names, ", "))
 	}
 	p.namespace = chosen[0].cluster.Namespace
 	return chosen[0], nil
@@ -88,8 +89,7 @@ func (p *plugin) archivesIn(in io.Reader) ([]wantedArchive, error) {
 	}
 }
 
-// namespaceOf is where an object of a manifest would go. What the command line says counts more: the archive may be
-// restored elsewhere.
+// namespaceOf is the namespace for a manifest's object. --namespace wins, so that it can be restored elsewhere.
 func (p *plugin) namespaceOf(manifest string) string {
 	if manifest == "" || p.overrides.Context.Namespace != "" {
 		return p.namespace

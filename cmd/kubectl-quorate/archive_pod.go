@@ -22,10 +22,10 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// lastWords is how long Kubernetes is asked for what has to happen also when the command was interrupted.
+// lastWords is the timeout for API calls that must finish even after an interrupt.
 const lastWords = 15 * time.Second
 
-// askInPod runs the archive's program in a Pod of its own, and returns what it prints. The Pod is deleted in any case.
+// askInPod runs quorate-archive in a temporary Pod and returns its output. It always deletes the Pod.
 func (p *plugin) askInPod(
 	ctx context.Context, a wantedArchive, image string, flags ...string,
 ) (told string, err error) {
@@ -38,13 +38,13 @@ func (p *plugin) askInPod(
 	defer cancel()
 	err = p.source.Client.Create(last, pod)
 	if refused := apierrors.APIStatus(nil); errors.As(err, &refused) {
-		return "", fmt.Errorf("create a Pod that reads the store: %w", err)
+		return "", fmt.Errorf("create a Pod to read the archive: %w", err)
 	}
 	defer func() { err = errors.Join(err, p.deletePod(ctx, pod)) }()
 	if err != nil {
-		return "", fmt.Errorf("create a Pod that reads the store: %w", err)
+		return "", fmt.Errorf("create a Pod to read the archive: %w", err)
 	}
-	fmt.Fprintf(p.err, "Pod %s reads the store.\n", pod.Name)
+	fmt.Fprintf(p.err, "Reading the archive with Pod %s.\n", pod.Name)
 	worked, err := p.awaitEnd(ctx, pod)
 	if err != nil {
 		return "", err
@@ -54,13 +54,13 @@ func (p *plugin) askInPod(
 	case worked:
 		return text, err
 	case err != nil || strings.TrimSpace(text) == "": // it may never have started
-		return "", fmt.Errorf("the Pod that reads the store has failed: %s %s", pod.Status.Reason, pod.Status.Message)
+		return "", fmt.Errorf("the Pod that reads the archive failed: %s %s", pod.Status.Reason, pod.Status.Message)
 	default:
 		return "", &refusedError{text: text}
 	}
 }
 
-// listPod is the Pod for that, once all is here that it needs.
+// listPod builds the temporary Pod after checking its prerequisites.
 func (p *plugin) listPod(ctx context.Context, a wantedArchive, image string, flags ...string) (*corev1.Pod, error) {
 	at, err := p.checkNeeds(ctx, a.at)
 	if err != nil {
@@ -81,18 +81,18 @@ func (p *plugin) deletePod(ctx context.Context, pod *corev1.Pod) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
 	defer cancel()
 	if err := client.IgnoreNotFound(p.source.Client.Delete(ctx, pod)); err != nil {
-		return fmt.Errorf("delete the Pod: %w. Do it: kubectl -n %s delete pod %s", err, pod.Namespace, pod.Name)
+		return fmt.Errorf("delete the Pod: %w. To clean up, run kubectl -n %s delete pod "+
+			"%s", err, pod.Namespace, pod.Name)
 	}
 	return nil
 }
 
-// awaitEnd waits until the program in the Pod has ended, and says what it waits for. What others have put into the Pod
-// may go on.
+// awaitEnd waits for the archive container to exit, ignoring injected sidecars, and reports delays.
 func (p *plugin) awaitEnd(ctx context.Context, pod *corev1.Pod) (worked bool, err error) {
 	said := ""
 	for {
 		if err := p.source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil && ctx.Err() == nil {
-			return false, fmt.Errorf("look at the Pod that reads the store: %w", err)
+			return false, fmt.Errorf("get the Pod that reads the archive: %w", err)
 		}
 		for _, s := range pod.Status.ContainerStatuses {
 			if end := s.State.Terminated; end != nil && s.Name == resources.ArchiveContainer {
@@ -103,7 +103,7 @@ func (p *plugin) awaitEnd(ctx context.Context, pod *corev1.Pod) (worked bool, er
 			return false, nil
 		}
 		if why := resources.PodWaiting(pod, p.source.Now()); why != "" && why != said {
-			fmt.Fprintf(p.err, "It waits: %s\n", why)
+			fmt.Fprintf(p.err, "Waiting for the Pod: %s\n", why)
 			said = why
 		}
 		select {
@@ -123,40 +123,42 @@ func (p *plugin) output(ctx context.Context, pod *corev1.Pod) (string, error) {
 	text, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
 		VersionedParams(&corev1.PodLogOptions{Container: resources.ArchiveContainer}, scheme.ParameterCodec).DoRaw(ctx)
 	if err != nil {
-		return "", fmt.Errorf("read what the Pod has found: %w", err)
+		return "", fmt.Errorf("read the Pod's output: %w", err)
 	}
 	return string(text), nil
 }
 
-// checkNeeds finds out before a Pod waits for it in vain whether all is here that it uses. The identity of an encrypted
-// archive is left out when it is missing: names and descriptions can be read without it.
+// checkNeeds verifies that the namespace and Secrets exist, so that the Pod does not hang. A missing encryption
+// identity is dropped, because listing works without it.
 func (p *plugin) checkNeeds(ctx context.Context, at v1alpha1.ArchiveLocation) (v1alpha1.ArchiveLocation, error) {
 	if p.lacks(ctx, "Namespace", types.NamespacedName{Name: p.namespace}) {
 		return at, fmt.Errorf("there is no namespace %s: kubectl create namespace %s", p.namespace, p.namespace)
 	}
 	for _, needed := range credentialsOf(at.Destination) {
 		if needed.secret != nil && p.lacks(ctx, "Secret", p.key(needed.secret.Name)) {
-			return at, fmt.Errorf("the store needs Secret %s, which is not here: kubectl -n %s create secret generic %s %s",
+			return at, fmt.Errorf("the storage requires Secret %s, which does not exist: kubectl -n %s create secret "+
+				"generic %s %s",
 				needed.secret.Name, p.namespace, needed.secret.Name, needed.content)
 		}
 	}
 	if e := at.Encryption; e != nil && p.lacks(ctx, "Secret", p.key(e.IdentitySecret.Name)) {
-		fmt.Fprintf(p.err, "The archive is encrypted, and Secret %s with its identity is not here. A restore needs it: "+
-			"kubectl -n %s create secret generic %s --from-file=identity=FILE\n", e.IdentitySecret.Name, p.namespace,
+		fmt.Fprintf(p.err, "The archive is encrypted, and its identity Secret %s does not exist. Create it before "+
+			"you restore: kubectl -n %s create secret generic %s "+
+			"--from-file=identity=FILE\n", e.IdentitySecret.Name, p.namespace,
 			e.IdentitySecret.Name)
 		at.Encryption = nil
 	}
 	return at, nil
 }
 
-// lacks reports whether an object is known not to exist. Who may not read it is not told.
+// lacks reports whether an object is known not to exist. It returns false if the user cannot read it.
 func (p *plugin) lacks(ctx context.Context, kind string, key types.NamespacedName) bool {
 	object := &metav1.PartialObjectMetadata{}
 	object.SetGroupVersionKind(corev1.SchemeGroupVersion.WithKind(kind))
 	return apierrors.IsNotFound(p.source.Client.Get(ctx, key, object))
 }
 
-// credentials are a Secret that a store needs, and how kubectl is told its content.
+// credentials is a Secret that the storage needs, with the kubectl flags that create it.
 type credentials struct {
 	secret  *v1alpha1.SecretName
 	content string
@@ -182,7 +184,7 @@ func credentialsOf(d v1alpha1.ArchiveDestination) []credentials {
 func (p *plugin) operatorImage(ctx context.Context) (string, error) {
 	image, err := p.deployedImage(ctx)
 	if err != nil {
-		return "", fmt.Errorf("the operator's image, which reads the store, is not known (%w): name it with --image", err)
+		return "", fmt.Errorf("cannot determine the operator's image (%w): set --image", err)
 	}
 	return image, nil
 }
@@ -204,13 +206,13 @@ func (p *plugin) deployedImage(ctx context.Context) (string, error) {
 			}
 		}
 	}
-	return "", errors.New("it is not installed in namespace " + namespace)
+	return "", errors.New("the operator is not installed in namespace " + namespace)
 }
 
 // operatorContainer is the operator's own among those that others may have put into its Pod (config/manager).
 const operatorContainer = "manager"
 
-// platformChoosesIDs reports whether this is OpenShift, which gives Pods their users itself.
+// platformChoosesIDs reports whether this is OpenShift, which assigns user IDs to Pods.
 func (p *plugin) platformChoosesIDs(ctx context.Context) bool {
 	core, err := p.source.Core()
 	if err != nil {

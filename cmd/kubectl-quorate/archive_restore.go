@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/contents"
 )
 
-// tellWayBack prints what brings the newest state back: a command where the EtcdArchive is here, else a manifest.
+// tellWayBack prints how to restore the latest state: a command if the EtcdArchive exists, otherwise a manifest.
 func (p *plugin) tellWayBack(ctx context.Context, a wantedArchive, found contents.Archive) error {
 	lineage, revision := found.Naming()
 	if a.name != "" {
@@ -23,7 +23,8 @@ func (p *plugin) tellWayBack(ctx context.Context, a wantedArchive, found content
 		if revision > 0 {
 			command += fmt.Sprint(" --revision ", revision)
 		}
-		fmt.Fprintf(p.out, "This brings it back; with --time, --revision or --backup another one:\n\n  %s\n", command)
+		fmt.Fprintf(p.out, "To restore it (or pick another point with --time, --revision or --backup):\n\n  "+
+			"%s\n", command)
 		return nil
 	}
 	c := a.cluster.DeepCopy()
@@ -42,11 +43,11 @@ func (p *plugin) tellWayBack(ctx context.Context, a wantedArchive, found content
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(p.out, "This manifest brings it back; with restore.to another one:\n\n%s", manifest)
+	fmt.Fprintf(p.out, "To restore it, apply this manifest (or pick another point with restore.to):\n\n%s", manifest)
 	return nil
 }
 
-// freeName is that of the archived cluster if it is gone: one that exists is never restored over.
+// freeName suggests a name for the restored cluster: the original name, unless that cluster still exists.
 func (p *plugin) freeName(ctx context.Context, cluster string) string {
 	const longest, suffix = 45, "-restored"
 	if _, err := p.source.Cluster(ctx, p.key(cluster)); apierrors.IsNotFound(err) {

@@ -275,7 +275,7 @@ func TestAnArchiveHasToBeNamedWhereThereAreSeveral(t *testing.T) {
 	for _, name := range []string{"a", "b"} {
 		two = append(two, &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}})
 	}
-	for name, want := range map[string]string{"": "name one of the archives a, b", "c": "there is no EtcdArchive c in namespace shop"} {
+	for name, want := range map[string]string{"": "specify one of the archives a, b", "c": "there is no EtcdArchive c in namespace shop"} {
 		p, _, _ := emptied(t, "", two...)
 		err := p.listArchive(t.Context(), archiveOptions{output: "text"}, name)
 		if err == nil || !strings.Contains(err.Error(), want) {

@@ -17,12 +17,11 @@ func backupCommand(p *plugin) *cobra.Command {
 	var to, member, name, archive string
 	cmd := &cobra.Command{
 		Use:   "backup CLUSTER",
-		Short: "Save all data to this machine, or under a name in an archive",
-		Long: "Save a snapshot of all data to a file of this machine, and check it by the sum that etcd sends along. A\n" +
-			"follower is asked, so that the leader has less to do. The file holds everything that is in etcd: keep it\n" +
-			"safe.\n\n" +
-			"With --name the present state is kept in the cluster's EtcdArchive instead, until the EtcdBackup of that\n" +
-			"name is deleted.",
+		Short: "Take a backup, to a local file or to the cluster's archive",
+		Long: "Save an etcd snapshot to a local file and verify its checksum. The snapshot is taken from a\n" +
+			"follower to spare the leader. The file contains all of the cluster's data, so store it securely.\n\n" +
+			"With --name, create an EtcdBackup in the cluster's EtcdArchive instead. It is kept until you\n" +
+			"delete the EtcdBackup.",
 		Example: "  kubectl quorate backup demo --to demo.db\n  kubectl quorate backup demo --name before-upgrade",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -35,17 +34,17 @@ func backupCommand(p *plugin) *cobra.Command {
 			return p.backup(cmd.Context(), args[0], member, to)
 		},
 	}
-	cmd.Flags().StringVar(&to, "to", "", "file to write; default CLUSTER-TIME.db. One that exists is left alone")
-	cmd.Flags().StringVar(&member, "member", "", "ask this member")
-	cmd.Flags().StringVar(&name, "name", "", "keep the state in the archive, as an EtcdBackup of this name")
-	cmd.Flags().StringVar(&archive, "archive", "", "the EtcdArchive for --name; needed when the cluster has several")
+	cmd.Flags().StringVar(&to, "to", "", "output file, which must not exist; defaults to CLUSTER-TIME.db")
+	cmd.Flags().StringVar(&member, "member", "", "member to take the snapshot from")
+	cmd.Flags().StringVar(&name, "name", "", "create an EtcdBackup with this name instead of a local file")
+	cmd.Flags().StringVar(&archive, "archive", "", "EtcdArchive to use with --name, if the cluster has several")
 	cmd.MarkFlagsMutuallyExclusive("to", "name")
 	return cmd
 }
 
 func (p *plugin) backup(ctx context.Context, name, member, to string) error {
 	if _, err := os.Stat(to); err == nil {
-		return fmt.Errorf("%s exists: choose another name", to)
+		return fmt.Errorf("%s already exists: choose another name", to)
 	}
 	a, err := p.reach(ctx, name, member)
 	if err != nil {
@@ -59,7 +58,7 @@ func (p *plugin) backup(ctx context.Context, name, member, to string) error {
 	}
 	defer func() { _ = etcd.Close() }() // everything was read
 	began := time.Now()
-	fmt.Fprintf(p.err, "%s sends its database\n", a.members[0].pod.Name)
+	fmt.Fprintf(p.err, "Downloading a snapshot from %s\n", a.members[0].pod.Name)
 	snapshot, err := etcd.SnapshotWithVersion(ctx)
 	if err != nil {
 		return fmt.Errorf("ask %s for a snapshot: %w", a.members[0].pod.Name, explained(err))
@@ -73,12 +72,12 @@ func (p *plugin) backup(ctx context.Context, name, member, to string) error {
 		_ = os.Remove(part) // it may not be there
 		return fmt.Errorf("save the snapshot: %w", explained(err))
 	}
-	fmt.Fprintf(p.out, "%s  %s, sum is right (sha256 %.16s...), %s\n", to, view.Bytes(size), sum,
+	fmt.Fprintf(p.out, "%s  %s, checksum verified (sha256 %.16s...), %s\n", to, view.Bytes(size), sum,
 		view.Age(time.Since(began)))
 	return nil
 }
 
-// client speaks to the members through their addresses on this machine.
+// client connects to the members through their port forwards.
 func (a *access) client() (*clientv3.Client, error) {
 	config := clientv3.Config{DialTimeout: 10 * time.Second, Logger: zap.NewNop()}
 	config.Username, config.Password = userOf(os.Getenv)

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// backupInArchive has the present state kept in an archive, under a name.
+// backupInArchive creates an EtcdBackup and waits for it.
 func (p *plugin) backupInArchive(ctx context.Context, cluster, name, archive string) error {
 	if err := p.connect(); err != nil {
 		return err
@@ -52,18 +52,18 @@ func (p *plugin) backupInArchive(ctx context.Context, cluster, name, archive str
 				"--backup %s\n", name, ptr.Deref(backup.Status.Revision, 0), archive, name)
 			return nil
 		case ready.Reason == v1alpha1.ReasonNothingStored:
-			return errors.New("nothing was stored")
+			return errors.New("the backup failed")
 		}
 		select {
 		case <-ctx.Done():
-			return fmt.Errorf("interrupted; the operator goes on: kubectl get etcdbackups.quorate.dev %s -n %s", name,
+			return fmt.Errorf("interrupted; the backup continues: kubectl get etcdbackups.quorate.dev %s -n %s", name,
 				p.namespace)
 		case <-time.After(step):
 		}
 	}
 }
 
-// onlyArchive is the cluster's, when there is no choice.
+// onlyArchive returns the cluster's EtcdArchive if it has exactly one.
 func (p *plugin) onlyArchive(ctx context.Context, cluster string) (string, error) {
 	var list v1alpha1.EtcdArchiveList
 	if err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace)); err != nil {
@@ -76,8 +76,8 @@ func (p *plugin) onlyArchive(ctx context.Context, cluster string) (string, error
 		}
 	}
 	if len(names) != 1 {
-		return "", fmt.Errorf("%s has %d archives (%s): choose one with --archive. Without any, --to saves a snapshot to "+
-			"this machine", cluster, len(names), strings.Join(names, ", "))
+		return "", fmt.Errorf("%s has %d archives (%s): choose one with --archive, or use --to for a local "+
+			"snapshot", cluster, len(names), strings.Join(names, ", "))
 	}
 	return names[0], nil
 }

@@ -41,7 +41,7 @@ func newBundle(to, name string) (*bundle, error) {
 
 // add adds a file, without keys.
 func (b *bundle) add(name string, content []byte) {
-	content = secret.ReplaceAll(content, []byte("(a key was here)"))
+	content = secret.ReplaceAll(content, []byte("(key redacted)"))
 	header := &tar.Header{
 		Name: path.Join(b.folder, name), Mode: 0o600, Size: int64(len(content)), ModTime: time.Now(), Format: tar.FormatPAX,
 	}

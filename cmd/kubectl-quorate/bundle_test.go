@@ -33,7 +33,7 @@ func TestReportHoldsNoKey(t *testing.T) {
 	if strings.Contains(text, "PRIVATE") || strings.Contains(text, "SECRET-KEY") {
 		t.Errorf("a key is in the report:\n%s", text)
 	}
-	for _, want := range []string{"before (a key was here)", "after (a key was here) end", "nodes.yaml: no answer"} {
+	for _, want := range []string{"before (key redacted)", "after (key redacted) end", "nodes.yaml: no answer"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in:\n%s", want, text)
 		}

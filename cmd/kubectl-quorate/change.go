@@ -15,13 +15,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// change is an edit of an EtcdCluster that a person asks for, and when it is done.
+// change is a requested edit of an EtcdCluster and its completion check.
 type change struct {
 	cluster *v1alpha1.EtcdCluster
 	// annotations and spec are merged into the EtcdCluster; nil removes a field.
 	annotations map[string]any
 	spec        map[string]any
-	// done tells from the cluster as it is now whether that is what was asked for. What it returns is said then.
+	// done reports whether the change is complete, and the message to print then.
 	done func(c *v1alpha1.EtcdCluster) (string, bool)
 }
 
@@ -29,13 +29,13 @@ type change struct {
 type changeOptions struct{ dryRun, yes, noWait bool }
 
 func (o *changeOptions) addFlags(cmd *cobra.Command) {
-	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only print the kubectl command that does the same")
-	cmd.Flags().BoolVar(&o.noWait, "no-wait", false, "do not wait until it is done")
+	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only print the equivalent kubectl command")
+	cmd.Flags().BoolVar(&o.noWait, "no-wait", false, "return without waiting for completion")
 }
 
 // addConfirmation is for commands that ask before they act.
 func (o *changeOptions) addConfirmation(cmd *cobra.Command) {
-	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "do not ask")
+	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "skip the confirmation prompt")
 }
 
 // cluster connects and reads the cluster that is to be changed.
@@ -46,7 +46,7 @@ func (p *plugin) cluster(ctx context.Context, name string) (*v1alpha1.EtcdCluste
 	return p.source.Cluster(ctx, p.key(name))
 }
 
-// carryOut prints the equivalent command, makes the change, and follows it to its end.
+// carryOut prints the equivalent kubectl command, applies the change and waits for it to complete.
 func (p *plugin) carryOut(ctx context.Context, o changeOptions, ch change) error {
 	fmt.Fprintln(p.err, "$ "+ch.command())
 	if o.dryRun {
@@ -96,7 +96,7 @@ func (ch change) command() string {
 	return fmt.Sprintf("kubectl annotate --overwrite %s %s", where, strings.Join(list, " "))
 }
 
-// warnOfGit tells when somebody else will take an edit of the spec back.
+// warnOfGit warns if a GitOps tool or Helm will revert an edit of the spec.
 func (p *plugin) warnOfGit(ch change) {
 	if ch.spec == nil {
 		return
@@ -106,7 +106,8 @@ func (p *plugin) warnOfGit(ch change) {
 		"helm.toolkit.fluxcd.io/name": "Flux", "meta.helm.sh/release-name": "Helm",
 	} {
 		if ch.cluster.Annotations[mark] != "" || ch.cluster.Labels[mark] != "" {
-			fmt.Fprintf(p.err, "This EtcdCluster is managed by %s: change it there, too, or it is taken back.\n", tool)
+			fmt.Fprintf(p.err, "This EtcdCluster is managed by %s: make the change there too, or it will be "+
+				"reverted.\n", tool)
 			return
 		}
 	}
@@ -114,9 +115,9 @@ func (p *plugin) warnOfGit(ch change) {
 
 var errNotConfirmed = errors.New("not confirmed, nothing was changed")
 
-// confirm has a person type a word before something is done that is hard to undo.
+// confirm asks the user to type a word before an action that is hard to undo.
 func (p *plugin) confirm(question, word string) error {
-	fmt.Fprintf(p.err, "%s\nType %s to go on: ", question, word)
+	fmt.Fprintf(p.err, "%s\nType %s to continue: ", question, word)
 	answer, err := bufio.NewReader(oneByte{p.in}).ReadString('\n')
 	if strings.TrimSpace(answer) != word {
 		fmt.Fprintln(p.err)

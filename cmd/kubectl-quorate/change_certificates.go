@@ -16,7 +16,7 @@ import (
 )
 
 func certificatesCommand(p *plugin) *cobra.Command {
-	cmd := &cobra.Command{Use: "certificates", Short: "Renew certificates now", Args: cobra.NoArgs}
+	cmd := &cobra.Command{Use: "certificates", Short: "Manage TLS certificates", Args: cobra.NoArgs}
 	cmd.AddCommand(renewCommand(p))
 	return cmd
 }
@@ -24,9 +24,10 @@ func certificatesCommand(p *plugin) *cobra.Command {
 func renewCommand(p *plugin) *cobra.Command {
 	var o changeOptions
 	cmd := &cobra.Command{
-		Use: "renew CLUSTER", Short: "Issue new certificates for members and clients, and have members serve them",
-		Long: "Issue new certificates for members and clients, and wait until all members serve them. Nothing restarts,\n" +
-			"and nobody is interrupted. The CAs stay, so the former certificates are accepted until they expire.",
+		Use: "renew CLUSTER", Short: "Renew the member and client certificates now",
+		Long: "Issue new member and client certificates, and wait until all members serve them. No member\n" +
+			"restarts and no client is disconnected. The CAs do not change, so the old certificates remain\n" +
+			"valid until they expire.",
 		Example: "  kubectl quorate certificates renew demo",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error { return p.renewCertificates(cmd.Context(), o, args[0]) },
@@ -47,13 +48,14 @@ func (p *plugin) renewCertificates(ctx context.Context, o changeOptions, name st
 	return p.carryOut(ctx, o, change{
 		cluster: c, annotations: map[string]any{v1alpha1.AnnotationRenewCertificates: asked.Format(time.RFC3339)},
 		done: func(c *v1alpha1.EtcdCluster) (string, bool) {
-			return "all members serve new certificates. Clients find theirs in Secret " + resources.ClientSecretName(name),
+			return "all members serve new certificates. The client certificate is in " +
+					"Secret " + resources.ClientSecretName(name),
 				renewedSince(c, asked)
 		},
 	})
 }
 
-// mayRenew says why the operator would issue no certificates, and who does.
+// mayRenew returns an error if the operator does not issue this cluster's certificates or is paused.
 func mayRenew(c *v1alpha1.EtcdCluster) error {
 	switch mode := resources.TLSMode(c); {
 	case ptr.Deref(c.Spec.Paused, false):
@@ -61,17 +63,17 @@ func mayRenew(c *v1alpha1.EtcdCluster) error {
 	case mode == v1alpha1.TLSDisabled:
 		return fmt.Errorf("%s has no certificates: its tls.mode is Disabled", c.Name)
 	case mode == v1alpha1.TLSSecrets:
-		return fmt.Errorf("the certificates of %s are yours: put new ones into the Secrets that spec.tls.secrets names",
+		return fmt.Errorf("you manage the certificates of %s: update the Secrets listed in spec.tls.secrets",
 			c.Name)
 	case mode == v1alpha1.TLSCertManager:
-		return fmt.Errorf("cert-manager issues the certificates of %s. It issues new ones when you delete its Secrets, and "+
-			"the members keep the former ones until then: kubectl delete secret -n %s %s", c.Name, c.Namespace,
+		return fmt.Errorf("cert-manager issues the certificates of %s. To renew them, delete its Secrets; members "+
+			"keep the old certificates meanwhile: kubectl delete secret -n %s %s", c.Name, c.Namespace,
 			strings.Join(resources.SourceSecretNames(c), " "))
 	}
 	return nil
 }
 
-// renewedSince reports whether all certificates are from the time on, to the second, and served.
+// renewedSince reports whether all certificates were issued at or after the given second and are being served.
 func renewedSince(c *v1alpha1.EtcdCluster, asked time.Time) bool {
 	valid := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionCertificatesValid)
 	return c.Status.TLS != nil && c.Status.TLS.CertificatesIssued != nil &&

@@ -14,7 +14,7 @@ import (
 func TestWhoRenewsCertificatesThatTheOperatorDoesNotIssue(t *testing.T) {
 	for mode, want := range map[v1alpha1.TLSMode]string{
 		v1alpha1.TLSDisabled: "demo has no certificates",
-		v1alpha1.TLSSecrets:  "put new ones into the Secrets that spec.tls.secrets names",
+		v1alpha1.TLSSecrets:  "update the Secrets listed in spec.tls.secrets",
 		v1alpha1.TLSCertManager: "kubectl delete secret -n shop demo-peer-issued demo-server-issued demo-client-issued " +
 			"demo-operator-issued",
 	} {

@@ -16,9 +16,9 @@ func moveLeaderCommand(p *plugin) *cobra.Command {
 	var keep bool
 	cmd := &cobra.Command{
 		Use:   "move-leader CLUSTER MEMBER",
-		Short: "Hand the leadership over to another member",
-		Long: "Hand the leadership over to another member, which takes a moment and interrupts nobody. The wish is\n" +
-			"taken back when the member leads, unless you give --keep: then it leads whenever all members are\n" +
+		Short: "Transfer leadership to another member",
+		Long: "Transfer leadership to another member without disconnecting clients. This is a one-time transfer\n" +
+			"unless you pass --keep, which makes the member the preferred leader whenever all members are\n" +
 			"healthy.",
 		Example: "  kubectl quorate move-leader demo demo-2",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: p.completeMembers,
@@ -27,7 +27,7 @@ func moveLeaderCommand(p *plugin) *cobra.Command {
 		},
 	}
 	o.addFlags(cmd)
-	cmd.Flags().BoolVar(&keep, "keep", false, "have the member lead whenever all are healthy")
+	cmd.Flags().BoolVar(&keep, "keep", false, "keep the member as the preferred leader")
 	return cmd
 }
 
@@ -41,13 +41,13 @@ func (p *plugin) moveLeader(ctx context.Context, o changeOptions, name, member s
 	}
 	wished := c.Annotations[v1alpha1.AnnotationPreferredLeader] != ""
 	if ptr.Deref(c.Status.Leader, "") == member && !keep {
-		fmt.Fprintf(p.err, "%s leads already\n", member)
+		fmt.Fprintf(p.err, "%s is already the leader\n", member)
 		return nil
 	}
 	err = p.carryOut(ctx, o, change{
 		cluster: c, annotations: map[string]any{v1alpha1.AnnotationPreferredLeader: member},
 		done: func(c *v1alpha1.EtcdCluster) (string, bool) {
-			return member + " leads", ptr.Deref(c.Status.Leader, "") == member
+			return member + " is the leader", ptr.Deref(c.Status.Leader, "") == member
 		},
 	})
 	if err != nil || keep || wished || o.noWait {

@@ -15,9 +15,10 @@ func replaceCommand(p *plugin) *cobra.Command {
 	var o changeOptions
 	cmd := &cobra.Command{
 		Use:   "replace CLUSTER MEMBER",
-		Short: "Replace a member by a new one on a new volume",
-		Long: "Replace a member by a new one with a copy of the data, on a new volume. A healthy member leaves only\n" +
-			"when the new one votes. Its volume is deleted once all members are healthy.",
+		Short: "Replace a member with a new one on a new volume",
+		Long: "Replace a member with a new one that copies the data to a new volume. A healthy member is removed\n" +
+			"only after its replacement becomes a voter. The old volume is deleted once all members are\n" +
+			"healthy.",
 		Example: "  kubectl quorate replace demo demo-1",
 		Args:    cobra.ExactArgs(2), ValidArgsFunction: p.completeMembers,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -40,12 +41,12 @@ func (p *plugin) replace(ctx context.Context, o changeOptions, name, member stri
 	}
 	id := ptr.Deref(m.ID, "")
 	if !o.yes && !o.dryRun {
-		fate := "It is not healthy, so it is removed first."
+		fate := "It is unhealthy, so it is removed first."
 		if m.Health == v1alpha1.HealthHealthy {
-			fate = "It is healthy, so it stays until the new one votes."
+			fate = "It is healthy, so it stays until its replacement is a voter."
 		}
-		err := p.confirm(fmt.Sprintf("%s (ID %s, volume %s) gets a successor with a copy of the data, and its own volume is "+
-			"deleted in the end. %s", member, id, ptr.Deref(m.Volume, "none"), fate), member)
+		err := p.confirm(fmt.Sprintf("%s (ID %s, volume %s) will be replaced by a new member with a copy of the "+
+			"data, and its volume will be deleted. %s", member, id, ptr.Deref(m.Volume, "none"), fate), member)
 		if err != nil {
 			return err
 		}

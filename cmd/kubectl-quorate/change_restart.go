@@ -21,11 +21,11 @@ import (
 func restartCommand(p *plugin) *cobra.Command {
 	var o changeOptions
 	cmd := &cobra.Command{
-		Use: "restart CLUSTER [MEMBER]", Short: "Restart all members, one at a time, or only one",
-		Long: "Restart all members on their volumes, one at a time, the leader last. A majority serves all the time;\n" +
-			"the only member of a cluster serves nobody until it is back.\n\n" +
-			"One member restarts as when its node is drained: its Pod is evicted once the cluster can do without it,\n" +
-			"and the operator starts it again on its volume.",
+		Use: "restart CLUSTER [MEMBER]", Short: "Perform a rolling restart, or restart one member",
+		Long: "Restart all members one at a time, the leader last. Quorum is maintained throughout, except that a\n" +
+			"single-member cluster is unavailable while it restarts.\n\n" +
+			"With MEMBER, evict that member's Pod as a node drain would, once the PodDisruptionBudget allows\n" +
+			"it. The operator recreates the Pod on the same volume.",
 		Example: "  kubectl quorate restart demo\n  kubectl quorate restart demo demo-1",
 		Args:    cobra.RangeArgs(1, 2), ValidArgsFunction: p.completeMembers,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -53,11 +53,11 @@ func (p *plugin) restartMember(ctx context.Context, o changeOptions, name, membe
 		return err
 	}
 	if ptr.Deref(c.Spec.Paused, false) {
-		return errors.New("the cluster is paused, so the member would stay away: kubectl quorate resume " + name)
+		return errors.New("the cluster is paused, so the Pod would not be recreated: kubectl quorate resume " + name)
 	}
 	var pod corev1.Pod
 	if err := p.source.Client.Get(ctx, p.key(member), &pod); apierrors.IsNotFound(err) {
-		return fmt.Errorf("%s has no Pod that could restart: kubectl quorate status %s", member, name)
+		return fmt.Errorf("%s has no Pod to restart: kubectl quorate status %s", member, name)
 	} else if err != nil {
 		return fmt.Errorf("read Pod %s: %w", member, err)
 	}
@@ -78,7 +78,7 @@ func (p *plugin) restartMember(ctx context.Context, o changeOptions, name, membe
 	})
 }
 
-// keepsData refuses to restart a member whose data would go with its Pod.
+// keepsData refuses to restart a member whose data would be deleted with its Pod.
 func (p *plugin) keepsData(ctx context.Context, pod *corev1.Pod, cluster string) error {
 	for _, volume := range pod.Spec.Volumes {
 		if volume.PersistentVolumeClaim == nil {
@@ -88,16 +88,16 @@ func (p *plugin) keepsData(ctx context.Context, pod *corev1.Pod, cluster string)
 		err := p.source.Client.Get(ctx, p.key(volume.PersistentVolumeClaim.ClaimName), &claim)
 		if apierrors.IsNotFound(err) || err == nil && (claim.DeletionTimestamp != nil ||
 			claim.Status.Phase == corev1.ClaimLost) {
-			return fmt.Errorf("the volume of %s is lost or is being deleted, so it could not start again. Nothing was changed: "+
-				"have it replaced with kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
+			return fmt.Errorf("the volume of %s is lost or is being deleted, so it could not start again. Nothing "+
+				"was changed. To replace it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
 		}
 		return nil // whoever may not read claims may still restart members
 	}
-	return fmt.Errorf("%s has ephemeral storage, so its data would go with its Pod. Nothing was changed: "+
-		"have it replaced with kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
+	return fmt.Errorf("%s has ephemeral storage, so a restart would delete its data. Nothing was changed. To replace "+
+		"it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
 }
 
-// evict asks until the budget allows it, and says what the operator does meanwhile.
+// evict retries the eviction until the PodDisruptionBudget allows it, and reports progress.
 func (p *plugin) evict(ctx context.Context, o changeOptions, pod *corev1.Pod, cluster string) error {
 	said := ""
 	for {
@@ -114,11 +114,13 @@ func (p *plugin) evict(ctx context.Context, o changeOptions, pod *corev1.Pod, cl
 		case !apierrors.IsTooManyRequests(err):
 			return fmt.Errorf("evict Pod %s: %w", pod.Name, err)
 		case o.noWait:
-			return fmt.Errorf("%s cannot be spared now, so it was not restarted: kubectl quorate status %s", pod.Name, cluster)
+			return fmt.Errorf("%s cannot be evicted safely now, so it was not restarted: kubectl quorate status "+
+				"%s", pod.Name, cluster)
 		}
 		if why := p.workOn(ctx, cluster); why != said {
 			now := p.source.Now()
-			fmt.Fprintf(p.err, "%s  %s cannot be spared now: %s\n", now.Format(time.TimeOnly), pod.Name, view.Local(why, now))
+			fmt.Fprintf(p.err, "%s  %s cannot be evicted safely now: "+
+				"%s\n", now.Format(time.TimeOnly), pod.Name, view.Local(why, now))
 			said = why
 		}
 		select {
@@ -137,7 +139,7 @@ func (p *plugin) workOn(ctx context.Context, cluster string) string {
 	return "waiting for the other members"
 }
 
-// runsAgain reports whether the member has another Pod, and serves.
+// runsAgain reports whether the member has a new Pod and is healthy.
 func (p *plugin) runsAgain(ctx context.Context, c *v1alpha1.EtcdCluster, former *corev1.Pod) bool {
 	var pod corev1.Pod
 	if p.source.Client.Get(ctx, p.key(former.Name), &pod) != nil || pod.UID == former.UID {

@@ -66,7 +66,7 @@ func TestAMemberRestartsOnceTheOthersCanSpareIt(t *testing.T) {
 	if err := p.restartMember(t.Context(), changeOptions{}, "demo", "demo-1"); err != nil {
 		t.Fatalf("%v; said:\n%s", err, said)
 	}
-	for _, want := range []string{"/pods/demo-1/eviction", "demo-1 cannot be spared now", "demo-1 has restarted"} {
+	for _, want := range []string{"/pods/demo-1/eviction", "demo-1 cannot be evicted safely now", "demo-1 has restarted"} {
 		if !strings.Contains(said.String(), want) {
 			t.Errorf("%q is missing:\n%s", want, said)
 		}

@@ -35,9 +35,9 @@ type edit struct {
 
 func pauseCommand(p *plugin) *cobra.Command {
 	return p.editCommand(edit{
-		use: "pause", short: "Have the operator leave a cluster alone",
-		long: "Have the operator leave a cluster alone. etcd serves on, but nothing is repaired and no certificate\n" +
-			"renewed: resume it soon.",
+		use: "pause", short: "Pause reconciliation of a cluster",
+		long: "Stop the operator from changing a cluster. etcd keeps running, but nothing is repaired and\n" +
+			"certificates are not renewed until you resume it.",
 		field: fieldPaused, value: func(*plugin) any { return true }, worksPaused: true,
 		done: func(c *v1alpha1.EtcdCluster) bool {
 			cond := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionProgressing)
@@ -49,20 +49,20 @@ func pauseCommand(p *plugin) *cobra.Command {
 
 func resumeCommand(p *plugin) *cobra.Command {
 	return p.editCommand(edit{
-		use: "resume", short: "Have the operator look after a paused cluster again",
-		long:  "Have the operator look after a paused cluster again, and wait until all is as the spec asks.",
+		use: "resume", short: "Resume reconciliation of a paused cluster",
+		long:  "Resume reconciliation of a paused cluster, and wait until it is ready.",
 		field: fieldPaused, value: func(*plugin) any { return nil }, worksPaused: true,
-		done: asSpecified, result: "resumed, and all is as the spec asks",
+		done: asSpecified, result: "resumed, and the cluster is ready",
 	})
 }
 
 func hibernateCommand(p *plugin) *cobra.Command {
 	return p.editCommand(edit{
 		use: "hibernate", short: "Stop all members and keep their data",
-		long: "Stop all members and keep their volumes, Services and certificates. Nobody is served until you wake the\n" +
-			"cluster.",
+		long: "Stop all members and keep their volumes, Services and certificates. The cluster is unavailable\n" +
+			"until you wake it.",
 		field: fieldHibernated, value: func(*plugin) any { return true },
-		warning: "All members stop, and clients of %s get no answer until you wake it. The data is kept.",
+		warning: "All members will stop, and %s will be unavailable until you wake it. The data is kept.",
 		done: func(c *v1alpha1.EtcdCluster) bool {
 			cond := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionReady)
 			return cond != nil && cond.Reason == v1alpha1.ReasonHibernated

@@ -19,21 +19,21 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// verdict on one condition for running clusters.
+// verdict is the result of a preflight check.
 type verdict int
 
 const (
 	good verdict = iota
 	doubt
-	// awaited is what an installation brings a little later. It is a doubt, and check --wait waits for it.
+	// awaited is a warning that installing the operator resolves. check --wait waits for it.
 	awaited
 	bad
 )
 
-// String begins the line of the condition.
-func (v verdict) String() string { return [...]string{"ok   ", "look ", "look ", "FAIL "}[v] }
+// String is the prefix of the check's output line.
+func (v verdict) String() string { return [...]string{"ok   ", "warn ", "warn ", "FAIL "}[v] }
 
-// oldest is the first minor of Kubernetes 1 that the operator works on.
+// oldest is the minimum supported Kubernetes 1.x minor version.
 const oldest = 34
 
 // checkTime is how long check --wait waits unless told otherwise.
@@ -44,16 +44,16 @@ func checkCommand(p *plugin) *cobra.Command {
 	var limit time.Duration
 	cmd := &cobra.Command{
 		Use:   "check",
-		Short: "Look whether clusters can run here, before you install and after",
-		Long: "Look at the version of Kubernetes, its storage, nodes and zones, and at the operator. The exit status is\n" +
-			"1 when something has to be fixed first.\n\n" +
-			"With --wait it looks until nothing has to be fixed and the operator acts. The exit status is 1 when that\n" +
+		Short: "Run preflight checks, before or after installation",
+		Long: "Check the Kubernetes version, storage, nodes, zones and the operator. The exit code is 1 if a\n" +
+			"check fails.\n\n" +
+			"With --wait, repeat until no check fails and the operator is running. The exit code is 1 if that\n" +
 			"takes longer than --timeout.",
 		Example: "  kubectl quorate check\n  kubectl quorate check --wait --timeout 2m",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if cmd.Flags().Changed("timeout") && !wait {
-				return errors.New("--timeout says how long --wait waits: give both")
+				return errors.New("--timeout requires --wait")
 			}
 			if err := p.connect(); err != nil {
 				return err
@@ -64,12 +64,12 @@ func checkCommand(p *plugin) *cobra.Command {
 			return p.check(cmd.Context(), limit)
 		},
 	}
-	cmd.Flags().BoolVar(&wait, "wait", false, "look until all is well and the operator acts")
-	cmd.Flags().DurationVar(&limit, "timeout", checkTime, "how long --wait waits")
+	cmd.Flags().BoolVar(&wait, "wait", false, "wait until no check fails and the operator is running")
+	cmd.Flags().DurationVar(&limit, "timeout", checkTime, "maximum time to wait with --wait")
 	return cmd
 }
 
-// check looks once, and then until all is well or the time is over.
+// check runs the checks, and repeats them until they pass or the limit expires.
 func (p *plugin) check(ctx context.Context, limit time.Duration) error {
 	waiting, stop := context.WithTimeout(ctx, limit)
 	defer stop()
@@ -120,7 +120,7 @@ func (p *plugin) checkVersion(ctx context.Context) (verdict, string) {
 	}
 	text, err := core.Get().AbsPath("/version").DoRaw(ctx)
 	if err != nil || json.Unmarshal(text, &version) != nil {
-		return bad, fmt.Sprintf("Kubernetes does not tell its version: %v", err)
+		return bad, fmt.Sprintf("cannot read the Kubernetes version: %v", err)
 	}
 	if minor, err := strconv.Atoi(strings.TrimRight(version.Minor, "+")); err != nil || minor < oldest {
 		return bad, fmt.Sprintf("Kubernetes %s: the operator needs 1.%d or later", version.GitVersion, oldest)
@@ -143,7 +143,7 @@ func (p *plugin) checkStorage(ctx context.Context) (verdict, string) {
 		}
 		return good, fmt.Sprintf("default StorageClass %s, which can expand volumes", class.Name)
 	}
-	return doubt, fmt.Sprintf("no default StorageClass among %d: each cluster has to name one (storage.storageClassName)",
+	return doubt, fmt.Sprintf("no default StorageClass among %d: each cluster must set storage.storageClassName",
 		len(classes.Items))
 }
 
@@ -162,12 +162,12 @@ func (p *plugin) checkNodes(ctx context.Context) (verdict, string) {
 			zones[node.Labels[corev1.LabelTopologyZone]] = true
 		}
 	}
-	text := fmt.Sprintf("%d nodes that take Pods, in %d zones", open, len(zones))
+	text := fmt.Sprintf("%d schedulable nodes in %d zones", open, len(zones))
 	switch {
 	case open == 0:
 		return bad, text
 	case open < 3:
-		return doubt, text + ": with three nodes, one may fail"
+		return doubt, text + ": at least three are needed to survive a node failure"
 	default:
 		return good, text
 	}
@@ -179,9 +179,9 @@ func (p *plugin) checkKinds(ctx context.Context) (verdict, string) {
 		return bad, err.Error()
 	}
 	if _, err := core.Get().AbsPath("/apis/" + v1alpha1.GroupVersion.String()).DoRaw(ctx); err != nil {
-		return awaited, "the operator's definitions are not installed yet"
+		return awaited, "the CRDs are not installed yet"
 	}
-	return good, "the operator's definitions are installed"
+	return good, "the CRDs are installed"
 }
 
 func (p *plugin) checkOperator(ctx context.Context) (verdict, string) {
@@ -190,10 +190,10 @@ func (p *plugin) checkOperator(ctx context.Context) (verdict, string) {
 	case err != nil:
 		return doubt, "operator: " + gather.Why(err)
 	case operator == nil || operator.Renewed.IsZero():
-		return awaited, "no operator has acted here yet"
+		return awaited, "the operator has not started yet"
 	case operator.Silent(p.source.Now()):
-		return bad, "the operator does not answer: kubectl get pods -n " + operator.Namespace
+		return bad, "the operator is not responding: kubectl get pods -n " + operator.Namespace
 	default:
-		return good, "an operator acts, in namespace " + operator.Namespace
+		return good, "the operator is running in namespace " + operator.Namespace
 	}
 }

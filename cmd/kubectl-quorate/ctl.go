@@ -27,8 +27,8 @@ func ctlCommand(p *plugin) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "ctl CLUSTER [flags] -- ARGUMENTS",
 		Short: "Run etcdctl with the right endpoints and certificates",
-		Long: "Run the etcdctl of this machine against the members, wherever they are. Where there is none, the one in\n" +
-			"a member's Pod is run. Its exit status is that of etcdctl.",
+		Long: "Run your local etcdctl against the members through a port forward. If etcdctl is not installed,\n" +
+			"run it in a member's Pod. The exit code is that of etcdctl.",
 		Example: "  kubectl quorate ctl demo -- endpoint status -w table\n" +
 			"  kubectl quorate ctl demo -- get --prefix /registry",
 		Args: cobra.MinimumNArgs(2), ValidArgsFunction: p.completeClusters,
@@ -42,8 +42,8 @@ func ctlCommand(p *plugin) *cobra.Command {
 			return p.with(cmd.Context(), args[0], member, append([]string{etcdctl}, args[1:]...))
 		},
 	}
-	cmd.Flags().StringVar(&member, "member", "", "ask only this member")
-	cmd.Flags().BoolVar(&inPod, "in-pod", false, "run the etcdctl in a member's Pod")
+	cmd.Flags().StringVar(&member, "member", "", "connect only to this member")
+	cmd.Flags().BoolVar(&inPod, "in-pod", false, "run etcdctl in a member's Pod")
 	return cmd
 }
 
@@ -51,16 +51,16 @@ func envCommand(p *plugin) *cobra.Command {
 	var user string
 	cmd := &cobra.Command{
 		Use:   "env CLUSTER [-- COMMAND]",
-		Short: "Run a command that finds etcd by etcdctl's variables, or print them",
-		Long: "Run a command, such as a shell, with ETCDCTL_ENDPOINTS and the variables for certificates. Without a\n" +
-			"command they are printed, and are good until you press Ctrl-C. With --user the cluster and the certificate\n" +
-			"are those of an EtcdUser.",
+		Short: "Run a command with ETCDCTL_* variables set, or print them",
+		Long: "Run a command, such as a shell, with ETCDCTL_ENDPOINTS and the certificate variables set. Without\n" +
+			"a command, print the variables; they stay valid until you press Ctrl-C. With --user, use the\n" +
+			"cluster and credentials of an EtcdUser.",
 		Example: "  kubectl quorate env demo -- bash\n" +
 			"  kubectl quorate env --user dns -- etcdctl get --prefix /skydns/",
 		Args: func(cmd *cobra.Command, args []string) error {
 			if user != "" {
 				if before := cmd.ArgsLenAtDash(); before > 0 || before < 0 && len(args) > 0 {
-					return errors.New("--user names the cluster, too: leave CLUSTER out, and put -- before the command")
+					return errors.New("--user determines the cluster: omit CLUSTER, and put -- before the command")
 				}
 				return nil
 			}
@@ -94,7 +94,7 @@ func (p *plugin) printVariables(ctx context.Context, a *access) {
 		name, value, _ := strings.Cut(variable, "=")
 		fmt.Fprintf(p.out, "export %s='%s'\n", name, value)
 	}
-	fmt.Fprintf(p.err, "# %s. Good until you press Ctrl-C.\n", a.legend())
+	fmt.Fprintf(p.err, "# %s. Valid until you press Ctrl-C.\n", a.legend())
 	<-ctx.Done()
 }
 
@@ -140,8 +140,8 @@ func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []strin
 		return err
 	}
 	if args[0] == snapshot {
-		return fmt.Errorf("there is no etcdctl on this machine, and one in a Pod would leave the file there: "+
-			"kubectl quorate backup %s", name)
+		return fmt.Errorf("etcdctl is not installed locally, and in a Pod it would save the file there: use kubectl "+
+			"quorate backup %s", name)
 	}
 	cluster, err := p.source.Cluster(ctx, p.key(name))
 	if err != nil {
@@ -155,13 +155,13 @@ func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []strin
 	if member == "" && !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
 		command = append(command, "--endpoints="+strings.Join(cluster.Status.Endpoints, ","))
 	}
-	fmt.Fprintf(p.err, "running the etcdctl in Pod %s\n", pods[0].Name)
+	fmt.Fprintf(p.err, "running etcdctl in Pod %s\n", pods[0].Name)
 	status, err := p.source.Exec(ctx, &pods[0], resources.EtcdContainer, append(command, args...), nil, p.out, p.err)
 	if err == nil && status != 0 {
 		if rights.HasAuthentication(cluster) {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.
-			fmt.Fprintf(p.err, "With authentication the etcdctl in a Pod has no rights. Install etcdctl on this machine, or "+
-				"add --user=root:PASSWORD from Secret %s.\n", resources.RootUserName(name))
+			fmt.Fprintf(p.err, "With authentication enabled, etcdctl in a Pod has no permissions. Install etcdctl "+
+				"locally, or add --user=root:PASSWORD from Secret %s.\n", resources.RootUserName(name))
 		}
 		return exit(status)
 	}

@@ -28,10 +28,10 @@ var (
 func explainCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
 		Use:   "explain [REASON | ALERT | WORD | PAGE]",
-		Short: "Say what a reason means and what to do, without a network",
-		Long: "Say what the reason of a condition or an alert means and what to do, or show a page of the manual.\n" +
-			"Words that Kubernetes and etcd show are explained, too, such as OOMKilled, Pending and quota.\n" +
-			"Nothing is asked of any server. Without an argument all of them are listed.",
+		Short: "Show the runbook for a reason, alert or error, offline",
+		Long: "Explain a condition reason or an alert and how to fix it, or show a page of the documentation.\n" +
+			"Common Kubernetes and etcd terms work too, such as OOMKilled, Pending and quota.\n\n" +
+			"This command works offline. Without an argument, it lists all topics.",
 		Example: "  kubectl quorate explain MemberLost\n  kubectl quorate explain OOMKilled\n" +
 			"  kubectl quorate explain upgrade",
 		Args: cobra.MaximumNArgs(1),
@@ -73,7 +73,7 @@ func explain(word string, width int) (string, error) {
 		text.WriteString(passage)
 	}
 	if text.Len() == 0 {
-		return "", fmt.Errorf("the manual has nothing about %q: kubectl quorate explain lists what it has", word)
+		return "", fmt.Errorf("no documentation for %q: run kubectl quorate explain to list the topics", word)
 	}
 	return text.String(), nil
 }

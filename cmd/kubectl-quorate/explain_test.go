@@ -54,7 +54,7 @@ func TestWhatPeopleSeeIsExplainedInShort(t *testing.T) {
 		"ActionFailed": "a policy, a webhook", "change/memory": "Raise the limit",
 	} {
 		text, err := explain(word, 80)
-		if err != nil || !strings.Contains(text, want) {
+		if err != nil || !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
 			t.Errorf("%s: %q is missing (%v):\n%s", word, want, err, text)
 		}
 		if lines := strings.Count(text, "\n"); lines > 50 {

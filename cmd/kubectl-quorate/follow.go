@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	// step is how often a change that is under way is looked at.
+	// step is the polling interval while a change is in progress.
 	step = time.Second
-	// hesitation is for how long a cluster may call for a person before the plugin gives up. What was just corrected still
-	// does: the Pod of the former spec has to go first, and no generation tells whether an annotation was seen.
+	// hesitation is how long ActionRequired may be True before the plugin gives up. It stays True briefly after a fix:
+	// the old Pod has to be deleted first, and annotations do not bump the generation.
 	hesitation = 15 * time.Second
 )
 
@@ -41,7 +41,7 @@ func ignoreEnd(err error) error {
 	return err
 }
 
-// follow tells what happens to a cluster until a change is done, a person is needed, or Ctrl-C is pressed.
+// follow prints a cluster's progress until the change completes, needs manual action or is interrupted.
 func (p *plugin) follow(
 	ctx context.Context, c *v1alpha1.EtcdCluster, since time.Time, done func(*v1alpha1.EtcdCluster) (string, bool),
 ) error {
@@ -51,7 +51,8 @@ func (p *plugin) follow(
 	for {
 		known, err := p.source.Known(ctx, scope)
 		if ctx.Err() != nil {
-			fmt.Fprintf(p.err, "The operator goes on without you. Look again: kubectl quorate status %s -n %s\n", c.Name,
+			fmt.Fprintf(p.err, "The operator continues in the background. To check on it: kubectl quorate status %s "+
+				"-n %s\n", c.Name,
 				c.Namespace)
 			return exit(1)
 		}
@@ -81,16 +82,16 @@ func (p *plugin) follow(
 	}
 }
 
-// stuck tells what a person has to do before a change goes on.
+// stuck returns the manual action that blocks a change as an error.
 func stuck(c view.Cluster) error {
-	message := "it does not go on without you: " + sentence(c.Message)
+	message := "manual action is required: " + sentence(c.Message)
 	if c.Advice != view.AsTold {
 		message += "\n" + c.Advice
 	}
 	return errors.New(message)
 }
 
-// progress says everything once.
+// progress prints each progress message once.
 type progress struct {
 	out   io.Writer
 	since time.Time

@@ -36,11 +36,11 @@ func logsCommand(p *plugin) *cobra.Command {
 	o := logsOptions{}
 	cmd := &cobra.Command{
 		Use:   "logs [CLUSTER [MEMBER]]",
-		Short: "Show what the members have logged, in one list",
-		Long: "Show what etcd has logged on all members, or on one, in the order of time. IDs of members are shown as\n" +
-			"their names. With --follow it goes on until you press Ctrl-C, also when members restart or join. The only\n" +
-			"cluster of a namespace need not be named.\n\n" +
-			"With --output json each line is as etcd wrote it, with the member's name as the field pod.",
+		Short: "Show the merged logs of a cluster's members",
+		Long: "Show the etcd logs of all members, or of one, in time order, with member IDs replaced by names.\n" +
+			"With --follow, keep streaming across member restarts and additions. CLUSTER is optional if the\n" +
+			"namespace has only one.\n\n" +
+			"With --output json, print etcd's original lines with the member's name added in the field pod.",
 		Example: "  kubectl quorate logs demo --follow\n  kubectl quorate logs demo --since 1h\n" +
 			"  kubectl quorate logs demo demo-1 --previous",
 		Args: cobra.MaximumNArgs(2), ValidArgsFunction: p.completeMembers,
@@ -58,24 +58,24 @@ func logsCommand(p *plugin) *cobra.Command {
 			return p.logs(cmd.Context(), o, args[0], strings.Join(args[1:], ""))
 		},
 	}
-	cmd.Flags().BoolVarP(&o.follow, "follow", "f", false, "go on until you press Ctrl-C")
-	cmd.Flags().BoolVarP(&o.previous, "previous", "p", false, "show the container that ran before, as one that crashed")
-	cmd.Flags().DurationVar(&o.since, "since", 0, "show only what is newer, such as 10m or 2h")
-	cmd.Flags().Int64Var(&o.tail, "tail", lastLines, "last lines of each member; -1 shows all, as does --since")
-	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text or json")
+	cmd.Flags().BoolVarP(&o.follow, "follow", "f", false, "stream the logs until you press Ctrl-C")
+	cmd.Flags().BoolVarP(&o.previous, "previous", "p", false, "show the previous container's logs, as after a crash")
+	cmd.Flags().DurationVar(&o.since, "since", 0, "show only logs newer than this, such as 10m or 2h")
+	cmd.Flags().Int64Var(&o.tail, "tail", lastLines, "lines to show per member; -1 or --since shows all")
+	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "output format: text or json")
 	return cmd
 }
 
 func (o logsOptions) check() error {
 	switch {
 	case o.output != "text" && o.output != "json":
-		return fmt.Errorf("there is no output %q: choose text or json", o.output)
+		return fmt.Errorf("unknown output format %q: choose text or json", o.output)
 	case o.follow && o.previous:
-		return errors.New("a container that ran before writes nothing more: give --follow or --previous, not both")
+		return errors.New("use --follow or --previous, not both")
 	case o.since < 0:
-		return errors.New("--since looks back: give a duration such as 10m")
+		return errors.New("--since must be a positive duration such as 10m")
 	case o.tail < -1:
-		return errors.New("--tail is a number of lines, or -1 for all")
+		return errors.New("--tail must be a number of lines, or -1 for all")
 	}
 	return nil
 }
@@ -220,7 +220,7 @@ func (l *logReader) open(ctx context.Context, pod *corev1.Pod) (*memberLog, erro
 	if l.options.previous && !slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
 		return s.Name == resources.EtcdContainer && s.RestartCount > 0
 	}) {
-		return nil, errors.New("no container ran before this one in its Pod")
+		return nil, errors.New("the Pod has no previous container")
 	}
 	stream, err := l.source.LogStream(ctx, pod, options)
 	if err != nil {

@@ -126,13 +126,13 @@ func TestTheContainerBeforeIsAskedForWhereThereIsOne(t *testing.T) {
 	if err := p.logs(t.Context(), logsOptions{output: "text", tail: -1, previous: true}, "demo", ""); err != nil {
 		t.Fatal(err)
 	}
-	for _, want := range []string{"demo-0: no container ran before", "the end of demo-1", "the end of demo-2"} {
+	for _, want := range []string{"demo-0: the Pod has no previous container", "the end of demo-1", "the end of demo-2"} {
 		if !strings.Contains(said.String(), want) {
 			t.Errorf("%q is missing:\n%s", want, said)
 		}
 	}
 	err := p.logs(t.Context(), logsOptions{output: "text", tail: -1, previous: true}, "demo", "demo-0")
-	if err == nil || !strings.Contains(err.Error(), "no container ran before") {
+	if err == nil || !strings.Contains(err.Error(), "the Pod has no previous container") {
 		t.Errorf("demo-0 alone: %v", err)
 	}
 }

@@ -1,4 +1,4 @@
-// Command kubectl-quorate is a plugin of kubectl: `kubectl quorate status` says whether anybody has to act.
+// Command kubectl-quorate is the kubectl plugin for inspecting and managing Quorate's etcd clusters.
 package main
 
 import (
@@ -30,7 +30,7 @@ func versionOf() string {
 	return version
 }
 
-// exit is an end of the program with a status that scripts read. Everything is said already.
+// exit is an error that only sets the exit code. Any message has already been printed.
 type exit int
 
 func (e exit) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
@@ -38,7 +38,7 @@ func (e exit) Error() string { return fmt.Sprintf("exit status %d", int(e)) }
 // failed is the exit status of a command that could not do its work.
 const failed = 3
 
-// completer is the name by which kubectl asks a plugin for what the shell may complete.
+// completer is the executable name that kubectl calls for shell completion.
 const completer = "kubectl_complete-quorate"
 
 func main() {
@@ -76,10 +76,10 @@ func root(s streams) *cobra.Command {
 	p := &plugin{streams: s}
 	cmd := &cobra.Command{
 		Use:   "kubectl-quorate",
-		Short: "See and look after etcd clusters",
-		Long: "See and look after the etcd clusters that Quorate runs.\n\n" +
-			"Changes go through the operator or its disruption budget, which makes them safe. The kubectl command\n" +
-			"that does the same is printed.",
+		Short: "Inspect and manage etcd clusters",
+		Long: "Inspect and manage the etcd clusters that Quorate runs.\n\n" +
+			"Changes go through the operator or its PodDisruptionBudget, so they get the same safety checks as\n" +
+			"any other. Each prints the equivalent kubectl command.",
 		Annotations:   map[string]string{cobra.CommandDisplayNameAnnotation: "kubectl quorate"},
 		Version:       versionOf(),
 		SilenceErrors: true, SilenceUsage: true,

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// plugin is what all commands have in common: the user's Kubernetes cluster and terminal.
+// plugin is the state that all commands share: the Kubernetes connection and the terminal.
 type plugin struct {
 	streams
 
@@ -25,7 +25,7 @@ type plugin struct {
 	namespace string
 }
 
-// addFlags adds those by which every kubectl command finds its cluster.
+// addFlags adds kubectl's standard connection flags.
 func (p *plugin) addFlags(flags *pflag.FlagSet) {
 	p.rules = clientcmd.NewDefaultClientConfigLoadingRules()
 	flags.StringVar(&p.rules.ExplicitPath, "kubeconfig", "", "path to the kubeconfig file")
@@ -67,7 +67,7 @@ func (p *plugin) onlyCluster(ctx context.Context) (string, error) {
 		return "", fmt.Errorf("list EtcdClusters: %w", err)
 	}
 	if len(list.Items) != 1 {
-		return "", fmt.Errorf("there are %d clusters in namespace %s: name one", len(list.Items), p.namespace)
+		return "", fmt.Errorf("there are %d clusters in namespace %s: specify one", len(list.Items), p.namespace)
 	}
 	return list.Items[0].Name, nil
 }

@@ -17,10 +17,10 @@ func recoverCommand(p *plugin) *cobra.Command {
 	var o changeOptions
 	cmd := &cobra.Command{
 		Use:   "recover CLUSTER",
-		Short: "Agree to a recovery after a majority has lost its data",
-		Long: "Show what is left after a majority of the members has lost its data for good, and what would be done.\n" +
-			"Nothing happens before you have agreed. For each missing member that may still run somewhere you have to\n" +
-			"vouch.",
+		Short: "Approve disaster recovery after a majority has lost its data",
+		Long: "Show the surviving data and the recovery plan after a majority of members have permanently lost\n" +
+			"their data. Nothing happens until you approve the plan. You must confirm that each missing member\n" +
+			"that is not fenced can never run again.",
 		Example: "  kubectl quorate recover demo",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error { return p.recover(cmd.Context(), o, args[0]) },
@@ -36,12 +36,12 @@ func (p *plugin) recover(ctx context.Context, o changeOptions, name string) erro
 	}
 	loss := c.Status.QuorumLoss
 	if loss == nil {
-		return fmt.Errorf("%s has not lost a majority of its data, as far as the operator knows, so there is nothing to "+
-			"agree to: kubectl quorate status %s", name, name)
+		return fmt.Errorf("the operator has not detected that %s lost a majority of its data, so there is nothing to "+
+			"approve: kubectl quorate status %s", name, name)
 	}
 	fmt.Fprint(p.out, lossText(*loss))
 	if ptr.Deref(loss.Recovering, false) {
-		fmt.Fprintln(p.err, "The plan is being carried out.")
+		fmt.Fprintln(p.err, "The recovery is already running.")
 		return p.follow(ctx, c, p.source.Now(), recovered)
 	}
 	if o.dryRun {
@@ -51,13 +51,13 @@ func (p *plugin) recover(ctx context.Context, o changeOptions, name string) erro
 		if ptr.Deref(m.Fenced, false) {
 			continue
 		}
-		question := fmt.Sprintf("%s may still run%s. Were it to come back, two clusters would take writes. Make sure that "+
-			"it never runs again.", m.Name, onNode(m))
+		question := fmt.Sprintf("%s may still be running%s. If it came back, two clusters would accept writes (split "+
+			"brain). Make sure that it never runs again.", m.Name, onNode(m))
 		if err := p.confirm(question, m.Name); err != nil {
 			return err
 		}
 	}
-	if err := p.confirm("By its id you agree to the plan above.", loss.ID); err != nil {
+	if err := p.confirm("Enter the quorum loss ID to approve the plan above.", loss.ID); err != nil {
 		return err
 	}
 	return p.carryOut(ctx, o, change{cluster: c, spec: consent(*loss), done: recovered})
@@ -86,38 +86,38 @@ func consent(loss v1alpha1.QuorumLossStatus) map[string]any {
 }
 
 func recovered(c *v1alpha1.EtcdCluster) (string, bool) {
-	return "recovered: the cluster serves with the data that was left", c.Status.QuorumLoss == nil && asSpecified(c) &&
+	return "recovered: the cluster is serving the surviving data", c.Status.QuorumLoss == nil && asSpecified(c) &&
 		meta.IsStatusConditionTrue(c.Status.Conditions, v1alpha1.ConditionAvailable)
 }
 
 // lossText is what is left, what is missing, and what would be done.
 func lossText(loss v1alpha1.QuorumLossStatus) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "A majority of the members has lost its data. Loss %s\n\nWhat is left:\n", loss.ID)
+	fmt.Fprintf(&b, "A majority of the members have lost their data. Quorum loss ID: %s\n\nSurvivors:\n", loss.ID)
 	for _, s := range loss.Survivors {
 		mark := ""
 		if s.Name == ptr.Deref(loss.Chosen, "") {
-			mark = "  <- the newest, which is taken"
+			mark = "  <- newest, will be used"
 		}
-		fmt.Fprintf(&b, "  %s  its log ends with entry %d of term %d, %d are known to be acknowledged%s\n", s.Name,
+		fmt.Fprintf(&b, "  %s  last log entry %d, term %d, committed %d%s\n", s.Name,
 			ptr.Deref(s.Index, 0), ptr.Deref(s.Term, 0), ptr.Deref(s.Committed, 0), mark)
 	}
 	if len(loss.Survivors) == 0 {
-		b.WriteString("  nothing\n")
+		b.WriteString("  none\n")
 	}
-	b.WriteString("What is missing:\n")
+	b.WriteString("Missing:\n")
 	for _, m := range loss.Missing {
-		fence := "may still run: you have to vouch for it"
+		fence := "may still be running: you must confirm that it is not"
 		if ptr.Deref(m.Fenced, false) {
 			fence = "cannot run again"
 		}
 		fmt.Fprintf(&b, "  %s%s  %s. It %s\n", m.Name, onNode(m), view.Clean(m.Reason), fence)
 	}
-	b.WriteString("What would be done:\n")
+	b.WriteString("Plan:\n")
 	for i, step := range loss.Plan {
 		fmt.Fprintf(&b, "  %d. %s\n", i+1, view.Clean(step))
 	}
-	fmt.Fprintf(&b, "What may be lost:\n  %s\n\n"+
-		"Bring a missing member back if you can: its volume is worth more than any recovery.\n", view.Clean(loss.MayBeLost))
+	fmt.Fprintf(&b, "Possible data loss:\n  %s\n\nBring a missing member back if you can: that is safer than any "+
+		"recovery.\n", view.Clean(loss.MayBeLost))
 	return b.String()
 }

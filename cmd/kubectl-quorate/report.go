@@ -19,10 +19,11 @@ func reportCommand(p *plugin) *cobra.Command {
 	var to string
 	cmd := &cobra.Command{
 		Use:   "report CLUSTER",
-		Short: "Collect all that somebody needs who is to help you",
-		Long: "Collect status, objects, events, logs and metrics in one file. It holds no key and no password: of\n" +
-			"Secrets only names and the dates of certificates are taken. Logs may name keys of your data: have a look\n" +
-			"before you pass it on. What could not be read is listed in errors.txt.",
+		Short: "Collect a support bundle",
+		Long: "Collect status, objects, events, logs and metrics in one file. It contains no private keys or\n" +
+			"passwords: for Secrets, only names and certificate details are included. Logs may contain the\n" +
+			"names of your etcd keys, so review the file before you share it. Anything that could not be read\n" +
+			"is listed in errors.txt.",
 		Example: "  kubectl quorate report demo",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -32,10 +33,11 @@ func reportCommand(p *plugin) *cobra.Command {
 			return p.report(cmd.Context(), args[0], to)
 		},
 	}
-	cmd.Flags().StringVar(&to, "to", "", "file to write; default CLUSTER-report-TIME.tar.gz")
+	cmd.Flags().StringVar(&to, "to", "", "output file; defaults to CLUSTER-report-TIME.tar.gz")
 	return cmd
 }
 
+// report writes the support bundle.
 func (p *plugin) report(ctx context.Context, name, to string) error {
 	if err := p.connect(); err != nil {
 		return err
@@ -71,7 +73,7 @@ func (p *plugin) report(ctx context.Context, name, to string) error {
 	}
 	info, err := os.Stat(to)
 	if err != nil {
-		return fmt.Errorf("look at the report: %w", err)
+		return fmt.Errorf("read the size of the report: %w", err)
 	}
 	fmt.Fprintf(p.out, "%s  %s, %d files, contains no keys\n", to, view.Bytes(info.Size()), b.files)
 	for _, problem := range b.errors {

@@ -26,21 +26,21 @@ func restoreCommand(p *plugin) *cobra.Command {
 	var o restoreOptions
 	cmd := &cobra.Command{
 		Use:   "restore NEW-CLUSTER --archive ARCHIVE",
-		Short: "Create a new cluster with the data of an archive",
-		Long: "Create a new cluster with the data that an EtcdArchive has, of now or of a former moment. It gets the\n" +
-			"spec of the archived cluster, if that is still there. A cluster that exists is never touched: to put its\n" +
-			"data back under its own name, see kubectl quorate explain restore.",
+		Short: "Restore a backup into a new cluster",
+		Long: "Create a new cluster from an EtcdArchive, at the latest state or an earlier point in time. It\n" +
+			"copies the spec of the original cluster if that still exists. This command never modifies an\n" +
+			"existing cluster; to restore in place, see kubectl quorate explain restore.",
 		Example: "  kubectl quorate restore demo2 --archive demo --time 2026-01-31T12:00:00Z",
 		Args:    cobra.ExactArgs(1),
 		RunE:    func(cmd *cobra.Command, args []string) error { return p.restore(cmd.Context(), o, args[0]) },
 	}
 	o.addFlags(cmd)
-	cmd.Flags().StringVar(&o.archive, "archive", "", "the EtcdArchive to take the data from")
-	cmd.Flags().StringVar(&o.time, "time", "", "a moment, as in 2026-01-31T12:00:00Z; default the newest data")
-	cmd.Flags().Int64Var(&o.revision, "revision", 0, "a revision of etcd, instead of a time")
-	cmd.Flags().StringVar(&o.backup, "backup", "", "the name of an EtcdBackup, instead of a time")
+	cmd.Flags().StringVar(&o.archive, "archive", "", "EtcdArchive to restore from")
+	cmd.Flags().StringVar(&o.time, "time", "", "point in time, such as 2026-01-31T12:00:00Z; defaults to the latest")
+	cmd.Flags().Int64Var(&o.revision, "revision", 0, "etcd revision to restore")
+	cmd.Flags().StringVar(&o.backup, "backup", "", "EtcdBackup to restore")
 	cmd.MarkFlagsMutuallyExclusive("time", "revision", "backup")
-	cmd.Flags().StringVar(&o.lineage, "lineage", "", "needed only where several histories have such a state")
+	cmd.Flags().StringVar(&o.lineage, "lineage", "", "revision history to use if the target matches several")
 	if err := cmd.MarkFlagRequired("archive"); err != nil {
 		panic(err) // there is no such flag
 	}
@@ -52,7 +52,7 @@ func (p *plugin) restore(ctx context.Context, o restoreOptions, name string) err
 		return err
 	}
 	if _, err := p.source.Cluster(ctx, p.key(name)); err == nil {
-		return fmt.Errorf("%s exists, and a cluster that exists is never restored over: choose another name", name)
+		return fmt.Errorf("%s already exists, and this command never overwrites a cluster: choose another name", name)
 	} else if !apierrors.IsNotFound(err) {
 		return err
 	}
@@ -80,7 +80,7 @@ func (p *plugin) restore(ctx context.Context, o restoreOptions, name string) err
 		return nil
 	}
 	return p.follow(ctx, c, since, func(c *v1alpha1.EtcdCluster) (string, bool) {
-		return name + " serves with the restored data", asSpecified(c)
+		return name + " is serving the restored data", asSpecified(c)
 	})
 }
 
@@ -99,7 +99,7 @@ func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived 
 	var to v1alpha1.RestoreTarget
 	if o.time != "" {
 		if _, err := time.Parse(time.RFC3339, o.time); err != nil {
-			return nil, errors.New("--time must be given as in 2026-01-31T12:00:00Z")
+			return nil, errors.New("--time must be an RFC 3339 timestamp such as 2026-01-31T12:00:00Z")
 		}
 		to.Time = &o.time
 	}

@@ -11,10 +11,10 @@ import (
 	"os"
 )
 
-// page is the unit of etcd's database files: what is beyond whole pages at the end of a snapshot is its sum.
+// page is the size unit of etcd's database files. Bytes after the last whole page of a snapshot are its checksum.
 const page = 512
 
-// saveSnapshot writes a snapshot to a file that only this user can read, and checks it by the sum at its end.
+// saveSnapshot writes a snapshot to a file that only the current user can read, and verifies its checksum.
 func saveSnapshot(from io.ReadCloser, path string) (size int64, sum string, err error) {
 	defer func() { err = errors.Join(err, from.Close()) }()
 	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
@@ -31,14 +31,14 @@ func saveSnapshot(from io.ReadCloser, path string) (size int64, sum string, err 
 	}
 	switch {
 	case size <= sha256.Size || (size-sha256.Size)%page != 0:
-		return size, "", errors.New("it is not complete: the connection was lost")
+		return size, "", errors.New("the snapshot is incomplete: the connection was lost")
 	case !bytes.Equal(check.sum.Sum(nil), check.end):
-		return size, "", errors.New("it was damaged on its way: its sum is another")
+		return size, "", errors.New("the snapshot is corrupt: its checksum does not match")
 	}
 	return size, hex.EncodeToString(check.end), nil
 }
 
-// trailing sums up all but the last bytes, which are the sum itself.
+// trailing hashes everything except the last bytes, which are the checksum.
 type trailing struct {
 	sum hash.Hash
 	end []byte

@@ -22,10 +22,10 @@ func TestSnapshotIsCheckedByItsSum(t *testing.T) {
 		want string
 	}{
 		"whole":   {sent: whole},
-		"cut off": {sent: whole[:len(whole)-40], want: "not complete"},
-		"no sum":  {sent: database, want: "not complete"},
-		"nothing": {want: "not complete"},
-		"damaged": {sent: damaged, want: "its sum is another"},
+		"cut off": {sent: whole[:len(whole)-40], want: "incomplete"},
+		"no sum":  {sent: database, want: "incomplete"},
+		"nothing": {want: "incomplete"},
+		"damaged": {sent: damaged, want: "checksum does not match"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "demo.db")

@@ -27,10 +27,10 @@ func statusCommand(p *plugin) *cobra.Command {
 	var o statusOptions
 	cmd := &cobra.Command{
 		Use:   "status [CLUSTER]",
-		Short: "Say how clusters stand, and whether anybody has to act",
-		Long: "Say how one cluster stands, or all of the namespace, those in most trouble first.\n\n" +
-			"The exit status is 0 when all is as the spec asks, 1 when clusters serve but are being worked on or\n" +
-			"wait, 2 when one does not serve, and 3 when that could not be found out.",
+		Short: "Show cluster health and any required action",
+		Long: "Show the status of one cluster, or of all clusters in the namespace, least healthy first.\n\n" +
+			"The exit code is 0 if all are ready, 1 if one is available but changing or waiting, 2 if one is\n" +
+			"unavailable, and 3 if the status could not be determined.",
 		Example: "  kubectl quorate status demo\n  kubectl quorate status -A --watch",
 		Args:    cobra.MaximumNArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -38,8 +38,8 @@ func statusCommand(p *plugin) *cobra.Command {
 		},
 	}
 	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false, "show the clusters of all namespaces")
-	cmd.Flags().BoolVarP(&o.watch, "watch", "w", false, "go on until you press Ctrl-C")
-	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "text, json or yaml")
+	cmd.Flags().BoolVarP(&o.watch, "watch", "w", false, "refresh until you press Ctrl-C")
+	cmd.Flags().StringVarP(&o.output, "output", "o", "text", "output format: text, json or yaml")
 	return cmd
 }
 
@@ -47,9 +47,9 @@ func (p *plugin) status(ctx context.Context, o statusOptions, name string) error
 	show := map[string]func(view.Overview, bool) (string, error){"text": p.text, "json": asJSON, "yaml": asYAML}[o.output]
 	switch {
 	case show == nil:
-		return fmt.Errorf("there is no output %q: choose text, json or yaml", o.output)
+		return fmt.Errorf("unknown output format %q: choose text, json or yaml", o.output)
 	case o.all && name != "":
-		return errors.New("give a cluster or --all-namespaces, not both")
+		return errors.New("specify a cluster or --all-namespaces, not both")
 	}
 	if err := p.connect(); err != nil {
 		return err

@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	// mostGroups bounds how many questions etcd is asked.
+	// mostGroups limits the number of requests to etcd.
 	mostGroups = 500
-	// sampled is how many values of a group tell how large its values are.
+	// sampled is the number of values per group from which its size is estimated.
 	sampled = 20
 )
 
@@ -33,17 +33,16 @@ func topCommand(p *plugin) *cobra.Command {
 	var o topOptions
 	cmd := &cobra.Command{
 		Use:   "top CLUSTER",
-		Short: "Show what fills the database, and how busy the members are",
-		Long: "Show how many keys there are below each prefix, and about how many bytes they take: etcd counts the\n" +
-			"keys, and some values of each prefix are read for their size. History that is not compacted yet is not\n" +
-			"in it.",
+		Short: "Show database usage by key prefix, and member load",
+		Long: "Show the number of keys under each prefix and their approximate size. Key counts are exact; sizes\n" +
+			"are estimated from a sample of values. Uncompacted history is not included.",
 		Example: "  kubectl quorate top demo\n  kubectl quorate top demo --prefix /registry/ --depth 2",
 		Args:    cobra.ExactArgs(1), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error { return p.top(cmd.Context(), o, args[0]) },
 	}
-	cmd.Flags().StringVar(&o.prefix, "prefix", "", "look only at keys that begin so")
-	cmd.Flags().IntVar(&o.depth, "depth", 2, "how many parts of a key, divided by /, make a group")
-	cmd.Flags().IntVar(&o.rows, "rows", 20, "show so many groups, the largest first")
+	cmd.Flags().StringVar(&o.prefix, "prefix", "", "include only keys with this prefix")
+	cmd.Flags().IntVar(&o.depth, "depth", 2, "number of /-separated key segments to group by")
+	cmd.Flags().IntVar(&o.rows, "rows", 20, "number of groups to show, largest first")
 	return cmd
 }
 
@@ -61,7 +60,7 @@ func (p *plugin) top(ctx context.Context, o topOptions, name string) error {
 	defer a.close()
 	loads, err := p.loads(ctx, a)
 	if err != nil {
-		fmt.Fprintln(p.err, "how busy the members are is not known: "+err.Error())
+		fmt.Fprintln(p.err, "cannot read the members' load: "+err.Error())
 	}
 	writeLoads(p.out, loads)
 	a.members = a.members[:1]
@@ -82,8 +81,7 @@ func (p *plugin) top(ctx context.Context, o topOptions, name string) error {
 	return nil
 }
 
-// groupsOf goes from group to group and skips the keys within: a few questions for each, however many keys it has. The
-// answers are of one member and need no majority.
+// groupsOf skips from prefix to prefix, with a few serializable reads for each, however many keys it has.
 func groupsOf(ctx context.Context, etcd clientv3.KV, o topOptions) (groups []group, whole bool, err error) {
 	from, end := o.prefix, clientv3.GetPrefixRangeEnd(o.prefix)
 	if from == "" {
@@ -106,7 +104,7 @@ func groupsOf(ctx context.Context, etcd clientv3.KV, o topOptions) (groups []gro
 		some, err := etcd.Get(ctx, g.prefix, clientv3.WithRange(next), clientv3.WithLimit(sampled),
 			clientv3.WithSerializable())
 		if err != nil {
-			return groups, false, fmt.Errorf("read some of %s: %w", g.prefix, err)
+			return groups, false, fmt.Errorf("sample the keys of %s: %w", g.prefix, err)
 		}
 		g.keys = some.Count
 		for _, kv := range some.Kvs {
@@ -144,7 +142,7 @@ func writeGroups(out io.Writer, groups []group, rows int) {
 	}
 	slices.SortStableFunc(groups, func(a, b group) int { return cmp.Compare(b.bytes, a.bytes) })
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "PREFIX\tKEYS\t\tABOUT\t")
+	fmt.Fprintln(table, "PREFIX\tKEYS\t\tEST. SIZE\t")
 	for _, g := range groups[:min(rows, len(groups))] {
 		fmt.Fprintf(table, "%s\t%d\t%d %%\t%s\t%d %%\n", view.Clean(g.prefix), g.keys, 100*g.keys/max(1, keys),
 			view.Bytes(g.bytes), 100*g.bytes/max(1, bytes))

@@ -84,7 +84,7 @@ func writeLoads(out io.Writer, loads []load) {
 		return
 	}
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tREQUESTS/S\t99 % OF WRITES ON DISK WITHIN")
+	fmt.Fprintln(table, "MEMBER\tREQUESTS/S\tFSYNC P99")
 	for _, l := range loads {
 		sync := "no writes"
 		if !math.IsNaN(l.sync) {

@@ -28,18 +28,18 @@ func uiCommand(p *plugin) *cobra.Command {
 	var o uiOptions
 	cmd := &cobra.Command{
 		Use:   "ui",
-		Short: "Open a page that says whether anybody has to act",
-		Long: "Open a page in the browser that says whether anybody has to act, and shows every cluster as it is now.\n\n" +
-			"The page is served on this machine only, until you press Ctrl-C. It reads with your rights and changes nothing.\n" +
-			"It shows the clusters of all namespaces, or those of the one that you choose with --namespace.",
+		Short: "Open a live dashboard in the browser",
+		Long: "Open a live, read-only dashboard of your clusters in the browser. It covers all namespaces unless\n" +
+			"you set --namespace.\n\n" +
+			"The dashboard uses your Kubernetes credentials and is served on localhost until you press Ctrl-C.",
 		Example: "  kubectl quorate ui\n  kubectl quorate ui -n shop --port 8080 --no-browser",
 		Args:    cobra.NoArgs, ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error { return p.ui(cmd.Context(), o) },
 	}
 	cmd.Flags().BoolVarP(&o.all, "all-namespaces", "A", false,
-		"show the clusters of all namespaces, as without --namespace")
-	cmd.Flags().Uint16Var(&o.port, "port", 0, "port on 127.0.0.1; 0 takes any that is free")
-	cmd.Flags().BoolVar(&o.noBrowser, "no-browser", false, "print the address only")
+		"show the clusters of all namespaces (the default)")
+	cmd.Flags().Uint16Var(&o.port, "port", 0, "port on 127.0.0.1; 0 picks a free one")
+	cmd.Flags().BoolVar(&o.noBrowser, "no-browser", false, "print the URL without opening a browser")
 	return cmd
 }
 
@@ -63,9 +63,9 @@ func (p *plugin) ui(ctx context.Context, o uiOptions) error {
 	defer context.AfterFunc(ctx, func() { _ = server.Close() })()
 	here := "http://" + listener.Addr().String()
 	fmt.Fprintln(p.out, here+s.Path())
-	fmt.Fprintln(p.out, "Whoever has this address sees what you may read. Press Ctrl-C to end the page.")
+	fmt.Fprintln(p.out, "Anyone with this URL can view the dashboard with your permissions. Press Ctrl-C to stop.")
 	if !o.noBrowser && !openBrowser(ctx, here+s.Once()) {
-		fmt.Fprintln(p.err, "No browser could be opened: open the address yourself.")
+		fmt.Fprintln(p.err, "Could not open a browser. Open the URL manually.")
 	}
 	if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serve the page: %w", err)
@@ -85,12 +85,13 @@ func (p *plugin) lookForPage(ctx context.Context, at uipage.Place) (view.Overvie
 		known, err = p.source.Known(ctx, scope)
 		known.Unread = append(known.Unread, view.Gap{
 			What: "clusters outside of namespace " + p.namespace,
-			Why:  "you have no right to list them; choose another namespace with kubectl quorate ui --namespace",
+			Why: "you do not have permission to list them; choose another namespace with kubectl quorate ui " +
+				"--namespace",
 		})
 	}
 	if apierrors.IsForbidden(err) && at.Name == "" {
-		return view.Overview{}, fmt.Errorf("you have no right to list the etcd clusters of namespace %s. To see those of "+
-			"another one, run kubectl quorate ui --namespace NAME", scope.Namespace)
+		return view.Overview{}, fmt.Errorf("you do not have permission to list the etcd clusters of namespace %s. To "+
+			"choose another, run kubectl quorate ui --namespace NAME", scope.Namespace)
 	}
 	if err != nil {
 		return view.Overview{}, err

@@ -14,9 +14,9 @@ import (
 func versionCommand(p *plugin) *cobra.Command {
 	return &cobra.Command{
 		Use:   "version",
-		Short: "Show the versions of plugin and operator",
-		Long: "Show the versions of the plugin and of the operator, and say when they are so far apart that the plugin\n" +
-			"may not know what the operator does. What cannot be found out is named: the exit status is 0 all the same.",
+		Short: "Show the plugin and operator versions",
+		Long: "Show the plugin and operator versions, and warn if they are too far apart. The exit code is 0 even\n" +
+			"if a version cannot be determined.",
 		Example: "  kubectl quorate version",
 		Args:    cobra.NoArgs, ValidArgsFunction: cobra.NoFileCompletions,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -41,7 +41,8 @@ func (p *plugin) versions(ctx context.Context, own string) {
 	operator := versionOfImage(image)
 	fmt.Fprintf(p.out, "operator  %s\n", operator)
 	if farApart(own, operator) {
-		fmt.Fprintf(p.err, "They are far apart: install the plugin of the operator's release, %s.\n", operator)
+		fmt.Fprintf(p.err, "The versions are too far apart: install the plugin from the operator's release, "+
+			"%s.\n", operator)
 	}
 }
 
