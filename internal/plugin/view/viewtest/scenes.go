@@ -35,7 +35,8 @@ var Scenes = map[string]Scene{
 		fail(k, away, 1)
 		k.Nodes[1].Status.Conditions[0].Status = "Unknown"
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy,
-			"demo-1: "+away+"; unless it comes back, it is replaced after 2026-12-21T02:04:00Z")
+			"demo-1 does not serve: its data is on node node-b, which is not ready. "+
+				"Unless it comes back, it is replaced after 2026-12-21T02:04:00Z")
 		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: "+away)
 	}},
 	"upgrading": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
