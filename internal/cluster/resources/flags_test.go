@@ -196,7 +196,7 @@ func TestTheAllowListIsTheAPIs(t *testing.T) {
 			_, words, _ := strings.Cut(f.check("").Error(), "give one of ")
 			rule := `self\.name != '` + name + `' \|\| self\.value in \[([^\]]*)\]`
 			compare("rule for "+name, rule, strings.Split(words, ", "))
-			compare("message for "+name, `message="`+name+` is ([^"]*)"`, strings.Split(words, ", "))
+			compare("message for "+name, `message="`+name+` must be ([^"]*)"`, strings.Split(words, ", "))
 		}
 	}
 	slices.Sort(all)
