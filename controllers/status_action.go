@@ -1,10 +1,7 @@
 package controllers
 
 import (
-	"fmt"
 	"slices"
-
-	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -58,10 +55,7 @@ func unserved(c *state.Cluster) *reasons.Trouble {
 			return nil // the plan says how to recover, or soon will
 		}
 		t.Cause = reasons.QuorumLost
-		if ptr.Deref(c.Object.Spec.Paused, false) {
-			t.Do = fmt.Sprintf("The operator starts no member of a paused cluster. Resume it: kubectl quorate resume %s -n %s",
-				c.Object.Name, c.Object.Namespace)
-		}
+		t.Do = plan.Remedy(c)
 	case v1alpha1.ReasonObservationFailed:
 		t.Cause = reasons.Unreachable
 	default:

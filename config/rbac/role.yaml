@@ -113,6 +113,7 @@ rules:
   - events
   verbs:
   - create
+  - list
   - patch
 - apiGroups:
   - networking.k8s.io

@@ -92,5 +92,5 @@ func (w *world) occupy(o *operation, busy bool) {
 func (w *world) reachable(podUID string) {
 	uid := types.UID(podUID)
 	c := w.kube.containers[uid]
-	w.etcd.Unreachable(podUID, w.hidden[uid] || w.occupied[podUID] || c != nil && w.partitioned[c.node])
+	w.etcd.Unreachable(podUID, w.hidden[uid] || w.occupied[podUID] || c != nil && (w.partitioned[c.node] || c.stuck != ""))
 }

@@ -32,6 +32,7 @@ var unreached = map[string]string{
 	"step GiveUpRestore": noRestore,
 
 	"rule deleting":                    "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
+	"rule hung members":                "TestStuckMembers has schedules of its own",
 	"rule stray volumes":               "nobody creates an ephemeral cluster in the place of one with volumes",
 	"rule invalid spec":                "the schema refuses what is not valid by itself",
 	"rule change of TLS":               "nobody turns TLS on or off",

@@ -28,7 +28,7 @@ func (w *world) truth() truth {
 	for _, pod := range view[*corev1.Pod](w.store) {
 		state, known := w.etcd.State(string(pod.UID))
 		serves := known && state.Running && state.Ready && !w.discarded[state.ClusterID]
-		if !serves || w.partitioned[pod.Spec.NodeName] || w.untrusted[pod.UID] {
+		if !serves || w.partitioned[pod.Spec.NodeName] || w.untrusted[pod.UID] || w.stuckIn(pod).silent() {
 			continue
 		}
 		running[state.MemberID] = true
@@ -109,6 +109,12 @@ func (w *world) checkStart(pod *corev1.Pod) {
 // have it load other CAs or another template. A single voter is stopped for that as well: there is no other way. One
 // that nobody can use any more may be stopped at any time.
 func (w *world) checkStop(pod *corev1.Pod) {
+	switch how := w.stuckIn(pod); {
+	case how == defragmenting:
+		w.fail("Pod %s is deleted during a defragmentation", pod.Name)
+	case how == frozen && claimOf(pod) != "":
+		return // it serves no one, and keeps its data
+	}
 	state, known := w.etcd.State(string(pod.UID))
 	t := w.truth()
 	if !known || !state.Running || !t.quorate || w.formed == 0 || !t.lists(state.MemberID) {

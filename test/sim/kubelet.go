@@ -40,6 +40,9 @@ type container struct {
 	// starting tells that etcd is about to start, and peerTrust and clientTrust are the CAs that it read then.
 	starting               bool
 	peerTrust, clientTrust string
+	// stuck is how its process has stopped answering, if it has.
+	stuck      stuck
+	stuckSince time.Time
 }
 
 // endOrphans ends the processes of Pods that no longer exist, on nodes whose kubelet hears of it.
@@ -76,11 +79,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 		k.containers[pod.UID] = c
 	}
 	if pod.DeletionTimestamp != nil {
-		k.world.etcd.Stop(string(pod.UID))
-		if claimOf(pod) == "" {
-			c.dir.Wipe()
-		}
-		k.world.store.drop(refOf(pod))
+		k.terminate(pod, c)
 		return
 	}
 	if c.files == nil {
@@ -94,6 +93,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 	}
 	k.refresh(pod, c)
 	k.change(pod, c)
+	k.probeLiveness(pod, c)
 	state, _ := k.world.etcd.State(string(pod.UID))
 	switch {
 	case c.started && !state.Running:
@@ -208,7 +208,7 @@ func (k *kube) report(pod *corev1.Pod, c *container) {
 		cs.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(c.since)}
 		cs.ContainerID = fmt.Sprintf("model://%s/%d", pod.UID, c.restarts)
 		cs.Resources = c.resources.DeepCopy()
-		if state.Ready && !state.Learner && state.Leader != 0 {
+		if state.Ready && !state.Learner && state.Leader != 0 && c.stuck == "" {
 			isReady = corev1.ConditionTrue
 		}
 	case c.files == nil:

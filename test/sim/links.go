@@ -97,7 +97,7 @@ func (w *world) cutOff(pod *corev1.Pod, untrusted bool) {
 		w.log("%s is accepted by no other member", pod.Name)
 	}
 	w.untrusted[pod.UID] = untrusted
-	if cut := untrusted || w.partitioned[pod.Spec.NodeName]; cut != w.cut[pod.UID] {
+	if cut := untrusted || w.partitioned[pod.Spec.NodeName] || w.stuckIn(pod).silent(); cut != w.cut[pod.UID] {
 		w.cut[pod.UID] = cut
 		w.etcd.Partition(string(pod.UID), cut)
 	}

@@ -155,6 +155,7 @@ func (w *world) restart(i int) {
 	observer := &observe.Observer{
 		Etcd: dialer, Now: clock, DefaultVersion: defaultVersion, Nodes: true, Live: live,
 		OperatorImage: operatorImage, Credentials: op.credentials, Handshake: w.served, ReadPeers: w.readPeers,
+		Liveness:   w.readLiveness,
 		Operations: &etcd.Operations{Now: clock, Go: w.background(op), Ended: func(string) {}},
 	}
 	expect := act.NewExpectations(op.cache.view, live, clock)

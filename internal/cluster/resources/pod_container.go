@@ -2,11 +2,9 @@ package resources
 
 import (
 	"cmp"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -37,21 +35,6 @@ const (
 	MetricsPortName = "metrics"
 )
 
-// StartupTime is how long etcd may take to answer after its start, before the kubelet starts it anew. It is long: the
-// index is rebuilt from the whole database before, and a restart would only begin that anew.
-const StartupTime = 30 * time.Minute
-
-const (
-	// readyPath leaves out the check that fails on all members while an alarm says that the data of one is corrupt: reads
-	// go on then (etcd server/etcdserver/api/etcdhttp/health.go).
-	readyPath = "/readyz?exclude=data_corruption"
-
-	probeTimeoutSeconds = 5
-	// readinessPeriodSeconds and the three failures of the default take a stuck member out of the Services in 15 s,
-	// yet let an election (seconds) pass.
-	readinessPeriodSeconds = 2
-)
-
 func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) corev1.Container {
 	return corev1.Container{
 		Name:            EtcdContainer,
@@ -67,8 +50,9 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 		// etcd writes nothing elsewhere: temporary files of snapshots and defragmentation lie beside the database
 		// (etcd server/etcdserver/api/snap/db.go, server/storage/backend/backend.go).
 		VolumeMounts:             mounts(start.Trust),
-		StartupProbe:             probe("/livez", 1, int32(StartupTime/time.Second)),
-		ReadinessProbe:           probe(readyPath, readinessPeriodSeconds, 0),
+		StartupProbe:             startupProbe(),
+		LivenessProbe:            livenessProbe(),
+		ReadinessProbe:           readinessProbe(),
 		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
 		SecurityContext:          containerSecurityContext(),
 	}
@@ -153,17 +137,4 @@ func containerResources(user *corev1.ResourceRequirements) corev1.ResourceRequir
 	}
 	r.Requests = mergedQuantities(requests, r.Requests)
 	return r
-}
-
-// probe asks the metrics port, which answers without TLS and without a quorum. There is no liveness probe: a
-// defragmentation blocks /livez, and killing the member would only make things worse.
-func probe(path string, periodSeconds, failureThreshold int32) *corev1.Probe {
-	return &corev1.Probe{
-		ProbeHandler: corev1.ProbeHandler{HTTPGet: &corev1.HTTPGetAction{
-			Path: path, Port: intstr.FromString(MetricsPortName), Scheme: corev1.URISchemeHTTP,
-		}},
-		PeriodSeconds:    periodSeconds,
-		TimeoutSeconds:   probeTimeoutSeconds,
-		FailureThreshold: failureThreshold,
-	}
 }

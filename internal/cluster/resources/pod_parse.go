@@ -7,6 +7,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -43,6 +44,9 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Created:          pod.CreationTimestamp.Time,
 		Terminating:      pod.DeletionTimestamp != nil,
 		Forced:           pod.DeletionTimestamp != nil && ptr.Deref(pod.DeletionGracePeriodSeconds, 1) == 0,
+		GraceEnds:        ptr.Deref(pod.DeletionTimestamp, metav1.Time{}).Time,
+		Finalizers:       pod.Finalizers,
+		HasLivenessProbe: hasLivenessProbe(pod),
 		Ready:            ready(pod),
 		Beside:           beside(pod),
 		NotReadySince:    notReadySince(pod),

@@ -128,11 +128,11 @@ func TestPodRoundTrip(t *testing.T) {
 		},
 		"is being deleted": {
 			func(p *corev1.Pod) { p.DeletionTimestamp = &at },
-			func(p *state.Pod) { p.Terminating = true },
+			func(p *state.Pod) { p.Terminating, p.GraceEnds = true, at.Time },
 		},
 		"was deleted by force and has a finalizer": {
 			func(p *corev1.Pod) { p.DeletionTimestamp, p.DeletionGracePeriodSeconds = &at, new(int64) },
-			func(p *state.Pod) { p.Terminating, p.Forced = true, true },
+			func(p *state.Pod) { p.Terminating, p.Forced, p.GraceEnds = true, true, at.Time },
 		},
 		"is another owner's": {
 			func(p *corev1.Pod) { p.OwnerReferences[0].UID = "other" },
@@ -148,6 +148,7 @@ func TestPodRoundTrip(t *testing.T) {
 			pod.UID, pod.ResourceVersion, pod.CreationTimestamp = "uid", "7", at
 			tc.change(pod)
 			want := made
+			want.HasLivenessProbe = true
 			want.Args = pod.Spec.Containers[0].Args
 			want.Flags = FlagsHash(want.Args)
 			tc.want(&want)

@@ -14,8 +14,8 @@ func TestNoProbeKillsAMemberThatIsBusy(t *testing.T) {
 	for name, c := range map[string]*v1alpha1.EtcdCluster{"default": cluster(), "everything given": everythingGiven()} {
 		t.Run(name, func(t *testing.T) {
 			etcd := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{InitialCluster: "list"}).Spec.Containers[0]
-			if etcd.LivenessProbe != nil {
-				t.Errorf("a defragmentation, during which etcd does not answer, is killed by %+v", etcd.LivenessProbe)
+			if live := etcd.LivenessProbe; live == nil || live.HTTPGet.Path != "/livez?exclude=serializable_read" {
+				t.Errorf("the liveness probe must exist, and not read the database, which a defragmentation locks: %+v", live)
 			}
 			p := etcd.StartupProbe
 			if p == nil {

@@ -61,6 +61,8 @@ type Cluster struct {
 	TLS *TLS
 	// Disruption is the PodDisruptionBudget; nil when there is none.
 	Disruption *DisruptionBudget
+	// Progressed is when the cluster last reached a milestone, was Ready, or had a known cause that requires action.
+	Progressed time.Time
 	// Findings are what a decision has found out about this observation so far, so that no rule finds it out again; nil
 	// outside of a decision.
 	Findings map[any]any `json:"-"`

@@ -23,6 +23,9 @@ const DiffersFromPeers = "found data inconsistency with peers"
 // wipedExit is longer than a sealed member takes to find out that its volume is empty.
 const wipedExit = 10 * time.Second
 
+// startTime is how long a silent member counts as starting.
+const startTime = time.Minute
+
 // Assess fills in the health of every member and the agreed leader, from what the members answered.
 func (c *Cluster) Assess() {
 	c.Etcd.Leader = c.agreedLeader()
@@ -88,6 +91,8 @@ func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 		return Unknown, "is being defragmented"
 	case m.Pod.Ready:
 		return Unknown, "cannot be reached although its Pod is ready: " + m.Probe.Err
+	case m.Peer == PeerActive && m.Process.Busy != "":
+		return Unknown, "is " + m.Process.Busy
 	case m.Peer == PeerActive && m.Pod.Running:
 		return Unknown, "cannot be reached, but the leader is connected to it: " + m.Probe.Err
 	default:
@@ -121,6 +126,12 @@ func (c *Cluster) notRunning(m *Member) string {
 		return "is not running: " + Truncate(m.Pod.Waiting, maxWaiting)
 	case !m.Pod.Running:
 		return "is not running yet"
+	case m.Process.Hung():
+		return "is hung: etcd does not answer its liveness check"
+	case m.Process.Busy != "":
+		return "is " + m.Process.Busy
+	case m.Started && !m.Pod.Loading && m.Pod.RunningFor > startTime:
+		return "is running, but does not respond"
 	case m.Pod.LastExit != nil && m.Pod.Restarts > 0:
 		return fmt.Sprintf("does not serve (it was restarted, last exit code %d)", m.Pod.LastExit.Code)
 	default:

@@ -31,6 +31,8 @@ type Member struct {
 	Volume *Volume
 	// Probe is what the member answered.
 	Probe Probe
+	// Process is only checked while the member runs and does not answer.
+	Process Process
 	// Serves are the certificates that it was seen to serve.
 	Serves Serves
 	// Peer says whether the leader hears from the member, when it does not answer the operator.
@@ -183,6 +185,13 @@ type Pod struct {
 	Terminating bool
 	// Forced reports whether its deletion does not wait for the kubelet. Only finalizers still keep it.
 	Forced bool
+	// GraceEnds is when the kubelet has to kill a Pod that is being deleted; zero for any other Pod.
+	GraceEnds  time.Time
+	Finalizers []string
+	// HasLivenessProbe reports whether the kubelet restarts its etcd when that hangs.
+	HasLivenessProbe bool
+	// LastWarning is its latest warning event. It is only read once the cluster has stopped making progress.
+	LastWarning string
 	// Finished reports whether its containers ended and will not be started again.
 	Finished bool
 	// Running reports whether the etcd container runs, and RunningFor how long it has at the time of the observation.

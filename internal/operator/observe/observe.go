@@ -14,6 +14,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -48,6 +49,10 @@ type Observer struct {
 	Handshake func(ctx context.Context, address string, certificate *tls.Certificate) (string, error)
 	// ReadPeers reads what the leader hears of others; see etcd.ReadPeers.
 	ReadPeers func(ctx context.Context, address string, member uint64) (etcd.PeerReading, error)
+	// Liveness checks a process that does not answer; see etcd.ReadLiveness. Nil leaves the check out.
+	Liveness func(ctx context.Context, address, path string) etcd.Liveness
+	// LastWarning returns the latest warning event of an object; see the function of that name. It may be nil.
+	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 	// Users reads the EtcdUsers that a rotation of the client CA has to wait for; nil where there is no such kind.
 	Users func(context.Context, *v1alpha1.EtcdCluster) ([]state.User, error)
 	// Operations remember the long calls that go on in the background.
@@ -58,6 +63,8 @@ type Observer struct {
 	heard     memory.PerCluster[heard]
 	hashes    memory.PerCluster[hashes]
 	sightings memory.PerCluster[sightings]
+	hangs     memory.PerCluster[hangs]
+	progress  memory.PerCluster[progress]
 }
 
 // Observe makes one observation. It reads Kubernetes through reader: the cache, or the API server itself before an
@@ -99,8 +106,10 @@ func (o *Observer) Observe(
 		o.readClasses(ctx, c)
 	}
 	o.sightings.Keep(clusterKey(c), o.sightings.Of(clusterKey(c)).apply(c))
+	o.readLiveness(ctx, c)
 	c.Assess()
 	o.readPeers(ctx, c)
+	o.readProgress(ctx, c)
 	if o.Nodes {
 		if err := o.readPlaces(ctx, reader, c); err != nil {
 			return nil, err

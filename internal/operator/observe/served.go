@@ -73,5 +73,7 @@ func (o *Observer) Forget(cluster string) {
 	o.heard.Forget(cluster)
 	o.hashes.Forget(cluster)
 	o.sightings.Forget(cluster)
+	o.hangs.Forget(cluster)
+	o.progress.Forget(cluster)
 	o.Credentials.Forget(cluster)
 }

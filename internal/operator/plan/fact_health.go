@@ -27,3 +27,17 @@ func corrupt(c *state.Cluster, m state.Member) bool {
 }
 
 func majorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(len(c.Voters())) }
+
+// QuorumMembers is the membership as the projection takes it.
+func QuorumMembers(c *state.Cluster) []quorum.Member {
+	list := make([]quorum.Member, 0, len(c.Members))
+	for _, m := range c.Members {
+		if m.Listed || !c.Etcd.Listed {
+			list = append(list, quorum.Member{ID: m.ID, Voter: !m.Learner, Healthy: m.Health == state.Healthy})
+		}
+	}
+	for _, f := range c.Etcd.Unmanaged {
+		list = append(list, quorum.Member{ID: f.ID, Voter: !f.Learner})
+	}
+	return list
+}

@@ -48,6 +48,7 @@ var rules = []rule{
 	// Is something under way that must not be disturbed, or has the cluster yet to begin?
 	{"operation in flight", operationInFlight}, // a member that defragments does not answer, and must not be missed
 	{"labels of Pods", podMetadata},            // disturbs nobody
+	{"hung members", hungMembers},              // even without a quorum, and before anything waits for them
 	{"certificates", certificates},             // without them no member starts
 	{"recovery", recovery},                     // a new cluster takes the place of a lost one: nothing else acts
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
@@ -113,6 +114,8 @@ func Rules() []string {
 func (w *walk) finish() {
 	w.rule = "disruption budget"
 	w.budget()
+	w.rule = "deadline" // not in the list, because it applies even when a rule ended the walk
+	deadline(w)
 	if again := w.c.Etcd.ListenAgain; again > 0 {
 		w.wakeAfter(again)
 	}

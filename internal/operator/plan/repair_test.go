@@ -152,7 +152,7 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 				m.Pod.Running, m.Pod.RunningFor, m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = true, 24*time.Hour, "", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
 			}),
-			blocked: []string{"StartingMember: demo-1 does not serve yet"},
+			blocked: []string{"StartingMember: demo-1 is running, but does not respond"},
 		},
 	}.run(t)
 }

@@ -33,7 +33,7 @@ func finishRemoval(w *walk) {
 	for _, p := range c.Leftovers.Pods {
 		// The removal is the fence: raft ignores the member from now on, also on a node that nobody can reach.
 		n, exists := c.Nodes[p.Node]
-		force := exists && !n.Ready || p.Node != "" && nodeDeleted(c, p.Node)
+		force := exists && !n.Ready || p.Node != "" && nodeDeleted(c, p.Node) || unkillable(c, p)
 		if !p.Terminating || force && !p.Forced {
 			w.propose(cleanup, DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member", Force: force},
 				v1alpha1.ReasonScalingDown, "etcd no longer lists its member")

@@ -79,7 +79,7 @@ func (w *walk) awaitLoss(m state.Member) {
 		fate = "it is reported as lost"
 	}
 	if l.pending(w.c) {
-		w.wakeAfter(l.at.Sub(w.c.Now))
+		w.waitUntil(l.at)
 		w.wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s. Unless it comes back, %s after %s", what, fate,
 			l.at.UTC().Format(time.RFC3339)))
 		return

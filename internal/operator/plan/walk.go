@@ -37,6 +37,8 @@ type walk struct {
 	rule      string // that looks now
 	forbidden class
 	ended     bool
+	// scheduled is the latest time until which a rule waits on purpose, such as the end of spec.repair.after.
+	scheduled time.Time
 
 	// What rules tell the disruption budget, which is made up after all of them and applied before the step
 	// (way_budget.go, minAvailable).
@@ -108,6 +110,14 @@ func (w *walk) wakeAfter(d time.Duration) {
 	}
 }
 
+// waitUntil says that a rule will act by itself at that time. The lack of progress until then is no stall.
+func (w *walk) waitUntil(t time.Time) {
+	w.wakeAfter(t.Sub(w.c.Now))
+	if t.After(w.scheduled) {
+		w.scheduled = t
+	}
+}
+
 // learnerPoll is how often a learner that catches up is looked at: no event says that it is in sync.
 const learnerPoll = 500 * time.Millisecond
 
@@ -120,18 +130,4 @@ func hasReason(blocked []Blocked, reason string) bool {
 // project asks whether the change leaves a proven majority behind.
 func (w *walk) project(kind quorum.Kind, id uint64) quorum.Verdict {
 	return quorum.Project(QuorumMembers(w.c), quorum.Change{Kind: kind, Member: id})
-}
-
-// QuorumMembers is the membership as the projection takes it.
-func QuorumMembers(c *state.Cluster) []quorum.Member {
-	list := make([]quorum.Member, 0, len(c.Members))
-	for _, m := range c.Members {
-		if m.Listed || !c.Etcd.Listed {
-			list = append(list, quorum.Member{ID: m.ID, Voter: !m.Learner, Healthy: m.Health == state.Healthy})
-		}
-	}
-	for _, f := range c.Etcd.Unmanaged {
-		list = append(list, quorum.Member{ID: f.ID, Voter: !f.Learner})
-	}
-	return list
 }

@@ -117,11 +117,3 @@ func (w *walk) meanwhile(m state.Member, activity, fate string) {
 		w.handOver(m, activity, fate)
 	}
 }
-
-// returnProblem says why a member that is stopped would not come back; empty when it would.
-func returnProblem(c *state.Cluster, m state.Member) string {
-	if problem := startObstacle(c, m); problem != "" {
-		return problem
-	}
-	return placementObstacle(c, m)
-}

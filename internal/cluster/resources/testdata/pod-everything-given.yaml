@@ -131,6 +131,15 @@ spec:
       value: /etc/etcd/tls/server/tls.key
     image: registry.example/etcd:v3.6.16@sha256:abababababababababababababababababababababababababababababababab
     imagePullPolicy: Always
+    livenessProbe:
+      failureThreshold: 8
+      httpGet:
+        path: /livez?exclude=serializable_read
+        port: metrics
+        scheme: HTTP
+      periodSeconds: 10
+      terminationGracePeriodSeconds: 2
+      timeoutSeconds: 5
     name: etcd
     ports:
     - containerPort: 2379

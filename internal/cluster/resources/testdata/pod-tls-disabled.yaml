@@ -89,6 +89,15 @@ spec:
       value: '*'
     image: gcr.io/etcd-development/etcd:v3.7.3
     imagePullPolicy: IfNotPresent
+    livenessProbe:
+      failureThreshold: 8
+      httpGet:
+        path: /livez?exclude=serializable_read
+        port: metrics
+        scheme: HTTP
+      periodSeconds: 10
+      terminationGracePeriodSeconds: 2
+      timeoutSeconds: 5
     name: etcd
     ports:
     - containerPort: 2379

@@ -1,0 +1,25 @@
+package reasons
+
+import "time"
+
+const (
+	// NoProgressAfter is how long a cluster that is not as specified may go without progress before it requires action.
+	NoProgressAfter = 5 * time.Minute
+	// NoProgressAfterSlowWork applies instead while a database is loaded, defragmented or copied, and while a known cause
+	// is in its grace time. It is longer than any grace time, so that the known cause is reported first.
+	NoProgressAfterSlowWork = unknown + NoProgressAfter
+)
+
+// Waits without a known cause.
+var (
+	NoProgress = row(Cause{
+		Reason: "NoProgress", Runbook: "stuck-change",
+		Says: "no progress since %s",
+		Do:   "Check the events of the cluster and the operator's log; kubectl quorate report collects both",
+	})
+	MemberHung = row(Cause{
+		Reason: "MemberHung", Runbook: "pod",
+		Says: "etcd in %s is hung, and the operator cannot restart it safely",
+		Do:   "Restart its container, and keep its Pod",
+	})
+)

@@ -1,0 +1,65 @@
+package state
+
+import (
+	"fmt"
+	"math/bits"
+	"time"
+)
+
+// Process is what the operator found out about a running etcd that does not answer on its client port.
+type Process struct {
+	// HungSince is since when it has accepted connections without replying to the liveness check; zero unless it does.
+	HungSince time.Time
+	// Busy is the long operation that blocks it, such as "defragmenting its database"; empty when none is known.
+	Busy string
+}
+
+// Hung reports whether the process failed its latest liveness check.
+func (p Process) Hung() bool { return !p.HungSince.IsZero() }
+
+// Milestones names each state that the cluster and its parts are in. Reaching one for the first time is progress.
+//
+// Steps are no measure: an operator that recreates a crashing Pod every minute completes steps and gets nowhere. So a
+// milestone leaves out whatever changes in such a loop: Pod UIDs, restart counts, and the IDs of members that never
+// became healthy voters.
+func (c *Cluster) Milestones() []string {
+	list := []string{fmt.Sprint("spec ", c.Object.Generation), fmt.Sprint("serving ", c.Etcd.Serving, c.Etcd.Alarms)}
+	if l := c.Latch; l != nil {
+		list = append(list, fmt.Sprint("latch ", Lineage(l.Token), l.Formed, l.Version, l.Snapshots))
+	}
+	committed := c.highestCommitted()
+	for _, m := range c.Members {
+		list = append(list, m.milestones(committed)...)
+	}
+	list = append(list, fmt.Sprint("members ", len(c.Members), len(c.Voters())))
+	for _, p := range c.Leftovers.Pods {
+		list = append(list, fmt.Sprint("removed ", p.Name, p.Terminating, p.Forced))
+	}
+	for _, i := range c.Inspections {
+		list = append(list, fmt.Sprint("inspection ", i.Volume, i.Confirms, i.Report != nil))
+	}
+	for _, r := range c.Recoveries {
+		list = append(list, fmt.Sprint("recovery ", r.To, r.Salvage != nil, r.Salvage != nil && r.Salvage.Report != nil))
+	}
+	return list
+}
+
+func (m Member) milestones(committed uint64) []string {
+	var list []string
+	reached := func(what ...any) { list = append(list, fmt.Sprintln(m.Name, what)) }
+	reached("health", m.Learner, m.Health, m.Process.Busy)
+	if p := m.Pod; p != nil {
+		reached("pod", p.Applied, p.Trust, p.Quota, p.Node != "", p.Running, p.Loading, p.Terminating)
+	}
+	if v := m.Volume; v != nil {
+		reached("volume", v.Request, v.Capacity)
+	}
+	switch {
+	case m.Health == Healthy && !m.Learner:
+		reached("voter", m.ID, m.Pod.Applied, m.Pod.Trust, m.Pod.Quota)
+		reached("defragmented", m.Defragmentation.Err == "" && !m.Defragmentation.Ended.IsZero())
+	case m.Probe.Answered && m.Probe.Applied < committed:
+		reached("lag", bits.Len64(committed-m.Probe.Applied)) // each halving is a milestone
+	}
+	return list
+}

@@ -1,0 +1,64 @@
+package etcd
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
+	"time"
+
+	"github.com/quorate/quorate/internal/etcd/metrics"
+)
+
+// livenessTimeout bounds each request to a process that is suspected to hang. A live one answers from memory.
+const livenessTimeout = 2 * time.Second
+
+// Liveness is what the metrics port shows of a member that does not answer on its client port.
+type Liveness struct {
+	// Hung means that the kernel accepted the connection and the process never replied. A connection that is refused or
+	// dropped on the way says nothing about the process.
+	Hung bool
+	// Defragmenting and Snapshot mean that the process is alive, and busy with work that blocks its database.
+	Defragmenting, Snapshot bool
+}
+
+// unpooled makes a new connection for each request. One from a pool would not show that the network still works.
+var unpooled = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+
+// ReadLiveness requests the liveness path of the member whose metrics port is at the address.
+func ReadLiveness(ctx context.Context, address, path string) Liveness {
+	var connected atomic.Bool
+	trace := &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }}
+	probe, cancel := context.WithTimeout(httptrace.WithClientTrace(ctx, trace), livenessTimeout)
+	defer cancel()
+	body, err := metrics.Open(probe, unpooled, "http://"+address+path)
+	if err != nil {
+		return Liveness{Hung: connected.Load() && probe.Err() != nil && ctx.Err() == nil}
+	}
+	_ = body.Close() // the status is the answer
+	return readActivity(ctx, address)
+}
+
+// readActivity reads etcd's gauges of long operations (server/storage/backend/metrics.go, etcdserver/metrics.go,
+// etcdserver/api/rafthttp/metrics.go).
+func readActivity(ctx context.Context, address string) Liveness {
+	ctx, cancel := context.WithTimeout(ctx, livenessTimeout)
+	defer cancel()
+	families, err := metrics.Read(ctx, "http://"+address+"/metrics")
+	if err != nil {
+		return Liveness{}
+	}
+	raised := func(name string) bool {
+		for _, m := range families[name].GetMetric() {
+			if m.GetGauge().GetValue() > 0 {
+				return true
+			}
+		}
+		return false
+	}
+	return Liveness{
+		Defragmenting: raised("etcd_disk_defrag_inflight"),
+		Snapshot: raised("etcd_network_snapshot_receive_inflights_total") ||
+			raised("etcd_server_snapshot_apply_in_progress_total"),
+	}
+}

@@ -1,0 +1,70 @@
+package observe
+
+import (
+	"context"
+	"net"
+	"strconv"
+	"sync"
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// suspectAfter is how long a Pod must have been unready before its process is checked. A normal start is over sooner,
+// and pays nothing for the check.
+const suspectAfter = 10 * time.Second
+
+// outage is one period in which a container is not ready.
+type outage struct {
+	container string
+	since     int64
+}
+
+// hangs are since when processes have failed every liveness check.
+type hangs map[outage]time.Time
+
+// readLiveness tells hung processes from busy ones, among those that run and do not answer.
+func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
+	before, kept := o.hangs.Of(clusterKey(c)), hangs{}
+	var wg sync.WaitGroup
+	for i := range c.Members {
+		if m := &c.Members[i]; o.Liveness != nil && suspect(c, *m) {
+			wg.Go(func() { m.Process = o.checkProcess(ctx, c.Now, m.Pod) })
+		}
+	}
+	wg.Wait()
+	for i := range c.Members {
+		if m := &c.Members[i]; m.Process.Hung() {
+			key := outage{m.Pod.ContainerID, m.Pod.NotReadySince.UnixNano()}
+			if since, known := before[key]; known {
+				m.Process.HungSince = since
+			}
+			kept[key] = m.Process.HungSince
+		}
+	}
+	o.hangs.Keep(clusterKey(c), kept)
+}
+
+// suspect reports whether both the kubelet and the operator get no answer from an etcd that has finished starting.
+func suspect(c *state.Cluster, m state.Member) bool {
+	p := m.Pod
+	if p == nil || !p.Running || p.Loading || p.Terminating || p.Ready || p.IP == "" || m.Probe.Answered {
+		return false
+	}
+	n, known := c.Nodes[p.Node]
+	return (!known || n.Ready) && !p.NotReadySince.IsZero() && c.Now.Sub(p.NotReadySince) >= suspectAfter
+}
+
+func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod) state.Process {
+	switch l := o.Liveness(ctx, net.JoinHostPort(p.IP, strconv.Itoa(resources.MetricsPort)), resources.LivenessPath); {
+	case l.Hung:
+		return state.Process{HungSince: now}
+	case l.Defragmenting:
+		return state.Process{Busy: "defragmenting its database"}
+	case l.Snapshot:
+		return state.Process{Busy: "receiving a snapshot"}
+	default:
+		return state.Process{}
+	}
+}

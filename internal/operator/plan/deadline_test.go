@@ -1,0 +1,93 @@
+package plan_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// silenced makes members run without answering the kubelet or the operator.
+func silenced(b *statetest.Builder, process func(now time.Time) state.Process, slots ...int) *statetest.Builder {
+	now := b.Build().Now
+	for _, slot := range slots {
+		b.Unreachable(slot).Member(slot, func(m *state.Member) {
+			m.Pod.Ready, m.Pod.ContainerID, m.Process = false, "containerd://abc", process(now)
+		})
+	}
+	return b
+}
+
+func hungFor(d time.Duration) func(time.Time) state.Process {
+	return func(now time.Time) state.Process { return state.Process{HungSince: now.Add(-d)} }
+}
+
+func alive(busy string) func(time.Time) state.Process {
+	return func(time.Time) state.Process { return state.Process{Busy: busy} }
+}
+
+func TestAHungMemberIsRestartedOnlyWhereTheKubeletDoesNot(t *testing.T) {
+	probed := func(m *state.Member) { m.Pod.HasLivenessProbe = true }
+	heardByLeader := func(m *state.Member) { m.Peer = state.PeerActive }
+	for name, row := range map[string]struct {
+		cluster *statetest.Builder
+		deleted bool
+	}{
+		"with a quorum":         {silenced(statetest.Formed(3), hungFor(time.Minute), 1), true},
+		"without a quorum":      {silenced(statetest.Formed(3), hungFor(time.Minute), 1, 2).NotServing(), true},
+		"not before its time":   {silenced(statetest.Formed(3), hungFor(59*time.Second), 1), false},
+		"not with a probe":      {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, probed), false},
+		"not while it votes":    {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, heardByLeader), false},
+		"not while it is alive": {silenced(statetest.Formed(3), alive(""), 1), false},
+		"not with data in it":   {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
+	} {
+		step, deletes := plan.Next(row.cluster.Build()).Step.(plan.DeletePod)
+		if deletes != row.deleted || deletes && step.Name != member(1) {
+			t.Errorf("%s: deletes %q, want a deletion: %t", name, step.Name, row.deleted)
+		}
+	}
+}
+
+func TestAClusterWithoutProgressRequiresAction(t *testing.T) {
+	held := func(m *state.Member) { m.Pod.Forced, m.Pod.Finalizers = true, []string{"example.com/hold"} }
+	warned := func(m *state.Member) { m.Pod.LastWarning = "Unhealthy: Readiness probe failed" }
+	pause := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
+	defragmenting := func() *statetest.Builder { return silenced(statetest.Formed(3), alive("defragmenting"), 1) }
+	for name, row := range map[string]struct {
+		cluster  *statetest.Builder
+		idle     time.Duration
+		says, do string
+	}{
+		"at rest":             {statetest.Formed(3), time.Hour, "", ""},
+		"paused and healthy":  {statetest.Formed(3).Spec(pause), time.Hour, "", ""},
+		"paused with a crash": {statetest.Formed(3).Spec(pause).Crash(1), time.Hour, "demo-1", "kubectl quorate resume demo"},
+		"before the deadline": {silenced(statetest.Formed(3), alive(""), 1), 4 * time.Minute, "", ""},
+		"a silent member": {
+			silenced(statetest.Formed(3), alive(""), 1).Member(1, warned), 5 * time.Minute,
+			"(node node-1); last event: Unhealthy: Readiness probe failed", "replace-member=",
+		},
+		"the only member":           {silenced(statetest.Formed(1), alive(""), 0).NotServing(), time.Hour, "demo-0", "delete pod demo-0"},
+		"the only ephemeral member": {silenced(statetest.Ephemeral(1), alive(""), 0).NotServing(), time.Hour, "demo-0", "crictl stop abc"},
+		"a finalizer":               {statetest.Formed(3).Terminate(2).Member(2, held), time.Hour, "example.com/hold", "patch pod demo-2"},
+		"slow work":                 {defragmenting(), 14 * time.Minute, "", ""},
+		"slow work that never ends": {defragmenting(), 15 * time.Minute, "demo-1 is defragmenting", "A restart would repeat"},
+		"a step that never works":   {statetest.Formed(3).NoPod(1), time.Hour, "keeps trying to start", ""},
+	} {
+		c := row.cluster.Build()
+		c.Progressed = c.Now.Add(-row.idle)
+		var found reasons.Trouble
+		for _, trouble := range plan.Next(c).Troubles {
+			if trouble.Cause == reasons.NoProgress {
+				found = trouble
+			}
+		}
+		if (found.Cause == nil) != (row.says == "") || !strings.Contains(found.About, row.says) || !strings.Contains(found.Do, row.do) {
+			t.Errorf("%s: says %q and advises %q, want %q and %q", name, found.About, found.Do, row.says, row.do)
+		}
+	}
+}

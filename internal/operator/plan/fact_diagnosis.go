@@ -1,0 +1,141 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Remedy is the most promising action for a cluster whose problem has no known cause; empty when no Pod stands out.
+func Remedy(c *state.Cluster) string {
+	_, do := diagnose(c)
+	return do
+}
+
+// diagnose returns what Kubernetes shows about the Pod that most likely holds up the cluster, and what to do about it.
+// Both are empty when no Pod stands out.
+func diagnose(c *state.Cluster) (shown, do string) {
+	name := c.Object.Name + " -n " + c.Object.Namespace
+	if ptr.Deref(c.Object.Spec.Paused, false) {
+		return "", "The operator repairs nothing while the cluster is paused. Resume it: kubectl quorate resume " + name
+	}
+	for _, p := range c.Pods() {
+		if p.Forced && len(p.Finalizers) > 0 {
+			return fmt.Sprintf("Pod %s has stopped, but is held by the finalizer %s", p.Name, strings.Join(p.Finalizers, ", ")),
+				fmt.Sprintf(`Fix the controller that owns the finalizer, or remove it: kubectl -n %s patch pod %s `+
+					`--type=merge -p '{"metadata":{"finalizers":null}}'`, c.Object.Namespace, p.Name)
+		}
+	}
+	suspects := membersThat(c, func(m state.Member) bool { return m.Health != state.Healthy || !m.Pod.Ready })
+	if len(suspects) == 0 {
+		return "", ""
+	}
+	m := slices.MaxFunc(suspects, func(a, b state.Member) int { return suspicion(c, a) - suspicion(c, b) })
+	if m.Pod == nil {
+		return "", ""
+	}
+	return describe(c, m), memberAdvice(c, m)
+}
+
+// suspicion is how likely the member is the cause rather than a victim. Without a quorum no member is ready, and one
+// that has restarted does not even answer.
+func suspicion(c *state.Cluster, m state.Member) int {
+	switch p := m.Pod; {
+	case p != nil && (m.Process.Hung() || onNode(c, p.Node) != ""):
+		return 3
+	case p == nil || !p.Running || p.Terminating:
+		return 2
+	default:
+		return rank(!m.Probe.Answered)
+	}
+}
+
+// describe says what is wrong with a member that has a Pod.
+func describe(c *state.Cluster, m state.Member) string {
+	p := m.Pod
+	text := m.Name + " " + cmp.Or(m.Reason, "is not ready"+p.HeldUp())
+	if p.Node != "" {
+		text += cmp.Or(onNode(c, p.Node), " (node "+p.Node+")")
+	}
+	if p.LastWarning != "" {
+		text += "; last event: " + state.Truncate(p.LastWarning, maxProblem)
+	}
+	return text
+}
+
+// memberAdvice is what to do about a member that has a Pod and does not serve.
+func memberAdvice(c *state.Cluster, m state.Member) string {
+	p, kubectl := m.Pod, "kubectl -n "+c.Object.Namespace
+	logs := "read the log: " + kubectl + " logs " + m.Name
+	switch {
+	case onNode(c, p.Node) != "":
+		return "Bring node " + p.Node + " back" + ifOff(c, p.Node)
+	case !p.Running && !p.Terminating, m.Health == state.Healthy:
+		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
+	case busy(c, m):
+		return "A restart would repeat its work from the beginning. Check the disk of node " + p.Node + ", and " + logs
+	case mayReplace(c, m):
+		return "Check the disk and the network of node " + p.Node + ". To replace the member, run " + askCommand(c, m)
+	case p.Terminating:
+		return "The kubelet cannot stop it. Check the disk of node " + p.Node + ", and restart the node if the disk hangs"
+	case p.Ready:
+		return "Check the NetworkPolicies and the network between the operator and the Pod, and " + logs
+	case m.Process.Hung(), c.Etcd.Serving, len(c.Voters()) == 1:
+		return restartAdvice(c, m)
+	default:
+		return "Check the members' disks, and the network and DNS between them (port 2380). Then " + logs
+	}
+}
+
+// restartAdvice says how to restart a member without losing its data.
+func restartAdvice(c *state.Cluster, m state.Member) string {
+	switch _, container, _ := strings.Cut(m.Pod.ContainerID, "://"); {
+	case survivesPodDeletion(c, m):
+		return fmt.Sprintf("Restart it, which keeps its data: kubectl -n %s delete pod %s", c.Object.Namespace, m.Name)
+	case mayReplace(c, m):
+		return "The other members have all of its data. To replace it, run " + askCommand(c, m)
+	default:
+		return fmt.Sprintf("Keep the Pod, because the member would not come back without it. Restart only its container, "+
+			"on node %s: crictl stop %s", m.Pod.Node, container)
+	}
+}
+
+// survivesPodDeletion reports whether the member would start again with its data in a new Pod.
+func survivesPodDeletion(c *state.Cluster, m state.Member) bool {
+	return !c.Ephemeral() && endangered(c, m) == "" && returnProblem(c, m) == ""
+}
+
+// mayReplace reports whether a request to replace the member would be carried out now.
+func mayReplace(c *state.Cluster, m state.Member) bool {
+	return c.Etcd.Listed && len(c.Etcd.Alarms) == 0 && m.Health == state.Unhealthy && !m.Pod.Ready && !requested(c, m) &&
+		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Remove, Member: m.ID}).Allowed
+}
+
+// busy reports whether the member is known to be working on its database: loading, defragmenting or receiving it.
+func busy(c *state.Cluster, m state.Member) bool {
+	return m.Defragmentation.Running || m.Process.Busy != "" || loading(c, m)
+}
+
+// killTime is how long after the end of its grace period a Pod may take to disappear.
+const killTime = time.Minute
+
+// unkillable reports whether the kubelet should have stopped the Pod by now. A process that waits for a hung disk
+// ignores even SIGKILL.
+func unkillable(c *state.Cluster, p state.Pod) bool {
+	return p.Terminating && !p.GraceEnds.IsZero() && c.Now.Sub(p.GraceEnds) >= killTime
+}
+
+// returnProblem says why a member that is stopped would not come back; empty when it would.
+func returnProblem(c *state.Cluster, m state.Member) string {
+	if problem := startObstacle(c, m); problem != "" {
+		return problem
+	}
+	return placementObstacle(c, m)
+}

@@ -1,0 +1,78 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// deadline is the rule behind all others: a cluster that is not as specified and has stopped making progress needs an
+// administrator, even when no known cause matches. It only reports. state.Cluster.Milestones defines progress.
+func deadline(w *walk) {
+	c := w.c
+	what := w.unfinished()
+	if what == "" || c.Progressed.IsZero() {
+		return
+	}
+	if left := w.due().Sub(c.Now); left > 0 {
+		w.wakeAfter(left)
+		return
+	}
+	shown, do := diagnose(c)
+	w.d.Troubles = append(w.d.Troubles, reasons.Trouble{
+		Cause: reasons.NoProgress, Since: c.Progressed, Do: do,
+		About: c.Progressed.UTC().Format(time.RFC3339) + ": " + cmp.Or(shown, what),
+	})
+}
+
+// unfinished says what has not happened yet; empty when the cluster is as specified.
+func (w *walk) unfinished() string {
+	c, d := w.c, w.d
+	unhealthy := ""
+	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
+		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd does not answer")
+	}
+	switch {
+	case hasReason(d.Blocked, v1alpha1.ReasonDeleting):
+		return ""
+	case hasReason(d.Blocked, v1alpha1.ReasonPaused):
+		return unhealthy // a pause may last for as long as it harms nothing
+	case len(d.Blocked) > 0:
+		return d.Blocked[0].Message
+	case d.Step != nil:
+		return "the operator keeps trying to " + d.Step.String()
+	default:
+		return unhealthy
+	}
+}
+
+// due is when the lack of progress is reported. Once reported, only progress withdraws it.
+func (w *walk) due() time.Time {
+	c := w.c
+	stalled := func(wait v1alpha1.Wait) bool { return wait.Reason == reasons.NoProgress.Reason }
+	inGrace := func(wait v1alpha1.Wait) bool { return !ptr.Deref(wait.ActionRequired, false) }
+	patience := reasons.NoProgressAfter
+	switch waits := c.Object.Status.Waits; {
+	case slices.ContainsFunc(waits, stalled):
+		return c.Progressed.Add(patience)
+	case slices.ContainsFunc(waits, inGrace), slowWork(c):
+		patience = reasons.NoProgressAfterSlowWork
+	}
+	// A repair that is scheduled gets a minute to show its effect.
+	return slices.MaxFunc([]time.Time{c.Progressed.Add(patience), w.scheduled.Add(time.Minute)}, time.Time.Compare)
+}
+
+// slowWork reports whether something runs that takes long on a large database, and shows no progress until it is done.
+func slowWork(c *state.Cluster) bool {
+	inspects := func(i state.Inspection) bool { return !i.Finished }
+	copies := func(r *state.Recovery) bool { return r.Salvage != nil && !r.Salvage.Finished }
+	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return busy(c, m) }) ||
+		c.Etcd.Compaction.Running || slices.ContainsFunc(c.Inspections, inspects) ||
+		slices.ContainsFunc(c.Recoveries, copies)
+}

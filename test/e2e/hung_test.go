@@ -1,0 +1,129 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	admissionv1 "k8s.io/api/admission/v1"
+	admissionregistrationv1 "k8s.io/api/admissionregistration/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/test/framework"
+)
+
+// freeze stops the member's etcd with SIGSTOP, and never resumes it.
+func (c *cluster) freeze(member string) *corev1.Pod {
+	c.t.Helper()
+	c.localOnly()
+	pod := c.pod(member)
+	process, err := framework.Process(pod, "etcd")
+	c.must(err)
+	c.must(process.Signal(syscall.SIGSTOP))
+	return pod
+}
+
+func TestFrozenMembersAreRestartedWithoutAQuorumAndKeepEphemeralData(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", v1alpha1.EtcdClusterSpec{
+		Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
+	})
+	c.ready()
+	w := c.write()
+	began, frozen := time.Now(), []*corev1.Pod{c.freeze(c.follower()), c.freeze(c.leader())}
+	for _, pod := range frozen {
+		c.restarted(pod)
+	}
+	c.ready()
+	t.Logf("whole again after %s", time.Since(began).Round(time.Second))
+	w.goesOn()
+	w.nothingLost()
+}
+
+func TestTheOperatorRestartsFrozenMembersThatHaveNoLivenessProbe(t *testing.T) {
+	t.Parallel()
+	w := newWorld(t)
+	w.removeLivenessProbes()
+	c := w.create("demo", spec(3))
+	c.ready()
+	writer := c.write()
+	began, frozen := time.Now(), []*corev1.Pod{c.freeze(c.follower()), c.freeze(c.leader())}
+	for _, pod := range frozen {
+		if pod.Spec.Containers[0].LivenessProbe != nil {
+			t.Fatalf("%s has a liveness probe", pod.Name)
+		}
+		c.replaced(pod)
+	}
+	t.Logf("whole again after %s", time.Since(began).Round(time.Second))
+	writer.goesOn()
+	writer.nothingLost()
+}
+
+// removeLivenessProbes makes the Pods of the namespace look like those of a release without the probe.
+func (w *world) removeLivenessProbes() {
+	w.t.Helper()
+	w.localOnly() // its API server runs on this machine
+	var asked atomic.Bool
+	server := httptest.NewTLSServer(http.HandlerFunc(func(to http.ResponseWriter, from *http.Request) {
+		asked.Store(true)
+		var review admissionv1.AdmissionReview
+		if err := json.NewDecoder(from.Body).Decode(&review); err != nil {
+			http.Error(to, err.Error(), http.StatusBadRequest)
+			return
+		}
+		review.Response = &admissionv1.AdmissionResponse{
+			UID: review.Request.UID, Allowed: true, PatchType: ptr.To(admissionv1.PatchTypeJSONPatch),
+			Patch: []byte(`[{"op": "add", "path": "/spec/containers/0/livenessProbe", "value": null}]`),
+		}
+		_ = json.NewEncoder(to).Encode(review) // the API server reports a reply that is missing
+	}))
+	w.t.Cleanup(server.Close)
+	webhook := w.webhookForPods(server)
+	webhook.Webhooks[0].Rules[0].Operations = []admissionregistrationv1.OperationType{admissionregistrationv1.Create}
+	w.must(w.Client.Create(w.ctx, webhook))
+	w.atLast("remove the webhook", func(ctx context.Context) error { return w.Client.Delete(ctx, webhook) })
+	w.eventually("waiting until the API server calls the webhook", settle, func(context.Context) string {
+		if _, _ = w.tryKubectl("run", "trial", "--image=trial", "--dry-run=server"); !asked.Load() {
+			return "it does not"
+		}
+		return ""
+	})
+}
+
+func TestAPodThatAFinalizerHoldsRequiresActionAndTheActionHelps(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3))
+	c.ready()
+	w := c.write()
+	pod := c.pod(c.follower())
+	c.kubectl("patch", "pod", pod.Name, "--type=merge", "-p", `{"metadata":{"finalizers":["example.com/hold"]}}`)
+	c.deletePod(pod.Name, 30)
+	var wait v1alpha1.Wait
+	c.eventually("waiting for ActionRequired", reasons.NoProgressAfter+time.Minute, func(context.Context) string {
+		obj := c.get()
+		missing := framework.HasCondition(obj, v1alpha1.ConditionActionRequired, "True", reasons.NoProgress.Reason)
+		if missing == "" {
+			wait = obj.Status.Waits[0]
+		}
+		return missing
+	})
+	t.Logf("%s. %s", wait.Message, *wait.Action)
+	_, command, found := strings.Cut(*wait.Action, "kubectl ")
+	if !found || !strings.Contains(wait.Message, "example.com/hold") {
+		t.Fatal("the status must name the finalizer and a command")
+	}
+	c.kubectl(strings.Fields(strings.ReplaceAll(command, "'", ""))...)
+	c.replaced(pod)
+	w.nothingLost()
+}

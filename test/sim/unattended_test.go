@@ -1,0 +1,180 @@
+package sim
+
+import (
+	"regexp"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// TestSchedulesThatNobodyHeals runs the usual schedules, but their faults never end. The cluster must then either
+// become what the spec asks for, or require action.
+func TestSchedulesThatNobodyHeals(t *testing.T) {
+	runTenth(t)
+	checkInParallel(t, func(r *rapid.T) {
+		w := newWorld(4)
+		defer w.endOperations()
+		ephemeral := rapid.IntRange(0, 3).Draw(r, "ephemeral") == 0
+		drawTLS(r, w)
+		drawVersion(r, w)
+		create(w, size(r), ephemeral)
+		actions := actionsOf(w, ephemeral)
+		for range rapid.IntRange(3, 25).Draw(r, "actions") {
+			rapid.SampledFrom(actions).Draw(r, "action").do(r)
+			stopOnFailure(r, w)
+		}
+		w.faults = nil
+		w.leaveAlone(30 * time.Minute)
+		stopOnFailure(r, w)
+	})
+}
+
+// TestStuckMembers leaves members stuck, and does nothing but what the status says. That must make the cluster whole.
+func TestStuckMembers(t *testing.T) {
+	runTenth(t)
+	checkInParallel(t, func(r *rapid.T) {
+		w := newWorld(6)
+		defer w.endOperations()
+		ephemeral := rapid.Bool().Draw(r, "ephemeral")
+		create(w, size(r), ephemeral)
+		settle(w)
+		put(w)
+		pods := rapid.Permutation(all[*corev1.Pod](w.store)).Draw(r, "Pods")
+		if rapid.Bool().Draw(r, "an earlier release created the Pods") {
+			for _, pod := range pods {
+				pod.Spec.Containers[0].LivenessProbe = nil
+				w.store.put(clone(pod))
+			}
+		}
+		drawStuck(r, w, pods)
+		for range len(pods) + 1 {
+			if w.leaveAlone(12 * time.Minute); len(w.failures) > 0 || asSpecified(w) {
+				break
+			}
+			w.obey()
+		}
+		if len(w.failures) == 0 && !asSpecified(w) {
+			w.fail("the advice does not make the cluster whole: %s", describeStatus(w.cluster()))
+		}
+		stopOnFailure(r, w)
+	})
+}
+
+func drawStuck(r *rapid.T, w *world, pods []*corev1.Pod) {
+	switch how := rapid.SampledFrom([]stuck{frozen, defragmenting, diskHangs, ""}).Draw(r, "how"); {
+	case how == frozen, how != defragmenting && len(pods) == 1:
+		for _, pod := range pods[:rapid.IntRange(1, len(pods)).Draw(r, "how many")] {
+			w.stick(pod, frozen)
+		}
+	case how == defragmenting:
+		w.stick(pods[0], how)
+		minutesPass(w, 4)
+		if w.stuckIn(pods[0]) == how {
+			w.stick(pods[0], "")
+		}
+	case how == diskHangs:
+		w.stick(pods[0], how)
+	default:
+		w.log("%s gets a finalizer, and is deleted", pods[0].Name)
+		pods[0].Finalizers = []string{"example.com/hold"}
+		w.store.put(clone(pods[0]))
+		must(w.store.remove(refOf(pods[0]), nil, false))
+	}
+}
+
+// leaveAlone lets only the operator and Kubernetes work. Invariant: within the limit the status settles on Ready or on
+// ActionRequired. A paused cluster only has to be healthy.
+func (w *world) leaveAlone(limit time.Duration) {
+	const steady = 8
+	w.pace = 5 * time.Second
+	defer func() { w.pace = tickLength }()
+	settled := 0
+	for end := w.now.Add(limit); settled < steady && len(w.failures) == 0; {
+		w.step(0)
+		c := w.cluster()
+		if c == nil {
+			return
+		}
+		is := func(condition string) bool { return meta.IsStatusConditionTrue(c.Status.Conditions, condition) }
+		quorum := c.Status.Quorum
+		resting := ptr.Deref(c.Spec.Paused, false) && quorum != nil &&
+			(*quorum.Healthy == *quorum.Voters || ptr.Deref(c.Spec.Hibernated, false))
+		if settled++; !is(v1alpha1.ConditionReady) && !is(v1alpha1.ConditionActionRequired) && !resting {
+			settled = 0
+		}
+		if settled == 0 && w.now.After(end) {
+			w.fail("after %s the cluster is neither Ready nor requires action: %s", limit, describeStatus(c))
+		}
+	}
+}
+
+var command = regexp.MustCompile(`(delete pod|patch pod) (\S+)|(crictl stop) ([^/]+)|(replace-member=)([0-9a-f]+)`)
+
+// obey runs the commands that status.waits asks for.
+func (w *world) obey() {
+	c, ran := w.cluster(), false
+	for _, wait := range c.Status.Waits {
+		found := command.FindStringSubmatch(ptr.Deref(wait.Action, ""))
+		if found == nil || !ptr.Deref(wait.ActionRequired, false) {
+			continue
+		}
+		w.log("an administrator runs %s", found[0])
+		w.run(found[1]+found[3]+found[5], found[2]+found[4]+found[6])
+		ran = true
+	}
+	if !ran {
+		w.fail("the status names no command: %s", describeStatus(c))
+	}
+	w.steps(5)
+}
+
+func (w *world) run(verb, object string) {
+	if verb == "replace-member=" {
+		c := w.cluster()
+		metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, object)
+		must(w.store.update(c, false))
+		return
+	}
+	for _, pod := range all[*corev1.Pod](w.store) {
+		switch {
+		case pod.Name != object && string(pod.UID) != object:
+		case verb == "delete pod":
+			must(w.store.remove(refOf(pod), nil, false))
+		case verb == "patch pod":
+			pod.Finalizers = nil
+			w.store.put(pod)
+		default:
+			w.etcd.Stop(string(pod.UID))
+			w.stick(pod, "")
+		}
+	}
+}
+
+// stuckMutants break what TestStuckMembers is about.
+func stuckMutants() []mutant {
+	const plan = "internal/operator/plan/"
+	in := func(name, breaks string, edit mutation) mutant {
+		return mutant{name: name, breaks: breaks, in: "TestStuckMembers", edits: []mutation{edit}}
+	}
+	return []mutant{
+		in("wait without a deadline", "a cluster that stays unhealthy ends up with ActionRequired",
+			mutation{plan + "rule_deadline.go", `if what == "" ||`, `if MUTANT || what == "" ||`}),
+		in("restart a member that is busy", "a member that defragments is never killed", mutation{
+			plan + "rule_hung.go", "if !m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy {",
+			`if (!m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy) && (!MUTANT || m.Process.Busy == "") {`,
+		}),
+		in("delete the Pod of a hung ephemeral member", "a restart loses no data",
+			mutation{plan + "rule_hung.go", "case survivesPodDeletion(c, m):", "case survivesPodDeletion(c, m) || MUTANT:"}),
+		in("probe the database for liveness", "a member that defragments is never killed", mutation{
+			"internal/cluster/resources/pod_probes.go", "	p := probe(LivenessPath, 10, 8)\n",
+			"	p := probe(LivenessPath, 10, 8)\n	if MUTANT {\n		p = probe(\"/livez\", 10, 8)\n	}\n",
+		}),
+	}
+}
