@@ -113,7 +113,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	if err != nil {
 		return ctrl.Result{}, err
 	}
-	d := plan.Next(c)
+	d := r.Executor.Decide(ctx, c)
 	log.FromContext(ctx).V(1).Info("Planned", "step", fmt.Sprint(d.Step), "rule", d.Rule, "reason", d.Reason,
 		"rules", d.Rules, "waits", d.Blocked)
 	o := r.act(ctx, c, d)

@@ -132,7 +132,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Etcd: pool, Now: time.Now, DefaultVersion: opts.DefaultVersion, Nodes: opts.Nodes, Live: live,
 		Credentials: credentials, Handshake: etcd.Served, ReadPeers: etcd.ReadPeers, OperatorImage: opts.OperatorImage,
 		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
-		Liveness: etcd.ReadLiveness, LastWarning: observe.LastWarning(live),
+		Liveness: etcd.ReadLiveness, LastWarning: observe.LastWarning(live), ReadLinks: etcd.ReadLinks,
 		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},
 	}
 	users := etcdarchive.Installed(mgr, "EtcdUser")

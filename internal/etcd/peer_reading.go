@@ -61,43 +61,56 @@ type PeerReading struct {
 
 // ReadPeers reads the metrics at the address, which have to be the member's, and it has to lead.
 func ReadPeers(ctx context.Context, address string, member uint64) (PeerReading, error) {
+	families, err := metricsOf(ctx, address, member)
+	if err != nil {
+		return PeerReading{}, err
+	}
+	if single(families[leadsMetric]) != 1 {
+		return PeerReading{}, fmt.Errorf("metrics at %s: %w", address, errNotLeading)
+	}
+	return PeerReading{
+		Leadership: Leadership{
+			Member: member, Process: single(families[processMetric]), Changes: single(families[leaderChangesMetric]),
+		},
+		Active:   activePeers(families, member),
+		Received: byPeer(families[receivedMetric], "From"),
+		Sent:     byPeer(families[sentMetric], "To"),
+		Failures: byPeer(families[sentFailuresMetric], "To"),
+	}, nil
+}
+
+// ReadLinks returns the peers that the member at the address reports as connected. The member may be a follower:
+// followers keep streams to each other although no raft messages pass (rafthttp/stream.go, linkHeartbeatMessage).
+func ReadLinks(ctx context.Context, address string, member uint64) (map[uint64]bool, error) {
+	families, err := metricsOf(ctx, address, member)
+	if err != nil {
+		return nil, err
+	}
+	return activePeers(families, member), nil
+}
+
+// metricsOf reads the metrics at the address, which have to be the member's.
+func metricsOf(ctx context.Context, address string, member uint64) (map[string]*dto.MetricFamily, error) {
 	ctx, cancel := context.WithTimeout(ctx, peersTimeout)
 	defer cancel()
 	families, err := metrics.Read(ctx, "http://"+address+"/metrics")
 	if err != nil {
-		return PeerReading{}, err
+		return nil, err
 	}
-	r, err := peersIn(families, member)
-	if err != nil {
-		return PeerReading{}, fmt.Errorf("metrics at %s: %w", address, err)
+	if self := families[serverIDMetric].GetMetric(); len(self) != 1 || labelID(self[0], "server_id") != member {
+		return nil, fmt.Errorf("metrics at %s: %w", address, errNotTheMember)
 	}
-	return r, nil
+	return families, nil
 }
 
-// peersIn are the peers of the member, as its metrics have them.
-func peersIn(families map[string]*dto.MetricFamily, member uint64) (PeerReading, error) {
-	self := families[serverIDMetric].GetMetric()
-	switch {
-	case len(self) != 1 || labelID(self[0], "server_id") != member:
-		return PeerReading{}, errNotTheMember
-	case single(families[leadsMetric]) != 1:
-		return PeerReading{}, errNotLeading
-	}
-	r := PeerReading{
-		Leadership: Leadership{
-			Member: member, Process: single(families[processMetric]), Changes: single(families[leaderChangesMetric]),
-		},
-		Active:   map[uint64]bool{},
-		Received: byPeer(families[receivedMetric], "From"),
-		Sent:     byPeer(families[sentMetric], "To"),
-		Failures: byPeer(families[sentFailuresMetric], "To"),
-	}
+func activePeers(families map[string]*dto.MetricFamily, member uint64) map[uint64]bool {
+	active := map[uint64]bool{}
 	for _, m := range families[activePeersMetric].GetMetric() {
 		if m.GetGauge().GetValue() > 0 && labelID(m, "Local") == member {
-			r.Active[labelID(m, "Remote")] = true
+			active[labelID(m, "Remote")] = true
 		}
 	}
-	return r, nil
+	return active
 }
 
 // byPeer are the counters of a metric by the peer that the label names.

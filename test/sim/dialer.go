@@ -152,18 +152,36 @@ func (c exclusiveClient) OwnMembers(ctx context.Context) (etcd.MemberList, error
 
 // readPeers is etcd.ReadPeers of the member at the address.
 func (w *world) readPeers(_ context.Context, address string, member uint64) (etcd.PeerReading, error) {
+	uid, err := w.metricsAt(address, member)
+	if err != nil {
+		return etcd.PeerReading{}, err
+	}
+	return w.etcd.ReadPeers(uid)
+}
+
+// readLinks is etcd.ReadLinks of the member at the address.
+func (w *world) readLinks(_ context.Context, address string, member uint64) (map[uint64]bool, error) {
+	uid, err := w.metricsAt(address, member)
+	if err != nil {
+		return nil, err
+	}
+	return w.etcd.ReadLinks(uid)
+}
+
+// metricsAt is the UID of the Pod in which the member serves metrics at the address.
+func (w *world) metricsAt(address string, member uint64) (string, error) {
 	ip, _, err := net.SplitHostPort(address)
 	if err != nil {
-		return etcd.PeerReading{}, fmt.Errorf("metrics at %s: %w", address, err)
+		return "", fmt.Errorf("metrics at %s: %w", address, err)
 	}
 	for uid, c := range w.kube.containers {
 		s, _ := w.etcd.State(string(uid))
 		reached := c.started && s.Running && s.MemberID == member && !w.partitioned[c.node] && !w.hidden[uid]
 		if w.kube.ips[uid] == ip && reached {
-			return w.etcd.ReadPeers(string(uid))
+			return string(uid), nil
 		}
 	}
-	return etcd.PeerReading{}, fmt.Errorf("metrics at %s: nobody answers", address)
+	return "", fmt.Errorf("metrics at %s: nobody answers", address)
 }
 
 func (c exclusiveClient) Compacted(ctx context.Context, revision int64) (bool, error) {

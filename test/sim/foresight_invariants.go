@@ -33,6 +33,7 @@ func (w *world) ended(members []voter) []voter {
 // checkForeseen: what is about to be done does not break the quorum together with evictions that were granted, and
 // deletions that were begun, before it. A single voter that is stopped has no others.
 func (w *world) checkForeseen(what string, before, after []voter) {
+	w.checkLinked(what, before, after)
 	before, after = w.ended(before), w.ended(after)
 	voters, healthy := standing(after)
 	if !quorate(before) || quorate(after) || voters <= 1 {

@@ -54,6 +54,7 @@ func (w *world) peerVerdict(of, about running) verdict {
 // accept one another the largest stays connected: the model of etcd knows cut-off members, not split networks.
 func (w *world) link() {
 	pods := w.runningPods()
+	w.resolve(pods)
 	group := make([]int, len(pods))
 	for i := range pods {
 		group[i] = i

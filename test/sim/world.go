@@ -56,6 +56,7 @@ type world struct {
 	losses     losses
 	restores   restores
 	admission  admission
+	dns        dns
 	// outages are the times at which no operator ran, with what they leave to be mended after them.
 	outages []outage
 	// interrupted tells that something expired in an outage, and that somebody is still refused since then.
@@ -156,6 +157,7 @@ func (w *world) restart(i int) {
 		Etcd: dialer, Now: clock, DefaultVersion: defaultVersion, Nodes: true, Live: live,
 		OperatorImage: operatorImage, Credentials: op.credentials, Handshake: w.served, ReadPeers: w.readPeers,
 		Liveness:   w.readLiveness,
+		ReadLinks:  w.readLinks,
 		Operations: &etcd.Operations{Now: clock, Go: w.background(op), Ended: func(string) {}},
 	}
 	expect := act.NewExpectations(op.cache.view, live, clock)

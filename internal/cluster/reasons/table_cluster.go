@@ -21,6 +21,11 @@ var (
 		Says: "the operator cannot reach the members: %s",
 		Do:   "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
 	})
+	PeersDisconnected = row(Cause{
+		Reason: "PeersDisconnected", Passes: time.Minute, Runbook: "stuck-change",
+		Says: "%s reach the leader but not each other, so stopping or moving the leader could cost the quorum",
+		Do:   "Check DNS, and allow TCP port 2380 between the members' Pods and nodes",
+	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonMemberLost, NeedsPerson: true, Degrades: true, OwnAdvice: true, Runbook: "member-lost",
 		Do: "Bring its node or volume back, or replace the member with kubectl quorate replace",

@@ -104,6 +104,9 @@ type Etcd struct {
 	Err string
 	// PeersErr says why the leader could not be asked for its active peers; see Member.Peer.
 	PeersErr string
+	// LinksRead reports whether the healthy followers were asked for Member.Links. That is only done before a step that
+	// depends on them.
+	LinksRead bool
 	// ListenAgain is after what time another reading of the leader can prove that a peer is silent, which counts as active
 	// until then; zero when another reading would prove nothing new.
 	ListenAgain time.Duration

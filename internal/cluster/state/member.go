@@ -40,6 +40,8 @@ type Member struct {
 	// PeerStuck is for how long at most the leader can still hold a connection to a member that it no longer hears. Etcd
 	// closes it under a lock when the member is removed, and all writes wait for that (rafthttp, Transport.RemovePeer).
 	PeerStuck time.Duration
+	// Links are the peers that it reports as connected; nil if its metrics were not read. See Etcd.LinksRead.
+	Links map[uint64]bool
 	// Hash of its data; nil unless it was asked for, because an alarm says that a member's data is corrupt.
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.

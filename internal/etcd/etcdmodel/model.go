@@ -27,6 +27,7 @@ type Model struct {
 	pods        map[string]*process // the last process of each Pod
 	running     []*process          // in the order of their start
 	isolated    map[string]bool     // by Pod UID: cut off from all other members
+	separated   map[[2]string]bool  // by two Pod UIDs: cut off from each other
 	unreachable map[string]bool     // by Pod UID: cut off from the operator
 	ran         map[identity]*disk  // what each member ID last ran on
 	removed     map[identity]bool
@@ -64,7 +65,7 @@ func NewModel(opts ModelOptions) *Model {
 	return &Model{
 		opts: opts, pods: map[string]*process{}, isolated: map[string]bool{}, unreachable: map[string]bool{},
 		ran: map[identity]*disk{}, removed: map[identity]bool{}, alarms: map[uint64][]etcd.Alarm{},
-		corrupt: map[*disk]bool{},
+		corrupt: map[*disk]bool{}, separated: map[[2]string]bool{},
 	}
 }
 

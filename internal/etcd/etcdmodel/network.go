@@ -15,13 +15,19 @@ func (m *Model) Partition(podUID string, isolated bool) {
 	m.reconnect()
 }
 
+// Separate cuts the link between the members in two Pods, or restores it. Both keep their links to all others.
+func (m *Model) Separate(a, b string, separated bool) {
+	m.separated[[2]string{a, b}], m.separated[[2]string{b, a}] = separated, separated
+	m.reconnect()
+}
+
 // Unreachable cuts the operator off from the Pod, or joins it again; clients of Put are not concerned.
 func (m *Model) Unreachable(podUID string, unreachable bool) { m.unreachable[podUID] = unreachable }
 
 // linked reports whether two processes of one cluster can speak to each other over the network.
 func (m *Model) linked(a, b *process) bool {
 	return a != b && a.disk.cluster == b.disk.cluster && !a.shadowed && !b.shadowed &&
-		!m.isolated[a.cfg.PodUID] && !m.isolated[b.cfg.PodUID]
+		!m.isolated[a.cfg.PodUID] && !m.isolated[b.cfg.PodUID] && !m.separated[[2]string{a.cfg.PodUID, b.cfg.PodUID}]
 }
 
 // connected reports whether raft messages pass: a member does not hear one that it knows to be removed
@@ -156,4 +162,17 @@ func (m *Model) ReadPeers(podUID string) (etcd.PeerReading, error) {
 		r.Active[c.peer.disk.member], r.Received[c.peer.disk.member] = true, heard.Sub(c.since).Seconds()
 	}
 	return r, nil
+}
+
+// ReadLinks is what etcd.ReadLinks reads of the process in the Pod.
+func (m *Model) ReadLinks(podUID string) (map[uint64]bool, error) {
+	p := m.pods[podUID]
+	if p == nil || p.ended || m.unreachable[podUID] {
+		return nil, errUnreachable
+	}
+	links := map[uint64]bool{}
+	for _, c := range p.active {
+		links[c.peer.disk.member] = true
+	}
+	return links, nil
 }

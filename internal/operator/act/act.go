@@ -177,7 +177,7 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step plan.Step
 	if err != nil {
 		return nil, err
 	}
-	switch d := plan.Next(live); {
+	switch d := e.Decide(ctx, live); {
 	case d.Proposes(step):
 		return live, nil
 	case d.Step == nil && len(d.Blocked) > 0:

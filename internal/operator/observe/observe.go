@@ -53,6 +53,8 @@ type Observer struct {
 	Liveness func(ctx context.Context, address, path string) etcd.Liveness
 	// LastWarning returns the latest warning event of an object; see the function of that name. It may be nil.
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
+	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
+	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
 	// Users reads the EtcdUsers that a rotation of the client CA has to wait for; nil where there is no such kind.
 	Users func(context.Context, *v1alpha1.EtcdCluster) ([]state.User, error)
 	// Operations remember the long calls that go on in the background.

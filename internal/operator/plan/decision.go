@@ -34,6 +34,9 @@ type Decision struct {
 	Asleep string
 	// Wake is when to look again although no event may come; zero leaves it to the events and the slow poll.
 	Wake time.Duration
+	// NeedsLinks means that the decision is provisional: it assumes that the followers are connected to each other, and
+	// has to be made again with Member.Links.
+	NeedsLinks bool
 	// AwaitsEtcd means that etcd is about to do by itself what is waited for, and that no event says when it has.
 	AwaitsEtcd bool
 }

@@ -23,7 +23,7 @@ func leaderOffCordonedNode(w *walk) {
 		return
 	}
 	heirs := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !mayInherit(c, m) })
-	if len(heirs) == 0 {
+	if len(heirs) == 0 || !w.linkedForNewLeader() {
 		return
 	}
 	to := bestHeir(c, heirs)
@@ -70,8 +70,20 @@ func preferredLeader(w *walk) {
 		w.pend(v1alpha1.ReasonMovingLeader, name+" cannot lead as a person asked, because it or its node is about to stop")
 		return
 	}
+	if !w.linkedForNewLeader() {
+		return
+	}
 	w.propose(membership, MoveLeader{From: c.LeaderName(), To: name, FromID: c.Etcd.Leader, ToID: to.ID},
 		v1alpha1.ReasonMovingLeader, "a person prefers "+name)
+}
+
+// linkedForNewLeader reports whether every follower could follow another one. If not, it says what is missing.
+func (w *walk) linkedForNewLeader() bool {
+	missing := w.awaitLinks(w.c.Etcd.Leader, v1alpha1.ReasonMovingLeader)
+	if missing != "" {
+		w.pend(v1alpha1.ReasonMovingLeader, "before the leadership moves away from "+w.c.LeaderName()+", "+missing)
+	}
+	return missing == ""
 }
 
 // nodeLeaving reports whether the node is about to be drained, or not to be relied on.

@@ -26,6 +26,10 @@ func (w *walk) handOver(leader state.Member, activity, fate string) {
 		w.forbid(membership, activity, leader.Name+" leads, and no other voter is healthy")
 		return
 	}
+	if missing := w.awaitLinks(leader.ID, activity); missing != "" {
+		w.forbid(membership, activity, leader.Name+" gives up the leadership before it is "+fate+". First, "+missing)
+		return
+	}
 	to := bestHeir(c, heirs)
 	w.propose(membership, MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID}, activity,
 		leader.Name+" is about to be "+fate)

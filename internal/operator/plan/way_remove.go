@@ -23,6 +23,12 @@ func (w *walk) remove(m state.Member, activity, why string) {
 		w.forbid(membership, activity, fmt.Sprintf("%s leaves once %s runs again, because %s", m.Name, other, why))
 		return
 	}
+	if !m.Learner && m.Health != state.Unhealthy {
+		if missing := w.awaitLinks(m.ID, activity); missing != "" {
+			w.forbid(membership, activity, fmt.Sprintf("%s leaves, because %s. First, %s", m.Name, why, missing))
+			return
+		}
+	}
 	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
 	if w.announce {
 		if all := w.minAvailable(); !budgeted(c, all) {

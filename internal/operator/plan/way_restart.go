@@ -39,6 +39,10 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 	if !w.mayStop(m, quorum.Stop, activity, why) {
 		return false
 	}
+	if missing := w.awaitLinks(m.ID, activity); missing != "" {
+		w.wait(activity, fmt.Sprintf("%s is restarted, because %s. First, %s", m.Name, why, missing))
+		return false
+	}
 	w.announce = true
 	if voters := len(c.Voters()); voters > 1 && !budgeted(c, voters) {
 		w.forbid(membership, activity, fmt.Sprintf("%s is restarted, because %s. It goes on once %s", m.Name, why,

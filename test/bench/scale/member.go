@@ -104,7 +104,7 @@ func (m *member) kill() {
 	m.ensemble.change(func(model *etcdmodel.Model) { model.Stop(m.config.PodUID) })
 }
 
-// tellMetrics tells what the operator reads of a leader's metrics when a member does not answer.
+// tellMetrics tells what the operator reads of a member's metrics: who its peers are.
 func (m *member) tellMetrics(w http.ResponseWriter, r *http.Request) {
 	if m.ensemble.hangs.Load() {
 		<-r.Context().Done()
@@ -112,6 +112,7 @@ func (m *member) tellMetrics(w http.ResponseWriter, r *http.Request) {
 	}
 	m.ensemble.mu.Lock()
 	reading, err := m.ensemble.model.ReadPeers(m.config.PodUID)
+	links, _ := m.ensemble.model.ReadLinks(m.config.PodUID)
 	s, _ := m.ensemble.model.State(m.config.PodUID)
 	m.ensemble.mu.Unlock()
 	leads := 1
@@ -124,7 +125,7 @@ func (m *member) tellMetrics(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprintf(&b, "# TYPE etcd_server_leader_changes_seen_total counter\netcd_server_leader_changes_seen_total %g\n",
 		reading.Leadership.Changes)
 	fmt.Fprintln(&b, "# TYPE etcd_network_active_peers gauge")
-	for peer := range reading.Active {
+	for peer := range links {
 		fmt.Fprintf(&b, "etcd_network_active_peers{Local=\"%x\",Remote=\"%x\"} 1\n", s.MemberID, peer)
 	}
 	fmt.Fprintln(&b, "# TYPE etcd_network_peer_received_bytes_total counter")
