@@ -28,16 +28,16 @@ func TestTheDigestBelongsToTheVersion(t *testing.T) {
 		p.Image += "@" + digest(d)
 		return p
 	}
-	const waits, refused = "Upgrading: until etcd reports its cluster version", "VersionRefused: version 3.7.3 is refused: "
+	const waits, postponed = "Upgrading: until etcd reports its cluster version", "Upgrading: the upgrade to 3.7.3 waits: "
 	scenarios{
 		"an upgrade takes both":  {cluster: to("3.7.3", "b", "3.6"), step: step(to("3.7.3", "b", "3.6"), "3.7.3", "b"), blocked: []string{"Upgrading: "}},
 		"one that waits neither": {cluster: to("3.7.3", "b", ""), blocked: []string{waits}},
-		"nor one that is refused": {
+		"nor one that is postponed": {
 			cluster: to("3.7.3", "b", "3.6").With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
-			blocked: []string{refused + "the member list of demo-1 differs"},
+			blocked: []string{postponed + "the member list of demo-1 differs"},
 		},
 		"also for a member that does not run": {
-			cluster: to("3.7.3", "b", "3.6").Crash(1), blocked: []string{"StartingMember: demo-1", refused + "demo-1 is not running"},
+			cluster: to("3.7.3", "b", "3.6").Crash(1), blocked: []string{"StartingMember: demo-1", postponed + "demo-1 is not running"},
 		},
 		"another digest of the same version reaches all": {
 			cluster: to(statetest.Version, "b", "3.6"), step: step(to(statetest.Version, "b", "3.6"), statetest.Version, "b"),

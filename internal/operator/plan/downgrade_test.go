@@ -57,7 +57,7 @@ func TestDowngrade(t *testing.T) {
 		"is over when all have it": {cluster: enabled().RunVersion("3.6.16", 0, 1, 2).With(established("3.6.16"))},
 		"is not enabled while a member is in trouble": {
 			cluster: at37().Crash(1), blocked: []string{"StartingMember: demo-1",
-				"VersionRefused: version 3.6.16 is refused: demo-1 is not running: CrashLoopBackOff. Set"},
+				"Downgrading: the downgrade to 3.6.16 waits: demo-1 is not running: CrashLoopBackOff"},
 		},
 		"nor to a release that is too old": {
 			cluster: at37().Spec(version("3.6.13")),
@@ -194,7 +194,7 @@ func TestLogsOfEtcd35AreSavedBeforeAnUpgradeTo37(t *testing.T) {
 		},
 		"not while a member is in trouble": {
 			cluster: old().Crash(1), blocked: []string{"StartingMember: demo-1",
-				"VersionRefused: version 3.7.3 is refused: demo-1 is not running: CrashLoopBackOff. Set spec.version"},
+				"Upgrading: the upgrade to 3.7.3 waits: demo-1 is not running: CrashLoopBackOff"},
 		},
 	}.run(t)
 }

@@ -100,10 +100,8 @@ func refuseUpgrade(c *state.Cluster) *refusal {
 				m.Probe.Version, floor)
 		}
 	}
-	if why := minorChangeObstacle(c); why != "" && (upgrading(c) || c.Learner() != nil) {
+	if why := minorChangeObstacle(c); why != "" {
 		return postpone("the upgrade to %s waits: %s", wanted, why)
-	} else if why != "" {
-		return refuse(wanted, "%s. Set spec.version back, or wait until that is over", why)
 	}
 	if name := oldLogs(c); name != "" {
 		return postpone("the upgrade to %s waits until %s has saved a snapshot", wanted, name)
@@ -118,14 +116,8 @@ func behindAll(c *state.Cluster) bool {
 	})
 }
 
-// upgrading reports whether a member has the wanted minor already.
-func upgrading(c *state.Cluster) bool {
-	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
-		return state.Minor(presentVersion(m)) == state.Minor(c.Version())
-	})
-}
-
-// minorChangeObstacle says what has to be mended before a member changes its minor.
+// minorChangeObstacle says what has to be over before a member changes its minor. None of it is a reason to refuse the
+// version: it may be the upgrade's own restart, and a problem that needs an administrator is reported by its own rule.
 func minorChangeObstacle(c *state.Cluster) string {
 	switch {
 	case c.Learner() != nil:
@@ -188,7 +180,7 @@ func refuseDowngrade(c *state.Cluster) *refusal {
 	if why == "" {
 		return nil
 	}
-	return refuse(wanted, "%s. Set spec.version back, or wait until that is over", why)
+	return &refusal{reason: v1alpha1.ReasonDowngrading, message: "the downgrade to " + wanted + " waits: " + why}
 }
 
 // unconverted names members whose data cannot be opened by the wanted minor yet.

@@ -143,7 +143,7 @@ func TestVersionOfPods(t *testing.T) {
 	to := func(v string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(v) }
 	}
-	const minor = "VersionRefused: version 3.7.3 is refused: "
+	const minor = "Upgrading: the upgrade to 3.7.3 waits: "
 	waits := func(version string) []string {
 		replaces := "etcd " + version + " replaces 3.6.16"
 		return []string{"RollingOut: demo-2 is restarted, because " + replaces + ". demo-1 has to be healthy and ready first",

@@ -45,15 +45,18 @@ func TestUpgrade(t *testing.T) {
 		},
 		"needs members that agree on who they are": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
-			blocked: []string{refused + "the member list of demo-1 differs from the cluster's"},
+			blocked: []string{"Upgrading: the upgrade to 3.7.3 waits: the member list of demo-1 differs from the cluster's"},
 		},
 		"needs healthy members": {
 			cluster: to().Crash(1),
-			blocked: []string{"StartingMember: demo-1", refused + "demo-1 is not running"},
+			blocked: []string{"StartingMember: demo-1", "Upgrading: the upgrade to 3.7.3 waits: demo-1 is not running"},
+		},
+		"is not refused while its first member stops": {
+			cluster: to().Terminate(2), blocked: []string{"StartingMember: demo-2", "Upgrading: the upgrade to 3.7.3 waits: demo-2 is stopping"},
 		},
 		"needs a cluster without alarms": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}} }),
-			blocked: []string{"Alarm: demo-0", refused + "etcd raises the alarm NOSPACE"},
+			blocked: []string{"Alarm: demo-0", "Upgrading: the upgrade to 3.7.3 waits: etcd raises the alarm NOSPACE"},
 		},
 		"once begun, waits for the member that has the new version": {
 			cluster: to().RunVersion("3.7.3", 2).Crash(2), blocked: []string{
