@@ -150,7 +150,7 @@ func run(ctx context.Context, args []string) error {
 		return fmt.Errorf("set up the manager: %w", err)
 	}
 	if o.OperatorImage == "" {
-		if o.OperatorImage, err = ownImage(ctx, mgr.GetAPIReader()); err != nil {
+		if o.OperatorImage, o.OperatorPullSecrets, err = ownImage(ctx, mgr.GetAPIReader()); err != nil {
 			return err
 		}
 	}
@@ -206,23 +206,30 @@ func awaitAPI(ctx context.Context, config *rest.Config) error {
 // ownImage is the image of the container that this program runs in; empty when it does not run in a Pod, or may not
 // read it. The variables come from the Pod itself (config/manager). It is asked for once, so any other error ends the
 // program, which the kubelet starts again.
-func ownImage(ctx context.Context, reader client.Reader) (string, error) {
+// It also returns the image pull Secrets of the Pod.
+func ownImage(ctx context.Context, reader client.Reader) (image string, pullSecrets []string, err error) {
 	key := client.ObjectKey{Namespace: os.Getenv("POD_NAMESPACE"), Name: os.Getenv("POD_NAME")}
 	if key.Name == "" {
-		return "", nil
+		return "", nil, nil
 	}
 	var pod corev1.Pod
-	err := reader.Get(ctx, key, &pod)
+	err = reader.Get(ctx, key, &pod)
 	if err != nil && !apierrors.IsNotFound(err) && !apierrors.IsForbidden(err) {
-		return "", fmt.Errorf("read the operator's own Pod %s: %w", key, err)
+		return "", nil, fmt.Errorf("read the operator's own Pod %s: %w", key, err)
+	}
+	for _, secret := range pod.Spec.ImagePullSecrets {
+		// OpenShift gives every Pod such a Secret for its internal registry.
+		if !strings.HasPrefix(secret.Name, pod.Spec.ServiceAccountName+"-dockercfg-") {
+			pullSecrets = append(pullSecrets, secret.Name)
+		}
 	}
 	for _, container := range pod.Spec.Containers {
 		if container.Name == os.Getenv("CONTAINER_NAME") {
-			return container.Image, nil
+			return container.Image, pullSecrets, nil
 		}
 	}
 	ctrl.Log.Info("The operator's own image is not known: a lost quorum can be reported, but not examined", "cause", err)
-	return "", nil
+	return "", nil, nil
 }
 
 // choosesIDs reports whether the platform gives Pods their user and groups: OpenShift has a range of them for each

@@ -31,6 +31,9 @@ var (
 	clusterInfo = clusterGauge("cluster_info",
 		"1, with etcd's version (the lowest that a member runs), the cluster's ID and who makes its certificates.",
 		"version", "cluster_id", "tls")
+	clusterMajority = clusterGauge("cluster_majority_colocated",
+		"1 when one node, or one of three or more zones, runs a majority of the voters. The topology is node or zone.",
+		"topology")
 	clusterObserved = clusterGauge("cluster_observed_timestamp_seconds",
 		"When the operator last looked at the cluster and its status was right, in seconds since 1970.")
 
@@ -109,6 +112,8 @@ func measure(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []pla
 	m.set(clusterAsleep, number(hibernates(c)))
 	m.set(clusterInfo, 1,
 		ptr.Deref(status.Version, ""), ptr.Deref(status.ClusterID, ""), string(resources.TLSMode(c.Object)))
+	m.set(clusterMajority, number(c.Crowded() != ""), "node")
+	m.set(clusterMajority, number(c.CrowdedZone() != ""), "zone")
 	m.setBlocked(blocked, status.Waits)
 	for _, cond := range status.Conditions {
 		m.set(clusterCondition, 1, cond.Type, string(cond.Status))

@@ -67,6 +67,8 @@ type Options struct {
 	Nodes bool
 	// OperatorImage is the image of this operator; empty when it is not known.
 	OperatorImage string
+	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
+	OperatorPullSecrets []string
 	// PlatformIDs leaves user and groups of Pods to the platform, as OpenShift demands.
 	PlatformIDs bool
 	// Workers is how many clusters are reconciled at the same time.
@@ -133,6 +135,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Credentials: credentials, Handshake: etcd.Served, ReadPeers: etcd.ReadPeers, OperatorImage: opts.OperatorImage,
 		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
 		Liveness: etcd.ReadLiveness, LastWarning: observe.LastWarning(live), ReadLinks: etcd.ReadLinks,
+		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets,
 		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},
 	}
 	users := etcdarchive.Installed(mgr, "EtcdUser")
@@ -145,7 +148,8 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	r := &EtcdClusterReconciler{
 		Client: cached, Etcd: pool, Observer: observer, Expect: expect,
 		Executor: &act.Executor{
-			Client: cached, Live: live, Anticipation: &act.Anticipation{}, Etcd: pool, Observer: observer, Expect: expect,
+			PromoteAs: pool.PromoteAs,
+			Client:    cached, Live: live, Anticipation: &act.Anticipation{}, Etcd: pool, Observer: observer, Expect: expect,
 			Operations: observer.Operations, NewToken: uuid.NewString,
 		},
 		Events:    mgr.GetEventRecorder("quorate"),

@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -27,6 +28,10 @@ func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decis
 		wait.Trouble = &s.Obstacle
 		d.Troubles = append(d.Troubles, *wait.Trouble)
 	case s.Obstacle.What != "":
+	case c.Etcd.ClientsLockedOut:
+		t := lockout(c)
+		wait = plan.Blocked{Reason: t.Cause.Reason, Message: t.Text() + ". " + t.Do, Trouble: &t}
+		d.Troubles = append(d.Troubles, t)
 	case s.Enabled && s.ClusterID != resources.FormatID(c.Etcd.ClusterID):
 		wait.Message = "the users are being written into the new cluster"
 	case wanted == s.Enabled:
@@ -40,6 +45,20 @@ func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decis
 		d.Blocked = []plan.Blocked{wait}
 	}
 	return d
+}
+
+// lockout reports authentication that was enabled by hand, and the ways to let clients in again.
+func lockout(c *state.Cluster) reasons.Trouble {
+	name, pod := c.Object.Name, resources.MemberName(c.Object.Name, 0)
+	if len(c.Members) > 0 {
+		pod = c.Members[0].Name
+	}
+	return reasons.Trouble{
+		Cause: reasons.AuthEnabledManually, About: resources.CertificateSecretName(name, state.ClientCertificate),
+		Do: fmt.Sprintf("Set spec.access.authentication to Enabled to let the operator manage users, create the user "+
+			"client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable",
+			c.Object.Namespace, pod),
+	}
 }
 
 // authentication is the field of the status.

@@ -67,6 +67,7 @@ const (
 	ReasonAuthRequired        = "AuthRequired"
 	ReasonAuthChanging        = "AuthChanging"
 	ReasonAuthChangeRefused   = "AuthChangeRefused"
+	ReasonAuthEnabledManually = "AuthEnabledManually"
 	ReasonActionFailed        = "ActionFailed"
 	ReasonVolumeGrowing       = "VolumeGrowing"
 	ReasonVolumeGrowthRefused = "VolumeGrowthRefused"

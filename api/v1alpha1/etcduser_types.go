@@ -168,7 +168,7 @@ type UserCertificate struct {
 	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$') && self != '' && duration(self) >= duration('10m') && duration(self) <= duration('876000h')",message="lifetime must be a duration such as 720h or 1h30m, from 10m to 876000h"
 	Lifetime *metav1.Duration `json:"lifetime,omitempty"`
 
-	// algorithm is the private key algorithm. Defaults to ECDSA.
+	// algorithm is the private key algorithm. Defaults to the EtcdCluster's tls.certManager.algorithm, or to ECDSA.
 	// +optional
 	Algorithm *KeyAlgorithm `json:"algorithm,omitempty"`
 

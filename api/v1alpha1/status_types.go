@@ -165,6 +165,20 @@ type QuorumStatus struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=16
 	Summary string `json:"summary,omitempty"`
+
+	// majorityNode is the node that runs a majority of the voters. If it fails, the cluster loses its quorum. The field is
+	// not set if there is no such node, or if the cluster has fewer than three voters.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	MajorityNode *string `json:"majorityNode,omitempty"`
+
+	// majorityZone is the zone that runs a majority of the voters. If it fails, the cluster loses its quorum. The field is
+	// only set if the nodes span three or more zones, and the operator has permission to read nodes.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=63
+	MajorityZone *string `json:"majorityZone,omitempty"`
 }
 
 // MemberRole is the Raft role of a member.

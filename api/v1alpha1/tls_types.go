@@ -89,6 +89,12 @@ type CertManagerTLS struct {
 	// under the same root, grants access to the data.
 	// +required
 	ClientIssuer IssuerReference `json:"clientIssuer,omitzero"`
+
+	// algorithm is the private key algorithm: ECDSA (P-256, the default) or RSA (2048 bits). Use RSA if an issuer accepts
+	// nothing else, such as a Vault role with the default key_type. It is also the default for the cluster's EtcdUsers.
+	// If you change it, the certificates are reissued and no member restarts.
+	// +optional
+	Algorithm *KeyAlgorithm `json:"algorithm,omitempty"`
 }
 
 // IssuerReference references a cert-manager issuer. It must write its CA or root CA to ca.crt, as CA and Vault issuers

@@ -29,6 +29,17 @@ spec:
             summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} is one failure away from losing quorum'
             description: 'Only {{ $value }} voters are healthy, the minimum for quorum.'
             runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/member-lost.md#quorateclusteratrisk
+        - alert: QuorateMajorityColocated
+          # A node is in one zone, so report only the node if both apply.
+          expr: |-
+            quorate_cluster_majority_colocated{topology="node"} == 1
+              or on (namespace, name) quorate_cluster_majority_colocated{topology="zone"} == 1
+          for: 1h
+          labels: {severity: warning}
+          annotations:
+            summary: 'etcd {{ $labels.namespace }}/{{ $labels.name }} runs a majority of its members in one {{ $labels.topology }}'
+            description: 'If that {{ $labels.topology }} fails, the cluster loses its quorum. status.quorum names it: kubectl -n {{ $labels.namespace }} describe etcdcluster {{ $labels.name }}'
+            runbook_url: https://github.com/quorate/quorate/blob/main/docs/runbooks/node-dead.md#quoratemajoritycolocated
         - alert: QuorateClusterNeedsYou
           # Suppressed while QuorateClusterUnavailable applies. The first metric provides the reason label for routing.
           expr: |-

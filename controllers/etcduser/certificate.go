@@ -24,6 +24,8 @@ var errUnsigned = errors.New("cert-manager was not asked yet")
 // request is the certificate that the user wants. It does not outlive what the cluster's owner has chosen.
 func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 	r := pki.Request{CommonName: rights.Name(u), Client: true, Lifetime: resources.CertificateLifetime(c)}
+	algorithm := resources.KeyAlgorithm(c)
+	r.Key.RSA = algorithm == v1alpha1.KeyRSA
 	if wanted := u.Spec.Certificate; wanted != nil {
 		if wanted.Lifetime != nil {
 			r.Lifetime = min(r.Lifetime, wanted.Lifetime.Duration)
@@ -32,7 +34,7 @@ func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 			r.CommonName, r.Organization = "", r.CommonName
 		}
 		r.Key = pki.KeyKind{
-			RSA:         ptr.Deref(wanted.Algorithm, v1alpha1.KeyECDSA) == v1alpha1.KeyRSA,
+			RSA:         ptr.Deref(wanted.Algorithm, algorithm) == v1alpha1.KeyRSA,
 			Traditional: ptr.Deref(wanted.Encoding, v1alpha1.KeyPKCS8) == v1alpha1.KeyTraditional,
 		}
 	}

@@ -49,6 +49,14 @@ func (p *Pool) Wake(cluster string) { p.changes.add(cluster) }
 // Client returns the client of the process behind the Pod. It is made anew when the Pod's address or server name is
 // another than before. The error tells why no client can be made; it is never about the network.
 func (p *Pool) Client(t Target) (Client, error) {
+	c, err := p.member(t)
+	if err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+func (p *Pool) member(t Target) (*memberClient, error) {
 	if t.Address == "" || t.PodUID == "" || t.Cluster == "" {
 		return nil, fmt.Errorf("etcd client of Pod %q in cluster %q: address %q: all three are needed, wait until the "+
 			"Pod has an IP address", t.PodUID, t.Cluster, t.Address)

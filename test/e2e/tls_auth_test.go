@@ -20,6 +20,7 @@ func TestAuthenticationByCertificateLeavesTheOperatorIn(t *testing.T) {
 	c := world.create("demo", spec(1))
 	c.ready()
 	ids := c.ids()
+	c.etcdctl("demo-0", "user", "add", "client", "--no-password")
 	c.switchAuthOn()
 	world.archive("demo", world.archiveVolume(), nil)
 	c.etcdctl("demo-0", "--user=root:secret", "put", "/of/root", "value")

@@ -333,6 +333,24 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, namespace: shop, name: demo}
             exp_annotations: {summary: 'etcd shop/demo has had 7 leader changes in 15 minutes'}
+  - name: one cluster has a majority on a node, one in a zone, and one is spread
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_majority_colocated{namespace="shop",name="demo",topology="node"}', values: '1x70'}
+      - {series: 'quorate_cluster_majority_colocated{namespace="shop",name="demo",topology="zone"}', values: '1x70'}
+      - {series: 'quorate_cluster_majority_colocated{namespace="shop",name="zonal",topology="node"}', values: '0x70'}
+      - {series: 'quorate_cluster_majority_colocated{namespace="shop",name="zonal",topology="zone"}', values: '1x70'}
+      - {series: 'quorate_cluster_majority_colocated{namespace="shop",name="spread",topology="node"}', values: '0x70'}
+      - {series: 'quorate_cluster_majority_colocated{namespace="shop",name="spread",topology="zone"}', values: '0x70'}
+    alert_rule_test:
+      - {eval_time: 30m, alertname: QuorateMajorityColocated, exp_alerts: []}
+      - eval_time: 65m
+        alertname: QuorateMajorityColocated
+        exp_alerts:
+          - exp_labels: {severity: warning, namespace: shop, name: demo, topology: node}
+            exp_annotations: {summary: 'etcd shop/demo runs a majority of its members in one node'}
+          - exp_labels: {severity: warning, namespace: shop, name: zonal, topology: zone}
+            exp_annotations: {summary: 'etcd shop/zonal runs a majority of its members in one zone'}
   - name: one member is scraped and one is not
     interval: 1m
     input_series:

@@ -3024,6 +3024,15 @@ spec:
                       Members trust the issuer's ca.crt, which for an intermediate CA is the root, so every issuer under that root
                       could grant access.
                     properties:
+                      algorithm:
+                        description: |-
+                          algorithm is the private key algorithm: ECDSA (P-256, the default) or RSA (2048 bits). Use RSA if an issuer accepts
+                          nothing else, such as a Vault role with the default key_type. It is also the default for the cluster's EtcdUsers.
+                          If you change it, the certificates are reissued and no member restarts.
+                        enum:
+                        - ECDSA
+                        - RSA
+                        type: string
                       clientIssuer:
                         description: |-
                           clientIssuer issues the server and client certificates. Any client certificate from this issuer, or from another
@@ -3403,6 +3412,20 @@ spec:
                       check.
                     format: int32
                     type: integer
+                  majorityNode:
+                    description: |-
+                      majorityNode is the node that runs a majority of the voters. If it fails, the cluster loses its quorum. The field is
+                      not set if there is no such node, or if the cluster has fewer than three voters.
+                    maxLength: 253
+                    minLength: 1
+                    type: string
+                  majorityZone:
+                    description: |-
+                      majorityZone is the zone that runs a majority of the voters. If it fails, the cluster loses its quorum. The field is
+                      only set if the nodes span three or more zones, and the operator has permission to read nodes.
+                    maxLength: 63
+                    minLength: 1
+                    type: string
                   required:
                     description: required is the number of healthy voters needed for
                       quorum.

@@ -84,7 +84,7 @@ spec:
                 properties:
                   algorithm:
                     description: algorithm is the private key algorithm. Defaults
-                      to ECDSA.
+                      to the EtcdCluster's tls.certManager.algorithm, or to ECDSA.
                     enum:
                     - ECDSA
                     - RSA

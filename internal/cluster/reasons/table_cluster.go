@@ -117,6 +117,12 @@ var (
 		Reason: v1alpha1.ReasonAuthChangeRefused, Runbook: "authentication",
 		Do: "Revert the change to spec.access.authentication",
 	})
+	AuthEnabledManually = row(Cause{
+		Reason: v1alpha1.ReasonAuthEnabledManually, Runbook: "authentication",
+		Says: "authentication was enabled in etcd by hand and the user client does not exist, so etcd denies all clients " +
+			"that use Secret %s",
+		Do: "Set spec.access.authentication to Enabled, create the user client, or run etcdctl auth disable",
+	})
 	UsersNotWritten = row(Cause{
 		Reason: "UsersNotWritten", Passes: applied, Runbook: "authentication",
 		Says: "the operator cannot update etcd's users: %s",

@@ -34,7 +34,7 @@ func CertManagerCertificate(
 		"duration":       want.Lifetime.String(),
 		"renewBefore":    (want.Lifetime / 3).String(),
 		"usages":         anySlice(certManagerUsages(want)),
-		"privateKey":     map[string]any{"algorithm": "ECDSA", "size": int64(256), "rotationPolicy": "Always"},
+		"privateKey":     privateKey(c),
 		"issuerRef":      issuerReference(c, name.Side()),
 	}
 	if len(want.DNSNames) > 0 {
@@ -51,6 +51,22 @@ func CertManagerCertificate(
 	Inherit(u, c)
 	u.SetOwnerReferences([]metav1.OwnerReference{ownerReference(c)})
 	return u
+}
+
+// KeyAlgorithm is the algorithm of the keys that the cluster's issuers sign.
+func KeyAlgorithm(c *v1alpha1.EtcdCluster) v1alpha1.KeyAlgorithm {
+	if spec := tlsSpec(c).CertManager; spec != nil && spec.Algorithm != nil {
+		return *spec.Algorithm
+	}
+	return v1alpha1.KeyECDSA
+}
+
+func privateKey(c *v1alpha1.EtcdCluster) map[string]any {
+	algorithm, size := KeyAlgorithm(c), int64(256)
+	if algorithm == v1alpha1.KeyRSA {
+		size = 2048
+	}
+	return map[string]any{"algorithm": string(algorithm), "size": size, "rotationPolicy": "Always"}
 }
 
 // UserCertificateRequest asks the issuer of the cluster's clients to sign the key of an EtcdUser. The request is in the

@@ -38,6 +38,8 @@ type Cluster struct {
 	GoneSince map[string]time.Time
 	// Spare is a node that could run a member and has none. It is only looked for when another node is Crowded.
 	Spare string
+	// Zones is the number of zones that the nodes have. It is only counted while there is a MajorityZone.
+	Zones int
 	// MemberServices are the slots whose member Service exists: clients know their names.
 	MemberServices []int
 	// PeerService is the headless Service of the peers; nil until Kubernetes has it.
@@ -55,6 +57,8 @@ type Cluster struct {
 	ImageRepository string
 	// OperatorImage is the image of this operator, which inspections run; empty when it is not known.
 	OperatorImage string
+	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
+	OperatorPullSecrets []string
 	// PlatformIDs reports whether the platform chooses the user and groups of Pods, as OpenShift does.
 	PlatformIDs bool
 	// TLS is what is known of the certificates; nil when the cluster speaks plain text.
@@ -79,6 +83,8 @@ type Etcd struct {
 	// Forbidden reports whether etcd's authentication keeps the operator from changing the membership, although it may be
 	// answered about it.
 	Forbidden bool
+	// ClientsLockedOut reports whether authentication was enabled by hand, without the user that NAME-client-tls names.
+	ClientsLockedOut bool
 	// Leader is the member ID that the voters agree on; 0 when there is none.
 	Leader uint64
 	// Alarms that are raised.
@@ -147,6 +153,8 @@ func (o ForeignObject) String() string {
 
 // Node is a Kubernetes node, as far as it matters here.
 type Node struct {
+	// Zone is its label topology.kubernetes.io/zone.
+	Zone  string
 	Ready bool
 	// NotReadySince is when it ceased to be ready, or when this operator first saw that if that was later; zero while it
 	// is ready, or when that is not known.

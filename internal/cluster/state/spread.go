@@ -1,24 +1,50 @@
 package state
 
-import (
-	"slices"
+import "github.com/quorate/quorate/internal/cluster/quorum"
 
-	"github.com/quorate/quorate/internal/cluster/quorum"
-)
+// spreadOver is how many voters, and how many zones, it takes to survive the loss of any one.
+const spreadOver = 3
 
-// Crowded is the node that runs so many voters that its loss alone costs the majority. It is empty when there is none,
-// and with fewer than three voters, where this cannot be avoided.
-func (c *Cluster) Crowded() string {
-	var nodes []string
-	for _, m := range c.Voters() {
-		if m.Pod != nil {
-			nodes = append(nodes, m.Pod.Node)
-		}
+// NodeName is the node on which the member runs, or last ran; empty if that is not known.
+func (m Member) NodeName() string {
+	switch {
+	case m.Pod != nil && m.Pod.Node != "":
+		return m.Pod.Node
+	case m.Volume != nil:
+		return m.Volume.Node
+	default:
+		return ""
 	}
-	for _, node := range nodes {
-		others := slices.DeleteFunc(slices.Clone(nodes), func(n string) bool { return n == node })
-		if node != "" && len(nodes) > 2 && len(others) < quorum.Majority(len(nodes)) {
-			return node
+}
+
+// Crowded is the node that holds a majority of the voters; empty if none does.
+func (c *Cluster) Crowded() string { return c.majorityIn(Member.NodeName) }
+
+// MajorityZone is the zone that holds a majority of the voters; empty if none does.
+func (c *Cluster) MajorityZone() string {
+	return c.majorityIn(func(m Member) string { return c.Nodes[m.NodeName()].Zone })
+}
+
+// CrowdedZone is MajorityZone, unless the nodes have too few zones to avoid that.
+func (c *Cluster) CrowdedZone() string {
+	if c.Zones < spreadOver {
+		return ""
+	}
+	return c.MajorityZone()
+}
+
+// majorityIn is the place of a majority of the voters. Fewer than three voters always have one, and the members of a
+// hibernated cluster run nowhere, so neither is reported.
+func (c *Cluster) majorityIn(placeOf func(Member) string) string {
+	voters := c.Voters()
+	if len(voters) < spreadOver || c.Hibernated() {
+		return ""
+	}
+	counts := map[string]int{}
+	for _, m := range voters {
+		place := placeOf(m)
+		if counts[place]++; counts[place] >= quorum.Majority(len(voters)) {
+			return place
 		}
 	}
 	return ""

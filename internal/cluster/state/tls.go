@@ -147,6 +147,9 @@ type CertificateSource struct {
 	Secret string
 	// Problem says, in a sentence, why it cannot be used; empty when it can.
 	Problem string
+	// NotIssued is why cert-manager has not issued the certificate, in its own words. It is only read while there is a
+	// Problem, which then includes it, or a renewal is due.
+	NotIssued string
 	// Fingerprint and common name of its certificate, and the CA that comes with it.
 	Fingerprint, CommonName string
 	CA                      CA

@@ -29,6 +29,8 @@ type Executor struct {
 	Anticipation *Anticipation
 	// Etcd hands out clients of members.
 	Etcd etcd.Dialer
+	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
+	PromoteAs func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
 	// Observer makes the live observation before an irreversible step.
 	Observer *observe.Observer
 	// Expect remembers the operator's own writes until the cache shows them.

@@ -7,7 +7,10 @@ import (
 	"maps"
 	"slices"
 
+	corev1 "k8s.io/api/core/v1"
+
 	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -28,7 +31,7 @@ func (e *Executor) membership(ctx context.Context, c *state.Cluster, step plan.S
 	case plan.AddLearner:
 		err = e.addLearner(ctx, c, asked, s)
 	case plan.Promote:
-		err = asked.Promote(ctx, s.ID)
+		err = e.promote(ctx, c, asked, s)
 	case plan.MoveLeader:
 		err = asked.MoveLeader(ctx, s.ToID)
 	case plan.RemoveMember:
@@ -85,6 +88,22 @@ func (e *Executor) asked(c *state.Cluster, step plan.Step) (etcd.Client, error) 
 	default:
 		return e.connect(c, *leader)
 	}
+}
+
+// promote promotes a learner. If that has to go through a follower while authentication is enabled, the operator signs
+// in with root's password, because the leader does not learn whose certificate the follower saw.
+func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Client, s plan.Promote) error {
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader != nil && leader.Probe.Answered || !rights.HasAuthentication(c.Object) {
+		return asked.Promote(ctx, s.ID)
+	}
+	var secret corev1.Secret
+	name := resources.RootUserName(c.Object.Name)
+	if err := e.Client.Get(ctx, clientKey(c.Object.Namespace, name), &secret); err != nil {
+		return fmt.Errorf("read Secret %s: %w", name, err)
+	}
+	follower := observe.Target(c.Object, *healthyFollowers(c)[0].Pod) // the one that asked has chosen
+	return e.PromoteAs(ctx, follower, rights.Root, resources.ReadRootUser(&secret).Password, s.ID)
 }
 
 // addLearner asks the other voters too when the first one refuses. Each judges by its own connections, and can take one

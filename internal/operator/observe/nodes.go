@@ -37,7 +37,8 @@ func (o *Observer) readNodes(ctx context.Context, reader client.Reader, c *state
 
 // readPlaces reads where members could run, as far as that matters now.
 func (o *Observer) readPlaces(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	return errors.Join(o.readDisks(ctx, reader, c), o.readRoom(ctx, reader, c), o.readSpare(ctx, reader, c))
+	return errors.Join(o.readDisks(ctx, reader, c), o.readRoom(ctx, reader, c), o.readSpare(ctx, reader, c),
+		o.countZones(ctx, reader, c))
 }
 
 func nodesOf(c *state.Cluster) []string {
@@ -65,7 +66,7 @@ func nodeFor(node *corev1.Node, tolerated []corev1.Toleration) state.Node {
 
 // NodeState is the state of a node, whoever runs on it.
 func NodeState(node *corev1.Node) state.Node {
-	n := state.Node{Unschedulable: node.Spec.Unschedulable}
+	n := state.Node{Unschedulable: node.Spec.Unschedulable, Zone: node.Labels[corev1.LabelTopologyZone]}
 	for _, cond := range node.Status.Conditions {
 		if cond.Type == corev1.NodeReady {
 			n.Ready = cond.Status == corev1.ConditionTrue

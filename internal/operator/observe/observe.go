@@ -41,6 +41,8 @@ type Observer struct {
 	ImageRepository string
 	// OperatorImage is the image of this operator; empty when it is not known.
 	OperatorImage string
+	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
+	OperatorPullSecrets []string
 	// PlatformIDs reports whether the platform chooses the user and groups of Pods.
 	PlatformIDs bool
 	// Credentials take the operator's certificates, for the etcd clients.
@@ -55,6 +57,8 @@ type Observer struct {
 	LastWarning func(ctx context.Context, namespace string, object types.UID) string
 	// ReadLinks reads which peers a member is connected to; see etcd.ReadLinks. If it is nil, links are not checked.
 	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
+	// ReadLockout checks whether authentication locks a user out; see etcd.Pool.ReadLockout. It may be nil.
+	ReadLockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)
 	// Users reads the EtcdUsers that a rotation of the client CA has to wait for; nil where there is no such kind.
 	Users func(context.Context, *v1alpha1.EtcdCluster) ([]state.User, error)
 	// Operations remember the long calls that go on in the background.
@@ -67,6 +71,8 @@ type Observer struct {
 	sightings memory.PerCluster[sightings]
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
+	lockouts  memory.PerCluster[lockout]
+	zones     zoneCount
 }
 
 // Observe makes one observation. It reads Kubernetes through reader: the cache, or the API server itself before an
@@ -77,7 +83,7 @@ func (o *Observer) Observe(
 ) (*state.Cluster, error) {
 	c := &state.Cluster{
 		Now: o.Now(), Object: obj, DefaultVersion: o.DefaultVersion, OperatorImage: o.OperatorImage,
-		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository,
+		PlatformIDs: o.PlatformIDs, ImageRepository: o.ImageRepository, OperatorPullSecrets: o.OperatorPullSecrets,
 	}
 	objects, err := o.read(ctx, reader, c)
 	if err != nil {
@@ -112,6 +118,8 @@ func (o *Observer) Observe(
 	c.Assess()
 	o.readPeers(ctx, c)
 	o.readProgress(ctx, c)
+	o.readLockout(ctx, c)
+	o.readIssuance(ctx, c)
 	if o.Nodes {
 		if err := o.readPlaces(ctx, reader, c); err != nil {
 			return nil, err

@@ -75,5 +75,6 @@ func (o *Observer) Forget(cluster string) {
 	o.sightings.Forget(cluster)
 	o.hangs.Forget(cluster)
 	o.progress.Forget(cluster)
+	o.lockouts.Forget(cluster)
 	o.Credentials.Forget(cluster)
 }

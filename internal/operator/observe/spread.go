@@ -3,6 +3,8 @@ package observe
 import (
 	"context"
 	"slices"
+	"sync"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -10,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readSpare looks for a node that could run a member and has none. It does so only while a single node runs so many
-// voters that its loss alone would cost the majority.
+// readSpare looks for a node that could run a member and has none. It does so only while one node holds a majority of
+// the voters.
 func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	if c.Crowded() == "" || resources.OwnAntiAffinity(c.Object) {
 		return nil // the scheduler would not keep a new member from the others, or not as we do
@@ -31,5 +33,39 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 			c.Spare = n.Name
 		}
 	}
+	return nil
+}
+
+// zonesHold is how long the number of zones is remembered. Where all nodes are in one zone, every check of every
+// cluster needs it.
+const zonesHold = time.Minute
+
+// zoneCount is the number of zones that the nodes had at a time.
+type zoneCount struct {
+	mu    sync.Mutex
+	at    time.Time
+	zones int
+}
+
+// countZones counts the zones of the nodes while one zone holds a majority of the voters.
+func (o *Observer) countZones(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if c.MajorityZone() == "" {
+		return nil
+	}
+	o.zones.mu.Lock()
+	defer o.zones.mu.Unlock()
+	if c.Now.Sub(o.zones.at) >= zonesHold {
+		all := state.Cluster{Object: c.Object, Nodes: map[string]state.Node{}}
+		if _, err := o.listNodes(ctx, reader, &all); err != nil {
+			return err
+		}
+		zones := map[string]bool{}
+		for _, n := range all.Nodes {
+			zones[n.Zone] = true
+		}
+		delete(zones, "")
+		o.zones.at, o.zones.zones = c.Now, len(zones)
+	}
+	c.Zones = o.zones.zones
 	return nil
 }

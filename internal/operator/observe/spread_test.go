@@ -1,6 +1,8 @@
 package observe
 
 import (
+	"errors"
+	"fmt"
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
@@ -57,5 +59,25 @@ func TestASpareNodeIsLookedForWhereVotersShareOne(t *testing.T) {
 				t.Errorf("the spare node is %q, want %q", c.Spare, test.want)
 			}
 		})
+	}
+}
+
+func TestZonesAreCountedWhereOneHoldsAMajority(t *testing.T) {
+	for want, zones := range map[string][]string{"a": {"a", "a", "b", "c"}, "": {"a", "a", "b", ""}} {
+		api := kubetest.New(t)
+		for i, zone := range zones {
+			n := nodeIn(fmt.Sprint("node-", i), zone, corev1.ConditionTrue)
+			n.Labels = map[string]string{corev1.LabelTopologyZone: zone}
+			if err := api.Create(t.Context(), n); err != nil {
+				t.Fatal(err)
+			}
+		}
+		c, o := statetest.Formed(3).Build(), &Observer{Live: api}
+		if err := errors.Join(o.readNodes(t.Context(), api, c), o.countZones(t.Context(), api, c)); err != nil {
+			t.Fatal(err)
+		}
+		if got := c.CrowdedZone(); got != want {
+			t.Errorf("with the zones %q the majority is reported in %q, want %q", zones, got, want)
+		}
 	}
 }

@@ -91,6 +91,7 @@ var rules = []rule{
 	{"kept evidence", keptEvidence},       // a person may want to look at it
 	{"preferred leader", preferredLeader}, // a wish
 	{"spread", spread},                    // a hint
+	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
 	{"log room", logRoom},                 // a warning that holds up nothing
 }
 

@@ -155,6 +155,9 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 		advice = fmt.Sprintf("Certificate %s-%s, or that of its issuer's CA, says why cert-manager does not renew it",
 			w.c.Object.Name, name)
 	}
+	if why := cert.Source.NotIssued; why != "" {
+		advice = "Fix its renewal: " + why
+	}
 	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA above it, expires at %s. %s",
 		cert.Secret, end.UTC().Format(time.RFC3339), advice))
 }

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -9,28 +10,45 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// spread reports voters that share a node whose loss alone would cost the majority, as after the replacement of one
-// whose node was away for long, while another node has none. A person decides: the move copies all data, and only the
-// scheduler knows whether the new member would be elsewhere.
+// spread reports a node or zone that holds a majority of the voters. The user decides what to do: a move copies all
+// data, and only the scheduler knows where the new member would run. While the operator is busy, only status.quorum
+// shows it.
 func spread(w *walk) {
 	c := w.c
-	node := c.Crowded()
-	if node == "" || c.Spare == "" || w.d.Step != nil || len(w.d.Blocked) > 0 || !c.AllVotersHealthy() {
+	node, zone := c.Crowded(), c.CrowdedZone()
+	if node == "" && zone == "" || w.d.Step != nil || len(w.d.Blocked) > 0 || !c.AllVotersHealthy() {
 		return
 	}
-	var names []string
-	var follower state.Member
-	for _, m := range c.Voters() {
-		if m.Pod.Node != node {
-			continue
-		}
-		names = append(names, m.Name)
-		if m.ID != c.Etcd.Leader {
-			follower = m
-		}
+	place, shares := "node "+node, func(m state.Member) bool { return m.NodeName() == node }
+	if node == "" {
+		place, shares = "zone "+zone, func(m state.Member) bool { return c.Nodes[m.NodeName()].Zone == zone }
 	}
-	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share node %s, whose loss would cost the quorum. To have one "+
-		"moved, such as to node %s, run %s", strings.Join(names, " and "), node, c.Spare, askCommand(c, follower)))
+	together := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !shares(m) })
+	follower := together[len(together)-1]
+	if follower.ID == c.Etcd.Leader {
+		follower = together[0]
+	}
+	do := fmt.Sprintf("Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate "+
+		"replace %s %s -n %s", c.Object.Name, follower.Name, c.Object.Namespace)
+	if c.Spare != "" {
+		do = fmt.Sprintf("To have one moved, such as to node %s, run %s", c.Spare, askCommand(c, follower))
+	}
+	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share %s, whose loss would cost the quorum. %s",
+		strings.Join(names(together), " and "), place, do))
+}
+
+// pullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
+// first Pod that needs it there is the one that inspects a volume after the quorum is lost.
+func pullSecrets(w *walk) {
+	c := w.c
+	image := c.Object.Spec.Image
+	if len(c.OperatorPullSecrets) == 0 || image != nil && len(image.PullSecrets) > 0 || w.d.Step != nil ||
+		len(w.d.Blocked) > 0 {
+		return
+	}
+	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("backups and recovery run the operator's image, which the operator "+
+		"pulls with Secret %s, but this cluster has no pull Secret. Copy it to namespace %s and add it to "+
+		"spec.image.pullSecrets", c.OperatorPullSecrets[0], c.Object.Namespace))
 }
 
 // logRoom warns of write-ahead logs that can fill what a member's data may take. It holds up nothing, and is silent

@@ -15,12 +15,33 @@ func TestVotersThatShareANode(t *testing.T) {
 	told := []string{"AsSpecified: demo-0 and demo-1 share node node-0, whose loss would cost the quorum. To have one moved, such as to node node-3, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(statetest.Formed(3).ID(1))}
 	scenarios{
 		"are told of, with how to move the one that does not lead": {cluster: crowded("node-3"), pending: told},
-		"are left alone when no other node could run one":          {cluster: crowded("")},
+		"are reported even if no other node is free": {
+			cluster: crowded(""), pending: []string{"AsSpecified: demo-0 and demo-1 share node node-0, whose loss would cost the quorum. Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate replace demo demo-1 -n default"},
+		},
 		"are as good as apart while a majority is elsewhere": {
 			cluster: statetest.Formed(5).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = "node-9" }),
 		},
 		"wait until all else is done": {
 			cluster: crowded("node-3").Crash(2), blocked: []string{"StartingMember: demo-2"},
 		},
+	}.run(t)
+}
+
+func TestVotersThatShareAZone(t *testing.T) {
+	zoned := func(total int, zones ...string) *statetest.Builder {
+		return statetest.Formed(3).With(func(c *state.Cluster) {
+			c.Zones, c.Nodes = total, map[string]state.Node{}
+			for i, m := range c.Members {
+				c.Nodes[m.Pod.Node] = state.Node{Ready: true, Zone: zones[i]}
+			}
+		})
+	}
+	scenarios{
+		"are reported if there are three zones": {
+			cluster: zoned(3, "a", "b", "b"), pending: []string{"AsSpecified: demo-1 and demo-2 share zone b"},
+		},
+		"cannot be helped with two zones": {cluster: zoned(2, "a", "b", "b")},
+		"one in each zone is fine":        {cluster: zoned(3, "a", "b", "c")},
+		"nodes without a zone share none": {cluster: zoned(3, "", "", "a")},
 	}.run(t)
 }

@@ -167,6 +167,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.CertManagerTLS
   map:
     fields:
+    - name: algorithm
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.KeyAlgorithm
     - name: clientIssuer
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.IssuerReference
@@ -916,6 +919,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: healthy
       type:
         scalar: numeric
+    - name: majorityNode
+      type:
+        scalar: string
+    - name: majorityZone
+      type:
+        scalar: string
     - name: required
       type:
         scalar: numeric

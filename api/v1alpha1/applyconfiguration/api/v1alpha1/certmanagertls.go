@@ -2,6 +2,10 @@
 
 package v1alpha1
 
+import (
+	apiv1alpha1 "github.com/quorate/quorate/api/v1alpha1"
+)
+
 // CertManagerTLSApplyConfiguration represents a declarative configuration of the CertManagerTLS type for use
 // with apply.
 //
@@ -13,6 +17,10 @@ type CertManagerTLSApplyConfiguration struct {
 	// clientIssuer issues the server and client certificates. Any client certificate from this issuer, or from another
 	// under the same root, grants access to the data.
 	ClientIssuer *IssuerReferenceApplyConfiguration `json:"clientIssuer,omitempty"`
+	// algorithm is the private key algorithm: ECDSA (P-256, the default) or RSA (2048 bits). Use RSA if an issuer accepts
+	// nothing else, such as a Vault role with the default key_type. It is also the default for the cluster's EtcdUsers.
+	// If you change it, the certificates are reissued and no member restarts.
+	Algorithm *apiv1alpha1.KeyAlgorithm `json:"algorithm,omitempty"`
 }
 
 // CertManagerTLSApplyConfiguration constructs a declarative configuration of the CertManagerTLS type for use with
@@ -34,5 +42,13 @@ func (b *CertManagerTLSApplyConfiguration) WithPeerIssuer(value *IssuerReference
 // If called multiple times, the ClientIssuer field is set to the value of the last call.
 func (b *CertManagerTLSApplyConfiguration) WithClientIssuer(value *IssuerReferenceApplyConfiguration) *CertManagerTLSApplyConfiguration {
 	b.ClientIssuer = value
+	return b
+}
+
+// WithAlgorithm sets the Algorithm field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Algorithm field is set to the value of the last call.
+func (b *CertManagerTLSApplyConfiguration) WithAlgorithm(value apiv1alpha1.KeyAlgorithm) *CertManagerTLSApplyConfiguration {
+	b.Algorithm = &value
 	return b
 }

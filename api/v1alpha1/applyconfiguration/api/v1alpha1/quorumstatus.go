@@ -17,6 +17,12 @@ type QuorumStatusApplyConfiguration struct {
 	FailureTolerance *int32 `json:"failureTolerance,omitempty"`
 	// summary is "healthy/voters", for example "3/3".
 	Summary *string `json:"summary,omitempty"`
+	// majorityNode is the node that runs a majority of the voters. If it fails, the cluster loses its quorum. The field is
+	// not set if there is no such node, or if the cluster has fewer than three voters.
+	MajorityNode *string `json:"majorityNode,omitempty"`
+	// majorityZone is the zone that runs a majority of the voters. If it fails, the cluster loses its quorum. The field is
+	// only set if the nodes span three or more zones, and the operator has permission to read nodes.
+	MajorityZone *string `json:"majorityZone,omitempty"`
 }
 
 // QuorumStatusApplyConfiguration constructs a declarative configuration of the QuorumStatus type for use with
@@ -62,5 +68,21 @@ func (b *QuorumStatusApplyConfiguration) WithFailureTolerance(value int32) *Quor
 // If called multiple times, the Summary field is set to the value of the last call.
 func (b *QuorumStatusApplyConfiguration) WithSummary(value string) *QuorumStatusApplyConfiguration {
 	b.Summary = &value
+	return b
+}
+
+// WithMajorityNode sets the MajorityNode field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MajorityNode field is set to the value of the last call.
+func (b *QuorumStatusApplyConfiguration) WithMajorityNode(value string) *QuorumStatusApplyConfiguration {
+	b.MajorityNode = &value
+	return b
+}
+
+// WithMajorityZone sets the MajorityZone field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MajorityZone field is set to the value of the last call.
+func (b *QuorumStatusApplyConfiguration) WithMajorityZone(value string) *QuorumStatusApplyConfiguration {
+	b.MajorityZone = &value
 	return b
 }

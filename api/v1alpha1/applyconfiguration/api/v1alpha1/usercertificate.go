@@ -16,7 +16,7 @@ type UserCertificateApplyConfiguration struct {
 	// tls.certificateLifetime. It is renewed after two thirds of that time. If the application does not reload
 	// certificates, choose a lifetime longer than its process runs.
 	Lifetime *v1.Duration `json:"lifetime,omitempty"`
-	// algorithm is the private key algorithm. Defaults to ECDSA.
+	// algorithm is the private key algorithm. Defaults to the EtcdCluster's tls.certManager.algorithm, or to ECDSA.
 	Algorithm *apiv1alpha1.KeyAlgorithm `json:"algorithm,omitempty"`
 	// encoding is the private key encoding. Defaults to PKCS8. Use Traditional for programs that read only RSA PRIVATE
 	// KEY or EC PRIVATE KEY blocks.

@@ -1,0 +1,53 @@
+package observe
+
+import (
+	"context"
+	"time"
+
+	"sigs.k8s.io/controller-runtime/pkg/log"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// lockoutInterval is the shortest time between two checks of a cluster's authentication.
+const lockoutInterval = 30 * time.Second
+
+// lockout is the result of the last check.
+type lockout struct {
+	locked bool
+	at     time.Time
+	// cluster and index are etcd's cluster ID, and the raft index that it has if nothing was written after the check.
+	cluster, index uint64
+}
+
+// readLockout finds out whether someone enabled authentication by hand, which locks out the clients of
+// NAME-client-tls. The check is a raft entry, and so is every change to authentication. So an idle cluster is not
+// checked again.
+func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
+	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
+	mode := resources.TLSMode(c.Object)
+	if o.ReadLockout == nil || mode != v1alpha1.TLSManaged && mode != v1alpha1.TLSCertManager ||
+		rights.WantsAuthentication(c.Object) || rights.HasAuthentication(c.Object) {
+		o.lockouts.Forget(clusterKey(c))
+		return
+	}
+	last := o.lockouts.Of(clusterKey(c))
+	if last.cluster != c.Etcd.ClusterID {
+		last = lockout{cluster: c.Etcd.ClusterID}
+	}
+	leader := c.MemberByID(c.Etcd.Leader)
+	if leader != nil && leader.Health == state.Healthy && c.Etcd.Serving && leader.Probe.Committed != last.index &&
+		c.Now.Sub(last.at) >= lockoutInterval {
+		last.at = c.Now
+		if found, err := o.ReadLockout(ctx, Target(c.Object, *leader.Pod), rights.Client); err != nil {
+			log.FromContext(ctx).V(1).Info("Cannot check whether authentication is enabled", "cause", err.Error())
+		} else {
+			last.locked, last.index = found.Locked, leader.Probe.Committed+found.Entries
+		}
+		o.lockouts.Keep(clusterKey(c), last)
+	}
+	c.Etcd.ClientsLockedOut = last.locked
+}

@@ -1,0 +1,28 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+)
+
+func TestAPrivateOperatorImageNeedsAPullSecretInTheCluster(t *testing.T) {
+	private := func() *statetest.Builder {
+		return statetest.Formed(3).With(func(c *state.Cluster) { c.OperatorPullSecrets = []string{"registry"} })
+	}
+	scenarios{
+		"a cluster without one is warned": {
+			cluster: private(),
+			pending: []string{"AsSpecified: pulls with Secret registry, but this cluster has no pull Secret. Copy it to namespace default"},
+		},
+		"a cluster with one is not": {cluster: private().With(func(c *state.Cluster) {
+			c.Object.Spec.Image = &v1alpha1.ImageSpec{PullSecrets: []v1alpha1.PullSecret{{Name: "registry"}}}
+			for _, m := range c.Members {
+				m.Pod.Applied = resources.Applied(c.Object, m.Pod.Version)
+			}
+		})},
+	}.run(t)
+}
