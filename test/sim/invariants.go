@@ -112,7 +112,7 @@ func (w *world) checkStop(pod *corev1.Pod) {
 	switch how := w.stuckIn(pod); {
 	case how == defragmenting:
 		w.fail("Pod %s is deleted during a defragmentation", pod.Name)
-	case how == frozen && claimOf(pod) != "":
+	case how == frozen && w.cluster().Spec.Storage.Ephemeral == nil:
 		return // it serves no one, and keeps its data
 	}
 	state, known := w.etcd.State(string(pod.UID))

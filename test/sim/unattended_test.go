@@ -92,7 +92,7 @@ func drawStuck(r *rapid.T, w *world, pods []*corev1.Pod) {
 // leaveAlone lets only the operator and Kubernetes work. Invariant: within the limit the status settles on Ready or on
 // ActionRequired. A paused cluster only has to be healthy.
 func (w *world) leaveAlone(limit time.Duration) {
-	const steady = 8
+	const steady = 20
 	w.pace = 5 * time.Second
 	defer func() { w.pace = tickLength }()
 	settled := 0

@@ -48,7 +48,6 @@ var rules = []rule{
 	// Is something under way that must not be disturbed, or has the cluster yet to begin?
 	{"operation in flight", operationInFlight}, // a member that defragments does not answer, and must not be missed
 	{"labels of Pods", podMetadata},            // disturbs nobody
-	{"hung members", hungMembers},              // even without a quorum, and before anything waits for them
 	{"certificates", certificates},             // without them no member starts
 	{"recovery", recovery},                     // a new cluster takes the place of a lost one: nothing else acts
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
@@ -75,6 +74,7 @@ var rules = []rule{
 	{"learner in flight", learnerInFlight},               // one change of the membership at a time
 	{"missing Pod", missingPod},                          // a voter that does not run helps nobody
 	{"Pod of a learner", learnerPod},
+	{"hung members", hungMembers}, // needs no quorum
 
 	// What the spec asks for, from what takes least.
 	{"version edit", versionEdit},        // says what an upgrade or downgrade waits for
