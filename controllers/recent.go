@@ -71,12 +71,12 @@ func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 
 // changes are the conditions whose change has an event, in the same words.
 func (r *EtcdClusterReconciler) changes(
-	before *v1alpha1.EtcdClusterStatus, conditions []metav1.Condition, now time.Time,
+	before *v1alpha1.EtcdClusterStatus, conditions []metav1.Condition, waits []v1alpha1.Wait, now time.Time,
 ) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	for _, is := range conditions {
 		if transition(meta.FindStatusCondition(before.Conditions, is.Type), is) != "" {
-			list = append(list, happening(now, is.Reason, r.transitionNote(is)))
+			list = append(list, happening(now, is.Reason, r.transitionNote(is, waits)))
 		}
 	}
 	return list

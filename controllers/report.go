@@ -24,7 +24,7 @@ import (
 )
 
 // maxNote bounds the notes of events, in bytes: Kubernetes takes 1024.
-const maxNote = 900
+const maxNote = 980
 
 // reportInTime reports even when the time for the reconcile is over, because people must know what took so long.
 func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
@@ -49,15 +49,19 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	if r.standing != nil {
 		standing = r.standing(c.Object)
 	}
-	d = withAccess(c, d, standing)
+	d = withLingering(c, withAccess(c, d, standing))
 	obj.Status = status(c, d, o)
 	obj.Status.Authentication = authentication(standing)
 	r.Metrics.observe(c, &obj.Status, append(slices.Clone(o.blocked), d.Blocked...))
 	r.linkManual(&obj.Status)
 	now := r.Observer.Now()
-	r.untold.add(obj, stepsDone(d, o, now), now)
+	warnings := outsideChanges(c, d, o, now)
+	r.untold.add(obj, append(stepsDone(d, o, now), warnings...), now)
 	if c.NamespaceDeleting {
 		return r.writeStatus(ctx, before, obj) // no event can be created any more
+	}
+	for _, w := range warnings {
+		r.Events.Eventf(obj, nil, corev1.EventTypeWarning, w.Reason, "Observe", "%s", w.Message)
 	}
 	if o.done {
 		log.FromContext(ctx).Info("Done", "step", d.Step.String(), "reason", d.Reason, "rule", d.Rule)
@@ -115,7 +119,7 @@ func (r *EtcdClusterReconciler) writeStatus(
 		return nil
 	}
 	key, now := client.ObjectKeyFromObject(obj).String(), r.Observer.Now()
-	past := remember(r.changes(before, obj.Status.Conditions, now), before.Recent)
+	past := remember(r.changes(before, obj.Status.Conditions, obj.Status.Waits, now), before.Recent)
 	obj.Status.Recent = remember(r.untold.Of(key).list, past)
 	if err := r.Client.Status().Update(ctx, obj); err != nil {
 		return fmt.Errorf("write the status: %w", err)
@@ -174,7 +178,7 @@ func (r *EtcdClusterReconciler) tellTransition(
 	}
 	log.FromContext(ctx).Info("Condition changed", "condition", is.Type, "status", is.Status, "reason", is.Reason,
 		"message", is.Message)
-	r.Events.Eventf(obj, nil, kind, is.Reason, "Observe"+is.Type, "%s", r.transitionNote(is))
+	r.Events.Eventf(obj, nil, kind, is.Reason, "Observe"+is.Type, "%s", r.transitionNote(is, obj.Status.Waits))
 }
 
 // transition is the type of the event for a condition that changed its status or reason; empty without an event.
@@ -205,7 +209,12 @@ func transition(was *metav1.Condition, is metav1.Condition) string {
 	return corev1.EventTypeNormal
 }
 
-func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition) string {
+// transitionNote is the text of a condition's event. For ActionRequired, it has as much of the cause as fits.
+func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition, waits []v1alpha1.Wait) string {
+	if is.Type == v1alpha1.ConditionActionRequired && len(waits) > 0 {
+		link := len(r.Manual.Explain(is.Reason, ".", maxNote))
+		is.Message = r.Manual.Explain(is.Reason, reasons.Summary(waits, maxNote-link-len("...")), maxExplained)
+	}
 	return fmt.Sprintf("%s is %s: %s", is.Type, is.Status, r.Manual.Shorten(is.Message, maxNote))
 }
 

@@ -48,10 +48,11 @@ func status(c *state.Cluster, d plan.Decision, o outcome) v1alpha1.EtcdClusterSt
 	quorumStatus(&s, c)
 	s.QuorumLoss = quorumLossStatus(c)
 	blocked := whileWaking(c, append(append([]plan.Blocked{}, o.blocked...), d.Blocked...))
-	s.Waits = reasons.Waits(c.Now, troubles(c, blocked, d.Troubles), c.Object.Status.Waits)
+	s.Waits = reasons.Waits(c.Now, troubles(c, d, blocked), c.Object.Status.Waits)
+	isReady, progress := ready(c, d, blocked), withPending(progressing(d, blocked), d.Pending)
+	progress.Message = cmp.Or(progress.Message, isReady.Message) // the plugin shows it only if it says more than Ready
 	for _, cond := range []metav1.Condition{
-		reasons.ActionRequired(s.Waits), ready(c, d, blocked), available(c),
-		withPending(progressing(d, blocked), d.Pending), degraded(c, d, blocked),
+		reasons.ActionRequired(s.Waits), isReady, available(c), progress, degraded(c, d, blocked, s.Waits),
 	} {
 		cond.ObservedGeneration = c.Object.Generation
 		cond.Message = lasting(cond.Message)
@@ -238,20 +239,19 @@ func unreachable(c *state.Cluster) bool {
 	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
 }
 
-const (
-	// mostSentences and mostBytes are what people read of a condition at night.
-	mostSentences = 2
-	mostBytes     = 300
-)
+// briefMessage is the length in bytes up to which a message is easy to read during an incident.
+const briefMessage = 300
 
-// also adds another thing to a message where that stays short enough to be read. What is left out is told once the
-// others are over, and status.waits has all that needs a person.
+// also appends a less important message to another. It leaves out a mere detail that would make the result long. A
+// message with advice, which is its second sentence, is appended as long as the condition can hold it.
 func also(message, more string) string {
-	both := message + ". " + more
+	both, advises := message+". "+more, strings.Contains(more, ". ")
 	switch {
 	case message == "":
 		return more
-	case strings.Contains(message, more), len(both) > mostBytes, strings.Count(both, ". ") >= mostSentences:
+	case strings.Contains(message, more), len(both) > maxMessage:
+		return message
+	case !advises && (len(both) > briefMessage || strings.Contains(message, ". ")):
 		return message
 	default:
 		return both
@@ -272,7 +272,7 @@ func progressing(d plan.Decision, blocked []plan.Blocked) metav1.Condition {
 			cond.Status = metav1.ConditionFalse
 		}
 	default:
-		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, v1alpha1.ReasonAsSpecified, "nothing to do"
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, v1alpha1.ReasonAsSpecified, ""
 		if d.Asleep != "" {
 			cond.Reason, cond.Message = v1alpha1.ReasonHibernated, d.Asleep
 		}
@@ -281,9 +281,11 @@ func progressing(d plan.Decision, blocked []plan.Blocked) metav1.Condition {
 }
 
 // degraded is about trouble. What is planned is none: members that restart or leave have their time for that.
-func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) metav1.Condition {
+func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits []v1alpha1.Wait) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
-	planned := allReturn(c, d)
+	planned := allReturn(c, d) && !slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
+		return reasons.Due(w) && len(w.Members) > 0
+	})
 	for _, b := range blocked {
 		if reasons.Of(b.Reason).Degrades && (b.Reason != v1alpha1.ReasonQuorumLost || !planned) {
 			cond.Reason, cond.Message = b.Reason, b.Message
@@ -299,12 +301,12 @@ func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) metav1.
 		return cond
 	}
 	cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonAllMembersHealthy
-	cond.Message = "no member is known to be unhealthy"
+	cond.Message = "all voting members are healthy"
 	switch {
 	case !c.Formed():
 		cond.Reason, cond.Message = v1alpha1.ReasonBootstrapping, firstStart
 	case !c.AllVotersHealthy():
-		cond.Message = "no member is in trouble: " + unhealthy(c)
+		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
 	}
 	return cond
 }

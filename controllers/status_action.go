@@ -2,34 +2,98 @@ package controllers
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// troubles are all things that a person may have to end: first what holds up the operator, then what keeps Pods from
-// running, and last what follows from these.
-func troubles(c *state.Cluster, blocked []plan.Blocked, called []reasons.Trouble) []reasons.Trouble {
-	all := slices.Clone(called)
+// withLingering adds the blocking causes that the Pods do not show at this moment, but that are not gone either, to a
+// decision that was already carried out. So it affects only the status and the metrics.
+func withLingering(c *state.Cluster, d plan.Decision) plan.Decision {
+	current := slices.Clone(d.Troubles)
+	for _, b := range d.Blocked {
+		if b.Trouble != nil {
+			current = append(current, *b.Trouble)
+		}
+	}
+	var blocked []plan.Blocked
+	for _, m := range c.Members {
+		for _, t := range c.Lingering(m) {
+			if t.Cause.NeedsPerson && !listed(current, t) {
+				message := strings.TrimSuffix(t.Text()+". "+t.Advice(), ". ")
+				blocked = append(blocked, plan.Blocked{Reason: t.Cause.Reason, Message: message, Trouble: &t})
+			}
+		}
+	}
+	d.Blocked = append(blocked, d.Blocked...)
+	return d
+}
+
+// troubles lists all problems that may need an administrator: first what blocks the operator, then what keeps Pods
+// from running, and last what follows from those.
+func troubles(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Trouble {
+	all := slices.Clone(d.Troubles)
 	for _, b := range blocked {
 		if t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble); t != nil {
 			all = append(all, *t)
 		}
 	}
-	for _, m := range c.Members {
-		if t := c.Trouble(m); t != nil {
-			all = append(all, *t)
+	outage := unserved(c)
+	for _, t := range memberTroubles(c, all) {
+		if outage != nil { // report the cause no later than the outage, whose own advice is only general
+			t = t.Within(outage.Cause.Passes)
 		}
+		all = append(all, t)
 	}
-	for _, t := range helperTroubles(c) {
+	for _, t := range append(helperTroubles(c), outage) {
 		if t != nil {
 			all = append(all, *t)
 		}
 	}
-	if t := unserved(c); t != nil {
-		all = append(all, *t)
+	return append(all, deadlines(c, d, blocked)...)
+}
+
+// memberTroubles lists what keeps the members' Pods from running, in addition to the known problems.
+func memberTroubles(c *state.Cluster, known []reasons.Trouble) []reasons.Trouble {
+	var all []reasons.Trouble
+	for _, m := range c.Members {
+		lingering := slices.DeleteFunc(c.Lingering(m), func(t reasons.Trouble) bool { return listed(known, t) })
+		exact := slices.ContainsFunc(lingering, func(t reasons.Trouble) bool { return reasons.AboutImage(t.Cause.Reason) })
+		if t := c.Trouble(m); t != nil && (!t.Vague || !exact) {
+			all = append(all, *t)
+		} else {
+			all = append(all, lingering...)
+		}
+	}
+	return all
+}
+
+// listed reports whether the list has a problem with the same reason for the same member.
+func listed(list []reasons.Trouble, t reasons.Trouble) bool {
+	return slices.ContainsFunc(list, func(l reasons.Trouble) bool {
+		return l.Member == t.Member && l.Cause.Reason == t.Cause.Reason
+	})
+}
+
+// deadlines lists the waits that end at a fixed time.
+func deadlines(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Trouble {
+	var all []reasons.Trouble
+	if d.ClientsMustLoad != "" {
+		all = append(all, reasons.Trouble{
+			Cause: reasons.ClientsMustReload, About: resources.ClientSecretName(c.Object.Name), Deadline: d.ClientsDeadline,
+			Do: fmt.Sprintf("%s, then run kubectl annotate --overwrite etcdcluster %s -n %s %s=%s",
+				reasons.ClientsMustReload.Do, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
+				d.ClientsMustLoad),
+		})
+	}
+	for _, b := range blocked {
+		if !b.Until.IsZero() {
+			all = append(all, reasons.Trouble{Cause: reasons.AwaitedMember, What: b.Message, Deadline: b.Until})
+		}
 	}
 	return all
 }

@@ -31,9 +31,9 @@ func replacementAsked(c *state.Cluster) {
 
 func TestConditions(t *testing.T) {
 	const (
-		asSpecified = "False AsSpecified: nothing to do"
+		asSpecified = "False AsSpecified: healthy"
 		quorate     = "True Quorate: a majority serves"
-		fine        = "False AllMembersHealthy: no member is known to be unhealthy"
+		fine        = "False AllMembersHealthy: all voting members are healthy"
 		notYet      = "False Bootstrapping: the members are starting for the first time"
 	)
 	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
@@ -163,7 +163,7 @@ func TestConditions(t *testing.T) {
 		"a member that restarts for a rollout is no trouble": {
 			statetest.Formed(3).Terminate(1), outcome{}, conditions{
 				"False StartingMember: demo-1 is stopping", quorate, "True StartingMember: demo-1 is stopping",
-				"False AllMembersHealthy: no member is in trouble: demo-1 is stopping",
+				"False AllMembersHealthy: within the time allowed for a restart: demo-1 is stopping",
 			}},
 		"nor is one that starts again": {
 			statetest.Formed(3).NoPod(1), outcome{}, conditions{

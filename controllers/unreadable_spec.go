@@ -57,7 +57,8 @@ func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *
 	}
 	was := meta.FindStatusCondition(before.Conditions, v1alpha1.ConditionActionRequired)
 	is := *meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionActionRequired)
-	obj.Status.Recent = remember(r.changes(before, []metav1.Condition{is}, r.Observer.Now()), before.Recent)
+	changes := r.changes(before, []metav1.Condition{is}, obj.Status.Waits, r.Observer.Now())
+	obj.Status.Recent = remember(changes, before.Recent)
 	stored := unreadable.stored.DeepCopy()
 	if stored.Object["status"], err = runtime.DefaultUnstructuredConverter.ToUnstructured(&obj.Status); err != nil {
 		return fmt.Errorf("encode the status: %w", err)

@@ -121,6 +121,11 @@ type Wait struct {
 	// actionRequired is true if the problem needs manual intervention. Unset while it may still resolve on its own.
 	// +optional
 	ActionRequired *bool `json:"actionRequired,omitempty"`
+
+	// deadline is when the operator stops waiting and continues. If actionRequired is true, act before this time.
+	// Not set when the wait has no fixed end.
+	// +optional
+	Deadline *metav1.Time `json:"deadline,omitempty"`
 }
 
 // Happening is an entry in the cluster's recent history. It is also emitted as a Kubernetes event.

@@ -68,7 +68,7 @@ func (p *plugin) follow(
 			return nil
 		}
 		switch {
-		case !seen.Act:
+		case !seen.Act, seen.ActBefore != nil: // a deadline does not block the change
 			called = time.Time{}
 		case called.IsZero():
 			called = known.Time

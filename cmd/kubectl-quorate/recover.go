@@ -52,7 +52,7 @@ func (p *plugin) recover(ctx context.Context, o changeOptions, name string) erro
 			continue
 		}
 		question := fmt.Sprintf("%s may still be running%s. If it came back, two clusters would accept writes (split "+
-			"brain). Make sure that it never runs again.", m.Name, onNode(m))
+			"brain). Make sure that it never runs again.\n%s", m.Name, onNode(m), howToCheck(c, m))
 		if err := p.confirm(question, m.Name); err != nil {
 			return err
 		}
@@ -61,6 +61,19 @@ func (p *plugin) recover(ctx context.Context, o changeOptions, name string) erro
 		return err
 	}
 	return p.carryOut(ctx, o, change{cluster: c, spec: consent(*loss), done: recovered})
+}
+
+// howToCheck explains how to make sure that a member is gone. Kubernetes cannot prove it: a node that is cut off keeps
+// running its containers, even after their Pods are deleted.
+func howToCheck(c *v1alpha1.EtcdCluster, m v1alpha1.MissingStatus) string {
+	pod := fmt.Sprintf("  Check that it has no Pod: kubectl get pod %s -n %s -o wide\n", m.Name, c.Namespace)
+	if m.Node == nil {
+		return pod + "  Its node is not known, so check every node that is not Ready: kubectl get nodes\n" +
+			"  Such a node may still run etcd. Power it off or delete the machine.\n"
+	}
+	return pod + fmt.Sprintf("  Check its node: kubectl get node %s\n"+
+		"  A node that is NotReady or deleted may still run etcd. Confirm with your provider that the machine is powered\n"+
+		"  off or deleted, or log in to it and check that this prints no container: crictl ps --name etcd\n", *m.Node)
 }
 
 func onNode(m v1alpha1.MissingStatus) string {

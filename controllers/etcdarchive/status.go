@@ -126,6 +126,10 @@ func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveG
 		return no(v1alpha1.ReasonArchiverNotRunning, "nothing is archived, because its Pod does not answer: "+o.waiting)
 	case r.Until.IsZero() && r.Problem == "":
 		return no(v1alpha1.ReasonStarting, "the first full copy is being stored")
+	case r.Problem != "" && o.now.Sub(r.Until) > late && o.cluster != nil &&
+		meta.IsStatusConditionFalse(o.cluster.Status.Conditions, v1alpha1.ConditionAvailable):
+		return no(reasons.ClusterUnavailable.Reason, fmt.Sprintf("nothing is backed up, because EtcdCluster %s is not "+
+			"available: %s", a.Spec.ClusterName, r.Problem))
 	case r.Until.IsZero() || o.now.Sub(r.Until) > late && r.Problem != "":
 		return no(v1alpha1.ReasonNotStored, "what is written to the cluster does not reach the store: "+r.Problem)
 	default:

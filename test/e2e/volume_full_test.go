@@ -40,6 +40,7 @@ func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testi
 	if why := framework.HasCondition(obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonVolumeFull); why != "" {
 		t.Error(why)
 	}
+	c.keepsSaying(v1alpha1.ReasonVolumeFull, "Look for files on PVC "+volume.Name)
 	c.sameMembers(ids)
 	w.goesOn()
 

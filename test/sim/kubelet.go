@@ -34,6 +34,8 @@ type container struct {
 	// image that it runs, or would if it could be pulled; since is when it was started.
 	image string
 	since time.Time
+	// ran is the image of the last container that was started.
+	ran string
 	// patched counts the ticks since the Pod asks for another image or other resources, which resources are given.
 	patched   int
 	resources corev1.ResourceRequirements
@@ -131,6 +133,7 @@ func (k *kube) start(pod *corev1.Pod, c *container) {
 	if !k.pullable(c.image) {
 		return
 	}
+	c.ran = c.image
 	if crashes(c.image) {
 		c.end(k.world.now, 2, "panic: runtime error: invalid memory address or nil pointer dereference")
 		return
@@ -214,7 +217,7 @@ func (k *kube) report(pod *corev1.Pod, c *container) {
 	case c.files == nil:
 		cs.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ContainerCreating"}
 	case c.image != "" && !k.pullable(c.image):
-		cs.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}
+		k.reportFailedPull(c, &cs)
 	default:
 		cs.State.Waiting = &corev1.ContainerStateWaiting{Reason: "CrashLoopBackOff"}
 	}

@@ -51,5 +51,12 @@ type statusWriter struct {
 }
 
 func (w statusWriter) Update(_ context.Context, obj client.Object, _ ...client.SubResourceUpdateOption) error {
-	return w.c.write("update status of", obj, func() error { return w.c.world.store.update(obj, true) })
+	return w.c.write("update status of", obj, func() error {
+		before := w.c.world.cluster()
+		err := w.c.world.store.update(obj, true)
+		if err == nil {
+			w.c.world.checkStatus(w.c.op, before, w.c.world.cluster())
+		}
+		return err
+	})
 }

@@ -182,6 +182,12 @@ spec:
                       description: actionRequired is true if the problem needs manual
                         intervention. Unset while it may still resolve on its own.
                       type: boolean
+                    deadline:
+                      description: |-
+                        deadline is when the operator stops waiting and continues. If actionRequired is true, act before this time.
+                        Not set when the wait has no fixed end.
+                      format: date-time
+                      type: string
                     members:
                       description: members lists the affected members. Unset if the
                         problem is not specific to any.

@@ -10,10 +10,10 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// etcdContainer is the one that spec.image is about.
+// etcdContainer is the container that runs spec.image.
 const etcdContainer = "etcd"
 
-// OfPod tells what keeps a Pod from running, as far as Kubernetes says it in the Pod's status; nil when nothing does.
+// OfPod returns what keeps a Pod from running, according to the Pod's status; nil if it shows no problem.
 func OfPod(pod *corev1.Pod) *Trouble {
 	if pod.DeletionTimestamp != nil || podReady(pod) {
 		return nil
@@ -37,8 +37,11 @@ func podReady(pod *corev1.Pod) bool {
 	})
 }
 
-// ofContainer reads what the kubelet says of a container (kubelet pkg/kubelet/images/types.go, kuberuntime).
+// ofContainer reads the kubelet's status of a container (kubelet pkg/kubelet/images/types.go, kuberuntime).
 func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
+	if t := ofImage(pod, s); t != nil {
+		return t
+	}
 	if t := ofMemory(pod, s); t != nil {
 		return t
 	}
@@ -47,17 +50,11 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 		return nil
 	}
 	switch w.Reason {
-	case "InvalidImageName":
-		return notFound(s)
-	case "ErrImageNeverPull":
-		return &Trouble{Cause: ImageNeverPulled, About: s.Image}
-	case "ErrImagePull", "ImagePullBackOff", "ImageInspectError":
-		return ofPull(s, w.Message)
 	case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
 		if missing := missingObject.FindStringSubmatch(w.Message); missing != nil {
 			return objectNotFound(missing)
 		}
-		return &Trouble{Cause: PodNotStarting, About: short(w.Message, maxWords), Since: pod.CreationTimestamp.Time}
+		return &Trouble{Cause: PodNotStarting, About: oneLine(w.Message), Since: pod.CreationTimestamp.Time}
 	case "CrashLoopBackOff":
 		return ofCrash(pod, s)
 	default:
@@ -65,21 +62,22 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 	}
 }
 
-// ofCrash tells why a container ends again and again. Our own programs say in a sentence why, and etcd logs JSON.
+// ofCrash reports a container that keeps crashing. Our own programs leave a one-sentence termination message, which is
+// worth quoting. etcd's is JSON, which is not.
 func ofCrash(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
-	t := &Trouble{Cause: CrashLoop, About: s.Name + " ends again and again", Since: notReadySince(pod)}
+	t := &Trouble{Cause: CrashLoop, About: s.Name + " keeps crashing", Since: notReadySince(pod)}
 	if ended := s.LastTerminationState.Terminated; ended != nil && ended.Message != "" &&
 		!strings.Contains(ended.Message, "{") {
-		t.About += ": " + short(ended.Message, maxWords)
+		t.About += ": " + oneLine(ended.Message)
 	}
 	return t
 }
 
-// missingObject is how the kubelet, the API server and the scheduler name an object that a Pod needs.
+// missingObject matches how the kubelet, the API server and the scheduler report a missing object that a Pod needs.
 var missingObject = regexp.MustCompile(`(?i)\b(secret|configmap|serviceaccount|priorityclass|runtimeclass)s?` +
 	`(?:\.[\w.]+)?(?: with name)? "?([\w.-]+(?:/[\w.-]+)?)"? (?:not|was) found`)
 
-// kinds has how people write such an object, and the field that names it; empty when several do.
+// kinds has the kind of each such object, and the field that refers to it if there is only one.
 var kinds = map[string][2]string{
 	"secret": {"Secret"}, "configmap": {"ConfigMap"}, "serviceaccount": {"ServiceAccount"},
 	"priorityclass": {"PriorityClass", "priorityClassName"}, "runtimeclass": {"RuntimeClass", "runtimeClassName"},
@@ -94,7 +92,7 @@ func objectNotFound(found []string) *Trouble {
 	return t
 }
 
-// ofMemory tells that a container was killed for memory, and does not serve since.
+// ofMemory reports a container that was OOM-killed and has not been ready since.
 func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 	ended := s.State.Terminated
 	if ended == nil {
@@ -116,46 +114,17 @@ func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 
 const memoryLimit = "spec.podTemplate.spec.resources.limits.memory"
 
-// ofPull tells why an image is not there, in the words of containerd, CRI-O and the registries.
-func ofPull(s corev1.ContainerStatus, message string) *Trouble {
-	says := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(message), w) })
-	}
-	switch {
-	case says("authorization failed", "unauthorized", "access denied", "access to the resource is denied", "403 forbidden",
-		"authentication required", "no basic auth"):
-		return &Trouble{Cause: ImageDenied, About: s.Image}
-	case says(": not found", "manifest unknown", "name unknown", "manifest_unknown", "name_unknown"):
-		return notFound(s)
-	default:
-		return &Trouble{Cause: ImageNotPulled, About: s.Image + " cannot be pulled: " + short(lastWords(message), maxWords)}
-	}
-}
-
-func notFound(s corev1.ContainerStatus) *Trouble {
-	if s.Name == etcdContainer {
-		return &Trouble{Cause: ImageNotFound, About: s.Image}
-	}
-	return &Trouble{Cause: OperatorImageNotFound, About: s.Image}
-}
-
-// lastWords of an error are its cause: what comes before says who passed it on.
-func lastWords(message string) string {
-	parts := strings.Split(message, ": ")
-	return strings.Join(parts[max(0, len(parts)-2):], ": ")
-}
-
-// ofScheduling reads what the scheduler says (kube-scheduler framework/types.go, FitError, and the plugins).
+// ofScheduling reads the scheduler's message (kube-scheduler framework/types.go, FitError, and the plugins).
 func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Trouble {
 	if cond.Status == corev1.ConditionTrue || strings.Contains(cond.Message, "PersistentVolumeClaim") ||
 		strings.Contains(cond.Message, "persistentvolumeclaim") {
-		return nil // the claim itself says more
+		return nil // the PVC has the more exact cause
 	}
 	about := cond.Message
 	if _, why, found := strings.Cut(about, "nodes are available: "); found {
 		about, _, _ = strings.Cut(why, ". ")
 	}
-	t := &Trouble{Cause: Unschedulable, About: short(about, maxWords), Since: cond.LastTransitionTime.Time}
+	t := &Trouble{Cause: Unschedulable, About: oneLine(about), Since: cond.LastTransitionTime.Time}
 	if t.Since.IsZero() {
 		t.Since = pod.CreationTimestamp.Time
 	}

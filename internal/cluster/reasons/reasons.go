@@ -46,6 +46,8 @@ const (
 	scaled = 5 * time.Minute
 	// unknown is for problems that are often temporary, and whose cause the operator cannot tell.
 	unknown = 10 * time.Minute
+	// never is for waits that the operator resolves itself.
+	never = 100 * 365 * 24 * time.Hour
 )
 
 var table = map[string]*Cause{}

@@ -7,13 +7,13 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 )
 
-// refusal is how the API server words a refusal, and what it means.
+// refusal maps the text of an API server error to its cause.
 type refusal struct {
 	words *regexp.Regexp
 	cause *Cause
 }
 
-// refusals in their order; what the words have in brackets is what the trouble is about.
+// refusals are tried in order. The capture groups become Trouble.About.
 var refusals = []refusal{
 	// apiserver pkg/admission/plugin/resourcequota/controller.go
 	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`), QuotaExceeded},
@@ -28,7 +28,7 @@ var refusals = []refusal{
 	{regexp.MustCompile(`(?s)(?:User "[^"]+" )(cannot .+)`), RightsMissing},
 }
 
-// OfError tells what Kubernetes refuses, and why. Whatever may merely be slow or away becomes a person's later.
+// OfError classifies a failed request. An unrecognized error may be temporary, so it gets a long grace time.
 func OfError(err error) Trouble {
 	message := err.Error()
 	if missing := missingObject.FindStringSubmatch(message); missing != nil && apierrors.IsForbidden(err) {
@@ -39,15 +39,15 @@ func OfError(err error) Trouble {
 			return Trouble{Cause: r.cause, About: about(r.cause, found[1:])}
 		}
 	}
-	return Trouble{Cause: Failed, About: short(message, maxWords)}
+	return Trouble{Cause: Failed, About: oneLine(message)}
 }
 
 func about(cause *Cause, found []string) string {
 	if cause != QuotaExceeded {
-		return short(strings.Join(found, " "), maxWords)
+		return oneLine(strings.Join(found, " "))
 	}
 	if len(found) == 1 {
-		return "refuses what the cluster needs: " + found[0]
+		return "rejects the request: " + found[0]
 	}
-	return found[0] + " has " + found[3] + ", of which " + found[2] + " are used, and " + found[1] + " more is needed"
+	return found[0] + " is exceeded (limit: " + found[3] + ", used: " + found[2] + ", requested: " + found[1] + ")"
 }

@@ -21,26 +21,26 @@ func TestOfErrorTellsCauseAndCure(t *testing.T) {
 			err: apierrors.NewForbidden(claims, "demo-1", errors.New(
 				"exceeded quota: team-a, requested: requests.storage=8Gi, used: requests.storage=16Gi, limited: "+
 					"requests.storage=20Gi")),
-			want: "ResourceQuota team-a has requests.storage=20Gi, of which requests.storage=16Gi are used, and " +
-				"requests.storage=8Gi more is needed. Raise the quota, or ask for less in the spec",
+			want: "ResourceQuota team-a is exceeded (limit: requests.storage=20Gi, used: requests.storage=16Gi, " +
+				"requested: requests.storage=8Gi). Raise the quota, or request less in the spec",
 		},
 		"a LimitRange": {
 			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
 				"maximum memory usage per Container is 1Gi, but limit is 4Gi")),
-			want: "a LimitRange does not permit what the spec asks for: maximum memory usage per Container is 1Gi, but limit " +
-				"is 4Gi. Change the LimitRange, or the resources or storage.size of the spec",
+			want: "a LimitRange rejects the requested resources: maximum memory usage per Container is 1Gi, but limit " +
+				"is 4Gi. Change the LimitRange, or change the resources or storage.size in the spec",
 		},
 		"a policy": {
 			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
 				`violates PodSecurity "restricted:latest": runAsNonRoot != true (pod must not set it to false)`)),
-			want: `PodSecurity "restricted:latest": runAsNonRoot != true (pod must not set it to false). Change the policy of ` +
-				"the namespace, or spec.podTemplate, such as its securityContext",
+			want: `PodSecurity "restricted:latest": runAsNonRoot != true (pod must not set it to false). Change the admission ` +
+				"policy, or make spec.podTemplate comply with it, for example its securityContext",
 		},
 		"a webhook": {
 			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
 				`admission webhook "validate.example" denied the request: label team is missing`)),
-			want: `admission webhook "validate.example" denied the request: label team is missing. Change the policy of the ` +
-				"namespace, or spec.podTemplate, such as its securityContext",
+			want: `admission webhook "validate.example" denied the request: label team is missing. Change the admission ` +
+				"policy, or make spec.podTemplate comply with it, for example its securityContext",
 		},
 		"a PriorityClass that does not exist": {
 			err:  apierrors.NewForbidden(pods, "demo-1", errors.New("no PriorityClass with name high was found")),
@@ -52,8 +52,8 @@ func TestOfErrorTellsCauseAndCure(t *testing.T) {
 		},
 		"a slow API server": {
 			err: context.DeadlineExceeded,
-			want: "Kubernetes does not do what the operator asks for: context deadline exceeded. Look whether the API server " +
-				"and its webhooks answer",
+			want: "a request from the operator failed: context deadline exceeded. Check that the API server " +
+				"and its admission webhooks respond",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -16,7 +16,11 @@ var (
 		Reason: v1alpha1.ReasonArchiverNotRunning, Passes: applied, Runbook: "archive-late",
 		Do: "Check the archiver Pod with kubectl describe pod, and that NetworkPolicies let the operator reach it",
 	})
-	NotStored = row(Cause{
+	ClusterUnavailable = row(Cause{
+		Reason: "ClusterUnavailable", Passes: applied, Runbook: "archive-late",
+		Do: "Repair the cluster as its own status advises. The backup then continues by itself",
+	})
+	_ = row(Cause{
 		Reason: v1alpha1.ReasonNotStored, Passes: applied, Runbook: "archive-late",
 		Do: "Correct spec.destination or its Secret, or make the object storage reachable",
 	})

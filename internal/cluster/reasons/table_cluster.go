@@ -16,7 +16,9 @@ var (
 	DataLost = QuorumLost.after(0).variant(
 		"a majority of the members has permanently lost its data: %s",
 		"Bring one of them back, or review the recovery plan with kubectl quorate recover")
-	Unreachable = row(Cause{
+	AwaitedMember = row(Cause{Reason: v1alpha1.ReasonMemberUnhealthy, Runbook: "member-lost"}).after(never)
+	MemberRemoved = row(Cause{Reason: "MemberRemoved", Degrades: true})
+	Unreachable   = row(Cause{
 		Reason: "MembersUnreachable", Passes: applied, Runbook: "blind",
 		Says: "the operator cannot reach the members: %s",
 		Do:   "Check the NetworkPolicies and the network between the namespaces, and do not delete anything",
@@ -112,6 +114,11 @@ var (
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonAuthRequired, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
 		Do: "Give the operator's user the root role in etcd, or run etcdctl auth disable",
+	})
+	ClientsMustReload = row(Cause{
+		Reason: "ClientsMustReload", Runbook: "certificates",
+		Says: "the client CA is being replaced, and clients that do not reload Secret %s will lose access",
+		Do:   "Restart the clients that read the CA only at startup, such as kube-apiserver",
 	})
 	AuthChangeRefused = row(Cause{
 		Reason: v1alpha1.ReasonAuthChangeRefused, Runbook: "authentication",

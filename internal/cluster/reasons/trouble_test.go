@@ -1,6 +1,8 @@
 package reasons
 
 import (
+	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,8 +25,8 @@ func TestAPersonHasToActOnceNothingElseCanEndIt(t *testing.T) {
 	// The status remembers since when, and what needs a person comes first.
 	later := Waits(began.Add(applied), []Trouble{missing("demo-0"), missing("demo-1"), {Cause: ImageNotFound, About: "x"}},
 		early)
-	const want = "StorageClass fast does not exist (2 members wait). Create it, or name another one in " +
-		"spec.storage.storageClassName; 1 more in status.waits"
+	const want = "StorageClass fast does not exist (affects 2 members). Create it, or set " +
+		"spec.storage.storageClassName to an existing class; 1 more in status.waits"
 	got := ActionRequired(later)
 	if got.Status != metav1.ConditionTrue || got.Reason != "StorageClassNotFound" || got.Message != want {
 		t.Errorf("later it is %s (%s): %s", got.Status, got.Reason, got.Message)
@@ -41,6 +43,33 @@ func TestANewCauseIsNotTakenForAnOldOne(t *testing.T) {
 	waits := Waits(now, []Trouble{{Cause: QuotaExceeded, About: "team-a"}}, before)
 	if waits[0].ActionRequired != nil || !waits[0].Since.Time.Equal(now) {
 		t.Errorf("a quota that is met for the first time is a person's since %s", waits[0].Since)
+	}
+}
+
+func TestALongErrorKeepsItsCauseAndOurAdvice(t *testing.T) {
+	t.Parallel()
+	failure := "Get https://store.example/?" + strings.Repeat("list-type=2&", 100) + ": connection refused"
+	waits := Waits(time.Now(), []Trouble{OfError(errors.New(failure)).Within(0)}, nil)
+	if !strings.Contains(waits[0].Message, failure) {
+		t.Errorf("status.waits lacks the full error: %s", waits[0].Message)
+	}
+	got := ActionRequired(waits).Message
+	if len(got) > maxSummary+len("...") || !strings.Contains(got, "Get https://store.example/") ||
+		!strings.HasSuffix(got, "connection refused. "+Failed.Do) {
+		t.Errorf("the condition has %d bytes: %s", len(got), got)
+	}
+}
+
+func TestWhatIsDueNowComesBeforeADeadline(t *testing.T) {
+	t.Parallel()
+	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
+	reload := Trouble{Cause: ClientsMustReload, About: "demo-client-tls", Deadline: now.Add(time.Hour)}
+	if got := ActionRequired(Waits(now, []Trouble{reload}, nil)); got.Status != metav1.ConditionTrue ||
+		!strings.HasPrefix(got.Message, "act before 2026-01-01T01:00:00Z: ") {
+		t.Errorf("it is %s: %s", got.Status, got.Message)
+	}
+	if got := ActionRequired(Waits(now, []Trouble{reload, {Cause: ImageNotFound}}, nil)); got.Reason != "ImageNotFound" {
+		t.Errorf("the reason is %s", got.Reason)
 	}
 }
 

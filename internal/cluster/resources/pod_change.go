@@ -136,5 +136,6 @@ func readChange(pod *corev1.Pod, p *state.Pod) {
 		return
 	}
 	p.Args, p.Flags = container.Args, pod.Annotations[AnnotationFlags]
+	p.Image = container.Image
 	readResize(pod, container, p)
 }

@@ -173,6 +173,8 @@ type Pod struct {
 	// of former releases.
 	Args  []string
 	Flags string
+	// Image is the image of etcd in its spec.
+	Image string
 	// PatchedContainer is the container that ran when the image was changed in place. While it still runs, the new image
 	// does not. Empty when the image was never changed, or was changed while no container ran.
 	PatchedContainer string

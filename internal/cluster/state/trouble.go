@@ -2,12 +2,17 @@ package state
 
 import (
 	"fmt"
+	"slices"
 	"strings"
+	"time"
 
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// Trouble is what keeps the member from serving and may need a person; nil when nothing is known that does.
+// Trouble returns what keeps the member from serving and may need an administrator; nil if no cause is known.
 func (c *Cluster) Trouble(m Member) *reasons.Trouble {
 	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy {
 		return nil
@@ -28,8 +33,45 @@ func (c *Cluster) Trouble(m Member) *reasons.Trouble {
 	return &of
 }
 
-// heldUp is what Kubernetes says that keeps the member's Pod from running; nil when it says nothing. Most
-// StorageClasses make a volume only once its Pod has a node, so what keeps the Pod from one comes first.
+// steady is how long a container must run after a crash before the cause of the crash counts as gone.
+const steady = 30 * time.Second
+
+// Lingering returns the problems that the status lists for the member, and that nothing has disproved since. The
+// kubelet shows a cause only at times: not while it restarts the container, and not between image pulls.
+// Invariant: a cause stays until the container runs steadily, the spec changes, or the kubelet names another cause.
+func (c *Cluster) Lingering(m Member) []reasons.Trouble {
+	status := c.Object.Status
+	if ptr.Deref(status.ObservedGeneration, 0) != c.Object.Generation || c.Hibernated() {
+		return nil
+	}
+	var list []reasons.Trouble
+	for _, w := range status.Waits {
+		if slices.Contains(w.Members, m.Name) && m.mayStillHave(w) {
+			list = append(list, reasons.OfWait(w, m.Name))
+		}
+	}
+	return list
+}
+
+// mayStillHave reports whether the member is between two attempts to run, so that its Pod shows neither a cause nor
+// that the problem is gone.
+func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
+	switch p := m.Pod; {
+	case p != nil && p.Trouble != nil && !p.Trouble.Vague:
+		return false
+	case reasons.AboutImage(w.Reason): // a new Pod does not bring the image
+		return p == nil || !p.Running && strings.Contains(w.Message+" ", " "+p.Image+" ")
+	case p == nil, p.Terminating, p.Finished, p.Trouble != nil, p.LastExit == nil:
+		return false
+	case p.Running:
+		return p.RunningFor < steady && p.LastExit.Code != 0 && (m.Health != Healthy || reasons.Due(w))
+	default:
+		return true
+	}
+}
+
+// heldUp returns what keeps the member's Pod from running, according to Kubernetes; nil if nothing does. Most
+// StorageClasses provision a volume only after its Pod is scheduled, so a scheduling problem comes first.
 func (m *Member) heldUp() *reasons.Trouble {
 	if m.Volume == nil || m.Pod.Node != "" || m.Volume.PersistentVolume != "" {
 		return m.Pod.Trouble
@@ -40,7 +82,7 @@ func (m *Member) heldUp() *reasons.Trouble {
 	return m.Pod.Trouble
 }
 
-// Trouble is what keeps a claim from getting a volume; nil when it has one. No scheduler names it.
+// Trouble returns what keeps a PVC from being bound, which the scheduler does not report; nil if it is bound.
 func (v *Volume) Trouble() *reasons.Trouble {
 	switch {
 	case v.PersistentVolume != "":
@@ -54,24 +96,24 @@ func (v *Volume) Trouble() *reasons.Trouble {
 	}
 }
 
-// What is wrong, as a part of a sentence.
+// What describes the problem, as part of a sentence.
 func What(t *reasons.Trouble) string { return t.Text() }
 
-// refusesPeers reports whether etcd does not start, because a peer has other data.
+// refusesPeers reports whether etcd refuses to start because its data differs from a peer's.
 func (m *Member) refusesPeers() bool {
 	return !m.Probe.Answered && !m.Pod.Running && m.Pod.LastExit != nil &&
 		strings.Contains(m.Pod.LastExit.Message, DiffersFromPeers)
 }
 
-// settleDifference says what a person can do about data that differs. Without a majority, the wrong member may be the
-// only one that runs, and keep all others from starting. Then it has to go, but not before its data is known to be
-// wrong: nobody is replaced without a majority, and each volume may be needed for one. A member that refuses to start
-// logs its own hash at its last revision, and the hash of each peer that differs there (server/etcdserver/corrupt.go,
-// InitialCheck). What others answer later can be compared with it at that revision only.
+// settleDifference is the advice for inconsistent data. Without a quorum, the corrupt member may be the only one that
+// runs, and keep all others from starting. It must not be deleted before its data is known to be wrong, because any
+// volume may be needed to regain a quorum. A member that refuses to start logs its own hash at its last revision, and
+// the hash of each peer that differs there (server/etcdserver/corrupt.go, InitialCheck). Hashes from other members can
+// be compared with it only at that revision.
 func (c *Cluster) settleDifference() string {
 	const page = "Find out whose data is right (docs/runbooks/alarm-corrupt.md#corrupt)"
 	if c.Etcd.Serving {
-		return page + ", and delete the volume claim and the Pod of the member whose data is wrong"
+		return page + ", and delete the PVC and the Pod of the member whose data is wrong"
 	}
 	return page + " before you delete anything: the member that runs may be the wrong one"
 }

@@ -30,6 +30,8 @@ type Decision struct {
 	Pending []Blocked
 	// ClientsMustLoad names what clients have to load before a rotation goes on; empty when none waits for them.
 	ClientsMustLoad string
+	// ClientsDeadline is when the rotation continues without them.
+	ClientsDeadline time.Time
 	// Asleep says that the cluster is hibernated as it shall be, no Pod of it being left; empty when it is not.
 	Asleep string
 	// Wake is when to look again although no event may come; zero leaves it to the events and the slow poll.
@@ -55,4 +57,6 @@ type Blocked struct {
 	Message string
 	// Trouble is what Kubernetes refuses or a person has to end; nil when the reason tells whether anybody has to act.
 	Trouble *reasons.Trouble
+	// Until is when the operator stops waiting for a member that may be lost; zero for any other wait.
+	Until time.Time
 }

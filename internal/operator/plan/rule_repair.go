@@ -82,6 +82,7 @@ func (w *walk) awaitLoss(m state.Member) {
 		w.waitUntil(l.at)
 		w.wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s. Unless it comes back, %s after %s", what, fate,
 			l.at.UTC().Format(time.RFC3339)))
+		w.d.Blocked[len(w.d.Blocked)-1].Until = l.at
 		return
 	}
 	w.wait(v1alpha1.ReasonMemberUnhealthy, what+". It is not replaced, because "+l.doubt(w.c, m))

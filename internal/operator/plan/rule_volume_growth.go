@@ -54,11 +54,10 @@ func (w *walk) automaticGrowth(size int64) growth {
 	switch {
 	case due.why == "":
 	case maxSize(c) == 0 && due.full:
-		w.ask(v1alpha1.ReasonVolumeFull, due.why, sentence(largerVolumes(c))+", or set storage.maxSize to let volumes "+
-			"grow by themselves")
+		w.reportFullVolumes(largerVolumes(c) + ", or set storage.maxSize to let volumes grow automatically")
 	case maxSize(c) == 0:
 	case due.stuck && due.full:
-		w.ask(v1alpha1.ReasonVolumeFull, due.why, "Raise storage.maxSize, which the volumes have")
+		w.reportFullVolumes("raise storage.maxSize, which the volumes have reached")
 	case due.stuck:
 		w.pend(v1alpha1.ReasonVolumeGrowing, due.why+". Raise storage.maxSize (a quota above 8Gi takes "+
 			"etcd.quotaBackendBytes), or delete data")

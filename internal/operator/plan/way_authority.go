@@ -161,7 +161,7 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 		return false
 	}
 	load, until := clientsLoad(c), clientsUntil(c, a)
-	w.d.ClientsMustLoad = load
+	w.d.ClientsMustLoad, w.d.ClientsDeadline = load, until
 	w.wakeAfter(until.Sub(c.Now))
 	w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the client CA is rotated: clients must load Secret %s again. Restart "+
 		"those that read it once, such as kube-apiserver, then set the annotation %s=%s, or wait until %s", cert.Secret,

@@ -23,6 +23,8 @@ const (
 	Restoring State = "RESTORING"
 	// Starting: it has not served yet, or not since it was woken.
 	Starting State = "STARTING"
+	// Degraded: it serves, but a member is unhealthy or an alarm is raised.
+	Degraded State = "DEGRADED"
 	// Waiting: it serves, and the operator waits for something before it goes on.
 	Waiting State = "WAITING"
 	// Paused: it serves, and nothing is repaired.
@@ -39,12 +41,12 @@ const (
 
 // order of trouble.
 var order = []State{
-	Down, Unwatched, Unknown, Restoring, Starting, Waiting, Paused, Working, Deleting, Serving, Hibernated,
+	Down, Unwatched, Unknown, Restoring, Starting, Degraded, Waiting, Paused, Working, Deleting, Serving, Hibernated,
 }
 
 // Serves reports whether clients are served, as far as that is known.
 func (s State) Serves() bool {
-	return s == Serving || s == Working || s == Waiting || s == Paused || s == Unwatched
+	return s == Serving || s == Working || s == Waiting || s == Degraded || s == Paused || s == Unwatched
 }
 
 // Cluster is what a person needs to see of one cluster.
@@ -56,6 +58,8 @@ type Cluster struct {
 	// Act tells whether a person has to do something. Advice says what.
 	Act    bool   `json:"act"`
 	Advice string `json:"advice"`
+	// ActBefore is the deadline for the action; nil if it is needed now, or not at all.
+	ActBefore *time.Time `json:"actBefore,omitempty"`
 	// Also is what else a person has to end.
 	Also []string `json:"also,omitempty"`
 	// Summary tells in half a sentence who serves.

@@ -2,7 +2,6 @@ package view
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 	"time"
 
@@ -15,14 +14,13 @@ import (
 
 const (
 	nothingToDo = "nothing to do"
+	// NothingUrgent is the advice next to a remark from the operator, which may recommend something.
+	NothingUrgent = "nothing urgent"
 	// AsTold is the advice when the message has it.
 	AsTold = "do what the message says"
 	// patience is how long a majority may be away before a person is called: members that merely restart are back by then.
 	patience = time.Minute
 )
-
-// moment is how the operator writes a time.
-var moment = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)`)
 
 // setHeadline tells the state, whether anybody has to act, and why.
 func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
@@ -37,8 +35,11 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 		if explains(progressing, available) {
 			c.tell(progressing)
 		}
-	case progressing.Message != nothingToDo:
+	case progressing.Reason != v1alpha1.ReasonAsSpecified || since.Status != metav1.ConditionTrue:
 		c.tell(progressing)
+	case progressing.Message != since.Message:
+		c.tell(progressing)
+		c.Advice = NothingUrgent
 	}
 	if !since.LastTransitionTime.IsZero() {
 		c.Since = ptr.To(since.LastTransitionTime.Time)
@@ -47,7 +48,9 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	if quiet, silent := silentSince(k, obj); silent {
 		c.unwatch(k, quiet)
 	}
-	c.Until = next(c.Message, k.Time)
+	if !c.Act {
+		c.Until = nextDeadline(obj.Status.Waits, k.Time)
+	}
 }
 
 // tell takes over what a condition says.
@@ -88,6 +91,8 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 		return Paused
 	case conditions[v1alpha1.ConditionReady].Status == metav1.ConditionTrue:
 		return Serving
+	case conditions[v1alpha1.ConditionDegraded].Status == metav1.ConditionTrue:
+		return Degraded
 	case reasons.Of(progressing.Reason).Works && !reasons.Of(progressing.Reason).NeedsPerson:
 		return Working
 	default:
@@ -105,6 +110,9 @@ func (c *Cluster) callPerson(k Known, obj *v1alpha1.EtcdCluster, conditions map[
 		c.Advice = "wait until the operator has taken up the last edit"
 	case action.Status == metav1.ConditionTrue:
 		c.callFor(obj.Status.Waits, action)
+	}
+	if !c.Act && c.Advice == nothingToDo && c.State == Degraded {
+		c.Advice = "no action is required yet"
 	}
 	if !c.Act && c.State == Paused {
 		c.Advice = fmt.Sprintf("resume it when you are done: kubectl quorate resume %s -n %s", c.Name, c.Namespace)
@@ -124,6 +132,9 @@ func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
 	first := waits[0]
 	if first.Since != nil {
 		c.Since = &first.Since.Time
+	}
+	if first.Deadline != nil {
+		c.ActBefore = &first.Deadline.Time
 	}
 	c.Message = first.Message
 	if len(first.Members) > 0 {
@@ -168,7 +179,7 @@ func (c *Cluster) act(advice string) { c.Act, c.Advice = true, advice }
 
 // unwatch tells that no operator looks after the cluster since then: what the status says is old.
 func (c *Cluster) unwatch(k Known, since time.Time) {
-	c.Reason, c.Since = "", &since
+	c.Reason, c.Since, c.ActBefore = "", &since, nil
 	switch {
 	case c.State == Hibernated:
 		c.Message = "the operator does not answer, so the cluster cannot be woken"
@@ -197,13 +208,12 @@ func silentSince(k Known, obj *v1alpha1.EtcdCluster) (time.Time, bool) {
 	return k.Operator.Renewed, true
 }
 
-// next is the first moment to come that a message names.
-func next(message string, now time.Time) *time.Time {
+// nextDeadline is the next time at which the operator stops waiting; nil if there is none.
+func nextDeadline(waits []v1alpha1.Wait, now time.Time) *time.Time {
 	var first *time.Time
-	for _, text := range moment.FindAllString(message, -1) {
-		at, err := time.Parse(time.RFC3339, text)
-		if err == nil && at.After(now) && (first == nil || at.Before(*first)) {
-			first = &at
+	for _, w := range waits {
+		if w.Deadline != nil && w.Deadline.After(now) && (first == nil || w.Deadline.Time.Before(*first)) {
+			first = &w.Deadline.Time
 		}
 	}
 	return first

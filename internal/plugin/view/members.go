@@ -121,6 +121,7 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 	slices.SortFunc(list, func(a, b Member) int {
 		return cmp.Or(cmp.Compare(len(a.Name), len(b.Name)), strings.Compare(a.Name, b.Name))
 	})
+	setLeader(k, obj, list)
 	setLag(k, obj, list)
 	return list
 }
@@ -252,9 +253,6 @@ func answerOf(k Known, obj *v1alpha1.EtcdCluster, member string) *Answer {
 // listen takes over what the member said of itself.
 func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	m.Version = cmp.Or(a.Version, m.Version)
-	if a.Leader {
-		m.Role = RoleLeader
-	}
 	if a.Size > 0 {
 		m.Database = &Database{Size: a.Size, InUse: a.InUse, Quota: cmp.Or(a.Quota, quotaOf(pod))}
 	}
@@ -277,6 +275,26 @@ func quotaOf(pod *corev1.Pod) int64 {
 		}
 	}
 	return 0
+}
+
+// setLeader marks one member as the leader. The members' answers are newer than the status. They are not taken at the
+// same instant, so two members may claim to lead during a handover: the one with the longer committed log wins.
+func setLeader(k Known, obj *v1alpha1.EtcdCluster, list []Member) {
+	var leader *Answer
+	for _, m := range list {
+		if a := answerOf(k, obj, m.Name); a != nil && a.Leader && (leader == nil || a.Committed > leader.Committed) {
+			leader = a
+		}
+	}
+	for i := range list {
+		switch m := &list[i]; {
+		case leader == nil:
+		case m.Name == leader.Member:
+			m.Role = RoleLeader
+		case m.Role == RoleLeader:
+			m.Role = RoleVoter
+		}
+	}
 }
 
 // setLag compares what members have applied with the highest entry of which one of them knows that a majority has it.

@@ -41,7 +41,10 @@ func (c Cluster) Text(now time.Time, width int) string {
 func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	lead := "  " + c.when(now)
 	if c.Act {
-		const call = "  YOU HAVE TO ACT: "
+		call := "  YOU HAVE TO ACT: "
+		if c.ActBefore != nil {
+			call = "  ACT BEFORE " + Moment(*c.ActBefore, now) + ": "
+		}
 		fold(b, call, c.Message, now, width)
 		if c.Advice != AsTold {
 			fold(b, strings.Repeat(" ", len(call)), strings.ToUpper(c.Advice[:1])+c.Advice[1:], now, width)
@@ -76,8 +79,8 @@ func (c Cluster) when(now time.Time) string {
 // todo tells whom nobody calls what to expect.
 func (c Cluster) todo() string {
 	switch {
-	case !c.State.Serves() && c.State != Hibernated:
-		return c.Advice + " yet"
+	case !c.State.Serves() && c.State != Hibernated && c.Advice == nothingToDo:
+		return "no action is required yet"
 	case c.ArchiveWaits():
 		return "the archive waits for you"
 	default:

@@ -94,11 +94,15 @@ func summary(clusters []Cluster) string {
 	if len(clusters) == 0 {
 		return "There is no etcd cluster."
 	}
-	act, down, works, asleep, going := 0, 0, 0, 0, 0
+	act, archives, down, degraded, works, asleep, going := 0, 0, 0, 0, 0, 0, 0
 	for _, c := range clusters {
 		switch {
 		case c.Act:
 			act++
+		case c.ArchiveWaits():
+			archives++
+		case c.State == Degraded:
+			degraded++
 		case c.State == Hibernated:
 			asleep++
 		case c.State == Deleting:
@@ -109,13 +113,14 @@ func summary(clusters []Cluster) string {
 			works++
 		}
 	}
-	rest := len(clusters) - act - down - works - asleep - going
+	rest := len(clusters) - act - archives - down - degraded - works - asleep - going
 	var parts []string
 	for _, part := range []struct {
 		n         int
 		one, many string
 	}{
-		{act, "waits for you", "wait for you"}, {down, "does not serve yet", "do not serve yet"},
+		{act, "waits for you", "wait for you"}, {archives, "has a backup problem", "have a backup problem"},
+		{down, "does not serve yet", "do not serve yet"}, {degraded, "is degraded", "are degraded"},
 		{works, "serves and is being worked on", "serve and are being worked on"},
 		{rest, "serves", "serve"}, {asleep, "is hibernated", "are hibernated"},
 		{going, "is being deleted", "are being deleted"},
@@ -128,7 +133,7 @@ func summary(clusters []Cluster) string {
 		}
 	}
 	text := strings.Join(parts, ", ") + "."
-	if act == 0 {
+	if act+archives+down+degraded == 0 {
 		return "Nothing to do: " + text
 	}
 	return text

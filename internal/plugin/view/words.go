@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"time"
 	"unicode"
@@ -63,6 +64,9 @@ func Bytes(n int64) string {
 	}
 	return fmt.Sprintf("%.0f %s", value, units[unit])
 }
+
+// moment matches the times in messages.
+var moment = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)`)
 
 // Local shows the moments that a message names by the clock of whoever reads it.
 func Local(message string, now time.Time) string {

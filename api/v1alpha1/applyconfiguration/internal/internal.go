@@ -1221,6 +1221,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: actionRequired
       type:
         scalar: boolean
+    - name: deadline
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
     - name: members
       type:
         list:

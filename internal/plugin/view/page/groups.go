@@ -23,19 +23,22 @@ func (p Page) Groups() []Group {
 	groups := []Group{
 		{ID: "act", Title: "Waiting for you"},
 		{ID: "down", Title: "Not serving yet"},
+		{ID: "degraded", Title: "Degraded"},
 		{ID: "work", Title: "Being changed, waiting or paused"},
 		{ID: "serving", Title: "Serving", Calm: true},
 		{ID: "hibernated", Title: "Hibernated", Calm: true},
 	}
 	for _, c := range p.Overview.Clusters {
-		place := 2
+		place := 3
 		switch {
 		case c.Act:
 			place = 0
+		case c.State == view.Degraded:
+			place = 2
 		case c.State == view.Serving:
-			place = 3
-		case c.State == view.Hibernated:
 			place = 4
+		case c.State == view.Hibernated:
+			place = 5
 		case !c.State.Serves() && c.State != view.Deleting:
 			place = 1
 		}

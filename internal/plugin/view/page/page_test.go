@@ -94,7 +94,7 @@ func TestAddressesAndCommandsOfAMessageStandApart(t *testing.T) {
 			{Text: "demo-1 waits"}, {Link: manual, Name: "What to do"}, {Text: ". demo-2 waits, too"},
 		},
 		"etcd cannot ask https://store.example:9000/bucket: refused": {
-			{Text: "etcd cannot ask"}, {Link: "https://store.example:9000/bucket", Name: "store.example:9000"}, {Text: ": refused"},
+			{Text: "etcd cannot ask https://store.example:9000/bucket: refused"},
 		},
 		"": nil,
 	} {

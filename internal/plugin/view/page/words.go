@@ -2,7 +2,6 @@ package page
 
 import (
 	"fmt"
-	"net/url"
 	"regexp"
 	"slices"
 	"strings"
@@ -22,12 +21,22 @@ func (p Page) Answer() string {
 	switch {
 	case !p.Read():
 		return "Nothing could be read yet"
+	case c != nil && c.ActBefore != nil:
+		return strings.TrimSuffix("Act before "+p.Moment(*c.ActBefore)+": "+p.cause(c.Message), ": ")
 	case c != nil && c.Act:
 		return strings.TrimSuffix("You have to act: "+p.cause(c.Message), ": ")
+	case c != nil && c.State == view.Unknown:
+		return "The operator cannot reach the members"
 	case c != nil && !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
-		return "Nothing to do yet"
+		return "Not serving clients"
+	case c != nil && c.State == view.Degraded:
+		return "Degraded, but serving clients"
 	case c != nil && c.ArchiveWaits():
 		return "The archive waits for you"
+	case c != nil && c.State == view.Paused:
+		return "Paused: nothing is repaired"
+	case c != nil && c.Advice == view.NothingUrgent:
+		return "Nothing urgent"
 	case c != nil:
 		return "Nothing to do"
 	case p.Name != "":
@@ -59,6 +68,25 @@ func (p Page) Act() bool {
 	return c != nil && c.Act || p.Name == "" && len(p.Overview.Clusters) > 0 && p.Overview.Clusters[0].Act
 }
 
+// Tone is the CSS class that colors the headline.
+func (p Page) Tone() string {
+	shown := p.Overview.Clusters
+	if c := p.Cluster(); c != nil {
+		shown = []view.Cluster{*c}
+	}
+	is := func(s view.State) bool {
+		return slices.ContainsFunc(shown, func(c view.Cluster) bool { return c.State == s })
+	}
+	switch {
+	case p.Act(), is(view.Down), is(view.Unknown):
+		return " act"
+	case is(view.Degraded), slices.ContainsFunc(shown, view.Cluster.ArchiveWaits):
+		return " warn"
+	default:
+		return ""
+	}
+}
+
 // Title is what the browser shows for the page. It answers, too.
 func (p Page) Title() string {
 	title := "etcd clusters"
@@ -77,8 +105,9 @@ func (p Page) Plain(message string) string { return view.Clean(view.Local(messag
 // Part of a message is text, a command that is there to be copied, or a link with its name.
 type Part struct{ Text, Command, Link, Name string }
 
-// special are the addresses and commands of a message. What leads to an address goes with it.
-var special = regexp.MustCompile(`(?:;? ?\bsee )?(https?://\S*[^\s.,;:)])|\b(kubectl .+?)(?:\. |; |$)`)
+// special matches the commands in a message, and its links to the manual. Any other URL, such as one in an error,
+// stays text.
+var special = regexp.MustCompile(`(?:;? ?\bsee )?(https?://\S*\.md(?:#[\w-]+)?)|\b(kubectl .+?)(?:\. |; |$)`)
 
 // Say makes a message readable: moments by the reader's clock, and nothing in it that steers the page.
 func (p Page) Say(message string) []Part {
@@ -87,7 +116,7 @@ func (p Page) Say(message string) []Part {
 	for _, at := range special.FindAllStringSubmatchIndex(text, -1) {
 		parts = append(parts, Part{Text: strings.TrimRight(text[end:at[0]], " ")})
 		if at[2] >= 0 {
-			parts = append(parts, linkTo(text[at[2]:at[3]]))
+			parts = append(parts, Part{Link: text[at[2]:at[3]], Name: "What to do"})
 		} else {
 			parts = append(parts, Part{Command: text[at[4]:at[5]]})
 		}
@@ -99,15 +128,6 @@ func (p Page) Say(message string) []Part {
 		parts[0].Text = capital(parts[0].Text)
 	}
 	return parts
-}
-
-// linkTo names an address. The operator's messages lead to its manual.
-func linkTo(address string) Part {
-	to := Part{Link: address, Name: "What to do"}
-	if at, err := url.Parse(address); err == nil && !strings.Contains(at.Path, "/docs/") {
-		to.Name = at.Host
-	}
-	return to
 }
 
 // roomy is how many letters a card has room for, and prominent how many the answer has.

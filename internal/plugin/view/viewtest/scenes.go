@@ -31,12 +31,16 @@ var Scenes = map[string]Scene{
 			{Time: ago(26 * time.Hour), Reason: v1alpha1.ReasonQuorate, Message: "Available is True: a majority serves"},
 		}
 	}},
-	"node-away": {State: view.Waiting, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+	"node-away": {State: view.Degraded, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		fail(k, away, 1)
 		k.Nodes[1].Status.Conditions[0].Status = "Unknown"
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy,
 			"demo-1 does not serve: its data is on node node-b, which is not ready. "+
 				"Unless it comes back, it is replaced after 2026-12-21T02:04:00Z")
+		c.Status.Waits = []v1alpha1.Wait{{
+			Reason: v1alpha1.ReasonMemberUnhealthy, Message: away, Since: ago(4 * time.Minute),
+			Deadline: new(metav1.NewTime(time.Date(2026, 12, 21, 2, 4, 0, 0, time.UTC))),
+		}}
 		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: "+away)
 	}},
 	"upgrading": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
@@ -44,7 +48,7 @@ var Scenes = map[string]Scene{
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
 	}},
-	"image-not-found": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+	"image-not-found": {State: view.Degraded, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		message := "waiting for demo-2"
 		fail(k, "is not running: ImagePullBackOff", 2)
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
@@ -56,6 +60,27 @@ var Scenes = map[string]Scene{
 			Reason: "QuotaExceeded", Message: "ResourceQuota team-a is used up", Action: ptr.To("Raise the quota"),
 		})
 	}},
+	"clients-must-reload": {State: view.Serving, Act: true, Health: 1, Change: func(
+		_ *view.Known, c *v1alpha1.EtcdCluster,
+	) {
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonRotatingCA, "the client CA is rotated")
+		call(c, v1alpha1.Wait{
+			Reason: "ClientsMustReload", Deadline: ago(-24 * time.Hour),
+			Message: "the client CA is being replaced, and clients that do not reload Secret demo-client-tls will lose access",
+			Action: ptr.To("Restart the clients that read the CA only at startup, such as kube-apiserver, then run " +
+				"kubectl annotate --overwrite etcdcluster demo -n shop quorate.dev/clients-loaded=5d41402abc"),
+		})
+	}},
+	"recommendation": {State: view.Serving, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonAsSpecified,
+			"demo-0 and demo-1 share node node-a. Move one of them")
+	}},
+	"leader-handover": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
+		for i := range k.Answers {
+			k.Answers[i].Leader = true
+		}
+		k.Answers[2].Committed++
+	}},
 	"just-edited": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
 		message := "demo-2 waits for its image"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
@@ -63,7 +88,7 @@ var Scenes = map[string]Scene{
 		call(c, v1alpha1.Wait{Reason: "ImageNotFound", Message: "image registry.k8s.io/etcd:v3.6.98-0 does not exist"})
 		c.Generation++
 	}},
-	"waiting-for-a-person": {State: view.Waiting, Act: true, Health: 1, Change: func(
+	"waiting-for-a-person": {State: view.Degraded, Act: true, Health: 1, Change: func(
 		k *view.Known, c *v1alpha1.EtcdCluster,
 	) {
 		message := "demo-2 is lost: its volume is gone. spec.repair.mode is Manual: to have it replaced, run " +
@@ -100,7 +125,7 @@ var Scenes = map[string]Scene{
 			Action: ptr.To("Bring one of them back, or see the plan: kubectl quorate recover demo -n shop"),
 		})
 	}},
-	"out-of-memory": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
+	"out-of-memory": {State: view.Degraded, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		fail(k, "was killed, because it needs more memory than its limit of 256Mi: raise spec.podTemplate.spec.resources."+
 			"limits.memory to about twice the size of the database; see https://github.com/quorate/quorate/blob/v0.2.0/docs/"+
 			"operate/change.md#memory", 1)

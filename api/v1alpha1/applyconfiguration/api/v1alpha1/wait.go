@@ -23,6 +23,9 @@ type WaitApplyConfiguration struct {
 	Since *v1.Time `json:"since,omitempty"`
 	// actionRequired is true if the problem needs manual intervention. Unset while it may still resolve on its own.
 	ActionRequired *bool `json:"actionRequired,omitempty"`
+	// deadline is when the operator stops waiting and continues. If actionRequired is true, act before this time.
+	// Not set when the wait has no fixed end.
+	Deadline *v1.Time `json:"deadline,omitempty"`
 }
 
 // WaitApplyConfiguration constructs a declarative configuration of the Wait type for use with
@@ -78,5 +81,13 @@ func (b *WaitApplyConfiguration) WithSince(value v1.Time) *WaitApplyConfiguratio
 // If called multiple times, the ActionRequired field is set to the value of the last call.
 func (b *WaitApplyConfiguration) WithActionRequired(value bool) *WaitApplyConfiguration {
 	b.ActionRequired = &value
+	return b
+}
+
+// WithDeadline sets the Deadline field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Deadline field is set to the value of the last call.
+func (b *WaitApplyConfiguration) WithDeadline(value v1.Time) *WaitApplyConfiguration {
+	b.Deadline = &value
 	return b
 }

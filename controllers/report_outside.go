@@ -1,0 +1,56 @@
+package controllers
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// outsideChanges returns warnings about damage that the operator has just started to repair. The repair may be over
+// before a condition shows it, but an administrator still needs to find out who caused it.
+func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
+	var list []v1alpha1.Happening
+	for _, s := range o.news {
+		if s, is := s.(plan.SetAuthority); is && (s.Change == plan.RestoreAuthority || s.Change == plan.SupplantAuthority) {
+			list = append(list, happening(now, v1alpha1.ReasonCertificateProblem, "Secret "+
+				resources.AuthorityName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
+				"recreating it, which may rotate the CA; find out what changed the Secret"))
+		}
+	}
+	if !o.done {
+		return list
+	}
+	for _, name := range removedByOthers(c, d.Step) {
+		list = append(list, happening(now, reasons.MemberRemoved.Reason, name+" was removed from etcd, but not by the "+
+			"operator. The operator adds a new member if spec.replicas calls for one; find out who ran etcdctl member remove"))
+	}
+	return list
+}
+
+// removedByOthers names the members that the step cleans up after, although the operator never recorded their removal.
+func removedByOthers(c *state.Cluster, step plan.Step) []string {
+	if c.Latch == nil || c.Underway() != nil {
+		return nil
+	}
+	var names []string
+	switch step := step.(type) {
+	case plan.RecordRetired:
+		for _, v := range c.Leftovers.Volumes {
+			if slices.Contains(step.Volumes, v.Name) && v.Started && !v.Retiring && v.Generation == c.Latch.Generation {
+				names = append(names, resources.MemberName(c.Object.Name, v.Slot))
+			}
+		}
+	case plan.DeletePod:
+		for _, p := range c.Leftovers.Pods {
+			if p.UID == step.UID && p.Volume == "" && p.Started && !p.Retiring && !p.Terminating {
+				names = append(names, p.Name)
+			}
+		}
+	}
+	return names
+}

@@ -1,0 +1,36 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// reportFullVolumes reports each member that a full volume has stopped. grow is the advice for larger volumes.
+func (w *walk) reportFullVolumes(grow string) {
+	for _, m := range w.c.Members {
+		if !stoppedByFullVolume(m) {
+			continue
+		}
+		what, do := m.Name+" stopped, because its volume is full", sentence(grow)
+		if mostlyOtherFiles(w.c, m) {
+			what += fmt.Sprintf(", although the database takes less than a quarter of its %s", size(m.Volume.Capacity))
+			do = fmt.Sprintf("Look for files on PVC %s that are not etcd's and remove them, or %s", m.Volume.Name, grow)
+		}
+		w.ask(v1alpha1.ReasonVolumeFull, what, do)
+		w.d.Blocked[len(w.d.Blocked)-1].Trouble.Member = m.Name
+	}
+}
+
+// mostlyOtherFiles reports whether the database is too small to explain the member's full volume. The member is down,
+// so the size comes from its peers.
+func mostlyOtherFiles(c *state.Cluster, m state.Member) bool {
+	largest := int64(0)
+	for _, peer := range c.Members {
+		if peer.Probe.Answered {
+			largest = max(largest, peer.Probe.DBSize)
+		}
+	}
+	return largest > 0 && largest < m.Volume.Capacity/4
+}
