@@ -11,11 +11,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// clusterIndex finds the objects of one cluster in the cache. Without it each list would go through the objects of all
-// clusters of the namespace. The load would grow with the square of their number.
+// clusterIndex finds the objects of one cluster in the cache. Without it, each list would scan the objects of all
+// clusters in the namespace, and the load would grow quadratically.
 const clusterIndex = "cluster"
 
-// indexed are the kinds that are listed by their cluster in each observation.
+// indexed returns the kinds that each observation lists by cluster.
 func indexed() []client.Object {
 	return []client.Object{
 		&corev1.Pod{}, &corev1.PersistentVolumeClaim{}, &corev1.Service{}, &corev1.ConfigMap{}, &corev1.Secret{},
@@ -35,7 +35,7 @@ func clusterNamed(obj client.Object) []string {
 	return []string{obj.GetLabels()[resources.LabelCluster]}
 }
 
-// List uses the index if it is asked for the objects of one cluster. It still compares the labels.
+// List uses the index when it is asked for the objects of one cluster. The label selector still applies.
 func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ...client.ListOption) error {
 	switch list.(type) {
 	case *corev1.PodList, *corev1.PersistentVolumeClaimList, *corev1.ServiceList, *corev1.ConfigMapList,
@@ -49,5 +49,5 @@ func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ..
 			opts = append(slices.Clip(opts), client.MatchingFields{clusterIndex: name})
 		}
 	}
-	return c.Client.List(ctx, list, opts...) //nolint:wrapcheck // the client's own answer
+	return c.Client.List(ctx, list, opts...) //nolint:wrapcheck // pass the client's error through
 }

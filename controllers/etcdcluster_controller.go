@@ -28,15 +28,15 @@ import (
 )
 
 const (
-	// unsettledPoll is when to ask again whether the cache shows our own write. Usually the watch event comes first.
+	// unsettledPoll is when to check again whether the cache shows our own write. Usually the watch event comes first.
 	unsettledPoll = time.Second
-	// conflictRetry is how long to wait after the status write conflicted, so that the cache can catch up. It doubles each
-	// time, up to conflictLimit: while a watch is interrupted, the cache lags until client-go opens the next one.
+	// conflictRetry is the delay after a conflicting status write, so that the cache can catch up. It doubles each
+	// time, up to conflictLimit: while a watch is interrupted, the cache lags until client-go reconnects.
 	conflictRetry = 50 * time.Millisecond
 	conflictLimit = 2 * time.Second
-	// failedRetry is how long to wait before trying again what Kubernetes or etcd refused.
+	// failedRetry is the delay before retrying a request that Kubernetes or etcd rejected.
 	failedRetry = 5 * time.Second
-	// again is the shortest time after which controller-runtime handles a request again.
+	// again is the shortest delay for a requeue.
 	again = time.Millisecond
 )
 
@@ -50,12 +50,12 @@ type EtcdClusterReconciler struct {
 	Expect   *act.Expectations
 	Events   events.EventRecorder
 	Metrics  *Metrics
-	// Manual is where people can read what a message refers to.
+	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
-	// Conflicts space out the reconciles of a cluster whose status write keeps conflicting.
+	// Conflicts backs off the reconciles of a cluster whose status write keeps conflicting.
 	Conflicts workqueue.TypedRateLimiter[reconcile.Request]
 
-	// standing asks the controller of etcd's users; nil where there is no such controller.
+	// standing returns the state of authentication from the controller for etcd's users; nil without that controller.
 	standing func(*v1alpha1.EtcdCluster) access.Standing
 
 	written written
@@ -63,7 +63,7 @@ type EtcdClusterReconciler struct {
 	untold  untold
 }
 
-// NewConflicts makes EtcdClusterReconciler.Conflicts.
+// NewConflicts returns a rate limiter for EtcdClusterReconciler.Conflicts.
 func NewConflicts() workqueue.TypedRateLimiter[reconcile.Request] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](conflictRetry, conflictLimit)
 }
@@ -106,7 +106,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 		return ctrl.Result{}, err
 	}
 	if unsettled != "" {
-		log.FromContext(ctx).V(1).Info("Waiting until the cache shows an own write", "object", unsettled)
+		log.FromContext(ctx).V(1).Info("Waiting for the cache to show our own write", "object", unsettled)
 		return ctrl.Result{RequeueAfter: unsettledPoll}, nil
 	}
 	c, err := r.Observer.Observe(ctx, r.Client, obj)
@@ -119,11 +119,11 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	o := r.act(ctx, c, d)
 	err = r.reportInTime(ctx, c, d, o)
 	if o.err != nil {
-		// Not returned: the backoff of one ensure that keeps failing must not hold up everything else.
-		log.FromContext(ctx).Error(o.err, "Failed; it is tried again")
+		// Not returned: the backoff for one failing ensure must not delay everything else.
+		log.FromContext(ctx).Error(o.err, "Step failed; retrying")
 	}
 	if apierrors.IsConflict(err) {
-		// Somebody has just edited the cluster, and the cache will show it soon.
+		// The cluster was just edited, and the cache will show that soon.
 		return ctrl.Result{RequeueAfter: r.Conflicts.When(req)}, nil
 	}
 	r.Conflicts.Forget(req)
@@ -138,25 +138,25 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	return ctrl.Result{RequeueAfter: after}, nil
 }
 
-// outcome is what came of a decision.
+// outcome is the result of carrying out a decision.
 type outcome struct {
 	// done is true when the decision's step was executed.
 	done bool
-	// news are the ensures that were done and are worth an event.
+	// news are the completed ensures that deserve an event.
 	news []plan.Step
-	// settles is true when the live state forbade something, perhaps only for a moment.
+	// settles is true when the live check rejected something, possibly only for a moment.
 	settles bool
-	// later is the time after which to try again what was not possible yet; zero if there is no such thing.
+	// later is the delay before retrying what was not possible yet; zero if there is nothing to retry.
 	later time.Duration
-	// blocked is what kept an ensure or the step from being done.
+	// blocked is what prevented an ensure or the step.
 	blocked []plan.Blocked
 	// err is a failure. The status reports it, and the step is tried again after failedRetry.
 	err error
 }
 
-// act does the ensures and then the step. An ensure that fails does not hold up the step: a step that relies on one is
-// not planned before its effect is observed. The exception is the network policy of a new cluster: without it anybody
-// could reach the members, so they do not start.
+// act runs the ensures and then the step. A failed ensure does not block the step, because a step that relies on an
+// ensure is not planned until its effect is observed. The exception is the NetworkPolicy of a new cluster: without it
+// anyone could reach the members, so they are not started.
 func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d plan.Decision) outcome {
 	var o outcome
 	open := false
@@ -176,8 +176,8 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 	return o
 }
 
-// shareOf gives an ensure half of the time that is left, without the time of the step. So an ensure that waits for a
-// silent webhook does not hold up the others or the step.
+// shareOf gives an ensure half of the remaining time, excluding the time reserved for the step. So an ensure that waits
+// for a hanging webhook does not block the others or the step.
 func shareOf(ctx context.Context) (context.Context, context.CancelFunc) {
 	deadline, limited := ctx.Deadline()
 	if !limited {
@@ -207,7 +207,7 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s plan
 	default:
 		message := err.Error()
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
-			message += " (the time ran out: the API server is slow, or waits for an admission webhook)"
+			message += " (timed out: the API server is slow, or is waiting for an admission webhook)"
 		}
 		o.blocked = append(o.blocked, plan.Blocked{
 			Reason: v1alpha1.ReasonActionFailed, Message: message, Trouble: new(reasons.OfError(err)),
@@ -218,7 +218,7 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s plan
 	return false
 }
 
-// next is when to look again although no event may come.
+// next returns the delay until the next reconcile if no event arrives.
 func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcome) time.Duration {
 	cluster, now := client.ObjectKeyFromObject(c.Object).String(), r.Observer.Now()
 	settling := o.settles || d.AwaitsEtcd || settles(c)
@@ -244,7 +244,7 @@ func soonest(a, b time.Duration) time.Duration {
 	return a
 }
 
-// forget drops everything that is held in memory for a cluster that is gone.
+// forget drops the in-memory state of a deleted cluster.
 func (r *EtcdClusterReconciler) forget(ctx context.Context, req ctrl.Request) error {
 	r.Etcd.Retain(req.String(), nil)
 	r.Observer.Forget(req.String())

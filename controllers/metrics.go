@@ -12,11 +12,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// Metrics of the clusters and of the operator's steps. The values of a cluster are replaced as a whole, so that no
-// scrape finds half of them. They go with the cluster.
+// Metrics holds the metrics of the clusters and of the operator's steps. A cluster's values are replaced atomically, so
+// a scrape never sees a partial update. They are removed when the cluster is deleted.
 type Metrics struct {
 	measured memory.PerCluster[measures]
-	// reported is when the operator last looked at a cluster and its status said so.
+	// reported is when each cluster was last observed and its status was up to date.
 	reported memory.PerCluster[time.Time]
 	steps    *prometheus.CounterVec
 }
@@ -25,20 +25,20 @@ type Metrics struct {
 func NewMetrics(registry prometheus.Registerer) *Metrics {
 	m := &Metrics{steps: prometheus.NewCounterVec(prometheus.CounterOpts{
 		Namespace: "quorate", Name: "steps_total",
-		Help: "Steps that the operator executed, by kind and result (done, later, failed).",
+		Help: "Number of steps that the operator executed, by step type and result (done, later, failed).",
 	}, []string{"step", "result"})}
 	registry.MustRegister(m.steps, m)
 	return m
 }
 
-// Describe gives the metrics of clusters.
+// Describe implements prometheus.Collector.
 func (m *Metrics) Describe(out chan<- *prometheus.Desc) {
 	for _, g := range clusterGauges {
 		out <- g.desc
 	}
 }
 
-// Collect gives the series of all clusters.
+// Collect implements prometheus.Collector.
 func (m *Metrics) Collect(out chan<- prometheus.Metric) {
 	for cluster, all := range m.measured.All() {
 		all.collect(cluster, out)
@@ -64,7 +64,7 @@ func (m *Metrics) observe(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, 
 	m.measured.Keep(client.ObjectKeyFromObject(c.Object).String(), measure(c, status, blocked))
 }
 
-// meet begins to count the time in which nobody has looked after a cluster.
+// meet records when a cluster was first seen, so that an alert fires if it is never reconciled successfully.
 func (m *Metrics) meet(cluster client.ObjectKey, now time.Time) {
 	if m.reported.Of(cluster.String()).IsZero() {
 		m.reported.Keep(cluster.String(), now)
@@ -74,7 +74,7 @@ func (m *Metrics) meet(cluster client.ObjectKey, now time.Time) {
 // clusters is the number of clusters.
 func (m *Metrics) clusters() int { return m.reported.Count() }
 
-// told notes that the status says what was observed at a time.
+// told records that the status reflects the observation made at that time.
 func (m *Metrics) told(cluster client.ObjectKey, observed time.Time) {
 	m.reported.Keep(cluster.String(), observed)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// registerBuild shows in a metric which operator runs. If the metric is missing, no operator runs.
+// registerBuild exports the version of the running operator. If the metric is absent, no operator is running.
 func registerBuild(registry prometheus.Registerer, version string) {
 	revision := ""
 	if info, ok := debug.ReadBuildInfo(); ok {
@@ -19,7 +19,7 @@ func registerBuild(registry prometheus.Registerer, version string) {
 	}
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
 		Namespace: "quorate", Name: "build_info",
-		Help:        "1, with the version of the operator and the commit that it was built from.",
+		Help:        "Always 1. The labels are the version of the operator and the commit that it was built from.",
 		ConstLabels: prometheus.Labels{"version": cmp.Or(version, "unknown"), "revision": cmp.Or(revision, "unknown")},
 	})
 	build.Set(1)

@@ -16,45 +16,44 @@ import (
 
 // Metrics of a cluster. Each has the labels namespace and name, and then its own.
 var (
-	clusterAvailable   = clusterGauge("cluster_available", "1 when a linearizable read succeeded: a majority serves.")
-	clusterVoters      = clusterGauge("cluster_voters", "Voting members that etcd lists.")
-	clusterHealthy     = clusterGauge("cluster_healthy_voters", "Voting members that are proven healthy.")
-	clusterRequired    = clusterGauge("cluster_required_voters", "Healthy voters that a majority needs.")
-	clusterWanted      = clusterGauge("cluster_wanted_voters", "Voting members that the spec asks for.")
-	clusterPaused      = clusterGauge("cluster_paused", "1 when spec.paused is set.")
-	clusterAsleep      = clusterGauge("cluster_hibernated", "1 when spec.hibernated is set and in force.")
-	clusterBlocked     = clusterGauge("cluster_blocked", "1 for each reason that the operator waits for.", "reason")
+	clusterAvailable   = clusterGauge("cluster_available", "1 if the cluster has quorum, proven by a linearizable read.")
+	clusterVoters      = clusterGauge("cluster_voters", "Number of voting members that etcd lists.")
+	clusterHealthy     = clusterGauge("cluster_healthy_voters", "Number of healthy voting members.")
+	clusterRequired    = clusterGauge("cluster_required_voters", "Number of healthy voters needed for quorum.")
+	clusterWanted      = clusterGauge("cluster_wanted_voters", "Number of voting members that the spec requests.")
+	clusterPaused      = clusterGauge("cluster_paused", "1 if spec.paused is set.")
+	clusterAsleep      = clusterGauge("cluster_hibernated", "1 if spec.hibernated is set and in effect.")
+	clusterBlocked     = clusterGauge("cluster_blocked", "1 for each reason that blocks the operator.", "reason")
 	clusterNeedsPerson = clusterGauge("cluster_needs_person",
-		"1 for each of these reasons that stays until a person does something.", "reason")
+		"1 for each blocking reason that requires action from an administrator.", "reason")
 	clusterCondition = clusterGauge("cluster_condition",
-		"1 for each condition of the status, with its status: True, False or Unknown.", "condition", "status")
+		"1 for each status condition, labeled with its status: True, False or Unknown.", "condition", "status")
 	clusterInfo = clusterGauge("cluster_info",
-		"1, with etcd's version (the lowest that a member runs), the cluster's ID and who makes its certificates.",
+		"Always 1. The labels are the lowest etcd version that a member runs, the cluster ID and the TLS mode.",
 		"version", "cluster_id", "tls")
 	clusterMajority = clusterGauge("cluster_majority_colocated",
 		"1 when one node, or one of three or more zones, runs a majority of the voters. The topology is node or zone.",
 		"topology")
 	clusterObserved = clusterGauge("cluster_observed_timestamp_seconds",
-		"When the operator last looked at the cluster and its status was right, in seconds since 1970.")
+		"Unix time at which the operator last checked the cluster and its status was up to date.")
 
 	memberInfo = clusterGauge("member_info",
-		"1, with the member's node, its release of etcd, and the claim of its volume.",
+		"Always 1. The labels are the member's node, etcd version and PVC.",
 		"member", "node", "version", "persistentvolumeclaim")
-	memberHealthy = clusterGauge("member_healthy", "1 when the member is proven healthy.", "member")
-	memberLeader  = clusterGauge("member_leader", "1 when the member leads.", "member")
+	memberHealthy = clusterGauge("member_healthy", "1 if the member is healthy.", "member")
+	memberLeader  = clusterGauge("member_leader", "1 if the member is the leader.", "member")
 	memberDBSize  = clusterGauge("member_db_size_bytes", "Size of the member's database file.", "member")
 	memberDBInUse = clusterGauge("member_db_size_in_use_bytes",
 		"Bytes of the member's database file that hold data.", "member")
 	memberQuota = clusterGauge("member_db_quota_bytes",
-		"Size of the database at which the member stops accepting writes.", "member")
+		"Database size at which the member stops accepting writes.", "member")
 	memberVolume  = clusterGauge("member_volume_size_bytes", "Size of the member's volume.", "member")
 	memberApplied = clusterGauge("member_applied_index", "Raft index that the member has applied.", "member")
 
 	certificateExpiry = clusterGauge("certificate_expiry_timestamp_seconds",
-		"When a certificate with the authorities above it, or an authority (peer-ca, client-ca), expires, in seconds since "+
-			"1970.", "certificate")
+		"Unix time at which a certificate chain or a CA (peer-ca, client-ca) expires.", "certificate")
 	certificateRenewal = clusterGauge("certificate_renewal_timestamp_seconds",
-		"When the same certificate or authority is to be renewed: two thirds of its life are over then.", "certificate")
+		"Unix time at which a certificate or CA is due for renewal, after two thirds of its lifetime.", "certificate")
 )
 
 // gauge is a metric of a cluster, or of something in it.
@@ -74,7 +73,7 @@ func clusterGauge(name, help string, labels ...string) *gauge {
 	return g
 }
 
-// measures are the values of one cluster, by metric and labels.
+// measures are the values of one cluster, keyed by metric and labels.
 type measures map[series]float64
 
 type series struct {
@@ -93,13 +92,13 @@ func (m measures) collect(cluster string, out chan<- prometheus.Metric) {
 	for s, value := range m {
 		labels := []string{namespace, name}
 		for _, label := range s.labels[:s.of.labels] {
-			labels = append(labels, strings.ToValidUTF8(label, "?")) // a member tells its version itself
+			labels = append(labels, strings.ToValidUTF8(label, "?")) // the version is reported by the member
 		}
 		out <- prometheus.MustNewConstMetric(s.of.desc, prometheus.GaugeValue, value, labels...)
 	}
 }
 
-// measure is all that is known of a cluster.
+// measure computes all metrics of a cluster.
 func measure(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []plan.Blocked) measures {
 	v := quorum.Project(plan.QuorumMembers(c), quorum.Change{})
 	m := measures{}

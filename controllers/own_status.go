@@ -10,14 +10,13 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
-// cacheLag is how long the cache may lack a status that was written. After it the cache is believed again: the API
+// cacheLag is how long the cache may lag behind a status write. After that the cache is trusted again, because the API
 // server may have been restored to an earlier state.
 const cacheLag = 10 * time.Second
 
-// written keeps each EtcdCluster as the API server returned it when its status was written, until the cache has caught
-// up. A status is only written when it differs from the last one. Compared with an older status in the cache, a status
-// that changes back would not be written. Other own writes are waited for (act.Expectations). Here the object itself is
-// known, so nobody has to wait.
+// written keeps each EtcdCluster as the API server returned it from the last status write, until the cache catches up.
+// A status is written only if it changed, so comparing with a stale cache would skip a status that changes back. The
+// operator waits for its other writes to reach the cache (act.Expectations); here it already has the object.
 type written struct {
 	memory.PerCluster[writtenCluster]
 }
@@ -31,7 +30,7 @@ func (w *written) add(obj *v1alpha1.EtcdCluster, now time.Time) {
 	w.Keep(client.ObjectKeyFromObject(obj).String(), writtenCluster{obj.DeepCopy(), now})
 }
 
-// newest is the cluster as it was last written, or as it is cached once the cache has caught up.
+// newest returns the cluster as it was last written, or the cached object once the cache has caught up.
 func (w *written) newest(cached *v1alpha1.EtcdCluster, now time.Time) *v1alpha1.EtcdCluster {
 	key := client.ObjectKeyFromObject(cached).String()
 	last := w.Of(key)

@@ -13,11 +13,11 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// ownerClient makes the objects of the first clusters after an installation at once. For up to 30 s after a CRD was
-// created, the API server may not know its kind where OwnerReferencesPermissionEnforcement is on (k8s.io/apiserver
-// pkg/server/options/admission.go resets what that plugin knows). It then refuses owners of this kind that shall wait
-// for the deletion of the object. Without that wish the plugin has nothing to look up. What is lost is small:
-// `kubectl delete --cascade=foreground` does not wait for these objects.
+// ownerClient lets the first clusters after an installation start without delay. With the admission plugin
+// OwnerReferencesPermissionEnforcement, the API server may not know a new CRD's kind for up to 30 s (k8s.io/apiserver
+// pkg/server/options/admission.go resets the plugin's REST mapper), and rejects owner references with
+// blockOwnerDeletion. Without that flag the plugin has nothing to look up. The only cost is that `kubectl delete
+// --cascade=foreground` does not wait for these objects.
 type ownerClient struct{ client.Client }
 
 // Create implements client.Client.
@@ -37,7 +37,7 @@ func (c ownerClient) Apply(ctx context.Context, obj runtime.ApplyConfiguration, 
 	return withoutWaiting(obj, func() error { return c.Client.Apply(ctx, obj, opts...) })
 }
 
-// withoutWaiting writes the object once more, with owners that do not wait for it, if their kind is not known yet.
+// withoutWaiting retries the write without blockOwnerDeletion if the API server does not know the owner's kind yet.
 func withoutWaiting(obj any, write func() error) error {
 	err := write()
 	owned, is := obj.(interface {

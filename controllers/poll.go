@@ -10,36 +10,36 @@ import (
 )
 
 const (
-	// poll is how long a cluster is left alone when no event comes, plus up to as much again, so that the clusters spread.
-	// It is only a safety net: a lost connection to a member wakes the reconciler at once.
+	// poll is the interval between reconciles without an event, plus up to 100% jitter. It is only a safety net: a lost
+	// connection to a member triggers a reconcile immediately.
 	poll = 10 * time.Second
-	// restingShare is what each cluster adds to this time for clusters at rest. So many clusters cost no more than some 12
-	// looks a second. The time never exceeds restingLimit.
+	// restingShare is what each cluster adds to the interval of idle clusters, which limits the total to about 12
+	// reconciles per second. The interval never exceeds restingLimit.
 	restingShare = 60 * time.Millisecond
 	restingLimit = 2 * time.Minute
-	// connectedTime is how long connections to members are kept without a look at the cluster. A lost connection shows at
-	// once that a member has died. With hundreds of clusters the connections would take most of the memory, and the
-	// kubelet reports the death, too.
+	// connectedTime is how long connections to members stay open between reconciles. A lost connection shows
+	// immediately that a member has died. But with hundreds of clusters the connections would use most of the memory,
+	// and the kubelet reports a dead member too.
 	connectedTime = 2 * poll
-	// settlingPoll is the shortest time between two looks at a cluster whose etcd has not settled.
+	// settlingPoll is the shortest interval between reconciles while etcd has not settled.
 	settlingPoll = 500 * time.Millisecond
 )
 
-// restingPoll is how long a healthy cluster is left alone, with this number of clusters.
+// restingPoll is the interval for a healthy cluster, given the total number of clusters.
 func restingPoll(clusters int) time.Duration {
 	least := min(max(poll, time.Duration(clusters)*restingShare), restingLimit)
-	return least + rand.N(least) //nolint:gosec // spreads the load, protects nothing
+	return least + rand.N(least) //nolint:gosec // jitter, not security
 }
 
-// polls say when to look again, because there may be no event. They remember since when etcd has not settled.
+// polls schedules the reconciles that no event triggers. It remembers since when etcd has been unsettled.
 type polls struct{ memory.PerCluster[time.Time] }
 
-// after is the time until the next look at a cluster. While etcd settles, it is a quarter of the time that has passed
-// since it began. So a member that comes back is seen soon, and a member that never does is asked less and less often.
-// The time is never shorter than this look has taken, so that slow members leave time for other clusters. The count
-// starts again when something was done or a member has started.
+// after returns the time until the next reconcile. While etcd settles, that is a quarter of the time since it became
+// unsettled, so a member that recovers is noticed soon, and a dead member is probed less and less often. It is never
+// shorter than this reconcile took, so that slow members leave time for other clusters. The backoff resets after a
+// step, or when a member starts.
 func (p *polls) after(cluster string, began, now time.Time, settles, news bool) time.Duration {
-	usual := poll + rand.N(poll) //nolint:gosec // spreads the load, protects nothing
+	usual := poll + rand.N(poll) //nolint:gosec // jitter, not security
 	if !settles {
 		p.Forget(cluster)
 		return usual
@@ -52,15 +52,15 @@ func (p *polls) after(cluster string, began, now time.Time, settles, news bool) 
 	return min(usual, max(settlingPoll, now.Sub(began), now.Sub(since)/4))
 }
 
-// starting reports whether a member started a moment ago, perhaps by itself.
+// starting reports whether a member has just started, with or without the operator.
 func starting(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {
 		return p.Running && p.RunningFor >= 0 && p.RunningFor < poll // a node's clock may be ahead
 	})
 }
 
-// settles reports whether etcd runs and is connected, but is not healthy yet. No event says when a member follows the
-// leader, has caught up or answers in time again. No event says that the members have elected a leader.
+// settles reports whether etcd is running and connected, but not healthy yet. No event announces that a leader was
+// elected, or that a member follows it, has caught up or responds in time again.
 func settles(c *state.Cluster) bool {
 	answers := false
 	for _, m := range c.Members {

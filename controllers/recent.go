@@ -13,10 +13,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// maxRecent is how many happenings the status keeps.
+// maxRecent is the number of entries in status.recent.
 const maxRecent = 20
 
-// untold keeps finished steps until a status is written anyway. The history in the status causes no write of its own.
+// untold buffers completed steps until the status is written anyway, so that status.recent causes no extra writes.
 type untold struct {
 	memory.PerCluster[untoldSteps]
 }
@@ -40,8 +40,8 @@ func (u *untold) add(obj *v1alpha1.EtcdCluster, done []v1alpha1.Happening, now t
 	u.Keep(key, steps)
 }
 
-// remember puts news before the known history. A repeated sentence stays only in its newest place. So a member that
-// comes and goes does not push out everything else.
+// remember prepends new entries to the history. Only the newest copy of a repeated entry is kept, so that a flapping
+// member does not push out everything else.
 func remember(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 	if len(news) == 0 {
 		return past
@@ -57,7 +57,7 @@ func remember(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 	return list[:min(len(list), maxRecent)]
 }
 
-// stepsDone are the steps of one reconcile that have events, in the same words, the newest first.
+// stepsDone returns the history entries for the steps of one reconcile, newest first, worded like their events.
 func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	if o.done {
@@ -69,7 +69,7 @@ func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	return list
 }
 
-// changes are the conditions whose change has an event, in the same words.
+// changes returns the history entries for the conditions whose change causes an event, worded like that event.
 func (r *EtcdClusterReconciler) changes(
 	before *v1alpha1.EtcdClusterStatus, conditions []metav1.Condition, waits []v1alpha1.Wait, now time.Time,
 ) []v1alpha1.Happening {

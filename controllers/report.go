@@ -26,7 +26,7 @@ import (
 // maxNote bounds the notes of events, in bytes: Kubernetes takes 1024.
 const maxNote = 980
 
-// reportInTime reports even when the time for the reconcile is over, because people must know what took so long.
+// reportInTime reports even after the reconcile has timed out, because users need to know what took so long.
 func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		late, cancel := context.WithTimeout(context.WithoutCancel(ctx), reportTimeout)
@@ -36,12 +36,12 @@ func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Clust
 	return r.report(ctx, c, d, o)
 }
 
-// statusLag is how old a status may get while one step follows the other, or while a Pod does not run yet. After each
-// step the cluster is observed again at once. A status for each step would be outdated before anybody reads it, and the
-// next step would wait for the write.
+// statusLag is how stale the status may get while steps follow each other, or while a Pod is starting. After each step
+// the cluster is observed again immediately. A status for each step would be outdated before anyone reads it, and would
+// delay the next step.
 const statusLag = time.Second
 
-// report emits events for what happened and writes the status once, if it changed and does not change again at once.
+// report emits events, and writes the status if it changed and is not about to change again.
 func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
@@ -84,9 +84,9 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 }
 
 const (
-	// maxExplained bounds the messages of conditions with the URL that ends them, in bytes.
+	// maxExplained bounds the message of a condition including its final URL, in bytes.
 	maxExplained = maxMessage + 400
-	// maxMemberMessage is the limit of the definition, in characters.
+	// maxMemberMessage is the CRD's limit, in characters.
 	maxMemberMessage = 1024
 )
 
@@ -129,7 +129,7 @@ func (r *EtcdClusterReconciler) writeStatus(
 	return nil
 }
 
-// newsworthy reports whether an ensure is worth an event. The first certificates of a cluster are not.
+// newsworthy reports whether an ensure deserves an event. Issuing the first certificates of a cluster does not.
 func newsworthy(c *state.Cluster, s plan.Step) bool {
 	if c.Latch == nil {
 		return false
@@ -159,7 +159,7 @@ func reasonOf(s plan.Step) string {
 
 func newsNote(s plan.Step) string { return state.Truncate(s.String(), maxNote) }
 
-// note is the step and its reason, unless the step states that itself.
+// note describes the step, and adds its reason unless the step already includes it.
 func note(d plan.Decision) string {
 	step := d.Step.String()
 	if d.Reason == "" || strings.Contains(step, d.Reason) {
@@ -168,7 +168,7 @@ func note(d plan.Decision) string {
 	return state.Truncate(step+": "+d.Reason, maxNote)
 }
 
-// tellTransition emits an event when a condition changed in a way that is worth one.
+// tellTransition emits an event if a condition changed in a way that deserves one.
 func (r *EtcdClusterReconciler) tellTransition(
 	ctx context.Context, obj *v1alpha1.EtcdCluster, was *metav1.Condition, is metav1.Condition,
 ) {
@@ -181,8 +181,8 @@ func (r *EtcdClusterReconciler) tellTransition(
 	r.Events.Eventf(obj, nil, kind, is.Reason, "Observe"+is.Type, "%s", r.transitionNote(is, obj.Status.Waits))
 }
 
-// transition is the type of the event for a condition that changed its status or reason; empty without an event.
-// Progressing gets none: its steps have events of their own, and ActionRequired says when a person must act.
+// transition returns the event type for a condition that changed its status or reason; empty for no event. Progressing
+// gets none: steps have their own events, and ActionRequired reports when an administrator must act.
 func transition(was *metav1.Condition, is metav1.Condition) string {
 	if was != nil && was.Status == is.Status && was.Reason == is.Reason {
 		return ""
@@ -218,8 +218,8 @@ func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition, waits []v1al
 	return fmt.Sprintf("%s is %s: %s", is.Type, is.Status, r.Manual.Shorten(is.Message, maxNote))
 }
 
-// actionOf is the action of an event: the step's name, and its object where several such steps come at once. Kubernetes
-// takes events that differ only in their note for one (client-go tools/events, getKey).
+// actionOf returns the action of an event: the step's name, plus its object if several such steps can come at once.
+// Kubernetes merges events that differ only in their note (client-go tools/events, getKey).
 func actionOf(s plan.Step) string {
 	switch named := s.(type) {
 	case plan.PublishCertificate:

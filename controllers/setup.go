@@ -43,25 +43,24 @@ import (
 )
 
 const (
-	// reconcileTimeout bounds one reconcile, so that one sick cluster does not keep a worker. Two rounds of etcd calls
-	// with their own deadlines fit in: an observation, and a live one before something irreversible. Writes that wait for
-	// a webhook (up to 30 s each) may not fit. The operator still waits for the answer to a request that starts a member,
-	// even after this time.
+	// reconcileTimeout bounds one reconcile, so that an unhealthy cluster cannot occupy a worker. It fits two rounds of
+	// etcd calls: the observation, and the live check before an irreversible step. Writes that wait for a webhook (up
+	// to 30 s each) may not fit. A request that starts a member is awaited even after the timeout.
 	reconcileTimeout = 45 * time.Second
-	// stepTime is the part of it that is kept for the step, such as the start of a voter. The ensures before it cannot use
-	// that part.
+	// stepTime is the part of the timeout that is reserved for the step, such as starting a voter. Ensures cannot use
+	// it.
 	stepTime = 20 * time.Second
-	// ensureTime is the least time for each ensure. It is plenty, unless a webhook is silent.
+	// ensureTime is the minimum time for each ensure. It is plenty unless a webhook hangs.
 	ensureTime = time.Second
-	// reportTimeout is the time for the status after that.
+	// reportTimeout is the additional time for writing the status.
 	reportTimeout = 10 * time.Second
 )
 
-// Options of the controllers.
+// Options configures the controllers.
 type Options struct {
 	// DefaultVersion is the etcd version of a new cluster without spec.version.
 	DefaultVersion string
-	// ImageRepository has the image of etcd for clusters that name no repository; empty means the official one.
+	// ImageRepository is the etcd image for clusters that specify no repository; empty means the official image.
 	ImageRepository string
 	// Nodes lets the operator read nodes, so that it can handle node failures.
 	Nodes bool
@@ -69,26 +68,26 @@ type Options struct {
 	OperatorImage string
 	// OperatorPullSecrets are the image pull Secrets of the operator's own Pod.
 	OperatorPullSecrets []string
-	// PlatformIDs leaves user and groups of Pods to the platform, as OpenShift demands.
+	// PlatformIDs lets the platform assign the user and group IDs of Pods, as OpenShift requires.
 	PlatformIDs bool
 	// Workers is how many clusters are reconciled at the same time.
 	Workers int
-	// Version of this operator, for its metrics.
+	// Version is the version of this operator, for its metrics.
 	Version string
-	// Namespaces that the operator watches; empty: all.
+	// Namespaces are the namespaces that the operator watches; empty means all.
 	Namespaces []string
-	// Manual is where people can read the pages that messages refer to.
+	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
 }
 
-// rateLimiter spaces out attempts that fail, but by a few polls at most. The default of a quarter of an hour would
-// outlast the cause of the failure, and hold up everything that is due in that time.
+// rateLimiter backs off failed reconciles by a few poll intervals at most. The default of about 15 minutes would
+// outlast the cause of the failure, and delay everything that is due in the meantime.
 func rateLimiter() workqueue.TypedRateLimiter[reconcile.Request] {
 	return workqueue.NewTypedItemExponentialFailureRateLimiter[reconcile.Request](5*time.Millisecond, 2*poll)
 }
 
-// CacheOptions select what the operator caches. Of each kind these are only its own objects, in the given namespaces,
-// or in all if no namespace is given. Of nodes it is only what Observer reads.
+// CacheOptions limits the cache to the operator's own objects in the given namespaces, or in all namespaces if none is
+// given. For nodes, it keeps only the fields that the Observer reads.
 func CacheOptions(namespaces []string) cache.Options {
 	own := cache.ByObject{
 		Label:     ownObjects(),
@@ -112,7 +111,7 @@ func CacheOptions(namespaces []string) cache.Options {
 	return opts
 }
 
-// ownObjects selects by the same label as the lists of a cluster's objects, so that cache and API server agree.
+// ownObjects uses the same label as the lists of a cluster's objects, so that the cache and the API server agree.
 func ownObjects() labels.Selector { return having(resources.LabelCluster) }
 
 func having(label string) labels.Selector {
@@ -123,7 +122,7 @@ func having(label string) labels.Selector {
 	return labels.NewSelector().Add(*exists)
 }
 
-// SetupWithManager wires the reconciler of EtcdClusters to the manager.
+// SetupWithManager registers the controllers with the manager.
 func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Credentials, opts Options) error {
 	if err := indexByCluster(context.Background(), mgr.GetFieldIndexer()); err != nil {
 		return err
@@ -169,7 +168,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 	return setUpArchives(mgr, cached, live, opts)
 }
 
-// watchClusters has everything wake the reconciler that a cluster depends on.
+// watchClusters sets up the watches for everything that a cluster depends on.
 func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
 	changes := connectionChanges{pool: pool, out: make(chan event.GenericEvent)}
 	if err := mgr.Add(changes); err != nil {
@@ -203,7 +202,7 @@ func watchClusters(mgr ctrl.Manager, r *EtcdClusterReconciler, pool *etcd.Pool, 
 	return nil
 }
 
-// setUpUsers wires the reconcilers of etcd's users and of their Secrets.
+// setUpUsers registers the controllers for etcd's users and their Secrets.
 func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Pool, opts Options) error {
 	cached, live, credentials := clusters.Client, clusters.Observer.Live, clusters.Observer.Credentials
 	ledger := &access.Ledger{}
@@ -221,7 +220,7 @@ func setUpUsers(mgr ctrl.Manager, clusters *EtcdClusterReconciler, pool *etcd.Po
 	}, storedCluster())
 }
 
-// setUpArchives wires the reconcilers of archives and backups.
+// setUpArchives registers the controllers for archives and backups.
 func setUpArchives(mgr ctrl.Manager, cached client.Client, live client.Reader, opts Options) error {
 	if err := etcdarchive.SetupWithManager(mgr, &etcdarchive.Reconciler{
 		Client: cached, Live: live, Image: opts.OperatorImage, EtcdRepository: opts.ImageRepository,
@@ -253,7 +252,7 @@ func specOrAcknowledgement() predicate.Predicate {
 	return predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, said)
 }
 
-// logFor names the cluster in every line, once.
+// logFor adds the cluster's name to every log line, once.
 func logFor(mgr ctrl.Manager) func(*reconcile.Request) logr.Logger {
 	return func(req *reconcile.Request) logr.Logger {
 		if req == nil {
@@ -263,8 +262,8 @@ func logFor(mgr ctrl.Manager) func(*reconcile.Request) logr.Logger {
 	}
 }
 
-// clusterOfLabel finds the cluster by the label, not by the owner. A retained volume has no owner. And a cluster may
-// wait for the end of an object that belonged to its deleted predecessor.
+// clusterOfLabel finds the cluster by label, not by owner: a retained PVC has no owner, and a cluster may be waiting
+// for the deletion of an object that belonged to its predecessor.
 func clusterOfLabel(_ context.Context, obj client.Object) []reconcile.Request {
 	name := obj.GetLabels()[resources.LabelCluster]
 	if name == "" {
@@ -279,7 +278,7 @@ type connectionChanges struct {
 	out  chan event.GenericEvent
 }
 
-// Start runs until the manager stops, on the leader only: others hold no connections.
+// Start runs until the manager stops. Only the leader runs it, because other replicas hold no connections.
 func (w connectionChanges) Start(ctx context.Context) error {
 	for {
 		select {
@@ -298,7 +297,7 @@ func (w connectionChanges) Start(ctx context.Context) error {
 	}
 }
 
-// clusterOfKey makes an object that stands for the cluster "namespace/name".
+// clusterOfKey returns a placeholder object for the cluster "namespace/name".
 func clusterOfKey(key string) *v1alpha1.EtcdCluster {
 	namespace, name, _ := strings.Cut(key, "/")
 	return &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}

@@ -19,18 +19,18 @@ import (
 )
 
 // firstStart describes a cluster before its first quorum.
-const firstStart = "the members are starting for the first time: no majority has served yet"
+const firstStart = "the members are starting for the first time: there is no quorum yet"
 
 // maxMessage bounds the messages of conditions, in bytes.
 const maxMessage = 2000
 
-// lasting makes a message fit into a condition, and keeps it the same until something else happens.
+// lasting fits a message into a condition, and removes details that differ between attempts.
 func lasting(message string) string {
 	return state.Truncate(state.Lasting(message), maxMessage)
 }
 
-// status is the whole status, made from the observation and the outcome of the decision. It holds stable values only,
-// so a cluster at rest gets the same status every time, and no write.
+// status computes the whole status from the observation and the outcome of the decision. It holds only stable values,
+// so an idle cluster gets the same status every time, and no write.
 func status(c *state.Cluster, d plan.Decision, o outcome) v1alpha1.EtcdClusterStatus {
 	s := *c.Object.Status.DeepCopy()
 	s.ObservedGeneration = ptr.To(c.Object.Generation)
@@ -181,14 +181,15 @@ func available(c *state.Cluster) metav1.Condition {
 	switch {
 	case c.Etcd.Serving && len(c.Voters()) == 1:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
-		cond.Message = "the single member serves; no failure is tolerated, and a node drain stops it" + withoutClients(c)
+		cond.Message = "the only member is serving; no failure is tolerated, and a node drain causes downtime" +
+			withoutClients(c)
 	case c.Etcd.Serving:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonQuorate
-		cond.Message = "a majority serves" + withoutClients(c)
+		cond.Message = "the cluster has quorum" + withoutClients(c)
 	case c.Latch == nil && ptr.Deref(c.Object.Status.ClusterID, "") != "":
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "ConfigMap " + resources.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
-			"missing or cannot be read, so the operator cannot tell whether a majority serves"
+			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
 	case !c.Formed():
 		cond.Reason, cond.Message = v1alpha1.ReasonBootstrapping, firstStart
 	case hibernates(c):
@@ -201,24 +202,24 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Message = "the members are stopped while restored data takes the place of theirs, as spec.restore asks"
 	case unreachable(c):
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
-		cond.Message = "the Pods are ready and may well serve clients, but the operator cannot reach them: " + unhealthy(c)
+		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
 	case plan.QuorumLoss(c) != nil:
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "a majority of the members has lost its data for good: "+
-			"status.quorumLoss shows what is left and how to recover"
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "a majority of the members has permanently lost its "+
+			"data: status.quorumLoss shows what is left and how to recover"
 	default:
-		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "no majority serves, so clients cannot write: "+unhealthy(c)
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "quorum is lost, so clients cannot write: "+unhealthy(c)
 	}
 	return cond
 }
 
-// withoutClients warns of a NetworkPolicy without clients, which may be a mistake. Charts render networkPolicy: {} for
-// a value that is not set.
+// withoutClients warns about a NetworkPolicy without clients, which may be a mistake: charts render networkPolicy: {}
+// for an unset value.
 func withoutClients(c *state.Cluster) string {
 	if p := c.Object.Spec.NetworkPolicy; p == nil || len(p.Clients) > 0 {
 		return ""
 	}
-	return ". spec.networkPolicy names no clients, so only those get in that another NetworkPolicy admits: name them, " +
-		"or remove networkPolicy"
+	return ". spec.networkPolicy lists no clients, so only clients that another NetworkPolicy allows can connect: " +
+		"list them, or remove networkPolicy"
 }
 
 // restoring reports whether restored data is taking the place of what the cluster had.
@@ -227,8 +228,8 @@ func restoring(c *state.Cluster) bool {
 	return r != nil && r.Restore != nil
 }
 
-// unreachable reports whether a majority may serve although the operator cannot reach it. The kubelet calls enough
-// voters ready for that.
+// unreachable reports whether the cluster may have a quorum although the operator cannot reach it, because the kubelets
+// report enough voters as ready.
 func unreachable(c *state.Cluster) bool {
 	maybe := 0
 	for _, m := range c.Voters() {
@@ -280,7 +281,8 @@ func progressing(d plan.Decision, blocked []plan.Blocked) metav1.Condition {
 	return cond
 }
 
-// degraded is about trouble. What is planned is none: members that restart or leave have their time for that.
+// degraded reports unplanned failures. A member that restarts or leaves as planned does not count, unless it takes too
+// long or needs an administrator.
 func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits []v1alpha1.Wait) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
 	planned := allReturn(c, d) && !slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
@@ -311,7 +313,7 @@ func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits [
 	return cond
 }
 
-// allReturn reports whether voters are not healthy, and all of them merely on their way.
+// allReturn reports whether some voters are unhealthy, and all of those are only restarting.
 func allReturn(c *state.Cluster, d plan.Decision) bool {
 	return len(c.Members) > 0 && !c.AllVotersHealthy() && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Health != state.Healthy && !plan.Returns(c, d, m)
@@ -319,7 +321,7 @@ func allReturn(c *state.Cluster, d plan.Decision) bool {
 }
 
 func unhealthy(c *state.Cluster) string {
-	return cmp.Or(c.UnhealthyVoters(), "etcd does not answer: "+c.Etcd.Err)
+	return cmp.Or(c.UnhealthyVoters(), "etcd does not respond: "+c.Etcd.Err)
 }
 
 func nilWhenEmpty(s string) *string {

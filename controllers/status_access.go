@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// withAccess adds what authentication waits for to a decision that was carried out. So it holds up no step. A cluster
-// that has nothing else to do is not Ready before authentication is as the spec asks.
+// withAccess adds what authentication is waiting for to a decision that was already carried out, so it blocks no step.
+// An otherwise idle cluster is not Ready until authentication matches the spec.
 func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decision {
 	wait := plan.Blocked{Reason: v1alpha1.ReasonAuthChanging, Message: s.Obstacle.What}
 	d.Troubles = slices.Clone(d.Troubles)
@@ -33,13 +33,13 @@ func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decis
 		wait = plan.Blocked{Reason: t.Cause.Reason, Message: t.Text() + ". " + t.Do, Trouble: &t}
 		d.Troubles = append(d.Troubles, t)
 	case s.Enabled && s.ClusterID != resources.FormatID(c.Etcd.ClusterID):
-		wait.Message = "the users are being written into the new cluster"
+		wait.Message = "the users are being created in the new cluster"
 	case wanted == s.Enabled:
 		return d
 	case wanted:
-		wait.Message = "authentication is being switched on"
+		wait.Message = "authentication is being enabled"
 	default:
-		wait.Message = "authentication is being switched off"
+		wait.Message = "authentication is being disabled"
 	}
 	if d.Step == nil && len(d.Blocked) == 0 && c.Etcd.Serving {
 		d.Blocked = []plan.Blocked{wait}
@@ -61,7 +61,7 @@ func lockout(c *state.Cluster) reasons.Trouble {
 	}
 }
 
-// authentication is the field of the status.
+// authentication returns the value of status.authentication.
 func authentication(s access.Standing) *v1alpha1.Authentication {
 	if !s.Enabled {
 		return nil

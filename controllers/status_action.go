@@ -1,6 +1,7 @@
 package controllers
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -98,7 +99,7 @@ func deadlines(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reas
 	return all
 }
 
-// helperTroubles are those of the Pods that read what is left after a loss, and bring data back.
+// helperTroubles lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
 func helperTroubles(c *state.Cluster) []*reasons.Trouble {
 	var all []*reasons.Trouble
 	for _, i := range c.Inspections {
@@ -110,7 +111,8 @@ func helperTroubles(c *state.Cluster) []*reasons.Trouble {
 	return all
 }
 
-// unserved tells that clients cannot write, or that nobody knows; nil when they can, or when that is intended.
+// unserved reports that clients cannot write, or that the operator cannot tell; nil if they can, or if the downtime is
+// intended.
 func unserved(c *state.Cluster) *reasons.Trouble {
 	t := &reasons.Trouble{About: unhealthy(c)}
 	switch available(c).Reason {
@@ -128,7 +130,7 @@ func unserved(c *state.Cluster) *reasons.Trouble {
 	return t
 }
 
-// needsPerson reports whether only a person can end what is waited for, by what the status lists.
+// needsPerson reports whether status.waits lists the blocker as requiring action.
 func needsPerson(b plan.Blocked, waits []v1alpha1.Wait) bool {
 	t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble)
 	return t != nil && t.In(waits)

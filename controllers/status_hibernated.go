@@ -15,14 +15,14 @@ import (
 // wakingTime is how long the members of a waking cluster may take to start. After that its quorum counts as lost.
 const wakingTime = 5 * time.Minute
 
-// hibernates reports whether the cluster does not serve because the user asked for that. A cluster that is paused while
-// it still has Pods does not hibernate.
+// hibernates reports whether the cluster is stopped at the user's request. A cluster that is paused while it still has
+// Pods does not hibernate.
 func hibernates(c *state.Cluster) bool {
 	return c.Hibernated() && (!ptr.Deref(c.Object.Spec.Paused, false) || len(c.Pods()) == 0)
 }
 
-// waking reports whether the cluster was hibernated until now, and nothing is known to keep its members from starting.
-// This only chooses words: no decision depends on what the status said before.
+// waking reports whether the cluster has just left hibernation, and nothing is known to keep its members from starting.
+// This affects only the wording: no decision depends on the previous status.
 func waking(c *state.Cluster) bool {
 	before := meta.FindStatusCondition(c.Object.Status.Conditions, v1alpha1.ConditionAvailable)
 	if before == nil || before.Reason != v1alpha1.ReasonHibernated && before.Reason != v1alpha1.ReasonWaking {
@@ -33,7 +33,7 @@ func waking(c *state.Cluster) bool {
 	})
 }
 
-// whileWaking calls a missing majority Waking instead of QuorumLost while the members of a hibernated cluster start.
+// whileWaking reports Waking instead of QuorumLost while the members of a hibernated cluster start.
 func whileWaking(c *state.Cluster, blocked []plan.Blocked) []plan.Blocked {
 	if !waking(c) {
 		return blocked

@@ -43,6 +43,5 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	return s
 }
 
-// indexNumber is a term or an index of raft. Those are unsigned, but no cluster lives long enough to exceed the largest
-// signed number.
+// indexNumber converts a raft term or index. They are unsigned, but no cluster lives long enough to overflow an int64.
 func indexNumber(n uint64) *int64 { return ptr.To(int64(n)) } //nolint:gosec // see above

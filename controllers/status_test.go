@@ -32,7 +32,7 @@ func replacementAsked(c *state.Cluster) {
 func TestConditions(t *testing.T) {
 	const (
 		asSpecified = "False AsSpecified: healthy"
-		quorate     = "True Quorate: a majority serves"
+		quorate     = "True Quorate: the cluster has quorum"
 		fine        = "False AllMembersHealthy: all voting members are healthy"
 		notYet      = "False Bootstrapping: the members are starting for the first time"
 	)
@@ -61,7 +61,7 @@ func TestConditions(t *testing.T) {
 			"True AsSpecified: the only member is healthy", "True SingleMember: no failure is tolerated", asSpecified, fine,
 		}},
 		"a policy that lets no client in": {statetest.Formed(3).Spec(closed), outcome{}, conditions{
-			"True AsSpecified: all 3 voters are healthy", "True Quorate: spec.networkPolicy names no clients", asSpecified, fine,
+			"True AsSpecified: all 3 voters are healthy", "True Quorate: spec.networkPolicy lists no clients", asSpecified, fine,
 		}},
 		"a new cluster": {statetest.Fresh(), outcome{}, conditions{
 			"False Bootstrapping: this cluster is new", notYet, "True Bootstrapping: bootstrap 3 members of etcd 3.6.16",
@@ -86,12 +86,12 @@ func TestConditions(t *testing.T) {
 				"True QuorumLost: no majority", "True QuorumLost: no majority",
 			}},
 		"a lost quorum": {statetest.Formed(3).Crash(1, 2).Unlisted(), outcome{}, conditions{
-			"False QuorumLost: no majority", "False QuorumLost: no majority serves, so clients cannot write: demo-1 is not running",
+			"False QuorumLost: no majority", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
 			"True QuorumLost: no majority", "True QuorumLost: no majority",
 		}},
 		"two of three ephemeral Pods gone are no cluster of one that the operator cannot reach": {
 			statetest.Ephemeral(3).NoPod(1, 2).Unlisted().Unreachable(0), outcome{}, conditions{
-				"False QuorumLost: no majority", "False QuorumLost: no majority serves, so clients", "True QuorumLost: ", "True QuorumLost: ",
+				"False QuorumLost: no majority", "False QuorumLost: quorum is lost, so clients", "True QuorumLost: ", "True QuorumLost: ",
 			}},
 		"a scale-up with a step to do": {statetest.Formed(3).Replicas(5), outcome{}, conditions{
 			"False ScalingUp: the spec asks for 5 voters, and etcd has 3", quorate,
@@ -191,7 +191,7 @@ func TestConditions(t *testing.T) {
 		},
 		"a list that was read while the read failed leaves it open whether a majority serves": {
 			statetest.Formed(3).NotServing(), outcome{}, conditions{
-				"False QuorumLost: ", "Unknown ObservationFailed: etcd does not answer: context deadline exceeded",
+				"False QuorumLost: ", "Unknown ObservationFailed: etcd does not respond: context deadline exceeded",
 				"True QuorumLost: ",
 				"True QuorumLost: ",
 			}},

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// setTLS sets what the status says about certificates; nothing in mode Disabled.
+// setTLS sets status.tls and the CertificatesValid condition, or removes them in mode Disabled.
 func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision, blocked []plan.Blocked) {
 	if c.TLS == nil {
 		s.TLS = nil
@@ -51,7 +51,7 @@ func firstExpiry(t *state.TLS) time.Time {
 	return first.Truncate(time.Second)
 }
 
-// oldest is when the oldest certificate was made; zero unless the operator makes them.
+// oldest is when the oldest certificate was issued; zero unless the operator issues them.
 func oldest(t *state.TLS) time.Time {
 	var first time.Time
 	for _, cert := range t.Certificates {
@@ -62,7 +62,7 @@ func oldest(t *state.TLS) time.Time {
 	return first.Truncate(time.Second)
 }
 
-// life of a certificate: when its renewal is due, and when it expires.
+// life holds when a certificate is due for renewal, and when it expires.
 type life struct{ renewal, end time.Time }
 
 // lives has an entry for each existing certificate, and for each CA that signs.
@@ -99,8 +99,8 @@ func certificatesValid(c *state.Cluster, d plan.Decision, blocked []plan.Blocked
 	}
 	if early := notValidYet(c); len(early) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateProblem
-		cond.Message = "not valid yet, because the clock of this operator, or of whoever issued them, is or was wrong: " +
-			strings.Join(early, ", ") + ". Set the clock right, then delete these Secrets: the operator makes them again"
+		cond.Message = "not valid yet, because the clock of the operator or of the issuer is or was wrong: " +
+			strings.Join(early, ", ") + ". Correct the clock, then delete these Secrets so that the operator recreates them"
 		return cond
 	}
 	if missing := missingCertificates(c.TLS); len(missing) > 0 {
@@ -117,7 +117,7 @@ func certificatesValid(c *state.Cluster, d plan.Decision, blocked []plan.Blocked
 	return withRenewals(cond, d.Pending)
 }
 
-// withRenewals adds the renewals that are under way to a condition that says that all certificates are valid.
+// withRenewals adds the renewals in progress to a CertificatesValid condition that is True.
 func withRenewals(cond metav1.Condition, pending []plan.Blocked) metav1.Condition {
 	message := ""
 	for _, p := range pending {
@@ -137,8 +137,7 @@ func withRenewals(cond metav1.Condition, pending []plan.Blocked) metav1.Conditio
 	return cond
 }
 
-// inRotation is the side whose CA is being replaced, until no member trusts the old one any more; empty without a
-// rotation.
+// inRotation returns the side whose CA is being replaced, until no member trusts the old CA; empty without a rotation.
 func inRotation(c *state.Cluster) state.Side {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		a := c.TLS.Authority(side)
@@ -189,8 +188,8 @@ func missingCertificates(t *state.TLS) []string {
 	return list
 }
 
-// withPending adds what goes on in the background to the message of Progressing. A mere remark on a cluster that is as
-// specified does not make the condition True.
+// withPending adds background work to the message of Progressing. A recommendation for a cluster that matches its spec
+// does not make the condition True.
 func withPending(cond metav1.Condition, pending []plan.Blocked) metav1.Condition {
 	if len(pending) == 0 || cond.Reason == v1alpha1.ReasonPaused || cond.Reason == v1alpha1.ReasonDeleting {
 		return cond

@@ -16,10 +16,10 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// EtcdClusters are cached as they are stored, and decoded one by one. A cache of the Go type fails as a whole on one
-// object that Go cannot decode, and then shows nobody's cluster.
+// EtcdClusters are cached unstructured, and decoded one by one. In a typed cache, a single object that cannot be
+// decoded would break the list, and with it every other cluster.
 
-// storedCluster is an EtcdCluster that is read as it is stored.
+// storedCluster returns an empty unstructured EtcdCluster.
 func storedCluster() *unstructured.Unstructured {
 	u := &unstructured.Unstructured{}
 	u.SetGroupVersionKind(v1alpha1.GroupVersion.WithKind("EtcdCluster"))
@@ -34,16 +34,16 @@ func (r clusterReader) Get(
 ) error {
 	cluster, is := obj.(*v1alpha1.EtcdCluster)
 	if !is {
-		return r.Reader.Get(ctx, key, obj, opts...) //nolint:wrapcheck // the reader's own answer
+		return r.Reader.Get(ctx, key, obj, opts...) //nolint:wrapcheck // pass the reader's error through
 	}
 	stored := storedCluster()
 	if err := r.Reader.Get(ctx, key, stored, opts...); err != nil {
-		return err //nolint:wrapcheck // the reader's own answer
+		return err //nolint:wrapcheck // pass the reader's error through
 	}
 	return decodeCluster(stored, cluster)
 }
 
-// clusterClient reads EtcdClusters from the cache of stored ones. The client's own cache would be one of the Go type.
+// clusterClient reads EtcdClusters from the unstructured cache, because the client's own cache would be typed.
 type clusterClient struct {
 	client.Client
 	cache clusterReader
@@ -55,10 +55,10 @@ func (c clusterClient) Get(
 	if _, is := obj.(*v1alpha1.EtcdCluster); is {
 		return c.cache.Get(ctx, key, obj, opts...)
 	}
-	return c.Client.Get(ctx, key, obj, opts...) //nolint:wrapcheck // the client's own answer
+	return c.Client.Get(ctx, key, obj, opts...) //nolint:wrapcheck // pass the client's error through
 }
 
-// unreadableError is an EtcdCluster whose spec Go cannot decode.
+// unreadableError reports an EtcdCluster whose spec cannot be decoded.
 type unreadableError struct {
 	stored *unstructured.Unstructured
 	err    error
@@ -68,7 +68,8 @@ func (e *unreadableError) Error() string { return "the spec cannot be read: " + 
 
 func (e *unreadableError) Unwrap() error { return e.err }
 
-// decodeCluster decodes an EtcdCluster. A status that cannot be decoded is no obstacle: the next one replaces it.
+// decodeCluster decodes an EtcdCluster. It tolerates a status that cannot be decoded, because the next write replaces
+// it.
 func decodeCluster(stored *unstructured.Unstructured, c *v1alpha1.EtcdCluster) error {
 	if err := checkAmounts(stored); err != nil {
 		return &unreadableError{stored: stored, err: err}
@@ -94,7 +95,7 @@ func decodeInto(content map[string]any, c *v1alpha1.EtcdCluster) error {
 	return json.Unmarshal(b, c) //nolint:wrapcheck // it names the field
 }
 
-// lastingStatus is the part of a status that is not made again from each observation.
+// lastingStatus returns the part of a status that is not recomputed from each observation.
 func lastingStatus(stored *unstructured.Unstructured) map[string]any {
 	status, _, _ := unstructured.NestedMap(stored.Object, "status")
 	maps.DeleteFunc(status, func(field string, _ any) bool {
@@ -103,11 +104,11 @@ func lastingStatus(stored *unstructured.Unstructured) map[string]any {
 	return status
 }
 
-// hugeExponent makes Go compute for minutes, in gigabytes of memory.
+// hugeExponent matches quantities that take minutes and gigabytes of memory to parse.
 var hugeExponent = regexp.MustCompile(`[eE][+-]?[0-9]{3,}$`)
 
-// checkAmounts names the amount of cpu, memory or something else that Go cannot read. The API server refuses them, but
-// did not always.
+// checkAmounts reports a resource quantity that cannot be parsed. The API server rejects such values now, but older
+// objects may contain them.
 func checkAmounts(stored *unstructured.Unstructured) error {
 	for _, list := range []string{"requests", "limits"} {
 		path := []string{"spec", "podTemplate", "spec", "resources", list}

@@ -20,12 +20,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// leaveAlone touches nothing of a cluster whose spec cannot be read, and tells people so. What is held in memory is
-// dropped, as after a restart of the operator: it would be outdated once the spec is corrected.
+// leaveAlone changes nothing in a cluster whose spec cannot be decoded, and reports that. It drops the in-memory state,
+// as an operator restart would, because that state would be stale by the time the spec is corrected.
 func (r *EtcdClusterReconciler) leaveAlone(
 	ctx context.Context, req ctrl.Request, unreadable *unreadableError,
 ) (ctrl.Result, error) {
-	log.FromContext(ctx).Info("Left alone until its spec is corrected", "cause", unreadable.err.Error())
+	log.FromContext(ctx).Info("Skipping the cluster until its spec is corrected", "cause", unreadable.err.Error())
 	err := r.tellUnreadable(ctx, unreadable)
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: r.Conflicts.When(req)}, nil
@@ -35,8 +35,8 @@ func (r *EtcdClusterReconciler) leaveAlone(
 	return ctrl.Result{}, err
 }
 
-// tellUnreadable writes the status, if it changed, and leaves the spec as it is stored. A typed object cannot hold that
-// spec.
+// tellUnreadable writes the status if it changed. It uses the unstructured object, because a typed one cannot hold the
+// invalid spec.
 func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *unreadableError) error {
 	obj, err := withoutSpec(unreadable.stored)
 	if err != nil {
@@ -70,7 +70,7 @@ func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *
 	return nil
 }
 
-// withoutSpec is the cluster with its status, which may be known from when its spec could be read.
+// withoutSpec returns the cluster with only its status, which may date from when the spec was still valid.
 func withoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, error) {
 	rest := stored.DeepCopy()
 	rest.Object["spec"] = map[string]any{}
@@ -81,10 +81,10 @@ func withoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, erro
 	return obj, nil
 }
 
-// unreadableConditions are the conditions of a cluster that is left alone: nobody looks at its members.
+// unreadableConditions returns the conditions of a cluster whose members the operator does not check.
 func unreadableConditions(obj *v1alpha1.EtcdCluster, unreadable *unreadableError) []metav1.Condition {
-	message := state.Truncate(fmt.Sprintf("%v. No data is lost, and members that run go on as they are, but none is "+
-		"started, repaired or given a new certificate until the spec is corrected: kubectl --namespace %s edit "+
+	message := state.Truncate(fmt.Sprintf("%v. No data is lost and running members keep running, but no member is "+
+		"started, repaired or given a new certificate until you correct the spec: kubectl --namespace %s edit "+
 		"etcdclusters.quorate.dev %s", unreadable, obj.Namespace, obj.Name), maxMessage)
 	list := []metav1.Condition{
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Message: message},
@@ -95,7 +95,7 @@ func unreadableConditions(obj *v1alpha1.EtcdCluster, unreadable *unreadableError
 	} {
 		if name != v1alpha1.ConditionCertificatesValid || meta.FindStatusCondition(obj.Status.Conditions, name) != nil {
 			list = append(list, metav1.Condition{
-				Type: name, Status: metav1.ConditionUnknown, Message: "not looked at while the spec cannot be read",
+				Type: name, Status: metav1.ConditionUnknown, Message: "not checked while the spec cannot be read",
 			})
 		}
 	}

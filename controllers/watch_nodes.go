@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
-// stripNode drops everything of a node that the observer does not read.
+// stripNode drops the fields of a node that the observer does not read.
 func stripNode(obj any) (any, error) {
 	node, ok := obj.(*corev1.Node)
 	if !ok {
@@ -24,7 +24,7 @@ func stripNode(obj any) (any, error) {
 	return observe.SlimNode(node), nil
 }
 
-// stripDisk drops everything of a PersistentVolume that the observer does not read.
+// stripDisk drops the fields of a PersistentVolume that the observer does not read.
 func stripDisk(obj any) (any, error) {
 	pv, ok := obj.(*corev1.PersistentVolume)
 	if !ok {
@@ -65,8 +65,8 @@ func clustersOnNode(reader client.Reader) handler.MapFunc {
 	}
 }
 
-// nodeChanged drops updates of a node that do not matter here, and the nodes that exist when the operator starts. Every
-// cluster is looked at then anyway, and to find the members of each node took 20 s with 500 nodes and 900 members.
+// nodeChanged filters out irrelevant node updates, and the nodes that exist at startup. Every cluster is reconciled at
+// startup anyway, and finding the members of each node takes 20 s with 500 nodes and 900 members.
 func nodeChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(e event.CreateEvent) bool { return !e.IsInInitialList },
@@ -78,7 +78,7 @@ func nodeChanged() predicate.Predicate {
 	}
 }
 
-// clusterOfDisk finds the cluster of the claim that a PersistentVolume is bound to.
+// clusterOfDisk finds the cluster of the PVC that a PersistentVolume is bound to.
 func clusterOfDisk(reader client.Reader) handler.MapFunc {
 	return func(ctx context.Context, obj client.Object) []reconcile.Request {
 		pv, ok := obj.(*corev1.PersistentVolume)
@@ -88,14 +88,13 @@ func clusterOfDisk(reader client.Reader) handler.MapFunc {
 		var claim corev1.PersistentVolumeClaim
 		key := client.ObjectKey{Namespace: pv.Spec.ClaimRef.Namespace, Name: pv.Spec.ClaimRef.Name}
 		if err := reader.Get(ctx, key, &claim); err != nil {
-			return nil // not a claim of ours, which are all that is cached
+			return nil // not our PVC: only ours are cached
 		}
 		return clusterOfLabel(ctx, &claim)
 	}
 }
 
-// diskChanged drops all updates of a PersistentVolume but the start of its deletion. The events of claims cover the
-// rest.
+// diskChanged passes only the update that starts the deletion of a PersistentVolume. PVC events cover the rest.
 func diskChanged() predicate.Predicate {
 	return predicate.Funcs{
 		CreateFunc: func(event.CreateEvent) bool { return false },

@@ -12,8 +12,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 )
 
-// podEvents wakes the cluster of a Pod that changed: at once, or within statusLag while the Pod does not run yet. The
-// progress of such a Pod only changes the status, and the processors are busy starting it.
+// podEvents enqueues the cluster of a changed Pod: immediately, or within statusLag if the Pod is not running yet. The
+// progress of such a Pod only changes the status, and the CPUs are busy starting it.
 func podEvents() handler.EventHandler {
 	atOnce := handler.EnqueueRequestsFromMapFunc(clusterOfLabel)
 	return handler.Funcs{
@@ -33,8 +33,8 @@ func podEvents() handler.EventHandler {
 	}
 }
 
-// untilGone drops the last update of a Pod whose deletion follows at once. A look at that time would still find the
-// Pod, and its successor would be created one observation later.
+// untilGone filters out the last update before a Pod disappears. A reconcile at that moment would still find the Pod,
+// which would delay its replacement by one observation.
 func untilGone() predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		pod, ok := e.ObjectNew.(*corev1.Pod)

@@ -13,11 +13,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
-// When a Pod is about to go, Kubernetes counts the remaining Pods in the PodDisruptionBudget, and notes on the claim
-// that no Pod uses it. The operator learns nothing from either event, and both can arrive before the deletion of the
-// Pod. A look at that time would still find the Pod, and its successor would be created one observation later.
+// When a Pod is about to disappear, Kubernetes updates the Pod counts of the PodDisruptionBudget, and marks the PVC as
+// unused. Neither event tells the operator anything, and both can arrive before the Pod's deletion. A reconcile at that
+// moment would still find the Pod, which would delay its replacement by one observation.
 
-// budgetChanged drops updates of a PodDisruptionBudget that only count Pods.
+// budgetChanged filters out updates that change only the Pod counts of a PodDisruptionBudget.
 func budgetChanged() predicate.Predicate {
 	return changed(func(b *policyv1.PodDisruptionBudget) any {
 		kept := *b
@@ -26,7 +26,7 @@ func budgetChanged() predicate.Predicate {
 	})
 }
 
-// claimChanged drops updates of a volume claim that only say whether a Pod uses it.
+// claimChanged filters out updates that change only whether a PVC is in use.
 func claimChanged() predicate.Predicate {
 	return changed(func(claim *corev1.PersistentVolumeClaim) any {
 		kept := *claim
@@ -39,7 +39,7 @@ func claimChanged() predicate.Predicate {
 	})
 }
 
-// changed drops updates that change nothing that matters.
+// changed filters out updates that leave the relevant fields unchanged.
 func changed[T client.Object](matters func(T) any) predicate.Predicate {
 	return predicate.Funcs{UpdateFunc: func(e event.UpdateEvent) bool {
 		before, ok1 := e.ObjectOld.(T)

@@ -18,7 +18,7 @@ var (
 	})
 	ClusterUnavailable = row(Cause{
 		Reason: "ClusterUnavailable", Passes: applied, Runbook: "archive-late",
-		Do: "Repair the cluster as its own status advises. The backup then continues by itself",
+		Do: "Follow the advice in the cluster's status; backups resume automatically",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNotStored, Passes: applied, Runbook: "archive-late",

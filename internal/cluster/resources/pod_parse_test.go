@@ -149,7 +149,7 @@ func TestPodRoundTrip(t *testing.T) {
 			tc.change(pod)
 			want := made
 			want.HasLivenessProbe = true
-			want.Args = pod.Spec.Containers[0].Args
+			want.Args, want.Image = pod.Spec.Containers[0].Args, pod.Spec.Containers[0].Image
 			want.Flags = FlagsHash(want.Args)
 			tc.want(&want)
 			got, err := ParsePod("demo", pod)

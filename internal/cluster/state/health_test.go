@@ -42,17 +42,17 @@ func TestAssessMember(t *testing.T) {
 		"that Kubernetes keeps from running says why, in its first words": {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Trouble = &reasons.Trouble{Cause: reasons.OutOfMemory, About: "1Gi"}
-			}), state.Unhealthy, "is not running: etcd was killed at its memory limit of 1Gi",
+			}), state.Unhealthy, "is not running: etcd was OOM-killed at its memory limit of 1Gi",
 		},
 		"whose volume is not there names its claim and class": {
 			healthy().Crash(1).Member(1, unbound("fast", false)), state.Unhealthy,
-			"is not running: no volume was made for claim demo-1-30f2dc217cfdb1fb",
+			"is not running: no volume was provisioned for PVC demo-1-30f2dc217cfdb1fb",
 		},
 		"whose class does not exist says so": {
 			healthy().Crash(1).Member(1, unbound("fsat", true)), state.Unhealthy, "is not running: StorageClass fsat does not exist",
 		},
 		"that has no class says that there is no default": {
-			healthy().Crash(1).Member(1, unbound("", false)), state.Unhealthy, "is not running: no StorageClass is the default one",
+			healthy().Crash(1).Member(1, unbound("", false)), state.Unhealthy, "is not running: there is no default StorageClass",
 		},
 		"that another container keeps from serving names it": {
 			healthy().Unreachable(1).Member(1, func(m *state.Member) {
@@ -66,7 +66,7 @@ func TestAssessMember(t *testing.T) {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Waiting, m.Pod.Node, m.Volume.PersistentVolume, m.Volume.ActualStorageClass = "", "", "", "fast"
 			}), state.Unhealthy,
-			"is not running: no volume was made for claim demo-1-30f2dc217cfdb1fb",
+			"is not running: no volume was provisioned for PVC demo-1-30f2dc217cfdb1fb",
 		},
 		"that was restarted and does not answer tells how it ended, and not how often": {
 			healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.Running, m.Pod.Waiting, m.Pod.Restarts = true, "", 7 }),

@@ -224,7 +224,7 @@ func TestAdviceLeadsSomewhere(t *testing.T) {
 			statetest.Formed(1).Replicas(1).NoPod(0).Member(0, elsewhere), nil, []string{replace},
 		},
 		"data that differs from a peer's is deleted where the member is replaced then": {
-			statetest.Formed(3).Crash(1).Member(1, differs), []string{"delete the volume claim and the Pod of the member whose data is wrong"}, nil,
+			statetest.Formed(3).Crash(1).Member(1, differs), []string{"delete the PVC and the Pod of the member whose data is wrong"}, nil,
 		},
 		"and while no majority serves only after all others are back": {
 			statetest.Formed(3).Crash(1, 2).Member(1, differs).Unlisted(),

@@ -189,7 +189,7 @@ func TestFailedBootstrap(t *testing.T) {
 		},
 		"nor for one of the class that the spec names, which may be yet to come": {
 			cluster: started().Spec(class("fast")).Member(0, waitsFor("fast")).Member(1, waitsFor("fast")),
-			blocked: []string{waiting + "demo-0 is not running: no volume was made for claim demo-0-459d40b101f9d5c9"},
+			blocked: []string{waiting + "demo-0 is not running: no volume was provisioned for PVC demo-0-459d40b101f9d5c9"},
 		},
 		"but not when a majority is left, and tells what is wrong with the others": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1).NotServing().Wipe(1),

@@ -67,7 +67,7 @@ func TestMembersMoveToAnotherStorageClass(t *testing.T) {
 		"a learner whose volume cannot be provisioned is waited for, and nothing is lost": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("fast", "fast")).Member(3, func(m *state.Member) {
 				m.Volume.PersistentVolume = ""
-			}), blocked: []string{"ScalingUp: learner demo-3 is not running: no volume was made for claim demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
+			}), blocked: []string{"ScalingUp: learner demo-3 is not running: no volume was provisioned for PVC demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
 		},
 		"which ends the move when the class is edited back": {
 			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),

@@ -33,7 +33,7 @@ func TestTheDataFitsOnTheNewVolume(t *testing.T) {
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes are to have the same size",
 				Claims: []plan.Claim{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
 			}},
-			blocked: []string{"Recovering: Pod p cannot salvage the data yet: no StorageClass is the default one. When the spec"},
+			blocked: []string{"Recovering: Pod p cannot salvage the data yet: there is no default StorageClass. When the spec"},
 		},
 	}.run(t)
 }
@@ -59,7 +59,7 @@ func TestAVolumeThatIsNeverProvisionedIsTold(t *testing.T) {
 	})
 	name := b.Build().Recoveries[0].Volume.Name
 	scenarios{"with the storage class that it waits for": {
-		cluster: b, blocked: []string{"Recovering: no volume was made for claim " + name},
+		cluster: b, blocked: []string{"Recovering: no volume was provisioned for PVC " + name},
 	}}.run(t)
 	b.Recovery(func(r *state.Recovery) { r.Volume.Terminating = true })
 	scenarios{"and its Pod does not keep it from going": {
