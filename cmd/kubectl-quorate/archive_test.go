@@ -194,7 +194,7 @@ func TestWhenOnlyTheStoreIsLeftAPodReadsIt(t *testing.T) {
 			if err := p.listArchive(t.Context(), tt.options, ""); err != nil {
 				t.Fatalf("%v; said:\n%s", err, said)
 			}
-			for _, part := range append(tt.back, "The newest state is revision 20, of 2026-01-01T12:00:00Z") {
+			for _, part := range append(tt.back, "The latest state is revision 20, from 2026-01-01T12:00:00Z") {
 				if !strings.Contains(said.String(), part) {
 					t.Errorf("%q is missing:\n%s", part, said)
 				}

@@ -39,7 +39,7 @@ var pluginCommands = map[string][]string{
 }
 
 // complaint is what the plugin says of everything that it may not read.
-const complaint = "no right"
+const complaint = "do not have permission"
 
 // TestThePluginNeedsTheRightsThatTheManualLists runs commands as users who have exactly these rights. Without any one of
 // them the command fails, or says what it may not read.

@@ -147,12 +147,12 @@ func TestTheNodeOfAMemberDiesWhileThePageIsOpen(t *testing.T) {
 		t.Errorf("after the change %q has the focus", at)
 	}
 	w.set(viewtest.In("quorum-lost"))
-	run(ctx, t, says("You have to act"))
+	run(ctx, t, says("Action required"))
 	if title := ask(ctx, t, chromedp.Title()); !strings.HasPrefix(title, "(!) shop/demo") {
 		t.Errorf("the title is %q", title)
 	}
 	w.set(nil)
-	run(ctx, t, says("Not read since"), says("demo-0"))
+	run(ctx, t, says("Not updated since"), says("demo-0"))
 }
 
 func TestThePageSaysWhenItIsNotLive(t *testing.T) {
@@ -174,18 +174,18 @@ func TestThePageNeedsNoScript(t *testing.T) {
 	first := ask(ctx, t, chromedp.Title())
 	w.set(viewtest.In("quorum-lost"))
 	later := first
-	for i := 0; i < 60 && !strings.Contains(later, "You have to act"); i++ { // it has no title while it loads
+	for i := 0; i < 60 && !strings.Contains(later, "Action required"); i++ { // it has no title while it loads
 		run(ctx, t, chromedp.Sleep(time.Second))
 		later = ask(ctx, t, chromedp.Title())
 	}
-	if !strings.Contains(first, "Nothing to do") || !strings.Contains(later, "You have to act") {
+	if !strings.Contains(first, "Nothing to do") || !strings.Contains(later, "Action required") {
 		t.Errorf("the page says %q and later %q", first, later)
 	}
 }
 
 func TestTheKeyboardLeadsToACluster(t *testing.T) {
 	_, ctx, address := browse(t, viewtest.Many(12, "node-away"))
-	run(ctx, t, chromedp.Navigate(address), says("Being changed"))
+	run(ctx, t, chromedp.Navigate(address), says("Updating, waiting"))
 	for range 10 {
 		run(ctx, t, chromedp.KeyEvent(kb.Tab))
 		if strings.Contains(ask(ctx, t, chromedp.Evaluate[string](focused)), "/") {

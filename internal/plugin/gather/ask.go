@@ -28,8 +28,8 @@ const (
 // direct never goes through a proxy: members are reached on loopback.
 var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
-// Ask has every member tell its metrics, which need no certificate. Members that do not answer are left out; the error
-// tells of the first.
+// Ask scrapes every member's metrics, which requires no certificate. Members that do not respond are omitted, and the
+// first error is returned.
 func (s *Source) Ask(ctx context.Context, pods []corev1.Pod) ([]view.Answer, error) {
 	var (
 		mu      sync.Mutex

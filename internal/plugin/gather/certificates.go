@@ -28,26 +28,26 @@ type endOfCertificate struct {
 	err        error
 }
 
-// Credentials are what a client of a cluster needs: the files of Secret NAME-client-tls.
+// Credentials are a client's TLS files, as in the Secret NAME-client-tls.
 type Credentials struct {
 	CA, Certificate, Key []byte
 	// User and Password are those of an EtcdUser with a password.
 	User, Password string
 }
 
-// Credentials reads those for clients of a cluster.
+// Credentials reads the cluster's client Secret.
 func (s *Source) Credentials(ctx context.Context, cluster types.NamespacedName) (Credentials, error) {
 	var secret corev1.Secret
 	key := types.NamespacedName{Namespace: cluster.Namespace, Name: resources.ClientSecretName(cluster.Name)}
 	if err := s.Client.Get(ctx, key, &secret); err != nil {
-		return Credentials{}, fmt.Errorf("read the certificate for clients: %w", err)
+		return Credentials{}, fmt.Errorf("read the client certificate: %w", err)
 	}
 	return Credentials{
 		CA: secret.Data["ca.crt"], Certificate: secret.Data[corev1.TLSCertKey], Key: secret.Data[corev1.TLSPrivateKeyKey],
 	}, nil
 }
 
-// CredentialsOf reads those of an EtcdUser from its Secrets, which may have them under any key.
+// CredentialsOf reads an EtcdUser's credentials from its Secrets, whatever keys they use.
 func (s *Source) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Credentials, error) {
 	var c Credentials
 	for _, wanted := range resources.UserSecrets(u) {
@@ -70,20 +70,20 @@ func (s *Source) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Crede
 		}
 	}
 	if len(c.CA) == 0 || len(c.Certificate) == 0 || len(c.Key) == 0 {
-		return c, fmt.Errorf("the Secrets of EtcdUser %s do not have CA, certificate and key: see spec.secrets", u.Name)
+		return c, fmt.Errorf("the Secrets of EtcdUser %s lack the CA, certificate or key: see spec.secrets", u.Name)
 	}
 	return c, nil
 }
 
-// TLS is for connections to a member.
+// TLS returns the configuration for connecting to a member.
 func (c Credentials) TLS() (*tls.Config, error) {
 	certificate, err := tls.X509KeyPair(c.Certificate, c.Key)
 	if err != nil {
-		return nil, fmt.Errorf("the certificate for clients: %w", err)
+		return nil, fmt.Errorf("invalid client certificate: %w", err)
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(c.CA) {
-		return nil, errors.New("the certificate for clients has no CA (ca.crt)")
+		return nil, errors.New("the client Secret has no CA (ca.crt)")
 	}
 	return &tls.Config{MinVersion: tls.VersionTLS12, RootCAs: roots, Certificates: []tls.Certificate{certificate}}, nil
 }

@@ -24,7 +24,7 @@ const (
 	pause = time.Second
 )
 
-// Forward is a connection to ports of a Pod, through the Kubernetes API.
+// Forward is a port forward to a Pod.
 type Forward struct {
 	cancel context.CancelFunc
 	ended  chan struct{}
@@ -40,7 +40,7 @@ func (f *Forward) Ended() <-chan struct{} { return f.ended }
 // Close ends the connection.
 func (f *Forward) Close() { f.cancel() }
 
-// Forward opens free ports on loopback that lead to the Pod's, until the context ends.
+// Forward forwards free loopback ports to the Pod's ports until the context is canceled.
 func (s *Source) Forward(ctx context.Context, pod *corev1.Pod, ports ...int) (*Forward, error) {
 	var wanted []string
 	for _, port := range ports {
@@ -49,8 +49,8 @@ func (s *Source) Forward(ctx context.Context, pod *corev1.Pod, ports ...int) (*F
 	return s.forward(ctx, pod, wanted)
 }
 
-// Keep holds one address of this machine open that leads to a port of a Pod, until the context ends. When the Pod is
-// restarted or made anew, the address leads to it again.
+// Keep forwards a fixed local address to a Pod's port until the context is canceled. It reconnects when the Pod is
+// restarted or recreated.
 func (s *Source) Keep(ctx context.Context, pod *corev1.Pod, port int) (string, error) {
 	forward, err := s.Forward(ctx, pod, port)
 	if err != nil {
@@ -143,7 +143,7 @@ func (s *Source) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
 	}), nil
 }
 
-// Core is a client of Kubernetes' own API, for what is no object: ports and logs.
+// Core returns a REST client for core API subresources such as port forwards and logs.
 func (s *Source) Core() (*rest.RESTClient, error) {
 	config := rest.CopyConfig(s.Config)
 	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion

@@ -29,17 +29,17 @@ const (
 	operatorNamespace = "quorate-system"
 )
 
-// Scope is what is looked at.
+// Scope selects the clusters to read.
 type Scope struct {
 	// Namespace of the clusters; empty for all.
 	Namespace string
 	// Name of one cluster; empty for all in the namespace.
 	Name string
-	// Members has the members be asked, too: what only they know is their databases, raft and certificates.
+	// Members also queries the members for their database sizes, Raft progress and certificates.
 	Members bool
 }
 
-// Known reads all that can be read. Only without the clusters themselves there is nothing to see.
+// Known reads everything that the user is allowed to. It fails only if the clusters themselves cannot be read.
 func (s *Source) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	r := reading{source: s, scope: scope, known: view.Known{}}
 	var err error
@@ -99,18 +99,18 @@ func (r *reading) miss(what string, err error) {
 
 var refused = regexp.MustCompile(`cannot (\w+) resource "([^"]+)"`)
 
-// Why is an error as a person is told of it.
+// Why formats an error for the user.
 func Why(err error) string {
 	var status apierrors.APIStatus
 	// An error about a port or a command has only the words of the API server.
 	if found := refused.FindStringSubmatch(err.Error()); found != nil {
-		return fmt.Sprintf("you have no right to %s %s", found[1], found[2])
+		return fmt.Sprintf("you do not have permission to %s %s", found[1], found[2])
 	}
 	switch {
 	case apierrors.IsForbidden(err) && errors.As(err, &status) && status.Status().Details != nil:
-		return fmt.Sprintf("you have no right to read %s", strings.TrimSpace(status.Status().Details.Kind))
+		return fmt.Sprintf("you do not have permission to read %s", strings.TrimSpace(status.Status().Details.Kind))
 	case errors.Is(err, context.DeadlineExceeded), errors.Is(err, context.Canceled):
-		return "no answer in time"
+		return "the request timed out"
 	default:
 		return err.Error()
 	}
@@ -133,7 +133,7 @@ func (r *reading) pods(ctx context.Context) {
 
 func (r *reading) claims(ctx context.Context) {
 	var list corev1.PersistentVolumeClaimList
-	r.miss("volume claims", r.source.Client.List(ctx, &list, r.of()...))
+	r.miss("PVCs", r.source.Client.List(ctx, &list, r.of()...))
 	r.known.Claims = list.Items
 }
 
@@ -143,7 +143,7 @@ func (r *reading) events(ctx context.Context) {
 	if r.scope.Name != "" {
 		about["involvedObject.name"] = r.scope.Name
 	}
-	r.miss("what happened recently", r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace), about))
+	r.miss("recent events", r.source.Client.List(ctx, &list, client.InNamespace(r.scope.Namespace), about))
 	r.known.Events = list.Items
 }
 
@@ -174,11 +174,11 @@ func (r *reading) users(ctx context.Context) {
 
 func (r *reading) operator(ctx context.Context) {
 	found, err := r.source.Operator(ctx)
-	r.miss("whether the operator runs", err)
+	r.miss("operator status", err)
 	r.known.Operator = found
 }
 
-// Operator looks for the Lease that the operator holds; nil when it may be where the user cannot look.
+// Operator finds the operator's Lease. It returns nil if the Lease may be in a namespace that the user cannot read.
 func (s *Source) Operator(ctx context.Context) (*view.Operator, error) {
 	var list coordinationv1.LeaseList
 	err := s.Client.List(ctx, &list, client.MatchingFields{"metadata.name": resources.OperatorLease})
@@ -235,6 +235,6 @@ func (r *reading) answers(ctx context.Context) {
 	}
 	answers, err := r.source.Ask(ctx, r.known.Pods)
 	r.known.Answers = answers
-	r.miss("databases and raft of members", err)
-	r.miss("certificates of members", r.source.certificateError(r.known.Pods))
+	r.miss("database sizes and Raft lag", err)
+	r.miss("member certificates", r.source.certificateError(r.known.Pods))
 }

@@ -60,9 +60,9 @@ func TestWhatMayNotBeReadIsNamed(t *testing.T) {
 		missing[gap.What] = gap.Why
 	}
 	for what, why := range map[string]string{
-		"Pods": "you have no right to read pods", "volume claims": "you have no right to read persistentvolumeclaims",
-		"archives": "you have no right to read etcdarchives", "what happened recently": "you have no right to read events",
-		"whether the operator runs": "you have no right to read leases",
+		"Pods": "you do not have permission to read pods", "PVCs": "you do not have permission to read persistentvolumeclaims",
+		"archives": "you do not have permission to read etcdarchives", "recent events": "you do not have permission to read events",
+		"operator status": "you do not have permission to read leases",
 	} {
 		if missing[what] != why {
 			t.Errorf("%s: %q, want %q", what, missing[what], why)
@@ -82,7 +82,7 @@ func TestWithoutTheClustersThereIsNothingToSee(t *testing.T) {
 func TestWhyAPortIsNotForwarded(t *testing.T) {
 	err := errors.New(`reach Pod demo-0: error upgrading connection: unable to upgrade connection: pods "demo-0" is ` +
 		`forbidden: User "ann" cannot create resource "pods/portforward" in API group "" in the namespace "shop"`)
-	if got, want := Why(err), "you have no right to create pods/portforward"; got != want {
+	if got, want := Why(err), "you do not have permission to create pods/portforward"; got != want {
 		t.Errorf("%q, want %q", got, want)
 	}
 }
@@ -90,7 +90,7 @@ func TestWhyAPortIsNotForwarded(t *testing.T) {
 // A connection to a member that is gone ends with the question, in either of these words.
 func TestSilenceIsToldAsSuch(t *testing.T) {
 	for _, err := range []error{context.DeadlineExceeded, fmt.Errorf("forward: %w", context.Canceled)} {
-		if got, want := Why(err), "no answer in time"; got != want {
+		if got, want := Why(err), "the request timed out"; got != want {
 			t.Errorf("%q is told as %q, want %q", err, got, want)
 		}
 	}

@@ -30,7 +30,7 @@ func (s *Source) Log(
 	return text, nil
 }
 
-// RawMetrics is what a member tells of itself, as text.
+// RawMetrics returns a member's metrics in the Prometheus text format.
 func (s *Source) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()

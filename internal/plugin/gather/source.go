@@ -1,5 +1,5 @@
-// Package gather reads what a view of clusters needs, with the rights of whoever looks. What may not be read, or does
-// not answer, is named and left out.
+// Package gather reads the data for a view with the user's own permissions. Anything that is forbidden or times out is
+// reported and omitted.
 package gather
 
 import (
@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Source is a Kubernetes cluster as one user may see it.
+// Source reads from a Kubernetes cluster as one user.
 type Source struct {
 	Client client.Client
 	Config *rest.Config
@@ -68,7 +68,7 @@ func mapper(scheme *runtime.Scheme) meta.RESTMapper {
 	return m
 }
 
-// Now is the time by the clock of Kubernetes, as far as it has answered: that of the user may be wrong.
+// Now is the current time by the API server's clock once it has responded, because the local clock may be wrong.
 func (s *Source) Now() time.Time { return time.Now().Add(time.Duration(s.offset.Load())) }
 
 // Close ends all connections to members.

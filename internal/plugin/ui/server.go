@@ -1,4 +1,4 @@
-// Package ui serves the page of clusters on loopback, to whoever has its address.
+// Package ui serves the dashboard on loopback, protected by a secret URL.
 package ui
 
 import (
@@ -18,22 +18,22 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/page"
 )
 
-// Server is the page. All fields are set before it serves.
+// Server serves the dashboard. Set all fields before use.
 type Server struct {
 	// Look reads what a page shows.
 	Look func(context.Context, page.Place) (view.Overview, error)
-	// Why tells a person of an error.
+	// Why formats an error for the user.
 	Why func(error) string
 	// Context names the Kubernetes cluster, as in the kubeconfig.
 	Context string
-	// Every is how often a page that is open looks again.
+	// Every is the refresh interval of an open page.
 	Every time.Duration
 
 	token string
 	once  atomic.Pointer[string]
 }
 
-// Path is where the page is. Nobody can guess it: other users and programs of the machine can reach the port, too.
+// Path is the dashboard's unguessable path. It keeps out other local users and programs, which can reach the port.
 func (s *Server) Path() string {
 	if s.token == "" {
 		s.token = rand.Text()
@@ -41,16 +41,14 @@ func (s *Server) Path() string {
 	return "/" + s.token + "/"
 }
 
-// Once is a path that leads to the page a single time. The program that opens a browser gets this one: other users of
-// the machine see the arguments of all programs.
+// Once returns a single-use path for opening the browser, whose arguments other local users can see.
 func (s *Server) Once() string {
 	path := "/" + rand.Text()
 	s.once.Store(&path)
 	return path
 }
 
-// Handler answers only whoever knows the path, and only under a name of this machine: with a name of its own, which it
-// lets point to loopback, a foreign web site would count as the same origin.
+// Handler serves only requests with the secret path and a loopback Host header, which prevents DNS rebinding.
 func (s *Server) Handler() http.Handler {
 	path := s.Path()
 	mux := http.NewServeMux()
@@ -64,11 +62,11 @@ func (s *Server) Handler() http.Handler {
 		given := r.URL.Path[:min(len(r.URL.Path), len(path))]
 		switch {
 		case !loopback(r.Host):
-			http.Error(w, "This page is only there under localhost or 127.0.0.1.", http.StatusForbidden)
+			http.Error(w, "This dashboard is only available at localhost or 127.0.0.1.", http.StatusForbidden)
 		case s.isOnce(r.URL.Path):
 			http.Redirect(w, r, path, http.StatusSeeOther)
 		case subtle.ConstantTimeCompare([]byte(given), []byte(path)) != 1:
-			http.Error(w, "Open the whole address that kubectl quorate ui has printed.", http.StatusNotFound)
+			http.Error(w, "Open the full URL that kubectl quorate ui printed.", http.StatusNotFound)
 		default:
 			http.StripPrefix(strings.TrimSuffix(path, "/"), mux).ServeHTTP(w, r)
 		}

@@ -69,8 +69,8 @@ func TestOnlyWhoKnowsTheAddressSeesThePage(t *testing.T) {
 		{"through a tunnel", address, "localhost:8080", 200, "Nothing to do"},
 		{"style", address + "style.css", "", 200, "prefers-color-scheme"},
 		{"script", address + "live.js", "", 200, "EventSource"},
-		{"no token", server.URL + "/", "", 404, "whole address"},
-		{"wrong token", server.URL + "/" + strings.Repeat("A", 26) + "/", "", 404, "whole address"},
+		{"no token", server.URL + "/", "", 404, "full URL"},
+		{"wrong token", server.URL + "/" + strings.Repeat("A", 26) + "/", "", 404, "full URL"},
 		{"a foreign name that points here", address, "evil.example", 403, "localhost"},
 		{"a name that only begins like ours", address, "localhost.evil.example:80", 403, "localhost"},
 	} {
@@ -122,7 +122,7 @@ func TestAnOpenPageHearsOfChanges(t *testing.T) {
 	lines := bufio.NewScanner(resp.Body)
 	for _, step := range []struct{ next, want string }{
 		{"node-away", "Nothing to do"}, {"", "node-b, which is not ready"}, {"quorum-lost", "API server is away"},
-		{"quorum-lost", "You have to act"},
+		{"quorum-lost", "Action required"},
 	} {
 		for lines.Scan() && !strings.Contains(lines.Text(), step.want) {
 		}

@@ -27,19 +27,19 @@ func TestAPersonSeesWhatCanBeRestored(t *testing.T) {
 			Holes:     []contents.Hole{{Before: stored(500, 8), After: new(stored(600, 9))}},
 		},
 	}}
-	want := `shop/demo: 3.0 MiB in the store
+	want := `shop/demo: 3.0 MiB stored
 
-History 20260101-120000-aaaaaaaa, 1.0 MiB
-  any moment  2026-01-01T12:00:00Z to 2026-01-05T12:00:00Z  revisions 1 to 4711
+Lineage 20260101-120000-aaaaaaaa, 1.0 MiB
+  any time    2026-01-01T12:00:00Z to 2026-01-05T12:00:00Z  revisions 1 to 4711
   EtcdBackup  2026-01-03T12:00:00Z                          before-[31mupgrade: revision 3000, 5.0 MiB
 
-History 20260106-120000-bbbbbbbb, 2.0 MiB, the one that goes on
-  any moment  2026-01-06T12:00:00Z to 2026-01-08T12:00:00Z  revisions 10 to 500
-  HOLE        2026-01-08T12:00:00Z to 2026-01-09T12:00:00Z  revisions 501 to 599 are missing
-  any moment  2026-01-09T12:00:00Z to 2026-01-12T12:00:00Z  revisions 600 to 900
+Lineage 20260106-120000-bbbbbbbb, 2.0 MiB (current)
+  any time  2026-01-06T12:00:00Z to 2026-01-08T12:00:00Z  revisions 10 to 500
+  GAP       2026-01-08T12:00:00Z to 2026-01-09T12:00:00Z  revisions 501 to 599 are missing
+  any time  2026-01-09T12:00:00Z to 2026-01-12T12:00:00Z  revisions 600 to 900
 
-The newest state is revision 900, of 2026-01-12T12:00:00Z (3 h ago).
-Was the cluster lost, and created again? Then your data is in the history before: 20260101-120000-aaaaaaaa ends with revision 4711, of 2026-01-05T12:00:00Z.
+The latest state is revision 900, from 2026-01-12T12:00:00Z (3 h ago).
+If the cluster was lost and recreated, your data is in the previous lineage: 20260101-120000-aaaaaaaa ends at revision 4711, from 2026-01-05T12:00:00Z.
 `
 	if diff := cmp.Diff(want, Contents(a, "shop/demo", stored(0, 12).Time.Add(3*time.Hour))); diff != "" {
 		t.Error(diff)
@@ -53,10 +53,10 @@ func TestOfManySnapshotsTheNewestAreShown(t *testing.T) {
 		h.Snapshots = append(h.Snapshots, stored(int64(day+1), day+1))
 	}
 	h.Snapshots = append(h.Snapshots[:2:2], h.Snapshots[12:]...)
-	want := `shop/demo: 0 B in the store
+	want := `shop/demo: 0 B stored
 
-History a, 0 B
-  snapshots  2026-01-01T12:00:00Z to 2026-01-14T12:00:00Z  4, which -o json lists
+Lineage a, 0 B
+  snapshots  2026-01-01T12:00:00Z to 2026-01-14T12:00:00Z  4 (listed with -o json)
   snapshot   2026-01-15T12:00:00Z                          revision 15
   snapshot   2026-01-16T12:00:00Z                          revision 16
   snapshot   2026-01-17T12:00:00Z                          revision 17
@@ -68,7 +68,7 @@ History a, 0 B
   snapshot   2026-01-23T12:00:00Z                          revision 23
   snapshot   2026-01-24T12:00:00Z                          revision 24
 
-The newest state is revision 24, of 2026-01-24T12:00:00Z (0 s ago).
+The latest state is revision 24, from 2026-01-24T12:00:00Z (0 s ago).
 `
 	if diff := cmp.Diff(want, Contents(contents.Archive{Histories: []contents.History{h}}, "shop/demo", stored(0, 24).Time)); diff != "" {
 		t.Error(diff)
@@ -81,22 +81,22 @@ func TestWhatCannotBeRestoredIsSaid(t *testing.T) {
 		Lineage: "a", Newest: new(stored(20, 2)), Stretches: []contents.Stretch{{From: stored(1, 1), To: stored(20, 2)}},
 		Holes: []contents.Hole{{Before: stored(20, 2), Stored: new(stored(90, 4))}},
 	}, {Lineage: "b", Problem: "It cannot be read: EOF"}}}
-	want := `shop/demo: 0 B in the store
+	want := `shop/demo: 0 B stored
 
-History a, 0 B
-  any moment  2026-01-01T12:00:00Z to 2026-01-02T12:00:00Z  revisions 1 to 20
-  HOLE        2026-01-02T12:00:00Z to 2026-01-04T12:00:00Z  revisions 21 to 90 cannot be restored: a part of them is missing
+Lineage a, 0 B
+  any time  2026-01-01T12:00:00Z to 2026-01-02T12:00:00Z  revisions 1 to 20
+  GAP       2026-01-02T12:00:00Z to 2026-01-04T12:00:00Z  revisions 21 to 90 cannot be restored: some are missing
 
-History b, 0 B, the one that goes on
+Lineage b, 0 B (current)
   It cannot be read: EOF
 
-The newest state that can be restored is revision 20, of 2026-01-02T12:00:00Z (2 d ago).
+The latest state that can be restored is revision 20, from 2026-01-02T12:00:00Z (2 d ago).
 `
 	if diff := cmp.Diff(want, Contents(a, "shop/demo", stored(0, 4).Time)); diff != "" {
 		t.Error(diff)
 	}
 	a.Histories = a.Histories[1:]
-	if got := outcome(a, time.Now()); got != "Nothing can be restored: there is no full copy." {
+	if got := outcome(a, time.Now()); got != "Nothing can be restored: there is no full backup." {
 		t.Errorf("the outcome is %q", got)
 	}
 }

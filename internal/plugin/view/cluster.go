@@ -8,38 +8,38 @@ import (
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
-// State is how a cluster stands, in one word.
+// State is a one-word summary of a cluster.
 type State string
 
-// States, in the order of trouble.
+// States, from most to least severe.
 const (
-	// Down: no majority serves.
+	// Down means that the cluster has no quorum.
 	Down State = "DOWN"
-	// Unwatched: no operator looks after the cluster. What its members do is told by their Pods.
+	// Unwatched means that the operator is not running. Member health then comes from Pod readiness.
 	Unwatched State = "UNWATCHED"
-	// Unknown: it may well serve, but the operator cannot reach it.
+	// Unknown means that the operator cannot reach the cluster, which may still be serving.
 	Unknown State = "UNKNOWN"
-	// Restoring: another database is put in place, after a lost quorum or from an archive.
+	// Restoring means that a restore or disaster recovery is in progress.
 	Restoring State = "RESTORING"
-	// Starting: it has not served yet, or not since it was woken.
+	// Starting means that the cluster has not had quorum since it was created or woken.
 	Starting State = "STARTING"
-	// Degraded: it serves, but a member is unhealthy or an alarm is raised.
+	// Degraded means that the cluster is available, but a member is unhealthy or an alarm is raised.
 	Degraded State = "DEGRADED"
-	// Waiting: it serves, and the operator waits for something before it goes on.
+	// Waiting means that the cluster is available and the operator is waiting for something.
 	Waiting State = "WAITING"
-	// Paused: it serves, and nothing is repaired.
+	// Paused means that the cluster is available but not being reconciled.
 	Paused State = "PAUSED"
-	// Working: it serves, and the operator is changing it.
+	// Working means that the cluster is available and the operator is changing it.
 	Working State = "WORKING"
-	// Deleting: the EtcdCluster is being deleted.
+	// Deleting means that the EtcdCluster is being deleted.
 	Deleting State = "DELETING"
-	// Serving: it is as the spec asks.
+	// Serving means that the cluster matches its spec.
 	Serving State = "SERVING"
-	// Hibernated: it is stopped, as the spec asks.
+	// Hibernated means that the cluster is stopped by spec.hibernated.
 	Hibernated State = "HIBERNATED"
 )
 
-// order of trouble.
+// order ranks the states by severity.
 var order = []State{
 	Down, Unwatched, Unknown, Restoring, Starting, Degraded, Waiting, Paused, Working, Deleting, Serving, Hibernated,
 }
@@ -49,56 +49,56 @@ func (s State) Serves() bool {
 	return s == Serving || s == Working || s == Waiting || s == Degraded || s == Paused || s == Unwatched
 }
 
-// Cluster is what a person needs to see of one cluster.
+// Cluster is the view of one cluster.
 type Cluster struct {
 	Namespace string `json:"namespace"`
 	Name      string `json:"name"`
 	Version   string `json:"version,omitempty"`
 	State     State  `json:"state"`
-	// Act tells whether a person has to do something. Advice says what.
+	// Act reports whether manual action is required. Advice describes it.
 	Act    bool   `json:"act"`
 	Advice string `json:"advice"`
 	// ActBefore is the deadline for the action; nil if it is needed now, or not at all.
 	ActBefore *time.Time `json:"actBefore,omitempty"`
-	// Also is what else a person has to end.
+	// Also lists other problems that need manual action.
 	Also []string `json:"also,omitempty"`
-	// Summary tells in half a sentence who serves.
+	// Summary describes quorum health in a short phrase.
 	Summary string `json:"summary"`
-	// Message is what happens or is waited for, in the operator's words; empty when nothing is.
+	// Message is the operator's description of the current step or problem, if any.
 	Message string `json:"message,omitempty"`
-	// Reason is the word by which the runbook is found.
+	// Reason is the condition reason, which selects the runbook.
 	Reason string `json:"reason,omitempty"`
 	// Since is when the state began, and Until the next moment at which something happens by itself.
 	Since *time.Time `json:"since,omitempty"`
 	Until *time.Time `json:"until,omitempty"`
 
-	// Notes are what people forget that they asked for.
+	// Notes are reminders of settings that are easy to forget, such as spec.paused.
 	Notes    []string    `json:"notes,omitempty"`
 	Quorum   Quorum      `json:"quorum"`
 	Members  []Member    `json:"members"`
 	Archives []Archive   `json:"archives,omitempty"`
 	Recent   []Happening `json:"recent,omitempty"`
-	// Authentication reports whether the operator has etcd check the rights of Users.
+	// Authentication reports whether the operator has enabled etcd authentication.
 	Authentication bool   `json:"authentication,omitempty"`
 	Users          []User `json:"users,omitempty"`
 	// Missing is what could not be read and would be shown here.
 	Missing []Gap `json:"missing,omitempty"`
 }
 
-// Archive is where the cluster's data can be restored from.
+// Archive is the view of one of the cluster's EtcdArchives.
 type Archive struct {
 	Name string `json:"name"`
-	// OK tells whether everything reaches the store and the last rehearsal, if there was one, brought the data back.
+	// OK reports whether backups are current and the last restore test, if any, passed.
 	OK bool `json:"ok"`
-	// Act tells whether a person has to do something for it. The message says what.
+	// Act reports whether manual action is required. Message describes it.
 	Act     bool   `json:"act,omitempty"`
 	Message string `json:"message"`
-	// From is the earliest moment that can be restored.
+	// From is the earliest time that can be restored.
 	From *time.Time `json:"from,omitempty"`
 	Gaps int        `json:"gaps,omitempty"`
 }
 
-// Happening is something that happened.
+// Happening is a recent event.
 type Happening struct {
 	Time    time.Time `json:"time"`
 	Reason  string    `json:"reason"`
@@ -106,12 +106,12 @@ type Happening struct {
 	Warning bool      `json:"warning,omitempty"`
 }
 
-// ArchiveWaits reports whether a person has to do something for an archive of the cluster.
+// ArchiveWaits reports whether one of the cluster's archives needs manual action.
 func (c Cluster) ArchiveWaits() bool {
 	return slices.ContainsFunc(c.Archives, func(a Archive) bool { return a.Act })
 }
 
-// trouble is smaller for a cluster that more urgently needs to be seen.
+// trouble ranks a cluster for sorting. Lower is more urgent.
 func (c Cluster) trouble() int {
 	place := len(order)
 	for i, s := range order {
@@ -125,8 +125,8 @@ func (c Cluster) trouble() int {
 	return place
 }
 
-// Health sums the cluster up for scripts: 0 is as people asked, 1 serves but is being worked on or waits, 2 does not
-// serve.
+// Health is the exit code for scripts: 0 if the cluster matches its spec, 1 if it is available but changing or waiting,
+// and 2 if it is unavailable.
 func (c Cluster) Health() int {
 	switch {
 	case c.State == Hibernated, c.State == Deleting, c.State == Serving && !c.Act:
@@ -138,7 +138,7 @@ func (c Cluster) Health() int {
 	}
 }
 
-// Health is that of the cluster in most trouble.
+// Health is the worst Health of all clusters.
 func (o Overview) Health() int {
 	worst := 0
 	for _, c := range o.Clusters {

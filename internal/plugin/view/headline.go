@@ -17,12 +17,12 @@ const (
 	// NothingUrgent is the advice next to a remark from the operator, which may recommend something.
 	NothingUrgent = "nothing urgent"
 	// AsTold is the advice when the message has it.
-	AsTold = "do what the message says"
-	// patience is how long a majority may be away before a person is called: members that merely restart are back by then.
+	AsTold = "follow the instructions in the message"
+	// patience is how long quorum may be lost before action is required. Restarting members are back by then.
 	patience = time.Minute
 )
 
-// setHeadline tells the state, whether anybody has to act, and why.
+// setHeadline sets the state, the required action and its cause.
 func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	conditions := conditionsOf(obj)
 	available, progressing := conditions[v1alpha1.ConditionAvailable], conditions[v1alpha1.ConditionProgressing]
@@ -100,14 +100,14 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 	}
 }
 
-// callPerson tells whether a person has to act, as the operator says it.
+// callPerson sets the required action from the ActionRequired condition.
 func (c *Cluster) callPerson(k Known, obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
 	action, known := conditions[v1alpha1.ConditionActionRequired]
 	switch {
 	case !known && len(conditions) > 0:
 		c.callAsFormerly(k, obj, conditions)
 	case ptr.Deref(obj.Status.ObservedGeneration, 0) < obj.Generation:
-		c.Advice = "wait until the operator has taken up the last edit"
+		c.Advice = "wait for the operator to process the latest change"
 	case action.Status == metav1.ConditionTrue:
 		c.callFor(obj.Status.Waits, action)
 	}
@@ -119,7 +119,7 @@ func (c *Cluster) callPerson(k Known, obj *v1alpha1.EtcdCluster, conditions map[
 	}
 }
 
-// callFor tells what is wrong, and what a person can do about the first of it.
+// callFor sets the message and advice from the most urgent wait, and lists the others.
 func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
 	c.tell(action)
 	c.act(AsTold)
@@ -150,7 +150,7 @@ func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
 	}
 }
 
-// callAsFormerly reads the status of an operator that has no condition for it.
+// callAsFormerly derives the required action for operator versions without ActionRequired.
 func (c *Cluster) callAsFormerly(k Known, obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
 	for _, name := range []string{
 		v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionCertificatesValid,
@@ -166,38 +166,39 @@ func (c *Cluster) callAsFormerly(k Known, obj *v1alpha1.EtcdCluster, conditions 
 	switch away := c.Since != nil && k.Time.Sub(*c.Since) > patience; {
 	case loss != nil && !ptr.Deref(loss.Recovering, false):
 		c.tell(conditions[v1alpha1.ConditionAvailable])
-		c.act(fmt.Sprintf("bring a missing member back, or see the plan: kubectl quorate recover %s -n %s", c.Name,
+		c.act(fmt.Sprintf("bring a missing member back, or review the plan: kubectl quorate recover %s -n %s", c.Name,
 			c.Namespace))
 	case c.State == Down && away:
-		c.act("bring nodes and volumes back: with a majority of them nothing is lost")
+		c.act("bring the nodes and volumes back: no data is lost while a majority of the volumes exist")
 	case c.State == Unknown && away:
-		c.act("look whether the operator can reach the members, and delete nothing")
+		c.act("check that the operator can reach the members, and do not delete anything")
 	}
 }
 
 func (c *Cluster) act(advice string) { c.Act, c.Advice = true, advice }
 
-// unwatch tells that no operator looks after the cluster since then: what the status says is old.
+// unwatch reports that the operator has been down since the given time, so the status is stale.
 func (c *Cluster) unwatch(k Known, since time.Time) {
 	c.Reason, c.Since, c.ActBefore = "", &since, nil
 	switch {
 	case c.State == Hibernated:
-		c.Message = "the operator does not answer, so the cluster cannot be woken"
+		c.Message = "the operator is not responding, so the cluster cannot be woken"
 	case c.Quorum.Healthy < c.Quorum.Required || c.Quorum.Voters == 0:
-		c.State, c.Message = Down, "the operator does not answer, so no member is started or repaired"
+		c.State, c.Message = Down, "the operator is not responding, so no member is started or repaired"
 	default:
 		c.State = Unwatched
-		c.Message = "the operator does not answer. etcd serves without it, but nothing is repaired and no certificate renewed"
+		c.Message = "the operator is not responding. etcd keeps running, but nothing is repaired and certificates " +
+			"are not renewed"
 	}
 	if k.Operator.Renewed.IsZero() {
-		c.Message = "no operator has run here yet, so nobody looks after the cluster"
-		c.act("install the operator. This shows what it needs: kubectl quorate check")
+		c.Message = "the operator has never run here, so the cluster is unmanaged"
+		c.act("install the operator. To check the prerequisites: kubectl quorate check")
 		return
 	}
-	c.act("look whether the operator runs: kubectl get pods -n " + k.Operator.Namespace)
+	c.act("check that the operator is running: kubectl get pods -n " + k.Operator.Namespace)
 }
 
-// silentSince reports whether no operator looks after the cluster, and since when. Its Lease tells.
+// silentSince reports whether the operator is down, and since when, based on its Lease.
 func silentSince(k Known, obj *v1alpha1.EtcdCluster) (time.Time, bool) {
 	if k.Operator == nil || !k.Operator.Silent(k.Time) {
 		return time.Time{}, false

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// Role of a member, as people speak of it.
+// Role is a member's role as displayed.
 type Role string
 
 // Roles.
@@ -26,11 +26,11 @@ const (
 	RoleStarting Role = "starting"
 	// RoleLeaving is a member that etcd does not list any more, or soon will not.
 	RoleLeaving Role = "leaving"
-	// RoleLost is a member of which nothing is left.
+	// RoleLost is a member whose Pod and volume are both gone.
 	RoleLost Role = "lost"
 )
 
-// Member is what a person needs to see of one member. What is nil is not known.
+// Member is the view of one member. Nil fields are unknown.
 type Member struct {
 	Name    string                `json:"name"`
 	ID      string                `json:"id,omitempty"`
@@ -43,12 +43,12 @@ type Member struct {
 	NodeReady *bool  `json:"nodeReady,omitempty"`
 	Zone      string `json:"zone,omitempty"`
 	Volume    string `json:"volume,omitempty"`
-	// VolumeBytes is what the volume holds.
+	// VolumeBytes is the capacity of the volume.
 	VolumeBytes *int64    `json:"volumeBytes,omitempty"`
 	Database    *Database `json:"database,omitempty"`
-	// Behind is how many entries of raft's log the member has yet to apply that a majority has.
+	// Behind is the number of committed Raft entries that the member has not applied yet.
 	Behind *int64 `json:"behind,omitempty"`
-	// CertificateEnds is when the certificate expires that the member shows to clients.
+	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds *time.Time `json:"certificateEnds,omitempty"`
 	// Started is when etcd last started.
 	Started  *time.Time `json:"started,omitempty"`
@@ -70,7 +70,7 @@ func (d Database) Percent() int {
 	return int(100 * float64(d.Size) / float64(d.Quota))
 }
 
-// String is as in "1.1 of 3.0 GiB".
+// String formats the size and quota, as in "1.1 of 3.0 GiB".
 func (d Database) String() string {
 	size, quota := Bytes(d.Size), Bytes(d.Quota)
 	if d.Quota <= 0 {
@@ -168,7 +168,7 @@ func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 	}
 	for slot := range mostEndpoints {
 		if slices.Contains(obj.Status.Endpoints, resources.ClientURL(obj, slot)) {
-			add(Member{Name: resources.MemberName(obj.Name, slot), Message: "neither its Pod nor its volume is there"})
+			add(Member{Name: resources.MemberName(obj.Name, slot), Message: "its Pod and volume are both gone"})
 		}
 	}
 	return list
@@ -185,7 +185,7 @@ func podsOf(k Known, obj *v1alpha1.EtcdCluster) map[string]*corev1.Pod {
 	return pods
 }
 
-// judgeByPod takes the kubelet's word where the operator's is old or missing. The leader may have changed since.
+// judgeByPod uses Pod readiness when the status is stale or missing. The leader may have changed since.
 func (m *Member) judgeByPod(pod *corev1.Pod) {
 	m.Health, m.Message = v1alpha1.HealthUnhealthy, "its Pod is not ready"
 	if pod == nil {

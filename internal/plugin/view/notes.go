@@ -17,35 +17,35 @@ import (
 // maxRecent is how much of the past is shown.
 const maxRecent = 20
 
-// notes are what people forget that they asked for.
+// notes returns reminders of settings that are easy to forget.
 func notes(obj *v1alpha1.EtcdCluster) []string {
 	var list []string
 	if ptr.Deref(obj.Spec.Paused, false) {
-		list = append(list, "paused: nothing is repaired and no certificate renewed until spec.paused is removed")
+		list = append(list, "paused: no repairs or certificate renewals until spec.paused is removed")
 	}
 	if ptr.Deref(obj.Spec.Hibernated, false) {
 		list = append(list, "hibernated: the members stay stopped until spec.hibernated is removed")
 	}
 	if r := obj.Spec.Repair; r != nil && ptr.Deref(r.Mode, v1alpha1.RepairAutomatic) == v1alpha1.RepairManual {
-		list = append(list, "repair by hand: a lost member is replaced only when somebody asks for it")
+		list = append(list, "manual repair: a lost member is replaced only on request")
 	}
 	if wish := obj.Annotations[v1alpha1.AnnotationPreferredLeader]; wish != "" {
-		list = append(list, fmt.Sprintf("preferred leader: %s leads whenever all members are healthy", wish))
+		list = append(list, fmt.Sprintf("preferred leader: %s is the leader whenever all members are healthy", wish))
 	}
 	id := obj.Annotations[v1alpha1.AnnotationReplaceMember]
 	for _, m := range obj.Status.Members {
 		if id != "" && id == ptr.Deref(m.ID, "") {
-			list = append(list, fmt.Sprintf("asked for: the replacement of %s (%s)", m.Name, id))
+			list = append(list, fmt.Sprintf("replacement requested for %s (%s)", m.Name, id))
 		}
 	}
 	if tls := obj.Status.TLS; tls != nil && ptr.Deref(tls.ClientsMustLoad, "") != "" {
-		list = append(list, fmt.Sprintf("a CA is rotated: all clients have to load Secret %s anew",
+		list = append(list, fmt.Sprintf("CA rotation in progress: all clients must reload Secret %s",
 			ptr.Deref(tls.ClientSecret, "")))
 	}
 	return list
 }
 
-// archives are those of the cluster, the ones with trouble first.
+// archives returns the cluster's archives, failing ones first.
 func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 	var list []Archive
 	for _, a := range k.Archives {
@@ -55,7 +55,7 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 		archiving := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionArchiving)
 		proven := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionProven)
 		action := meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionActionRequired)
-		shown := Archive{Name: a.Name, Gaps: len(a.Status.Gaps), Message: "the operator has not looked at it yet"}
+		shown := Archive{Name: a.Name, Gaps: len(a.Status.Gaps), Message: "the operator has not reconciled it yet"}
 		if from := a.Status.RecoverableFrom; from != nil {
 			shown.From = &from.Time
 		}
@@ -80,7 +80,7 @@ func archives(k Known, obj *v1alpha1.EtcdCluster) []Archive {
 	return list
 }
 
-// recent is what happened lately, the newest first: what the status remembers, and events that it does not have.
+// recent merges status.recent with Kubernetes events, newest first.
 func recent(k Known, obj *v1alpha1.EtcdCluster) []Happening {
 	var list []Happening
 	for _, e := range k.Events {

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 )
 
-// Quorum is how many voters there are, serve, are needed, and may still fail.
+// Quorum counts the voters: total, healthy, needed for quorum, and how many more can fail.
 type Quorum struct {
 	Voters    int32 `json:"voters"`
 	Healthy   int32 `json:"healthy"`
@@ -17,7 +17,7 @@ type Quorum struct {
 	Tolerance int32 `json:"tolerance"`
 }
 
-// quorumOf is what the operator counted or, when none looks after the cluster, what its Pods tell.
+// quorumOf returns the operator's counts or, if the operator is down, counts based on Pod readiness.
 func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 	var q Quorum
 	if told := obj.Status.Quorum; told != nil {
@@ -40,25 +40,25 @@ func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 	return q
 }
 
-// whoServes tells in half a sentence who serves.
+// whoServes describes quorum health in a short phrase.
 func (c *Cluster) whoServes() string {
 	q := c.Quorum
 	switch {
 	case c.State == Hibernated:
-		return "stopped as asked, the data is kept"
+		return "members stopped, data kept"
 	case q.Voters == 0:
-		return "no member has served yet"
+		return "no member has started yet"
 	case c.State == Unknown:
-		return fmt.Sprintf("the operator reaches %d of %d members", q.Healthy, q.Voters)
+		return fmt.Sprintf("the operator can reach %d of %d members", q.Healthy, q.Voters)
 	case q.Healthy < q.Required:
-		return fmt.Sprintf("%d of %d healthy, %d are needed: clients cannot write", q.Healthy, q.Voters, q.Required)
+		return fmt.Sprintf("%d of %d healthy, quorum needs %d: clients cannot write", q.Healthy, q.Voters, q.Required)
 	case q.Voters == 1:
-		return "the only member serves, no failure is tolerated"
+		return "1 of 1 healthy, cannot tolerate a failure"
 	case q.Tolerance == 0:
-		return fmt.Sprintf("%d of %d healthy, a majority serves, no further failure is tolerated", q.Healthy, q.Voters)
+		return fmt.Sprintf("%d of %d healthy, cannot tolerate another failure", q.Healthy, q.Voters)
 	case q.Healthy == q.Voters:
-		return fmt.Sprintf("all %d are healthy, %d may fail", q.Voters, q.Tolerance)
+		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	default:
-		return fmt.Sprintf("%d of %d healthy, a majority serves, %d more may fail", q.Healthy, q.Voters, q.Tolerance)
+		return fmt.Sprintf("%d of %d healthy, can tolerate %d more down", q.Healthy, q.Voters, q.Tolerance)
 	}
 }

@@ -15,7 +15,7 @@ const shownRecent = 5
 // unknown stands for what could not be found out.
 const unknown = "?"
 
-// Text is one cluster for a terminal. Lines are at most so wide; 0 breaks none.
+// Text renders one cluster for a terminal, wrapped at width. A width of 0 disables wrapping.
 func (c Cluster) Text(now time.Time, width int) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "%s  (namespace %s)  etcd %s  %s  %s\n", c.Name, c.Namespace, cmp.Or(c.Version, unknown), c.State,
@@ -41,7 +41,7 @@ func (c Cluster) Text(now time.Time, width int) string {
 func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	lead := "  " + c.when(now)
 	if c.Act {
-		call := "  YOU HAVE TO ACT: "
+		call := "  ACTION REQUIRED: "
 		if c.ActBefore != nil {
 			call = "  ACT BEFORE " + Moment(*c.ActBefore, now) + ": "
 		}
@@ -76,13 +76,13 @@ func (c Cluster) when(now time.Time) string {
 	}
 }
 
-// todo tells whom nobody calls what to expect.
+// todo is the advice when the cluster itself needs no action.
 func (c Cluster) todo() string {
 	switch {
 	case !c.State.Serves() && c.State != Hibernated && c.Advice == nothingToDo:
 		return "no action is required yet"
 	case c.ArchiveWaits():
-		return "the archive waits for you"
+		return "backups need attention"
 	default:
 		return c.Advice
 	}
@@ -90,7 +90,7 @@ func (c Cluster) todo() string {
 
 func (c Cluster) writeMembers(b *strings.Builder, now time.Time, width int) {
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "MEMBER\tROLE\tHEALTH\tNODE\tZONE\tDB\tRAFT BEHIND\tCERTIFICATE\tUP")
+	fmt.Fprintln(table, "MEMBER\tROLE\tHEALTH\tNODE\tZONE\tDB\tRAFT LAG\tCERT EXPIRY\tUPTIME")
 	for _, m := range c.Members {
 		row := m.row(now)
 		if c.State == Hibernated && m.Started == nil {
@@ -136,14 +136,14 @@ func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 	for _, a := range c.Archives {
 		text := a.Name + ": " + a.Message
 		if a.From != nil {
-			text = fmt.Sprintf("%s: every moment since %s can be restored; %s", a.Name, Moment(*a.From, now), a.Message)
+			text = fmt.Sprintf("%s: restorable since %s; %s", a.Name, Moment(*a.From, now), a.Message)
 		}
 		if a.Gaps > 0 {
 			text += fmt.Sprintf("; %d gaps", a.Gaps)
 		}
-		fold(b, map[bool]string{true: "archive   ", false: "archive ! "}[a.OK], text, now, width)
+		fold(b, map[bool]string{true: "backup    ", false: "backup !  "}[a.OK], text, now, width)
 	}
-	lead := "recently  "
+	lead := "events    "
 	for _, h := range c.Recent[:min(len(c.Recent), shownRecent)] {
 		fold(b, lead+Moment(h.Time, now)+"  ", h.Message, now, width)
 		lead = "          "
@@ -159,7 +159,7 @@ func writeMissing(b *strings.Builder, missing []Gap, now time.Time, width int) {
 	}
 }
 
-// Text is all clusters for a terminal, a line each.
+// Text renders all clusters for a terminal, one per line.
 func (o Overview) Text(width int) string {
 	var b strings.Builder
 	b.WriteString(o.Summary + "\n")
@@ -168,7 +168,7 @@ func (o Overview) Text(width int) string {
 	}
 	table := tabwriter.NewWriter(&b, 0, 0, 2, ' ', 0)
 	if len(o.Clusters) > 0 {
-		fmt.Fprintln(table, "  NAMESPACE\tNAME\tSTATE\tHEALTHY\tETCD\tSINCE\tWHAT")
+		fmt.Fprintln(table, "  NAMESPACE\tNAME\tSTATE\tHEALTHY\tETCD\tSINCE\tMESSAGE")
 	}
 	for _, c := range o.Clusters {
 		mark, since := "  ", "-"
@@ -199,9 +199,8 @@ func cut(text string, width int) string {
 	return strings.Join(lines, "\n")
 }
 
-// fold writes a text after its lead and breaks it between words. Further lines begin below the text. A command begins a
-// line of its own and is not broken, so that it can be copied. An address at the end is left out: the plugin has its
-// page.
+// fold writes lead and then text, wrapped with a hanging indent. A command starts on its own line and is not wrapped,
+// so that it can be copied. A trailing runbook URL is dropped, because explain shows that page.
 func fold(b *strings.Builder, lead, text string, now time.Time, width int) {
 	text, _, _ = strings.Cut(text, "; see http")
 	b.WriteString(lead)

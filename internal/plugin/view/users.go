@@ -23,7 +23,7 @@ const shownUsers = 10
 type User struct {
 	// Name in etcd: NAMESPACE.NAME.
 	Name string `json:"name"`
-	// Rights that it asks for, as in "Read /shop/", or "all". It has them if it is ready.
+	// Rights are the requested permissions, such as "Read /shop/" or "all". They are in effect if Ready is true.
 	Rights   []string `json:"rights"`
 	Password bool     `json:"password,omitempty"`
 	Ready    bool     `json:"ready"`
@@ -61,7 +61,7 @@ func userOf(obj *v1alpha1.EtcdUser) User {
 	}
 	switch is := meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionReady); {
 	case is == nil || is.ObservedGeneration != obj.Generation:
-		u.Message = "the operator has not answered yet"
+		u.Message = "the operator has not reconciled it yet"
 	case is.Status == metav1.ConditionTrue:
 		u.Ready = true
 	default:
@@ -75,14 +75,14 @@ func (c Cluster) writeUsers(b *strings.Builder, now time.Time, width int) {
 		b.WriteString("\n")
 	}
 	if c.Authentication {
-		b.WriteString("authentication is on\n")
+		b.WriteString("authentication is enabled\n")
 	}
 	if len(c.Users) == 0 {
 		return
 	}
 	shown, yes := c.Users[:min(len(c.Users), shownUsers)], map[bool]string{true: "yes", false: "no"}
 	table := tabwriter.NewWriter(b, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "USER\tREADY\tPASSWORD\tCERTIFICATE\tRIGHTS")
+	fmt.Fprintln(table, "USER\tREADY\tPASSWORD\tCERT EXPIRY\tPERMISSIONS")
 	for _, u := range shown {
 		certificate := "-"
 		if u.CertificateEnds != nil {

@@ -29,7 +29,7 @@ func TestUsersAreShownWithTheirRightsAndThoseInTroubleFirst(t *testing.T) {
 	k.Users[0].Spec.ClusterName = "another"
 	k.Users[12].Status.Conditions[0] = metav1.Condition{Type: v1alpha1.ConditionReady, Message: "not permitted"}
 	text := strings.Join(strings.Fields(view.Look(*k).Clusters[0].Text(k.Time, 0)), " ")
-	for _, want := range []string{"RIGHTS web.u12 no no - Read /a/ web.u01 yes", "2 more with", "web.u12: not permitted"} {
+	for _, want := range []string{"PERMISSIONS web.u12 no no - Read /a/ web.u01 yes", "2 more with", "web.u12: not permitted"} {
 		if !strings.Contains(text, want) {
 			t.Errorf("%q is missing in %s", want, text)
 		}

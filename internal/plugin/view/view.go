@@ -1,5 +1,5 @@
-// Package view makes of objects, events and members' answers what a person needs to see of etcd clusters. It is pure:
-// whatever shows clusters (the plugin, its page, its report) shows this, so they never disagree.
+// Package view turns Kubernetes objects, events and member metrics into a summary of etcd clusters. It is pure. The
+// plugin's status command, dashboard and support bundle all render it, so they always agree.
 package view
 
 import (
@@ -14,51 +14,50 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Known is what could be found out. Everything but the clusters may be missing: Unread then says what and why, and the
-// view shows the rest.
+// Known is the input of a view. Anything but the clusters may be missing; Unread then lists what and why.
 type Known struct {
-	// Time is now, best by the clock of Kubernetes. Texts show times in its location.
+	// Time is the current time, preferably from the API server. Times are shown in its location.
 	Time     time.Time
 	Clusters []v1alpha1.EtcdCluster
 	Archives []v1alpha1.EtcdArchive
 	Users    []v1alpha1.EtcdUser
-	// Pods and Claims may be of any cluster, and of none.
+	// Pods and Claims may include objects of other clusters, or of none.
 	Pods   []corev1.Pod
 	Claims []corev1.PersistentVolumeClaim
 	Nodes  []corev1.Node
 	Events []corev1.Event
-	// Answers are what members said when they were asked.
+	// Answers are the members' own metrics.
 	Answers []Answer
-	// Operator is nil when nobody may know whether it runs.
+	// Operator is nil if the user cannot tell whether the operator is running.
 	Operator *Operator
 	Unread   []Gap
 }
 
-// Answer is what one member said of itself. Numbers are 0 when they are not known.
+// Answer is what a member reported about itself. Unknown numbers are 0.
 type Answer struct {
 	Namespace, Member string
 	// Version of etcd.
 	Version string
 	Leader  bool
-	// Size of the database file, what of it is in use, and the quota.
+	// Size, InUse and Quota are the database's file size, used size and quota in bytes.
 	Size, InUse, Quota int64
-	// Committed and Applied are indexes of raft's log.
+	// Committed and Applied are Raft log indexes.
 	Committed, Applied int64
-	// CertificateEnds is when the certificate expires that the member shows to clients.
+	// CertificateEnds is when the member's server certificate expires.
 	CertificateEnds time.Time
 }
 
-// Operator is the sign of life that the operator gives: its Lease.
+// Operator is the operator's liveness, as shown by its leader election Lease.
 type Operator struct {
 	Namespace string
 	// Renewed is when the Lease was last renewed; zero when there never was one.
 	Renewed time.Time
 }
 
-// Silent reports whether the operator has given no sign for longer than a restart takes.
+// Silent reports whether the Lease has gone unrenewed for longer than a restart takes.
 func (o Operator) Silent(now time.Time) bool { return now.Sub(o.Renewed) > silence }
 
-// silence is how long nothing is heard from an operator that is merely restarted or moved.
+// silence is how long a restart or reschedule of the operator may take.
 const silence = time.Minute
 
 // Gap is something that could not be read, and why.
@@ -67,7 +66,7 @@ type Gap struct {
 	Why  string `json:"why"`
 }
 
-// Overview is all clusters, those in most trouble first.
+// Overview lists all clusters, least healthy first.
 type Overview struct {
 	Time     time.Time `json:"time"`
 	Summary  string    `json:"summary"`
@@ -75,7 +74,7 @@ type Overview struct {
 	Missing  []Gap     `json:"missing,omitempty"`
 }
 
-// Look makes the view of all clusters.
+// Look builds the view of all clusters.
 func Look(k Known) Overview {
 	o := Overview{Time: k.Time, Clusters: []Cluster{}, Missing: k.Unread}
 	for i := range k.Clusters {
@@ -89,10 +88,10 @@ func Look(k Known) Overview {
 	return o
 }
 
-// summary answers first whether anybody has to act.
+// summary is the headline for all clusters. It starts with those that need action.
 func summary(clusters []Cluster) string {
 	if len(clusters) == 0 {
-		return "There is no etcd cluster."
+		return "No etcd clusters found."
 	}
 	act, archives, down, degraded, works, asleep, going := 0, 0, 0, 0, 0, 0, 0
 	for _, c := range clusters {
@@ -119,10 +118,10 @@ func summary(clusters []Cluster) string {
 		n         int
 		one, many string
 	}{
-		{act, "waits for you", "wait for you"}, {archives, "has a backup problem", "have a backup problem"},
-		{down, "does not serve yet", "do not serve yet"}, {degraded, "is degraded", "are degraded"},
-		{works, "serves and is being worked on", "serve and are being worked on"},
-		{rest, "serves", "serve"}, {asleep, "is hibernated", "are hibernated"},
+		{act, "needs action", "need action"}, {archives, "has a backup problem", "have a backup problem"},
+		{down, "is unavailable", "are unavailable"}, {degraded, "is degraded", "are degraded"},
+		{works, "is being updated or waiting", "are being updated or waiting"},
+		{rest, "is serving", "are serving"}, {asleep, "is hibernated", "are hibernated"},
 		{going, "is being deleted", "are being deleted"},
 	} {
 		switch {

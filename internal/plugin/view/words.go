@@ -8,8 +8,8 @@ import (
 	"unicode"
 )
 
-// Clean keeps what users and other programs wrote from steering a terminal: what cannot be seen, and what turns the
-// direction of text, is left out. All scripts stay as they are.
+// Clean removes control and bidirectional formatting characters, so that untrusted text cannot manipulate a terminal.
+// Text in any script is preserved.
 func Clean(text string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
@@ -23,7 +23,7 @@ func Clean(text string) string {
 	}, text)
 }
 
-// Moment is a time as people say it now: only the hour today, else the date too.
+// Moment formats a time, omitting the date if it is today.
 func Moment(at, now time.Time) string {
 	at = at.In(now.Location())
 	if at.Format(time.DateOnly) == now.Format(time.DateOnly) {
@@ -32,7 +32,7 @@ func Moment(at, now time.Time) string {
 	return at.Format("2006-01-02 15:04")
 }
 
-// Age is a length of time in its largest unit.
+// Age formats a duration in its largest unit.
 func Age(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch {
@@ -68,7 +68,7 @@ func Bytes(n int64) string {
 // moment matches the times in messages.
 var moment = regexp.MustCompile(`\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(Z|[+-]\d\d:\d\d)`)
 
-// Local shows the moments that a message names by the clock of whoever reads it.
+// Local rewrites the timestamps in a message in the reader's time zone.
 func Local(message string, now time.Time) string {
 	return moment.ReplaceAllStringFunc(message, func(text string) string {
 		at, err := time.Parse(time.RFC3339, text)

@@ -10,21 +10,21 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// Group is the clusters that are in the same sort of trouble.
+// Group is a set of clusters with the same severity.
 type Group struct {
 	ID, Title string
-	// Calm clusters need little room: there is nothing to tell of them.
+	// Calm groups are healthy and are shown compactly.
 	Calm     bool
 	Clusters []view.Cluster
 }
 
-// Groups are all clusters, those in most trouble first.
+// Groups returns all clusters by severity, worst first.
 func (p Page) Groups() []Group {
 	groups := []Group{
-		{ID: "act", Title: "Waiting for you"},
-		{ID: "down", Title: "Not serving yet"},
+		{ID: "act", Title: "Action required"},
+		{ID: "down", Title: "Unavailable"},
 		{ID: "degraded", Title: "Degraded"},
-		{ID: "work", Title: "Being changed, waiting or paused"},
+		{ID: "work", Title: "Updating, waiting or paused"},
 		{ID: "serving", Title: "Serving", Calm: true},
 		{ID: "hibernated", Title: "Hibernated", Calm: true},
 	}
@@ -47,7 +47,7 @@ func (p Page) Groups() []Group {
 	return slices.DeleteFunc(groups, func(g Group) bool { return len(g.Clusters) == 0 })
 }
 
-// Zone is the members that a failure of one zone takes away.
+// Zone is the members in one availability zone.
 type Zone struct {
 	Name    string
 	Members []view.Member
@@ -57,7 +57,7 @@ type Zone struct {
 func (z Zone) Title() string {
 	switch {
 	case z.Name == "":
-		return "Zone not known"
+		return "Unknown zone"
 	case strings.HasPrefix(strings.ToLower(z.Name), "zone"):
 		return capital(z.Name)
 	default:
@@ -65,7 +65,7 @@ func (z Zone) Title() string {
 	}
 }
 
-// Zones are those of the cluster's members.
+// Zones groups the cluster's members by zone.
 func (p Page) Zones(c view.Cluster) []Zone {
 	var zones []Zone
 	for _, m := range c.Members {
@@ -91,7 +91,7 @@ type Day struct {
 var condition = regexp.MustCompile(`^(ActionRequired|Available|Progressing|Degraded|CertificatesValid) is ` +
 	`(True|False|Unknown): `)
 
-// Days are the cluster's past.
+// Days groups the cluster's recent events by day.
 func (p Page) Days(c view.Cluster) []Day {
 	var days []Day
 	for _, h := range c.Recent {

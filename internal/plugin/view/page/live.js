@@ -1,5 +1,5 @@
 "use strict";
-// The server renders <main> anew whenever something changes. Here it is put in place, node by node, so that focus,
+// The server re-renders <main> whenever something changes. This script patches it in node by node, so that focus,
 // selection and scrolling stay as they are. Without this script the page reloads itself.
 
 const seen = document.getElementById("seen");
@@ -37,12 +37,12 @@ function listen() {
     if (document.hidden) pause();
   });
   source.addEventListener("error", () => {
-    lost.textContent = `Not live: kubectl quorate ui has ended or does not answer. What you see is of ${seen.textContent}.`;
+    lost.textContent = `Not live: kubectl quorate ui has exited or is not responding. Last updated at ${seen.textContent}.`;
     if (source.readyState === EventSource.CLOSED) setTimeout(listen, 5000);
   });
 }
 
-// Browsers open few connections to one server, so a page that nobody sees gives its own back and looks now and then.
+// Browsers open few connections to one server, so a hidden tab closes its own and polls occasionally.
 function pause() {
   source.close();
   const again = setTimeout(listen, 30000);

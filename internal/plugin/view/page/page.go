@@ -1,4 +1,4 @@
-// Package page makes HTML of a view. It is pure: whoever serves it reads the clusters and knows the network.
+// Package page renders a view as HTML. It is pure: the caller reads the clusters and serves the result.
 package page
 
 import (
@@ -24,10 +24,10 @@ var (
 
 var templates = template.Must(template.ParseFS(files, "*.html"))
 
-// Place is what a page shows: one cluster, or all when it has no name.
+// Place identifies a page: one cluster, or all clusters if Name is empty.
 type Place struct{ Namespace, Name string }
 
-// Page is a place with what is known of it.
+// Page is a Place and the data to show on it.
 type Page struct {
 	Place
 
@@ -35,7 +35,7 @@ type Page struct {
 	Context string
 	// Overview is what was read last. It is empty when nothing could ever be read.
 	Overview view.Overview
-	// Trouble tells why the overview could not be read anew.
+	// Trouble is the error from the last refresh, if it failed.
 	Trouble string
 }
 
@@ -48,12 +48,12 @@ func (p Page) Main() ([]byte, error) { return p.render("main") }
 func (p Page) render(name string) ([]byte, error) {
 	var b bytes.Buffer
 	if err := templates.ExecuteTemplate(&b, name, p); err != nil {
-		return nil, fmt.Errorf("make the page: %w", err)
+		return nil, fmt.Errorf("render the page: %w", err)
 	}
 	return b.Bytes(), nil
 }
 
-// Root is the way from the page to that of all clusters, so that all links are relative.
+// Root is the relative path to the list of all clusters.
 func (p Page) Root() string {
 	if p.Name != "" {
 		return "../"
@@ -61,7 +61,7 @@ func (p Page) Root() string {
 	return "./"
 }
 
-// Events is where the page hears of changes.
+// Events is the URL of the page's server-sent events.
 func (p Page) Events() string {
 	if p.Name == "" {
 		return p.Root() + "events"
@@ -69,7 +69,7 @@ func (p Page) Events() string {
 	return p.Root() + "events?" + url.Values{"namespace": {p.Namespace}, "name": {p.Name}}.Encode()
 }
 
-// Read reports whether anything is known.
+// Read reports whether any data has been loaded.
 func (p Page) Read() bool { return !p.Overview.Time.IsZero() }
 
 // Cluster is the one that the page shows; nil when there is none.

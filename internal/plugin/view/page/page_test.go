@@ -40,7 +40,7 @@ func TestPageNamesWhatCannotBeRead(t *testing.T) {
 		"nothing-read": {Trouble: "dial tcp 192.0.2.1:6443: i/o timeout"},
 		"not-read-any-more": {
 			Place:    page.Place{Namespace: "shop", Name: "demo"},
-			Overview: view.Look(*viewtest.In("serving")), Trouble: "no answer in time",
+			Overview: view.Look(*viewtest.In("serving")), Trouble: "the request timed out",
 		},
 		"no-such-cluster": {
 			Place: page.Place{Namespace: "shop", Name: "demo"}, Overview: view.Overview{Time: viewtest.Now},
@@ -88,10 +88,10 @@ func TestAddressesAndCommandsOfAMessageStandApart(t *testing.T) {
 	const manual = "https://github.com/quorate/quorate/blob/main/docs/runbooks/member-lost.md#memberlost"
 	for message, want := range map[string][]page.Part{
 		"it is lost: run kubectl annotate etcdcluster demo a=b; see " + manual: {
-			{Text: "It is lost: run"}, {Command: "kubectl annotate etcdcluster demo a=b"}, {Link: manual, Name: "What to do"},
+			{Text: "It is lost: run"}, {Command: "kubectl annotate etcdcluster demo a=b"}, {Link: manual, Name: "Runbook"},
 		},
 		"demo-1 waits; see " + manual + ". demo-2 waits, too": {
-			{Text: "demo-1 waits"}, {Link: manual, Name: "What to do"}, {Text: ". demo-2 waits, too"},
+			{Text: "demo-1 waits"}, {Link: manual, Name: "Runbook"}, {Text: ". demo-2 waits, too"},
 		},
 		"etcd cannot ask https://store.example:9000/bucket: refused": {
 			{Text: "etcd cannot ask https://store.example:9000/bucket: refused"},

@@ -13,18 +13,18 @@ import (
 )
 
 // unknown stands for what could not be found out. The page names the reason.
-const unknown = "not known"
+const unknown = "unknown"
 
-// Answer tells whether anybody has to act.
+// Answer is the headline, which says whether action is required.
 func (p Page) Answer() string {
 	c := p.Cluster()
 	switch {
 	case !p.Read():
-		return "Nothing could be read yet"
+		return "No data yet"
 	case c != nil && c.ActBefore != nil:
 		return strings.TrimSuffix("Act before "+p.Moment(*c.ActBefore)+": "+p.cause(c.Message), ": ")
 	case c != nil && c.Act:
-		return strings.TrimSuffix("You have to act: "+p.cause(c.Message), ": ")
+		return strings.TrimSuffix("Action required: "+p.cause(c.Message), ": ")
 	case c != nil && c.State == view.Unknown:
 		return "The operator cannot reach the members"
 	case c != nil && !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
@@ -32,7 +32,7 @@ func (p Page) Answer() string {
 	case c != nil && c.State == view.Degraded:
 		return "Degraded, but serving clients"
 	case c != nil && c.ArchiveWaits():
-		return "The archive waits for you"
+		return "Backups need attention"
 	case c != nil && c.State == view.Paused:
 		return "Paused: nothing is repaired"
 	case c != nil && c.Advice == view.NothingUrgent:
@@ -40,14 +40,14 @@ func (p Page) Answer() string {
 	case c != nil:
 		return "Nothing to do"
 	case p.Name != "":
-		return "There is no such cluster"
+		return "Cluster not found"
 	default:
 		answer, _ := p.cutSummary()
 		return answer
 	}
 }
 
-// Rest is what else the summary of all clusters says.
+// Rest is the remainder of the summary after the headline.
 func (p Page) Rest() string {
 	_, rest := p.cutSummary()
 	return capital(rest)
@@ -62,7 +62,7 @@ func (p Page) cutSummary() (answer, rest string) {
 	return answer, rest
 }
 
-// Act reports whether anybody has to act.
+// Act reports whether manual action is required.
 func (p Page) Act() bool {
 	c := p.Cluster()
 	return c != nil && c.Act || p.Name == "" && len(p.Overview.Clusters) > 0 && p.Overview.Clusters[0].Act
@@ -87,7 +87,7 @@ func (p Page) Tone() string {
 	}
 }
 
-// Title is what the browser shows for the page. It answers, too.
+// Title is the browser title, which includes the headline.
 func (p Page) Title() string {
 	title := "etcd clusters"
 	if p.Name != "" {
@@ -99,24 +99,24 @@ func (p Page) Title() string {
 	return title + ": " + p.Answer()
 }
 
-// Plain is a message within a sentence.
+// Plain returns a message without control characters and with local times.
 func (p Page) Plain(message string) string { return view.Clean(view.Local(message, p.Overview.Time)) }
 
-// Part of a message is text, a command that is there to be copied, or a link with its name.
+// Part is a piece of a message: text, a command to copy, or a named link.
 type Part struct{ Text, Command, Link, Name string }
 
 // special matches the commands in a message, and its links to the manual. Any other URL, such as one in an error,
 // stays text.
 var special = regexp.MustCompile(`(?:;? ?\bsee )?(https?://\S*\.md(?:#[\w-]+)?)|\b(kubectl .+?)(?:\. |; |$)`)
 
-// Say makes a message readable: moments by the reader's clock, and nothing in it that steers the page.
+// Say splits a message into text, commands and links.
 func (p Page) Say(message string) []Part {
 	text, end := p.Plain(message), 0
 	var parts []Part
 	for _, at := range special.FindAllStringSubmatchIndex(text, -1) {
 		parts = append(parts, Part{Text: strings.TrimRight(text[end:at[0]], " ")})
 		if at[2] >= 0 {
-			parts = append(parts, Part{Link: text[at[2]:at[3]], Name: "What to do"})
+			parts = append(parts, Part{Link: text[at[2]:at[3]], Name: "Runbook"})
 		} else {
 			parts = append(parts, Part{Command: text[at[4]:at[5]]})
 		}
@@ -133,7 +133,7 @@ func (p Page) Say(message string) []Part {
 // roomy is how many letters a card has room for, and prominent how many the answer has.
 const roomy, prominent = 90, 80
 
-// Short is a message without addresses that fits into a card.
+// Short truncates a message to fit a member's card, without its URL.
 func (p Page) Short(message string) string {
 	message, _, _ = strings.Cut(p.Plain(message), "; see http")
 	text := ""
@@ -146,7 +146,7 @@ func (p Page) Short(message string) string {
 	return strings.TrimSpace(text)
 }
 
-// Long are the members that have more to say than fits into their cards.
+// Long returns the members whose messages do not fit their cards.
 func (p Page) Long(c view.Cluster) []view.Member {
 	return slices.DeleteFunc(slices.Clone(c.Members), func(m view.Member) bool {
 		return c.State == view.Hibernated || !strings.HasSuffix(p.Short(m.Message), "…")
@@ -167,10 +167,10 @@ func (p Page) cause(message string) string {
 	return text
 }
 
-// Advises reports whether there is something to do that the message does not say.
+// Advises reports whether there is advice beyond the message.
 func (p Page) Advises(c view.Cluster) bool { return c.Act && c.Advice != view.AsTold }
 
-// Told reports whether the answer says all that the cluster's message does.
+// Told reports whether the headline already contains the whole message.
 func (p Page) Told(c view.Cluster) bool { return c.Act && p.cause(c.Message) == p.Plain(c.Message) }
 
 // capital begins a sentence. A name, such as demo-0 and etcd, stays as it is.
@@ -183,27 +183,27 @@ func capital(text string) string {
 	return string(unicode.ToUpper(first)) + text[size:]
 }
 
-// Moment is a time by the reader's clock.
+// Moment formats a time in the reader's time zone.
 func (p Page) Moment(at time.Time) string { return view.Moment(at, p.Overview.Time) }
 
-// Left is how long it is until then.
+// Left formats the time remaining.
 func (p Page) Left(until time.Time) string { return view.Age(until.Sub(p.Overview.Time)) }
 
-// Ago is how long it is since then.
+// Ago formats the time elapsed.
 func (p Page) Ago(since time.Time) string { return view.Age(p.Overview.Time.Sub(since)) }
 
-// Clock is when the clusters were looked at.
+// Clock is the time of the last refresh.
 func (p Page) Clock() string { return p.Overview.Time.Format(time.TimeOnly) }
 
-// State is a state as in a sentence.
+// State formats a state in sentence case.
 func (p Page) State(s view.State) string { return capital(strings.ToLower(string(s))) }
 
-// Explains reports whether the reason of the cluster's state is worth a look into the runbook.
+// Explains reports whether to link to the runbook for the cluster's reason.
 func (p Page) Explains(c view.Cluster) bool {
 	return c.Reason != "" && c.State != view.Hibernated && (c.State != view.Serving || c.Act)
 }
 
-// Unread reports whether something of the name could not be read.
+// Unread reports whether the named kind of data could not be read.
 func (p Page) Unread(what string) bool {
 	for _, gap := range p.Overview.Missing {
 		if strings.Contains(gap.What, what) {
@@ -213,10 +213,10 @@ func (p Page) Unread(what string) bool {
 	return false
 }
 
-// Away reports whether the member's node is known not to be ready.
+// Away reports whether the member's node is known to be NotReady.
 func (p Page) Away(m view.Member) bool { return m.NodeReady != nil && !*m.NodeReady }
 
-// Behind is how far a member is behind the others.
+// Behind formats a member's Raft lag.
 func (p Page) Behind(m view.Member) string {
 	switch {
 	case m.Behind == nil:

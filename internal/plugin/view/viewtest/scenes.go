@@ -13,7 +13,7 @@ import (
 
 const away = "demo-1 runs on node-b, which is not ready"
 
-// Scene is a cluster in some state, and what a script is told of it.
+// Scene is a cluster in a particular state, with its expected exit code.
 type Scene struct {
 	Change func(k *view.Known, c *v1alpha1.EtcdCluster)
 	State  view.State

@@ -1,4 +1,4 @@
-// Package viewtest has a cluster in all the states that people can meet it in.
+// Package viewtest provides fixtures of a cluster in each state that users can encounter.
 package viewtest
 
 import (
@@ -18,10 +18,10 @@ import (
 
 const namespace = "shop"
 
-// Now is when all of it is looked at.
+// Now is the current time in all fixtures.
 var Now = time.Date(2026, 12, 21, 3, 1, 12, 0, time.FixedZone("CET", 3600))
 
-// World is one healthy cluster of three members with all that can be known of it.
+// World returns a healthy three-member cluster with complete data.
 func World() *view.Known {
 	k := &view.Known{Time: Now, Operator: &view.Operator{Namespace: "quorate-system", Renewed: Now.Add(-4 * time.Second)}}
 	k.Clusters = []v1alpha1.EtcdCluster{healthy("demo")}
@@ -129,14 +129,14 @@ func happened(k *view.Known, ago time.Duration, kind, reason, message string) {
 	})
 }
 
-// In is the cluster in a state.
+// In returns the cluster in the named scene.
 func In(scene string) *view.Known {
 	k := World()
 	Scenes[scene].Change(k, &k.Clusters[0])
 	return k
 }
 
-// Many are so many clusters, most of which are well. The first ones have the names and the trouble of scenes.
+// Many returns a number of clusters, mostly healthy. The first ones are named after scenes and show their problems.
 func Many(n int, scenes ...string) *view.Known {
 	all := World()
 	all.Clusters = nil
