@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -89,5 +90,19 @@ func TestAClusterWithoutProgressRequiresAction(t *testing.T) {
 		if (found.Cause == nil) != (row.says == "") || !strings.Contains(found.About, row.says) || !strings.Contains(found.Do, row.do) {
 			t.Errorf("%s: says %q and advises %q, want %q and %q", name, found.About, found.Do, row.says, row.do)
 		}
+	}
+}
+
+func TestALearnerThatNeverGetsItsSnapshotIsReplacedOnRequest(t *testing.T) {
+	waiting := func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }
+	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
+	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
+	troubles := plan.Next(c).Troubles
+	if len(troubles) != 1 || !strings.HasSuffix(troubles[0].Do, "replace-member="+resources.FormatID(c.Learner().ID)) {
+		t.Fatalf("got %+v, want the advice to replace the learner", troubles)
+	}
+	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Learner().ID)}
+	if step := plan.Next(c).Step; step == nil || !strings.Contains(step.String(), "remove") {
+		t.Errorf("after the request the step is %v, want the learner's removal", step)
 	}
 }

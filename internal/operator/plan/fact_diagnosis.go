@@ -81,7 +81,7 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
 	case busy(c, m):
 		return "A restart would repeat its work from the beginning. Check the disk of node " + p.Node + ", and " + logs
-	case mayReplace(c, m):
+	case mayReplace(c, m), neverJoined(c, m):
 		return "Check the disk and the network of node " + p.Node + ". To replace the member, run " + askCommand(c, m)
 	case p.Terminating:
 		return "The kubelet cannot stop it. Check the disk of node " + p.Node + ", and restart the node if the disk hangs"
@@ -116,6 +116,13 @@ func survivesPodDeletion(c *state.Cluster, m state.Member) bool {
 func mayReplace(c *state.Cluster, m state.Member) bool {
 	return c.Etcd.Listed && len(c.Etcd.Alarms) == 0 && m.Health == state.Unhealthy && !m.Pod.Ready && !requested(c, m) &&
 		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Remove, Member: m.ID}).Allowed
+}
+
+// neverJoined reports whether the member is a learner that has not received the cluster's data. Restarting it may not
+// help. If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
+// without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that.
+func neverJoined(c *state.Cluster, m state.Member) bool {
+	return c.Etcd.Listed && m.Learner && !m.Started && !requested(c, m)
 }
 
 // busy reports whether the member is known to be working on its database: loading, defragmenting or receiving it.

@@ -49,6 +49,9 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	if why := cmp.Or(otherClass(c, l.Volume), strandedByCordon(c, l)); why != "" {
 		return why
 	}
+	if requested(c, l) && !l.Started {
+		return "its replacement was requested, and it has not joined yet"
+	}
 	if needsNewPod(c, l) {
 		return "it does not run, and the spec has changed"
 	}
