@@ -203,6 +203,9 @@ func available(c *state.Cluster) metav1.Condition {
 	case unreachable(c):
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
+	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).Rebound():
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "the data came back on other PersistentVolumes, and the "+
+			"cluster needs a recovery to use it: status.quorumLoss shows the plan"
 	case plan.QuorumLoss(c) != nil:
 		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "a majority of the members has permanently lost its "+
 			"data: status.quorumLoss shows what is left and how to recover"

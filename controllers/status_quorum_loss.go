@@ -24,7 +24,13 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	if c.Underway() != nil {
 		s.Recovering = ptr.To(true)
 	}
+	if loss.Rebound() {
+		s.Rebound = ptr.To(true)
+	}
 	for _, survivor := range loss.Survivors {
+		if loss.Uninspected {
+			break
+		}
 		if survivor.MemberID == loss.Chosen {
 			s.Chosen = ptr.To(survivor.Name)
 		}

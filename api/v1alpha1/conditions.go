@@ -44,6 +44,7 @@ const (
 	ReasonStartingMember      = "StartingMember"
 	ReasonReplacingMember     = "ReplacingMember"
 	ReasonMovingMember        = "MovingMember"
+	ReasonVolumeRebound       = "VolumeRebound"
 	ReasonMemberLost          = "MemberLost"
 	ReasonMovingLeader        = "MovingLeader"
 	ReasonWaiting             = "Waiting"

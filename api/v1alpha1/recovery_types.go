@@ -37,12 +37,17 @@ type QuorumLossStatus struct {
 	Survivors []SurvivorStatus `json:"survivors,omitempty"`
 
 	// missing lists the voters that have lost their data.
-	// +required
+	// +optional
 	// +listType=map
 	// +listMapKey=name
 	// +kubebuilder:validation:MinItems=1
 	// +kubebuilder:validation:MaxItems=16
 	Missing []MissingStatus `json:"missing,omitempty"`
+
+	// rebound is true if data came back on other PersistentVolumes, for example from Velero or CSI snapshots. While
+	// restored members still serve, survivors and chosen are not set: the logs are compared after you agree.
+	// +optional
+	Rebound *bool `json:"rebound,omitempty"`
 
 	// chosen is the survivor with the newest log, from which the cluster is rebuilt. Unset if no data is left.
 	// +optional

@@ -1645,6 +1645,11 @@ func (in *QuorumLossStatus) DeepCopyInto(out *QuorumLossStatus) {
 			(*in)[i].DeepCopyInto(&(*out)[i])
 		}
 	}
+	if in.Rebound != nil {
+		in, out := &in.Rebound, &out.Rebound
+		*out = new(bool)
+		**out = **in
+	}
 	if in.Chosen != nil {
 		in, out := &in.Chosen, &out.Chosen
 		*out = new(string)

@@ -106,7 +106,11 @@ func recovered(c *v1alpha1.EtcdCluster) (string, bool) {
 // lossText is what is left, what is missing, and what would be done.
 func lossText(loss v1alpha1.QuorumLossStatus) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "A majority of the members have lost their data. Quorum loss ID: %s\n\nSurvivors:\n", loss.ID)
+	what, none := "A majority of the members have lost their data", "none"
+	if ptr.Deref(loss.Rebound, false) {
+		what, none = "The data came back on other PersistentVolumes", "the members still run, so their logs are read later"
+	}
+	fmt.Fprintf(&b, "%s. Quorum loss ID: %s\n\nSurvivors:\n", what, loss.ID)
 	for _, s := range loss.Survivors {
 		mark := ""
 		if s.Name == ptr.Deref(loss.Chosen, "") {
@@ -116,9 +120,11 @@ func lossText(loss v1alpha1.QuorumLossStatus) string {
 			ptr.Deref(s.Index, 0), ptr.Deref(s.Term, 0), ptr.Deref(s.Committed, 0), mark)
 	}
 	if len(loss.Survivors) == 0 {
-		b.WriteString("  none\n")
+		b.WriteString("  " + none + "\n")
 	}
-	b.WriteString("Missing:\n")
+	if len(loss.Missing) > 0 {
+		b.WriteString("Missing:\n")
+	}
 	for _, m := range loss.Missing {
 		fence := "may still be running: you must confirm that it is not"
 		if ptr.Deref(m.Fenced, false) {
@@ -130,7 +136,9 @@ func lossText(loss v1alpha1.QuorumLossStatus) string {
 	for i, step := range loss.Plan {
 		fmt.Fprintf(&b, "  %d. %s\n", i+1, view.Clean(step))
 	}
-	fmt.Fprintf(&b, "Possible data loss:\n  %s\n\nBring a missing member back if you can: that is safer than any "+
-		"recovery.\n", view.Clean(loss.MayBeLost))
+	fmt.Fprintf(&b, "Possible data loss:\n  %s\n\n", view.Clean(loss.MayBeLost))
+	if len(loss.Missing) > 0 {
+		b.WriteString("Bring a missing member back if you can: that is safer than any recovery.\n")
+	}
 	return b.String()
 }

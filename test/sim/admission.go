@@ -28,6 +28,8 @@ type admission struct {
 	refusal, member string
 	// mirror tells that a webhook has images pulled from a mirror, injects that one adds to each Pod.
 	mirror, injects bool
+	// createsOnly means that the mirror is only applied to new Pods, and deniesPatches that no image changes in place.
+	createsOnly, deniesPatches bool
 }
 
 // refuses tells how such a Pod is refused now; empty when it is not.
@@ -92,7 +94,12 @@ func (w *world) admitChange(obj client.Object) error {
 		w.seen.faults["an image is not changed: "+how]++
 		return refusePod(how, pod)
 	}
-	w.mirrorImage(pod)
+	if w.admission.deniesPatches {
+		return refusePod(againstRule, pod)
+	}
+	if !w.admission.createsOnly {
+		w.mirrorImage(pod)
+	}
 	return nil
 }
 

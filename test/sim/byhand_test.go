@@ -19,7 +19,7 @@ import (
 
 // byHand does one thing by hand, if any is to be done, and reports whether it did.
 func (w *world) byHand() bool {
-	return w.undoRefused() || w.deleteForeignClaims() || w.replaceDamaged() || w.replaceAsTold()
+	return w.undoRefused() || w.replaceDamaged() || w.replaceAsTold()
 }
 
 var toldToReplace = regexp.MustCompile(`To have it replaced, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
@@ -81,21 +81,6 @@ func (w *world) undoRefused() bool {
 		return false
 	}
 	return true
-}
-
-// deleteForeignClaims deletes claims that the operator leaves alone, because they are bound to another volume than they
-// record. Their members are replaced then.
-func (w *world) deleteForeignClaims() bool {
-	t := w.truth()
-	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
-		recorded := claim.Annotations[resources.AnnotationVolumeName]
-		if claim.DeletionTimestamp == nil && recorded != "" && recorded != claim.Spec.VolumeName && t.quorate {
-			w.log("a person deletes claim %s", claim.Name)
-			must(w.store.remove(refOf(claim), nil, false))
-			return true
-		}
-	}
-	return false
 }
 
 // replaceDamaged asks for the replacement of a member that crashes on its data as the only one with its template: from

@@ -96,7 +96,7 @@ func (w *world) checkStart(pod *corev1.Pod) {
 	if exists && claim.Annotations[resources.AnnotationRetired] != "" {
 		w.fail("Pod %s is created on the retired volume %s", pod.Name, claim.Name)
 	}
-	if exists {
+	if exists && !isHelper(pod) {
 		recorded := claim.Annotations[resources.AnnotationVolumeName]
 		if bound := claim.Spec.VolumeName; recorded != "" && bound != "" && recorded != bound {
 			w.fail("Pod %s is created on the claim %s, which is bound to %s and records %s",
@@ -126,6 +126,9 @@ func (w *world) checkStop(pod *corev1.Pod) {
 	}
 	if r := w.restoring(); r != nil {
 		w.checkGivingWay(r, "Pod "+pod.Name+" is deleted")
+		return
+	}
+	if w.onRebound(live) && w.agreedToCopies() {
 		return
 	}
 	if w.hibernated() {

@@ -33,8 +33,7 @@ func worldMutants() []mutant {
 			breaks: "history is dropped only where the spec permits it",
 			focus:  "fills",
 			edits: []mutation{{
-				"internal/cluster/state/space.go", "return ptr.Deref(c.Maintenance().CompactOnNoSpace, false) }",
-				"return ptr.Deref(c.Maintenance().CompactOnNoSpace, false) || MUTANT }",
+				"internal/cluster/state/space.go", "|| c.AutoCompactionPending()\n", "|| c.AutoCompactionPending() || MUTANT\n",
 			}},
 		},
 		{

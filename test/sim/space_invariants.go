@@ -84,7 +84,7 @@ func (w *world) checkOperation(o *operation) {
 	switch {
 	case o.method == etcdmodel.MethodCompact:
 		m := ptr.Deref(w.cluster().Spec.Maintenance, v1alpha1.MaintenanceSpec{})
-		if !ptr.Deref(m.CompactOnNoSpace, false) {
+		if !ptr.Deref(m.CompactOnNoSpace, false) && !w.awaitsAutoCompaction() {
 			w.fail("history is compacted, although the spec does not permit it")
 		}
 		return

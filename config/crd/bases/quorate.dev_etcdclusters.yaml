@@ -3519,6 +3519,11 @@ spec:
                     minItems: 1
                     type: array
                     x-kubernetes-list-type: atomic
+                  rebound:
+                    description: |-
+                      rebound is true if data came back on other PersistentVolumes, for example from Velero or CSI snapshots. While
+                      restored members still serve, survivors and chosen are not set: the logs are compared after you agree.
+                    type: boolean
                   recovering:
                     description: recovering is true while the approved plan is running.
                     type: boolean
@@ -3574,7 +3579,6 @@ spec:
                 required:
                 - id
                 - mayBeLost
-                - missing
                 - plan
                 type: object
               readyReplicas:

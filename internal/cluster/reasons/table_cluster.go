@@ -37,6 +37,10 @@ var (
 		Do: "Put its data back, or replace the member with kubectl quorate replace",
 	})
 	_ = row(Cause{
+		Reason: v1alpha1.ReasonVolumeRebound, NeedsPerson: true, Degrades: true, OwnAdvice: true, Runbook: "quorum-lost",
+		Do: "Keep the PVCs, and review the plan with kubectl quorate recover",
+	})
+	_ = row(Cause{
 		Reason: v1alpha1.ReasonWrongClusterID, NeedsPerson: true, Degrades: true, OwnAdvice: true,
 		Runbook: "stuck-change",
 		Do:      "Put back the volumes that hold this cluster's data",
@@ -66,6 +70,11 @@ var (
 		Reason: "DatabaseFull", Runbook: "alarm-nospace",
 		Says: "etcd rejects writes because %s reached the database quota",
 		Do:   "Delete keys and compact the history, or raise spec.etcd.quotaBackendBytes",
+	})
+	HistoryGrowing = row(Cause{
+		Reason: "HistoryGrowing", Runbook: "alarm-nospace",
+		Says: "the database uses more than %s of its quota and its history is not being compacted, so writes will stop",
+		Do:   "Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}",
 	})
 	VolumeFull = row(Cause{
 		Reason: v1alpha1.ReasonVolumeFull, NeedsPerson: true, Degrades: true, OwnAdvice: true,

@@ -102,6 +102,8 @@ const (
 	AnnotationPatchedContainer = "quorate.dev/patched-container"
 	// AnnotationResizeRefused is the template with which Kubernetes refused to change cpu and memory in place.
 	AnnotationResizeRefused = "quorate.dev/resize-refused"
+	// AnnotationImageRefused is the image that a Pod cannot get in place because of admission, but a new Pod can.
+	AnnotationImageRefused = "quorate.dev/image-refused"
 	// AnnotationInherited are the keys that an object has from spec.inheritedMetadata; see Inherit.
 	AnnotationInherited = "quorate.dev/inherited"
 	// AnnotationDesired is a hash of what the operator last applied to a Service or PodDisruptionBudget.

@@ -137,5 +137,6 @@ func readChange(pod *corev1.Pod, p *state.Pod) {
 	}
 	p.Args, p.Flags = container.Args, pod.Annotations[AnnotationFlags]
 	p.Image = container.Image
+	p.ImageRefused = pod.Annotations[AnnotationImageRefused]
 	readResize(pod, container, p)
 }

@@ -33,6 +33,11 @@ func RecoveryName(cluster, lossID string) string { return cluster + "-recovery-"
 func LossID(l state.QuorumLoss) string {
 	evidence := FormatID(l.ClusterID)
 	for _, s := range l.Survivors {
+		if l.Rebound() {
+			// Restored members may still run and append, so the consent is to the newest log on these volumes.
+			evidence += fmt.Sprintf("\nvolume %x %s", s.MemberID, s.VolumeUID)
+			continue
+		}
 		evidence += fmt.Sprintf("\nsurvivor %x %s %d %d", s.MemberID, s.VolumeUID, s.LastTerm, s.LastIndex)
 	}
 	for _, m := range l.Missing {

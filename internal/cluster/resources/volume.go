@@ -106,6 +106,9 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	if r.values[AnnotationStorageSize] != "" {
 		v.SizeInSpec = r.positive(AnnotationStorageSize)
 	}
+	if v.Terminating {
+		v.Deleted = pvc.DeletionTimestamp.Time
+	}
 	readSize(pvc, &v)
 	v.Growth.At, v.Copies = r.time(AnnotationGrownFull), copies(pvc)
 	if r.values[AnnotationClusterID] != "" {

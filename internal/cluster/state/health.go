@@ -46,6 +46,9 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 		return Unhealthy, "is stopping"
 	case !p.Answered:
 		return c.judgeSilence(m)
+	case m.Rebound():
+		// Invariant: a member that may have forgotten votes and writes never counts toward a majority.
+		return Unhealthy, "runs on data that came back on another PersistentVolume"
 	case m.Outlived():
 		return Unhealthy, "is about to be restarted with etcd " + m.Pod.Version
 	case c.wrongImage(m):

@@ -178,6 +178,8 @@ type Pod struct {
 	// PatchedContainer is the container that ran when the image was changed in place. While it still runs, the new image
 	// does not. Empty when the image was never changed, or was changed while no container ran.
 	PatchedContainer string
+	// ImageRefused is an image that only a new Pod can get, because admission treats updates differently.
+	ImageRefused string
 	// Resize is what became of a change of cpu or memory in place.
 	Resize Resize
 	IP     string
@@ -289,6 +291,8 @@ type Volume struct {
 	// Node on which its last Pod ran.
 	Node        string
 	Terminating bool
+	// Deleted is when its deletion was requested; zero unless it is Terminating.
+	Deleted time.Time
 	// DiskGone reports whether Kubernetes found that the claim's PersistentVolume is gone, or bound to another claim.
 	DiskGone bool
 	// Disk is its PersistentVolume; nil when it has none yet, or the operator may not read them.
@@ -316,10 +320,14 @@ type Volume struct {
 	Copies Copies
 }
 
-// Rebound reports whether the claim is bound to another volume than it recorded: its data is not this incarnation's.
+// Rebound reports whether the PVC is no longer bound to the PersistentVolume that it recorded, so its data may be an
+// older copy. A PVC that is restored from a snapshot is not bound at all until a Pod uses it.
 func (v Volume) Rebound() bool {
-	return v.RecordedPersistentVolume != "" && v.PersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
+	return v.RecordedPersistentVolume != "" && v.RecordedPersistentVolume != v.PersistentVolume
 }
+
+// Rebound reports whether the member has a volume that is rebound.
+func (m Member) Rebound() bool { return m.Volume != nil && m.Volume.Rebound() }
 
 // HeldUp is Beside as an addition to a sentence.
 func (p *Pod) HeldUp() string {

@@ -59,6 +59,9 @@ type QuorumLoss struct {
 	Missing []Missing `json:"missing"`
 	// Chosen is the ID of the survivor with the newest log; 0 when nothing is left.
 	Chosen uint64 `json:"chosen,omitempty"`
+	// Uninspected means that the members still run on rebound volumes, so the newest log is not known yet. No recovery
+	// begins from such a loss.
+	Uninspected bool `json:"-"`
 }
 
 // Empty reports whether the new cluster starts without data.
@@ -85,6 +88,8 @@ type Survivor struct {
 	LastTerm  uint64 `json:"lastTerm"`
 	LastIndex uint64 `json:"lastIndex"`
 	Commit    uint64 `json:"commit"`
+	// Rebound reports whether the data came back on another PersistentVolume.
+	Rebound bool `json:"rebound,omitempty"`
 }
 
 // Missing is a voter that has lost its data.
@@ -103,6 +108,11 @@ type Missing struct {
 	NoNode bool `json:"noNode,omitempty"`
 	// Why its data counts as lost, as a part of a sentence.
 	Why string `json:"why"`
+}
+
+// Rebound reports whether the data of any survivor came back on another PersistentVolume.
+func (l QuorumLoss) Rebound() bool {
+	return slices.ContainsFunc(l.Survivors, func(s Survivor) bool { return s.Rebound })
 }
 
 // ChosenSurvivor is the survivor whose data is taken; nil when nothing is left.

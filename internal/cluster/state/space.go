@@ -17,10 +17,15 @@ func (c *Cluster) Maintenance() v1alpha1.MaintenanceSpec {
 }
 
 // MayCompact reports whether the spec permits a compaction when the quota is reached.
-func (c *Cluster) MayCompact() bool { return ptr.Deref(c.Maintenance().CompactOnNoSpace, false) }
+func (c *Cluster) MayCompact() bool {
+	return ptr.Deref(c.Maintenance().CompactOnNoSpace, false) || c.AutoCompactionPending()
+}
 
 // KeepRevisions is the number of latest revisions that such a compaction leaves.
 func (c *Cluster) KeepRevisions() int64 {
+	if c.AutoCompactionPending() && c.Maintenance().KeepRevisions == nil {
+		return c.retainedRevisions()
+	}
 	return ptr.Deref(c.Maintenance().KeepRevisions, defaultKeepRevisions)
 }
 
@@ -68,6 +73,8 @@ type History struct {
 	Revision int64
 	// Compacted reports whether nothing older than the revisions that are to be kept is left.
 	Compacted bool
+	// Growing reports whether the database is nearly full, and more than half of all revisions were never compacted.
+	Growing bool
 }
 
 // Quota is the database size in bytes at which the member stops accepting writes: in its own words (since etcd 3.6), or

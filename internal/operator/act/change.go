@@ -23,7 +23,7 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.S
 	case plan.PatchPod:
 		return patchPod(ctx, w, c, s)
 	case plan.ResizePod:
-		return resizePod(ctx, w, s)
+		return resizePod(ctx, w, c, s)
 	default:
 		return noExecutor(step)
 	}
@@ -69,7 +69,7 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 // resizePod changes cpu and memory, and then records that. After a crash in between, the same change is sent again and
 // does nothing. A refusal of Kubernetes is recorded too, so that the Pod is created again instead, unless Kubernetes
 // would refuse the new Pod as well.
-func resizePod(ctx context.Context, w *writer, s plan.ResizePod) error {
+func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePod) error {
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
@@ -83,7 +83,7 @@ func resizePod(ctx context.Context, w *writer, s plan.ResizePod) error {
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
-	case refusedForGood(err):
+	case refusedForGood(err), err != nil && refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
 		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity)
 		if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			resources.RefuseResize(p, w.cluster, nodeTooSmall)

@@ -22,11 +22,11 @@ func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step pla
 
 // clearAway retires the volume of a member that was just removed, then deletes its Pod. Invariant: etcd has confirmed
 // the removal, so raft never lets it vote again. A failure is not the removal's: what is left here, the next decision
-// sees and does (finishRemoval). So is a claim that another tool has made anew: that one is nobody's to retire.
+// sees and does (finishRemoval).
 func clearAway(ctx context.Context, w *writer, c *state.Cluster, removed uint64) {
 	m := c.MemberByID(removed)
 	var err error
-	if m.Volume != nil && !m.Volume.Rebound() {
+	if m.Volume != nil {
 		err = recordRetired(ctx, w, []string{m.Volume.Name})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {

@@ -63,8 +63,8 @@ func TestWhatKubernetesIsToldBesideAChangeOfTheMembership(t *testing.T) {
 		"a removed member's volume is retired, then its Pod deleted": {
 			step: remove, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
 		},
-		"a claim that another tool has made anew is left alone": {
-			step: remove, rebound: true, inAll: []string{"delete Pod demo-2"},
+		"so is a rebound volume": {
+			step: remove, rebound: true, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
 		},
 		"one that etcd does not remove is left as it is": {step: remove, answer: refused},
 		"a learner's Pod counts as a voter's before it may be one": {

@@ -14,7 +14,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -42,24 +41,6 @@ func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step plan.Step) err
 		return nil
 	}
 	return judge(e.Client.Create(ctx, pod.DeepCopy(), client.DryRunAll), pod, step)
-}
-
-// tryImage asks in the same way whether the API server would accept another image in a running Pod. The volume records
-// the new version before the change. If Kubernetes refused that version, a member whose Pod is lost could not start
-// again.
-func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step plan.Step) error {
-	s, patches := step.(plan.PatchPod)
-	if !patches {
-		return nil
-	}
-	w := &writer{Client: e.Client, live: e.Live, cluster: c.Object}
-	pod, err := livePod(ctx, w, s.Member, s.PodUID)
-	if err != nil {
-		return err
-	}
-	before := pod.DeepCopy()
-	resources.ChangeImage(pod, c, s.Version)
-	return judge(w.Patch(ctx, pod.DeepCopy(), client.MergeFrom(before), client.DryRunAll), pod, step)
 }
 
 // judge turns the answer to a dry run into an error, if the step must not be done.

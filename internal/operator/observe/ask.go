@@ -69,6 +69,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.etcd.Err = "no voter answers"
 	case !a.complaint():
 		o.hashes.Forget(clusterKey(c))
+		a.askGrowth(ctx, c, clients[speaker], pods, speaker)
 	default:
 		a.askAlarms(ctx, clients[speaker])
 		o.askHashes(clusterKey(c), &a, pods, clients)

@@ -4,6 +4,8 @@ import (
 	"context"
 	"slices"
 
+	"k8s.io/apimachinery/pkg/types"
+
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -11,6 +13,19 @@ import (
 // CompactionKey is the key of the operation that compacts a cluster's history. That of a defragmentation is the UID of
 // the member's Pod.
 const CompactionKey = "compaction"
+
+// askGrowth asks whether anyone compacts a database that is nearly full. A client may, as kube-apiserver does.
+func (a *answers) askGrowth(
+	ctx context.Context, c *state.Cluster, client etcd.Client, pods []state.Pod, speaker types.UID,
+) {
+	at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
+	m := state.Member{Pod: &pods[at], Probe: a.probes[speaker]}
+	if !a.etcd.Serving || c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
+		return
+	}
+	compacted, err := client.Compacted(ctx, m.Probe.Revision/2)
+	a.etcd.History.Growing = err == nil && !compacted
+}
 
 // askHistory asks whether a compaction would drop anything, given the member's latest revision. It asks only while the
 // quota is reached and the spec permits a compaction.

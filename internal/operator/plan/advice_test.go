@@ -216,8 +216,8 @@ func TestAdviceLeadsSomewhere(t *testing.T) {
 			statetest.Formed(3).Spec(hibernated).Spec(manual).Member(1, terminating),
 			[]string{"Remove spec.hibernated and, to have the member replaced, run ", replace}, []string{"until the member is replaced"},
 		},
-		"a claim that another tool brought is replaced by command": {
-			statetest.Formed(3).NoPod(1).Member(1, elsewhere),
+		"with manual repair, a rebound volume is replaced by command": {
+			statetest.Formed(3).NoPod(1).Member(1, elsewhere).Spec(repairedManually),
 			[]string{"To have it replaced, run ", replace + resources.FormatID(statetest.Formed(3).ID(1))}, nil,
 		},
 		"a single member that is not healthy is replaced by nobody": {

@@ -116,30 +116,6 @@ func TestAPodKeepsDataWhoseClaimIsGone(t *testing.T) {
 	}
 }
 
-func TestDataThatAnotherToolBroughtIsNotChosen(t *testing.T) {
-	foreign := func(m *state.Member) {
-		m.Volume.RecordedPersistentVolume, m.Volume.PersistentVolume = "pv-then", "pv-now"
-	}
-	b := statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 110).Inspect(1, 4, 120).Member(1, foreign)
-	loss := lossOf(t, b)
-	if loss.Chosen != b.ID(0) || len(loss.Survivors) != 1 || len(loss.Missing) != 4 ||
-		loss.Missing[0].Why != "another tool has re-created its volume claim, and its data was on pv-then" {
-		t.Errorf("the loss is %+v, want demo-0 chosen and demo-1 missing", loss)
-	}
-	restored := statetest.Formed(3).NoPod(1, 2).Lose().Member(1, foreign).Member(2, foreign).
-		Member(0, func(m *state.Member) { m.Pod.Ready = false })
-	scenarios{
-		"and nothing starts empty beside it": {
-			cluster: lostQuorum().Member(0, foreign),
-			blocked: []string{"QuorumLost: the data that is left cannot be used as it is: demo-0: another tool has re-created its volume claim", noQuorum, waiting0},
-		},
-		"nor is it counted on: what the others hold is read": {
-			cluster: restored, ensures: []plan.Step{inspect(restored, 0, "node-0")},
-			blocked: []string{unproven + "volume demo-0-", noQuorum, "StartingMember: demo-1 cannot start:"},
-		},
-	}.run(t)
-}
-
 func TestDataOnWhichEtcdCrashesIsNotCountedOn(t *testing.T) {
 	crash := func(m *state.Member) {
 		m.Pod.Restarts, m.Pod.LastExit = 4, &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}

@@ -121,11 +121,11 @@ func awaitedNode(c *state.Cluster, m state.Member) string {
 // wayOut is what a person can do about a member that never starts again on its data; empty when it may. Its
 // replacement is advised only where it can begin.
 func wayOut(c *state.Cluster, m state.Member) string {
-	unusable := m.Volume != nil && (m.Volume.Retired || m.Volume.Rebound())
+	unusable := m.Volume != nil && m.Volume.Retired
 	alone := len(c.Voters()) == 1 && m.Health != state.Healthy
 	remade := needsNewPod(c, m) && !c.DataDiffers() // each copy may be the right one
 	stuck := unusable || remade || lostByRestart(c, m) || strandedByCordon(c, m) != ""
-	if !stuck || alone || !c.Etcd.Listed || requested(c, m) {
+	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || requested(c, m) {
 		return ""
 	}
 	return "To have it replaced, run " + askCommand(c, m)

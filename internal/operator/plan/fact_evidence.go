@@ -81,11 +81,38 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 			"no node can attach volume %s", loss.Missing[unplaced].Volume)
 		return
 	}
-	if len(voters)-len(loss.Missing) >= quorum.Majority(len(voters)) {
+	if startable(loss, voters) >= quorum.Majority(len(voters)) {
 		return // those that are left are a majority: they only have to run
 	}
 	loss.ID = resources.LossID(loss)
 	e.loss = &loss
+}
+
+// startable counts the surviving voters that can start again as themselves.
+func startable(loss state.QuorumLoss, voters []uint64) int {
+	n := 0
+	for _, s := range loss.Survivors {
+		n += rank(!s.Rebound && slices.Contains(voters, s.MemberID))
+	}
+	return n
+}
+
+// uninspectedLoss is the loss of a cluster that depends on rebound volumes, before any log is read. It has the same ID
+// afterward, unless a volume turns out to be unusable.
+func uninspectedLoss(c *state.Cluster) state.QuorumLoss {
+	loss := state.QuorumLoss{ClusterID: c.Latch.ClusterID, Uninspected: true}
+	var voters []uint64
+	for _, m := range c.Members {
+		if !m.Learner {
+			voters = append(voters, m.ID)
+		}
+		if m.Volume != nil && goneForGood(c, m) == "" {
+			loss.Survivors = append(loss.Survivors, survivor(c, m, state.DataReport{}))
+		}
+	}
+	loss.Missing = missing(c, loss, voters, memberNames(c), nil)
+	loss.ID = resources.LossID(loss)
+	return loss
 }
 
 // unfenceUnread has the user give up by name each member whose data is there, but of no use: its log may be the newest.
@@ -99,11 +126,9 @@ func unfenceUnread(c *state.Cluster, missing []state.Missing, reports map[uint64
 }
 
 // unusableData says why the data on the volume is not what the cluster can go on with; empty when it is, or when there
-// is none. What another tool has put there, most often from a backup, is not what the member had written.
+// is none.
 func unusableData(m state.Member, r state.DataReport) string {
-	switch v := m.Volume; {
-	case v.Rebound():
-		return "another tool has re-created its volume claim, and its data was on " + v.RecordedPersistentVolume
+	switch {
 	case r.Problem != "":
 		return "its data cannot be read: " + state.Truncate(r.Problem, maxProblem)
 	case blamesItsData(m):
@@ -125,7 +150,7 @@ func survivor(c *state.Cluster, m state.Member, r state.DataReport) state.Surviv
 	return state.Survivor{
 		Name: m.Name, MemberID: m.ID, Volume: m.Volume.Name, VolumeUID: m.Volume.UID,
 		PersistentVolume: m.Volume.PersistentVolume, Version: salvageVersion(c, m),
-		LastTerm: r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit,
+		LastTerm: r.LastTerm, LastIndex: r.LastIndex, Commit: r.Commit, Rebound: m.Rebound(),
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -61,6 +62,10 @@ func lossOf(c *state.Cluster, m state.Member) loss {
 		return loss{}
 	case m.Wiped():
 		return loss{why: "its data was wiped and it refuses to start empty", certain: true}
+	case m.Rebound() && dependsOnRebound(c):
+		return loss{} // its data is evidence for a recovery
+	case m.Rebound():
+		return loss{why: "its data came back on another PersistentVolume and may be an older copy", certain: true}
 	}
 	var l loss
 	for _, find := range []func(*state.Cluster, state.Member) loss{dataGone, noNodeForVolume, unreachable, crashing} {
@@ -94,7 +99,7 @@ func onRequest(c *state.Cluster, m state.Member, found loss) loss {
 	l := loss{why: cmp.Or(found.why, "a person asked for it"), certain: true}
 	switch {
 	case found.why != "" && !found.pending(c):
-	case m.Pod == nil && m.Volume != nil && (m.Volume.Retired || m.Volume.Rebound()): // it can never be started
+	case m.Pod == nil && m.Volume != nil && m.Volume.Retired: // it can never be started
 	case m.Pod == nil || m.Pod.Ready || loading(c, m):
 		return found // it is started first, or serves and is in a trouble that may pass
 	default:
@@ -270,4 +275,22 @@ func noNodeForLong(c *state.Cluster, m state.Member) string {
 		return ""
 	}
 	return noNodeForVolume(c, m).why
+}
+
+// reboundVoters are the voters on rebound volumes that may hold data.
+func reboundVoters(c *state.Cluster) []state.Member {
+	return membersThat(c, func(m state.Member) bool { return !m.Learner && m.Rebound() && goneForGood(c, m) == "" })
+}
+
+// dependsOnRebound reports whether there are voters on rebound volumes, and the others can never form a majority.
+func dependsOnRebound(c *state.Cluster) bool {
+	if !c.Formed() || len(reboundVoters(c)) == 0 {
+		return false
+	}
+	voters := len(c.Voters())
+	if !c.Etcd.Listed {
+		voters = max(voters, len(c.Latch.Launched))
+	}
+	original := membersThat(c, func(m state.Member) bool { return !m.Learner && !m.Rebound() && goneForGood(c, m) == "" })
+	return len(original) < quorum.Majority(voters)
 }

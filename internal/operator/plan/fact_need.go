@@ -130,6 +130,8 @@ func templateNeed(c *state.Cluster, m state.Member) need {
 	case unresizable(c, m, d) && (m.Pod.Resize.Room || !nodeTooSmall(m, d)):
 		why = "its node cannot change its cpu and memory in place"
 		return need{how: recreated, activity: activity, why: why}
+	case d.Image && imageRefused(c, m, version):
+		return need{how: recreated, activity: activity, why: why}
 	case d.Image:
 		return need{how: patched, activity: activity, why: why}
 	default:

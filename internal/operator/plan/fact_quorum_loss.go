@@ -22,6 +22,9 @@ const helperRetry = time.Minute
 // says when to look.
 func examine(c *state.Cluster) examination {
 	var e examination
+	if c.Etcd.Listed && !c.Hibernated() && dependsOnRebound(c) {
+		return examination{loss: new(uninspectedLoss(c))}
+	}
 	left, suspected := remains(c)
 	if !suspected && !e.leaderless(c, left) {
 		return e
@@ -83,7 +86,7 @@ func remains(c *state.Cluster) (left []state.Member, suspected bool) {
 		}
 	}
 	usable := slices.DeleteFunc(slices.Clone(left), func(m state.Member) bool {
-		return blamesItsData(m) || m.Volume != nil && m.Volume.Rebound()
+		return blamesItsData(m) || m.Rebound()
 	})
 	if slices.ContainsFunc(usable, func(m state.Member) bool { return m.Pod != nil && m.Pod.Ready }) {
 		usable = left // those that were ready a moment ago merely elect a leader
@@ -139,6 +142,10 @@ func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
 func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataReport, bool) {
 	if c.Ephemeral() {
 		e.askForPod(c, m)
+		return state.DataReport{}, false
+	}
+	if beingFilled(m) {
+		e.doubt("files may still be copied to volume %s (%s)", m.Volume.Name, state.Truncate(m.Pod.Waiting, maxHeard))
 		return state.DataReport{}, false
 	}
 	name := resources.InspectionName(m.Volume.Name)

@@ -160,7 +160,7 @@ func startObstacle(c *state.Cluster, m state.Member) string {
 	case v.Retired:
 		return fmt.Sprintf("its volume %s is retired", v.Name)
 	case v.Rebound():
-		return "another tool has re-created its volume claim " + v.Name
+		return "its data came back on another PersistentVolume"
 	default:
 		return ""
 	}

@@ -76,6 +76,11 @@ func presentSize(c *state.Cluster) int64 {
 	for _, v := range livingVolumes(c) {
 		wanted = max(wanted, v.Usable(), min(v.Request, maxSize(c)))
 	}
+	if dependsOnRebound(c) { // their data has to fit on the volume that it is copied to
+		for _, m := range reboundVoters(c) {
+			wanted = max(wanted, m.Volume.Usable())
+		}
+	}
 	return wanted
 }
 

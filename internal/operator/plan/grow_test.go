@@ -179,9 +179,8 @@ func TestLearner(t *testing.T) {
 		},
 		"on a volume that another tool re-created is not started": {
 			cluster: inSync().NoPod(3).Member(3, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }),
-			blocked: []string{
-				"ScalingUp: learner demo-3 has no Pod", "ScalingUp: learner demo-3 cannot start: another tool has re-created its volume claim",
-			},
+			step:    plan.Retire{Name: "demo-3", Volume: inSync().Build().Members[3].Volume.Name},
+			blocked: []string{"ScalingDown: learner demo-3 is removed, because its data came back on another PersistentVolume"},
 		},
 		"waits without hindering a missing voter's Pod": {
 			cluster: learner().Launch(3).NoPod(1), step: start(resumed(3, 1)),

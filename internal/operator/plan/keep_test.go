@@ -100,8 +100,9 @@ func TestPlacement(t *testing.T) {
 		"is not recorded for data that is not the member's": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.PersistentVolume, m.Volume.Node = "pv-velero", ""
-			}),
-			absent: []plan.Step{plan.RecordPlacement{}},
+			}).Spec(repairedManually),
+			blocked: []string{"VolumeRebound: the data of demo-1 came back", "StartingMember: demo-1"},
+			absent:  []plan.Step{plan.RecordPlacement{}},
 		},
 	}.run(t)
 }

@@ -81,8 +81,8 @@ func TestLostEphemeralMember(t *testing.T) {
 				"StartingMember: demo-0",
 			},
 		},
-		"goes before a learner that is in flight, which is kept": {
-			cluster: three().Replicas(5).Learner(3).Launch(3).NoPod(1), step: removed(gone),
+		"goes before a learner that is in flight, which is kept once it has started": {
+			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).NoPod(1), step: removed(gone),
 			blocked: []string{"ReplacingMember: demo-1 is replaced", "ScalingUp: learner demo-3"},
 		},
 		"whose Pod is terminating is waited for": {
@@ -152,8 +152,9 @@ func TestMissingPod(t *testing.T) {
 			blocked: []string{"StartingMember: is retired"},
 		},
 		"on a volume that another tool re-created is never created": {
-			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }),
-			blocked: []string{"StartingMember: demo-1 cannot start: another tool has re-created its volume claim"},
+			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }).
+				Spec(repairedManually),
+			blocked: []string{"VolumeRebound: the data of demo-1 came back"},
 		},
 		"waits for a terminating predecessor": {
 			cluster: statetest.Formed(3).Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},

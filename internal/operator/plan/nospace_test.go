@@ -154,7 +154,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 		},
 		"data that fills it is a person's matter": {
 			cluster: filled(),
-			blocked: []string{accepts + "Delete data, compact and defragment, or set maintenance.compactOnNoSpace, which drops etcd's history, or raise storage.size, or set storage.maxSize"},
+			blocked: []string{accepts + "Set etcd.autoCompaction, which drops old revisions, or delete data, compact and defragment, or set maintenance.compactOnNoSpace, or raise storage.size, or set storage.maxSize"},
 		},
 		"history is dropped when the spec permits it": {
 			cluster: filled().Spec(compactable).With(history(false)), step: plan.Compact{Keep: 500},

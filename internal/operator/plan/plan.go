@@ -59,6 +59,7 @@ var rules = []rule{
 	{"authentication required", authRequired}, // no change of the membership would succeed
 	{"outliving containers", outliving},       // an interruption is not over yet
 	{"finish removal", finishRemoval},         // what was begun ends first
+	{"rebound volumes", reboundVolumes},       // a copy of the data may be older than what was acknowledged
 	{"hibernate", hibernate},                  // while it sleeps nothing is repaired
 	{"data lost for good", dataLostForGood},   // a majority cannot come back: a person decides
 	{"no majority", noMajority},               // a majority may come back: no change of the membership until then
@@ -89,8 +90,10 @@ var rules = []rule{
 	{"clean up", cleanUp},                 // volumes of removed members, once nobody can need them
 	{"defragmentation", defragmentation},  // never urgent
 	{"kept evidence", keptEvidence},       // a person may want to look at it
+	{"kept rebound volumes", keptRebound}, // only their owner deletes them
 	{"preferred leader", preferredLeader}, // a wish
 	{"spread", spread},                    // a hint
+	{"growing history", growingHistory},   // a warning long before writes stop
 	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
 	{"log room", logRoom},                 // a warning that holds up nothing
 }

@@ -53,7 +53,7 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 			blocked: []string{"MovingMember: demo-1 has no Pod. It is replaced, as a person asked, once it is healthy or has not"},
 		},
 		"but of one that can never be started again": {
-			cluster: ask(three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }), id),
+			cluster: ask(three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.Retired = true }), id),
 			step:    gone(three(), 1, why), blocked: []string{replaced("demo-1", why)},
 		},
 		"at once of one that is lost for another reason already": {

@@ -107,7 +107,17 @@ func learnerPod(w *walk) {
 			"learner "+l.Name+" has no Pod")
 	case w.tidyPod(*l, v1alpha1.ReasonScalingUp):
 	case !l.Started && !l.Pod.Sealed && l.Pod.InitialCluster != currentList(c):
-		w.propose(creation, UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: start(c, *l)}, v1alpha1.ReasonScalingUp,
-			"the member list has changed")
+		w.updateMemberList(*l)
 	}
+}
+
+// updateMemberList gives a learner the current member list after someone else changed the membership. One that has
+// already crashed gets a new Pod, which does not have to wait for the kubelet's back-off.
+func (w *walk) updateMemberList(l state.Member) {
+	const why = "the member list has changed"
+	var step Step = UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: start(w.c, l)}
+	if p := l.Pod; l.Volume != nil && !p.Running && !p.Terminating && p.LastExit != nil && !l.Probe.Answered {
+		step = DeletePod{Name: p.Name, UID: p.UID, Why: why}
+	}
+	w.propose(creation, step, v1alpha1.ReasonScalingUp, why)
 }

@@ -159,8 +159,12 @@ func (w *walk) compact() string {
 		w.wakeAfter(operationRetry)
 		return "Its history was compacted" + because(c.Etcd.Compaction) + ", which shows in a while or is tried again"
 	}
+	consent := "maintenance.compactOnNoSpace"
+	if c.AutoCompactionPending() {
+		consent = "etcd.autoCompaction"
+	}
 	w.propose(membership, Compact{Keep: c.KeepRevisions()}, v1alpha1.ReasonAlarm,
-		"the data and its history fill the quota, and maintenance.compactOnNoSpace is set")
+		"the data and its history fill the quota, and "+consent+" is set")
 	return fmt.Sprintf("Its history is compacted, all but the latest %s", count(int(c.KeepRevisions()), "revision"))
 }
 
@@ -169,8 +173,10 @@ func (w *walk) advice(above []state.Member) string {
 	c := w.c
 	todo := []string{"delete data, compact and defragment"}
 	switch {
+	case !c.MayCompact() && c.AutoCompaction() == nil:
+		todo = []string{"set etcd.autoCompaction, which drops old revisions", todo[0], "set maintenance.compactOnNoSpace"}
 	case !c.MayCompact():
-		todo = append(todo, "set maintenance.compactOnNoSpace, which drops etcd's history")
+		todo = append(todo, "shorten etcd.autoCompaction.retention", "set maintenance.compactOnNoSpace")
 	case c.KeepRevisions() > 1:
 		todo = append(todo, "lower maintenance.keepRevisions")
 	}

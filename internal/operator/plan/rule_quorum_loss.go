@@ -44,7 +44,11 @@ func (w *walk) tellDoubts(doubts []doubt) {
 			asked = true
 		}
 	}
-	if !asked {
+	switch {
+	case asked:
+	case dependsOnRebound(w.c):
+		w.wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].what)
+	default:
 		w.wait(v1alpha1.ReasonQuorumLost, "the operator finds out whether a majority has lost its data for good: "+
 			doubts[0].what)
 	}
@@ -66,9 +70,18 @@ func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
 func (w *walk) consented(loss state.QuorumLoss) {
 	c, consent := w.c, w.c.Object.Spec.Recovery
 	say := func(message string) {
+		if loss.Rebound() {
+			w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss)), message)
+			return
+		}
 		w.wait(v1alpha1.ReasonQuorumLost, "a majority has lost its data for good: "+missingNames(loss)+". "+message)
 		w.call(reasons.DataLost, missingNames(loss), fmt.Sprintf("Bring one of them back, or see the plan: kubectl quorate "+
 			"recover %s -n %s", c.Object.Name, c.Object.Namespace))
+	}
+	if consent == nil && loss.Rebound() {
+		say(fmt.Sprintf("To continue from the newest log, review and accept the plan in status.quorumLoss: kubectl "+
+			"quorate recover %s -n %s", c.Object.Name, c.Object.Namespace))
+		return
 	}
 	if consent == nil {
 		say("Bring one of them back, or agree to the plan in status.quorumLoss with spec.recovery.quorumLossID: " + loss.ID +
@@ -85,6 +98,9 @@ func (w *walk) consented(loss state.QuorumLoss) {
 		say("The consent to it was used already, and acts only once")
 	case len(unconfirmed) > 0:
 		say("To complete the consent" + strings.Replace(unconfirmedAdvice(loss, consent.ConfirmMissing), " and", "", 1))
+	case loss.Uninspected && c.OperatorImage == "":
+		say("Set the operator's flag --image, without which it cannot read the volumes")
+	case loss.Uninspected: // reboundVolumes stops the members first
 	default:
 		version, size := c.Version(), c.Replicas()
 		if s := loss.ChosenSurvivor(); s != nil {
@@ -131,10 +147,8 @@ func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) string {
 // LossPlan is what the recovery does, in sentences.
 func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	plan := []string{"All Pods of the members are stopped. No volume is deleted or changed: all are kept aside."}
-	if s := loss.ChosenSurvivor(); s != nil {
-		plan = append(plan,
-			fmt.Sprintf("The data of %s (volume %s), whose log is the newest (term %d, index %d), is copied to a new volume: "+
-				"everything in its log, under a new cluster ID and new member IDs.", s.Name, s.Volume, s.LastTerm, s.LastIndex),
+	if len(loss.Survivors) > 0 {
+		plan = append(plan, copyPlan(loss),
 			"The revision is raised by 1,000,000,000 and everything before is compacted, so that every watcher notices.",
 			fmt.Sprintf("One member starts on it; then others join until there are %d.", c.Replicas()))
 	} else {
@@ -154,6 +168,21 @@ func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	return plan
 }
 
+// copyPlan says which data the new cluster gets.
+func copyPlan(loss state.QuorumLoss) string {
+	if s := loss.ChosenSurvivor(); s != nil {
+		return fmt.Sprintf("The data of %s (volume %s), whose log is the newest (term %d, index %d), is copied to a new "+
+			"volume: everything in its log, under a new cluster ID and new member IDs.", s.Name, s.Volume, s.LastTerm,
+			s.LastIndex)
+	}
+	var volumes []string
+	for _, s := range loss.Survivors {
+		volumes = append(volumes, s.Volume)
+	}
+	return "The logs on " + few(volumes) + " are read, and the data with the newest log is copied to a new volume, " +
+		"under a new cluster ID and new member IDs."
+}
+
 // keptVolumes are the claims of members that are none any more.
 func keptVolumes(c *state.Cluster) []string {
 	var names []string
@@ -167,6 +196,10 @@ func keptVolumes(c *state.Cluster) []string {
 
 // MayBeLost says which data a recovery cannot bring back.
 func MayBeLost(loss state.QuorumLoss) string {
+	if loss.Rebound() {
+		return "writes that were acknowledged after the volumes were copied. If the members were stopped before the " +
+			"copy, nothing is lost."
+	}
 	s := loss.ChosenSurvivor()
 	if s == nil {
 		return "everything: no data of the cluster is left. Restore a backup, if there is one."

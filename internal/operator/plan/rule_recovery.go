@@ -132,7 +132,7 @@ func contradiction(c *state.Cluster, r *state.Recovery) string {
 	switch {
 	case m == nil || m.Volume == nil || m.Volume.UID != chosen.VolumeUID:
 		return fmt.Sprintf("the volume %s of %s, whose data was chosen, is not there", chosen.Volume, chosen.Name)
-	case m.Volume.Vanishing() != "", m.Volume.Rebound(),
+	case m.Volume.Vanishing() != "", m.Rebound() != chosen.Rebound,
 		chosen.PersistentVolume != "" && m.Volume.PersistentVolume != chosen.PersistentVolume:
 		return fmt.Sprintf("the volume %s of %s, whose data was chosen, is not what it was", chosen.Volume, chosen.Name)
 	}

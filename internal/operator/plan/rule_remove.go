@@ -17,11 +17,6 @@ func finishRemoval(w *walk) {
 	w.trimLaunched()
 	var unretired []string
 	for _, v := range c.Leftovers.Volumes {
-		if v.Rebound() {
-			w.ask(v1alpha1.ReasonOwnershipConflict, "another tool has re-created the claim "+v.Name+" of a removed member",
-				"Delete it or, to keep its data, "+unlabel)
-			continue
-		}
 		if !v.Retired {
 			unretired = append(unretired, v.Name)
 		}

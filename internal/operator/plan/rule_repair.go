@@ -22,7 +22,7 @@ import (
 // waits for a person, and a cluster that is to hibernate until it wakes.
 func replaceLost(w *walk) {
 	c := w.c
-	if c.Hibernated() {
+	if c.Hibernated() || dependsOnRebound(c) {
 		return
 	}
 	reportEndangered(w)
@@ -92,6 +92,10 @@ func (w *walk) awaitLoss(m state.Member) {
 func (w *walk) reportLost(m state.Member, l loss) {
 	if len(w.c.Voters()) <= w.c.Replicas() { // else scaling down removes the lost one first
 		w.forbidden |= membership
+	}
+	if m.Rebound() {
+		w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}), "To have it replaced, run "+askCommand(w.c, m))
+		return
 	}
 	w.ask(reasonOf(m), m.Name+" is lost: "+l.why, "To have it replaced, run "+askCommand(w.c, m))
 }

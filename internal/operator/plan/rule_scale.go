@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -26,9 +27,29 @@ func addBeforeMove(w *walk) {
 	}
 	if moving := movers(c); len(moving) > 0 {
 		m, n := moving[0], needOf(c, moving[0])
+		if left := podMayFollowIn(c, m); left > 0 {
+			w.wakeAfter(left)
+			w.wait(n.activity, m.Name+" is replaced in a few seconds, because "+n.why)
+			return
+		}
 		w.addLearner(slotInPlaceOf(c, m), n.activity,
 			fmt.Sprintf("%s is replaced by a new member, because %s", m.Name, n.why))
 	}
+}
+
+// podFollows is how long after a PVC its Pod may still be deleted by the same command or script.
+const podFollows = 10 * time.Second
+
+// podMayFollowIn is how much longer to wait for that. Without its Pod the member is replaced in its own slot, which
+// copies the data once; a move copies it twice. A clock that is far from that of Kubernetes causes no wait.
+func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
+	if m.Volume == nil || !m.Volume.Terminating || len(c.Voters()) == 1 {
+		return 0
+	}
+	if age := c.Now.Sub(m.Volume.Deleted); age.Abs() < podFollows {
+		return podFollows - age
+	}
+	return 0
 }
 
 // slotInPlaceOf is the slot of the member that is added for the one that moves. One that moves out of the surge slot

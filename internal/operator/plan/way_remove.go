@@ -19,6 +19,10 @@ func (w *walk) remove(m state.Member, activity, why string) {
 			verdict.Reason, why))
 		return
 	}
+	if l := c.Learner(); !m.Learner && l != nil && needsMemberList(*l) {
+		w.remove(*l, activity, "it has not started yet, and "+m.Name+" leaves first")
+		return
+	}
 	if other := terminating(c, m); !m.Learner && m.Pod != nil && other != "" {
 		w.forbid(membership, activity, fmt.Sprintf("%s leaves once %s runs again, because %s", m.Name, other, why))
 		return
@@ -55,6 +59,14 @@ func (w *walk) remove(m state.Member, activity, why string) {
 		return
 	}
 	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
+}
+
+// needsMemberList reports whether a learner has yet to compare the member list in its Pod with etcd's. It crashes if
+// they differ (etcd server/etcdserver/api/membership, ValidateClusterAndAssignIDs). It holds no data yet, so it is
+// removed before a voter is, and added again in the slot that has become free.
+func needsMemberList(l state.Member) bool {
+	joined := l.Pod != nil && l.Pod.Running && l.Pod.RunningFor >= startingGrace
+	return !l.Started && !l.Probe.Answered && !joined
 }
 
 // retirement is what has to be recorded before the member is removed; zero when all is.

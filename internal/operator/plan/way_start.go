@@ -23,6 +23,9 @@ func (w *walk) tidyPod(m state.Member, activity string) bool {
 		// The Pod is all that still keeps the data: a claim that is being deleted goes when its last Pod does.
 		return false
 	}
+	if m.Rebound() && !p.Finished {
+		return false // no other Pod would follow, and a backup tool may be restoring files through this one
+	}
 	why := hopelessPod(w.c, m)
 	if why == "" {
 		w.awaitAdmission(*p, activity)
@@ -48,6 +51,8 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 		return "its containers ended for good"
 	case stopped && outdated(c, m):
 		return "it does not run, and the spec has changed"
+	case stopped && stuckAfterPatch(c, m):
+		return "its new image does not start in place, and admission may treat a new Pod differently"
 	case c.TLS.Outdated(*p) && startObstacle(c, m) == "" && (!c.Formed() || stopped):
 		return "it has to load other CAs"
 	case stopped && c.TLS.Remade(*p) && p.LastExit != nil && startObstacle(c, m) == "":

@@ -899,6 +899,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: atomic
+    - name: rebound
+      type:
+        scalar: boolean
     - name: recovering
       type:
         scalar: boolean

@@ -14,6 +14,9 @@ type QuorumLossStatusApplyConfiguration struct {
 	Survivors []SurvivorStatusApplyConfiguration `json:"survivors,omitempty"`
 	// missing lists the voters that have lost their data.
 	Missing []MissingStatusApplyConfiguration `json:"missing,omitempty"`
+	// rebound is true if data came back on other PersistentVolumes, for example from Velero or CSI snapshots. While
+	// restored members still serve, survivors and chosen are not set: the logs are compared after you agree.
+	Rebound *bool `json:"rebound,omitempty"`
 	// chosen is the survivor with the newest log, from which the cluster is rebuilt. Unset if no data is left.
 	Chosen *string `json:"chosen,omitempty"`
 	// plan lists the steps that the operator takes once you approve.
@@ -61,6 +64,14 @@ func (b *QuorumLossStatusApplyConfiguration) WithMissing(values ...*MissingStatu
 		}
 		b.Missing = append(b.Missing, *values[i])
 	}
+	return b
+}
+
+// WithRebound sets the Rebound field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Rebound field is set to the value of the last call.
+func (b *QuorumLossStatusApplyConfiguration) WithRebound(value bool) *QuorumLossStatusApplyConfiguration {
+	b.Rebound = &value
 	return b
 }
 

@@ -1,0 +1,72 @@
+package state
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// How much of its quota a database without etcd.autoCompaction may use before the status mentions it, and before that
+// requires action.
+const (
+	HistoryHintPercent  = 50
+	HistoryAlertPercent = 70
+)
+
+// Uses reports whether the member's data, including its history, takes at least this percentage of its quota.
+func (m Member) Uses(percent int64) bool {
+	return m.Probe.Answered && m.Quota() > 0 && m.Probe.DBSizeInUse >= m.Quota()/100*percent
+}
+
+// AutoCompaction is spec.etcd.autoCompaction; nil when it is not set.
+func (c *Cluster) AutoCompaction() *v1alpha1.AutoCompaction {
+	if o := c.Object.Spec.Etcd; o != nil {
+		return o.AutoCompaction
+	}
+	return nil
+}
+
+// AutoCompactionPending reports whether etcd.autoCompaction was set, or its retention shortened, and that has not
+// reached every member. No rollout runs during a NOSPACE alarm, so the edit counts as consent to compact. Invariant:
+// a retention that the members already run with is no consent to keep less.
+func (c *Cluster) AutoCompactionPending() bool {
+	wanted := c.AutoCompaction()
+	return wanted != nil && slices.ContainsFunc(c.Members, func(m Member) bool {
+		if m.Pod == nil {
+			return false
+		}
+		mode, retention := flagValue(m.Pod.Args, "auto-compaction-mode"), flagValue(m.Pod.Args, "auto-compaction-retention")
+		return retention == "" ||
+			strings.EqualFold(mode, string(wanted.Mode)) && retentionOf(wanted.Retention) < retentionOf(retention)
+	})
+}
+
+// retainedRevisions is how many revisions such a compaction leaves. etcd does not record when a revision was written,
+// so a retention period cannot be honored. Watchers have caught up by then, because the alarm has stopped all writes.
+func (c *Cluster) retainedRevisions() int64 {
+	if a := c.AutoCompaction(); a.Mode == v1alpha1.AutoCompactionRevision {
+		return retentionOf(a.Retention)
+	}
+	return 1
+}
+
+// retentionOf is a number of revisions or a duration, for comparison with another of the same mode.
+func retentionOf(retention string) int64 {
+	if d, err := time.ParseDuration(retention); err == nil {
+		return int64(d)
+	}
+	n, _ := strconv.ParseInt(retention, 10, 64) // the schema allows only digits; too many give the largest number
+	return n
+}
+
+func flagValue(args []string, name string) string {
+	for _, arg := range args {
+		if value, found := strings.CutPrefix(arg, "--"+name+"="); found {
+			return value
+		}
+	}
+	return ""
+}

@@ -1,0 +1,59 @@
+package act
+
+import (
+	"context"
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// tryImage asks in a dry run whether the API server would accept another image in a running Pod. The volume records the
+// new version before the change: if Kubernetes refused that version, a member whose Pod is lost could not start again.
+// If admission denies or skips the update but accepts a new Pod, the Pod records that, and the next plan recreates it.
+func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step plan.Step) error {
+	s, patches := step.(plan.PatchPod)
+	if !patches {
+		return nil
+	}
+	w := e.writer(c)
+	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	if err != nil {
+		return err
+	}
+	tried := pod.DeepCopy()
+	resources.ChangeImage(tried, c, s.Version)
+	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
+	bypasses := err == nil && resources.BypassesAdmission(pod, tried, c, s.Image)
+	if (bypasses || err != nil && refusesPod(err)) && acceptsNewPod(ctx, w, c, s.Member, s.Version) {
+		err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) })
+		if err != nil {
+			return err
+		}
+		return fmt.Errorf("only a new Pod %s can get the image: %w", s.Member, errChanged)
+	}
+	if bypasses {
+		return &RefusedError{Step: step, Blocked: []plan.Blocked{{
+			Reason: v1alpha1.ReasonInvalidSpec,
+			Message: fmt.Sprintf("%s keeps its image, because an admission policy rewrites only the images of new Pods and "+
+				"this Pod cannot be recreated. Make the policy cover Pod updates, or name its result in spec.image", s.Member),
+		}}}
+	}
+	return judge(err, pod, step)
+}
+
+// acceptsNewPod reports whether the member can be given a new Pod with this version, and a dry run does not refuse it.
+func acceptsNewPod(ctx context.Context, w *writer, c *state.Cluster, member, version string) bool {
+	l, possible := plan.Recreated(c, member, version)
+	if !possible {
+		return false
+	}
+	err := w.Create(ctx, launchedPod(c.Object, l), client.DryRunAll)
+	return err == nil || apierrors.IsAlreadyExists(err) || !refusesPod(err) && !passing(err)
+}

@@ -1,0 +1,52 @@
+package plan
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Admission often treats the update of a Pod differently from its creation: it may rewrite images or add pull Secrets
+// only in new Pods, or deny only updates. A change that fails in place is then made with a new Pod.
+
+// imageRefused reports whether only a new Pod can get the image of this version.
+func imageRefused(c *state.Cluster, m state.Member, version string) bool {
+	return m.Pod.ImageRefused == resources.Image(c, version) && survivesNewPod(c, m, version)
+}
+
+// survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is moved for
+// that, and a new member always joins with the cluster's current minor version.
+func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
+	return !c.Ephemeral() || state.Minor(version) == state.Minor(m.Pod.Version)
+}
+
+// Recreated is how the member would start in a new Pod with this version, or with its own if that is empty. It is false
+// if a new Pod is no alternative to a change in place.
+func Recreated(c *state.Cluster, member, version string) (Launch, bool) {
+	for _, m := range c.Members {
+		if m.Name != member || m.Pod == nil || m.Health != state.Healthy {
+			continue
+		}
+		l := launch(c, m)
+		if version != "" {
+			l.Incarnation.Version = version
+		}
+		return l, survivesNewPod(c, m, l.Incarnation.Version)
+	}
+	return Launch{}, false
+}
+
+// cannotCreate are the kubelet's reasons for a container that it cannot create from its image (kubelet
+// pkg/kubelet/images/types.go, kuberuntime).
+var cannotCreate = []string{"ErrImage", "ImagePullBackOff", "ImageInspectError", "InvalidImageName", "CreateContainer"}
+
+// stuckAfterPatch reports whether the container cannot be created since its image was changed in place, and a new Pod
+// could take the place of this one. The new Pod was never patched, so an image that is really missing causes no loop.
+// Invariant: the data is on a volume, and the member is down already.
+func stuckAfterPatch(c *state.Cluster, m state.Member) bool {
+	waits := func(reason string) bool { return strings.HasPrefix(m.Pod.Waiting, reason) }
+	return !c.Ephemeral() && m.Pod.PatchedContainer != "" && slices.ContainsFunc(cannotCreate, waits) &&
+		startObstacle(c, m) == "" && placementObstacle(c, m) == "" && !cordoned(c, m)
+}

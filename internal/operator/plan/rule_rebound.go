@@ -1,0 +1,62 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// reboundVolumes reports voters on rebound volumes until another rule replaces them or shows the recovery plan. If a
+// tool restored their Pods too, it stops them after consent, so that their logs can be compared.
+func reboundVolumes(w *walk) {
+	c := w.c
+	rebound := reboundVoters(c)
+	if len(rebound) == 0 {
+		return
+	}
+	notice := reboundNotice(names(rebound))
+	switch {
+	case c.Hibernated():
+		w.ask(v1alpha1.ReasonVolumeRebound, notice, "Remove spec.hibernated so that the operator can check it")
+	case !dependsOnRebound(c):
+		if !c.Etcd.Listed {
+			w.wait(v1alpha1.ReasonReplacingMember, notice+". It is replaced once the other members have a quorum")
+		}
+	case agreedTo(c, uninspectedLoss(c)):
+		w.forbid(membership|cleanup|authority|leadership, v1alpha1.ReasonRecovering, "spec.recovery agrees to continue "+
+			"from the newest log, so the members are stopped and their volumes are read")
+		w.stopRebound()
+	default:
+		w.forbidden |= membership | cleanup | authority | leadership
+		if examine(c).loss == nil {
+			w.ask(v1alpha1.ReasonVolumeRebound, notice, fmt.Sprintf("Keep the PVCs, and once they have been read, review "+
+				"the plan: kubectl quorate recover %s -n %s", c.Object.Name, c.Object.Namespace))
+		}
+	}
+}
+
+// stopRebound deletes the Pods on rebound volumes, which are never created again. Invariant: the user agreed to a
+// recovery from exactly these volumes, and every volume is kept.
+func (w *walk) stopRebound() {
+	const why = "spec.recovery agrees to it, and its volume is kept"
+	for _, m := range membersThat(w.c, state.Member.Rebound) {
+		if m.Pod != nil && !m.Pod.Terminating && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
+			w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
+		}
+	}
+}
+
+// keptRebound names the rebound volumes of replaced members. The operator did not put the data there, so it never
+// deletes them.
+func keptRebound(w *walk) {
+	var kept []string
+	for _, v := range w.c.Leftovers.Volumes {
+		if v.Rebound() && v.Retired && !v.Terminating {
+			kept = append(kept, v.Name)
+		}
+	}
+	if len(kept) > 0 {
+		w.pend(v1alpha1.ReasonAsSpecified, "these restored PVCs are no longer used, and you can delete them: "+few(kept))
+	}
+}

@@ -1,0 +1,205 @@
+//go:build e2e
+
+package e2e
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/test/framework"
+)
+
+func TestToolsRestoredVolumesContinueAfterOneConsent(t *testing.T) {
+	t.Parallel()
+	for _, replicas := range []int32{1, 3} {
+		for _, withPods := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%d members, Pods restored %t", replicas, withPods), func(t *testing.T) {
+				t.Parallel()
+				c := newWorld(t).create("demo", spec(replicas))
+				c.ready()
+				kept := []data{c.fill()}
+				c.rebind(withPods, c.others("")...)
+				c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
+				if withPods {
+					c.await("waiting until the restored members serve", func(obj *v1alpha1.EtcdCluster) string {
+						return framework.Mentions(obj, v1alpha1.ConditionAvailable, " serves")
+					})
+					c.eventually("waiting until their Pods are ready", settle, c.notReady)
+				}
+				obj := c.await("waiting for the plan", func(obj *v1alpha1.EtcdCluster) string {
+					if obj.Status.QuorumLoss == nil {
+						return framework.ShortStatus(obj)
+					}
+					return framework.HasCondition(obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonVolumeRebound)
+				})
+				if loss := obj.Status.QuorumLoss; len(loss.Missing) > 0 || !ptr.Deref(loss.Rebound, false) || *obj.Status.ReadyReplicas > 0 {
+					t.Errorf("the loss is %+v with %d healthy members, want none missing or healthy", loss, *obj.Status.ReadyReplicas)
+				}
+				t.Log(framework.ShortStatus(obj))
+				if withPods {
+					kept = append(kept, c.fill()) // the consent outlasts further writes, which are kept too
+				}
+				c.consent(obj.Status.QuorumLoss.ID)
+				c.ready()
+				for _, d := range kept {
+					c.holds(d)
+				}
+			})
+		}
+	}
+}
+
+func TestToolsAMinorityOnRestoredVolumesIsReplaced(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3))
+	before := c.ready()
+	ids, kept, member := c.ids(), c.fill(), c.follower()
+	c.rebind(true, member)
+	c.ready()
+	c.onlyReplaced(ids, member)
+	c.sameCluster(before)
+	c.holds(kept)
+}
+
+// rebind brings the members' data back on PersistentVolumes with other names, as Velero does.
+func (c *cluster) rebind(withPods bool, members ...string) {
+	c.t.Helper()
+	c.localOnly() // two PersistentVolumes name the same directory
+	c.unseen(func() {
+		var pods []*corev1.Pod
+		for _, name := range members {
+			pod := c.pod(name)
+			claim := c.volumeOf(pod)
+			c.retainPersistentVolume(claim)
+			c.kubectl("delete", "pvc/"+claim.Name, "pod/"+name)
+			pv := &corev1.PersistentVolume{}
+			c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv))
+			pv.ObjectMeta, pv.Status = metav1.ObjectMeta{Name: pv.Name + "-copy"}, corev1.PersistentVolumeStatus{}
+			pv.Spec.ClaimRef = &corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name}
+			c.must(c.Client.Create(c.ctx, pv))
+			claim.Spec.VolumeName = pv.Name
+			c.retainPersistentVolume(claim)
+			c.bringBack(claim)
+			pods = append(pods, pod)
+		}
+		for _, pod := range pods {
+			pod.ObjectMeta = metav1.ObjectMeta{Namespace: pod.Namespace, Name: pod.Name, Labels: pod.Labels, Annotations: pod.Annotations}
+			pod.Spec.NodeName, pod.Status = "", corev1.PodStatus{}
+			if withPods {
+				c.must(c.Client.Create(c.ctx, pod))
+			}
+		}
+	})
+}
+
+func TestToolsAPolicyThatRewritesOnlyNewPodsIsNotBypassed(t *testing.T) {
+	t.Parallel()
+	const closed = "registry.invalid/etcd"
+	w := newWorld(t)
+	w.rewriteImages(func(before, image string) string {
+		if before != "" {
+			return image
+		}
+		return strings.Replace(image, closed, resources.DefaultImageRepository, 1)
+	})
+	c := w.create("demo", spec(1, version("3.6.16"), repository(closed)))
+	c.ready()
+	kept, before := c.fill(), c.incarnations()
+	c.edit(version("3.6.17"))
+	c.runs("3.6.17")
+	c.remade(before, true, true)
+	c.holds(kept)
+}
+
+func TestToolsAMissingImageGetsOneNewPod(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(1))
+	c.ready()
+	kept, old := c.fill(), c.pod("demo-0")
+	c.edit(repository("registry.invalid/etcd"))
+	c.eventually("waiting until a new Pod cannot pull the image", settle, func(ctx context.Context) string {
+		pod := &corev1.Pod{}
+		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(old), pod); err != nil {
+			return err.Error()
+		}
+		if p, _ := resources.ParsePod("demo", pod); p.UID == old.UID || !strings.Contains(p.Waiting, "Image") {
+			return fmt.Sprintf("Pod %s waits for %q", p.UID, p.Waiting)
+		}
+		return ""
+	})
+	c.nothingHappens(10 * time.Second)
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil })
+	c.ready()
+	c.holds(kept)
+}
+
+func TestToolsUncompactedHistoryIsReportedAndAutoCompactionEndsTheAlarm(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(1, fixedQuota("32Mi")))
+	c.ready()
+	kept := c.fill()
+	etcd, err := c.members.Client(c.ctx, "demo-0")
+	c.must(err)
+	overwrite := func(times int) {
+		for range times {
+			if _, err = etcd.Put(c.ctx, "/status", strings.Repeat("x", mebibyte/2)); err != nil {
+				return
+			}
+		}
+	}
+	overwrite(48)
+	c.must(err)
+	obj := c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, "HistoryGrowing")
+	if why := framework.Ready(obj); why != "" {
+		t.Errorf("the warning makes the cluster not Ready: %s", why)
+	}
+	overwrite(100)
+	c.await("waiting for the alarm", func(obj *v1alpha1.EtcdCluster) string {
+		return framework.Mentions(obj, v1alpha1.ConditionDegraded, "Set etcd.autoCompaction")
+	})
+	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
+		s.Etcd.AutoCompaction = &v1alpha1.AutoCompaction{Mode: v1alpha1.AutoCompactionPeriodic, Retention: "1h"}
+	})
+	c.ready()
+	c.withoutAlarm()
+	if args := strings.Join(c.pod("demo-0").Spec.Containers[0].Args, " "); !strings.Contains(args, "--auto-compaction-retention=1h") {
+		t.Errorf("the edit has not reached the member: %s", args)
+	}
+	c.holds(kept)
+	c.holds(c.fill())
+}
+
+func TestToolsAPVCAndItsPodDeletedTogetherCauseOneReplacement(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3))
+	c.ready()
+	ids, kept, member := c.ids(), c.fill(), c.follower()
+	pod, since := c.pod(member), time.Now()
+	c.must(c.Client.Delete(c.ctx, c.volumeOf(pod)))
+	c.tells(member + " is replaced") // the operator sees the PVC first
+	c.deletePod(member, 30)
+	if restarts := c.replaced(pod).Status.ContainerStatuses[0].RestartCount; restarts > 0 {
+		t.Errorf("the new member crashed %d times", restarts)
+	}
+	created := 0
+	for _, q := range c.writes(since) {
+		if q.Verb == "create" && q.Resource == "persistentvolumeclaims" {
+			created++
+		}
+	}
+	if created != 1 {
+		t.Errorf("%d PVCs were created, want one", created)
+	}
+	c.onlyReplaced(ids, member)
+	c.holds(kept)
+}
