@@ -185,7 +185,7 @@ func TestThePageNeedsNoScript(t *testing.T) {
 
 func TestTheKeyboardLeadsToACluster(t *testing.T) {
 	_, ctx, address := browse(t, viewtest.Many(12, "node-away"))
-	run(ctx, t, chromedp.Navigate(address), says("Updating, waiting"))
+	run(ctx, t, chromedp.Navigate(address), says("Degraded"))
 	for range 10 {
 		run(ctx, t, chromedp.KeyEvent(kb.Tab))
 		if strings.Contains(ask(ctx, t, chromedp.Evaluate[string](focused)), "/") {
