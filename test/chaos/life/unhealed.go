@@ -15,13 +15,13 @@ func unhealedFaults() []fault.Fault {
 	return []fault.Fault{
 		// The liveness probe fails for 80 s, and then the termination grace period passes.
 		{Kind: fault.ProcessFrozen, Target: fault.Leader, Length: 3 * time.Minute},
-		// The node becomes NotReady, and then repair.after passes.
-		{Kind: fault.NodeGone, Target: fault.Follower, Length: 3 * time.Minute},
+		// The node becomes NotReady, repair.after passes, and a replacement that stalls is reported five minutes later.
+		{Kind: fault.NodeGone, Target: fault.Follower, Length: 7 * time.Minute},
 		// The operator asks for help after five minutes without progress.
 		{Kind: fault.PodStuck, Target: fault.Follower, Length: 6 * time.Minute},
+		{Kind: fault.DiskStuck, Target: fault.Follower, Length: 7 * time.Minute},
+		// A restore may fail for two minutes, counted from the end of its first attempt.
 		{Kind: fault.BucketDown, Length: 7 * time.Minute},
-		// The operator first tries a restart, which counts as progress.
-		{Kind: fault.DiskStuck, Target: fault.Follower, Length: 11 * time.Minute},
 		// A registry gets ten minutes to come back.
 		{Kind: fault.RegistryDown, Length: 11 * time.Minute},
 	}
