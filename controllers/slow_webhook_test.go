@@ -133,7 +133,7 @@ func TestASilentWebhookIsAskedOnceAndLeavesTheTimeToStartAVoter(t *testing.T) {
 			t.Fatal(err)
 		}
 		told := meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionReady)
-		if told == nil || !strings.Contains(told.Message, "waits for an admission webhook") {
+		if told == nil || !strings.Contains(told.Message, "waiting for an admission webhook") {
 			t.Errorf("Ready is %+v, want a hint at the webhook", told)
 		}
 	})

@@ -66,7 +66,7 @@ func TestCertificatesValid(t *testing.T) {
 		},
 		"certificates of a clock that was ahead": {
 			statetest.Formed(3).TLS().Later(-lifetime), outcome{}, "False CertificateProblem",
-			[]string{"not valid yet, because the clock of this operator", "Secret demo-peer-tls (2026-11-21T"},
+			[]string{"not valid yet, because the clock of the operator", "Secret demo-peer-tls (2026-11-21T"},
 		},
 		"just before the end everything is valid still": {
 			shorter(statetest.Formed(3).TLS()).Later(time.Hour - time.Second), outcome{}, "True RotatingCA", nil,
