@@ -68,14 +68,14 @@ func TestMessagesNamePagesThatCanBeOpened(t *testing.T) {
 	}
 }
 
-func TestALongMessageKeepsItsURL(t *testing.T) {
+func TestALongMessageKeepsItsAdviceAndItsURL(t *testing.T) {
 	t.Parallel()
-	url, long := Of("v0.2.0"), strings.Repeat("demo-1 is lost. ", 100)
+	url, long := Of("v0.2.0"), strings.Repeat("demo-1 is lost. ", 100)+"Replace it"
 	got := url.Shorten(url.Explain(v1alpha1.ReasonMemberLost, long, 800), 500)
-	if len(got) > 500 || !strings.HasSuffix(got, "...; see "+string(url)+"/runbooks/member-lost.md#memberlost") {
+	if len(got) > 500 || !strings.HasSuffix(got, "Replace it; see "+string(url)+"/runbooks/member-lost.md#memberlost") {
 		t.Errorf("%d bytes: %s", len(got), got)
 	}
-	if got := URL("").Link(long, 500); len(got) > 500 || !strings.HasSuffix(got, "...") {
+	if got := URL("").Link(long, 500); len(got) > 500 || !strings.Contains(got, "...") || !strings.HasSuffix(got, "Replace it") {
 		t.Errorf("without a manual it has %d bytes: %s", len(got), got)
 	}
 }

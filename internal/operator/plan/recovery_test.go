@@ -52,7 +52,7 @@ func TestRecovery(t *testing.T) {
 			step:    plan.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"which is waited for": {
-			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: no StorageClass"},
+			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: there is no default StorageClass"},
 		},
 		"and made anew when its image was mended": {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
@@ -63,7 +63,7 @@ func TestRecovery(t *testing.T) {
 		},
 		"a report of something else is none": {
 			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
-			blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: no StorageClass"},
+			blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: there is no default StorageClass"},
 		},
 		"and recorded, so that it can never start empty": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)),
