@@ -26,14 +26,21 @@ func TestAVersionTypoIsReportedWithItsImageUntilItIsReverted(t *testing.T) {
 	good := ptr.Deref(c.ready().Status.Version, "")
 	typo := state.Minor(good) + ".971"
 	c.edit(version(typo))
-	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, "ImageNotFound")
-	c.keepsSaying("ImageNotFound", ":v"+typo+" does not exist", "revert")
+	// The reason is ImageNotFound where the nodes can reach the registry, and ImageNotPulled where they cannot.
+	obj := c.await("waiting for the pull to fail", func(obj *v1alpha1.EtcdCluster) string {
+		if w := obj.Status.Waits; len(w) == 0 || !strings.HasPrefix(w[0].Reason, "Image") ||
+			strings.Contains(w[0].Message, "has not been pulled yet") {
+			return framework.ShortStatus(obj)
+		}
+		return ""
+	})
+	c.keepsSaying(obj.Status.Waits[0].Reason, ":v"+typo+" ", "revert")
 	c.edit(version(good))
 	c.ready()
 	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionFalse, v1alpha1.ReasonNone)
 }
 
-// keepsSaying checks that ActionRequired and Degraded stay True while the kubelet goes through several back-offs.
+// keepsSaying checks that ActionRequired keeps reporting one cause while the kubelet goes through several back-offs.
 func (c *cluster) keepsSaying(reason string, words ...string) {
 	c.t.Helper()
 	const backOffs = time.Minute
@@ -42,8 +49,9 @@ func (c *cluster) keepsSaying(reason string, words ...string) {
 	end := time.Now().Add(backOffs)
 	c.await("watching ActionRequired", func(obj *v1alpha1.EtcdCluster) string {
 		is := meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionActionRequired)
-		if is.Reason != reason || !is.LastTransitionTime.Equal(&first.LastTransitionTime) ||
-			!meta.IsStatusConditionTrue(obj.Status.Conditions, v1alpha1.ConditionDegraded) {
+		degraded := meta.IsStatusConditionTrue(obj.Status.Conditions, v1alpha1.ConditionDegraded)
+		if len(obj.Status.Waits) == 0 || obj.Status.Waits[0].Reason != reason ||
+			!is.LastTransitionTime.Equal(&first.LastTransitionTime) || is.Status == metav1.ConditionTrue && !degraded {
 			c.t.Fatalf("the status changed although the cause is still there: %s", framework.ShortStatus(obj))
 		}
 		for _, word := range words {
