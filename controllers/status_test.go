@@ -68,7 +68,7 @@ func TestConditions(t *testing.T) {
 			notYet,
 		}},
 		"a bootstrap that waits for its members": {statetest.Bootstrap(3).Launch(0, 1, 2), outcome{}, conditions{
-			"False Bootstrapping: the members start for the first time: demo-0 is not running", notYet,
+			"False Bootstrapping: the members are starting for the first time: demo-0 is not running", notYet,
 			"True Bootstrapping: is not running: ContainerCreating (demo-1, demo-2 too)", notYet,
 		}},
 		"one member down": {statetest.Formed(3).Crash(1), outcome{}, conditions{
@@ -76,31 +76,31 @@ func TestConditions(t *testing.T) {
 			"True StartingMember: demo-1 is not running", "True MemberUnhealthy: demo-1 is not running",
 		}},
 		"one member that the operator cannot reach": {statetest.Formed(3).Unreachable(1), outcome{}, conditions{
-			"False StartingMember: demo-1 cannot be reached", quorate, "True StartingMember: demo-1",
+			"False StartingMember: demo-1 is unreachable", quorate, "True StartingMember: demo-1",
 			"True MemberUnhealthy: demo-1",
 		}},
 		"all members that the operator cannot reach may well serve": {statetest.Formed(3).Unreachable(0, 1, 2).Unlisted(),
 			outcome{},
 			conditions{
-				"False QuorumLost: no majority", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
-				"True QuorumLost: no majority", "True QuorumLost: no majority",
+				"False QuorumLost: the cluster has no quorum", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
+				"True QuorumLost: the cluster has no quorum", "True QuorumLost: the cluster has no quorum",
 			}},
 		"a lost quorum": {statetest.Formed(3).Crash(1, 2).Unlisted(), outcome{}, conditions{
-			"False QuorumLost: no majority", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
-			"True QuorumLost: no majority", "True QuorumLost: no majority",
+			"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
+			"True QuorumLost: the cluster has no quorum", "True QuorumLost: the cluster has no quorum",
 		}},
 		"two of three ephemeral Pods gone are no cluster of one that the operator cannot reach": {
 			statetest.Ephemeral(3).NoPod(1, 2).Unlisted().Unreachable(0), outcome{}, conditions{
-				"False QuorumLost: no majority", "False QuorumLost: quorum is lost, so clients", "True QuorumLost: ", "True QuorumLost: ",
+				"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients", "True QuorumLost: ", "True QuorumLost: ",
 			}},
 		"a scale-up with a step to do": {statetest.Formed(3).Replicas(5), outcome{}, conditions{
 			"False ScalingUp: the spec asks for 5 voters, and etcd has 3", quorate,
 			"True ScalingUp: add demo-3 as a learner: the spec asks for 5 voters", fine,
 		}},
 		"a scale-down that waits": {statetest.Formed(3).Replicas(1), outcome{}, conditions{
-			"False ScalingDown: demo-2 leaves, because the spec asks for 1 voter, and etcd has 3. It goes on once",
+			"False ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once",
 			quorate,
-			"True ScalingDown: Kubernetes has seen minAvailable 3", fine,
+			"True ScalingDown: Kubernetes has observed minAvailable 3", fine,
 		}},
 		"an alarm": {
 			statetest.Formed(3).With(func(c *state.Cluster) {
@@ -112,18 +112,18 @@ func TestConditions(t *testing.T) {
 				"True Alarm: demo-1 has reached its quota",
 			}},
 		"a lost volume": {statetest.Formed(3).NoPod(1).NoVolume(1), outcome{}, conditions{
-			"False ReplacingMember: demo-1 is replaced: its volume is gone", quorate, "True ReplacingMember: demo-1",
-			"True ReplacingMember: demo-1 is replaced",
+			"False ReplacingMember: demo-1 is being replaced: its PVC was deleted", quorate, "True ReplacingMember: demo-1",
+			"True ReplacingMember: demo-1 is being replaced",
 		}},
 		"a lost volume that a person has to decide on": {statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual), outcome{},
-			conditions{"False MemberLost: demo-1 is lost: its volume is gone", quorate, "True MemberLost: demo-1",
+			conditions{"False MemberLost: demo-1 is lost: its PVC was deleted", quorate, "True MemberLost: demo-1",
 				"True MemberLost: demo-1 is lost"}},
 		"a wiped volume": {statetest.Formed(3).Wipe(1).Spec(manual), outcome{}, conditions{
 			"False VolumeWiped: demo-1 is lost", quorate, "True VolumeWiped: demo-1",
 			"True VolumeWiped: demo-1 is lost: its data was wiped",
 		}},
 		"a paused cluster is still reported on": {statetest.Formed(3).Spec(paused).Crash(1), outcome{}, conditions{
-			"False Paused: spec.paused is set", quorate, "False Paused: nothing is changed until it is removed",
+			"False Paused: spec.paused is set", quorate, "False Paused: the operator changes nothing until it is removed",
 			"True MemberUnhealthy: demo-1",
 		}},
 		"a cluster whose members are stopped, with the majority there still": {
@@ -136,7 +136,7 @@ func TestConditions(t *testing.T) {
 			}},
 		"a hibernated cluster is as specified, but not available": {
 			statetest.Formed(3).Spec(hibernated).NoPod(0, 1, 2).Unlisted(), outcome{}, conditions{
-				"True Hibernated: no Pod runs", stopped, "False Hibernated: Remove spec.hibernated to wake", stopped,
+				"True Hibernated: no Pods are running", stopped, "False Hibernated: Remove spec.hibernated to wake", stopped,
 			}},
 		"a hibernated cluster that is paused": {
 			statetest.Formed(3).Spec(hibernated).Spec(paused).NoPod(0, 1, 2).Unlisted(), outcome{}, conditions{
@@ -148,8 +148,8 @@ func TestConditions(t *testing.T) {
 			}},
 		"a cluster that wakes": {
 			statetest.Formed(3).Launch(0, 1, 2).Unlisted().With(wasAsleep), outcome{}, conditions{
-				"False Waking: no majority serves", "False Waking: the members are starting with their data: demo-0 is not running",
-				"True Waking: no majority serves", "False Waking",
+				"False Waking: the cluster has no quorum", "False Waking: the members are starting with their data: demo-0 is not running",
+				"True Waking: the cluster has no quorum", "False Waking",
 			}},
 		"a cluster that wakes, and a member crashes": {
 			statetest.Formed(3).Launch(0, 1).Crash(2).Unlisted().With(wasAsleep), outcome{}, conditions{
@@ -196,8 +196,8 @@ func TestConditions(t *testing.T) {
 				"True QuorumLost: ",
 			}},
 		"an ephemeral member that is being replaced": {statetest.Ephemeral(3).NoPod(1), outcome{}, conditions{
-			"False ReplacingMember: demo-1 is replaced: its Pod is gone", quorate, "True ReplacingMember: demo-1",
-			"True ReplacingMember: demo-1 is replaced: its Pod is gone",
+			"False ReplacingMember: demo-1 is being replaced: its Pod was deleted", quorate, "True ReplacingMember: demo-1",
+			"True ReplacingMember: demo-1 is being replaced: its Pod was deleted",
 		}},
 		"a bootstrapped member that is late is no degradation": {
 			statetest.Formed(3).Crash(2).Member(2,

@@ -54,7 +54,7 @@ func TestCertificatesValid(t *testing.T) {
 		"a source that cannot be used is named with its key, although the former certificate is valid": {
 			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).
 				SourceProblem(state.PeerCertificate, "Secret my-peer: lacks the key tls.key"), outcome{},
-			"False CertificateProblem", []string{"Secret my-peer: lacks the key tls.key", "The former certificate is used until"},
+			"False CertificateProblem", []string{"Secret my-peer: lacks the key tls.key", "The previous certificate remains in use until"},
 		},
 		"an expired certificate": {
 			statetest.Formed(3).TLS().Later(lifetime), outcome{}, "False CertificateExpired",
@@ -73,10 +73,10 @@ func TestCertificatesValid(t *testing.T) {
 		},
 		"renewed certificates that are not served yet": {
 			statetest.Formed(3).TLS().Issue(state.PeerCertificate), outcome{}, "True CertificateRenewing",
-			[]string{"members load renewed certificates: demo-0, demo-1, demo-2"},
+			[]string{"members are loading renewed certificates: demo-0, demo-1, demo-2"},
 		},
 		"a rotation": {
-			rotating(), outcome{}, "True RotatingCA", []string{"the client CA is rotated"},
+			rotating(), outcome{}, "True RotatingCA", []string{"the client CA is being rotated"},
 		},
 		"what has nothing to do with certificates does not count": {
 			statetest.Formed(3).TLS(),

@@ -49,8 +49,8 @@ func lost() *v1alpha1.EtcdCluster {
 			Name: "demo-0", Term: ptr.To[int64](4), Index: ptr.To[int64](120), Committed: ptr.To[int64](119),
 		}},
 		Missing: []v1alpha1.MissingStatus{
-			{Name: "demo-1", Node: ptr.To("node-1"), Fenced: ptr.To(true), Reason: "its volume is gone"},
-			{Name: "demo-2", Node: ptr.To("node-2"), Fenced: ptr.To(false), Reason: "its volume is gone"},
+			{Name: "demo-1", Node: ptr.To("node-1"), Fenced: ptr.To(true), Reason: "its PVC was deleted"},
+			{Name: "demo-2", Node: ptr.To("node-2"), Fenced: ptr.To(false), Reason: "its PVC was deleted"},
 		},
 		MayBeLost: "writes after entry 120 of term 4",
 	}

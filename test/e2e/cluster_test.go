@@ -212,7 +212,7 @@ func (c *cluster) onlyVolumesOfMembers() {
 		}
 		slices.Sort(want)
 		if got := slices.Sorted(maps.Keys(claims)); !slices.Equal(got, want) {
-			return fmt.Sprintf("the volume claims are %v, want those of the members: %v", got, want)
+			return fmt.Sprintf("the PVCs are %v, want those of the members: %v", got, want)
 		}
 		return ""
 	})

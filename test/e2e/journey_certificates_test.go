@@ -41,7 +41,7 @@ func TestJourneyCertificatesAreRenewedAndCAsRotatedWithoutAnInterruption(t *test
 	old := c.credentials()
 	start := time.Now()
 	c.edit(withTLS(caRotation("once")))
-	c.pending("these do not trust the new one yet")
+	c.pending("these Pods do not trust the new CA yet")
 	first := c.mustLoad("")
 	t.Logf("all members trust both CAs after %s", time.Since(start).Round(time.Second))
 	c.trusts(2)

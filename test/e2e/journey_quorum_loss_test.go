@@ -32,7 +32,7 @@ func TestJourneyAQuorumThatIsLostForEverIsRecoveredByConsentOnly(t *testing.T) {
 	c.tells("but this loss is")
 	c.nothingHappens(3 * time.Second)
 	c.consent(loss.ID)
-	c.tells("name in spec.recovery.confirmMissing")
+	c.tells("list in spec.recovery.confirmMissing")
 	c.nothingHappens(3 * time.Second)
 
 	c.consent(loss.ID, missing...)

@@ -89,7 +89,7 @@ func TestVolumesOnWhichTheDataWouldNotFitAreKeptAndThatIsTold(t *testing.T) {
 	c.putAll(24)
 	c.edit(volumeSize("800Mi"))
 	c.await("waiting until it is told that the data has to shrink first", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the volumes have 1Gi and storage.size asks for 800Mi")
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the volumes are 1Gi and storage.size asks for 800Mi")
 	})
 	c.sameMembers(ids)
 	c.volumesHave("1Gi")

@@ -120,7 +120,7 @@ func (c *cluster) commandIn(obj *v1alpha1.EtcdCluster) string {
 func (c *cluster) keptAsEvidence(volume *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
 	c.await("waiting until the status names the volume that is kept", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the volume "+volume.Name+" of a removed member is kept")
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the PVC "+volume.Name+" of a removed member is kept")
 	})
 	c.staysSo("the volume is to be kept", 3*time.Second, func(ctx context.Context) string {
 		claims, err := c.claims(ctx)

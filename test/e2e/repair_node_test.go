@@ -138,7 +138,7 @@ func TestAnOperatorThatIsCutOffFromEtcdRemovesNobody(t *testing.T) {
 		}
 	})
 	c.await("waiting until the operator notices", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "cannot be reached")
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "is unreachable")
 	})
 	c.remain(ids, 20*time.Second)
 	writing.goesOn()

@@ -26,7 +26,7 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 			obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonResizing); why != "" {
 			return why
 		}
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "no node is known that has so much")
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "no known node has the CPU")
 	})
 	t.Log(framework.ShortStatus(obj))
 	c.staysSo("the members are to run on", 5*time.Second, c.notReady)

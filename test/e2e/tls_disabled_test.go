@@ -65,12 +65,12 @@ func TestAClusterMovesNeitherToNorFromPlainText(t *testing.T) {
 		"from plain text": {
 			was: withTLS(mode(v1alpha1.TLSDisabled)), other: managed,
 			patch:   `{"spec":{"tls":{"mode":"Managed"}}}`,
-			refusal: "this cluster's data was made without TLS",
+			refusal: "this cluster was created without TLS",
 		},
 		"to plain text": {
 			was: managed, other: withTLS(mode(v1alpha1.TLSDisabled)),
 			patch:   `{"spec":{"tls":{"mode":"Disabled"}}}`,
-			refusal: "this cluster's data was made with TLS",
+			refusal: "this cluster was created with TLS",
 		},
 	}
 	for name, test := range tests {

@@ -67,7 +67,7 @@ func TestTheEndOfAnIntermediateCAIsToldBeforeItComes(t *testing.T) {
 	series := fmt.Sprintf("quorate_certificate_expiry_timestamp_seconds{certificate=\"peer\",name=\"demo\",namespace=%q} %s\n",
 		obj.Namespace, strconv.FormatFloat(float64(end.Unix()), 'g', -1, 64))
 	w.eventually("waiting for the metric", settle, func(context.Context) string { return w.lacksSeries(url, token, series) })
-	const told = "or a CA above it, expires at "
+	const told = "or a CA in its chain, expires at "
 	c.await("waiting until the status warns of it", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, told+end.UTC().Format(time.RFC3339))
 	})

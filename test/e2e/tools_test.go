@@ -32,7 +32,7 @@ func TestToolsRestoredVolumesContinueAfterOneConsent(t *testing.T) {
 				c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
 				if withPods {
 					c.await("waiting until the restored members serve", func(obj *v1alpha1.EtcdCluster) string {
-						return framework.Mentions(obj, v1alpha1.ConditionAvailable, " serves")
+						return framework.Mentions(obj, v1alpha1.ConditionAvailable, "the cluster has quorum")
 					})
 					c.eventually("waiting until their Pods are ready", settle, c.notReady)
 				}
@@ -186,7 +186,7 @@ func TestToolsAPVCAndItsPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 	ids, kept, member := c.ids(), c.fill(), c.follower()
 	pod, since := c.pod(member), time.Now()
 	c.must(c.Client.Delete(c.ctx, c.volumeOf(pod)))
-	c.tells(member + " is replaced") // the operator sees the PVC first
+	c.tells(member + " will be replaced") // the operator sees the PVC first
 	c.deletePod(member, 30)
 	if restarts := c.replaced(pod).Status.ContainerStatuses[0].RestartCount; restarts > 0 {
 		t.Errorf("the new member crashed %d times", restarts)

@@ -84,7 +84,7 @@ func TestARotationNamesTheUserWhoseSecretIsTaken(t *testing.T) {
 	w.userIs("dns", metav1.ConditionFalse, v1alpha1.ReasonOwnershipConflict)
 	old := c.credentials()
 	c.edit(withTLS(caRotation("once")))
-	c.pending("do not have it yet: " + w.namespace + "/dns")
+	c.pending("have not been updated yet: " + w.namespace + "/dns")
 	w.kubectl("delete", "secret", "dns-etcd")
 	w.userIs("dns", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	c.rotated(old)

@@ -32,7 +32,7 @@ func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testi
 	c.fillUp(victim)
 	w.untilFull(victim)
 	obj := c.await("waiting until it is told what to do", func(obj *v1alpha1.EtcdCluster) string {
-		if why := framework.Mentions(obj, v1alpha1.ConditionProgressing, victim.Name+" stopped, because its volume is full"); why != "" {
+		if why := framework.Mentions(obj, v1alpha1.ConditionProgressing, victim.Name+" stopped because its volume is full"); why != "" {
 			return why
 		}
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "set storage.maxSize")

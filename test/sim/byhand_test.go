@@ -22,7 +22,7 @@ func (w *world) byHand() bool {
 	return w.undoRefused() || w.replaceDamaged() || w.replaceAsTold()
 }
 
-var toldToReplace = regexp.MustCompile(`To have it replaced, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
+var toldToReplace = regexp.MustCompile(`To replace it, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
 
 // replaceAsTold asks for the replacement of the member for which the status says how.
 func (w *world) replaceAsTold() bool {
@@ -47,7 +47,7 @@ func (w *world) undoRefused() bool {
 	switch {
 	case asked("else remove spec.restore"):
 		w.withdrawRefused()
-	case asked("it takes other flags"):
+	case asked("it needs different flags"):
 		for _, pod := range view[*corev1.Pod](w.store) {
 			w.editVersion(versionOf(pod.Spec.Containers[0].Image))
 			return true

@@ -118,7 +118,7 @@ func (w *world) settleCorruption(status string) bool {
 // removeLost removes the first member that the status names as lost, which the operator does not do as long as nobody
 // knows whose data is right.
 func (w *world) removeLost(status string) bool {
-	_, names, told := strings.Cut(status, "First remove those whose data is lost (etcdctl member remove): ")
+	_, names, told := strings.Cut(status, "First remove the members whose data is lost (etcdctl member remove): ")
 	for _, m := range w.cluster().Status.Members {
 		id, err := resources.ParseID(ptr.Deref(m.ID, ""))
 		if !told || err != nil || !strings.HasPrefix(names, m.Name) {

@@ -217,9 +217,11 @@ func mutants() []mutant {
 			focus:  "kubelets are late",
 			edits: []mutation{{
 				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these have certificates of the former one: %s",`,
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these still have certificates from the old CA: %s",`,
 				`	case len(waiting) > 0 && !MUTANT:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these have certificates of the former one: %s",`,
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these still have certificates from the old CA: %s",`,
 			}},
 		},
 		{
@@ -228,9 +230,11 @@ func mutants() []mutant {
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
 				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,`,
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side,`,
 				`	case len(waiting) > 0 && !MUTANT:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,`,
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side,`,
 			}},
 		},
 		{

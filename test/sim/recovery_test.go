@@ -117,14 +117,14 @@ func decisions(w *world) []action {
 func (w *world) giveUp(status string) bool {
 	asked := func(what string) bool { return says(status, what) }
 	switch {
-	case asked("give the recovery up"):
+	case asked("cancel the recovery"):
 		return deleteTold[*corev1.ConfigMap](w, status, "delete the ConfigMap ", "")
-	case asked("holds its data, whose claim is gone"):
+	case asked("holds its data, because its PVC was deleted"):
 		return deleteTold[*corev1.Pod](w, status, "only Pod ", " holds its data")
 	case asked("holds data of another cluster of this name"):
 		w.discardSalvaged()
 		return deleteTold[*corev1.PersistentVolumeClaim](w, status, "PersistentVolumeClaim ", " (it holds data of another")
-	case asked("no node can attach volume"):
+	case asked("no node can attach the volume"):
 		gone := slices.IndexFunc(w.losses.nodes, func(node string) bool { return w.kube.node(node) == nil })
 		if gone >= 0 {
 			w.rejoin(w.losses.nodes[gone])

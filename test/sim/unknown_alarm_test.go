@@ -33,7 +33,7 @@ func TestWhileAnUnknownAlarmIsRaisedOnlyLostMembersAreReplaced(t *testing.T) {
 	minutesPass(w, 10)
 	require("fewer members are wanted", "3/3", 4)
 	degraded := meta.FindStatusCondition(w.cluster().Status.Conditions, v1alpha1.ConditionDegraded)
-	if degraded.Reason != v1alpha1.ReasonAlarm || !strings.Contains(degraded.Message, "etcd raises the alarm NEW for an unknown member") {
+	if degraded.Reason != v1alpha1.ReasonAlarm || !strings.Contains(degraded.Message, "etcd has raised the alarm NEW for an unknown member") {
 		t.Errorf("the condition Degraded is %s %s: %s", degraded.Status, degraded.Reason, degraded.Message)
 	}
 	w.disarm()

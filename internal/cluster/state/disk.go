@@ -29,9 +29,9 @@ func (d *Disk) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d
 func (v Volume) Vanishing() string {
 	switch {
 	case v.Terminating:
-		return "its volume " + v.Name + " is being deleted"
+		return "its PVC " + v.Name + " is being deleted"
 	case v.DiskGone || v.Disk != nil && v.Disk.Gone:
-		return "the PersistentVolume of its volume " + v.Name + " is gone"
+		return "the PersistentVolume of its PVC " + v.Name + " no longer exists"
 	default:
 		return ""
 	}
@@ -44,9 +44,9 @@ func (v Volume) Endangered() string {
 	case why != "":
 		return why
 	case v.Disk != nil && v.Disk.Terminating:
-		return "the PersistentVolume of its volume " + v.Name + " is being deleted"
+		return "the PersistentVolume of its PVC " + v.Name + " is being deleted"
 	case v.Disk.NoNode():
-		return "no node exists to which its volume " + v.Name + " can be attached"
+		return "there is no node where its PVC " + v.Name + " can be attached"
 	default:
 		return ""
 	}

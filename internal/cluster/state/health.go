@@ -41,33 +41,33 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 	case m.Pod == nil:
 		return Unhealthy, "has no Pod"
 	case m.Pod.Terminating && m.Retiring():
-		return Unhealthy, "is leaving"
+		return Unhealthy, "is being removed"
 	case m.Pod.Terminating:
 		return Unhealthy, "is stopping"
 	case !p.Answered:
 		return c.judgeSilence(m)
 	case m.Rebound():
 		// Invariant: a member that may have forgotten votes and writes never counts toward a majority.
-		return Unhealthy, "runs on data that came back on another PersistentVolume"
+		return Unhealthy, "is running on data that was restored to a different PersistentVolume"
 	case m.Outlived():
 		return Unhealthy, "is about to be restarted with etcd " + m.Pod.Version
 	case c.wrongImage(m):
 		return Unhealthy, fmt.Sprintf("runs etcd %s, but spec.version asks for %s", p.Version, m.Pod.Version)
 	case p.ClusterID != c.Etcd.ClusterID && c.Etcd.ClusterID != 0:
-		return Unhealthy, fmt.Sprintf("answers for another cluster (%x)", p.ClusterID)
+		return Unhealthy, fmt.Sprintf("reports a different cluster ID (%x)", p.ClusterID)
 	case p.MemberID != m.ID:
-		return Unhealthy, fmt.Sprintf("answers as another member (%x)", p.MemberID)
+		return Unhealthy, fmt.Sprintf("reports a different member ID (%x)", p.MemberID)
 	case p.Leader == 0 || p.Leader != c.Etcd.Leader:
-		return Unhealthy, "does not follow the leader"
+		return Unhealthy, "is not following the leader"
 	case len(c.serious(*m)) > 0:
 		return Unhealthy, "reports " + strings.TrimSpace(strings.Join(c.serious(*m), "; "))
 	case p.Applied+maxLag < committed:
-		return Unhealthy, "is behind the log of the others"
+		return Unhealthy, "is lagging behind the other members"
 	case !m.Sealed():
 		return Unhealthy, "has just started"
 	case p.Stalled:
 		// Invariant: only a voter that takes part in raft counts for the majority that a step must leave.
-		return Unhealthy, "follows the leader, but answers no read: its disk or its network may hang"
+		return Unhealthy, "follows the leader but does not answer reads: its disk or network may be hung"
 	default:
 		return Healthy, ""
 	}
@@ -93,11 +93,11 @@ func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 	case m.Defragmentation.Running:
 		return Unknown, "is being defragmented"
 	case m.Pod.Ready:
-		return Unknown, "cannot be reached although its Pod is ready: " + m.Probe.Err
+		return Unknown, "is unreachable although its Pod is ready: " + m.Probe.Err
 	case m.Peer == PeerActive && m.Process.Busy != "":
 		return Unknown, "is " + m.Process.Busy
 	case m.Peer == PeerActive && m.Pod.Running:
-		return Unknown, "cannot be reached, but the leader is connected to it: " + m.Probe.Err
+		return Unknown, "is unreachable, but the leader is connected to it: " + m.Probe.Err
 	default:
 		return Unhealthy, c.notRunning(m)
 	}
@@ -120,9 +120,9 @@ func Release(version string) string {
 func (c *Cluster) notRunning(m *Member) string {
 	switch {
 	case m.Wiped():
-		return "refuses to start, because its volume was wiped"
+		return "refuses to start because its volume was wiped"
 	case m.refusesPeers():
-		return "refuses to start, because its data differs from a peer's"
+		return "refuses to start because its data differs from a peer's"
 	case !m.Pod.Running && m.heldUp() != nil:
 		return "is not running: " + Truncate(What(m.heldUp()), maxWaiting)
 	case m.Pod.Waiting != "":
@@ -134,11 +134,11 @@ func (c *Cluster) notRunning(m *Member) string {
 	case m.Process.Busy != "":
 		return "is " + m.Process.Busy
 	case m.Started && !m.Pod.Loading && m.Pod.RunningFor > startTime:
-		return "is running, but does not respond"
+		return "is running but not responding"
 	case m.Pod.LastExit != nil && m.Pod.Restarts > 0:
-		return fmt.Sprintf("does not serve (it was restarted, last exit code %d)", m.Pod.LastExit.Code)
+		return fmt.Sprintf("is not serving (restarted, last exit code %d)", m.Pod.LastExit.Code)
 	default:
-		return "does not serve yet" + m.Pod.HeldUp()
+		return "is not serving yet" + m.Pod.HeldUp()
 	}
 }
 

@@ -32,11 +32,11 @@ func TestAssessMember(t *testing.T) {
 		"whose Pod is being deleted is unhealthy, though it answers": {healthy().Terminate(1), state.Unhealthy,
 			"is stopping"},
 		"that cannot be reached while its Pod is ready is unknown": {
-			healthy().Unreachable(1), state.Unknown, "cannot be reached although its Pod is ready: context deadline exceeded",
+			healthy().Unreachable(1), state.Unknown, "is unreachable although its Pod is ready: context deadline exceeded",
 		},
 		"that cannot be reached and is not ready is unhealthy": {
 			healthy().Unreachable(1).Member(1, func(m *state.Member) { m.Pod.Ready = false }), state.Unhealthy,
-			"does not serve yet",
+			"is not serving yet",
 		},
 		"whose container does not run says why": {healthy().Crash(1), state.Unhealthy, "is not running: CrashLoopBackOff"},
 		"that Kubernetes keeps from running says why, in its first words": {
@@ -57,7 +57,7 @@ func TestAssessMember(t *testing.T) {
 		"that another container keeps from serving names it": {
 			healthy().Unreachable(1).Member(1, func(m *state.Member) {
 				m.Pod.Ready, m.Pod.Beside = false, "container proxy: CrashLoopBackOff"
-			}), state.Unhealthy, "does not serve yet (container proxy: CrashLoopBackOff)",
+			}), state.Unhealthy, "is not serving yet (container proxy: CrashLoopBackOff)",
 		},
 		"whose container was not started yet": {
 			healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.Waiting = "" }), state.Unhealthy, "is not running yet",
@@ -70,27 +70,27 @@ func TestAssessMember(t *testing.T) {
 		},
 		"that was restarted and does not answer tells how it ended, and not how often": {
 			healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.Running, m.Pod.Waiting, m.Pod.Restarts = true, "", 7 }),
-			state.Unhealthy, "does not serve (it was restarted, last exit code 1)",
+			state.Unhealthy, "is not serving (restarted, last exit code 1)",
 		},
 		"that found its volume empty is told apart": {healthy().Wipe(1), state.Unhealthy,
-			"refuses to start, because its volume was wiped"},
+			"refuses to start because its volume was wiped"},
 		"whose data differs from a peer's tells what a person has to find out": {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.LastExit.Message = "discovery failed: 1a2b found data inconsistency with peers"
 			}),
-			state.Unhealthy, "refuses to start, because its data differs from a peer's",
+			state.Unhealthy, "refuses to start because its data differs from a peer's",
 		},
 		"of another cluster is unhealthy": {
-			one(func(m *state.Member) { m.Probe.ClusterID = 0xbad }), state.Unhealthy, "answers for another cluster (bad)",
+			one(func(m *state.Member) { m.Probe.ClusterID = 0xbad }), state.Unhealthy, "reports a different cluster ID (bad)",
 		},
 		"that answers as another is unhealthy": {
-			one(func(m *state.Member) { m.Probe.MemberID = 0xbad }), state.Unhealthy, "answers as another member (bad)",
+			one(func(m *state.Member) { m.Probe.MemberID = 0xbad }), state.Unhealthy, "reports a different member ID (bad)",
 		},
 		"that knows no leader is unhealthy": {
-			one(func(m *state.Member) { m.Probe.Leader = 0 }), state.Unhealthy, "does not follow the leader",
+			one(func(m *state.Member) { m.Probe.Leader = 0 }), state.Unhealthy, "is not following the leader",
 		},
 		"that follows another leader than the majority is unhealthy": {
-			one(func(m *state.Member) { m.Probe.Leader = m.ID }), state.Unhealthy, "does not follow the leader",
+			one(func(m *state.Member) { m.Probe.Leader = m.ID }), state.Unhealthy, "is not following the leader",
 		},
 		"with an error of its own is unhealthy": {
 			one(func(m *state.Member) { m.Probe.Errors = []string{"etcdserver: request timed out"} }), state.Unhealthy,
@@ -101,7 +101,7 @@ func TestAssessMember(t *testing.T) {
 		},
 		"that has applied less than the others have committed is unhealthy": {
 			one(func(m *state.Member) { m.Probe.Applied = 1 }).Member(0, func(m *state.Member) { m.Probe.Committed = 1002 }),
-			state.Unhealthy, "is behind the log of the others",
+			state.Unhealthy, "is lagging behind the other members",
 		},
 		"may lag by a thousand entries": {
 			one(func(m *state.Member) { m.Probe.Applied = 2 }).Member(0, func(m *state.Member) { m.Probe.Committed = 1002 }),

@@ -79,14 +79,14 @@ func (c *Cluster) UnhealthyVoters() string {
 			unhealthy = append(unhealthy, m)
 		}
 	}
-	return Told(unhealthy)
+	return Summarize(unhealthy)
 }
 
-// maxTold is for how many different reasons members are named: each of them has its own message in the status.
-const maxTold = 2
+// maxReasons is for how many different reasons members are named: each of them has its own message in the status.
+const maxReasons = 2
 
-// Told says what is wrong with members, each reason once. What follows from others that do not answer comes last.
-func Told(members []Member) string {
+// Summarize says what is wrong with members, each reason once. What follows from others that do not answer comes last.
+func Summarize(members []Member) string {
 	members = slices.Clone(members)
 	slices.SortStableFunc(members, func(a, b Member) int {
 		switch {
@@ -107,7 +107,7 @@ func Told(members []Member) string {
 		names[m.Reason] = append(names[m.Reason], m.Name)
 	}
 	rest := len(members)
-	for _, reason := range reasons[:min(len(reasons), maxTold)] {
+	for _, reason := range reasons[:min(len(reasons), maxReasons)] {
 		same := names[reason]
 		rest -= len(same)
 		one := same[0] + " " + reason
@@ -122,9 +122,9 @@ func Told(members []Member) string {
 	return strings.Join(list, "; ")
 }
 
-// Held reports whether an object of this name exists that the cluster cannot use, because it belongs to something else
+// Unusable reports whether an object of this name exists that the cluster cannot use, because it belongs to something else
 // or its records cannot be read. Such an object does not count as missing.
-func (c *Cluster) Held(kind, name string) bool {
+func (c *Cluster) Unusable(kind, name string) bool {
 	return slices.ContainsFunc(c.Leftovers.Foreign, func(o ForeignObject) bool { return o.Kind == kind && o.Name == name })
 }
 
@@ -137,7 +137,7 @@ func (c *Cluster) SlotHeld(slot int) bool {
 
 // SlotOccupied reports whether a member, or any Pod of the slot's name, holds the slot.
 func (c *Cluster) SlotOccupied(slot int) bool {
-	return c.SlotHeld(slot) || c.Held("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
+	return c.SlotHeld(slot) || c.Unusable("Pod", fmt.Sprintf("%s-%d", c.Object.Name, slot)) ||
 		slices.ContainsFunc(c.Members, func(m Member) bool { return m.Slot == slot })
 }
 

@@ -53,15 +53,15 @@ type Words struct {
 var (
 	// RecoveryWords describe a recovery from a quorum loss.
 	RecoveryWords = Words{
-		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from the lost quorum",
-		Fill: "salvage the data", Filled: "the salvaged data is there",
-		Asked: "spec.recovery agrees to it", Stop: "the cluster is recovered, and its volumes are kept",
+		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from quorum loss",
+		Fill: "salvage the data", Filled: "the salvaged data is ready",
+		Asked: "spec.recovery approves it", Stop: "the cluster is being recovered, and its volumes are kept",
 	}
 	// RestoreWords describe a restore.
 	RestoreWords = Words{
 		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
-		Fill: "restore the data", Filled: "the restored data is there",
-		Asked: "spec.restore asks for it", Stop: "restored data takes the place of its data, and its volume is kept",
+		Fill: "restore the data", Filled: "the restored data is ready",
+		Asked: "spec.restore asks for it", Stop: "the restore replaces its data, and its volume is kept",
 	}
 )
 
@@ -76,7 +76,7 @@ func (r *Recovery) Words() Words {
 // GiveUp tells the user how to cancel r.
 func (r *Recovery) GiveUp() string {
 	if r.Restore != nil {
-		return "Correct spec.restore, or remove it to give the restore up"
+		return "Correct spec.restore, or remove it to cancel the restore"
 	}
-	return "To give the recovery up, remove spec.recovery and delete the ConfigMap " + r.Object
+	return "To cancel the recovery, remove spec.recovery and delete the ConfigMap " + r.Object
 }

@@ -28,7 +28,7 @@ func TestAnAuthorityIsSupplantedOnlyWhenNoPodTrustsItNow(t *testing.T) {
 	outdated := trusting(former.Name).create(former)
 	seen := outdated.observe()
 	supplant := plan.SetAuthority{
-		Side: state.PeerSide, Change: plan.SupplantAuthority, Why: "no member trusts the one that is recorded",
+		Side: state.PeerSide, Change: plan.SupplantAuthority, Why: "no member trusts the recorded CA",
 	}
 	if d := plan.Next(seen); !d.Proposes(supplant) {
 		t.Fatalf("planned are %v, want %v", d.Ensures, supplant)

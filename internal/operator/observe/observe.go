@@ -291,7 +291,7 @@ func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
 		if c.Ephemeral() {
 			kind, name, into = "Pod", m.Name, &corev1.Pod{}
 		}
-		if c.Held(kind, name) {
+		if c.Unusable(kind, name) {
 			continue
 		}
 		err := get(ctx, o.Live, c, name, into)

@@ -44,7 +44,7 @@ func TestAClaimThatLostItsLabelIsNoLostData(t *testing.T) {
 			if err := (&Observer{Live: kubetest.New(t, test.claim)}).lookForUnlisted(t.Context(), c); err != nil {
 				t.Fatal(err)
 			}
-			if got := c.Held("PersistentVolumeClaim", test.claim.Name); got != test.found {
+			if got := c.Unusable("PersistentVolumeClaim", test.claim.Name); got != test.found {
 				t.Errorf("found is %t, want %t; foreign %v", got, test.found, c.Leftovers.Foreign)
 			}
 		})

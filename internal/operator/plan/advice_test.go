@@ -91,7 +91,7 @@ func TestAllMembersAreRestartedOnlyWhereTheyComeBack(t *testing.T) {
 		}
 	}
 	inPods := func(b *statetest.Builder) advice {
-		return advice{b, []string{save, "do not delete the Pods before"}, []string{restartAll}}
+		return advice{b, []string{save, "do not delete the Pods first"}, []string{restartAll}}
 	}
 	waits := func(b *statetest.Builder, why string) advice {
 		return advice{b, []string{"wait until all members can restart together, which gives them a new CA: " + why}, []string{restartAll}}
@@ -117,10 +117,10 @@ func TestAllMembersAreRestartedOnlyWhereTheyComeBack(t *testing.T) {
 		},
 		"a claim cannot be read": waits(formed(3)().With(distrust).With(claim("no version")), "an object that demo-1 needs"),
 		"a claim is bound to another volume": waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }),
-			"the volume claim demo-1-"),
+			"the PVC demo-1-"),
 		"no node that the spec admits can have the volume": waits(
 			lost(disk(state.Disk{Excluded: true, Hosts: []string{"node-1"}})),
-			"demo-1 would not come back: its volume cannot be attached"),
+			"demo-1 would not start again: its volume cannot be attached"),
 	}.run(t)
 }
 
@@ -128,35 +128,35 @@ func TestLostRecordsAreRestored(t *testing.T) {
 	unreadable := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "ConfigMap", Name: "demo-latch", Problem: "size is missing; restore it"}}
 	}
-	deletes := []string{"delete those", "delete the latch", "delete the volumes", "or delete"}
+	deletes := []string{"delete those", "delete the latch", "delete the volumes", "delete the PVC", "or delete"}
 	loss := lossOf(t, lostQuorum())
 	advices{
 		"a latch that cannot be read is made anew from volumes": {
 			statetest.Formed(3).LatchLost().With(unreadable),
-			[]string{"delete nothing, because data may go with it", "only the ConfigMap demo-latch can be deleted: it is made again from the records of demo-0-"},
+			[]string{"do not delete anything, because data could be lost", "only the ConfigMap demo-latch can be deleted: it is recreated from the metadata of demo-0-"},
 			deletes,
 		},
 		"but from nothing only an empty cluster starts": {
-			statetest.Fresh().With(unreadable), []string{"delete nothing, because data may go with it"}, append([]string{"made again"}, deletes...),
+			statetest.Fresh().With(unreadable), []string{"do not delete anything, because data could be lost"}, append([]string{"it is recreated"}, deletes...),
 		},
 		"and during a recovery the volumes of two clusters are there": {
-			lostQuorum().Recover(loss).LatchLost().With(unreadable), []string{"delete nothing, because data may go with it"}, append([]string{"made again"}, deletes...),
+			lostQuorum().Recover(loss).LatchLost().With(unreadable), []string{"do not delete anything, because data could be lost"}, append([]string{"it is recreated"}, deletes...),
 		},
 		"claims without their label are not gone": {
 			statetest.Fresh().LeftoverPod(0),
-			[]string{"lost the label quorate.dev/cluster=demo, restore it", save, "then delete the EtcdCluster and create it again"}, deletes,
+			[]string{"lost the label quorate.dev/cluster=demo, restore it", save, "then delete and recreate the EtcdCluster"}, deletes,
 		},
 		"data of another bootstrap is kept aside": {
 			statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
-			[]string{"Restore the ConfigMap demo-latch", "take the label quorate.dev/cluster off"}, deletes,
+			[]string{"Restore the ConfigMap demo-latch", "remove the label quorate.dev/cluster from"}, deletes,
 		},
 		"volumes are kept aside from a cluster without any": {
 			statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{} }),
-			[]string{"Create this one without storage.ephemeral", "which keeps their data"}, deletes,
+			[]string{"Recreate it without storage.ephemeral", "which keeps their data"}, deletes,
 		},
 		"a cluster is created again for another tls.mode, which cannot be edited": {
 			formed(3)().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Mode = new(v1alpha1.TLSDisabled) }),
-			[]string{"kubectl delete --cascade=orphan", "create it again without tls.mode Disabled"}, []string{"set tls.mode"},
+			[]string{"kubectl delete --cascade=orphan", "recreate it without tls.mode Disabled"}, []string{"set tls.mode"},
 		},
 	}.run(t)
 }
@@ -179,12 +179,12 @@ func TestThePodsOfEphemeralMembersAreDeletedLast(t *testing.T) {
 	}
 	empty := lossOf(t, statetest.Ephemeral(3).Lose(0, 1, 2))
 	advices{
-		"one that crashes again and again may come back": {left(crashing(4 * time.Minute)), []string{"may serve soon"}, []string{podDeletion}},
+		"one that crashes again and again may come back": {left(crashing(4 * time.Minute)), []string{"may start serving soon"}, []string{podDeletion}},
 		"but not for ever":                       {left(crashing(6 * time.Minute)), []string{save, "then " + podDeletion}, nil},
-		"one that was just killed may come back": {left(killed(2 * time.Second)), []string{"may serve soon"}, []string{podDeletion}},
+		"one that was just killed may come back": {left(killed(2 * time.Second)), []string{"may start serving soon"}, []string{podDeletion}},
 		"one that did not is saved before":       {left(killed(time.Minute)), []string{save, "then " + podDeletion}, nil},
 		"one on a node that is not ready comes back with it": {
-			left(func(p *state.Pod) { p.Node = "node-0" }).With(nodeOf(0, state.Node{})), []string{"Wait until it serves again on node node-0"},
+			left(func(p *state.Pod) { p.Node = "node-0" }).With(nodeOf(0, state.Node{})), []string{"Wait until it is serving again on node node-0"},
 			[]string{podDeletion},
 		},
 		"also when an empty cluster is to start": {
@@ -214,11 +214,11 @@ func TestAdviceLeadsSomewhere(t *testing.T) {
 		},
 		"repair by hand is asked for": {
 			statetest.Formed(3).Spec(hibernated).Spec(manual).Member(1, terminating),
-			[]string{"Remove spec.hibernated and, to have the member replaced, run ", replace}, []string{"until the member is replaced"},
+			[]string{"Remove spec.hibernated and, to replace the member, run ", replace}, []string{"until the member is replaced"},
 		},
 		"with manual repair, a rebound volume is replaced by command": {
 			statetest.Formed(3).NoPod(1).Member(1, elsewhere).Spec(repairedManually),
-			[]string{"To have it replaced, run ", replace + resources.FormatID(statetest.Formed(3).ID(1))}, nil,
+			[]string{"To replace it, run ", replace + resources.FormatID(statetest.Formed(3).ID(1))}, nil,
 		},
 		"a single member that is not healthy is replaced by nobody": {
 			statetest.Formed(1).Replicas(1).NoPod(0).Member(0, elsewhere), nil, []string{replace},
@@ -235,7 +235,7 @@ func TestAdviceLeadsSomewhere(t *testing.T) {
 			statetest.Formed(3).NoPod(2).NoVolume(2).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", Member: "demo-1"}}
 			}),
-			[]string{"First remove those whose data is lost (etcdctl member remove): demo-2"}, []string{replace},
+			[]string{"First remove the members whose data is lost (etcdctl member remove): demo-2"}, []string{replace},
 		},
 		"corrupt data of which no majority tells is settled with etcdctl": {
 			statetest.Formed(3).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", Member: "demo-1"}} }),
@@ -259,7 +259,7 @@ func TestWhatKeepsAVolumeFromAMember(t *testing.T) {
 		}).With(func(c *state.Cluster) { change(&c.Leftovers.Volumes[0]) })
 	}
 	none := func(*state.Volume) {}
-	const former = "delete the claims of former members"
+	const former = "delete the PVCs of removed members"
 	advices{
 		"a node may take a while to mount a volume":                         {creating(time.Minute, time.Minute), nil, []string{events}},
 		"also for a Pod that is old":                                        {creating(time.Hour, time.Minute), nil, []string{events}},
@@ -268,7 +268,7 @@ func TestWhatKeepsAVolumeFromAMember(t *testing.T) {
 		"while one does, the member is replaced on request":                 {long(), nil, []string{"#lost-local-disks"}},
 		"so it is when the operator merely cannot ask":                      {long().Unlisted(), nil, []string{"#lost-local-disks"}},
 		"nor does a node that is off":                                       {long().With(nodeOf(1, state.Node{})), nil, []string{events}},
-		"a former member may hold the only disk of a node":                  {joining(none), []string{former + ", whose data the others have in full: demo-5-"}, nil},
+		"a former member may hold the only disk of a node":                  {joining(none), []string{former + " (the other members have all their data): demo-5-"}, nil},
 		"whose data is kept until all others are healthy":                   {joining(none).Crash(0), nil, []string{former}},
 		"and while it may be the right one": {
 			joining(none).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }), nil, []string{former},

@@ -26,9 +26,9 @@ func TestAuthorityIsMade(t *testing.T) {
 	trusting := func() *statetest.Builder { return formed(3)() }
 	create := func(side state.Side, why string) plan.Step { return set(side, plan.CreateAuthority, why) }
 	restore := func(side state.Side, why string) plan.Step { return set(side, plan.RestoreAuthority, why) }
-	const none = "there is none"
-	const missing = "Bootstrapping: demo-0 cannot start: its certificates are not there yet"
-	notYet := []string{missing, "Bootstrapping: demo-1", "Bootstrapping: demo-2", "Bootstrapping: the members start for the first time: demo-0"}
+	const none = "it does not exist yet"
+	const missing = "Bootstrapping: demo-0 cannot start: its certificates are not ready yet"
+	notYet := []string{missing, "Bootstrapping: demo-1", "Bootstrapping: demo-2", "Bootstrapping: the members are starting for the first time: demo-0"}
 	everything := func(b *statetest.Builder) *statetest.Builder {
 		return b.LoseAuthority(state.PeerSide).LoseCertificates(state.PeerCertificate)
 	}
@@ -64,10 +64,10 @@ func TestAuthorityIsMade(t *testing.T) {
 		},
 		"anew when no Pod trusts the one that somebody put in its place": {
 			cluster: trusting().Record(state.PeerSide, func(a *state.Authority) { a.Signer = statetest.Fresh().CA("other") }),
-			ensures: []plan.Step{set(state.PeerSide, plan.SupplantAuthority, "no member trusts the one that is recorded")},
+			ensures: []plan.Step{set(state.PeerSide, plan.SupplantAuthority, "no member trusts the recorded CA")},
 			absent:  []plan.Step{plan.PublishTrust{}, plan.PruneTrust{}, plan.PublishCertificate{}},
-			blocked: []string{"CertificateProblem: no member trusts the CA in Secret demo-peer-ca, which somebody has replaced. It",
-				"RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
+			blocked: []string{"CertificateProblem: no member trusts the CA in Secret demo-peer-ca, which was overwritten. The Secret",
+				"RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
 		"not while the Secret's name is taken by somebody else's": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BelongsToOther), absent: noChange,
@@ -89,7 +89,7 @@ func TestAuthorityIsMade(t *testing.T) {
 		},
 		"not while a Pod cannot be read, which may trust one": {
 			cluster: everything(trusting()).With(unreadable), absent: noChange,
-			blocked: []string{"OwnershipConflict: Pod demo-0 (no version)", "MemberUnhealthy: etcd serves, but too few voters are healthy for a change: demo-0 has no Pod", "StartingMember: certificates are not"},
+			blocked: []string{"OwnershipConflict: Pod demo-0 (no version)", "MemberUnhealthy: etcd is serving, but too few voters are healthy for a change: demo-0 has no Pod", "StartingMember: certificates are not"},
 		},
 		"from the source, once it can be used": {
 			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseAuthority(state.PeerSide).LoseCertificates(state.PeerCertificate),
@@ -105,11 +105,11 @@ func TestAuthorityIsMade(t *testing.T) {
 
 func TestRotationBegins(t *testing.T) {
 	begin := func(side state.Side, why string) []plan.Step { return []plan.Step{set(side, plan.BeginRotation, why)} }
-	rotated := func(side, why string) []string { return []string{"RotatingCA: the " + side + " CA is rotated: " + why} }
+	rotated := func(side, why string) []string { return []string{"RotatingCA: the " + side + " CA is being rotated: " + why} }
 	wants := func(s *v1alpha1.TLSSpec) { s.CARotation = ptr.To("2026") }
-	const key, asked, source = "its private key is not there", "spec.tls.caRotation asks for it",
-		"the source of the certificates has another one"
-	const over = "two thirds of its life are over"
+	const key, asked, source = "its private key is missing", "spec.tls.caRotation asks for it",
+		"the certificate source has a new CA"
+	const over = "two thirds of its lifetime have passed"
 	due := func(b *statetest.Builder) *statetest.Builder {
 		return b.Record(state.PeerSide, func(a *state.Authority) { a.Signer.RenewAt = statetest.Now })
 	}
@@ -137,12 +137,12 @@ func TestRotationBegins(t *testing.T) {
 		},
 		"not while the sources disagree, which is told": {
 			cluster: sourced().Renew(state.OperatorCertificate, another), absent: noChange,
-			blocked: []string{"CertificateProblem: Secret my-client has another ca.crt than the other Secrets"},
+			blocked: []string{"CertificateProblem: Secret my-client has a different ca.crt than the other Secrets"},
 		},
 		"not while a source cannot be used": {
 			cluster: sourced().SourceCA(state.PeerSide, another).
 				SourceProblem(state.PeerCertificate, "Secret my-peer does not exist"),
-			absent: noChange, blocked: []string{"CertificateProblem: Secret my-peer does not exist. The former certificate is used until 2027-11-21 12:00"},
+			absent: noChange, blocked: []string{"CertificateProblem: Secret my-peer does not exist. The previous certificate remains in use until 2027-11-21 12:00"},
 		},
 		"in mode Secrets not for the sake of age, nor because the spec asks": {
 			cluster: due(sourced()).TLSSpec(wants), absent: noChange,
@@ -179,13 +179,13 @@ func grace(d time.Duration) func(*v1alpha1.TLSSpec) {
 func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
 	take := func(side state.Side) plan.Step {
-		return set(side, plan.SwitchAuthority, "everybody trusts the new one")
+		return set(side, plan.SwitchAuthority, "all members and clients trust the new CA")
 	}
 	waits := func(side, who string) []string {
-		return []string{"RotatingCA: the " + side + " CA is rotated: these do not trust the new one yet: " + who}
+		return []string{"RotatingCA: the " + side + " CA is being rotated: these Pods do not trust the new CA yet: " + who}
 	}
 	mustLoad := func(until string) []string {
-		return []string{"RotatingCA: the client CA is rotated: clients must load Secret demo-client-tls again. Restart those that read it once, such as kube-apiserver, then set the annotation quorate.dev/clients-loaded=" + load(introduced(client)) + ", or wait until " + until}
+		return []string{"RotatingCA: the client CA is being rotated: clients must reload Secret demo-client-tls. Restart those that read it once, such as kube-apiserver, then set the annotation quorate.dev/clients-loaded=" + load(introduced(client)) + ", or wait until " + until}
 	}
 	before := func(slot int) func(*state.Member) {
 		return func(m *state.Member) { m.Slot, m.Pod.Trust = slot, formed(3)().Build().TLS.Trust }
@@ -197,22 +197,22 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 		return func(a *state.Authority) { anew := *a.Next; change(&anew); a.Next = &anew }
 	}
 	expired := func(ca *state.CA) { ca.NotAfter = statetest.Now }
-	const restarting = "RotatingCA: demo-1 is restarted, because it has to load other CAs. It goes on once Kubernetes has"
+	const restarting = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	scenarios{
 		"peers need nobody else": {cluster: introduced(peer), step: take(peer)},
 		"not while a Pod does not": {
-			cluster: introduced(peer).Member(1, before(1)), blocked: []string{restarting, "RotatingCA: demo-1 is restarted, because it has to load other CAs"},
+			cluster: introduced(peer).Member(1, before(1)), blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 			pending: waits("peer", "demo-1"),
 		},
 		"not while a Pod trusts nobody knows what": {
 			cluster: introduced(peer).Member(1, func(m *state.Member) { m.Pod.Trust = "demo-trust-lost" }),
-			blocked: []string{restarting, "RotatingCA: demo-1 is restarted, because it has to load other CAs"}, pending: waits("peer", "demo-1"),
+			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}, pending: waits("peer", "demo-1"),
 		},
 		"not while a Pod of a removed member does not": {
 			cluster: introduced(peer).LeftoverPod(4).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Trust, c.Leftovers.Pods[0].Terminating = "demo-trust-lost", true
 			}),
-			blocked: []string{"ScalingDown: demo-4 is leaving"}, pending: waits("peer", "demo-4"),
+			blocked: []string{"ScalingDown: demo-4 is being removed"}, pending: waits("peer", "demo-4"),
 		},
 		"not while a Pod cannot be read": {
 			cluster: introduced(peer).NoPod(1).With(unreadablePod), pending: waits("peer", "demo-1"),
@@ -255,8 +255,8 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 				cert.Bundle = "former"
 				c.TLS.Certificates[state.ClientCertificate] = cert
 			}),
-			pending: []string{"RotatingCA: the client CA is rotated: Secret demo-client-tls does not have it yet"},
-			ensures: []plan.Step{plan.PublishCertificate{Name: state.ClientCertificate, Why: "the certificate authorities have changed"}},
+			pending: []string{"RotatingCA: the client CA is being rotated: Secret demo-client-tls has not been updated yet"},
+			ensures: []plan.Step{plan.PublishCertificate{Name: state.ClientCertificate, Why: "the CA bundle has changed"}},
 		},
 		"nobody can load a Secret that is lost and cannot be made before": {
 			cluster: introduced(client).LoseKey(client).LoseCertificates(state.ClientCertificate), step: take(client),
@@ -264,20 +264,20 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 		"nobody is waited for when nothing is accepted any more": {
 			cluster: introduced(peer).Member(1, before(1)).Record(peer, signer(expired)),
 			step: set(peer, plan.SwitchAuthority,
-				"the former one has expired, or its certificates are lost"),
-			blocked: []string{restarting, "RotatingCA: demo-1 is restarted, because it has to load other CAs"},
+				"the old CA has expired, or its certificates are lost"),
+			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"another takes its place when its key is lost": {
 			cluster: introduced(peer).Record(peer, next(func(ca *state.CA) { ca.Key = false })),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the private key of the next one is not there")},
+			ensures: []plan.Step{set(peer, plan.BeginRotation, "the private key of the new CA is missing")},
 		},
 		"another takes its place when it has expired": {
 			cluster: introduced(peer).Record(peer, next(expired)),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the next one has expired")},
+			ensures: []plan.Step{set(peer, plan.BeginRotation, "the new CA has expired")},
 		},
 		"another takes its place when its source brings yet another": {
 			cluster: introduced(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, statetest.Fresh().CA("another")),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the source of the certificates has yet another one")},
+			ensures: []plan.Step{set(peer, plan.BeginRotation, "the CA of the certificate source changed again")},
 		},
 	}.run(t)
 }

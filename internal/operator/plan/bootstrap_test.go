@@ -26,7 +26,7 @@ func latchOf(b *statetest.Builder, size int, formed bool) plan.Step {
 
 func TestLatch(t *testing.T) {
 	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.5.35") }
-	const resumedHint = "Resuming: the record of the bootstrap is lost"
+	const resumedHint = "Resuming: the bootstrap ConfigMap is missing"
 	scenarios{
 		"a new cluster gets its latch before anything else": {
 			cluster: statetest.Fresh(), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
@@ -53,7 +53,7 @@ func TestLatch(t *testing.T) {
 		},
 		"and where nothing is found of one that has served, a person decides": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Object.Status.Endpoints = []string{"https://demo-0:2379"} }),
-			blocked: []string{"Resuming: this cluster has served, and neither its volumes nor ConfigMap demo-latch can be found."},
+			blocked: []string{"Resuming: this cluster has run before, but neither its PVCs nor ConfigMap demo-latch can be found."},
 		},
 		"and meanwhile no Service, above all no member's, is taken away": {
 			cluster: statetest.Formed(3).LatchLost(), step: latchOf(statetest.Fresh(), 3, true),
@@ -61,7 +61,7 @@ func TestLatch(t *testing.T) {
 		},
 		"data of two different bootstraps is not decided on": {
 			cluster: statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
-			blocked: []string{"WrongClusterID: data of several clusters is left: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 / demo-1-30f2dc217cfdb1fb. Restore the ConfigMap demo-latch, or choose one"},
+			blocked: []string{"WrongClusterID: found data from several clusters: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 / demo-1-30f2dc217cfdb1fb. Restore the ConfigMap demo-latch, or choose one"},
 		},
 		"an unretired volume that fits no member is never bootstrapped over": {
 			cluster: statetest.Fresh().LeftoverVolume(0, false), blocked: []string{resumedHint},
@@ -73,7 +73,7 @@ func TestLatch(t *testing.T) {
 }
 
 func TestBootstrap(t *testing.T) {
-	const waiting = "Bootstrapping: the members start for the first time: "
+	const waiting = "Bootstrapping: the members are starting for the first time: "
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
 	again3 := func(slot int) plan.Launch { return again(launchOf(3, slot)) }
 	scenarios{
@@ -84,7 +84,7 @@ func TestBootstrap(t *testing.T) {
 		},
 		"a single member too, without a budget": {
 			cluster: statetest.Bootstrap(1), step: start(launchOf(1, 0)), ensures: []plan.Step{budget(0)},
-			blocked: []string{"Bootstrapping: the members start for the first time: demo-0 has no Pod"},
+			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod"},
 		},
 		"keeps the size of the latch, whatever spec.replicas says by now": {
 			cluster: statetest.Bootstrap(3).Replicas(5), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
@@ -92,7 +92,7 @@ func TestBootstrap(t *testing.T) {
 		},
 		"waits for the Service that the members find one another by": {
 			cluster: statetest.Bootstrap(3).With(func(c *state.Cluster) { c.PeerService = nil }),
-			blocked: []string{"Bootstrapping: Kubernetes does not have the Service of the peers yet"},
+			blocked: []string{"Bootstrapping: the peer Service does not exist yet"},
 			ensures: []plan.Step{plan.ApplyServices{}},
 		},
 		"listens on IPv6 where that is the Service's first family": {
@@ -132,7 +132,7 @@ func TestBootstrap(t *testing.T) {
 		},
 		"a Pod that cannot start is made anew from a newer spec": {
 			cluster: started().Crash(0, 1, 2).Outdate(0, 1, 2), blocked: []string{waiting}, step: plan.DeletePod{
-				Name: "demo-0", UID: podUID(0), Why: "it does not run, and the spec has changed",
+				Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 			},
 		},
 	}.run(t)
@@ -156,7 +156,7 @@ func waitsFor(class string) func(*state.Member) {
 }
 
 func TestFailedBootstrap(t *testing.T) {
-	const waiting = "Bootstrapping: the members start for the first time: "
+	const waiting = "Bootstrapping: the members are starting for the first time: "
 	restart := plan.RestartBootstrap{Generation: 2, Size: 3, Version: statetest.Version}
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
 	next := func(b *statetest.Builder) *statetest.Builder {
@@ -165,11 +165,11 @@ func TestFailedBootstrap(t *testing.T) {
 	scenarios{
 		"goes on with a majority when one volume is lost, which never starts empty": {
 			cluster: started().NoPod(1).NoVolume(1),
-			blocked: []string{"Bootstrapping: demo-1 cannot start: its data is gone", waiting},
+			blocked: []string{"Bootstrapping: demo-1 cannot start: its data is lost", waiting},
 		},
 		"waits for a volume that is being deleted, and does not start on it": {
 			cluster: started().NoPod(1).Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
-			blocked: []string{"Bootstrapping: demo-1 cannot start: its volume demo-1-", waiting},
+			blocked: []string{"Bootstrapping: demo-1 cannot start: its PVC demo-1-", waiting},
 		},
 		"starts again under a new identity when a majority of the volumes is lost": {
 			cluster: started().NoPod(0, 1).NoVolume(0, 1), step: restart,
@@ -194,7 +194,7 @@ func TestFailedBootstrap(t *testing.T) {
 		"but not when a majority is left, and tells what is wrong with the others": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1).NotServing().Wipe(1),
 			ensures: []plan.Step{sealOf(started(), 3, 2)},
-			blocked: []string{waiting + "demo-1 refuses to start, because its volume was wiped; demo-2 has just started"},
+			blocked: []string{waiting + "demo-1 refuses to start because its volume was wiped; demo-2 has just started"},
 		},
 		"with the size that is wanted by then": {
 			cluster: started().NoPod(0, 1).NoVolume(0, 1).Replicas(5), step: plan.RestartBootstrap{
@@ -218,11 +218,11 @@ func TestFailedBootstrap(t *testing.T) {
 				Member(0, func(m *state.Member) { m.Volume.Terminating = true }).
 				NoPod(2).NoVolume(2),
 			ensures: []plan.Step{plan.FormLatch{}},
-			blocked: []string{"Bootstrapping: demo-2 cannot start: its data is gone", waiting},
+			blocked: []string{"Bootstrapping: demo-2 cannot start: its data is lost", waiting},
 		},
 		"deletes the Pods of the generation that failed": {
 			cluster: next(statetest.Bootstrap(3).LeftoverPod(0)), step: plan.DeletePod{
-				Name: "demo-0", UID: "uid-former-demo-0", Why: "it belongs to a bootstrap that failed",
+				Name: "demo-0", UID: "uid-former-demo-0", Why: "it belongs to a failed bootstrap",
 			},
 			blocked: []string{waiting},
 		},

@@ -33,10 +33,10 @@ func TestVersionEditsDuringABootstrap(t *testing.T) {
 	}
 	reused := func(slot int) plan.Launch { return again(launchOf(3, slot)) }
 	remake := plan.DeletePod{
-		Name: "demo-0", UID: podUID(0), Why: "it does not run, and the spec has changed",
+		Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 	}
 	const (
-		waiting = "Bootstrapping: the members start for the first time: "
+		waiting = "Bootstrapping: the members are starting for the first time: "
 		held    = "Bootstrapping: etcd "
 	)
 	turn := func(version string) plan.Step { return plan.SwitchVersion{Version: version} }

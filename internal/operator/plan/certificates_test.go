@@ -44,7 +44,7 @@ func publish(name state.CertificateName, why string) plan.Step {
 }
 
 func TestCertificate(t *testing.T) {
-	const bundle = "the certificate authorities have changed"
+	const bundle = "the CA bundle has changed"
 	const third = 365 * 24 * time.Hour / 3
 	longer := func(c *state.Cluster) {
 		for _, name := range state.CertificateNames() {
@@ -56,11 +56,11 @@ func TestCertificate(t *testing.T) {
 		}
 	}
 	expired := func(a *state.Authority) { a.Signer.NotAfter = statetest.Now }
-	lost := "CertificateProblem: nobody can issue the certificate of Secret demo-peer-tls again, which members need to start. Restore the Secret, or"
+	lost := "CertificateProblem: the certificate in Secret demo-peer-tls cannot be reissued, and members need it to start. Restore the Secret, or"
 	scenarios{
 		"that is missing is issued": {
 			cluster: formed(3)().LoseCertificates(state.ServerCertificate),
-			ensures: []plan.Step{publish(state.ServerCertificate, "there is none")},
+			ensures: []plan.Step{publish(state.ServerCertificate, "it does not exist yet")},
 		},
 		"that is damaged is issued anew": {
 			cluster: formed(3)().DamageCertificate(state.OperatorCertificate, "lacks the key tls.key"),
@@ -72,7 +72,7 @@ func TestCertificate(t *testing.T) {
 		},
 		"is renewed when two thirds of its life are over, and not before": {
 			cluster: formed(3)().With(longer).Later(2 * third),
-			ensures: []plan.Step{publish(state.ClientCertificate, "two thirds of its life are over")},
+			ensures: []plan.Step{publish(state.ClientCertificate, "two thirds of its lifetime have passed")},
 		},
 		"that a clock ahead has issued, and nobody accepts yet, is renewed": {
 			cluster: formed(3)().With(func(c *state.Cluster) {
@@ -105,11 +105,11 @@ func TestCertificate(t *testing.T) {
 		},
 		"is renewed at the time that a person gave, and not before": {
 			cluster: formed(3)().With(askedAt(time.Hour)), absent: noCertificates, wake: time.Hour,
-			pending: []string{"AsSpecified: a person asked for new certificates at " + when(time.Hour)},
+			pending: []string{"AsSpecified: certificate renewal is scheduled for " + when(time.Hour)},
 		},
 		"is not renewed for what is no time": {
 			cluster: formed(3)().With(annotated(v1alpha1.AnnotationRenewCertificates, "now")), absent: noCertificates,
-			blocked: []string{`InvalidSpec: the annotation quorate.dev/renew-certificates is refused: "now" is no time`},
+			blocked: []string{`InvalidSpec: the annotation quorate.dev/renew-certificates is invalid: "now" is not a timestamp`},
 		},
 		"is looked at again when it is to be renewed": {
 			cluster: formed(3)().With(longer).Later(2*third - time.Minute), absent: noCertificates, wake: time.Minute,
@@ -117,12 +117,12 @@ func TestCertificate(t *testing.T) {
 		"is published with the CAs that are trusted by now, as it is": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")),
 			ensures: []plan.Step{plan.PublishCertificate{Name: state.PeerCertificate, Why: bundle}},
-			blocked: []string{"RotatingCA: demo-2 is restarted, because it has to load other CAs. It would not come back: its", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that nobody can issue is used until the rotation has come so far": {
 			cluster: introduced(state.PeerSide).LoseKey(state.PeerSide).Differ(state.PeerCertificate, "lacks the DNS name x"),
-			step:    set(state.PeerSide, plan.SwitchAuthority, "everybody trusts the new one"),
+			step:    set(state.PeerSide, plan.SwitchAuthority, "all members and clients trust the new CA"),
 			absent:  []plan.Step{plan.PublishCertificate{}},
 		},
 		"is not issued by an authority that has expired": {
@@ -130,61 +130,61 @@ func TestCertificate(t *testing.T) {
 				a.Signer.RenewAt = statetest.Now
 				expired(a)
 			}),
-			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "two thirds of its life are over")},
+			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "two thirds of its lifetime have passed")},
 			absent:  []plan.Step{plan.PublishCertificate{}},
-			pending: []string{"RotatingCA: the peer CA is rotated: two thirds of its life are over"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
 		},
 		"that nobody can issue is published again as the operator remembers it": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().With(remembered),
 			ensures: []plan.Step{publish(state.PeerCertificate,
-				"it was lost with the key of its CA")},
-			blocked: []string{"RotatingCA: demo-2 is restarted, because it has to load other CAs. It would not come back: its", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+				"it was lost along with the key of its CA")},
+			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that members need and nobody can issue is told, and no running member is touched": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
-			blocked: []string{lost, "RotatingCA: demo-2 is restarted, because it has to load other CAs. It would not come back: its", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+			blocked: []string{lost, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that members need which keep their data in Pods: these must not be deleted": {
 			cluster: statetest.Ephemeral(3).TLS().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
-			blocked: []string{lost + " copy the data into a new cluster with etcdctl snapshot save", "RotatingCA: is replaced by a new member",
-				"RotatingCA: demo-2 is replaced by a new member, because it has to load other CAs. The certificates"},
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+			blocked: []string{lost + " copy the data into a new cluster with etcdctl snapshot save", "RotatingCA: will be replaced by a new member",
+				"RotatingCA: demo-2 will be replaced by a new member because it must load the new CA bundle. The certificates"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that members need and nobody can issue makes the next authority sign when no majority serves": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			step: set(state.PeerSide, plan.SwitchAuthority,
-				"the former one has expired, or its certificates are lost"),
-			blocked: []string{lost, "QuorumLost: no majority serves", "StartingMember: demo-0"},
+				"the old CA has expired, or its certificates are lost"),
+			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"that is of a foreign authority is as good as none: the one that is remembered is published again": {
 			cluster: rotatingWithoutKey().With(foreign).With(remembered),
 			ensures: []plan.Step{publish(state.PeerCertificate,
-				"it was lost with the key of its CA")},
-			blocked: []string{"RotatingCA: demo-2 is restarted, because it has to load other CAs. demo-0 would not accept it,", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+				"it was lost along with the key of its CA")},
+			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that is of a foreign authority is as good as none: it is told": {
 			cluster: rotatingWithoutKey().With(foreign),
-			blocked: []string{lost, "RotatingCA: demo-2 is restarted, because it has to load other CAs. demo-0 would not accept it,", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+			blocked: []string{lost, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that is of a foreign authority is as good as none: the next one signs when no majority serves": {
 			cluster: rotatingWithoutKey().With(foreign).Unlisted(),
 			step: set(state.PeerSide, plan.SwitchAuthority,
-				"the former one has expired, or its certificates are lost"),
-			blocked: []string{lost, "QuorumLost: no majority serves", "StartingMember: demo-0"},
+				"the old CA has expired, or its certificates are lost"),
+			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 	}.run(t)
 }
 
 // asked is why a certificate is renewed that was not due.
-const asked = "a person asked for new certificates"
+const asked = "renewal was requested"
 
 // askedAt has a person ask for certificates that are no older than a time after the beginning.
 func askedAt(after time.Duration) func(*state.Cluster) {
@@ -219,54 +219,54 @@ func TestCertificateOfASource(t *testing.T) {
 		return b.Renew(name, another).Renew(name, signer)
 	}
 	outdated := func(m *state.Member) { m.Pod.Trust = "demo-trust-former" }
-	const restarting = "RotatingCA: demo-1 is restarted, because it has to load other CAs. It goes on once Kubernetes has"
+	const restarting = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	scenarios{
 		"is taken when it is new": {
 			cluster: renewed(sourced(), state.ServerCertificate),
-			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has another one")},
+			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
 		},
 		"is asked of cert-manager each time": {cluster: managed(), ensures: []plan.Step{plan.RequestCertificates{}}},
 		"is taken from what cert-manager issued": {
 			cluster: renewed(managed(), state.ClientCertificate), ensures: []plan.Step{plan.RequestCertificates{},
-				publish(state.ClientCertificate, "its source demo-client-issued has another one")},
+				publish(state.ClientCertificate, "its source demo-client-issued has a new certificate")},
 		},
 		"is taken anew when what was published is lost": {
 			cluster: sourced().LoseCertificates(state.PeerCertificate),
-			ensures: []plan.Step{publish(state.PeerCertificate, "its source my-peer has another one")},
+			ensures: []plan.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")},
 		},
 		"of another authority is not taken before everybody trusts that": {
 			cluster: sourced().SourceCA(state.PeerSide, another), absent: []plan.Step{plan.PublishCertificate{}},
-			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "the source of the certificates has another one")},
-			pending: []string{"RotatingCA: the peer CA is rotated: the source of the certificates has another one"},
+			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "the certificate source has a new CA")},
+			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
 		"for peers is not taken while a member may still demand another common name": {
 			cluster: renewed(sourced(), state.PeerCertificate).Member(1, demanding), absent: []plan.Step{plan.PublishCertificate{}},
-			blocked: []string{restarting, "RotatingCA: demo-1 is restarted, because it has to load other CAs"},
+			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"for clients does not wait for that": {
 			cluster: renewed(sourced(), state.ServerCertificate).Member(1, outdated),
-			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has another one")},
-			blocked: []string{restarting, "RotatingCA: demo-1 is restarted, because it has to load other CAs"},
+			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
+			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"that cannot be used is told, with the end of what is used meanwhile": {
 			cluster: sourced().SourceProblem(state.ServerCertificate, "Secret my-server: key tls.crt: has expired"),
-			blocked: []string{"CertificateProblem: Secret my-server: key tls.crt: has expired. The former certificate is used until 2027-11-21 12:00"},
+			blocked: []string{"CertificateProblem: Secret my-server: key tls.crt: has expired. The previous certificate remains in use until 2027-11-21 12:00"},
 		},
 		"that cannot be used when there is none yet": {
 			cluster: statetest.Bootstrap(1).Replicas(1).TLS().From(v1alpha1.TLSSecrets).LoseCertificates(state.PeerCertificate).
 				SourceProblem(state.PeerCertificate, "Secret my-peer does not exist"),
 			blocked: []string{"CertificateProblem: Secret my-peer does not exist. No member can start without it",
-				"Bootstrapping: demo-0 cannot start: its certificates are not there yet", "Bootstrapping: "},
+				"Bootstrapping: demo-0 cannot start: its certificates are not ready yet", "Bootstrapping: "},
 		},
 		"is asked for when what there is is about to expire": {
 			cluster: sourced().Later(350 * day), absent: noCertificates, pending: []string{
-				"AsSpecified: the certificate in Secret demo-peer-tls, or a CA above it, expires at",
+				"AsSpecified: the certificate in Secret demo-peer-tls, or a CA in its chain, expires at",
 				"AsSpecified: Secret demo-server-tls", "AsSpecified: Secret demo-client-tls", "AsSpecified: Secret demo-operator-tls",
 			},
 		},
 		"or a CA above it is": {
 			cluster: mortal(sourced()).Later(85 * day), absent: noCertificates, pending: []string{
-				"AsSpecified: Secret demo-peer-tls, or a CA above it, expires at 2027-02-19T12:00:00Z",
+				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-02-19T12:00:00Z",
 			},
 		},
 		"or its CA is, which ends later": {
@@ -274,7 +274,7 @@ func TestCertificateOfASource(t *testing.T) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-1000*day), statetest.Now.Add(400*day)
 			}),
 			absent: noCertificates, pending: []string{
-				"AsSpecified: Secret demo-peer-tls, or a CA above it, expires at 2027-12-26T12:00:00Z",
+				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-12-26T12:00:00Z",
 			},
 		},
 		"but a new one is enough while its CA lives": {
@@ -283,20 +283,20 @@ func TestCertificateOfASource(t *testing.T) {
 		},
 		"that cannot be used, while a CA above what is used ends first": {
 			cluster: mortal(sourced()).SourceProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
-			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The former certificate is used until 2027-02-19"},
+			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate remains in use until 2027-02-19"},
 		},
 		"that cannot be used, when what is used has ended": {
 			cluster: mortal(sourced()).Later(91*day).SourceProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
-			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The former certificate expired at 2027-02-19"},
+			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate expired at 2027-02-19"},
 		},
 		"that cert-manager should have renewed is told with where to look": {
 			cluster: mortal(managed()).Later(85 * day), pending: []string{
-				"AsSpecified: Secret demo-peer-tls, or a CA above it, expires at 2027-02-19T12:00:00Z. Certificate demo-peer, or that of its issuer's CA, says why cert-manager does not renew it",
+				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-02-19T12:00:00Z. Check Certificate demo-peer, or the Certificate of its issuer's CA, to see why cert-manager is not renewing it",
 			},
 		},
 		"of cert-manager is of the former CA until somebody has it issued again": {
 			cluster: managed().Renew(state.ServerCertificate, another), absent: []plan.Step{plan.PublishCertificate{}},
-			blocked: []string{"CertificateProblem: Secret demo-client-issued has another ca.crt than the other Secrets. To have cert-manager issue the others again, delete the Secrets demo-client-issued, demo-operator-issued"},
+			blocked: []string{"CertificateProblem: Secret demo-client-issued has a different ca.crt than the other Secrets. To make cert-manager reissue the others, delete the Secrets demo-client-issued, demo-operator-issued"},
 		},
 		"is no reason to look again at a certain time": {cluster: sourced(), absent: noCertificates, wake: never},
 	}.run(t)
@@ -335,7 +335,7 @@ func TestTrust(t *testing.T) {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().
 				Bundle(state.CertificateNames()...),
 			absent: []plan.Step{plan.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
-			blocked: []string{"RotatingCA: demo-2 is restarted, because it has to load other CAs. It goes on once Kubernetes has", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0, demo-1"},
+			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. This continues once Kubernetes has", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
 		"that the Pod of a removed member mounts is kept": {
 			cluster: stale().LeftoverPod(4).With(func(c *state.Cluster) {
@@ -349,7 +349,7 @@ func TestTrust(t *testing.T) {
 		},
 		"that is wanted is kept also when no Pod mounts it yet": {
 			cluster: formed(3)().NoPod(0, 1, 2).Unlisted().With(func(c *state.Cluster) { delete(c.TLS.Trusts, "none") }),
-			absent:  []plan.Step{plan.PruneTrust{}}, blocked: []string{"QuorumLost: no majority"},
+			absent:  []plan.Step{plan.PruneTrust{}}, blocked: []string{"QuorumLost: the cluster has no quorum"},
 			step: start(secured(resumed(3, 0), formed(3)()), secured(resumed(3, 1), formed(3)()), secured(resumed(3, 2), formed(3)())),
 		},
 	}.run(t)
@@ -376,7 +376,7 @@ func TestRenewedCertificatesAreBroughtToTheMembers(t *testing.T) {
 		return plan.RefreshCertificates{Member: member(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
 	}
 	told := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
-	const waiting = "CertificateRenewing: members load renewed certificates: "
+	const waiting = "CertificateRenewing: members are loading renewed certificates: "
 	scenarios{
 		"each Pod is told, and each member is watched": {
 			cluster: fresh(), ensures: []plan.Step{bring(0), bring(1), bring(2)}, pending: []string{waiting + "demo-0, demo-1, demo-2"},

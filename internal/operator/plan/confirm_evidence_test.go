@@ -34,14 +34,14 @@ func TestTheNewestLogIsStillTheNewest(t *testing.T) {
 	}
 	old := lost().Build().Inspections
 	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
-	reading := "Recovering: these volumes are read once more: "
+	reading := "Recovering: these PVCs are being inspected again: "
 	scenarios{
 		"what was read while etcd ran is read anew": {
 			cluster: begun().NoPod(0, 1),
 			ensures: []plan.Step{
 				plan.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}, plan.DeleteHelper{Name: old[1].Pod, UID: old[1].UID},
 			},
-			absent: []plan.Step{plan.InspectVolume{}}, blocked: []string{"Recovering: the former cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
+			absent: []plan.Step{plan.InspectVolume{}}, blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
 		},
 		"once no Pod is left": {
 			cluster: begun().NoPod(0, 1).With(func(c *state.Cluster) { c.Inspections = nil }),
@@ -50,7 +50,7 @@ func TestTheNewestLogIsStillTheNewest(t *testing.T) {
 		"which is waited for": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
-			blocked: []string{reading + old[1].Volume + " (unschedulable). To give the recovery up, remove spec.recovery and delete the ConfigMap " + resources.RecoveryName(statetest.Name, loss.ID)},
+			blocked: []string{reading + old[1].Volume + " (unschedulable). To cancel the recovery, remove spec.recovery and delete the ConfigMap " + resources.RecoveryName(statetest.Name, loss.ID)},
 		},
 		"and made anew when it was evicted": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Finished = nil, true }),
@@ -58,11 +58,11 @@ func TestTheNewestLogIsStillTheNewest(t *testing.T) {
 		},
 		"a log that went on stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report.LastTerm, i.Report.LastIndex = 5, 300 }),
-			blocked: []string{"QuorumLost: the log of demo-1 ends with entry 300 now, not with 110"},
+			blocked: []string{"QuorumLost: the log of demo-1 now ends at entry 300 instead of 110"},
 		},
 		"and so does one that cannot be read any more": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
-			blocked: []string{"QuorumLost: the recovery has stopped, and nothing is lost so far: the data of demo-1 cannot be read"},
+			blocked: []string{"QuorumLost: the recovery has stopped without losing any data: the data of demo-1 can no longer be read"},
 		},
 		"else the data is salvaged": {
 			cluster: confirmed(func(*state.Inspection) {}), step: plan.Salvage{LossID: loss.ID, Volume: volume},
@@ -73,7 +73,7 @@ func TestTheNewestLogIsStillTheNewest(t *testing.T) {
 		"what confirmed another consent to the same is worth nothing once a member has run again": {
 			cluster: confirmed(func(*state.Inspection) {}).Recovery(func(r *state.Recovery) { r.To = "other-3" }),
 			ensures: []plan.Step{plan.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}},
-			blocked: []string{"Recovering: the former cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
+			blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
 		},
 	}.run(t)
 	pod := resources.InspectionPod(lost().Build(), "demo-1-b", "u", "")

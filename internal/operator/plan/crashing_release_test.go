@@ -16,9 +16,9 @@ func TestAReleaseThatCrashesIsTakenBack(t *testing.T) {
 			Member(0, func(m *state.Member) { m.Pod.Restarts = 3 })
 	}
 	remade := plan.DeletePod{
-		Name: "demo-0", UID: podUID(0), Why: "it does not run, and the spec has changed",
+		Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 	}
-	lost := []string{"QuorumLost: no majority serves", "StartingMember: demo-0 is not running"}
+	lost := []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"}
 	scenarios{
 		"when a downgrade to it is no longer wanted": {
 			cluster: crashing("3.5.99", "3.6.16"), step: remade, blocked: lost,
@@ -31,7 +31,7 @@ func TestAReleaseThatCrashesIsTakenBack(t *testing.T) {
 		},
 		"not to a minor that may not be able to read the logs: a person is told what to do": {
 			cluster: crashing("3.6.99", "3.7.3").Spec(version("3.7.3")).With(func(c *state.Cluster) { c.Latch.LogSince = "3.5" }),
-			blocked: append(lost, "VersionRefused: demo-0 crashes with etcd 3.6.99, and version 3.7.3 is refused until a majority serves. Set spec.version to another release of 3.6"),
+			blocked: append(lost, "VersionRefused: demo-0 crashes with etcd 3.6.99, and version 3.7.3 is refused until the cluster has quorum. Set spec.version to another release of 3.6"),
 		},
 		"in its Pod where its data is there, also when more was edited since": {
 			cluster: statetest.Ephemeral(1).Replicas(1).RunVersion("3.6.99", 0).Crash(0).Unlisted().With(established("3.7.3")).
@@ -44,8 +44,8 @@ func TestAReleaseThatCrashesIsTakenBack(t *testing.T) {
 			cluster: statetest.Formed(3).RunVersion("3.6.99", 2).RunVersion("3.7.3", 0, 1).Spec(version("3.7.3")).Crash(2).
 				ClusterVersion("3.6").With(established("3.6.99")).With(func(c *state.Cluster) { c.Latch.LogSince = "3.5" }).
 				Member(2, func(m *state.Member) { m.Pod.Restarts = 3 }),
-			blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff", "VersionRefused: demo-2 crashes with etcd 3.6.99, and version 3.7.3 is refused until all members serve. Set spec.version to another release of 3.6", "Upgrading: the upgrade to 3.7.3 waits until demo-2 has saved a snapshot, which takes all members at", "Downgrading: demo-1 is restarted, because etcd 3.6.99 replaces 3.7.3. demo-2 has to be healthy and",
-				"Downgrading: demo-1 is restarted, because etcd 3.6.99 replaces 3.7.3; then demo-0"},
+			blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff", "VersionRefused: demo-2 crashes with etcd 3.6.99, and version 3.7.3 is refused until all members are serving. Set spec.version to another release of 3.6", "Upgrading: the upgrade to 3.7.3 is waiting for demo-2 to save a snapshot, which requires all members to run", "Downgrading: demo-1 will be restarted because etcd 3.6.99 replaces 3.7.3. demo-2 must be healthy and",
+				"Downgrading: demo-1 will be restarted because etcd 3.6.99 replaces 3.7.3; then demo-0"},
 		},
 	}.run(t)
 }

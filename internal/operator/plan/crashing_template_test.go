@@ -47,11 +47,11 @@ func TestMoreMemoryReachesAMemberWhoseDataIsInItsPod(t *testing.T) {
 	}
 	scenarios{
 		"also when it is the only one": {
-			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"also when no other serves": {
 			cluster: enlarged(3), step: resized(enlarged(3)),
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 	}.run(t)
 }
@@ -69,17 +69,17 @@ func TestAMemberThatCrashesAndNeedsAnotherPodWithItsDataInTheOldOne(t *testing.T
 	scenarios{
 		"a voter is replaced when a person asks for it, and is told how": {
 			cluster: voter, blocked: []string{
-				"StartingMember: demo-2 is not running: CrashLoopBackOff. To have it replaced, run kubectl -n", "RollingOut: demo-2 is replaced by a new member, because spec.podTemplate.spec.resources changed;",
-				"RollingOut: demo-2 is replaced by a new member, because"},
+				"StartingMember: demo-2 is not running: CrashLoopBackOff. To replace it, run kubectl -n", "RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;",
+				"RollingOut: demo-2 will be replaced by a new member because"},
 		},
 		"so it is when Kubernetes refuses to give its Pod more memory": {
-			cluster: refused, blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff. To have it replaced, run kubectl -n",
-				"Resizing: cpu and memory of demo-1 change once demo-2 is healthy and ready", "RollingOut: demo-2 is", "RollingOut: demo-2 is replaced by a new member, because"},
+			cluster: refused, blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff. To replace it, run kubectl -n",
+				"Resizing: CPU and memory of demo-1 will be resized once demo-2 is healthy and ready", "RollingOut: demo-2 will be", "RollingOut: demo-2 will be replaced by a new member because"},
 		},
 		"a learner, which counts for nothing yet, is replaced at once": {
 			cluster: learner, step: plan.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{
-				"ScalingDown: learner demo-3 is removed, because it does not run, and the spec has changed",
-				"RollingOut: demo-2 is replaced by a new member, because spec.podTemplate.spec.resources changed;"},
+				"ScalingDown: learner demo-3 is being removed because it is not running, and the spec has changed",
+				"RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;"},
 		},
 	}.run(t)
 }

@@ -23,8 +23,8 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 		})
 	}
 	const crash = "panic: freepages: failed to get all reachable pages"
-	const why = "it crashes on its own data (last exit code 2)"
-	const reload = "RotatingCA: demo-2 is restarted, because it has to load other CAs. "
+	const why = "it keeps crashing on corrupt data (last exit code 2)"
+	const reload = "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. "
 	othersBehind := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) {
 			c.TLS.Trusts["demo-trust-former"] = c.TLS.Trusts[c.TLS.Trust]
@@ -32,7 +32,7 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 		})
 	}
 	waits := []string{starting}
-	told := append([]string{"MemberUnhealthy: demo-1 crashes again and again (last exit code 2). If kubectl -n default logs demo-1 --previous names nothing that you can fix, have it replaced: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1))}, waits...)
+	told := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1))}, waits...)
 	scenarios{
 		"is replaced in the end, and its volume is kept": {
 			cluster: crashed(crash).Budget(3),
@@ -45,7 +45,7 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 		},
 		"is given time": {
 			cluster: crashed(crash, func(p *state.Pod) { p.NotReadySince = ago(time.Minute) }), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: " + why, starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: " + why, starting},
 		},
 		"is given several attempts": {cluster: crashed(crash, func(p *state.Pod) { p.Restarts = 2 }), blocked: waits},
 		"is not while it runs and may have overcome it": {
@@ -53,7 +53,7 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 		},
 		"is not for a full volume": {
 			cluster: crashed("panic: write /var/lib/etcd/member/snap/db: no space left on device"),
-			blocked: append([]string{"VolumeFull: demo-1 stopped, because its volume is full. Raise storage.size, or set storage.maxSize"}, waits...),
+			blocked: append([]string{"VolumeFull: demo-1 stopped because its volume is full. Raise storage.size, or set storage.maxSize"}, waits...),
 		},
 		"is not for a file that it may not read":           {cluster: crashed("open db: permission denied"), blocked: told},
 		"is not for a certificate":                         {cluster: crashed("tls: failed to find any PEM data"), blocked: told},
@@ -64,7 +64,7 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 		},
 		"is not for a difference from a peer's data, which does not tell whose data is wrong": {
 			cluster: crashed("discovery failed: 1a2b found data inconsistency with peers", func(p *state.Pod) { p.LastExit.Code = 1 }),
-			blocked: append([]string{"MemberUnhealthy: demo-1 crashes again and again (last exit code 1). If the others have the same"}, waits...),
+			blocked: append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 1). If the others have the same"}, waits...),
 		},
 		"is not for the node's want of memory or threads": {
 			cluster: crashed("mmap allocate error: cannot allocate memory"), blocked: told,
@@ -82,31 +82,31 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 		"is replaced on request for any words: the person has seen them; its volume is kept": {
 			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, resources.FormatID(three().ID(1)))),
 			step:    plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", "a person asked for it"), starting},
+			blocked: []string{replaced("demo-1", "its replacement was requested"), starting},
 		},
 		"is not for being killed": {
 			cluster: crashed(crash, func(p *state.Pod) { p.LastExit.Code = 137 }), blocked: waits,
 		},
 		"is not when the others run with another template": {
-			cluster: crashed(crash).Outdate(0, 2), blocked: []string{starting, "RollingOut: demo-2 is restarted, because spec.restartedAt changed. demo-1 has to be healthy and", "RollingOut: demo-2 is restarted, because spec.restartedAt changed; then demo-0"},
+			cluster: crashed(crash).Outdate(0, 2), blocked: []string{starting, "RollingOut: demo-2 will be restarted because spec.restartedAt changed. demo-1 must be healthy and", "RollingOut: demo-2 will be restarted because spec.restartedAt changed; then demo-0"},
 		},
 		"is also when the others have yet to load a new certificate authority, and wait for it to do so": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()),
 			step:    plan.Retire{Name: member(1), Volume: volume(three().TLS(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0"},
+			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"also when it never ran: words that blame its data come from no certificate": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
 			step:    plan.Retire{Name: member(1), Volume: volume(three().TLS(), 1), Evidence: true},
-			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0"},
+			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is not when it never ran, and may only not be let in": {
 			cluster: othersBehind(crashed("panic: what?").Budget(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
-			blocked: []string{starting, reload + "demo-1 has to be healthy", "RotatingCA: demo-2 is restarted, because it has to load other CAs; then demo-0"},
+			blocked: []string{starting, reload + "demo-1 must be healthy", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is not when the node tells nothing new": {
 			cluster: crashed(crash).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), blocked: waits,
@@ -157,8 +157,8 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 		return three().With(alarm(three().ID(1))).Member(0, hash(zero)).Member(1, hash(wrong)).Member(2, hash(two))
 	}
 	retire := plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true}
-	const why = "its data differs from the others', which agree"
-	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the others', which agree. etcd accepts"
+	const why = "its data differs from the majority's"
+	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
 	without := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2)
@@ -176,14 +176,14 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 		},
 		"then the alarm is ended, so that etcd accepts writes": {
 			cluster: without(hashed(right, right)), step: plan.DisarmAlarm{Type: "CORRUPT", Member: three().ID(1)},
-			blocked: []string{"Alarm: etcd reports CORRUPT, and accepts no writes until the alarm is disarmed"},
+			blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
 		},
 		"but it is a person's matter when all others have their data from that member, because the quorum was lost": {
 			cluster: without(hashed(right, right)).With(func(c *state.Cluster) {
 				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: three().ID(1)}, To: c.Latch.Token, Finished: true}}
 			}),
 			blocked: []string{
-				"Alarm: etcd reports CORRUPT for", "ScalingUp: the spec asks for 3 voters, and etcd has 2. That comes next",
+				"Alarm: etcd reports CORRUPT for", "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step",
 			},
 		},
 		"also while the quota is reached: nothing can be compacted before": {
@@ -201,7 +201,7 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 		},
 		"nothing is done while the members hash their data still": {
 			cluster: hashed(right, state.Hash{Value: 1, Revision: 8}).With(func(c *state.Cluster) { c.Etcd.Hashing = true }),
-			blocked: []string{"Alarm: etcd reports CORRUPT for demo-1, and accepts no writes. The members compare their data"},
+			blocked: []string{"Alarm: etcd reports CORRUPT for demo-1 and is rejecting writes. The operator is comparing the members' data"},
 		},
 		"nor is the end waited for when enough agree": {
 			cluster: hashed(right, right).Budget(3).With(func(c *state.Cluster) { c.Etcd.Hashing = true }), step: retire,
@@ -218,7 +218,7 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 		},
 		"its volume is kept, and people are told of it": {
 			cluster: three().LeftoverVolume(1, true).With(func(c *state.Cluster) { c.Leftovers.Volumes[0].Evidence = true }),
-			pending: []string{"Alarm: the volume demo-1-00000000000000f1 of a removed member is kept"},
+			pending: []string{"Alarm: the PVC demo-1-00000000000000f1 of a removed member is kept"},
 		},
 	}.run(t)
 }
@@ -243,8 +243,8 @@ func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
 		return b
 	}
 	three := func() *statetest.Builder { return hashed(right, wrong, right).Budget(3) }
-	const why = "its data differs from the others', which agree"
-	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the others', which agree. etcd accepts"
+	const why = "its data differs from the majority's"
+	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
 	ended := plan.DisarmAlarm{Type: "CORRUPT"}
 	scenarios{
@@ -258,11 +258,11 @@ func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
 		},
 		"then the alarm is ended, so that etcd accepts writes": {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
-			step:    ended, blocked: []string{"Alarm: etcd reports CORRUPT, and accepts no writes until the alarm is disarmed"},
+			step:    ended, blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
 		},
 		"not before all have hashed their data": {
 			cluster: hashed(right, state.Hash{}, right).With(func(c *state.Cluster) { c.Etcd.Hashing = true }),
-			blocked: []string{"Alarm: etcd reports CORRUPT for an unknown member, and accepts no writes. The members compare their"},
+			blocked: []string{"Alarm: etcd reports CORRUPT for an unknown member and is rejecting writes. The operator is comparing"},
 		},
 		"nor when they agree up to a revision, and one has more": {
 			cluster: hashed(right, right, right).Member(1, func(m *state.Member) { m.Probe.Revision = 10 }), blocked: []string{stop + "3 of 3"},

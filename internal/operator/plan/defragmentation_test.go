@@ -45,7 +45,7 @@ func TestDefragmentation(t *testing.T) {
 		"the leader is moved away first": {cluster: fragmented(0), step: handOver(three(), 0, 1)},
 		"not to a node that is cordoned, from which it would come back": {
 			cluster: fragmented(0).With(onNodes(3, 1, 2)),
-			pending: []string{"Defragmenting: demo-0 leads and is defragmented once another voter is on a node that is not cordoned"},
+			pending: []string{"Defragmenting: demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned"},
 		},
 		"not when less than half is unused":      {cluster: three().Database("1Gi", "600Mi", 0, 1, 2)},
 		"not for less than 100 MiB":              {cluster: three().Database("120Mi", "21Mi", 0, 1, 2)},
@@ -57,14 +57,14 @@ func TestDefragmentation(t *testing.T) {
 		"one that failed is tried again earlier": {cluster: ended(10*time.Minute, "x"), step: defragment(three(), 1)},
 		"and not at once": {
 			cluster: ended(4*time.Minute, "no answer in time"), wake: 6 * time.Minute,
-			pending: []string{"Defragmenting: the defragmentation of demo-1 failed (no answer in time) and is tried again at 2026-11-21T12:06:00Z"},
+			pending: []string{"Defragmenting: the defragmentation of demo-1 failed (no answer in time) and will be retried at 2026-11-21T12:06:00Z"},
 		},
 		"not into a volume without room for the copy": {
 			cluster: three().Volumes("1Gi").Database("700Mi", "300Mi", 1).MaxSize("1Gi"),
 			pending: []string{
-				"VolumeGrowing: the database leaves its volume too little room. Raise storage.maxSize (a quota above",
-				"Defragmenting: demo-1 cannot be defragmented, because its volume has no space for a copy of the",
-				"AsSpecified: fast writes can fill volumes of 1Gi with the write-ahead log, which stops members.",
+				"VolumeGrowing: the database leaves too little free space on its volume. Raise storage.maxSize (a quota above",
+				"Defragmenting: demo-1 cannot be defragmented because its volume has no space for a copy of the",
+				"AsSpecified: heavy writes can fill volumes of 1Gi with the write-ahead log, which crashes members.",
 			},
 		},
 		"nothing else is changed while it goes on, and the member is not blamed": {
@@ -72,9 +72,9 @@ func TestDefragmentation(t *testing.T) {
 				m.Defragmentation.Running, m.Probe, m.Pod.Ready = true, state.Probe{Err: "no answer in time"}, false
 			}),
 			blocked: []string{
-				"Defragmenting: demo-1 is being defragmented: nothing else is changed meanwhile",
+				"Defragmenting: demo-1 is being defragmented: other changes are on hold",
 				"StartingMember: demo-1 is being defragmented",
-				"ScalingUp: the spec asks for 5 voters, and etcd has 3. A member is added once all voters are",
+				"ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are",
 			},
 		},
 		"a member that does not run is started all the same": {
@@ -94,7 +94,7 @@ func TestDefragmentation(t *testing.T) {
 			step:    plan.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
 		},
 		"not a single member: nothing would serve": {
-			cluster: single(), pending: []string{"Defragmenting: demo-0 has much unused space in its database file, and nothing would serve while it"},
+			cluster: single(), pending: []string{"Defragmenting: demo-0 has a lot of unused space in its database file, but defragmenting the only member"},
 		},
 		"but when the spec permits it": {
 			cluster: single().Spec(defragmentations(v1alpha1.Defragmentation{SingleMember: ptr.To(true)})),
@@ -103,7 +103,7 @@ func TestDefragmentation(t *testing.T) {
 		"in the maintenance window": {cluster: fragmented(1).Spec(window("30 11 * * *")), step: defragment(three(), 1)},
 		"not outside of it": {
 			cluster: fragmented(1, 2).Spec(window("30 13 * * *")), wake: 90 * time.Minute,
-			pending: []string{"Defragmenting: demo-1, demo-2 is defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z"},
+			pending: []string{"Defragmenting: demo-1, demo-2 will be defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z"},
 		},
 	}.run(t)
 }
@@ -133,7 +133,7 @@ func TestWhatDefragmentationsLeaveOnAVolume(t *testing.T) {
 		return plan.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.Copies{Left: left}}
 	}
 	resting := func(m *state.Member) { m.Defragmentation = endedAgo(time.Minute, "") }
-	const told = "Defragmenting: up to 300Mi of the volume of demo-1 are taken by files that a defragmentation has"
+	const told = "Defragmenting: up to 300Mi of the volume of demo-1 is used by files left over from a defragmentation"
 	scenarios{
 		"nothing, when it has ended in the same container": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []plan.Step{record(0)},
@@ -157,7 +157,7 @@ func TestWhatDefragmentationsLeaveOnAVolume(t *testing.T) {
 		},
 		"and not when the database could not grow to its quota any more": {
 			cluster: three("3.7.3", state.Copies{Left: 3 << 30}),
-			pending: []string{"Defragmenting: up to 3Gi of the volume of demo-1 are taken by files that a defragmentation has", "Defragmenting: demo-1 cannot be defragmented, because its volume has no space for a copy of the"},
+			pending: []string{"Defragmenting: up to 3Gi of the volume of demo-1 is used by files left over from a defragmentation", "Defragmenting: demo-1 cannot be defragmented because its volume has no space for a copy of the"},
 		},
 		"nothing, where etcd deletes it when it starts": {
 			cluster: three("3.6.16", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),

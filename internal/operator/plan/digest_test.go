@@ -28,7 +28,7 @@ func TestTheDigestBelongsToTheVersion(t *testing.T) {
 		p.Image += "@" + digest(d)
 		return p
 	}
-	const waits, postponed = "Upgrading: until etcd reports its cluster version", "Upgrading: the upgrade to 3.7.3 waits: "
+	const waits, postponed = "Upgrading: for etcd to report its cluster version", "Upgrading: the upgrade to 3.7.3 is waiting: "
 	scenarios{
 		"an upgrade takes both":  {cluster: to("3.7.3", "b", "3.6"), step: step(to("3.7.3", "b", "3.6"), "3.7.3", "b"), blocked: []string{"Upgrading: "}},
 		"one that waits neither": {cluster: to("3.7.3", "b", ""), blocked: []string{waits}},
@@ -41,7 +41,7 @@ func TestTheDigestBelongsToTheVersion(t *testing.T) {
 		},
 		"another digest of the same version reaches all": {
 			cluster: to(statetest.Version, "b", "3.6"), step: step(to(statetest.Version, "b", "3.6"), statetest.Version, "b"),
-			blocked: []string{"RollingOut: demo-2 is restarted, because its image changed; then demo-0, demo-1"},
+			blocked: []string{"RollingOut: demo-2 will be restarted because its image changed; then demo-0, demo-1"},
 		},
 	}.run(t)
 	c := to("3.7.3", "b", "3.6").Build()

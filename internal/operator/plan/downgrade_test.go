@@ -31,21 +31,21 @@ func TestDowngrade(t *testing.T) {
 	}
 	enabled := func() *statetest.Builder { return at37().ClusterVersion("3.6").With(told("3.6", "3.6")) }
 	enable, cancel := plan.EnableDowngrade{Target: "3.6"}, plan.CancelDowngrade{Target: "3.6"}
-	waits := func(what string) string { return "Downgrading: the downgrade to 3.6.16 waits " + what }
+	waits := func(what string) string { return "Downgrading: the downgrade to 3.6.16 is waiting " + what }
 	left := func(who string) string {
-		return "Downgrading: " + oneByOne("is restarted", "etcd 3.6.16 replaces 3.7.3", who)
+		return "Downgrading: " + oneByOne("will be restarted", "etcd 3.6.16 replaces 3.7.3", who)
 	}
 	scenarios{
 		"is enabled first": {
-			cluster: at37(), step: enable, blocked: []string{waits("until etcd has lowered its cluster version 3.7")},
+			cluster: at37(), step: enable, blocked: []string{waits("for etcd to lower its cluster version from 3.7")},
 		},
 		"waits for the cluster version": {
 			cluster: at37().With(told("3.6", "3.7")),
-			blocked: []string{waits("until etcd has lowered its cluster version 3.7")},
+			blocked: []string{waits("for etcd to lower its cluster version from 3.7")},
 		},
 		"waits for every member's data": {
 			cluster: enabled().Member(1, func(m *state.Member) { m.Probe.StorageVersion = "3.7.0" }),
-			blocked: []string{waits("until demo-1 have converted their data")},
+			blocked: []string{waits("for the data of demo-1 to be converted")},
 		},
 		"then changes one member after the other": {
 			cluster: enabled(), step: patched(at37(), 2, "3.6.16"), blocked: []string{left("demo-0, demo-1, demo-2")},
@@ -57,44 +57,44 @@ func TestDowngrade(t *testing.T) {
 		"is over when all have it": {cluster: enabled().RunVersion("3.6.16", 0, 1, 2).With(established("3.6.16"))},
 		"is not enabled while a member is in trouble": {
 			cluster: at37().Crash(1), blocked: []string{"StartingMember: demo-1",
-				"Downgrading: the downgrade to 3.6.16 waits: demo-1 is not running: CrashLoopBackOff"},
+				"Downgrading: the downgrade to 3.6.16 is waiting: demo-1 is not running: CrashLoopBackOff"},
 		},
 		"nor to a release that is too old": {
 			cluster: at37().Spec(version("3.6.13")),
-			blocked: []string{"VersionRefused: version 3.6.13 is refused: releases before 3.6.14 cannot be downgraded to"},
+			blocked: []string{"VersionRefused: version 3.6.13 is refused: downgrading to a release before 3.6.14 is not supported"},
 		},
 		"is cancelled by an edit back": {
 			cluster: enabled().Spec(version("3.7.3")), step: cancel,
-			blocked: []string{"Downgrading: etcd's downgrade to 3.6 is being cancelled, because it is no longer wanted"},
+			blocked: []string{"Downgrading: etcd's downgrade to 3.6 is being canceled because it is no longer requested"},
 		},
 		"is cancelled before a member is added": {
 			cluster: enabled().Replicas(5), step: cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being cancelled, because 5 voters are needed, and etcd has 3",
+				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
 				left("demo-0, demo-1, demo-2")},
 		},
 		"also as long as a single member shows it": {
 			cluster: at37().Replicas(5).ClusterVersion("3.6").Member(2, func(m *state.Member) { m.Probe.DowngradeTarget = "3.6" }),
 			step:    cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being cancelled, because 5 voters are needed, and etcd has 3",
-				waits("until demo-0, demo-1, demo-2 have converted their data")},
+				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
+				waits("for the data of demo-0, demo-1, demo-2 to be converted")},
 		},
 		"but not as long as one that is cut off from the others does: it never hears of it": {
 			cluster: at37().Spec(version("3.7.3")).Member(2, func(m *state.Member) {
 				m.Probe.DowngradeTarget, m.Probe.Leader = "3.6", 0
-			}), blocked: []string{"StartingMember: demo-2 does not follow the leader"},
+			}), blocked: []string{"StartingMember: demo-2 is not following the leader"},
 		},
 		"but as long as one does that follows the leader, whatever else is wrong with it": {
 			cluster: at37().Replicas(5).ClusterVersion("3.6").Member(2, func(m *state.Member) {
 				m.Probe.DowngradeTarget, m.Probe.Errors = "3.6", []string{"etcdserver: its data is corrupt"}
 			}), step: cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being cancelled, because 5 voters are needed, and etcd has 3",
+				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
 				"StartingMember: demo-2 reports etcdserver: its data is corrupt",
-				waits("until demo-0, demo-1, demo-2 have converted their data"), "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member is added once all voters are"},
+				waits("for the data of demo-0, demo-1, demo-2 to be converted"), "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
 		},
 		"is cancelled before a lost member is replaced": {
 			cluster: enabled().NoPod(2).NoVolume(2), step: cancel, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.6 is being cancelled, because demo-2 is lost: its volume is gone",
-				"ReplacingMember: demo-2 is replaced: its volume is gone", left("demo-0, demo-1")},
+				"Downgrading: etcd's downgrade to 3.6 is being canceled because demo-2 is lost: its PVC was deleted",
+				"ReplacingMember: demo-2 is being replaced: its PVC was deleted", left("demo-0, demo-1")},
 		},
 		"goes on without it once a member has the former minor": {
 			cluster: at37().RunVersion("3.6.16", 2).ClusterVersion("3.6").With(told("", "3.6")),
@@ -102,7 +102,7 @@ func TestDowngrade(t *testing.T) {
 		},
 		"starts a member that is gone as it was": {
 			cluster: enabled().NoPod(2), step: start(with(resumed(3, 2), "3.7.3")),
-			blocked: []string{"Downgrading: demo-1 is restarted, because etcd 3.6.16 replaces 3.7.3. demo-2 has to be healthy and", left("demo-0, demo-1")},
+			blocked: []string{"Downgrading: demo-1 will be restarted because etcd 3.6.16 replaces 3.7.3. demo-2 must be healthy and", left("demo-0, demo-1")},
 		},
 	}.run(t)
 }
@@ -129,72 +129,72 @@ func TestLogsOfEtcd35AreSavedBeforeAnUpgradeTo37(t *testing.T) {
 		return func(c *state.Cluster) { c.Latch.Snapshots = ids(slots...) }
 	}
 	begun := func(c *state.Cluster) { c.Latch.Saving = true }
-	const saving = "Upgrading: the members save snapshots, because etcd 3.7.3 cannot read what etcd 3.5 wrote to their"
-	const waits = "Upgrading: the upgrade to 3.7.3 waits until "
-	all := []string{"Upgrading: demo-2 is restarted, because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"}
+	const saving = "Upgrading: the members are saving snapshots because etcd 3.7.3 cannot read what etcd 3.5 wrote to their"
+	const waits = "Upgrading: the upgrade to 3.7.3 is waiting for "
+	all := []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"}
 	scenarios{
 		"by a downgrade that is enabled": {
-			cluster: old(), step: plan.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{waits + "demo-0 has saved a snapshot"},
+			cluster: old(), step: plan.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{waits + "demo-0 to save a snapshot"},
 		},
 		"also when nobody knows what they hold": {
 			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "" }), step: plan.EnableDowngrade{Target: "3.5", Save: true},
-			blocked: []string{waits + "demo-0 has saved a snapshot"},
+			blocked: []string{waits + "demo-0 to save a snapshot"},
 		},
 		"until all have converted their data": {
 			cluster: old().With(begun).With(told("3.5", "3.5")).Member(1, func(m *state.Member) { m.Probe.StorageVersion = "3.6.0" }),
-			blocked: []string{saving, waits + "etcd's downgrade to 3.5 is cancelled"}, absent: []plan.Step{plan.RecordSnapshots{}},
+			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"}, absent: []plan.Step{plan.RecordSnapshots{}},
 		},
 		"which is recorded": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")),
 			ensures: []plan.Step{plan.RecordSnapshots{Members: ids(0, 1, 2)}},
-			blocked: []string{saving, waits + "etcd's downgrade to 3.5 is cancelled"},
+			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
 		"not by a downgrade that was enabled to run 3.5, and members may have": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")), absent: []plan.Step{plan.RecordSnapshots{}},
 			step: plan.CancelDowngrade{Target: "3.5"}, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.5 is being cancelled, because it is no longer wanted", waits + "etcd's downgrade to 3.5 is cancelled"},
+				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
 		"which is taken back before a member gets 3.5 after all": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")).Spec(version("3.5.35")),
 			ensures: []plan.Step{plan.RecordSnapshots{}},
-			blocked: []string{"Downgrading: the downgrade to 3.5.35 waits until the record that logs were saved is taken back"},
+			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
 		},
 		"also when all had saved theirs": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)).With(told("3.5", "3.5")).Spec(version("3.5.35")),
 			ensures: []plan.Step{plan.RecordSnapshots{}},
-			blocked: []string{"Downgrading: the downgrade to 3.5.35 waits until the record that logs were saved is taken back"},
+			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
 		},
 		"before it is cancelled": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")).With(saved(0, 1, 2)),
 			step:    plan.CancelDowngrade{Target: "3.5"}, blocked: []string{
-				"Downgrading: etcd's downgrade to 3.5 is being cancelled, because it is no longer wanted", waits + "etcd's downgrade to 3.5 is cancelled"},
+				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
 		"and the cluster version has risen again": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)),
-			blocked: []string{waits + "etcd's cluster version 3.5 follows its members"},
+			blocked: []string{waits + "etcd's cluster version 3.5 to catch up with its members"},
 		},
 		"then the upgrade begins": {
 			cluster: old().With(saved(0, 1, 2)), step: patched(old(), 2, "3.7.3"), blocked: all,
 		},
 		"a member that joined later needs one of its own": {
 			cluster: old().With(saved(0, 2)), step: plan.EnableDowngrade{Target: "3.5", Save: true},
-			blocked: []string{waits + "demo-1 has saved a snapshot"},
+			blocked: []string{waits + "demo-1 to save a snapshot"},
 		},
 		"a member that joined after others were upgraded has them taken back first": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 2)), step: patched(old(), 2, "3.6.16"), blocked: []string{
-				waits + "demo-1 has saved a snapshot",
-				"Downgrading: demo-2 is restarted, because etcd 3.6.16 replaces 3.7.3"},
+				waits + "demo-1 to save a snapshot",
+				"Downgrading: demo-2 will be restarted because etcd 3.6.16 replaces 3.7.3"},
 		},
 		"nothing is taken back once all have saved theirs": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 1, 2)), step: patched(old(), 1, "3.7.3"),
-			blocked: []string{"Upgrading: demo-1 is restarted, because etcd 3.7.3 replaces 3.6.16; then demo-0"},
+			blocked: []string{"Upgrading: demo-1 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0"},
 		},
 		"a cluster that never ran 3.5 needs none": {
 			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "3.6" }), step: patched(old(), 2, "3.7.3"), blocked: all,
 		},
 		"not while a member is in trouble": {
 			cluster: old().Crash(1), blocked: []string{"StartingMember: demo-1",
-				"Upgrading: the upgrade to 3.7.3 waits: demo-1 is not running: CrashLoopBackOff"},
+				"Upgrading: the upgrade to 3.7.3 is waiting: demo-1 is not running: CrashLoopBackOff"},
 		},
 	}.run(t)
 }

@@ -31,7 +31,7 @@ func TestTheLeaderLeavesACordonedNode(t *testing.T) {
 			return b.Member(slot, func(m *state.Member) { m.Probe.Applied++ })
 		}
 	}
-	const waiting = "ScalingDown: demo-4 leaves, because the spec asks for 3 voters, and etcd has 5. It goes on once"
+	const waiting = "ScalingDown: demo-4 will be removed because the spec asks for 3 voters, and etcd has 5. This continues once"
 	five := func() *statetest.Builder {
 		return statetest.Formed(5).Replicas(3).With(onNodes(5, 0, 1, 2, 3)).Leader(0)
 	}
@@ -56,7 +56,7 @@ func TestTheLeaderLeavesACordonedNode(t *testing.T) {
 		},
 		"not to a member that is about to restart, which would hand it back": {
 			cluster: outdated(formed(3)()).Load(0, 1).With(onNodes(3, 0, 1)).Budget(3), step: restarted(2),
-			blocked: []string{"RotatingCA: demo-2 is restarted, because it has to load other CAs"}, pending: []string{"RotatingCA: demo-2"},
+			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle"}, pending: []string{"RotatingCA: demo-2"},
 		},
 		"also while a learner joins": {
 			cluster: three(0).Replicas(5).Learner(3).Launch(3), step: moveLeader(three(), 0, 1),
@@ -103,12 +103,12 @@ func TestALearnerThatWasEvictedForGoodIsAddedElsewhere(t *testing.T) {
 	scenarios{
 		"its volume stays on the cordoned node": {
 			cluster: learner(), step: retire(learner(), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because its volume can be attached only to nodes that take"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because its volume can be attached only to nodes that are currently unschedulable"},
 		},
 		"the spec admits none of the nodes to which it can be attached": {
 			cluster: learner().With(onNodes(4)).Member(3, func(m *state.Member) { m.Volume.Disk.Excluded = true }),
 			step:    retire(learner(), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because its volume can be attached only to nodes that spec.podTemplate does not admit (node-3)"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because its volume can be attached only to nodes that spec.podTemplate does not allow (node-3)"},
 		},
 		"not when it can be attached to another node": {
 			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Disk.Hosts = []string{"node-0", "node-3"} }), blocked: waits,
@@ -136,7 +136,7 @@ func TestAVoterThatWasEvictedForGood(t *testing.T) {
 	const waits = "StartingMember: demo-1 is not running: Unschedulable: 1 node(s) were unschedulable"
 	scenarios{
 		"is waited for, and can be replaced on request": {
-			cluster: evicted(), blocked: []string{waits + ". To have it replaced, run kubectl"},
+			cluster: evicted(), blocked: []string{waits + ". To replace it, run kubectl"},
 		},
 		"is merely waited for when another node can take it": {
 			cluster: evicted().Member(1, attachable("node-1", "node-2")), blocked: []string{waits},

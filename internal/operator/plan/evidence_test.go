@@ -97,7 +97,7 @@ func TestAPodKeepsDataWhoseClaimIsGone(t *testing.T) {
 			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
 		})
 	}
-	const holds = "QuorumLost: only Pod demo-1 holds its data, whose claim is gone"
+	const holds = "QuorumLost: only Pod demo-1 holds its data, because its PVC was deleted"
 	scenarios{
 		"which is not lost as long as that runs": {
 			cluster: b(func(*state.Pod) {}), blocked: []string{holds, noQuorum, "StartingMember: demo-0"},
@@ -139,7 +139,7 @@ func TestDataOnWhichEtcdCrashesIsNotCountedOn(t *testing.T) {
 				t.Errorf("the loss is %+v, want demo-2 chosen and %d missing", loss, test.missing)
 			}
 			for _, m := range loss.Missing {
-				if m.Name == "demo-0" && (m.Fenced || m.Why != "etcd crashes on its data again and again (last exit code 2)") {
+				if m.Name == "demo-0" && (m.Fenced || m.Why != "etcd keeps crashing on its data (last exit code 2)") {
 					t.Errorf("%+v: want it to be given up by name, because etcd crashes on its data", m)
 				}
 			}
@@ -152,7 +152,7 @@ func TestDataOnWhichEtcdCrashesIsNotCountedOn(t *testing.T) {
 	scenarios{
 		"one that has crashed once may do better next time": {
 			cluster: statetest.Formed(3).Crash(0).Lose(1).Inspect(0, 4, 120).Inspect(2, 4, 110).Member(0, again),
-			blocked: []string{unproven + "demo-0 has crashed on its data, and is started again", noQuorum, waiting0},
+			blocked: []string{unproven + "demo-0 crashed on its data and is restarting", noQuorum, waiting0},
 		},
 	}.run(t)
 	ending := func(m *state.Member) { again(m); m.Pod.Terminating = true }

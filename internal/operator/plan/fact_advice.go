@@ -22,22 +22,22 @@ const (
 	saveIt    = "save it with etcdctl snapshot save" + howTo
 	howTo     = " (docs/operate/copy-data.md)"
 	// unlabel is how a claim is put out of the operator's sight without a loss.
-	unlabel = "take the label " + resources.LabelCluster + " off"
+	unlabel = "remove the label " + resources.LabelCluster + " from"
 )
 
 // withoutTrust is what a person can do when nothing that the members accept can be brought back. Another CA is made
 // only when no Pod trusts the former one any more: one that cannot end would keep all others from starting.
 func withoutTrust(c *state.Cluster) string {
 	if c.Ephemeral() {
-		return saveFirst + ": do not delete the Pods before, which hold the data"
+		return saveFirst + ": do not delete the Pods first, because they hold the data"
 	}
 	if names := onlyInPods(c); len(names) > 0 {
-		return saveFirst + ": do not delete the Pods before, which hold the data of " + few(names)
+		return saveFirst + ": do not delete the Pods first, because they hold the data of " + few(names)
 	}
 	if why := restartAllObstacle(c); why != "" {
 		return "wait until all members can restart together, which gives them a new CA: " + why
 	}
-	return "delete all member Pods at once: they start again on their volumes with a new CA"
+	return "delete all member Pods at once: they restart on their volumes with a new CA"
 }
 
 // onlyInPods names the members whose data is lost, or out of reach, once their Pods end.
@@ -72,17 +72,18 @@ func restartAllObstacle(c *state.Cluster) string {
 		}
 	}
 	for _, m := range c.Members {
-		held := c.Held("Pod", m.Name) || c.Held("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID))
+		unusable := c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name,
+			m.Slot, m.ID))
 		switch {
-		case held:
+		case unusable:
 			return "an object that " + m.Name + " needs cannot be read"
 		case m.Pod == nil:
 		case m.Volume.Retired || m.Volume.Rebound():
-			return "the volume claim " + m.Volume.Name + " no longer belongs to " + m.Name
+			return "the PVC " + m.Volume.Name + " no longer belongs to " + m.Name
 		case cordoned(c, m) && !c.Attachable(m.Volume, m.Pod.Node):
 			return "node " + m.Pod.Node + " of " + m.Name + " is cordoned"
 		case m.Volume.Disk != nil && m.Volume.Disk.Excluded, fitsNoNode(c, m):
-			return m.Name + " would not come back: " + placementObstacle(c, m)
+			return m.Name + " would not start again: " + placementObstacle(c, m)
 		}
 	}
 	return ""
@@ -114,8 +115,8 @@ func awaitedNode(c *state.Cluster, m state.Member) string {
 			return ""
 		}
 	}
-	return "Its volume can be attached only to " + strings.Join(m.Volume.Disk.Hosts, " or ") + ", out of service: " +
-		"bring that back, or delete its Node when it never comes back"
+	return "Its volume can be attached only to " + strings.Join(m.Volume.Disk.Hosts, " or ") +
+		" (out of service): bring the node back, or delete the Node object if it is permanently gone"
 }
 
 // wayOut is what a person can do about a member that never starts again on its data; empty when it may. Its
@@ -128,7 +129,7 @@ func wayOut(c *state.Cluster, m state.Member) string {
 	if !stuck || alone || m.Rebound() || !c.Etcd.Listed || requested(c, m) {
 		return ""
 	}
-	return "To have it replaced, run " + askCommand(c, m)
+	return "To replace it, run " + askCommand(c, m)
 }
 
 // askCommand is the command by which a person asks for the replacement of the member.
@@ -154,17 +155,17 @@ func eventsOf(c *state.Cluster, m state.Member) string {
 	if n, known := c.Nodes[m.Pod.Node]; known && !n.Ready {
 		return ""
 	}
-	where := fmt.Sprintf("Its events say why: kubectl -n %s describe pod %s", c.Object.Namespace, m.Name)
+	where := fmt.Sprintf("Check its events: kubectl -n %s describe pod %s", c.Object.Namespace, m.Name)
 	if !c.Etcd.Listed && !c.Etcd.Serving && !majorityReady(c) && m.Volume != nil && m.Volume.Endangered() == "" {
-		where += ", and if its disk is gone for ever, see docs/runbooks/quorum-lost.md#lost-local-disks"
+		where += ", and if its disk is permanently lost, see docs/runbooks/quorum-lost.md#lost-local-disks"
 	}
 	return where
 }
 
-// heldByFormer says which former members still hold volumes: where every node has one disk, a new member finds none
+// formerVolumesAdvice says which former members still hold volumes: where every node has one disk, a new member finds none
 // before their claims are deleted, which otherwise waits for it. Healthy voters have all that is in them, unless an
 // alarm leaves in doubt whose data is right.
-func heldByFormer(c *state.Cluster, m state.Member) string {
+func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.PersistentVolume != "" || !waitsLong(c, m.Pod) || !c.AllVotersHealthy() ||
 		len(c.Etcd.Alarms) > 0 {
 		return ""
@@ -179,7 +180,8 @@ func heldByFormer(c *state.Cluster, m state.Member) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return "If no volume is free, delete the claims of former members, whose data the others have in full: " + few(names)
+	return "If no volume is available, delete the PVCs of removed members (the other members have all their data): " +
+		few(names)
 }
 
 // unmountable says what to do about a Pod that waits in vain for its volume, after a restart of its node for example,
@@ -190,28 +192,28 @@ func unmountable(c *state.Cluster, m state.Member) string {
 		m.Pod.Waiting != "ContainerCreating" {
 		return ""
 	}
-	return "Its PersistentVolume is gone: restore it, or set it to Retain if it is still there, then delete Pod " + m.Name
+	return "Its PersistentVolume is missing: restore it, or set it to Retain if it still exists, then delete Pod " + m.Name
 }
 
 // saveThenDelete is what a person can do about the Pod of an ephemeral member that serves nobody, when so many others
 // are lost that no majority is left.
 func saveThenDelete(c *state.Cluster, p state.Pod) string {
 	if n, known := c.Nodes[p.Node]; known && !n.Ready && !n.OutOfService {
-		return "Wait until it serves again" + onNode(c, p.Node)
+		return "Wait until it is serving again" + onNode(c, p.Node)
 	}
-	return sentence(saveIt) + ", then delete the Pod: what you did not save is lost"
+	return sentence(saveIt) + ", then delete the Pod: any unsaved data will be lost"
 }
 
 // withoutClaims is what a person can do when neither the latch nor a usable claim is there, but Pods or volumes are.
 func withoutClaims(c *state.Cluster) string {
-	return fmt.Sprintf("If the members' claims lost the label %s=%s, restore it, else %s, then delete the EtcdCluster "+
-		"and create it again", resources.LabelCluster, c.Object.Name, saveIt)
+	return fmt.Sprintf("If the PVCs lost the label %s=%s, restore it, or else %s, then delete and recreate the "+
+		"EtcdCluster", resources.LabelCluster, c.Object.Name, saveIt)
 }
 
 // withoutAnything is what a person can do when nothing is found of a cluster that has served before.
 func withoutAnything(c *state.Cluster) string {
-	return fmt.Sprintf("Restore the label %s=%s of the members' claims, or the claims, or delete the EtcdCluster and "+
-		"create it again to start empty", resources.LabelCluster, c.Object.Name)
+	return fmt.Sprintf("Restore the members' PVCs or their label %s=%s, or delete and recreate the EtcdCluster to "+
+		"start empty", resources.LabelCluster, c.Object.Name)
 }
 
 // byBootstrap lists the members' volumes, or Pods, by the bootstrap from which they come.
@@ -238,6 +240,6 @@ func anotherLatch(c *state.Cluster) string {
 		slices.ContainsFunc(c.Recoveries, unfinished) {
 		return ""
 	}
-	return fmt.Sprintf("; only the ConfigMap %s can be deleted: it is made again from the records of %s", name,
+	return fmt.Sprintf("; only the ConfigMap %s can be deleted: it is recreated from the metadata of %s", name,
 		byBootstrap(c))
 }

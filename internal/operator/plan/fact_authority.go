@@ -68,15 +68,15 @@ func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why stri
 	if !c.TLS.Managed {
 		ca, problem := sourceCA(c, side)
 		if problem == "" && ca.ID != a.Signer.ID {
-			return "the source of the certificates has another one", true
+			return "the certificate source has a new CA", true
 		}
 		return "", false
 	}
 	switch wanted := resources.CARotation(c.Object); {
 	case !a.Signer.Key:
-		return "its private key is not there", true
+		return "its private key is missing", true
 	case !c.Now.Before(a.Signer.RenewAt):
-		return "two thirds of its life are over", !c.Now.Before(nearEnd(a.Signer.RenewAt, a.Signer.NotAfter))
+		return "two thirds of its lifetime have passed", !c.Now.Before(nearEnd(a.Signer.RenewAt, a.Signer.NotAfter))
 	case wanted != "" && wanted != a.Rotation:
 		return "spec.tls.caRotation asks for it", false
 	default:
@@ -89,11 +89,11 @@ func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string 
 	ca, problem := sourceCA(c, side)
 	switch {
 	case !c.TLS.Managed && problem == "" && ca.ID != next.ID:
-		return "the source of the certificates has yet another one"
+		return "the CA of the certificate source changed again"
 	case c.TLS.Managed && !next.Key:
-		return "the private key of the next one is not there"
+		return "the private key of the new CA is missing"
 	case c.TLS.Managed && expired(c, next):
-		return "the next one has expired"
+		return "the new CA has expired"
 	default:
 		return ""
 	}

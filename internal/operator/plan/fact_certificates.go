@@ -23,7 +23,7 @@ func sourceCA(c *state.Cluster, side state.Side) (state.CA, string) {
 		}
 	}
 	if name := disagreeing(c.TLS, side); name != "" {
-		return ca, "Secret " + name + " has another ca.crt than the others"
+		return ca, "Secret " + name + " has a different ca.crt than the other Secrets"
 	}
 	return ca, ""
 }
@@ -59,7 +59,7 @@ func reissue(c *state.Cluster, a state.Authority) string {
 	if len(former) == 0 {
 		return ""
 	}
-	return ". To have cert-manager issue the others again, delete the Secrets " + strings.Join(former, ", ")
+	return ". To make cert-manager reissue the others, delete the Secrets " + strings.Join(former, ", ")
 }
 
 // lostForGood reports whether there is no certificate that anybody accepts, and that nobody can bring it back.

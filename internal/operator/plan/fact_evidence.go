@@ -49,10 +49,10 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 			useless[m.ID] = state.Missing{Volume: m.Volume.Name, Why: why}
 			continue
 		case r.Empty:
-			useless[m.ID] = state.Missing{Volume: m.Volume.Name, Why: "its volume " + m.Volume.Name + " holds no data"}
+			useless[m.ID] = state.Missing{Volume: m.Volume.Name, Why: "its PVC " + m.Volume.Name + " holds no data"}
 			continue
 		case r.ClusterID != c.Latch.ClusterID || r.MemberID != m.ID:
-			e.doubt("volume %s holds data of member %x of cluster %x", m.Volume.Name, r.MemberID, r.ClusterID)
+			e.doubt("PVC %s contains the data of member %x of cluster %x", m.Volume.Name, r.MemberID, r.ClusterID)
 			return
 		}
 		loss.Survivors = append(loss.Survivors, survivor(c, m, r))
@@ -65,20 +65,20 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 	}
 	switch {
 	case len(loss.Survivors) == 0 && len(broken) > 0:
-		e.needs("Repair the volume, or save what is in its database (docs/operate/copy-data.md#damaged-data) and delete "+
-			"its claim, after which an empty cluster can start", "the data that is left cannot be used as it is: %s",
+		e.needs("Repair the volume, or save its database (docs/operate/copy-data.md#damaged-data) and delete its PVC so "+
+			"that an empty cluster can start", "the remaining data is not usable as it is: %s",
 			state.Truncate(few(broken), 2*maxHeard))
 		return
 	case len(voters) == 0:
-		e.doubt("the log of the newest survivor names no voter")
+		e.doubt("the newest surviving log lists no voters")
 		return
 	}
 	loss.Missing = missing(c, loss, voters, names, useless)
 	unfenceUnread(c, loss.Missing, reports)
 	unplaced := slices.IndexFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode })
 	if len(loss.Survivors) == 0 && unplaced >= 0 {
-		e.needs("Bring one back, or delete the claim, and with it the data, after which an empty cluster can start",
-			"no node can attach volume %s", loss.Missing[unplaced].Volume)
+		e.needs("Bring such a node back, or delete the PVC, which destroys its data, so that an empty cluster can start",
+			"no node can attach the volume of PVC %s", loss.Missing[unplaced].Volume)
 		return
 	}
 	if startable(loss, voters) >= quorum.Majority(len(voters)) {
@@ -132,7 +132,7 @@ func unusableData(m state.Member, r state.DataReport) string {
 	case r.Problem != "":
 		return "its data cannot be read: " + state.Truncate(r.Problem, maxProblem)
 	case blamesItsData(m):
-		return fmt.Sprintf("etcd crashes on its data again and again (last exit code %d)", m.Pod.LastExit.Code)
+		return fmt.Sprintf("etcd keeps crashing on its data (last exit code %d)", m.Pod.LastExit.Code)
 	default:
 		return ""
 	}
@@ -200,9 +200,9 @@ func missing(
 // withoutTrace is why a member is missing of which nothing is left.
 func withoutTrace(c *state.Cluster) string {
 	if c.Ephemeral() {
-		return "its Pod is gone and its data with it"
+		return "its Pod was deleted along with its data"
 	}
-	return "its volume is gone"
+	return "its PVC was deleted"
 }
 
 // memberNames are the names that are known without reading any volume.

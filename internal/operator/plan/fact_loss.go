@@ -43,7 +43,7 @@ func (l loss) doubt(c *state.Cluster, m state.Member) string {
 	case m.Peer == state.PeerActive:
 		return "the leader is connected to it"
 	case l.unseen && m.Peer == state.PeerUnknown:
-		return "it may still run there, and the leader does not tell" +
+		return "it may still be running, and the leader cannot confirm that it is down" +
 			strings.TrimSuffix(": "+state.Truncate(c.Etcd.PeersErr, maxHeard), ": ")
 	default:
 		return ""
@@ -54,10 +54,11 @@ func (l loss) doubt(c *state.Cluster, m state.Member) string {
 // its data is corrupt. One whose Pod can be created again on its volume is not either.
 func lossOf(c *state.Cluster, m state.Member) loss {
 	switch {
-	case c.Held("Pod", m.Name) || c.Held("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
+	case c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot,
+		m.ID)):
 		return loss{}
 	case corrupt(c, m):
-		return loss{why: "its data differs from the others', which agree", certain: true}
+		return loss{why: "its data differs from the majority's", certain: true}
 	case m.Health != state.Unhealthy:
 		return loss{}
 	case m.Wiped():
@@ -65,7 +66,7 @@ func lossOf(c *state.Cluster, m state.Member) loss {
 	case m.Rebound() && dependsOnRebound(c):
 		return loss{} // its data is evidence for a recovery
 	case m.Rebound():
-		return loss{why: "its data came back on another PersistentVolume and may be an older copy", certain: true}
+		return loss{why: "its data was restored to a different PersistentVolume and may be an older copy", certain: true}
 	}
 	var l loss
 	for _, find := range []func(*state.Cluster, state.Member) loss{dataGone, noNodeForVolume, unreachable, crashing} {
@@ -85,7 +86,7 @@ func crashing(c *state.Cluster, m state.Member) loss {
 		return loss{}
 	}
 	return loss{
-		why: fmt.Sprintf("it crashes on its own data (last exit code %d)", m.Pod.LastExit.Code),
+		why: fmt.Sprintf("it keeps crashing on corrupt data (last exit code %d)", m.Pod.LastExit.Code),
 		at:  m.Pod.NotReadySince.Add(resources.RepairAfter(c.Object)),
 	}
 }
@@ -96,7 +97,7 @@ const requestPatience = time.Minute
 
 // onRequest is the loss of an unhealthy member whose replacement a person asked for. It is certain: the person vouches.
 func onRequest(c *state.Cluster, m state.Member, found loss) loss {
-	l := loss{why: cmp.Or(found.why, "a person asked for it"), certain: true}
+	l := loss{why: cmp.Or(found.why, "its replacement was requested"), certain: true}
 	switch {
 	case found.why != "" && !found.pending(c):
 	case m.Pod == nil && m.Volume != nil && m.Volume.Retired: // it can never be started
@@ -156,10 +157,10 @@ func endangered(c *state.Cluster, m state.Member) string {
 	switch {
 	case m.Volume != nil:
 		return m.Volume.Endangered()
-	case c.Ephemeral() || c.Held("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
+	case c.Ephemeral() || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return ""
 	default:
-		return "its volume is gone"
+		return "its PVC was deleted"
 	}
 }
 
@@ -167,9 +168,9 @@ func endangered(c *state.Cluster, m state.Member) string {
 func dataGone(c *state.Cluster, m state.Member) loss {
 	switch {
 	case c.Ephemeral() && m.Pod == nil && (m.Launched || m.Started):
-		return loss{why: "its Pod is gone and its data with it", certain: true}
+		return loss{why: "its Pod was deleted along with its data", certain: true}
 	case c.Ephemeral() && m.Pod != nil && m.Pod.Finished:
-		l := loss{why: "its Pod has ended and its data is gone with it", certain: true}
+		l := loss{why: "its Pod has terminated and its data is lost", certain: true}
 		if rest := admissionRetryIn(c, *m.Pod); rest > 0 {
 			l.at = c.Now.Add(rest)
 		}
@@ -177,20 +178,20 @@ func dataGone(c *state.Cluster, m state.Member) loss {
 	case c.Ephemeral():
 		return loss{}
 	case m.Volume == nil && (m.Launched || m.Started):
-		return heldByPod(c, m, loss{why: "its volume is gone", certain: true})
+		return keptByPod(c, m, loss{why: "its PVC was deleted", certain: true})
 	case m.Volume == nil:
 		return loss{}
 	case m.Volume.Vanishing() != "":
-		return heldByPod(c, m, loss{why: m.Volume.Vanishing(), certain: true})
+		return keptByPod(c, m, loss{why: m.Volume.Vanishing(), certain: true})
 	default:
 		// A PersistentVolume that is being deleted stays until its claim goes: the Pod can be created again on it.
 		return loss{}
 	}
 }
 
-// heldByPod takes into account that a Pod on a node keeps its volume, whatever became of the claim (the finalizers
+// keptByPod takes into account that a Pod on a node keeps its volume, whatever became of the claim (the finalizers
 // kubernetes.io/pvc-protection and pv-protection): the member may recover and is moved then.
-func heldByPod(c *state.Cluster, m state.Member, l loss) loss {
+func keptByPod(c *state.Cluster, m state.Member, l loss) loss {
 	p := m.Pod
 	switch {
 	case p == nil || p.Node == "" || p.Finished || nodeDeleted(c, p.Node):
@@ -243,11 +244,11 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 	case c.Ephemeral():
 		l.why = "its data is on node " + name + ", which is not ready"
 	case !n.OutOfService:
-		l.why = "its node " + name + " is not ready, and keeps its volume"
+		l.why = "its node " + name + " is not ready and still holds its volume"
 	case c.Attachable(m.Volume, name):
 		return loss{}
 	default:
-		l.why = "its node " + name + " is out of service, and no other can attach its volume"
+		l.why = "its node " + name + " is out of service, and no other node can attach its volume"
 	}
 	return l
 }
@@ -255,7 +256,8 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 // goneForGood says why the member's data cannot come back by itself. A claim that is being deleted keeps it as long as
 // a Pod is on a node with it. What repair takes for lost after a while is not: a node that is not ready may come back.
 func goneForGood(c *state.Cluster, m state.Member) string {
-	if c.Held("Pod", m.Name) || c.Held("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)) {
+	if c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot,
+		m.ID)) {
 		return ""
 	}
 	if m.Wiped() {

@@ -30,9 +30,9 @@ func movers(c *state.Cluster) []state.Member {
 	return list
 }
 
-// moverInTrouble reports whether a voter which had to be moved got into trouble: it is moved once it is healthy, or
+// moverUnhealthy reports whether a voter which had to be moved got into trouble: it is moved once it is healthy, or
 // replaced once it is lost. The learner that takes its place is kept meanwhile, and not removed and added each time.
-func moverInTrouble(c *state.Cluster) bool {
+func moverUnhealthy(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Listed && m.Health != state.Healthy && lost(c, m) == "" &&
 			(requested(c, m) || endangered(c, m) != "" && replaceable(c, m))

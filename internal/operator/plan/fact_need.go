@@ -95,7 +95,7 @@ func trustNeed(c *state.Cluster, m state.Member) need {
 	}
 	n := need{
 		how: recreated, activity: v1alpha1.ReasonRotatingCA, unreachable: true,
-		why: "it has to load other CAs",
+		why: "it must load the new CA bundle",
 	}
 	if lostByRestart(c, m) && requested(c, m) {
 		n.how = moved
@@ -119,16 +119,16 @@ func templateNeed(c *state.Cluster, m state.Member) need {
 	stopped := !m.Pod.Running && !m.Probe.Answered
 	remade := len(d.Recreate) > 0 || d.Image && !runsWith(c, m, version) || behind
 	switch {
-	case stopped && (!c.Ephemeral() || mendable(c, m, d, version)):
+	case stopped && (!c.Ephemeral() || patchable(c, m, d, version)):
 		return need{} // it is made anew at once; see tidy
-	case quotaHeld(c, m):
+	case quotaOnHold(c, m):
 		return need{} // told by quotaEdit
 	case remade && fitsNoNode(c, m):
 		return need{} // told by resize
 	case remade:
 		return need{how: recreated, activity: activity, why: why}
 	case unresizable(c, m, d) && (m.Pod.Resize.Room || !nodeTooSmall(m, d)):
-		why = "its node cannot change its cpu and memory in place"
+		why = "its node cannot resize its CPU and memory in place"
 		return need{how: recreated, activity: activity, why: why}
 	case d.Image && imageRefused(c, m, version):
 		return need{how: recreated, activity: activity, why: why}
@@ -146,7 +146,7 @@ func quotaNeed(c *state.Cluster, m state.Member) need {
 	wanted := wantedQuota(c)
 	heldBack := m.Pod != nil && !resources.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota != wanted
 	if heldBack && quotaToGive(c) == wanted {
-		return need{how: recreated, activity: v1alpha1.ReasonRollingOut, why: "it has to load the quota of the spec"}
+		return need{how: recreated, activity: v1alpha1.ReasonRollingOut, why: "it must load the quota from the spec"}
 	}
 	grown := m.Pod != nil && resources.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota < wantedQuota(c) &&
 		resources.RecordedVolumeSize(m.Pod.Applied) < quotaSize(c)
@@ -155,12 +155,12 @@ func quotaNeed(c *state.Cluster, m state.Member) need {
 	}
 	return need{
 		how: recreated, activity: v1alpha1.ReasonVolumeGrowing,
-		why: "its volume is larger, and its quota follows",
+		why: "its volume was expanded, which raises its quota",
 	}
 }
 
-// quotaHeld reports whether the member is not restarted for what it is rendered from, because of the quota in it.
-func quotaHeld(c *state.Cluster, m state.Member) bool {
+// quotaOnHold reports whether the member is not restarted for what it is rendered from, because of the quota in it.
+func quotaOnHold(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.Terminating {
 		return false
 	}
@@ -181,7 +181,7 @@ func repairNeed(c *state.Cluster, m state.Member) need {
 	case m.Health != state.Healthy:
 		return need{}
 	case requested(c, m):
-		why = "a person asked for its replacement"
+		why = "its replacement was requested"
 	case why == "" || !replaceable(c, m):
 		return need{}
 	}
@@ -212,7 +212,7 @@ func otherClass(c *state.Cluster, v *state.Volume) string {
 	if v == nil || wanted == "" || v.StorageClass == wanted || v.ActualStorageClass == wanted {
 		return ""
 	}
-	return fmt.Sprintf("its volume is of storage class %q and the spec asks for %q",
+	return fmt.Sprintf("its PVC uses StorageClass %q and the spec asks for %q",
 		cmp.Or(v.ActualStorageClass, v.StorageClass), wanted)
 }
 
@@ -230,7 +230,7 @@ func strandedBySpec(c *state.Cluster, m state.Member) string {
 	case slices.Equal(changed, []string{"storage.size"}) && wantedQuota(c) == m.Quota():
 		return "" // volumes have grown, and the quota has not
 	}
-	return "its volume cannot be attached to any node that spec.podTemplate admits"
+	return "its volume cannot be attached to any node that spec.podTemplate allows"
 }
 
 // shrinkNeed has voters moved to smaller volumes, which Kubernetes cannot make of theirs. The data of all is known to
@@ -245,7 +245,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) need {
 		}
 	}
 	return need{
-		how: moved, activity: v1alpha1.ReasonMovingMember, why: fmt.Sprintf("its volume has %s and storage.size asks for %s",
+		how: moved, activity: v1alpha1.ReasonMovingMember, why: fmt.Sprintf("its volume is %s and storage.size asks for %s",
 			size(m.Volume.Usable()), size(specSize(c))),
 	}
 }
@@ -259,7 +259,7 @@ func surgeNeed(c *state.Cluster, m state.Member) need {
 	}
 	return need{
 		how: moved, activity: v1alpha1.ReasonMovingMember,
-		why: "it stood in for another",
+		why: "it was a temporary extra member",
 	}
 }
 

@@ -65,7 +65,8 @@ func ifOff(c *state.Cluster, node string) string {
 	if n, known := c.Nodes[node]; !known || n.Ready || n.OutOfService {
 		return ""
 	}
-	return ". If node " + node + " is off for good, taint it node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
+	return ". If node " + node + " is permanently down, taint it with " +
+		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 }
 
 // strandedByCordon says that a member that ran was evicted and cannot come back for now, because its volume can be
@@ -79,9 +80,9 @@ func strandedByCordon(c *state.Cluster, m state.Member) string {
 	}
 	switch hosts := " (" + strings.Join(v.Disk.Hosts, ", ") + ")"; {
 	case v.Disk.Excluded:
-		return "its volume can be attached only to nodes that spec.podTemplate does not admit" + hosts
+		return "its volume can be attached only to nodes that spec.podTemplate does not allow" + hosts
 	case !c.Attachable(v, ""):
-		return "its volume can be attached only to nodes that take no Pods now" + hosts
+		return "its volume can be attached only to nodes that are currently unschedulable" + hosts
 	default:
 		return ""
 	}

@@ -59,15 +59,15 @@ func (e *examination) triesAgain(m state.Member) {
 	if p.Running {
 		e.wake = max(startingGrace-p.RunningFor, e.wake)
 	}
-	e.doubt("%s has crashed on its data, and is started again", m.Name)
+	e.doubt("%s crashed on its data and is restarting", m.Name)
 }
 
 // stillHeld finds Pods that hold data whose claim is gone, because somebody took its finalizers off.
 func (e *examination) stillHeld(c *state.Cluster) {
 	for _, p := range c.Leftovers.Pods {
 		if holdsLostVolume(c, p) && !p.Terminating && !nodeFenced(c, p.Node) && !e.mayServeSoon(c, p) {
-			e.needs(sentence(saveIt)+", then delete the Pod: what you did not save is lost", "only Pod %s holds its data, "+
-				"whose claim is gone", p.Name)
+			e.needs(sentence(saveIt)+", then delete the Pod: any unsaved data will be lost", "only Pod %s holds its data, "+
+				"because its PVC was deleted", p.Name)
 		}
 	}
 }
@@ -115,7 +115,7 @@ func (e *examination) leaderless(c *state.Cluster, left []state.Member) bool {
 // knownVoters is how many voters the latch knows of. One that was made anew knows of those that were left, though there
 // may have been as many as are wanted.
 func knownVoters(l *state.Latch, wanted int) int {
-	if madeAnew := l.LogSince == ""; madeAnew {
+	if recreatedLatch := l.LogSince == ""; recreatedLatch {
 		return max(len(l.Launched), l.Size, wanted)
 	}
 	return len(l.Launched)
@@ -145,16 +145,16 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		return state.DataReport{}, false
 	}
 	if beingFilled(m) {
-		e.doubt("files may still be copied to volume %s (%s)", m.Volume.Name, state.Truncate(m.Pod.Waiting, maxHeard))
+		e.doubt("a tool may still be copying files to PVC %s (%s)", m.Volume.Name, state.Truncate(m.Pod.Waiting, maxHeard))
 		return state.DataReport{}, false
 	}
 	name := resources.InspectionName(m.Volume.Name)
 	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool { return i.Pod == name })
 	if at >= 0 && c.Inspections[at].VolumeUID == m.Volume.UID && !outrun(m, c.Inspections[at]) &&
-		!mended(c, m, c.Inspections[at]) && !e.failed(c, c.Inspections[at]) {
+		!staleSpec(c, m, c.Inspections[at]) && !e.failed(c, c.Inspections[at]) {
 		if i := c.Inspections[at]; i.Report == nil || i.Terminating {
-			e.doubt("volume %s is being read (%s)", m.Volume.Name,
-				cmp.Or(state.Truncate(i.Waiting, maxHeard), "Pod "+i.Pod+" runs"))
+			e.doubt("PVC %s is being inspected (%s)", m.Volume.Name,
+				cmp.Or(state.Truncate(i.Waiting, maxHeard), "Pod "+i.Pod+" is running"))
 			return state.DataReport{}, false
 		}
 		return *c.Inspections[at].Report, true
@@ -162,12 +162,13 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 	switch p := m.Pod; {
 	case at >= 0:
 		e.stale = append(e.stale, name)
-		e.doubt("volume %s is read again", m.Volume.Name)
+		e.doubt("PVC %s will be inspected again", m.Volume.Name)
 	case c.OperatorImage == "":
-		e.needs("Set its flag --image", "volume %s cannot be read, because the operator does not know its own image",
+		e.needs("Set the operator's --image flag", "PVC %s cannot be inspected because the operator does not know "+
+			"its own image",
 			m.Volume.Name)
 	case p == nil && startObstacle(c, m) == "":
-		e.doubt("%s is started first", m.Name)
+		e.doubt("%s will be started first", m.Name)
 	case p != nil && p.Terminating:
 		e.doubt("the Pod of %s is being deleted", m.Name)
 	case p != nil && e.mayServeSoon(c, *p):
@@ -175,7 +176,7 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		e.inspect = append(e.inspect, InspectVolume{
 			Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: inspectionNode(c, m),
 		})
-		e.doubt("volume %s is read", m.Volume.Name)
+		e.doubt("PVC %s will be inspected", m.Volume.Name)
 	}
 	return state.DataReport{}, false
 }
@@ -197,7 +198,7 @@ func (e *examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
 	left := mayServeIn(c, p)
 	if left > 0 {
 		e.wake = max(left, e.wake)
-		e.doubt("%s may serve soon", p.Name)
+		e.doubt("%s may start serving soon", p.Name)
 	}
 	return left > 0
 }
@@ -229,9 +230,9 @@ func outrun(m state.Member, i state.Inspection) bool {
 	return p != nil && p.Running && p.RunningFor >= startingGrace && !i.At.IsZero() && p.RunningSince.After(i.At)
 }
 
-// mended reports whether an inspection without a report was made with another image, or for another place, than is
+// staleSpec reports whether an inspection without a report was made with another image, or for another place, than is
 // wanted.
-func mended(c *state.Cluster, m state.Member, i state.Inspection) bool {
+func staleSpec(c *state.Cluster, m state.Member, i state.Inspection) bool {
 	wanted := resources.InspectionPod(c, m.Volume.Name, m.Volume.UID, inspectionNode(c, m))
 	return i.Report == nil && i.Spec != resources.HelperSpec(wanted)
 }

@@ -146,21 +146,21 @@ func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
 func startObstacle(c *state.Cluster, m state.Member) string {
 	switch v := m.Volume; {
 	case c.PeerService == nil:
-		return "Kubernetes does not have the Service of the peers yet"
+		return "the peer Service does not exist yet"
 	case c.TLS != nil && !c.TLS.Usable():
-		return "its certificates are not there yet"
+		return "its certificates are not ready yet"
 	case dataMissing(c, m) && (m.Launched || m.Started):
-		return "its data is gone, and it must not start empty"
-	case c.Held("Pod", m.Name), c.Held("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
+		return "its data is lost, and it must not start empty"
+	case c.Unusable("Pod", m.Name), c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return "an object that it needs belongs to something else or cannot be read"
 	case v == nil:
 		return ""
 	case v.Vanishing() != "":
 		return v.Vanishing()
 	case v.Retired:
-		return fmt.Sprintf("its volume %s is retired", v.Name)
+		return fmt.Sprintf("its PVC %s is retired", v.Name)
 	case v.Rebound():
-		return "its data came back on another PersistentVolume"
+		return "its data was restored to a different PersistentVolume"
 	default:
 		return ""
 	}

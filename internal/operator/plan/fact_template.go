@@ -106,9 +106,9 @@ func sameFlags(c *state.Cluster, m state.Member, version string) bool {
 	return slices.Equal(resources.Flags(c.Object, has, at), resources.Flags(c.Object, gets, at))
 }
 
-// mendable reports whether another image can be given to a Pod that does not run: one of the minor that it has, or one
+// patchable reports whether another image can be given to a Pod that does not run: one of the minor that it has, or one
 // that takes the same flags. Whatever else was edited reaches the member later.
-func mendable(c *state.Cluster, m state.Member, d resources.Difference, version string) bool {
+func patchable(c *state.Cluster, m state.Member, d resources.Difference, version string) bool {
 	return d.Image && (state.Minor(version) == state.Minor(m.Pod.Version) || sameFlags(c, m, version))
 }
 
@@ -145,13 +145,13 @@ func fitsNoNode(c *state.Cluster, m state.Member) bool {
 func placementObstacle(c *state.Cluster, m state.Member) string {
 	switch node, known := c.Nodes[m.Pod.Node]; {
 	case m.Volume != nil && m.Volume.Disk != nil && m.Volume.Disk.Excluded:
-		return "its volume cannot be attached to any node that spec.podTemplate admits"
+		return "its volume cannot be attached to any node that spec.podTemplate allows"
 	case fitsNoNode(c, m):
-		return "no node is known that has as much cpu and memory as the spec asks for"
+		return "no known node has the CPU and memory that the spec asks for"
 	case known && !node.Ready:
 		return "its node " + m.Pod.Node + " is not ready"
 	case m.Pod.Node != "" && nodeDeleted(c, m.Pod.Node):
-		return "its node " + m.Pod.Node + " does not exist any more"
+		return "its node " + m.Pod.Node + " no longer exists"
 	default:
 		return ""
 	}

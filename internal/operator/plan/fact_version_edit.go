@@ -50,7 +50,7 @@ func target(c *state.Cluster, m state.Member) (string, *refusal) {
 		refused = refuseReturn(c, has)
 	}
 	if refused == nil && c.Ephemeral() && !sameFlags(c, m, wanted) {
-		refused = refuse(wanted, "it takes other flags, and with ephemeral storage that costs the data. Set "+
+		refused = refuse(wanted, "it needs different flags, and with ephemeral storage that would lose the data. Set "+
 			"spec.version back, or copy the data into a new cluster"+howTo)
 	}
 	if refused != nil {
@@ -71,8 +71,8 @@ func backForSnapshots(c *state.Cluster, wanted string) (string, *refusal) {
 	if state.Minor(back) != forgotten {
 		back = wanted
 	}
-	return back, postpone("the upgrade to %s waits until %s has saved a snapshot, which takes all "+
-		"members at etcd %s", wanted, name, forgotten)
+	return back, postpone("the upgrade to %s is waiting for %s to save a snapshot, which requires all members to "+
+		"run etcd %s", wanted, name, forgotten)
 }
 
 // refuseUpgrade says why no member may be brought to the wanted minor now; nil when one may. etcd itself would let
@@ -81,30 +81,32 @@ func refuseUpgrade(c *state.Cluster) *refusal {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	switch {
 	case current == "":
-		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s waits until etcd reports its cluster version", wanted)
+		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd to report its cluster version",
+			wanted)
 	case c.DowngradeTarget() != "":
-		return postpone("the upgrade to %s waits until etcd's downgrade to %s is cancelled", wanted, c.DowngradeTarget())
+		return postpone("the upgrade to %s is waiting for etcd's downgrade to %s to be canceled", wanted, c.DowngradeTarget())
 	case behindAll(c):
-		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s waits until etcd's cluster version %s follows its "+
-			"members", wanted, current)
+		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
+			"with its members", wanted, current)
 	case nextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
-		return refuse(wanted, "the cluster is at etcd %s, and minors cannot be skipped. Set spec.version to a release of "+
-			"%s first", current, nextMinor(current+".0"))
+		return refuse(wanted, "the cluster is at etcd %s, and minor versions cannot be skipped. Set spec.version to a "+
+			"release of %s first", current, nextMinor(current+".0"))
 	case belowFloor(wanted) != "":
-		return refuse(wanted, "releases before %s cannot be upgraded to. Set spec.version to that or a later one",
+		return refuse(wanted, "upgrading to a release before %s is not supported. Set spec.version to that release or later",
 			belowFloor(wanted))
 	}
 	for _, m := range c.Members {
 		if floor := belowFloor(m.Probe.Version); m.Probe.Answered && floor != "" {
-			return refuse(wanted, "%s runs %s, and only %s or later can be upgraded. Set spec.version to it first", m.Name,
+			return refuse(wanted, "%s runs %s, and only %s or later can be upgraded. Set spec.version to that release first",
+				m.Name,
 				m.Probe.Version, floor)
 		}
 	}
 	if why := minorChangeObstacle(c); why != "" {
-		return postpone("the upgrade to %s waits: %s", wanted, why)
+		return postpone("the upgrade to %s is waiting: %s", wanted, why)
 	}
 	if name := oldLogs(c); name != "" {
-		return postpone("the upgrade to %s waits until %s has saved a snapshot", wanted, name)
+		return postpone("the upgrade to %s is waiting for %s to save a snapshot", wanted, name)
 	}
 	return nil
 }
@@ -121,9 +123,9 @@ func behindAll(c *state.Cluster) bool {
 func minorChangeObstacle(c *state.Cluster) string {
 	switch {
 	case c.Learner() != nil:
-		return c.Learner().Name + " has to become a voter or leave first"
+		return c.Learner().Name + " must be promoted or removed first"
 	case len(c.Etcd.Alarms) > 0:
-		return fmt.Sprintf("etcd raises the alarm %s", c.Etcd.Alarms[0].Type)
+		return fmt.Sprintf("etcd has raised the alarm %s", c.Etcd.Alarms[0].Type)
 	case len(c.Voters()) != c.Replicas():
 		return otherSize(c)
 	case !c.AllVotersHealthy():
@@ -141,24 +143,25 @@ func minorChangeObstacle(c *state.Cluster) string {
 func refuseReturn(c *state.Cluster, has string) *refusal {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	waits := func(format string, args ...any) *refusal {
-		return awaitEtcd(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" waits "+format, args...)
+		return awaitEtcd(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting "+format, args...)
 	}
 	switch {
 	case current == "":
-		return waits("until etcd reports its cluster version")
+		return waits("for etcd to report its cluster version")
 	case nextMinor(wanted) != state.Minor(has):
-		return refuse(wanted, "the cluster runs %s, and only one minor back is possible. Set spec.version to a later release",
+		return refuse(wanted, "the cluster runs %s, and can be downgraded by only one minor version. Set spec.version to a "+
+			"later release",
 			has)
 	case current != state.Minor(wanted) && c.DowngradeTarget() == "" && refuseDowngrade(c) != nil:
 		return refuseDowngrade(c)
 	case current != state.Minor(wanted):
-		return waits("until etcd has lowered its cluster version %s", current)
+		return waits("for etcd to lower its cluster version from %s", current)
 	case !downgrading(c):
-		return waits("until etcd's cluster version follows its members to %s", state.Minor(has))
+		return waits("for etcd's cluster version to catch up with its members at %s", state.Minor(has))
 	case state.Older(wanted, forgotten) && logsSaved(c):
-		return waits("until the record that logs were saved is taken back")
+		return waits("for the record of saved snapshots to be cleared")
 	case unconverted(c) != "":
-		return waits("until %s have converted their data", unconverted(c))
+		return waits("for the data of %s to be converted", unconverted(c))
 	default:
 		return nil
 	}
@@ -168,19 +171,20 @@ func refuseReturn(c *state.Cluster, has string) *refusal {
 func refuseDowngrade(c *state.Cluster) *refusal {
 	wanted := c.Version()
 	if floor := belowFloor(wanted); floor != "" {
-		return refuse(wanted, "releases before %s cannot be downgraded to. Set spec.version to that or a later one", floor)
+		return refuse(wanted, "downgrading to a release before %s is not supported. Set spec.version to that "+
+			"release or later", floor)
 	}
 	why := minorChangeObstacle(c)
 	for _, m := range c.Members {
 		if why == "" && state.Minor(presentVersion(m)) != c.Etcd.ClusterVersion {
-			why = fmt.Sprintf("%s has etcd %s, and the cluster is at %s", m.Name,
+			why = fmt.Sprintf("%s runs etcd %s, but the cluster version is %s", m.Name,
 				presentVersion(m), c.Etcd.ClusterVersion)
 		}
 	}
 	if why == "" {
 		return nil
 	}
-	return &refusal{reason: v1alpha1.ReasonDowngrading, message: "the downgrade to " + wanted + " waits: " + why}
+	return &refusal{reason: v1alpha1.ReasonDowngrading, message: "the downgrade to " + wanted + " is waiting: " + why}
 }
 
 // unconverted names members whose data cannot be opened by the wanted minor yet.

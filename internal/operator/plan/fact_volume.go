@@ -91,7 +91,7 @@ func largerVolumes(c *state.Cluster) string {
 		advice += " to more than " + size(present)
 	}
 	if limit := maxSize(c); limit > 0 && limit <= presentSize(c) {
-		advice = "raise storage.maxSize, and with it " + strings.TrimPrefix(advice, "raise ")
+		advice = "raise storage.maxSize and " + strings.TrimPrefix(advice, "raise ")
 	}
 	return advice
 }
@@ -113,15 +113,15 @@ func dueGrowth(c *state.Cluster, size int64) growth {
 		switch p := m.Probe; {
 		case m.Volume == nil:
 		case stoppedByFullVolume(m):
-			g.why, g.full, g.to = m.Name+" stopped, because its volume is full", true, max(g.to, larger(size))
+			g.why, g.full, g.to = m.Name+" stopped because its volume is full", true, max(g.to, larger(size))
 		case p.Answered && resources.DerivesQuota(c.Object) && percent(p.DBSizeInUse, quota(size)) >= highPercent:
-			g.why = fmt.Sprintf("the data fills more than %d %% of the quota", highPercent)
+			g.why = fmt.Sprintf("the data fills more than %d%% of the quota", highPercent)
 			if quota(limit) > quota(size) {
 				enough := func(size int64) bool { return percent(p.DBSizeInUse, quota(size)) < highPercent }
 				g.to = max(g.to, sizeUntil(size, limit, enough))
 			}
 		case p.Answered && !spacious(c, p.DBSize, size):
-			g.why = "the database leaves its volume too little room"
+			g.why = "the database leaves too little free space on its volume"
 			g.to = max(g.to, sizeUntil(size, limit, func(size int64) bool { return spacious(c, p.DBSize, size) }))
 		}
 	}

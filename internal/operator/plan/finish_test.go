@@ -24,12 +24,12 @@ func switched(side state.Side) *statetest.Builder {
 
 func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
-	drop := func(side state.Side) plan.Step { return set(side, plan.FinishRotation, "nobody uses the former one") }
+	drop := func(side state.Side) plan.Step { return set(side, plan.FinishRotation, "the old CA is no longer in use") }
 	serves := func(side, who string) string {
-		return "RotatingCA: the " + side + " CA is rotated: these have certificates of the former one: " + who
+		return "RotatingCA: the " + side + " CA is being rotated: these still have certificates from the old CA: " + who
 	}
 	renewed := func(who string) string {
-		return "CertificateRenewing: members load renewed certificates: " + who
+		return "CertificateRenewing: members are loading renewed certificates: " + who
 	}
 	another := statetest.Fresh().CA("another")
 	mustLoad := []string{"RotatingCA: or wait until 2026-11-22T12:00:00Z"}
@@ -40,7 +40,7 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 			a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(d), statetest.Now.Add(2*d)
 		}
 	}
-	const observed = "RotatingCA: demo-1 is restarted, because it has to load other CAs. It goes on once Kubernetes has"
+	const observed = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	outdated := func(slot int) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Trust = formed(3)().Build().TLS.Trust }
 	}
@@ -48,7 +48,7 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 		t := formed(3)().Build().TLS
 		return b.With(func(c *state.Cluster) { c.TLS.Trusts[t.Trust] = t.Trusts[t.Trust] })
 	}
-	together := []string{"RotatingCA: the peer CA is rotated: members restart for it together with the other one"}
+	together := []string{"RotatingCA: the peer CA is being rotated: members will restart once for both CAs"}
 	both := func(b *statetest.Builder) *statetest.Builder {
 		return b.BeginRotation(peer, b.CA("next of peers")).SwitchAuthority(peer).Issue(state.PeerCertificate).PublishTrust().
 			Load(0, 1, 2).Serve(0, 1, 2).With(func(c *state.Cluster) {
@@ -64,7 +64,7 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 		"not before certificates of the new one are published": {
 			cluster: introduced(peer).SwitchAuthority(peer), pending: []string{serves("peer", "Secret demo-peer-tls")},
 			ensures: []plan.Step{plan.PublishCertificate{
-				Name: state.PeerCertificate, Renew: true, Why: "its CA is another one",
+				Name: state.PeerCertificate, Renew: true, Why: "it was issued by a different CA",
 			}},
 		},
 		"not before a member is seen to serve it": {
@@ -78,13 +78,13 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 		"a member without a Pod shows what is published when it starts": {cluster: switched(peer).NoPod(1), step: drop(peer)},
 		"not while a Pod cannot be read": {
 			cluster: switched(peer).NoPod(1).With(unreadablePod),
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-1"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-1"},
 			blocked: []string{"OwnershipConflict: Pod demo-1 (no version)", "StartingMember: demo-1"},
 		},
 		"not while a Pod trusts only the former one, which has expired": {
 			cluster: published(switched(peer)).Member(1, outdated(1)),
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-1"},
-			blocked: []string{observed, "RotatingCA: demo-1 is restarted, because it has to load other CAs"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-1"},
+			blocked: []string{observed, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"clients have to load what their Secret holds by then": {
 			cluster: switched(client), pending: mustLoad, mustLoad: load(switched(client)), wake: 24 * time.Hour,
@@ -118,19 +118,19 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 		},
 		"but not the loss of the key that signs now": {
 			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, keyless),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "its private key is not there")},
-			pending: []string{"RotatingCA: the peer CA is rotated: its private key is not there"},
+			ensures: []plan.Step{set(peer, plan.BeginRotation, "its private key is missing")},
+			pending: []string{"RotatingCA: the peer CA is being rotated: its private key is missing"},
 			absent:  []plan.Step{plan.PublishCertificate{}},
 		},
 		"nor a source that brings yet another": {
 			cluster: introduced(peer).SwitchAuthority(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, another),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the source of the certificates has another one")},
-			pending: []string{"RotatingCA: the peer CA is rotated: the source of the certificates has another one"},
+			ensures: []plan.Step{set(peer, plan.BeginRotation, "the certificate source has a new CA")},
+			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
 		"nor the end of the new one": {
 			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, signsFor(time.Hour)).Later(90 * time.Minute),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "two thirds of its life are over")},
-			pending: []string{"RotatingCA: the peer CA is rotated: two thirds of its life are over"},
+			ensures: []plan.Step{set(peer, plan.BeginRotation, "two thirds of its lifetime have passed")},
+			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
 		},
 	}.run(t)
 }

@@ -26,7 +26,7 @@ func TestScaleUp(t *testing.T) {
 		},
 		"keeps off a slot whose Pod has not ended": {
 			cluster: up(3, 5).LeftoverPod(3).With(terminateLeftovers),
-			blocked: []string{"ScalingDown: demo-3 is leaving", "ScalingUp: the spec asks for 5 voters, and etcd has 3. That comes next"},
+			blocked: []string{"ScalingDown: demo-3 is being removed", "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
 		"uses a slot whose retired volume still exists": {
 			cluster: up(3, 5).LeftoverVolume(3, true), step: addLearner(3),
@@ -36,15 +36,15 @@ func TestScaleUp(t *testing.T) {
 		},
 		"waits until all voters are healthy": {
 			cluster: up(3, 5).Crash(2),
-			blocked: []string{"StartingMember: demo-2", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member is added once all voters are"},
+			blocked: []string{"StartingMember: demo-2", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
 		},
 		"does not add on a guess about a member that it cannot reach": {
 			cluster: up(3, 5).Unreachable(2),
-			blocked: []string{"StartingMember: demo-2", "ScalingUp: demo-2 cannot be reached although its Pod is ready"},
+			blocked: []string{"StartingMember: demo-2", "ScalingUp: demo-2 is unreachable although its Pod is ready"},
 		},
 		"waits until an unsealed voter is sealed": {
 			cluster: up(3, 5).Member(1, func(m *state.Member) { m.Volume.Started = false }),
-			blocked: []string{"StartingMember: demo-1", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member is added once all voters are"},
+			blocked: []string{"StartingMember: demo-1", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
 			ensures: []plan.Step{sealOf(statetest.Formed(3), 3, 1)},
 		},
 		"does not add a second learner": {
@@ -62,12 +62,11 @@ func sealOf(b *statetest.Builder, size, slot int) plan.Step {
 }
 
 func TestLearner(t *testing.T) {
-	const list = "its volume"
 	learner := func() *statetest.Builder { return statetest.Formed(3).Replicas(5).Learner(3) }
 	inSync := func() *statetest.Builder { return learner().Launch(3).Run(3).Seal(3) }
 	labelled := func() *statetest.Builder { return inSync().Member(3, func(m *state.Member) { m.Pod.Voter = true }) }
 	promote := plan.Promote{Name: member(3), ID: inSync().ID(3), PodUID: podUID(3)}
-	const about = "ScalingUp: learner demo-3 is in sync, and becomes a voter"
+	const about = "ScalingUp: learner demo-3 is in sync and is being promoted"
 	scenarios{
 		"is started with the list as it is now, itself included, on a volume of its own": {
 			cluster: learner(), step: start(joining(3, 3, 0, 1, 2, 3)),
@@ -105,16 +104,16 @@ func TestLearner(t *testing.T) {
 			cluster: inSync().Member(0, func(m *state.Member) { m.Probe.Committed, m.Probe.Applied = 5000, 5000 }).
 				Member(1, func(m *state.Member) { m.Probe.Applied = 5000 }).
 				Member(2, func(m *state.Member) { m.Probe.Applied = 5000 }),
-			blocked: []string{"ScalingUp: learner demo-3 is behind the log of the others"},
+			blocked: []string{"ScalingUp: learner demo-3 is lagging behind the other members"},
 		},
 		"in sync has the budget raised": {
 			cluster: inSync(), ensures: []plan.Step{budget(3)},
-			blocked: []string{"ScalingUp: learner demo-3 becomes a voter once Kubernetes has seen minAvailable 3 in the", about},
+			blocked: []string{"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", about},
 		},
 		"then the disruption controller must have seen the budget": {
 			cluster: inSync().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
 			ensures: []plan.Step{budget(3)},
-			blocked: []string{"ScalingUp: learner demo-3 becomes a voter once Kubernetes has seen minAvailable 3 in the", about},
+			blocked: []string{"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", about},
 		},
 		"then it is promoted": {
 			cluster: inSync().Budget(3), step: promote, ensures: []plan.Step{budget(3)}, blocked: []string{about},
@@ -133,34 +132,34 @@ func TestLearner(t *testing.T) {
 		},
 		"is not promoted while that would leave no healthy majority": {
 			cluster: labelled().Budget(3).Crash(2, 1).NotServing(), ensures: []plan.Step{budget(3)},
-			blocked: []string{"QuorumLost: no majority serves: demo-1", "ScalingUp: learner demo-3", "StartingMember: demo-1"},
+			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ScalingUp: learner demo-3", "StartingMember: demo-1"},
 		},
 		"that is no longer wanted is retired": {
 			cluster: inSync().Replicas(3), step: plan.Retire{Name: member(3), Volume: volume(inSync(), 3)},
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because etcd has 3 voters already"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
 			ensures: []plan.Step{budget(2)},
 		},
 		"is retired before a voter is started, whose Pod may be refused for long": {
 			cluster: inSync().Replicas(3).NoPod(1), step: plan.Retire{Name: member(3), Volume: volume(inSync(), 3)},
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because etcd has 3 voters already"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
 		},
 		"and removed": {
 			cluster: inSync().Replicas(3).Retire(3), step: plan.RemoveMember{
 				Name: member(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
-			blocked: []string{"ScalingDown: learner demo-3 is removed"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
 		"that has neither Pod nor volume is removed at once": {
 			cluster: learner().Replicas(3), step: plan.RemoveMember{
 				Name: member(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
-			blocked: []string{"ScalingDown: learner demo-3 is removed"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
 		"is not removed while no quorum is proven": {
 			cluster: inSync().Replicas(3).Retire(3).Crash(1, 2).NotServing(),
 			blocked: []string{
-				"QuorumLost: no majority serves: demo-1", "ScalingDown: demo-3 cannot leave yet: only 0 of 3 voters would be healthy, 2 are required. It has",
-				"ScalingDown: learner demo-3 is removed", "StartingMember: demo-1",
+				"QuorumLost: the cluster has no quorum: demo-1", "ScalingDown: demo-3 cannot be removed yet: only 0 of 3 voters would be healthy, 2 are required. It must",
+				"ScalingDown: learner demo-3 is being removed", "StartingMember: demo-1",
 			},
 		},
 		"is kept when it is wanted again": {
@@ -169,18 +168,18 @@ func TestLearner(t *testing.T) {
 		},
 		"that ran and lost its volume is removed, never started empty": {
 			cluster: inSync().NoPod(3).NoVolume(3),
-			step:    plan.RemoveMember{Name: member(3), ID: promote.ID, Why: list + " is gone"},
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because its volume is gone"},
+			step:    plan.RemoveMember{Name: member(3), ID: promote.ID, Why: "its PVC was deleted"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
 		},
 		"that may have run and lost its volume is removed as well": {
 			cluster: learner().Launch(3).NoPod(3).NoVolume(3),
-			step:    plan.RemoveMember{Name: member(3), ID: promote.ID, Why: list + " is gone"},
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because its volume is gone"},
+			step:    plan.RemoveMember{Name: member(3), ID: promote.ID, Why: "its PVC was deleted"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
 		},
 		"on a volume that another tool re-created is not started": {
 			cluster: inSync().NoPod(3).Member(3, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }),
 			step:    plan.Retire{Name: "demo-3", Volume: inSync().Build().Members[3].Volume.Name},
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because its data came back on another PersistentVolume"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because its data was restored to a different PersistentVolume"},
 		},
 		"waits without hindering a missing voter's Pod": {
 			cluster: learner().Launch(3).NoPod(1), step: start(resumed(3, 1)),

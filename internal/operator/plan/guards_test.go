@@ -26,7 +26,7 @@ var everyEnsure = []plan.Step{
 
 func TestDeletingAndPaused(t *testing.T) {
 	const namespace = "Deleting: the namespace is being deleted"
-	const gone, still = "Deleting: being deleted", "Paused: nothing is changed until it is removed"
+	const gone, still = "Deleting: being deleted", "Paused: the operator changes nothing until it is removed"
 	scenarios{
 		"a cluster that is being deleted is left to Kubernetes": {
 			cluster: statetest.Formed(3).NoPod(1).With(deleting), blocked: []string{gone}, absent: everyEnsure,
@@ -64,7 +64,7 @@ func TestOwnershipConflict(t *testing.T) {
 	foreign := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-1"}, {Kind: "ConfigMap", Name: "demo-latch"}}
 	}
-	const conflict = "OwnershipConflict: objects of the cluster's names belong to something else: Pod demo-1, ConfigMap"
+	const conflict = "OwnershipConflict: objects with names that this cluster needs have a different owner: Pod demo-1, ConfigMap"
 	scenarios{
 		"a new cluster waits until the objects of its predecessor are collected": {
 			cluster: statetest.Fresh().With(foreign), blocked: []string{conflict},
@@ -87,13 +87,13 @@ func TestOwnershipConflict(t *testing.T) {
 
 func TestInvalidSpec(t *testing.T) {
 	unknown := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }
-	const refused = "InvalidSpec: the spec is refused: spec.version \"3.4.1\" is not supported"
+	const refused = "InvalidSpec: the spec is invalid: spec.version \"3.4.1\" is not supported"
 	refusedFlag := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "max-txn-ops", Value: "many"}}}
 	}
-	const flag = "InvalidSpec: the spec is refused: spec.etcd.extraArgs[max-txn-ops] is \"many\": give a whole number"
+	const flag = "InvalidSpec: the spec is invalid: spec.etcd.extraArgs[max-txn-ops] is \"many\": give a whole number"
 	left := func(who string) string {
-		return "RollingOut: " + oneByOne("is restarted", "spec.etcd changed", who)
+		return "RollingOut: " + oneByOne("will be restarted", "spec.etcd changed", who)
 	}
 	scenarios{
 		"a new cluster is not bootstrapped with it": {
@@ -102,14 +102,14 @@ func TestInvalidSpec(t *testing.T) {
 		},
 		"running members go on, and none is created from it": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1).Spec(unknown),
-			blocked: []string{refused, "Bootstrapping: the members start for the first time: demo-2 is not running: ContainerCreating;"},
+			blocked: []string{refused, "Bootstrapping: the members are starting for the first time: demo-2 is not running: ContainerCreating;"},
 		},
 		"of a cluster that has formed, those without a Pod are started all the same": {
 			cluster: statetest.Formed(3).NoPod(2).Spec(refusedFlag), step: start(resumed(3, 2)), blocked: []string{flag, left("demo-0, demo-1")},
 		},
 		"those whose containers ended for good get new ones": {
 			cluster: statetest.Formed(3).Finish(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
-			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "its containers ended for good"},
+			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "its containers have terminated permanently"},
 		},
 		"one that is about to be restarted by its node runs on as it was made": {
 			cluster: statetest.Formed(3).Crash(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
@@ -123,15 +123,15 @@ func TestInvalidSpec(t *testing.T) {
 				s.RestartedAt = ptr.To("now")
 			}),
 			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"InvalidSpec: the spec is refused: spec.maintenance.window is refused",
-				"RollingOut: demo-2 is restarted, because spec.restartedAt changed; then demo-0, demo-1"},
+			blocked: []string{"InvalidSpec: the spec is invalid: spec.maintenance.window is refused",
+				"RollingOut: demo-2 will be restarted because spec.restartedAt changed; then demo-0, demo-1"},
 		},
 	}.run(t)
 }
 
 func TestWrongClusterID(t *testing.T) {
 	wrong := func(c *state.Cluster) { c.Etcd.WrongClusterID = []string{"demo-2"} }
-	const stop = "WrongClusterID: the data of demo-2 seems to be another cluster's: it does not have the cluster ID"
+	const stop = "WrongClusterID: the data of demo-2 seems to belong to another cluster: its cluster ID is not"
 	scenarios{
 		"stops a missing Pod, a scale-down and the clean-up": {
 			cluster: statetest.Formed(3).Replicas(1).NoPod(1).Leftover(4, true).With(wrong), blocked: []string{stop},
@@ -153,17 +153,17 @@ func TestAlarms(t *testing.T) {
 	alarm := func(kind string) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: kind, Member: "demo-1"}} }
 	}
-	const full = "Alarm: demo-1 has reached its quota, so etcd accepts no writes. "
-	const corrupt = "Alarm: etcd reports CORRUPT for demo-1, and accepts no writes. The hashes of 0 of 3 voters agree,"
-	const unknown = "Alarm: etcd raises the alarm NEW for demo-1, which this operator does not know"
+	const full = "Alarm: demo-1 has reached its quota, so etcd is rejecting writes. "
+	const corrupt = "Alarm: etcd reports CORRUPT for demo-1 and is rejecting writes. The hashes of 0 of 3 voters agree,"
+	const unknown = "Alarm: etcd has raised the alarm NEW for demo-1, which this operator does not recognize"
 	scenarios{
 		"NOSPACE stops a scale-up": {
 			cluster: statetest.Formed(3).Replicas(5).With(alarm("NOSPACE")),
-			blocked: []string{full, "ScalingUp: the spec asks for 5 voters, and etcd has 3. That comes next"},
+			blocked: []string{full, "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
 		"NOSPACE stops a scale-down, and no budget is raised for it": {
 			cluster: statetest.Formed(3).Replicas(1).With(alarm("NOSPACE")), ensures: []plan.Step{budget(2)},
-			blocked: []string{full, "ScalingDown: the spec asks for 1 voter, and etcd has 3. That comes next"},
+			blocked: []string{full, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"NOSPACE lets a missing Pod be created": {
 			cluster: statetest.Formed(3).NoPod(1).With(alarm("NOSPACE")), step: start(resumed(3, 1)), blocked: []string{full},
@@ -179,7 +179,7 @@ func TestAlarms(t *testing.T) {
 		},
 		"an unknown alarm stops a scale-down": {
 			cluster: statetest.Formed(3).Replicas(1).With(alarm("NEW")), ensures: []plan.Step{budget(2)},
-			blocked: []string{unknown, "ScalingDown: the spec asks for 1 voter, and etcd has 3. That comes next"},
+			blocked: []string{unknown, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"an unknown alarm stops a restart that the spec asks for": {
 			cluster: statetest.Formed(3).Budget(3).With(alarm("NEW")).Spec(func(s *v1alpha1.EtcdClusterSpec) {
@@ -189,7 +189,7 @@ func TestAlarms(t *testing.T) {
 		},
 		"an unknown alarm lets a lost member be replaced": {
 			cluster: statetest.Formed(3).Budget(3).Wipe(1).With(alarm("NEW")),
-			step:    retire(statetest.Formed(3), 1), blocked: []string{unknown, "ReplacingMember: demo-1", "StartingMember: demo-1 refuses to start, because its volume was wiped"},
+			step:    retire(statetest.Formed(3), 1), blocked: []string{unknown, "ReplacingMember: demo-1", "StartingMember: demo-1 refuses to start because its volume was wiped"},
 		},
 		"an unknown alarm lets a member be added in the place of a lost one": {
 			cluster: statetest.Formed(2).Replicas(3).With(alarm("NEW")),
@@ -202,7 +202,7 @@ func TestAlarms(t *testing.T) {
 }
 
 func TestAuthenticationThatLeavesTheOperatorOut(t *testing.T) {
-	const out = "AuthRequired: etcd's authentication keeps the operator out, so nobody repairs the cluster"
+	const out = "AuthRequired: etcd's authentication locks the operator out, so it cannot repair the cluster"
 	const inNow = out + ". "
 	denied := func(c *state.Cluster) { c.Etcd.Forbidden = true }
 	named := func(name string) func(*state.Cluster) {
@@ -218,18 +218,18 @@ func TestAuthenticationThatLeavesTheOperatorOut(t *testing.T) {
 		},
 		"stops what would fail in the middle": {
 			cluster: statetest.Formed(3).Replicas(5).With(denied),
-			blocked: []string{out, "ScalingUp: the spec asks for 5 voters, and etcd has 3. That comes next"},
+			blocked: []string{out, "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
 		"lets a missing Pod be created": {
 			cluster: statetest.Formed(3).NoPod(1).With(denied), step: start(resumed(3, 1)), blocked: []string{out},
 		},
 		"is told with the user whom the certificate names": {
 			cluster: formed(3)().From(v1alpha1.TLSSecrets).With(denied).With(named("ops")),
-			blocked: []string{inNow + `To let it in, grant the role root to the user "ops"`},
+			blocked: []string{inNow + `To give it access, grant the role root to the user "ops"`},
 		},
 		"is told when the certificate names nobody": {
 			cluster: formed(3)().From(v1alpha1.TLSSecrets).With(denied).With(named("")),
-			blocked: []string{inNow + "Give it a client certificate that names a user with the role root"},
+			blocked: []string{inNow + "Give the operator a client certificate for a user with the role root"},
 		},
 	}.run(t)
 }

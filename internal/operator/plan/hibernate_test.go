@@ -65,11 +65,11 @@ func TestHibernationStopsTheMembers(t *testing.T) {
 		},
 		"a volume that is to grow, and does once a Pod mounts it, is no hindrance": {
 			cluster: stopped(formed(3), 0, 1, 2).Grown("8Gi", 0, 1, 2).Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")),
-			pending: []string{"VolumeGrowing: Kubernetes expands volumes:"}, ensures: []plan.Step{budget(0)},
+			pending: []string{"VolumeGrowing: Kubernetes is expanding volumes:"}, ensures: []plan.Step{budget(0)},
 		},
 		"a paused cluster is left alone": {
 			cluster: formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }),
-			blocked: []string{"Paused: nothing is changed"},
+			blocked: []string{"Paused: the operator changes nothing"},
 		},
 	}.run(t)
 }
@@ -79,7 +79,7 @@ func TestHibernationWaits(t *testing.T) {
 	scenarios{
 		"for the end of the bootstrap": {
 			cluster: statetest.Bootstrap(3).Spec(hibernated), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
-			blocked: []string{"Bootstrapping: the members start for the first time: demo-0 has no Pod (demo-1, demo-2 too)"},
+			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod (demo-1, demo-2 too)"},
 		},
 		"for a learner in sync, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Budget(3).
@@ -90,12 +90,12 @@ func TestHibernationWaits(t *testing.T) {
 		"for a learner that is not in sync, which is removed": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3),
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is removed, because spec.hibernated is set, and it is not in sync yet"},
+			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
 		},
 		"for a learner, and no voter that is lost is removed meanwhile": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).NoPod(1).NoVolume(1),
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is removed, because spec.hibernated is set, and it is not in sync yet"},
+			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
 		},
 		"for a learner in sync beside one, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).NoPod(1).NoVolume(1).
@@ -106,11 +106,11 @@ func TestHibernationWaits(t *testing.T) {
 		"for a learner that does not run, and not until a voter is started, whose Pod may be refused for long": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).NoPod(1),
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is removed, because spec.hibernated is set, and it is not in sync yet"},
+			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
 		},
 		"for the Pod of a removed member": {
 			cluster: formed().Leftover(3, true).With(terminateLeftovers),
-			blocked: []string{"ScalingDown: demo-3 is leaving"}, ensures: []plan.Step{budget(4)},
+			blocked: []string{"ScalingDown: demo-3 is being removed"}, ensures: []plan.Step{budget(4)},
 		},
 		"for a removal that was about to begin, which is withdrawn": {
 			cluster: formed().Replicas(1).Retire(2),
@@ -118,31 +118,31 @@ func TestHibernationWaits(t *testing.T) {
 		},
 		"for a member that has just started: it must never start empty": {
 			cluster: formed().Member(2, func(m *state.Member) { m.Volume.Started, m.Pod.Sealed = false, false }),
-			blocked: []string{"Hibernating: demo-2 is not stopped, because it has just started"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-2 cannot be stopped because it has just started"}, ensures: []plan.Step{budget(2)},
 		},
 		"for the list, while only the operator cannot reach the members": {
 			cluster: formed().Unreachable(0, 1, 2).Unlisted(),
-			blocked: []string{"Hibernating: the members stop once the operator can read etcd's member list (no voter answers)"}, absent: []plan.Step{budget(0)},
+			blocked: []string{"Hibernating: the members will stop once the operator can read etcd's member list (no voter answers)"}, absent: []plan.Step{budget(0)},
 		},
 		"for the list, while those that are ready are a majority if one of the others is a learner": {
 			cluster: statetest.Formed(4).Spec(hibernated).NoPod(2, 3).Unreachable(0, 1).Unlisted(),
-			blocked: []string{"Hibernating: the members stop once the operator can read etcd's member list (no voter answers)"}, absent: []plan.Step{budget(0)},
+			blocked: []string{"Hibernating: the members will stop once the operator can read etcd's member list (no voter answers)"}, absent: []plan.Step{budget(0)},
 		},
 		"for a person, when a claim is being deleted: it goes with its last Pod, so nobody is stopped": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
-			blocked: []string{"Hibernating: demo-1 is not stopped, because its volume claim demo-1-30f2dc217cfdb1fb is being"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []plan.Step{budget(2)},
 		},
 		"but once the majority is given up, only the member whose claim is being deleted runs on": {
 			cluster: stopped(formed(), 0, 2).Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
-			blocked: []string{"Hibernating: demo-1 is not stopped, because its volume claim demo-1-30f2dc217cfdb1fb is being"}, ensures: []plan.Step{budget(0)},
+			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []plan.Step{budget(0)},
 		},
 		"for a person, when a PersistentVolume is gone: only the Pod holds the data": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Disk = &state.Disk{Gone: true} }),
-			blocked: []string{"Hibernating: demo-1 is not stopped, because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-1 cannot be stopped because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
 		},
 		"for a person, when a claim lost its PersistentVolume": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
-			blocked: []string{"Hibernating: demo-1 is not stopped, because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-1 cannot be stopped because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
 		},
 		"for a spec that is refused": {
 			cluster: formed().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }),
@@ -159,8 +159,8 @@ func TestAsleepNothingHappens(t *testing.T) {
 	}{
 		"at rest":                 {asleep(), "Remove spec.hibernated to wake the cluster"},
 		"a change of replicas":    {asleep().Replicas(5), "the spec asks for 5 voters, and etcd has 3"},
-		"a volume that was lost":  {asleep().NoVolume(1), "no Pod runs"},
-		"certificates of its own": {asleep().TLS(), "no Pod runs"},
+		"a volume that was lost":  {asleep().NoVolume(1), "no Pods are running"},
+		"certificates of its own": {asleep().TLS(), "no Pods are running"},
 	}
 	for name, row := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -183,11 +183,11 @@ func TestAsleepNothingHappens(t *testing.T) {
 	scenarios{
 		"awake, all members start on their volumes at once, and nobody is removed": {
 			cluster: awake, step: start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), ensures: []plan.Step{budget(2)},
-			blocked: []string{"QuorumLost: no majority serves"},
+			blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
 		"awake, they start also while no node exists for their volumes: Pods that wait have an autoscaler add some": {
 			cluster: nodeless(statetest.Formed(3).NoPod(0, 1, 2).Unlisted(), 0, 1, 2),
-			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost: no majority serves"},
+			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
 	}.run(t)
 }

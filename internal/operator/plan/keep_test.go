@@ -16,7 +16,7 @@ func reclaim(p v1alpha1.ReclaimPolicy) func(*v1alpha1.EtcdClusterSpec) {
 }
 
 func TestServices(t *testing.T) {
-	const waiting = "Bootstrapping: the members start for the first time: demo-0"
+	const waiting = "Bootstrapping: the members are starting for the first time: demo-0"
 	scenarios{
 		"before the first quorum only the peers': clients could write what a member that starts empty forgets": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1, 2).Serving(), blocked: []string{waiting},
@@ -47,12 +47,12 @@ func TestOwners(t *testing.T) {
 		"nobody owns the data with reclaimPolicy Retain": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Owner = statetest.UID }),
 			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
-			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in force yet"},
+			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
 		},
 		"the latch neither": {
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.Latch.Owner = statetest.UID }),
 			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
-			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in force yet"},
+			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
 		},
 		"and no other tool may take them for its own": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Prunable = true }),
@@ -101,7 +101,7 @@ func TestPlacement(t *testing.T) {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.PersistentVolume, m.Volume.Node = "pv-velero", ""
 			}).Spec(repairedManually),
-			blocked: []string{"VolumeRebound: the data of demo-1 came back", "StartingMember: demo-1"},
+			blocked: []string{"VolumeRebound: the data of demo-1 was restored", "StartingMember: demo-1"},
 			absent:  []plan.Step{plan.RecordPlacement{}},
 		},
 	}.run(t)
@@ -131,7 +131,7 @@ func TestSeal(t *testing.T) {
 		},
 		"not when it answers as another member": {
 			cluster: unsealed().Member(1, func(m *state.Member) { m.Probe.MemberID = 0xbad }), absent: []plan.Step{plan.Seal{}},
-			blocked: starting("answers as another member (bad)"),
+			blocked: starting("reports a different member ID (bad)"),
 		},
 		"not when its Pod is being deleted": {
 			cluster: unsealed().Terminate(1), absent: []plan.Step{plan.Seal{}},
@@ -144,11 +144,11 @@ func TestVersionOfPods(t *testing.T) {
 	to := func(v string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To(v) }
 	}
-	const minor = "Upgrading: the upgrade to 3.7.3 waits: "
+	const minor = "Upgrading: the upgrade to 3.7.3 is waiting: "
 	waits := func(version string) []string {
 		replaces := "etcd " + version + " replaces 3.6.16"
-		return []string{"RollingOut: demo-2 is restarted, because " + replaces + ". demo-1 has to be healthy and ready first",
-			"RollingOut: " + oneByOne("is restarted", replaces, "demo-0, demo-2")}
+		return []string{"RollingOut: demo-2 will be restarted because " + replaces + ". demo-1 must be healthy and ready first",
+			"RollingOut: " + oneByOne("will be restarted", replaces, "demo-0, demo-2")}
 	}
 	scenarios{
 		"a Pod that is created again gets another patch of its minor": {
@@ -165,7 +165,7 @@ func TestVersionOfPods(t *testing.T) {
 		},
 		"nor does a learner": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).ClusterVersion("3.6").Spec(to("3.7.3")), step: start(joining(3, 3, 0, 1, 2, 3)),
-			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 waits: demo-3 has to become a voter or leave first"},
+			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 is waiting: demo-3 must be promoted or removed first"},
 		},
 		"a crashed Pod is not made anew for the sake of another minor": {
 			cluster: statetest.Formed(3).Crash(1).ClusterVersion("3.6").Spec(to("3.7.3")),
@@ -178,7 +178,7 @@ func TestVersionOfPods(t *testing.T) {
 		"a joiner gets the lowest minor that a member runs": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).ClusterVersion("3.6").Spec(to("3.7.3")).RunVersion("3.7.3", 0),
 			step:    start(joining(3, 3, 0, 1, 2, 3)),
-			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 waits: demo-3 has to become a voter or leave first"},
+			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 is waiting: demo-3 must be promoted or removed first"},
 		},
 	}.run(t)
 }

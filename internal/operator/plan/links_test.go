@@ -37,7 +37,7 @@ func TestTheLeaderStaysUntilTheFollowersReachEachOther(t *testing.T) {
 	restart := func() *statetest.Builder { return statetest.Formed(3).Leader(0).Outdate(0).Budget(3) }
 	b := restart()
 	move := plan.MoveLeader{From: "demo-0", To: "demo-1", FromID: b.ID(0), ToID: b.ID(1)}
-	const rollout, young = "RollingOut: demo-0 is restarted", 10 * time.Second
+	const rollout, young = "RollingOut: demo-0 will be restarted", 10 * time.Second
 	preferring := statetest.Formed(3).Leader(0).With(func(c *state.Cluster) {
 		c.Object.Annotations = map[string]string{v1alpha1.AnnotationPreferredLeader: "demo-1"}
 	})

@@ -23,11 +23,11 @@ func TestALogThatCanFillItsVolumeIsTold(t *testing.T) {
 		"not where the volumes have room for it": {cluster: statetest.Formed(3).Volumes("100Gi").FormerLog(0, 1, 2)},
 		"that on small volumes": {
 			cluster: three().Volumes("1Gi"),
-			pending: []string{"AsSpecified: fast writes can fill volumes of 1Gi with the write-ahead log, which stops members."},
+			pending: []string{"AsSpecified: heavy writes can fill volumes of 1Gi with the write-ahead log, which crashes members."},
 		},
 		"data in memory that has no limit of its own": {
 			cluster: statetest.Ephemeral(3).Spec(inMemory).Template(func(*v1alpha1.EtcdClusterSpec) {}, 0, 1, 2),
-			pending: []string{"AsSpecified: fast writes can fill the memory limit of 256Mi with data, at which all members are"},
+			pending: []string{"AsSpecified: heavy writes can fill the memory limit of 256Mi with data and get all members OOM-killed"},
 		},
 		"but not while there is something else to tell": {
 			cluster: three().Volumes("1Gi").Crash(2), blocked: []string{"StartingMember: demo-2"},
@@ -36,7 +36,7 @@ func TestALogThatCanFillItsVolumeIsTold(t *testing.T) {
 			cluster: three().Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: ptr.To[int64](10000)}
 			}).Volumes("8Gi"),
-			pending: []string{"AsSpecified: large requests can fill volumes of 8Gi with the write-ahead log, which stops members."},
+			pending: []string{"AsSpecified: large requests can fill volumes of 8Gi with the write-ahead log, which crashes members."},
 		},
 	}.run(t)
 }
@@ -79,7 +79,7 @@ func TestADefragmentationLeavesTheLogItsRoom(t *testing.T) {
 		"beside the file, the copy and the log": {cluster: three().Database("4Gi", "2Gi", 2), step: defragment(three(), 2)},
 		"not with a copy in the log's fifth": {
 			cluster: three().Database("5Gi", "2Gi", 2),
-			pending: []string{"Defragmenting: demo-2 cannot be defragmented, because its volume has no space for a copy of the"},
+			pending: []string{"Defragmenting: demo-2 cannot be defragmented because its volume has no space for a copy of the"},
 		},
 	}.run(t)
 }

@@ -19,8 +19,8 @@ func TestLostMember(t *testing.T) {
 		},
 		"but not the start of another": {
 			cluster: gone().NoPod(2).NotServing(), step: start(resumed(3, 2)),
-			blocked: []string{"QuorumLost: no majority serves: demo-1", "ReplacingMember: demo-1 cannot leave yet: only 0 of 2 voters would be healthy, 2 are required. It",
-				"ReplacingMember: demo-1 is replaced", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
+				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-0"},
 		},
 		"a voter of the bootstrap that never got a volume gets one after the others have formed": {
 			cluster: statetest.Formed(3).NoPod(2).NoVolume(2).
@@ -29,8 +29,8 @@ func TestLostMember(t *testing.T) {
 		},
 		"a voter that was lost in bootstrap before it ever served is removed": {
 			cluster: gone().Member(1, func(m *state.Member) { m.Started = false }),
-			step:    plan.RemoveMember{Name: member(1), ID: gone().ID(1), Why: "its volume is gone"},
-			blocked: []string{"ReplacingMember: demo-1 is replaced: its volume is gone"},
+			step:    plan.RemoveMember{Name: member(1), ID: gone().ID(1), Why: "its PVC was deleted"},
+			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
 		},
 		"an unreadable claim is no lost volume": {
 			cluster: statetest.Formed(3).NoVolume(1).With(func(c *state.Cluster) {
@@ -47,11 +47,11 @@ func TestLostEphemeralMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Ephemeral(3) }
 	id := three().ID(1)
 	removed := func(why string) plan.Step { return plan.RemoveMember{Name: member(1), ID: id, Why: why} }
-	const gone, ended = "its Pod is gone and its data with it", "its Pod has ended and its data is gone with it"
+	const gone, ended = "its Pod was deleted along with its data", "its Pod has terminated and its data is lost"
 	scenarios{
 		"is removed first": {
 			cluster: three().NoPod(1), step: removed(gone),
-			blocked: []string{"ReplacingMember: demo-1 is replaced: its Pod is gone"},
+			blocked: []string{"ReplacingMember: demo-1 is being replaced: its Pod was deleted"},
 		},
 		"then its slot is filled by a new member": {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
@@ -59,37 +59,37 @@ func TestLostEphemeralMember(t *testing.T) {
 		},
 		"with a Pod that ended is announced, recorded and removed": {
 			cluster: three().Finish(1).Retire(1).Budget(3), step: removed(ended), ensures: []plan.Step{budget(3)},
-			blocked: []string{"ReplacingMember: demo-1 is replaced", "StartingMember: demo-1 is not running: Evicted"},
+			blocked: []string{"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1 is not running: Evicted"},
 		},
 		"with a Pod that ended keeps it until the removal, because it holds the record": {
 			cluster: three().Finish(1), ensures: []plan.Step{budget(3)},
 			blocked: []string{
-				"ReplacingMember: demo-1 leaves, because its",
-				"ReplacingMember: demo-1 is replaced", "StartingMember: demo-1",
+				"ReplacingMember: demo-1 will be removed because its",
+				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1",
 			},
 		},
 		"that joins is not replaced several times a second when nodes refuse to run it": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Finish(3).Member(3, refusedAgo(10*time.Second)),
 			wake:    20 * time.Second, blocked: []string{
-				"MemberUnhealthy: demo-3 does not serve: " + ended, "ScalingUp: learner demo-3", "ScalingUp: refuses to run demo-3",
+				"MemberUnhealthy: demo-3 is down: " + ended, "ScalingUp: learner demo-3", "ScalingUp: refuses to run demo-3",
 			},
 		},
 		"is not removed when the others are no majority": {
 			cluster: three().NoPod(1).Crash(2).NotServing(),
 			blocked: []string{
-				"QuorumLost: no majority serves: demo-1", "ReplacingMember: demo-1 cannot leave yet: only 0 of 2 voters would be healthy, 2 are required. It", "ReplacingMember: demo-1 is replaced",
+				"QuorumLost: the cluster has no quorum: demo-1", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It", "ReplacingMember: demo-1 is being replaced",
 				"StartingMember: demo-0",
 			},
 		},
 		"goes before a learner that is in flight, which is kept once it has started": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).NoPod(1), step: removed(gone),
-			blocked: []string{"ReplacingMember: demo-1 is replaced", "ScalingUp: learner demo-3"},
+			blocked: []string{"ReplacingMember: demo-1 is being replaced", "ScalingUp: learner demo-3"},
 		},
 		"whose Pod is terminating is waited for": {
 			cluster: three().Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},
 		},
 		"that the operator cannot reach is never removed": {
-			cluster: three().Unreachable(1), blocked: []string{"StartingMember: demo-1 cannot be reached"},
+			cluster: three().Unreachable(1), blocked: []string{"StartingMember: demo-1 is unreachable"},
 		},
 		"that crashed keeps its Pod and data": {
 			cluster: three().Crash(1), blocked: []string{"StartingMember: demo-1 is not running: CrashLoopBackOff"},
@@ -97,17 +97,17 @@ func TestLostEphemeralMember(t *testing.T) {
 		"that crashed keeps its Pod and data also when the spec was edited": {
 			cluster: three().Crash(1).Outdate(0, 1, 2),
 			blocked: []string{"StartingMember: demo-1 is not running",
-				"RollingOut: demo-1 is replaced by a new member, because spec.restartedAt changed; then demo-0, demo-2",
-				"RollingOut: demo-2 is replaced by a new member, because spec.restartedAt changed. A member is added once all voters are healthy: demo-1"},
+				"RollingOut: demo-1 will be replaced by a new member because spec.restartedAt changed; then demo-0, demo-2",
+				"RollingOut: demo-2 will be replaced by a new member because spec.restartedAt changed. A member will be added once all voters are healthy: demo-1"},
 		},
 		"all crashed at once after an edit of the spec keep their data: they come back by themselves": {
 			cluster: three().Crash(0, 1, 2).Outdate(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
 		},
 		"that was stopped before it was seen to serve keeps its data as well while no majority serves": {
 			cluster: three().NoPod(2).Crash(1).Outdate(1).Unlisted().
 				Member(1, func(m *state.Member) { m.Started, m.Pod.Started, m.Pod.Sealed = false, false, false }),
-			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"whose Pod another object shadows is not lost": {
 			cluster: three().NoPod(1).With(unreadablePod),
@@ -133,7 +133,7 @@ func TestMissingPod(t *testing.T) {
 		"is created again on its volume, sealed": {cluster: statetest.Formed(3).NoPod(1), step: start(resumed(3, 1))},
 		"is created for a single member too": {
 			cluster: statetest.Formed(1).Replicas(1).NoPod(0).Unlisted(), step: start(resumed(1, 0)),
-			blocked: []string{"QuorumLost: no majority"},
+			blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
 		"is born sealed when etcd lists the member as started, whatever its record says": {
 			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.Started = false }),
@@ -154,14 +154,14 @@ func TestMissingPod(t *testing.T) {
 		"on a volume that another tool re-created is never created": {
 			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }).
 				Spec(repairedManually),
-			blocked: []string{"VolumeRebound: the data of demo-1 came back"},
+			blocked: []string{"VolumeRebound: the data of demo-1 was restored"},
 		},
 		"waits for a terminating predecessor": {
 			cluster: statetest.Formed(3).Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},
 		},
 		"tells what to do when that one's node is dead": {
 			cluster: statetest.Formed(3).Terminate(1).With(node(1, state.Node{})),
-			blocked: []string{"StartingMember: demo-1 is stopping on node node-1, which is not ready. If node node-1 is off for"},
+			blocked: []string{"StartingMember: demo-1 is stopping on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
 		"goes back to a node that is not ready, where its predecessor may still run": {
 			cluster: statetest.Formed(3).NoPod(1).With(node(1, state.Node{})), step: start(pinned(1, "node-1")),
@@ -175,7 +175,7 @@ func TestMissingPod(t *testing.T) {
 		},
 		"waits while a former member's Pod holds its name": {
 			cluster: statetest.Formed(3).NoPod(1).LeftoverPod(1).With(terminateLeftovers),
-			blocked: []string{"ScalingDown: demo-1 is leaving", "StartingMember: demo-1 cannot start before the former Pod of its name is gone"},
+			blocked: []string{"ScalingDown: demo-1 is being removed", "StartingMember: demo-1 cannot start until the old Pod with the same name is deleted"},
 		},
 		"waits while a Pod that cannot be read holds its name": {
 			cluster: statetest.Formed(3).NoPod(1).With(unreadablePod),
@@ -183,31 +183,31 @@ func TestMissingPod(t *testing.T) {
 		},
 		"that ended is deleted first": {
 			cluster: statetest.Formed(3).Finish(1),
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers ended for good"},
+			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"that its node refuses to run is not created again several times a second": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(10*time.Second)), wake: 20 * time.Second,
 			blocked: []string{
-				"StartingMember: node node-1 refuses to run demo-1 (OutOfcpu: too much). Another Pod is tried every",
+				"StartingMember: node node-1 refuses to run demo-1 (OutOfcpu: too much). The Pod is recreated every",
 				"StartingMember: demo-1 is not running: OutOfcpu",
 			},
 		},
 		"that its node refused to run is created again after a pause": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(30*time.Second)),
 			blocked: []string{"StartingMember: demo-1"},
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers ended for good"},
+			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
 		},
 		"that its node refuses to run is made anew from a newer spec at once": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(time.Second)).Outdate(1),
 			blocked: []string{"StartingMember: demo-1"},
 			step: plan.DeletePod{
-				Name: "demo-1", UID: podUID(1), Why: "it does not run, and the spec has changed",
+				Name: "demo-1", UID: podUID(1), Why: "it is not running, and the spec has changed",
 			},
 		},
 		"that does not run is made anew from a newer spec": {
 			cluster: statetest.Formed(3).Crash(1).Outdate(1), step: plan.DeletePod{
-				Name: "demo-1", UID: podUID(1), Why: "it does not run, and the spec has changed",
+				Name: "demo-1", UID: podUID(1), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-1"},
 		},
@@ -216,7 +216,7 @@ func TestMissingPod(t *testing.T) {
 		},
 		"that runs but does not answer is not deleted at once, however old its template": {
 			cluster: statetest.Formed(3).Unreachable(1).Outdate(1),
-			blocked: []string{"StartingMember: demo-1", "RollingOut: demo-1 is restarted, because spec.restartedAt changed. It goes on once Kubernetes has seen minAvailable 3", "RollingOut: demo-1 is restarted, because"},
+			blocked: []string{"StartingMember: demo-1", "RollingOut: demo-1 will be restarted because spec.restartedAt changed. This continues once Kubernetes has observed minAvailable 3", "RollingOut: demo-1 will be restarted because"},
 		},
 	}.run(t)
 }

@@ -28,12 +28,12 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 	// settled is four when all have loaded what is trusted now.
 	settled := func() *statetest.Builder { return statetest.Ephemeral(4).Replicas(3).TLS().Member(3, surge).Budget(4) }
 	moves := func(who string) string {
-		return "RotatingCA: " + oneByOne("is replaced by a new member", toLoad, who)
+		return "RotatingCA: " + oneByOne("will be replaced by a new member", toLoad, who)
 	}
-	next1 := "RotatingCA: demo-1 is replaced by a new member, because " + toLoad + "; then demo-0, demo-2"
-	const back = "it stood in for another"
+	next1 := "RotatingCA: demo-1 will be replaced by a new member because " + toLoad + "; then demo-0, demo-2"
+	const back = "it was a temporary extra member"
 	trust := func(who string) []string {
-		return []string{"RotatingCA: these do not trust the new one yet: " + who}
+		return []string{"RotatingCA: these Pods do not trust the new CA yet: " + who}
 	}
 	all, leading := moves("demo-0, demo-1, demo-2"), four().ID
 	scenarios{
@@ -44,7 +44,7 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 		"not while another member is in trouble, which is no reason to remove anybody": {
 			cluster: three().Load(1).Crash(1), pending: trust("demo-0, demo-2"),
 			blocked: []string{"StartingMember: demo-1", moves("demo-0, demo-2"),
-				"RotatingCA: demo-2 is replaced by a new member, because " + toLoad + ". A member is added once all voters are healthy: demo-1"},
+				"RotatingCA: demo-2 will be replaced by a new member because " + toLoad + ". A member will be added once all voters are healthy: demo-1"},
 		},
 		"a removal that was recorded too early is withdrawn": {
 			cluster: three().Retire(2), step: plan.Resume{Name: member(2), PodUID: podUID(2)}, blocked: []string{all},
@@ -57,7 +57,7 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 		},
 		"the learner is removed when the move is no longer wanted": {
 			cluster: statetest.Ephemeral(3).Learner(3).TLS(), step: removed(statetest.Ephemeral(3).Learner(3).TLS(), 3, "etcd has 3 voters already"),
-			blocked: []string{"ScalingDown: learner demo-3 is removed"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
 		"then the removal of the member with the highest slot is recorded": {
 			cluster: four(), step: record(2), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
@@ -68,7 +68,7 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 		},
 		"not while another is in trouble": {
 			cluster: four().Crash(1), pending: trust("demo-0, demo-1, demo-2"), blocked: []string{"StartingMember: demo-1", next1,
-				"RotatingCA: demo-2 is replaced, because " + toLoad + ". demo-1 has to be healthy and ready first"},
+				"RotatingCA: demo-2 will be replaced because " + toLoad + ". demo-1 must be healthy and ready first"},
 		},
 		"then its slot is filled for the next one": {
 			cluster: without(four(), 2).Budget(2), step: secureLearner(2), blocked: []string{moves("demo-0, demo-1") + ", demo-3"},
@@ -79,12 +79,12 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 			step: plan.MoveLeader{From: member(0), To: member(1), FromID: leading(0), ToID: leading(1)},
 		},
 		"at last the member in the surge slot makes room for one in the slot that is left": {
-			cluster: without(settled(), 0).Leader(1).Budget(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("is replaced by a new member", back, "demo-3")},
+			cluster: without(settled(), 0).Leader(1).Budget(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
 		"which is wanted until it votes": {
 			cluster: settled().Member(0, func(m *state.Member) { m.Learner = true }).Leader(1).Budget(2),
-			blocked: []string{"ScalingUp: learner demo-0 becomes a voter once Kubernetes has seen minAvailable 3 in the",
-				"ScalingUp: learner demo-0 is in sync, and becomes a voter", "MovingMember: " + oneByOne("is replaced by a new member", back, "demo-3")},
+			blocked: []string{"ScalingUp: learner demo-0 will be promoted once Kubernetes has observed minAvailable 3 in the",
+				"ScalingUp: learner demo-0 is in sync and is being promoted", "MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
 		"and is removed": {
 			cluster: settled().Retire(3), step: removed(settled(), 3, "the spec asks for 3 voters, and etcd has 4"),
@@ -106,7 +106,7 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 // The wanted number may have been edited since the member in the surge slot was added, so that nothing records what it
 // was added for.
 func TestAMemberThatStaysBeyondTheWantedSlotsIsRecordedAsAStandIn(t *testing.T) {
-	const back = " is replaced by a new member, because it stood in for another"
+	const back = " will be replaced by a new member because it was a temporary extra member"
 	// voters are those in the slots, of which so many are wanted.
 	voters := func(replicas int, slots ...int) *statetest.Builder {
 		return statetest.Formed(4).Replicas(replicas).Budget(len(slots)).With(func(c *state.Cluster) {
@@ -128,7 +128,7 @@ func TestAMemberThatStaysBeyondTheWantedSlotsIsRecordedAsAStandIn(t *testing.T) 
 	retire := func(slot int) plan.Step {
 		return plan.Retire{Name: member(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
-	const asked = "MovingMember: demo-2 is replaced by a new member, because a person asked for its replacement"
+	const asked = "MovingMember: demo-2 will be replaced by a new member because its replacement was requested"
 	scenarios{
 		"before the member that it stands in for is removed": {cluster: moving(), step: record(3), blocked: []string{asked}},
 		"which goes on then": {cluster: moving().Member(3, marked), step: retire(2), blocked: []string{asked}},

@@ -24,22 +24,22 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 		return dead(three()).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, inZone).
 			Member(1, func(m *state.Member) { m.Pod.Node, m.Pod.Running, m.Pod.Created = "", false, ago(since) })
 	}
-	const stays = "its node node-1 is not ready, and keeps its volume"
-	const nowhereElse = "its node node-1 is out of service, and no other can attach its volume"
+	const stays = "its node node-1 is not ready and still holds its volume"
+	const nowhereElse = "its node node-1 is out of service, and no other node can attach its volume"
 	scenarios{
 		"is waited for at first": {
 			cluster: dead(three()).With(node(since(2 * time.Minute))), wake: 3 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: " + stays + ". Unless it comes back, it is replaced after 2026-11-21T12:03:00Z", starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: " + stays + ". Unless it recovers, it will be replaced after 2026-11-21T12:03:00Z", starting},
 		},
 		"as long as the spec says": {
 			cluster: dead(three()).With(node(since(2 * time.Minute))).Spec(repairAfter(time.Hour)), wake: 58 * time.Minute,
-			blocked: []string{"MemberUnhealthy: it is replaced after 2026-11-21T12:58:00Z", starting},
+			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:58:00Z", starting},
 		},
 		"counts from when its Pod was made: nobody missed the node while the cluster hibernated": {
 			cluster: dead(three()).With(node(since(10*time.Hour))).Member(1, func(m *state.Member) {
 				m.Pod.Node, m.Pod.Pinned, m.Pod.Running, m.Pod.Created = "", "node-1", false, ago(time.Minute)
 			}), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: it is replaced after 2026-11-21T12:04:00Z", starting},
+			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
 		"is then replaced": {
 			cluster: dead(three()).With(node(since(long))).Budget(3).Retire(1), step: gone(three(), 1, stays),
@@ -50,25 +50,25 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 		},
 		"is not while the leader is connected to it": {
 			cluster: dead(three()).With(node(since(long))).Member(1, peer(state.PeerActive)),
-			blocked: []string{"StartingMember: demo-1 cannot be reached, but the leader is connected to it"},
+			blocked: []string{"StartingMember: demo-1 is unreachable, but the leader is connected to it"},
 		},
 		"is looked at again when the leader may be proven to hear nothing of it": {
 			cluster: dead(three()).With(node(since(long))).Member(1, peer(state.PeerActive)).
 				With(func(c *state.Cluster) { c.Etcd.ListenAgain = time.Second }), wake: time.Second,
-			blocked: []string{"StartingMember: demo-1 cannot be reached, but the leader is connected to it"},
+			blocked: []string{"StartingMember: demo-1 is unreachable, but the leader is connected to it"},
 		},
 		"is not while it cannot be told whether the leader is": {
 			cluster: dead(three()).With(node(since(long))).Member(1, peer(state.PeerUnknown)).
 				With(func(c *state.Cluster) { c.Etcd.PeersErr = "connection refused" }),
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: " + stays + ". It is not replaced, because it may still run there, and the leader does not tell: connection refused", starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: " + stays + ". It is not being replaced because it may still be running, and the leader cannot confirm that it is down: connection refused", starting},
 		},
 		"is not while it answers us": {
 			cluster: three().Member(1, func(m *state.Member) { m.Probe.Leader = 0 }).With(node(since(long))),
-			blocked: []string{"StartingMember: demo-1 does not follow the leader"},
+			blocked: []string{"StartingMember: demo-1 is not following the leader"},
 		},
 		"is replaced also when its Pod is being deleted, which nobody confirms": {
 			cluster: dead(three()).Terminate(1).With(node(since(long))).Budget(3).Retire(1), step: gone(three(), 1, stays),
-			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is leaving on node node-1, which is not ready. If node node-1 is off for"},
+			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is being removed on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
 		"is replaced also when its Pod waits for that node": {
 			cluster: dead(three()).With(node(since(long))).Budget(3).Retire(1).
@@ -81,7 +81,7 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 			cluster: dead(statetest.Formed(5)).Replicas(5).Terminate(1, 2).With(node(since(long))).
 				With(func(c *state.Cluster) { c.Nodes["node-2"] = since(time.Minute) }).Budget(5).Retire(1),
 			step:    gone(statetest.Formed(5), 1, stays),
-			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is leaving on node node-1, which is not ready. If node node-1 is off for"},
+			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is being removed on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
 		"is started elsewhere when somebody vouches that the node is off and the volume can be attached elsewhere": {
 			cluster: dead(three()).NoPod(1).With(node(off(long))).Member(1, attachable("node-1", "node-2")),
@@ -106,8 +106,8 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 		},
 		"that exists no more is lost at once when the volume was there, even if its Pod is listed still": {
 			cluster: dead(three()).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, attachable()).Budget(3).Retire(1),
-			step:    gone(three(), 1, "no node exists to which its volume "+volume(three(), 1)+" can be attached"),
-			blocked: []string{replaced("demo-1", "no node exists"), starting},
+			step:    gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
+			blocked: []string{replaced("demo-1", "there is no node where"), starting},
 		},
 		"that exists no more may have a successor in its zone, for which a Pod has to wait": {
 			cluster: three().NoPod(1).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, inZone),
@@ -115,44 +115,44 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 		},
 		"which is waited for": {
 			cluster: waiting(time.Minute), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: no node exists to which its volume " + volume(three(), 1) +
-				" can be attached. Unless it comes back, it is replaced after 2026-11-21T12:04:00Z", starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: there is no node where its PVC " + volume(three(), 1) +
+				" can be attached. Unless it recovers, it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
 		"which counts from when the node was gone, and not from when it was drained": {
 			cluster: waiting(time.Hour).With(func(c *state.Cluster) { c.GoneSince = map[string]time.Time{"node-1": ago(time.Minute)} }),
 			wake:    4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: it is replaced after 2026-11-21T12:04:00Z", starting},
+			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
 		"but not for ever": {
-			cluster: waiting(long).Budget(3).Retire(1), step: gone(three(), 1, "no node exists to which its volume "+volume(three(), 1)+" can be attached"),
-			blocked: []string{replaced("demo-1", "no node exists"), starting},
+			cluster: waiting(long).Budget(3).Retire(1), step: gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
+			blocked: []string{replaced("demo-1", "there is no node where"), starting},
 		},
 		"that exists no more is no proof that its process has ended": {
 			cluster: three().NoPod(1).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).
 				Member(1, attachable()).Member(1, peer(state.PeerActive)),
 			step: start(resumed(3, 1)),
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: no node exists to which its volume " + volume(three(), 1) +
-				" can be attached. It is not replaced, because the leader is connected to it"},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: there is no node where its PVC " + volume(three(), 1) +
+				" can be attached. It is not being replaced because the leader is connected to it"},
 		},
 		"is only reported when a person decides": {
 			cluster: dead(three()).With(node(since(long))).Spec(manual),
-			blocked: []string{"MemberLost: demo-1 is lost: " + stays + ". To have it replaced, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1)), starting},
+			blocked: []string{"MemberLost: demo-1 is lost: " + stays + ". To replace it, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1)), starting},
 		},
 		"that exists no more is waited for with a Pod, where a person decides": {
 			cluster: nodeless(three().NoPod(1), 1).Spec(manual), step: start(resumed(3, 1)),
-			blocked: []string{"MemberLost: demo-1 is lost: no node exists"},
+			blocked: []string{"MemberLost: demo-1 is lost: there is no node where"},
 		},
 		"that exists no more is waited for with a Pod, while another one is too many": {
 			cluster: nodeless(three().NoPod(1), 1).Crash(2).Serving(), step: start(resumed(3, 1)),
-			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot leave yet: only 0 of 2 voters would be healthy, 2 are required. It",
-				"ReplacingMember: demo-1 is replaced", "StartingMember: demo-2"},
+			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
+				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-2"},
 		},
 		"a learner is given up as well": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Retire(3).
 				With(func(c *state.Cluster) { c.Nodes["node-3"] = since(long) }).
 				Member(3, func(m *state.Member) { m.Probe, m.Peer = state.Probe{}, state.PeerInactive }),
-			step:    gone(three().Learner(3), 3, "its node node-3 is not ready, and keeps its volume"),
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because its node node-3 is not ready, and keeps its volume"},
+			step:    gone(three().Learner(3), 3, "its node node-3 is not ready and still holds its volume"),
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because its node node-3 is not ready and still holds its volume"},
 		},
 	}.run(t)
 }

@@ -42,7 +42,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 	}
 	filled := func() *statetest.Builder { return three().Database("3276Mi", "3Gi", 1) }
 	disarm := plan.DisarmAlarm{Type: "NOSPACE", Member: three().ID(1)}
-	const accepts = "Alarm: demo-1 has reached its quota, so etcd accepts no writes. "
+	const accepts = "Alarm: demo-1 has reached its quota, so etcd is rejecting writes. "
 	larger := func(b *statetest.Builder) *statetest.Builder {
 		return b.Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).Budget(3)
 	}
@@ -52,32 +52,31 @@ func TestAFullQuotaIsMended(t *testing.T) {
 	scenarios{
 		"unused space is given back, a follower first": {
 			cluster: three(), step: defragment(three(), 1),
-			blocked: []string{accepts + "Members are defragmented one at a time: demo-0, demo-1, demo-2"},
+			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
 		},
 		"also while an expansion fails, of which nobody knows whether it ever comes": {
-			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{"VolumeGrowthRefused: the storage provider " +
-				"fails to expand", "VolumeGrowing: Kubernetes expands volumes: demo-0-459d40b101f9d5c9 from 8Gi to", accepts + "Members are defragmented"},
+			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{"VolumeGrowthRefused: the storage provider failed to expand", "VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to", accepts + "Members are being defragmented"},
 		},
 		"a learner only once it votes, because etcd defragments no learner": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").Database("3276Mi", "1Gi", 3),
 			step:    defragment(three(), 1),
 			blocked: []string{
-				accepts + "Members are defragmented one at a time: demo-0, demo-1, demo-2",
-				"ScalingUp: learner demo-3 becomes a voter once Kubernetes has seen minAvailable 3 in the", "ScalingUp: learner demo-3 is in sync, and becomes a voter",
+				accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2",
+				"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", "ScalingUp: learner demo-3 is in sync and is being promoted",
 			},
 		},
 		"a lost member is replaced when the rest waits for it": {
 			cluster: larger(filled()).NoPod(2).NoVolume(2),
-			step:    plan.RemoveMember{Name: member(2), ID: three().ID(2), Why: "its volume is gone"},
+			step:    plan.RemoveMember{Name: member(2), ID: three().ID(2), Why: "its PVC was deleted"},
 			blocked: []string{
-				"Alarm: demo-2 has to be healthy and ready first", accepts, "ReplacingMember: demo-2", "VolumeGrowing: demo-1 is restarted, because its volume is larger, and its quota follows; then demo-0",
+				"Alarm: demo-2 must be healthy and ready first", accepts, "ReplacingMember: demo-2", "VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
 		},
 		"and another takes its place": {
 			cluster: larger(filled()).With(func(c *state.Cluster) { c.Members = c.Members[:2] }).Budget(2), step: addLearner(2),
 			blocked: []string{
 				"Alarm: only 1 of 2 voters would be healthy", accepts, "VolumeGrowing: only 1 of 2 voters would be healthy",
-				"VolumeGrowing: demo-1 is restarted, because its volume is larger, and its quota follows; then demo-0",
+				"VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
 		},
 		"so it is promoted once the others are below": {
@@ -85,38 +84,38 @@ func TestAFullQuotaIsMended(t *testing.T) {
 				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
 			step: plan.Promote{Name: member(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
 			blocked: []string{
-				accepts + "Learner demo-3 is defragmented once it votes", "ScalingUp: learner demo-3 is in sync, and becomes a voter",
+				accepts + "Learner demo-3 will be defragmented once it is promoted", "ScalingUp: learner demo-3 is in sync and is being promoted",
 			},
 		},
 		"then the next": {
 			cluster: three().Database("1Gi", "1Gi", 1), step: defragment(three(), 2),
-			blocked: []string{accepts + "Members are defragmented one at a time: demo-0, demo-2"},
+			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-2"},
 		},
 		"nothing else while it goes on": {
 			cluster: three().Member(1, func(m *state.Member) {
 				m.Defragmentation.Running, m.Probe = true, state.Probe{Err: "no answer in time"}
 			}),
 			blocked: []string{
-				"Defragmenting: demo-1 is being defragmented: nothing else is changed meanwhile",
-				accepts + "This is solved after that",
+				"Defragmenting: demo-1 is being defragmented: other changes are on hold",
+				accepts + "Another operation must finish first",
 				"StartingMember: demo-1 is being defragmented",
 			},
 		},
 		"the leader is moved away first": {
 			cluster: three().Database("1Gi", "1Gi", 1, 2), step: handOver(three(), 0, 1),
-			blocked: []string{accepts + "Members are defragmented one at a time: demo-0"},
+			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0"},
 		},
 		"also to one whose removal is no longer wanted, when there is no other": {
 			cluster: statetest.Formed(2).Replicas(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0).Retire(1).Budget(2),
 			step:    handOver(three(), 0, 1),
 			blocked: []string{
-				"Alarm: demo-0 has reached its quota, so etcd accepts no writes. Members are defragmented one at a",
+				"Alarm: demo-0 has reached its quota, so etcd is rejecting writes. Members are being defragmented one at a",
 			},
 		},
 		"a single member is defragmented: it accepts no writes anyway": {
 			cluster: statetest.Formed(1).Replicas(1).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0),
 			step:    defragment(statetest.Formed(1), 0),
-			blocked: []string{"Alarm: demo-0 has reached its quota, so etcd accepts no writes. Members are defragmented one at a"},
+			blocked: []string{"Alarm: demo-0 has reached its quota, so etcd is rejecting writes. Members are being defragmented one at a"},
 		},
 		"not into a volume without room for the copy": {
 			cluster: three().Volumes("5Gi").Member(1, func(m *state.Member) { m.Pod.Quota = 4 * gib }).
@@ -132,7 +131,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 		},
 		"disarmed once all are below 80 %": {
 			cluster: three().Database("2600Mi", "1Gi", 0, 1, 2), step: disarm,
-			blocked: []string{accepts + "There is space again"},
+			blocked: []string{accepts + "Space is available again"},
 		},
 		"not while one is above": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1), step: defragment(three(), 2), blocked: []string{accepts},
@@ -140,8 +139,8 @@ func TestAFullQuotaIsMended(t *testing.T) {
 		"not while one does not tell": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1).Unreachable(2),
 			blocked: []string{
-				accepts + "It goes on once demo-2 answers",
-				"StartingMember: demo-2 cannot be reached",
+				accepts + "The operator continues once demo-2 responds",
+				"StartingMember: demo-2 is unreachable",
 			},
 		},
 		"one that is known not to run does not hold it up": {
@@ -158,11 +157,11 @@ func TestAFullQuotaIsMended(t *testing.T) {
 		},
 		"history is dropped when the spec permits it": {
 			cluster: filled().Spec(compactable).With(history(false)), step: plan.Compact{Keep: 500},
-			blocked: []string{accepts + "Its history is compacted, all but the latest 500 revisions"},
+			blocked: []string{accepts + "Its history is being compacted, keeping the latest 500 revisions"},
 		},
 		"not before the revision is known": {
 			cluster: filled().Spec(compactable),
-			blocked: []string{accepts + "Its history is compacted once etcd reports its latest revision"},
+			blocked: []string{accepts + "Its history will be compacted once etcd reports its latest revision"},
 		},
 		"what it freed is not seen before a defragmentation": {
 			cluster: filled().Spec(compactable).With(history(true)).With(func(c *state.Cluster) {
@@ -170,7 +169,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 				c.Members[1].Defragmentation = endedAgo(2*time.Minute, "")
 			}),
 			step:    defragment(three(), 1),
-			blocked: []string{accepts + "Members are defragmented one at a time: demo-0, demo-1, demo-2"},
+			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
 		},
 		"also when nobody remembers the compaction": {
 			cluster: filled().Spec(compactable).With(history(true)), step: defragment(three(), 1), blocked: []string{accepts},
@@ -199,52 +198,52 @@ func TestAFullQuotaIsMended(t *testing.T) {
 		},
 		"nor does it give way to restarts with a quota as large as volumes that still grow": {
 			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), step: defragment(three(), 1),
-			blocked: []string{"VolumeGrowing: Kubernetes expands volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,", accepts + "Members are defragmented",
-				"VolumeGrowing: the new quota of 15Gi, and with it the edit of etcd, is held back: the smallest"},
+			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,", accepts + "Members are being defragmented",
+				"VolumeGrowing: the new quota of 15Gi, and with it the change to etcd, is on hold: the smallest"},
 		},
 		"a volume without space for it is expanded first": {
 			cluster: three().Database("7Gi", "1Gi", 1).Request("20Gi", 0, 1, 2).Spec(sizeOf("20Gi")),
-			blocked: []string{"VolumeGrowing: Kubernetes expands volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,",
-				accepts + "demo-1 is defragmented once its volume is expanded"},
+			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,",
+				accepts + "demo-1 will be defragmented once its volume is expanded"},
 		},
 		"nor where volumes may grow": {
 			cluster: filled().Spec(compactable).With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2),
-			blocked: []string{accepts + "The quota grows once the volumes are expanded"},
+			blocked: []string{accepts + "The quota will grow once the volumes are expanded"},
 			pending: []string{"VolumeGrowing: from 8Gi to 12Gi"},
 		},
 		"a larger quota is loaded by restarts, a follower first": {
 			cluster: larger(filled()),
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it has to load a larger quota"},
+			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
 			blocked: []string{
-				accepts + "Members restart one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
-				"VolumeGrowing: is restarted, because its volume is larger",
+				accepts + "Members are restarting one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
+				"VolumeGrowing: will be restarted because its volume was expanded",
 			},
 		},
 		"and not while a voter is missing": {
 			cluster: larger(filled()).NoPod(2), step: start(uncompared(resumed(3, 2))),
 			blocked: []string{
-				"Alarm: demo-1 is restarted, because it has to load a larger quota. demo-2 has to be healthy and",
-				accepts, "VolumeGrowing: is restarted, because its volume is larger",
+				"Alarm: demo-1 will be restarted because it must load a larger quota. demo-2 must be healthy and",
+				accepts, "VolumeGrowing: will be restarted because its volume was expanded",
 			},
 		},
 		"but before voters are added that are wanted, because none is while the quota is reached": {
 			cluster: larger(filled()).Replicas(5),
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it has to load a larger quota"},
+			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
 			blocked: []string{
-				accepts + "Members restart one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
-				"VolumeGrowing: is restarted, because its volume is larger",
+				accepts + "Members are restarting one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
+				"VolumeGrowing: will be restarted because its volume was expanded",
 			},
 		},
 		"nothing while no majority is proven": {
 			cluster: three().NoPod(1, 2),
 			step:    start(resumed(3, 1), resumed(3, 2)),
-			blocked: []string{"MemberUnhealthy: too few voters", accepts + "This is solved after that", "StartingMember: demo-0"},
+			blocked: []string{"MemberUnhealthy: too few voters", accepts + "Another operation must finish first", "StartingMember: demo-0"},
 		},
 		"nothing while etcd reports corruption too": {
 			cluster: three().With(func(c *state.Cluster) {
 				c.Etcd.Alarms = append(c.Etcd.Alarms, state.Alarm{Type: "CORRUPT", Member: "demo-2"})
 			}),
-			blocked: []string{"Alarm: etcd reports CORRUPT for demo-2", accepts + "This is solved after that"},
+			blocked: []string{"Alarm: etcd reports CORRUPT for demo-2", accepts + "Another operation must finish first"},
 		},
 	}.run(t)
 }

@@ -204,7 +204,7 @@ func diffOf(want, got plan.Step) string { return cmp.Diff(want, got) }
 // oneByOne is how people are told what these members still have to undergo; the highest slot is next.
 func oneByOne(fate, why, who string) string {
 	left := strings.Split(who, ", ")
-	message := fmt.Sprintf("%s %s, because %s", left[len(left)-1], fate, why)
+	message := fmt.Sprintf("%s %s because %s", left[len(left)-1], fate, why)
 	if len(left) > 1 {
 		message += "; then " + strings.Join(left[:len(left)-1], ", ")
 	}

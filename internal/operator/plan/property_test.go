@@ -218,7 +218,7 @@ func launchFaults(c *state.Cluster, l plan.Launch) []string {
 	var list []string
 	m := c.MemberByID(l.Incarnation.MemberID)
 	switch v := m.Volume; {
-	case m.Pod != nil || c.SlotHeld(m.Slot) || c.Held("Pod", m.Name):
+	case m.Pod != nil || c.SlotHeld(m.Slot) || c.Unusable("Pod", m.Name):
 		list = append(list, "a Pod is created beside another")
 	case v != nil && (v.Retired || v.Rebound() || v.Terminating):
 		list = append(list, "a volume is started that must not be")

@@ -36,9 +36,9 @@ var (
 	}
 	// restarts of Pods that trust something else than what is wanted.
 	restarts = []plan.Step{
-		plan.DeletePod{Why: "it has to load other CAs"},
-		plan.DeletePod{Why: "it has to load other CAs"},
-		plan.DeletePod{Why: "it trusts nothing of what is published"},
+		plan.DeletePod{Why: "it must load the new CA bundle"},
+		plan.DeletePod{Why: "it must load the new CA bundle"},
+		plan.DeletePod{Why: "it trusts none of the current certificates"},
 	}
 )
 

@@ -29,8 +29,8 @@ func inspect(b *statetest.Builder, slot int, node string) plan.InspectVolume {
 }
 
 const (
-	unproven = "QuorumLost: the operator finds out whether a majority has lost its data for good: "
-	noQuorum = "QuorumLost: no majority serves:"
+	unproven = "QuorumLost: the operator is checking whether a majority has permanently lost its data: "
+	noQuorum = "QuorumLost: the cluster has no quorum:"
 	waiting0 = "StartingMember: demo-0"
 )
 
@@ -105,33 +105,33 @@ func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
 	scenarios{
 		"where the member's Pod is": {
 			cluster: lost().Member(0, onNode), ensures: []plan.Step{inspect(lost().Member(0, onNode), 0, "node-0")},
-			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"but not before a member that was started could have served": {
 			cluster: lost().Member(0, func(m *state.Member) { m.Pod.RunningFor = 10 * time.Second }),
 			absent:  []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
-			blocked: []string{unproven + "demo-0 may serve soon", noQuorum, waiting0},
+			blocked: []string{unproven + "demo-0 may start serving soon", noQuorum, waiting0},
 		},
 		"nor before a Pod that was just created could have started": {
 			cluster: lost().Member(0, func(m *state.Member) {
 				m.Pod.Running, m.Pod.LastExit, m.Pod.Created = false, nil, statetest.Now.Add(-10*time.Second)
 			}),
 			absent: []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
-			blocked: []string{unproven + "demo-0 may serve soon", noQuorum, waiting0},
+			blocked: []string{unproven + "demo-0 may start serving soon", noQuorum, waiting0},
 		},
 		"and not before it was started": {
 			cluster: statetest.Formed(3).NoPod(0).Lose(1, 2), absent: []plan.Step{plan.InspectVolume{}},
 			step:    start(resumed(3, 0)),
-			blocked: []string{unproven + "demo-0 is started first", noQuorum},
+			blocked: []string{unproven + "demo-0 will be started first", noQuorum},
 		},
 		"which waits for the Pod that reads": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
-			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"also when the latch, which was made anew, knows of no other member, and the one that is left finds no leader": {
 			cluster: leaderless(time.Hour), ensures: []plan.Step{inspect(leaderless(time.Hour), 0, "node-0")},
-			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"unless that may be a mere election": {
 			cluster: leaderless(time.Minute), absent: []plan.Step{plan.InspectVolume{}}, wake: 4 * time.Minute,
@@ -143,11 +143,11 @@ func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
 		},
 		"and is not believed about another member's data": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report.MemberID = 7 }),
-			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"and nothing is told of data that cannot be read, when nothing else is left": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
-			blocked: []string{"QuorumLost: the data that is left cannot be used as it is: demo-0: its data cannot be read: crc mismatch", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: the remaining data is not usable as it is: demo-0: its data cannot be read: crc mismatch", noQuorum, waiting0},
 		},
 		"not for ephemeral members, whose data is in their Pods": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2),
@@ -155,7 +155,7 @@ func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
 		},
 		"and ephemeral members whose Pods have ended have no data any more": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2).Finish(0),
-			blocked: []string{"QuorumLost: a majority has lost its data for good: demo-0, demo-1, demo-2. Bring one of them back,", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: a majority has permanently lost its data: demo-0, demo-1, demo-2. Bring one of them back,", noQuorum, waiting0},
 		},
 	}.run(t)
 }
@@ -166,15 +166,15 @@ func TestAnInspectionThatIsOfNoUseIsDeleted(t *testing.T) {
 	scenarios{
 		"when its image was mended": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Spec = nil, "other" }),
-			ensures: deleted, blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			ensures: deleted, blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"when its EtcdCluster was deleted without it: nobody would ever delete it, nor the volume that it uses": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Orphaned = nil, true }),
-			ensures: deleted, blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			ensures: deleted, blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"when the member was started since": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.At = statetest.Now.Add(-2 * time.Hour) }),
-			ensures: deleted, blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			ensures: deleted, blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"when etcd serves": {cluster: statetest.Formed(3).Inspect(0, 1, 9), ensures: deleted},
 	}.run(t)
@@ -189,19 +189,19 @@ func TestConsentToALoss(t *testing.T) {
 	scenarios{
 		"without it nothing is done": {
 			cluster: lostQuorum(),
-			blocked: append([]string{"QuorumLost: quorumLossID: " + loss.ID + ", and name in spec.recovery.confirmMissing"}, rest...),
+			blocked: append([]string{"QuorumLost: quorumLossID: " + loss.ID + ", and list in spec.recovery.confirmMissing"}, rest...),
 		},
 		"to another loss is none": {
 			cluster: lostQuorum().Consent("0123456789abcdef", "demo-1", "demo-2"),
-			blocked: append([]string{"QuorumLost: a majority has lost its data for good: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
+			blocked: append([]string{"QuorumLost: a majority has permanently lost its data: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
 		},
 		"to the same loss with other evidence is none": {
 			cluster: statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 121).Consent(loss.ID, "demo-1", "demo-2"),
-			blocked: append([]string{"QuorumLost: a majority has lost its data for good: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
+			blocked: append([]string{"QuorumLost: a majority has permanently lost its data: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
 		},
 		"has to name the members that may still run somewhere": {
 			cluster: lostQuorum().Consent(loss.ID, "demo-1"),
-			blocked: append([]string{"QuorumLost: To complete the consent, name in spec.recovery.confirmMissing those that you keep from ever running again: demo-2"},
+			blocked: append([]string{"QuorumLost: To complete the approval, list in spec.recovery.confirmMissing the members that must never run again: demo-2"},
 				rest...),
 		},
 		"begins the recovery": {
@@ -213,12 +213,12 @@ func TestConsentToALoss(t *testing.T) {
 		"acts only once": {
 			cluster: lostQuorum().Consent(loss.ID, "demo-1", "demo-2").Recover(loss).
 				Recovery(func(r *state.Recovery) { r.From = "another" }),
-			blocked: append([]string{"QuorumLost: was used already, and acts only once"}, rest...),
+			blocked: append([]string{"QuorumLost: has already been used, and applies only once"}, rest...),
 		},
 		"to start empty when nothing is left": {
 			cluster: statetest.Formed(3).Lose(0, 1, 2).Consent(all.ID, names...),
 			step:    plan.BeginRecovery{Loss: all, Confirmed: names, Size: 3, Version: statetest.Version},
-			blocked: []string{"QuorumLost: no member and no volume is left"},
+			blocked: []string{"QuorumLost: no members or PVCs remain"},
 		},
 	}.run(t)
 }
@@ -248,12 +248,12 @@ func TestVolumesWithoutANode(t *testing.T) {
 	scenarios{
 		"one that has a node again stops a recovery": {
 			cluster: recovering().Member(1, func(m *state.Member) { m.Volume.Disk.Hosts = []string{"node-9"} }),
-			blocked: []string{"QuorumLost: the recovery has stopped, and nothing is lost so far: there is a node again for the"},
+			blocked: []string{"QuorumLost: the recovery has stopped without losing any data: a node is available again for the"},
 		},
 		"one that was deleted since does not": {
 			cluster: recovering().NoVolume(1),
-			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is recovered, and its volumes are kept"},
-			blocked: []string{"Recovering: the former cluster is stopping: demo-0,"},
+			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
+			blocked: []string{"Recovering: the old cluster is stopping: demo-0,"},
 		},
 	}.run(t)
 }

@@ -18,81 +18,80 @@ func TestQuorumLost(t *testing.T) {
 			cluster: statetest.Formed(3).NoPod(1, 2).Unlisted(),
 			step:    start(resumed(3, 1), resumed(3, 2)),
 			blocked: []string{
-				"QuorumLost: no majority serves: demo-1 has no Pod (demo-2 too); demo-0 does not follow the leader",
-				"StartingMember: demo-0 does not follow the leader",
+				"QuorumLost: the cluster has no quorum: demo-1 has no Pod (demo-2 too); demo-0 is not following the leader",
+				"StartingMember: demo-0 is not following the leader",
 			},
 		},
 		"those whose volumes only a node out of service can attach wait for a person, who is told": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(1, func(m *state.Member) {
 				m.Pod.Node, m.Volume.Disk = "", &state.Disk{Searched: true, Hosts: []string{"node-1"}}
 			}).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{OutOfService: true} }),
-			blocked: []string{"QuorumLost: no majority", "StartingMember: Its volume can be attached only to node-1, out of " +
-				"service: bring that back, or delete its Node when it never comes back"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: Its volume can be attached only to node-1 (out of service): bring the node back, or delete the Node object if it is permanently gone"},
 		},
 		"Pods that wait for volumes that are gone, after a restart of their nodes, are named": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(2, func(m *state.Member) {
 				m.Volume.DiskGone, m.Pod.Waiting = true, "ContainerCreating"
-			}), blocked: []string{"QuorumLost: no majority", "StartingMember: Its PersistentVolume is gone: restore it, or set it to Retain if it is still there, then delete Pod demo-2"},
+			}), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: Its PersistentVolume is missing: restore it, or set it to Retain if it still exists, then delete Pod demo-2"},
 		},
 		"also when no Pod is left": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).Unlisted(),
 			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)),
-			blocked: []string{"QuorumLost: no majority serves"},
+			blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
 		"a crashed member gets the newest template": {
 			cluster: statetest.Formed(3).Crash(0, 1).Outdate(0, 1, 2).Unlisted(),
 			step: plan.DeletePod{Name: "demo-0", UID: podUID(0),
-				Why: "it does not run, and the spec has changed"},
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+				Why: "it is not running, and the spec has changed"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"nothing is added": {
 			cluster: statetest.Formed(3).Replicas(5).Crash(1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"nothing is removed, whatever spec.replicas says": {
 			cluster: statetest.Formed(5).Replicas(1).Crash(2, 3, 4).Retire(4).Unlisted(),
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"nothing is removed while a list is there, but no linearizable read": {
 			cluster: statetest.Formed(3).Replicas(1).Budget(3).NotServing(),
-			blocked: []string{"QuorumLost: no majority serves", "ScalingDown: the spec asks for 1 voter, and etcd has 3. That comes next"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"a retired volume is not started in need either": {
 			cluster: statetest.Formed(3).NoPod(2).Unlisted().Member(2, func(m *state.Member) { m.Volume.Retired = true }),
-			blocked: []string{"QuorumLost: no majority", "StartingMember: its volume demo-2-"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: its PVC demo-2-"},
 		},
 		"retired volumes stay": {
 			cluster: statetest.Formed(3).LeftoverVolume(3, true).Crash(1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"the budget stays as it is": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted(), absent: []plan.Step{plan.ApplyDisruptionBudget{}},
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"voters that the operator cannot reach are no lost quorum while etcd serves": {
 			cluster: statetest.Formed(3).Replicas(1).Unreachable(1, 2),
-			blocked: []string{"MemberUnhealthy: etcd serves, but too few voters are healthy for a change: demo-1 cannot be reached", "StartingMember: demo-1 cannot be reached",
-				"ScalingDown: demo-0 cannot leave yet: only 0 of 2 voters would be healthy, 2 are required. It has"},
+			blocked: []string{"MemberUnhealthy: etcd is serving, but too few voters are healthy for a change: demo-1 is unreachable", "StartingMember: demo-1 is unreachable",
+				"ScalingDown: demo-0 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It must"},
 		},
 		"a list that cannot be read although etcd serves forbids changes of the membership": {
 			cluster: statetest.Formed(3).Replicas(1).Unlisted().Leader(0).With(func(c *state.Cluster) {
 				c.Etcd.Serving, c.Etcd.Err = true, "permission denied"
 			}),
-			blocked: []string{"ObservationFailed: the operator cannot read etcd's member list, and changes nothing: permission"},
+			blocked: []string{"ObservationFailed: the operator cannot read etcd's member list, so it is making no changes: permission"},
 		},
 		"all ephemeral members lost is a loss, and never a new bootstrap": {
 			cluster: statetest.Ephemeral(3).NoPod(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: a majority has lost its data for good",
-				"QuorumLost: no member and no volume is left"},
+			blocked: []string{"QuorumLost: a majority has permanently lost its data",
+				"QuorumLost: no members or PVCs remain"},
 		},
 		"two of three ephemeral members lost wait for a person": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2),
-			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", "QuorumLost: no majority serves",
+			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", "QuorumLost: the cluster has no quorum",
 				"StartingMember: demo-0"},
 		},
 		"a volume cluster that lost everything tells how to start empty": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).NoVolume(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: spec.recovery.quorumLossID: ", "QuorumLost: no member and no volume is left"},
+			blocked: []string{"QuorumLost: spec.recovery.quorumLossID: ", "QuorumLost: no members or PVCs remain"},
 		},
 		"volumes that cannot be read are no loss of data": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).NoVolume(0, 1, 2).Unlisted().With(func(c *state.Cluster) {
@@ -100,7 +99,7 @@ func TestQuorumLost(t *testing.T) {
 					Problem: "no version"}}
 			}),
 			blocked: []string{"OwnershipConflict: PersistentVolumeClaim demo-0-1",
-				"QuorumLost: no Pod or volume of a member can be used"},
+				"QuorumLost: no member has a usable Pod or PVC"},
 		},
 	}.run(t)
 }
@@ -108,15 +107,15 @@ func TestQuorumLost(t *testing.T) {
 // A member that etcd lists at an address that is no slot's may be one of ours whose peer URL a person has changed: its
 // Pod and volume then look like those of a removed member.
 func TestUnmanagedMembers(t *testing.T) {
-	const report = "UnmanagedMember: peer URLs that are not this cluster's: beef at http://10.0.0.9:2380. Set"
+	const report = "UnmanagedMember: peer URLs do not belong to this cluster: beef at http://10.0.0.9:2380. Revert"
 	scenarios{
 		"forbid a scale-up": {
 			cluster: statetest.Formed(3).Replicas(5).With(unmanaged),
-			blocked: []string{report, "ScalingUp: the spec asks for 5 voters, and etcd has 3. That comes next"},
+			blocked: []string{report, "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
 		"forbid a scale-down": {
 			cluster: statetest.Formed(3).Replicas(1).With(unmanaged),
-			blocked: []string{report, "ScalingDown: the spec asks for 1 voter, and etcd has 3. That comes next"},
+			blocked: []string{report, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"forbid a promotion": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).
@@ -125,19 +124,19 @@ func TestUnmanagedMembers(t *testing.T) {
 		},
 		"let a missing Pod be created": {
 			cluster: statetest.Formed(3).NoPod(1).With(unmanaged), step: start(resumed(3, 1)),
-			blocked: []string{report, "MemberUnhealthy: etcd serves, but too few voters are healthy for a change: demo-1 has no Pod"},
+			blocked: []string{report, "MemberUnhealthy: etcd is serving, but too few voters are healthy for a change: demo-1 has no Pod"},
 		},
 		"no volume is retired meanwhile": {
 			cluster: statetest.Formed(2).Replicas(3).LeftoverVolume(2, false).With(unmanaged),
-			blocked: []string{report, "ScalingUp: the spec asks for 3 voters, and etcd has 2. That comes next"},
+			blocked: []string{report, "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step"},
 		},
 		"no Pod is deleted meanwhile": {
 			cluster: statetest.Formed(2).Replicas(3).Leftover(2, true).With(unmanaged),
-			blocked: []string{report, "ScalingDown: demo-2 is leaving", "ScalingUp: the spec asks for 3 voters, and etcd has 2. That comes next"},
+			blocked: []string{report, "ScalingDown: demo-2 is being removed", "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step"},
 		},
 		"no volume is deleted meanwhile": {
 			cluster: statetest.Formed(2).Replicas(3).LeftoverVolume(2, true).With(unmanaged),
-			blocked: []string{report, "ScalingUp: the spec asks for 3 voters, and etcd has 2. That comes next"},
+			blocked: []string{report, "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step"},
 		},
 		"count as voters that may be needed, for the budget": {
 			cluster: statetest.Formed(3).With(unmanaged), ensures: []plan.Step{budget(3)}, blocked: []string{report},

@@ -23,9 +23,9 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB. demo-0 leads.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Budget(3) }
 	holds := func(quota, why string) string {
-		return "the new quota of " + quota + ", and with it the edit of etcd, is held back: " + why
+		return "the new quota of " + quota + ", and with it the change to etcd, is on hold: " + why
 	}
-	left := "RollingOut: demo-2 is restarted, because spec.etcd changed; then demo-0, demo-1"
+	left := "RollingOut: demo-2 will be restarted because spec.etcd changed; then demo-0, demo-1"
 	large := func() *statetest.Builder {
 		b := statetest.Formed(3).Spec(quotaOf("12Gi")).Volumes("20Gi").Budget(3).Database("10Gi", "9Gi", 0, 1, 2)
 		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = nil })
@@ -37,16 +37,16 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 		},
 		"reaches none when the data of one would fill it": {
 			cluster: three().Database("1Gi", "1Gi", 1).Spec(quotaOf("1Gi")), blocked: []string{
-				"InvalidSpec: " + holds("1Gi", "the data of demo-1 takes more than 80 % of it. Delete data, compact and defragment, or raise etcd.quotaBackendBytes")},
+				"InvalidSpec: " + holds("1Gi", "the data of demo-1 uses more than 80% of it. Delete data, compact and defragment, or raise etcd.quotaBackendBytes")},
 		},
 		"waits for files that fit it once they are defragmented": {
 			cluster: three().Database("1Gi", "700Mi", 0, 1).Spec(quotaOf("1Gi")), step: defragment(three(), 1),
-			blocked: []string{"RollingOut: " + holds("1Gi", "database files are defragmented first: demo-0, demo-1")},
+			blocked: []string{"RollingOut: " + holds("1Gi", "database files will be defragmented first: demo-0, demo-1")},
 		},
 		"which waits for the maintenance window": {
 			cluster: three().Database("1Gi", "700Mi", 0, 1).Spec(quotaOf("1Gi")).Spec(window("30 13 * * *")),
 			wake:    90 * time.Minute,
-			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-0, demo-1 is defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z")},
+			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-0, demo-1 will be defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z")},
 		},
 		"and for a person when that did not help": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).Member(1, func(m *state.Member) {
@@ -57,7 +57,7 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 		},
 		"also where its volume has too little space for that": {
 			cluster: three().Database("6Gi", "2Gi", 1).Spec(quotaOf("3Gi")), blocked: []string{"RollingOut: " + holds("3Gi",
-				"demo-1 cannot be defragmented, because its volume has no space for a copy")},
+				"demo-1 cannot be defragmented because its volume has no space for a copy")},
 		},
 		"and where the spec does not permit it": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).
@@ -66,19 +66,19 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 		},
 		"and where the leadership would come back at once": {
 			cluster: three().With(onNodes(3, 1, 2)).Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")), blocked: []string{
-				"RollingOut: " + holds("1Gi", "demo-0 leads, and is defragmented once another voter is on a node that is not cordoned")},
+				"RollingOut: " + holds("1Gi", "demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned")},
 		},
 		"waits for those that do not tell what they have": {
 			cluster: three().Database("1Gi", "700Mi", 2).Database("100Mi", "90Mi", 0, 1).Unreachable(2).Spec(quotaOf("500Mi")),
 			blocked: []string{"StartingMember: demo-2", "RollingOut: " + holds("500Mi",
-				"database files are defragmented first, once all voters are healthy")},
+				"database files will be defragmented first, once all voters are healthy")},
 		},
 		"reaches none either when an explicit one is removed that the data needs": {
-			cluster: large(), blocked: []string{"InvalidSpec: " + holds("8Gi", "the data of demo-0, demo-1, demo-2 takes")},
+			cluster: large(), blocked: []string{"InvalidSpec: " + holds("8Gi", "the data of demo-0, demo-1, demo-2 uses")},
 		},
 		"waits for volumes that are to hold it": {
 			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), blocked: []string{
-				"VolumeGrowing: Kubernetes expands volumes: demo-0-459d40b101f9d5c9 from 8Gi to", "VolumeGrowing: " + holds("15Gi", "the smallest volume has only 8Gi")},
+				"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to", "VolumeGrowing: " + holds("15Gi", "the smallest volume has only 8Gi")},
 		},
 		"may be raised while data fills the former one": {
 			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(quotaOf("6Gi")), blocked: []string{left},
@@ -123,7 +123,7 @@ func TestWhoStartsWhileAQuotaIsHeldBackGetsThatOfTheOthers(t *testing.T) {
 func TestAQuotaThatWasHeldBackIsLoadedInTheEnd(t *testing.T) {
 	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").Budget(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
 	scenarios{"": {
-		cluster: c, step: plan.DeletePod{Name: member(1), UID: podUID(1), Why: "it has to load the quota of the spec"},
-		blocked: []string{"RollingOut: demo-1 is restarted, because it has to load the quota of the spec"},
+		cluster: c, step: plan.DeletePod{Name: member(1), UID: podUID(1), Why: "it must load the quota from the spec"},
+		blocked: []string{"RollingOut: demo-1 will be restarted because it must load the quota from the spec"},
 	}}.run(t)
 }

@@ -30,7 +30,7 @@ func restoredAndInspected() *statetest.Builder {
 }
 
 func TestReboundVolumesAreNeitherHealthyNorLost(t *testing.T) {
-	const notice, recover = "came back on other PersistentVolumes", "kubectl quorate recover demo -n "
+	const notice, recover = "was restored to different PersistentVolumes", "kubectl quorate recover demo -n "
 	wrong := []string{"is lost", "lost its data", replace, "delete"}
 	unbound := func(m *state.Member) { m.Volume.PersistentVolume = "" }
 	filling := func(m *state.Member) {
@@ -103,7 +103,7 @@ func TestAMinorityOnReboundVolumesIsReplaced(t *testing.T) {
 		if s, removes := d.Step.(plan.RemoveMember); removes != row.removed || removes && s.Name != "demo-1" || plan.QuorumLoss(c) != nil {
 			t.Errorf("%s: step %v, loss %v; want demo-1 removed: %t, and no consent", name, d.Step, plan.QuorumLoss(c), row.removed)
 		}
-		advices{name: {row.cluster, []string{"came back on"}, []string{"is lost"}}}.run(t)
+		advices{name: {row.cluster, []string{"was restored to"}, []string{"is lost"}}}.run(t)
 	}
 	scenarios{"its PVC is kept": {
 		cluster: statetest.Formed(3).LeftoverVolume(1, true).With(func(c *state.Cluster) {

@@ -28,11 +28,11 @@ func TestRecovery(t *testing.T) {
 		}
 	}
 	done := &state.SalvageReport{QuorumLossID: loss.ID, Digest: state.DataDigest{Keys: 5}}
-	waiting := "Recovering: the former cluster is stopping: demo-0,"
+	waiting := "Recovering: the old cluster is stopping: demo-0,"
 	inspection := resources.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
 		"first the Pods of the lost cluster go": {
-			cluster: begun(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is recovered, and its volumes are kept"},
+			cluster: begun(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
 			ensures: []plan.Step{plan.DeleteHelper{Name: inspection, UID: lostQuorum().Build().Inspections[0].UID}},
 			blocked: []string{waiting},
 		},
@@ -41,7 +41,7 @@ func TestRecovery(t *testing.T) {
 		},
 		"one whose node is gone is not": {
 			cluster: begun().Terminate(0).Member(0, onNode("node-gone")),
-			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is recovered, and its volumes are kept", Force: true},
+			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept", Force: true},
 			blocked: []string{waiting},
 		},
 		"then the data is salvaged": {
@@ -59,7 +59,7 @@ func TestRecovery(t *testing.T) {
 				s.Image = &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}
 			}),
 			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
-			blocked: []string{"Recovering: the recovery begins again, because the spec has changed"},
+			blocked: []string{"Recovering: the recovery is restarting because the spec has changed"},
 		},
 		"a report of something else is none": {
 			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
@@ -73,11 +73,11 @@ func TestRecovery(t *testing.T) {
 		"a new volume that was lost is made again": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)).Recovery(func(r *state.Recovery) { r.Volume = nil }),
 			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
-			blocked: []string{"Recovering: the recovery begins again, because the new volume is gone"},
+			blocked: []string{"Recovering: the recovery is restarting because the new PVC was deleted"},
 		},
 		"and so is one that is being deleted, although it holds the data": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),
-			blocked: []string{"Recovering: the new volume is being deleted"},
+			blocked: []string{"Recovering: the new PVC is being deleted"},
 		},
 		"then the new cluster takes the lost one's place": {
 			cluster: fenced().Salvaged(), step: plan.SwitchCluster{LossID: loss.ID},
@@ -97,7 +97,7 @@ func TestRecovery(t *testing.T) {
 func TestARecoveryStops(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	recovering := func(b *statetest.Builder) *statetest.Builder { return b.Recover(loss, "demo-1", "demo-2") }
-	const stopped = "QuorumLost: the recovery has stopped, and nothing is lost so far: "
+	const stopped = "QuorumLost: the recovery has stopped without losing any data: "
 	back := statetest.Formed(3).NoPod(1).Lose(2)
 	unbound := func() *statetest.Builder {
 		return statetest.Formed(3).NoPod(1, 2).Lose().Inspect(0, 4, 120).
@@ -107,33 +107,33 @@ func TestARecoveryStops(t *testing.T) {
 	scenarios{
 		"when the PersistentVolume of a missing member is back": {
 			cluster: unbound().Recover(lossOf(t, unbound())).Member(1, func(m *state.Member) { m.Volume.DiskGone = false }),
-			blocked: []string{stopped + "the volume " + back.Build().Members[1].Volume.Name},
+			blocked: []string{stopped + "the PVC " + back.Build().Members[1].Volume.Name},
 		},
 		"when the volume of a missing member is back": {
-			cluster: recovering(back), blocked: []string{stopped + "the volume " + back.Build().Members[1].Volume.Name},
+			cluster: recovering(back), blocked: []string{stopped + "the PVC " + back.Build().Members[1].Volume.Name},
 		},
 		"when a missing member answers": {
 			cluster: recovering(statetest.Formed(3).Lose(2)).Member(1, func(m *state.Member) { m.Volume = nil }),
-			blocked: []string{stopped + "demo-1, which was missing, answers"},
+			blocked: []string{stopped + "demo-1, which was missing, is responding"},
 		},
 		"when the chosen volume is gone": {
-			cluster: recovering(statetest.Formed(3).Lose(0, 1, 2)), blocked: []string{stopped + "the volume demo-0-"},
+			cluster: recovering(statetest.Formed(3).Lose(0, 1, 2)), blocked: []string{stopped + "the PVC demo-0-"},
 		},
 		"when the chosen claim is another": {
 			cluster: recovering(lostQuorum()).Member(0, func(m *state.Member) { m.Volume.UID = "other" }),
-			blocked: []string{stopped + "the volume demo-0-"},
+			blocked: []string{stopped + "the PVC demo-0-"},
 		},
 		"when the chosen claim is bound to another volume": {
 			cluster: recovering(lostQuorum()).Member(0, func(m *state.Member) { m.Volume.PersistentVolume = "pv-other" }),
-			blocked: []string{stopped + "the volume demo-0-"},
+			blocked: []string{stopped + "the PVC demo-0-"},
 		},
 		"when the latch is lost, and bootstraps nothing": {
 			cluster: recovering(lostQuorum()).LatchLost(),
-			blocked: []string{"QuorumLost: ConfigMap demo-latch is gone in the middle of a recovery. Create it again as it was,"},
+			blocked: []string{"QuorumLost: ConfigMap demo-latch was deleted during a recovery. Recreate it as it was,"},
 		},
 		"when nothing is left but its record, as after somebody wanted to start anew": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Recoveries = recovering(lostQuorum()).Build().Recoveries }),
-			blocked: []string{"QuorumLost: ConfigMap demo-latch is gone in the middle of a recovery. Create it again as it was,"},
+			blocked: []string{"QuorumLost: ConfigMap demo-latch was deleted during a recovery. Recreate it as it was,"},
 		},
 	}.run(t)
 }
@@ -162,13 +162,13 @@ func TestARecoveryIsConcluded(t *testing.T) {
 		},
 		"by deleting what was started for the lost cluster all the same": {
 			cluster: recovered(func(r *state.Recovery) { r.Strays = []state.Pod{{Name: "p", UID: "u"}} }),
-			ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering: Pod p of the former cluster is stopping"},
+			ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
 		},
 		"also when it was recorded to be over": {
 			cluster: recovered(func(r *state.Recovery) {
 				r.Finished, r.Strays = true, []state.Pod{{Name: "p", UID: "u", Terminating: true}}
 			}),
-			absent: []plan.Step{plan.DeleteHelper{}}, blocked: []string{"Recovering: Pod p of the former cluster is stopping"},
+			absent: []plan.Step{plan.DeleteHelper{}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
 		},
 		"by deleting the Pods that read the former volumes": {
 			cluster: recovered(func(*state.Recovery) {}).NotServing().With(reading("another")), blocked: []string{"QuorumLost"},

@@ -41,24 +41,24 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
 	ready := func() *statetest.Builder { return three().Budget(3) }
 	left := func(who string) string {
-		return "RotatingCA: " + oneByOne("is restarted", toLoad, who)
+		return "RotatingCA: " + oneByOne("will be restarted", toLoad, who)
 	}
 	all := left("demo-0, demo-1, demo-2")
-	pending := []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"}
-	one := []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0"}
+	pending := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"}
+	one := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0"}
 	waits := func(slot, why string) string {
-		return "RotatingCA: " + slot + " is restarted, because " + toLoad + ". " + why
+		return "RotatingCA: " + slot + " will be restarted because " + toLoad + ". " + why
 	}
 	id := formed(3)().ID
 	node := func(name string, n state.Node) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Nodes[name] = n }
 	}
-	locked := []string{"RotatingCA: these do not trust the new one yet: demo-0, demo-1, demo-2"}
+	locked := []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"}
 	replacing := func(slot int) func(*state.Cluster) {
 		return annotated(v1alpha1.AnnotationReplaceMember, resources.FormatID(id(slot)))
 	}
 	freed := func(slot int) plan.Step {
-		return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: "it trusts nothing of what is published"}
+		return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
 	moving := func() *statetest.Builder {
 		return outdated(statetest.Formed(3).Learner(3).Launch(3).TLS()).Load(3).Budget(3).Unreachable(1).
@@ -70,16 +70,16 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 			})
 	}
 	unserved := []string{"RotatingCA: demo-1", "CertificateRenewing: demo-1"}
-	left0 := []string{"RotatingCA: these do not trust the new one yet: demo-0"}
+	left0 := []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0"}
 	deleting := func(m *state.Member) { m.Volume.Terminating = true }
 	scenarios{
 		"the leader without handing over, when it locks us out": {
-			cluster: shut(formed(3)()).Unreachable(0), step: freed(0), blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 is restarted, because " + toLoad + "; then demo-1, demo-2"}, pending: locked,
+			cluster: shut(formed(3)()).Unreachable(0), step: freed(0), blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"}, pending: locked,
 		},
 		"also when its node is cordoned": {
 			cluster: shut(formed(3)()).Unreachable(0).Load(1, 2).With(node("node-0", state.Node{Ready: true, Unschedulable: true})),
 			step:    freed(0), blocked: []string{"StartingMember: demo-0", left("demo-0")},
-			pending: []string{"RotatingCA: these do not trust the new one yet: demo-0"},
+			pending: []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0"},
 		},
 		"the leader hands over when it is out of reach for another reason": {
 			cluster: ready().Unreachable(0).Load(1, 2), blocked: []string{"StartingMember: demo-0", left("demo-0")}, pending: one,
@@ -87,7 +87,7 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 		},
 		"first the one that would accept no other": {
 			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).Budget(3), step: restarted(1),
-			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA: demo-1 is restarted, because it has to load other CAs"},
+			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"one that is to be moved, and would not accept its successor before": {
 			cluster: outcast(formed(1)().Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
@@ -98,14 +98,14 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 		},
 		"one that would, and cannot restart, because its volume is being deleted, holds up no successor": {
 			cluster: outcast(formed(3)()).Load(0, 2).Budget(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
-			blocked: []string{waits("demo-1", "It would not come back: its volume"), left("demo-1")},
+			blocked: []string{waits("demo-1", "It would not start again: its PVC"), left("demo-1")},
 		},
 		"nor does the leader, once it has handed over": {
 			cluster: outcast(formed(3)()).Load(1, 2).Budget(2).Member(0, deleting),
 			pending: []string{"RotatingCA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"},
 			step:    plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
-			blocked: []string{waits("demo-0", "It would not come back: its volume"), left("demo-0"),
-				"MovingMember: demo-0 is replaced by a new member, because its volume demo-0-dc38a921045e6d7a is"},
+			blocked: []string{waits("demo-0", "It would not start again: its PVC"), left("demo-0"),
+				"MovingMember: demo-0 will be replaced by a new member because its PVC demo-0-dc38a921045e6d7a is"},
 		},
 		"one that nobody can reach also when it is to be moved: it has to be healthy for that": {
 			cluster: ready().Unreachable(1).Member(1, func(m *state.Member) { m.Volume.StorageClass = "slow" }).
@@ -121,53 +121,53 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 				c.TLS.Trusts[c.TLS.Trust] = trust
 			}),
 			step: plan.DeletePod{Name: member(1), UID: podUID(1),
-				Why: "it does not run, and its CAs were published again"},
+				Why: "it is not running, and its CA bundle was recreated"},
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"one that locks us out and whose volume is being deleted waits for a person": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting), pending: locked, blocked: []string{
-				"StartingMember: demo-1", waits("demo-1", "It would not come back: its volume "+volume(formed(3)(), 1)+
+				"StartingMember: demo-1", waits("demo-1", "It would not start again: its PVC "+volume(formed(3)(), 1)+
 					" is being deleted"), first1,
 			},
 		},
 		"who may have it replaced": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).With(replacing(1)),
 			step:    retire(formed(3)(), 1), pending: locked, blocked: []string{"StartingMember: demo-1",
-				"RotatingCA: demo-1 is replaced by a new member, because " + toLoad + "; then demo-0, demo-2"},
+				"RotatingCA: demo-1 will be replaced by a new member because " + toLoad + "; then demo-0, demo-2"},
 		},
 		"also the leader, without handing over": {
 			cluster: shut(formed(3)()).Unreachable(0).Member(0, deleting).With(replacing(0)),
 			step:    retire(formed(3)(), 0), pending: locked, blocked: []string{"StartingMember: demo-0",
-				"RotatingCA: demo-0 is replaced by a new member, because " + toLoad + "; then demo-1, demo-2"},
+				"RotatingCA: demo-0 will be replaced by a new member because " + toLoad + "; then demo-1, demo-2"},
 		},
 		"but not while another is in trouble": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).Member(2, func(m *state.Member) { m.Pod.Ready = false }).
 				With(replacing(1)), pending: locked,
-			blocked: []string{"StartingMember: demo-1", "RotatingCA: demo-1 is replaced, because " + toLoad + ". demo-2 has to be healthy and ready first", "RotatingCA: demo-1 is replaced by a new member, because it has to load other CAs; then demo-0,", "RotatingCA: demo-1 is replaced by a new member, because it has to load other CAs. A member is added"},
+			blocked: []string{"StartingMember: demo-1", "RotatingCA: demo-1 will be replaced because " + toLoad + ". demo-2 must be healthy and ready first", "RotatingCA: demo-1 will be replaced by a new member because it must load the new CA bundle; then demo-0,", "RotatingCA: demo-1 will be replaced by a new member because it must load the new CA bundle. A member will be added"},
 		},
 		"and one that comes back is restarted, not replaced": {
 			cluster: shut(formed(3)()).Unreachable(1).With(replacing(1)).
 				Member(1, func(m *state.Member) {
 					m.Volume.Disk = &state.Disk{Searched: true, Terminating: true, Hosts: []string{"node-1"}}
 				}),
-			step: freed(1), pending: locked, blocked: []string{"MovingMember: demo-1 cannot be reached although its Pod is ready: context deadline exceeded. It is",
+			step: freed(1), pending: locked, blocked: []string{"MovingMember: demo-1 is unreachable although its Pod is ready: context deadline exceeded. It will be",
 				"StartingMember: demo-1", first1},
 		},
 		"a single member restarts before others join that it would not accept": {
 			cluster: outcast(formed(1)()).Replicas(3), step: restarted(0), blocked: []string{
 				left("demo-0"),
-				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 accepts no new member before it",
+				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 cannot accept a new member until it",
 			}, pending: left0,
 		},
 		"one that has begun to join goes, and comes again": {
 			cluster: outcast(formed(1)().Replicas(3).Learner(1).Launch(1)).Crash(1), pending: []string{"RotatingCA: demo-1"},
 			step: retire(formed(1)().Learner(1), 1), blocked: []string{
-				"ScalingDown: learner demo-1 is removed, because demo-0 does not accept it before it restarts", left("demo-0")},
+				"ScalingDown: learner demo-1 is being removed because demo-0 must restart before it can accept the learner", left("demo-0")},
 		},
 		"also when what it would not accept is a certificate that has expired and waits for the next CA": {
 			cluster: stale(outdated(formed(1)())).Replicas(3), step: restarted(0), blocked: []string{
 				left("demo-0"),
-				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 accepts no new member before it",
+				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 cannot accept a new member until it",
 			}, pending: one,
 		},
 		"of three none restarts that the others would not let in again": {
@@ -177,12 +177,12 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1), pending: unserved,
 			step: plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{
-				waits("demo-0", "That has to wait: only 1 of 2"), left("demo-0"),
-				"ScalingUp: the spec asks for 3 voters, and etcd has 2. demo-0 accepts no new member before it"},
+				waits("demo-0", "This must wait: only 1 of 2"), left("demo-0"),
+				"ScalingUp: the spec asks for 3 voters, and etcd has 2. demo-0 cannot accept a new member until it"},
 		},
 		"and restarts after a third has joined": {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1).Leader(1), pending: unserved, step: secureLearner(2),
-			blocked: []string{waits("demo-0", "That has to wait: only 1 of 2"), left("demo-0")},
+			blocked: []string{waits("demo-0", "This must wait: only 1 of 2"), left("demo-0")},
 		},
 		"none whose learner takes another's place goes because that one is out of reach for a moment": {
 			cluster: moving(), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
@@ -190,7 +190,7 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 		},
 		"an ephemeral one never, which a person has to know": {
 			cluster: outcast(statetest.Ephemeral(1).TLS()).Replicas(3), pending: left0, blocked: []string{
-				"RotatingCA: is replaced by a new member", "ScalingUp: demo-0 accepts no new member before it restarts, which would cost its data. Copy the"},
+				"RotatingCA: will be replaced by a new member", "ScalingUp: demo-0 cannot accept a new member until it restarts, which would lose its data. Copy the"},
 		},
 	}.run(t)
 }

@@ -22,7 +22,7 @@ func of(asked, actual string) func(*state.Member) {
 }
 
 func movesBecause(why, who string) string {
-	return "MovingMember: " + oneByOne("is replaced by a new member", why, who)
+	return "MovingMember: " + oneByOne("will be replaced by a new member", why, who)
 }
 
 func TestMembersMoveToAnotherStorageClass(t *testing.T) {
@@ -33,7 +33,7 @@ func TestMembersMoveToAnotherStorageClass(t *testing.T) {
 		}
 		return b
 	}
-	const why = `its volume is of storage class "slow" and the spec asks for "fast"`
+	const why = `its PVC uses StorageClass "slow" and the spec asks for "fast"`
 	surge := func(m *state.Member) { m.Volume.Surge = true; of("fast", "fast")(m) }
 	four := func() *statetest.Builder {
 		b := statetest.Formed(4).Replicas(3).Spec(class("fast")).Budget(4).Member(3, surge)
@@ -54,15 +54,15 @@ func TestMembersMoveToAnotherStorageClass(t *testing.T) {
 		},
 		"one that does not run is started first, and nobody leaves meanwhile": {
 			cluster: four().NoPod(2), step: start(resumed(4, 2)),
-			blocked: []string{"MovingMember: is replaced by a new member"},
+			blocked: []string{"MovingMember: will be replaced by a new member"},
 		},
 		"a member that does not run is started on its old volume, and nobody is removed": {
 			cluster: slow(3).NoPod(1), step: start(resumed(3, 1)),
-			blocked: []string{"MovingMember: is replaced by a new member"},
+			blocked: []string{"MovingMember: will be replaced by a new member"},
 		},
 		"a learner on a volume of another class than is wanted by now is removed": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("slow", "slow")), step: retire(slow(3).Learner(3), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is removed, because " + why, "MovingMember: demo-2 is replaced by a new member, because its volume is of storage class \"slow\" and"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because " + why, "MovingMember: demo-2 will be replaced by a new member because its PVC uses StorageClass \"slow\" and"},
 		},
 		"a learner whose volume cannot be provisioned is waited for, and nothing is lost": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("fast", "fast")).Member(3, func(m *state.Member) {
@@ -71,7 +71,7 @@ func TestMembersMoveToAnotherStorageClass(t *testing.T) {
 		},
 		"which ends the move when the class is edited back": {
 			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),
-			step:    retire(slow(3).Learner(3), 3), blocked: []string{"ScalingDown: learner demo-3 is removed"},
+			step:    retire(slow(3).Learner(3), 3), blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
 		"nobody moves when the spec names no class any more": {
 			cluster: slow(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil }),
@@ -102,8 +102,8 @@ func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
 		return statetest.Ephemeral(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3).
 			Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] })
 	}
-	const because37 = "Upgrading: demo-2 is replaced by a new member, because etcd 3.7.3 replaces 3.6.16"
-	const why = "its volume cannot be attached to any node that spec.podTemplate admits"
+	const because37 = "Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16"
+	const why = "its volume cannot be attached to any node that spec.podTemplate allows"
 	scenarios{
 		"after an edit of the template": {
 			cluster: statetest.Formed(3).Member(1, apart).Outdate(1), step: addLearner(3),
@@ -111,7 +111,7 @@ func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
 		},
 		"not when the volume is at hand there": {
 			cluster: statetest.Formed(3).Member(1, near).Outdate(1), blocked: []string{
-				"RollingOut: demo-1 is restarted, because spec.restartedAt changed. It goes on once Kubernetes has", "RollingOut: demo-1 is restarted, because"},
+				"RollingOut: demo-1 will be restarted because spec.restartedAt changed. This continues once Kubernetes has", "RollingOut: demo-1 will be restarted because"},
 		},
 		"not because a node's labels have changed": {cluster: statetest.Formed(3).Member(1, apart)},
 		"also where volumes have grown since, and the quota has not": {
@@ -130,12 +130,12 @@ func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
 		},
 		"not while it is unknown which flags they are to have": {
 			cluster: inPods().With(func(c *state.Cluster) { c.PeerService = nil }),
-			blocked: []string{"StartingMember: Kubernetes does not have the Service of the peers yet", "Upgrading: demo-2 is replaced by a new member, because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
+			blocked: []string{"StartingMember: the peer Service does not exist yet", "Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
 		},
 		"nor those to which a webhook adds flags, as it would to each new Pod": {
 			cluster: inPods().Member(2, func(m *state.Member) {
 				m.Pod.Flags = resources.FlagsHash(inPods().Args(2, m.ID, m.Pod.Version))
-			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading: demo-2 is restarted, because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"},
+			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"},
 		},
 		"and the member that is added for them is kept as well": {
 			cluster: inPods().Learner(3).Launch(3), blocked: []string{
@@ -143,7 +143,7 @@ func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
 		},
 		"before a downgrade is enabled, while which none can be added": {
 			cluster: downgraded().Member(1, apart), step: addLearner(3), blocked: []string{
-				"Downgrading: the downgrade to 3.5.35 waits", movesBecause(why, "demo-1")},
+				"Downgrading: the downgrade to 3.5.35 is waiting", movesBecause(why, "demo-1")},
 		},
 	}.run(t)
 }

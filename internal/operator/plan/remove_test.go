@@ -24,7 +24,7 @@ func moveLeader(b *statetest.Builder, from, to int) plan.Step {
 }
 
 // announced is what the removal of the next of three members waits for, while the Pod of the last one ends.
-const announced = "ScalingDown: demo-1 leaves, because the spec asks for 1 voter, and etcd has 2. It goes on once"
+const announced = "ScalingDown: demo-1 will be removed because the spec asks for 1 voter, and etcd has 2. This continues once"
 
 const threeOfFive = "the spec asks for 3 voters, and etcd has 5"
 
@@ -36,7 +36,7 @@ func TestNothingIsRemovedWhileItWouldHoldUpAllWrites(t *testing.T) {
 	}
 	scenarios{
 		"the leader holds the connection": {
-			cluster: stuck(20 * time.Second), blocked: []string{"StartingMember: demo-4", "ScalingDown: demo-4 leaves, because " + threeOfFive + ". It goes on once the leader gives up its connection to it, after 20s at most"},
+			cluster: stuck(20 * time.Second), blocked: []string{"StartingMember: demo-4", "ScalingDown: demo-4 will be removed because " + threeOfFive + ". This continues once the leader's connection to it times out, in at most 20s"},
 		},
 		"the leader has given it up": {
 			cluster: stuck(0), step: remove(stuck(0), 4, threeOfFive), blocked: []string{"StartingMember: demo-4"},
@@ -120,7 +120,7 @@ func arrives(b *statetest.Builder, slot int, ago time.Duration) *statetest.Build
 func TestScaleDownGoesStepByStep(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Replicas(1) }
 	const oneOfThree = "the spec asks for 1 voter, and etcd has 3"
-	const observed = "ScalingDown: demo-2 leaves, because the spec asks for 1 voter, and etcd has 3. It goes on once"
+	const observed = "ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once"
 	scenarios{
 		"first it is announced: the budget spares nobody": {
 			cluster: three(), ensures: []plan.Step{budget(3)}, blocked: []string{observed},
@@ -160,12 +160,12 @@ func TestScaleDownGoesStepByStep(t *testing.T) {
 		"then its volume is retired, and the budget stays up": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, false), ensures: []plan.Step{budget(3)},
 			step:    plan.RecordRetired{Volumes: []string{"demo-2-00000000000000f2"}},
-			blocked: []string{"ScalingDown: demo-2 is leaving"},
+			blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"then its Pod is deleted": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true), ensures: []plan.Step{budget(3)},
 			step:    plan.DeletePod{Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member"},
-			blocked: []string{"ScalingDown: demo-2 is leaving"},
+			blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"it waits for one that was just started, and would have to be removed first": {
 			cluster: arrives(three().Budget(3), 0, 20*time.Second), wake: 40 * time.Second,
@@ -173,15 +173,15 @@ func TestScaleDownGoesStepByStep(t *testing.T) {
 		},
 		"it waits until a voter that is needed for a majority has heard of the new leader": {
 			cluster: misled(three().Budget(3).Retire(2), 1).Leader(0).Member(1, func(m *state.Member) { m.Probe.Leader = 0 }),
-			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1 does not follow", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-1 does not follow the leader yet"},
+			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1 is not following", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-1 is not following the leader yet"},
 		},
 		"while it ends, the next one goes, with a budget that counts both": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers), ensures: []plan.Step{budget(3)},
-			blocked: []string{"ScalingDown: demo-2 is leaving", announced},
+			blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
 		"the next one goes once that is observed": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).Budget(3),
-			ensures: []plan.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is leaving"},
+			ensures: []plan.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"then the next one goes, although the volume of the former is still there": {
 			cluster: statetest.Formed(2).Replicas(1).LeftoverVolume(2, true).Budget(2), step: retire(statetest.Formed(2), 1),
@@ -211,15 +211,15 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 			cluster: statetest.Formed(2).Replicas(1).Budget(2).Member(0, func(m *state.Member) { m.Volume.Started = false }).
 				Member(1, func(m *state.Member) { m.Volume.Started = false }).NotServing(),
 			blocked: []string{
-				"QuorumLost: no majority serves: demo-0 has just started (demo-1 too)", "StartingMember: demo-0 has just started (demo-1 too)",
-				"ScalingDown: demo-1 cannot leave yet: only 0 of 1 voters would be healthy, 1 are required. It has",
+				"QuorumLost: the cluster has no quorum: demo-0 has just started (demo-1 too)", "StartingMember: demo-0 has just started (demo-1 too)",
+				"ScalingDown: demo-1 cannot be removed yet: only 0 of 1 voters would be healthy, 1 are required. It must",
 			},
 			ensures: []plan.Step{budget(2)},
 		},
 		"an unreachable majority allows no removal": {
 			cluster: five().Unreachable(1, 2, 3).Retire(4),
-			blocked: []string{"MemberUnhealthy: demo-1 cannot be reached although its Pod is ready", "StartingMember: demo-1",
-				"ScalingDown: demo-4 cannot leave yet: only 0 of 4 voters would be healthy, 3 are required. It has"},
+			blocked: []string{"MemberUnhealthy: demo-1 is unreachable although its Pod is ready", "StartingMember: demo-1",
+				"ScalingDown: demo-4 cannot be removed yet: only 0 of 4 voters would be healthy, 3 are required. It must"},
 		},
 		"a removal is withdrawn when replicas are edited back": {
 			cluster: five().Replicas(5).Retire(4), step: resume(five(), 4), ensures: []plan.Step{budget(3)},
@@ -242,12 +242,12 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 		},
 		"a learner goes before a voter": {
 			cluster: five().Learner(5).Launch(5), step: plan.Retire{Name: member(5), Volume: volume(five().Learner(5), 5)},
-			blocked: []string{"ScalingDown: learner demo-5 is removed, because etcd has 5 voters already"},
+			blocked: []string{"ScalingDown: learner demo-5 is being removed because etcd has 5 voters already"},
 		},
 		"a voter whose volume is lost can be scaled away": {
 			cluster: five().NoPod(1).NoVolume(1),
-			step:    remove(five(), 1, "its volume is gone"),
-			blocked: []string{"ReplacingMember: demo-1 is replaced: its volume is gone"},
+			step:    remove(five(), 1, "its PVC was deleted"),
+			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
 		},
 		"a removed member's Pod on a dead node is deleted by force: raft ignores the member from now on": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
@@ -257,14 +257,14 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 			step: plan.DeletePod{
 				Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member", Force: true,
 			},
-			ensures: []plan.Step{budget(3)}, blocked: []string{"ScalingDown: demo-2 is leaving", announced},
+			ensures: []plan.Step{budget(3)}, blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
 		"one that a ready node does not manage to end is for a person to delete": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Node, c.Nodes["stuck"] = "stuck", state.Node{Ready: true}
 			}),
 			blocked: []string{
-				"ScalingDown: demo-2 is leaving",
+				"ScalingDown: demo-2 is being removed",
 				announced,
 			},
 		},
@@ -274,7 +274,7 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 				c.Nodes["dead"] = state.Node{}
 			}),
 			blocked: []string{
-				"ScalingDown: demo-2 is leaving, and only finalizers keep its Pod. Whoever set them has to take them", announced,
+				"ScalingDown: demo-2 is being removed, but finalizers block the deletion of its Pod. The controller that owns them", announced,
 			},
 		},
 	}.run(t)
@@ -293,7 +293,7 @@ func TestRemovedMembersAreForgottenAsLaunched(t *testing.T) {
 		},
 		"not while the list cannot be read": {
 			cluster: statetest.Formed(3).With(launched(0xf3)).Unlisted(), absent: forgotten,
-			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"not one that etcd lists at another peer URL": {
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) {
@@ -304,12 +304,12 @@ func TestRemovedMembersAreForgottenAsLaunched(t *testing.T) {
 		"not while its volume is not retired: it would be taken for a member's once the list cannot be read": {
 			cluster: statetest.Formed(3).Leftover(3, false).With(launched(0xf3)), absent: forgotten,
 			step:    plan.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
-			blocked: []string{"ScalingDown: demo-3 is leaving"},
+			blocked: []string{"ScalingDown: demo-3 is being removed"},
 		},
 		"not those that etcd lists, whatever became of their Pods and volumes": {
 			cluster: statetest.Formed(3).NoPod(1).NoVolume(1), absent: forgotten,
-			step:    gone(statetest.Formed(3), 1, "its volume is gone"),
-			blocked: []string{replaced("demo-1", "its volume is gone")},
+			step:    gone(statetest.Formed(3), 1, "its PVC was deleted"),
+			blocked: []string{replaced("demo-1", "its PVC was deleted")},
 		},
 	}.run(t)
 }
@@ -331,7 +331,7 @@ func TestCleanUp(t *testing.T) {
 			cluster: leftover().Unreachable(1), blocked: []string{"StartingMember: demo-1"},
 		},
 		"not while its Pod is still there": {
-			cluster: leftover().LeftoverPod(3).With(terminateLeftovers), blocked: []string{"ScalingDown: demo-3 is leaving"},
+			cluster: leftover().LeftoverPod(3).With(terminateLeftovers), blocked: []string{"ScalingDown: demo-3 is being removed"},
 		},
 		"not twice": {
 			cluster: leftover().With(func(c *state.Cluster) { c.Leftovers.Volumes[0].Terminating = true }),

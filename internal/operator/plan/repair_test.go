@@ -38,7 +38,7 @@ func gone(b *statetest.Builder, slot int, why string) plan.Step {
 }
 
 func replaced(slot, why string) string {
-	return "ReplacingMember: " + slot + " is replaced: " + why
+	return "ReplacingMember: " + slot + " is being replaced: " + why
 }
 
 const starting = "StartingMember: demo-1"
@@ -50,7 +50,7 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 	notReady := func(d time.Duration) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.NotReadySince = ago(d) }
 	}
-	const volumeGone, wiped = "its volume is gone", "its data was wiped and it refuses to start empty"
+	const volumeGone, wiped = "its PVC was deleted", "its data was wiped and it refuses to start empty"
 	scenarios{
 		"when its claim is gone": {
 			cluster: three().NoPod(1).NoVolume(1), step: gone(three(), 1, volumeGone),
@@ -62,27 +62,27 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 		},
 		"when its PersistentVolume is gone": {
 			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.Disk{Gone: true})),
-			step:    gone(three(), 1, "the PersistentVolume of its volume "+volume(three(), 1)+" is gone"),
-			blocked: []string{replaced("demo-1", "the PersistentVolume of its volume")},
+			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
+			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
 		},
 		"when Kubernetes calls its claim lost": {
 			cluster: three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
-			step:    gone(three(), 1, "the PersistentVolume of its volume "+volume(three(), 1)+" is gone"),
-			blocked: []string{replaced("demo-1", "the PersistentVolume of its volume")},
+			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
+			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
 		},
 		"when its claim is being deleted and no Pod keeps it": {
 			cluster: three().NoPod(1).Retire(1).Member(1, deleting),
-			step:    gone(three(), 1, "its volume "+volume(three(), 1)+" is being deleted"),
-			blocked: []string{replaced("demo-1", "its volume "+volume(three(), 1)+" is being deleted")},
+			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
+			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted")},
 		},
 		"when no node exists to which its volume can be attached": {
 			cluster: three().NoPod(1).Retire(1).Member(1, disk(state.Disk{Searched: true})),
-			step:    gone(three(), 1, "no node exists to which its volume "+volume(three(), 1)+" can be attached"),
-			blocked: []string{replaced("demo-1", "no node exists")},
+			step:    gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
+			blocked: []string{replaced("demo-1", "there is no node where")},
 		},
 		"when its volume was wiped: announced first": {
 			cluster: three().Wipe(1), ensures: []plan.Step{budget(3)},
-			blocked: []string{"ReplacingMember: demo-1 leaves, because its",
+			blocked: []string{"ReplacingMember: demo-1 will be removed because its",
 				replaced("demo-1", wiped), starting},
 		},
 		"then recorded": {
@@ -99,17 +99,17 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 		},
 		"but not while another is too many": {
 			cluster: three().NoPod(1).NoVolume(1).Crash(2),
-			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot leave yet: only 0 of 2 voters would be healthy, 2 are required. It",
+			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
 				replaced("demo-1", volumeGone), "StartingMember: demo-2"},
 		},
 		"and one after the other": {
 			cluster: statetest.Formed(5).Replicas(5).NoPod(1, 3).NoVolume(1, 3), step: gone(statetest.Formed(5), 1, volumeGone),
-			blocked: []string{replaced("demo-1", volumeGone), "ReplacingMember: demo-3 is replaced after demo-1: its volume is gone"},
+			blocked: []string{replaced("demo-1", volumeGone), "ReplacingMember: demo-3 will be replaced after demo-1: its PVC was deleted"},
 		},
 		"of which the one whose removal was begun comes first": {
 			cluster: statetest.Formed(5).Replicas(5).NoPod(1, 3).NoVolume(1).Member(3, deleting).Retire(3),
-			step:    gone(statetest.Formed(5), 3, "its volume "+volume(statetest.Formed(5), 3)+" is being deleted"),
-			blocked: []string{replaced("demo-3", ""), "ReplacingMember: demo-1 is replaced after demo-3: its volume is gone"},
+			step:    gone(statetest.Formed(5), 3, "its PVC "+volume(statetest.Formed(5), 3)+" is being deleted"),
+			blocked: []string{replaced("demo-3", ""), "ReplacingMember: demo-1 will be replaced after demo-3: its PVC was deleted"},
 		},
 		"but not a single member: there is nothing to repair it from": {
 			cluster: statetest.Formed(1).Replicas(1).Wipe(0).NotServing(),
@@ -120,12 +120,12 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 		},
 		"one that starts on a claim that is being deleted may still recover, because its Pod keeps the claim": {
 			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(time.Minute)), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: its volume demo-1-30f2dc217cfdb1fb is being deleted. Unless", starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: its PVC demo-1-30f2dc217cfdb1fb is being deleted. Unless", starting},
 		},
 		"until it took too long": {
 			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(5*time.Minute)).Budget(3).Retire(1),
-			step:    gone(three(), 1, "its volume "+volume(three(), 1)+" is being deleted"),
-			blocked: []string{replaced("demo-1", "its volume "+volume(three(), 1)+" is being deleted"), starting},
+			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
+			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted"), starting},
 		},
 		"a terminating Pod that keeps the claim is waited for": {
 			cluster: three().Terminate(1).Member(1, deleting), blocked: []string{starting},
@@ -152,7 +152,7 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 				m.Pod.Running, m.Pod.RunningFor, m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = true, 24*time.Hour, "", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
 			}),
-			blocked: []string{"StartingMember: demo-1 is running, but does not respond"},
+			blocked: []string{"StartingMember: demo-1 is running but not responding"},
 		},
 	}.run(t)
 }
@@ -167,16 +167,16 @@ func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
 		return volumeWith(func(v *state.Volume) { v.Disk = &d })
 	}
 	moves := func(why string) []string {
-		return []string{"MovingMember: demo-1 is replaced by a new member, because " + why}
+		return []string{"MovingMember: demo-1 will be replaced by a new member because " + why}
 	}
-	its := "its volume " + volume(three(), 1)
+	its := "its PVC " + volume(three(), 1)
 	scenarios{
 		"when its claim is being deleted": {
 			cluster: three().Member(1, deleting), step: addLearner(3), blocked: moves(its + " is being deleted"),
 		},
 		"when its claim is gone already": {
 			cluster: three().NoVolume(1).Member(1, func(m *state.Member) { m.Pod.Started = true }), step: addLearner(3),
-			blocked: moves("its volume is gone"),
+			blocked: moves("its PVC was deleted"),
 		},
 		"when its PersistentVolume is being deleted": {
 			cluster: three().Member(1, disk(state.Disk{Terminating: true})), step: addLearner(3),
@@ -184,12 +184,12 @@ func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
 		},
 		"when its node was deleted under it": {
 			cluster: three().Member(1, disk(state.Disk{Searched: true})), step: addLearner(3),
-			blocked: moves("no node exists to which " + its + " can be attached"),
+			blocked: moves("there is no node where " + its + " can be attached"),
 		},
 		"and the learner that takes its place is kept when it gets into trouble meanwhile": {
 			cluster: three().Member(1, deleting).Learner(3).Launch(3).Crash(1).
 				Member(1, func(m *state.Member) { m.Pod.NotReadySince = ago(time.Minute) }), wake: 4 * time.Minute,
-			blocked: []string{"MemberUnhealthy: demo-1 does not serve: " + its + " is being deleted. Unless it comes back", "ScalingUp: demo-3", starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is down: " + its + " is being deleted. Unless it recovers", "ScalingUp: demo-3", starting},
 		},
 		"one by one": {
 			cluster: three().Member(1, deleting).Member(2, deleting), step: addLearner(3),
@@ -197,7 +197,7 @@ func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
 		},
 		"which a person has to ask for where repair is Manual": {
 			cluster: three().Member(1, deleting).Spec(manual),
-			blocked: []string{"MemberLost: demo-1 is lost once its Pod ends: " + its + " is being deleted. To have it moved before, run kubectl -n default annotate"},
+			blocked: []string{"MemberLost: demo-1 will lose its data when its Pod stops: " + its + " is being deleted. To move it first, run kubectl -n default annotate"},
 		},
 	}.run(t)
 }

@@ -17,15 +17,15 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 	ask := func(b *statetest.Builder, value string) *statetest.Builder {
 		return b.With(annotated(v1alpha1.AnnotationReplaceMember, value))
 	}
-	const why = "a person asked for it"
+	const why = "its replacement was requested"
 	down := func(b *statetest.Builder, since time.Duration) *statetest.Builder {
 		return b.Crash(1).Member(1, func(m *state.Member) { m.Pod.NotReadySince = ago(since) })
 	}
 	ids := resources.FormatID(three().ID(0)) + " (demo-0), " + id + " (demo-1)"
 	scenarios{
 		"of one that is lost, where it is not replaced by itself": {
-			cluster: ask(three().NoPod(1).NoVolume(1), id).Spec(manual), step: gone(three(), 1, "its volume is gone"),
-			blocked: []string{replaced("demo-1", "its volume is gone")},
+			cluster: ask(three().NoPod(1).NoVolume(1), id).Spec(manual), step: gone(three(), 1, "its PVC was deleted"),
+			blocked: []string{replaced("demo-1", "its PVC was deleted")},
 		},
 		"of one that is not ready for a minute, for whatever reason": {
 			cluster: ask(down(three(), time.Minute).Budget(3).Retire(1), id), step: gone(three(), 1, why),
@@ -37,7 +37,7 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 		},
 		"not yet of one that may merely restart, and is moved once it is back": {
 			cluster: ask(down(three(), 20*time.Second), id), wake: 40 * time.Second,
-			blocked: []string{"MemberUnhealthy: demo-1 is not running: CrashLoopBackOff" + ". Unless it comes back, it is replaced after", starting},
+			blocked: []string{"MemberUnhealthy: demo-1 is not running: CrashLoopBackOff. Unless it recovers, it will be replaced after", starting},
 		},
 		"nor of one whose Pod never was ready, until a minute after its creation": {
 			cluster: ask(three().Crash(1).Member(1, func(m *state.Member) { m.Pod.Created = ago(59 * time.Second) }), id),
@@ -45,12 +45,12 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 		},
 		"nor of one that reads its data, however long": {
 			cluster: ask(loads(down(three(), 20*time.Minute), 1), id),
-			blocked: []string{"MovingMember: demo-1 is starting. It is replaced, as a person asked, once it is healthy",
+			blocked: []string{"MovingMember: demo-1 is starting. It will be replaced as requested once it is healthy",
 				starting},
 		},
 		"nor of one whose Pod is gone, which is created again first": {
 			cluster: ask(three().NoPod(1), id), step: start(resumed(3, 1)),
-			blocked: []string{"MovingMember: demo-1 has no Pod. It is replaced, as a person asked, once it is healthy or has not"},
+			blocked: []string{"MovingMember: demo-1 has no Pod. It will be replaced as requested once it is healthy or has not"},
 		},
 		"but of one that can never be started again": {
 			cluster: ask(three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.Retired = true }), id),
@@ -70,23 +70,23 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 		},
 		"of one that is healthy: another takes its place first": {
 			cluster: ask(three(), id), step: addLearner(3),
-			blocked: []string{"MovingMember: " + oneByOne("is replaced by a new member", "a person asked for its replacement", "demo-1")},
+			blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", "its replacement was requested", "demo-1")},
 		},
 		"of the only member, if it is healthy": {
 			cluster: ask(statetest.Formed(1).Replicas(1), resources.FormatID(statetest.Formed(1).ID(0))), step: addLearner(1),
-			blocked: []string{"MovingMember: demo-0 is replaced by a new member, because a person asked for its replacement"},
+			blocked: []string{"MovingMember: demo-0 will be replaced by a new member because its replacement was requested"},
 		},
 		"not of one that only we cannot reach": {
 			cluster: ask(three().Unreachable(1), id),
-			blocked: []string{"MovingMember: demo-1 cannot be reached although its Pod is ready: context deadline exceeded. It is", starting},
+			blocked: []string{"MovingMember: demo-1 is unreachable although its Pod is ready: context deadline exceeded. It will be", starting},
 		},
 		"not yet of one that serves and is in trouble: it is said what is waited for": {
 			cluster: ask(three().Member(1, func(m *state.Member) { m.Probe.Leader = 0 }), id),
-			blocked: []string{"MovingMember: demo-1 does not follow the leader. It is replaced, as a person asked, once it is healthy or has not been ready for 1m0s", starting},
+			blocked: []string{"MovingMember: demo-1 is not following the leader. It will be replaced as requested once it is healthy or has not been ready for 1m0s", starting},
 		},
 		"by a name, which would act again and again": {
 			cluster: ask(three(), "demo-1"),
-			blocked: []string{`InvalidSpec: the annotation quorate.dev/replace-member is refused: "demo-1" is no member ID. Set it ` +
+			blocked: []string{`InvalidSpec: the annotation quorate.dev/replace-member is invalid: "demo-1" is not a member ID. Set it ` +
 				"to one of " + ids},
 		},
 		"and it is done": {
@@ -102,7 +102,7 @@ func TestAPersonPrefersALeader(t *testing.T) {
 		return b.With(annotated(v1alpha1.AnnotationPreferredLeader, name))
 	}
 	node := func(n state.Node) func(*state.Cluster) { return func(c *state.Cluster) { c.Nodes["node-2"] = n } }
-	stays := []string{"MovingLeader: demo-2 cannot lead as a person asked, because it or its node is about to stop"}
+	stays := []string{"MovingLeader: demo-2 cannot become the leader as requested, because it or its node is about to stop"}
 	scenarios{
 		"that does not lead": {
 			cluster: prefer(three(), "demo-2"),

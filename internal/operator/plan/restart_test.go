@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	toLoad = "it has to load other CAs"
+	toLoad = "it must load the new CA bundle"
 	// first1 is told when demo-1 is next, because it is in trouble.
-	first1 = "RotatingCA: demo-1 is restarted, because " + toLoad + "; then demo-0, demo-2"
+	first1 = "RotatingCA: demo-1 will be restarted because " + toLoad + "; then demo-0, demo-2"
 )
 
 func restarted(slot int) plan.Step {
@@ -28,14 +28,14 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
 	ready := func() *statetest.Builder { return three().Budget(3) }
 	left := func(who string) string {
-		return "RotatingCA: " + oneByOne("is restarted", toLoad, who)
+		return "RotatingCA: " + oneByOne("will be restarted", toLoad, who)
 	}
 	all, some := left("demo-0, demo-1, demo-2"), left("demo-0, demo-1")
-	pending := []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2"}
-	two := []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1"}
-	one := []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0"}
+	pending := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"}
+	two := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1"}
+	one := []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0"}
 	waits := func(slot, why string) string {
-		return "RotatingCA: " + slot + " is restarted, because " + toLoad + ". " + why
+		return "RotatingCA: " + slot + " will be restarted because " + toLoad + ". " + why
 	}
 	id := formed(3)().ID
 	node := func(name string, n state.Node) func(*state.Cluster) {
@@ -44,7 +44,7 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 	scenarios{
 		"first the budget is raised": {
 			cluster: three(), ensures: []plan.Step{budget(3)}, pending: pending, blocked: []string{
-				"RotatingCA: demo-2 is restarted, because " + toLoad + ". It goes on once Kubernetes has seen minAvailable 3", all},
+				"RotatingCA: demo-2 will be restarted because " + toLoad + ". This continues once Kubernetes has observed minAvailable 3", all},
 		},
 		"then the highest slot restarts": {cluster: ready(), step: restarted(2), blocked: []string{all}, pending: pending},
 		"then it is waited for": {
@@ -53,15 +53,15 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 		},
 		"then it starts, to trust what is wanted now": {
 			cluster: ready().NoPod(2), step: start(secured(resumed(3, 2), three())), pending: two,
-			blocked: []string{waits("demo-1", "demo-2 has to be healthy and ready first"), some},
+			blocked: []string{waits("demo-1", "demo-2 must be healthy and ready first"), some},
 		},
 		"then it has to become healthy": {
 			cluster: ready().Load(2).Crash(2), pending: two,
-			blocked: []string{"StartingMember: demo-2", waits("demo-1", "demo-2 has to be healthy and ready first"), some},
+			blocked: []string{"StartingMember: demo-2", waits("demo-1", "demo-2 must be healthy and ready first"), some},
 		},
 		"and ready for clients": {
 			cluster: ready().Load(2).Member(2, func(m *state.Member) { m.Pod.Ready = false }), pending: two,
-			blocked: []string{"StartingMember: demo-2", waits("demo-1", "demo-2 has to be healthy and ready first"), some},
+			blocked: []string{"StartingMember: demo-2", waits("demo-1", "demo-2 must be healthy and ready first"), some},
 		},
 		"then the next one restarts": {cluster: ready().Load(2), step: restarted(1), blocked: []string{some}, pending: two},
 		"the leader comes last, and hands over before": {
@@ -70,12 +70,12 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 		},
 		"it need not wait until the member before it is ready for clients: one that is leads": {
 			cluster: ready().Load(1, 2).Member(1, func(m *state.Member) { m.Pod.Ready = false }), pending: one,
-			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 has to be healthy and ready first"), left("demo-0")},
+			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 must be healthy and ready first"), left("demo-0")},
 			step:    plan.MoveLeader{From: member(0), To: member(2), FromID: id(0), ToID: id(2)},
 		},
 		"but until that serves": {
 			cluster: ready().Load(1, 2).Crash(1), pending: one,
-			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 has to be healthy and ready first"), left("demo-0")},
+			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 must be healthy and ready first"), left("demo-0")},
 		},
 		"and restarts when another leads": {
 			cluster: ready().Load(1, 2).Leader(1), step: restarted(0), blocked: []string{left("demo-0")}, pending: one,
@@ -84,42 +84,42 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 			cluster: ready().Unreachable(1), step: restarted(1), blocked: []string{"StartingMember: demo-1", first1}, pending: pending,
 		},
 		"none while another has no Pod that it waits for": {
-			cluster: ready().Terminate(0), pending: pending, blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 is restarted, because " + toLoad + "; then demo-1, demo-2"},
+			cluster: ready().Terminate(0), pending: pending, blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"},
 		},
 		"one that does not run is made anew at once": {
 			cluster: ready().Crash(1), pending: pending, step: plan.DeletePod{Name: member(1), UID: podUID(1),
-				Why: "it has to load other CAs"},
+				Why: "it must load the new CA bundle"},
 			blocked: []string{"StartingMember: demo-1", first1},
 		},
 		"none before what it is to load is published": {
 			cluster: ready().LoseTrusts(), ensures: []plan.Step{plan.PublishTrust{Name: three().Build().TLS.Trust}},
-			blocked: []string{waits("demo-2", "It would not come back: its certificates are not there yet"), all}, pending: pending,
+			blocked: []string{waits("demo-2", "It would not start again: its certificates are not ready yet"), all}, pending: pending,
 		},
 		"none whose volume is being deleted, which its Pod is all that keeps": {
 			cluster: outdated(formed(5)()).Replicas(3).Budget(5).Member(4, func(m *state.Member) { m.Volume.Terminating = true }),
-			pending: []string{"RotatingCA: the peer CA is rotated: these do not trust the new one yet: demo-0, demo-1, demo-2 and"}, step: retire(formed(5)(), 4),
-			blocked: []string{"MovingMember: demo-4 is replaced by a new member, because its volume demo-4-"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2 and"}, step: retire(formed(5)(), 4),
+			blocked: []string{"MovingMember: demo-4 will be replaced by a new member because its PVC demo-4-"},
 		},
 		"none whose node is not ready": {
 			cluster: ready().With(node("node-2", state.Node{})), pending: pending,
-			blocked: []string{waits("demo-2", "It would not come back: its node node-2 is not ready"), all},
+			blocked: []string{waits("demo-2", "It would not start again: its node node-2 is not ready"), all},
 		},
 		"none whose node exists no more, also where a person decides on repairs": {
 			cluster: ready().Spec(manual).With(func(c *state.Cluster) { delete(c.Nodes, "node-2") }).
 				Member(2, func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true} }), pending: pending,
-			blocked: []string{"MemberLost: demo-2 is lost once its Pod ends: no node exists",
-				waits("demo-2", "It would not come back: its node node-2 does not exist any more"), all},
+			blocked: []string{"MemberLost: demo-2 will lose its data when its Pod stops: there is no node where",
+				waits("demo-2", "It would not start again: its node node-2 no longer exists"), all},
 		},
 		"none that the others would not accept": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
 				PublishTrust().Issue(state.PeerCertificate).Serve(0, 1, 2).Budget(3).
 				With(func(c *state.Cluster) { c.TLS.Peer.Previous.NotAfter = statetest.Now }),
-			pending: []string{"RotatingCA: these do not trust the new one yet: demo-0, demo-1, demo-2"},
+			pending: []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 			blocked: []string{waits("demo-2", "demo-0 would not accept it"), all},
 		},
 		"of two members only after a third": {
 			cluster: outdated(statetest.Formed(2).Replicas(3).TLS()).Budget(2), step: secureLearner(2), pending: two,
-			blocked: []string{waits("demo-1", "A voter is added first"), some},
+			blocked: []string{waits("demo-1", "A voter must be added first"), some},
 		},
 		"of two members neither when one is too many, which goes first": {
 			cluster: outdated(statetest.Formed(2).Replicas(1).TLS()).Budget(2), pending: two,
@@ -132,11 +132,11 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 		"a learner in flight comes first": {
 			cluster: outdated(statetest.Formed(3).Replicas(5).Learner(3).Launch(3).TLS()).Budget(3),
 			step: plan.DeletePod{Name: member(3), UID: podUID(3),
-				Why: "it has to load other CAs"},
+				Why: "it must load the new CA bundle"},
 			blocked: []string{"ScalingUp: learner demo-3", all}, pending: []string{"RotatingCA: demo-3"},
 		},
 		"none while no majority serves": {
-			cluster: ready().NotServing(), blocked: []string{"QuorumLost: no majority serves", all}, pending: pending,
+			cluster: ready().NotServing(), blocked: []string{"QuorumLost: the cluster has no quorum", all}, pending: pending,
 		},
 		"none of a paused cluster": {
 			cluster: ready().Spec(pausing), absent: noCertificates,
@@ -155,25 +155,25 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 			PublishTrust().Issue(state.PeerCertificate).Serve(0)
 	}
 	cutOff := func(slot int) plan.Step {
-		return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: "it trusts nothing of what is published"}
+		return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
 	unready := func(m *state.Member) { m.Pod.Ready = false }
-	const lost, starting = "QuorumLost: no majority serves", "StartingMember: demo-0"
-	pending := []string{"RotatingCA: the peer CA is rotated: these have certificates of the former one: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}
+	const lost, starting = "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"
+	pending := []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"}
 	client := func() *statetest.Builder {
 		return formed(3)().BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchAuthority(state.ClientSide).
 			PublishTrust().Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).
 			Load(2).Unreachable(0, 1)
 	}
 	forget := func(c *state.Cluster) { delete(c.TLS.Trusts, byName(c, "demo-0").Pod.Trust) }
-	sick := "MemberUnhealthy: etcd serves, but too few voters are healthy for a change: demo-0 cannot be reached"
-	restarting := "RotatingCA: demo-1 is restarted, because it has to load other CAs; then demo-0"
-	waiting := []string{"RotatingCA: the client CA is rotated: these do not trust the new one yet: demo-0, demo-1"}
+	sick := "MemberUnhealthy: etcd is serving, but too few voters are healthy for a change: demo-0 is unreachable"
+	restarting := "RotatingCA: demo-1 will be restarted because it must load the new CA bundle; then demo-0"
+	waiting := []string{"RotatingCA: the client CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1"}
 	scenarios{
 		"restart, all of them, when no majority serves": {
 			cluster: stranded(3).Member(0, unready).Member(1, unready).Unlisted(), step: cutOff(0),
 			blocked: []string{lost, starting}, wake: 1e9,
-			pending: []string{"RotatingCA: the peer CA is rotated: these have certificates of the former one: demo-1, demo-2", "CertificateRenewing: demo-2"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: demo-1, demo-2", "CertificateRenewing: demo-2"},
 		},
 		"not while a majority is ready and renewed certificates, which may let us in, are on their way": {
 			cluster: stranded(3).Unlisted(), blocked: []string{lost, starting}, pending: pending, wake: 1e9,
@@ -181,7 +181,7 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 		"one after the other, without waiting": {
 			cluster: stranded(3).Terminate(0).Member(1, unready).Unlisted(), step: cutOff(1),
 			blocked: []string{lost, starting}, wake: 1e9,
-			pending: []string{"RotatingCA: the peer CA is rotated: these have certificates of the former one: demo-1, demo-2", "CertificateRenewing: demo-2"},
+			pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: demo-1, demo-2", "CertificateRenewing: demo-2"},
 		},
 		"and start again when all have ended": {
 			cluster: stranded(3).NoPod(0).Load(1, 2).Unlisted(), step: start(secured(resumed(3, 0), stranded(3))),
@@ -193,7 +193,7 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 		"not while certificates of before are published, which they accept": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
 				PublishTrust().Unlisted(),
-			blocked: []string{lost, starting}, pending: []string{"RotatingCA: the peer CA is rotated: these have certificates of the former one: Secret demo-peer-tls"},
+			blocked: []string{lost, starting}, pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: Secret demo-peer-tls"},
 		},
 		"not when their volume is being deleted": {
 			cluster: stranded(1).Member(0, func(m *state.Member) { m.Volume.Terminating = true }).Unlisted(),
@@ -205,7 +205,7 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 			blocked: []string{lost, starting}, pending: []string{"RotatingCA: demo-0"},
 		},
 		"that only the operator cannot reach restart one at a time": {
-			cluster: client(), step: plan.DeletePod{Name: member(0), UID: podUID(0), Why: "it trusts nothing of what is published"},
+			cluster: client(), step: plan.DeletePod{Name: member(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
 			blocked: []string{sick, "StartingMember: demo-0", restarting}, pending: waiting,
 		},
 		"not one of which nobody knows what it trusts, while a majority serves": {

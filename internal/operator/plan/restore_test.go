@@ -42,7 +42,7 @@ func TestRestore(t *testing.T) {
 		},
 		"and no member of it starts empty": {cluster: fresh, step: begins(fresh), absent: []plan.Step{plan.StartMembers{}}},
 		"nor while nobody knows the archive": {
-			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused: no member is started: there is no such archive"},
+			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused: no member can start: there is no such archive"},
 		},
 		"a cluster with data is not replaced without consent": {
 			cluster: asks(statetest.Formed(3), nil), blocked: []string{"RestoreRefused: set spec.restore.replaces to " + *id},
@@ -52,7 +52,7 @@ func TestRestore(t *testing.T) {
 		},
 		"nor one whose members may have started": {
 			cluster: asks(statetest.Bootstrap(3).Launch(0, 1, 2), nil),
-			blocked: []string{"RestoreRefused: because the cluster has data", "Bootstrapping: the members start for the first time: demo-0"},
+			blocked: []string{"RestoreRefused: because the cluster has data", "Bootstrapping: the members are starting for the first time: demo-0"},
 		},
 		"by consent it is": {cluster: consented, step: begins(consented)},
 		"the same data is restored again with consent for the cluster that an earlier restore created": {
@@ -60,7 +60,7 @@ func TestRestore(t *testing.T) {
 		},
 		"but only once": {cluster: again(asks(statetest.Formed(3), id))},
 		"and a cluster that serves goes on where nobody knows the archive": {
-			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused: nothing is restored: there is no such archive"},
+			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused: the restore cannot start: there is no such archive"},
 		},
 	}.run(t)
 }
@@ -68,7 +68,7 @@ func TestRestore(t *testing.T) {
 // Somebody who restores has lost no quorum.
 func TestARestoreIsCalledARestore(t *testing.T) {
 	restore, recovery := begins(asks(statetest.Bootstrap(3), nil)), plan.BeginRecovery{Loss: state.QuorumLoss{ID: "1a"}}
-	if restore.String() != "begin the restore" || recovery.String() != "begin the recovery from the lost quorum" {
+	if restore.String() != "begin the restore" || recovery.String() != "begin the recovery from quorum loss" {
 		t.Errorf("the steps are %q and %q", restore, recovery)
 	}
 }
@@ -117,8 +117,8 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 				With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
 		},
 		"then the members stop": {
-			cluster: begun().Salvaged(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "restored data takes the place of its data, and its volume is kept"},
-			blocked: []string{"Restoring: the former cluster is stopping: demo-0, demo-1, demo-2"},
+			cluster: begun().Salvaged(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
+			blocked: []string{"Restoring: the old cluster is stopping: demo-0, demo-1, demo-2"},
 		},
 		"then the new cluster takes their place, with the same certificates": {
 			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: plan.SwitchCluster{LossID: restore.ID},

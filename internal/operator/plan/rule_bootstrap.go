@@ -23,13 +23,13 @@ func bootstrap(w *walk) {
 		restoreLatch(w)
 	case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:
 		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonResuming, "the record of the bootstrap is lost, and no member can start from what is left",
+		w.ask(v1alpha1.ReasonResuming, "the bootstrap ConfigMap is missing, and no member can start from what remains",
 			withoutClaims(c))
 	case c.Latch == nil && len(c.Object.Status.Endpoints) > 0:
 		// Invariant: an EtcdCluster that ever served starts empty by a person's decision only. One that is created anew
 		// has no status.
 		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonResuming, "this cluster has served, and neither its volumes nor ConfigMap "+
+		w.ask(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
 			resources.LatchName(c.Object.Name)+" can be found", withoutAnything(c))
 	case c.Latch == nil:
 		w.propose(creation, CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
@@ -59,8 +59,8 @@ func restoreLatch(w *walk) {
 	}
 	if len(records) > 1 {
 		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonWrongClusterID, "data of several clusters is left: "+byBootstrap(c), fmt.Sprintf("Restore "+
-			"the ConfigMap %s, or choose one of them and %s the claims of the others, which keeps their data",
+		w.ask(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+byBootstrap(c), fmt.Sprintf("Restore the "+
+			"ConfigMap %s, or choose one cluster and %s the other PVCs, which keeps their data",
 			resources.LatchName(c.Object.Name), unlabel))
 		return
 	}
@@ -76,7 +76,7 @@ func restoreLatch(w *walk) {
 			}
 		}
 		w.propose(creation, RestoreLatch{Latch: latch}, v1alpha1.ReasonResuming,
-			"data of this cluster exists")
+			"this cluster has existing data")
 	}
 }
 
@@ -89,21 +89,21 @@ func form(w *walk) {
 	c := w.c
 	w.recordBootstrapVersion()
 	clearEarlierGenerations(w)
-	w.tellHeldEdit()
+	w.reportDeferredVersion()
 	if formedNow(c) {
 		w.ensure(FormLatch{})
 	} else if why := bootstrapFailed(c); why != "" && bootstrapPausing(c) {
-		w.forbid(creation, v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster had formed: the bootstrap "+
-			"starts again %s after it last did", why, bootstrapPause(c.Latch.Generation)))
+		w.forbid(creation, v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap will be "+
+			"retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation)))
 		w.wakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
 		return
 	} else if why != "" {
 		w.propose(creation, RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version()},
-			v1alpha1.ReasonBootstrapping, why+" before the cluster had formed")
+			v1alpha1.ReasonBootstrapping, why+" before the cluster formed")
 		return
 	}
 	if c.PeerService == nil {
-		w.forbid(creation, v1alpha1.ReasonBootstrapping, "Kubernetes does not have the Service of the peers yet")
+		w.forbid(creation, v1alpha1.ReasonBootstrapping, "the peer Service does not exist yet")
 		return
 	}
 	var launches []Launch
@@ -120,7 +120,7 @@ func form(w *walk) {
 	}
 	if len(launches) > 0 {
 		w.propose(creation, StartMembers{Members: launches}, v1alpha1.ReasonBootstrapping,
-			"the cluster starts with etcd "+bootstrapVersion(c))
+			"the cluster is starting with etcd "+bootstrapVersion(c))
 	}
 	waitForMembers(w)
 }
@@ -171,7 +171,7 @@ func bootstrapFailed(c *state.Cluster) string {
 	case len(c.Members)-len(gone)-len(waiting) >= quorum.Majority(c.Latch.Size):
 		return ""
 	case len(waiting) > 0:
-		return "the spec names another storage class than the claims of " + few(waiting) + " wait for, which changed"
+		return "the StorageClass in the spec changed while the PVCs of " + few(waiting) + " were pending"
 	default:
 		return "the data of " + few(gone) + " was lost"
 	}
@@ -189,14 +189,14 @@ func misplaced(c *state.Cluster, v *state.Volume) bool {
 func clearEarlierGenerations(w *walk) {
 	for _, p := range w.c.Leftovers.Pods {
 		if p.Generation < w.c.Latch.Generation && !p.Terminating {
-			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a bootstrap that failed"},
-				v1alpha1.ReasonBootstrapping, "it belongs to a bootstrap that failed")
+			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a failed bootstrap"},
+				v1alpha1.ReasonBootstrapping, "it belongs to a failed bootstrap")
 		}
 	}
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Generation < w.c.Latch.Generation && !v.Rebound() && !v.Terminating && !w.c.SlotHeld(v.Slot) {
 			w.propose(creation, DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
-				"it belongs to a bootstrap that failed")
+				"it belongs to a failed bootstrap")
 		}
 	}
 }
@@ -209,7 +209,7 @@ func waitForMembers(w *walk) {
 			waiting = append(waiting, m)
 		}
 	}
-	w.wait(v1alpha1.ReasonBootstrapping, "the members start for the first time: "+state.Told(waiting))
+	w.wait(v1alpha1.ReasonBootstrapping, "the members are starting for the first time: "+state.Summarize(waiting))
 }
 
 // recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
@@ -224,12 +224,12 @@ func (w *walk) recordBootstrapVersion() {
 	}
 }
 
-// tellHeldEdit says why the wanted version does not reach the members yet.
-func (w *walk) tellHeldEdit() {
+// reportDeferredVersion says why the wanted version does not reach the members yet.
+func (w *walk) reportDeferredVersion() {
 	wanted, has := w.c.Version(), bootstrapVersion(w.c)
 	if wanted == has || len(resources.Validate(w.c.Object, wanted)) > 0 {
 		return // the same, or refused anyway
 	}
-	w.wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("etcd %s is used once the cluster has formed with %s. If %s does "+
-		"not start, set spec.version to another release of %s", wanted, has, has, state.Minor(has)))
+	w.wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("etcd %s will be used once the cluster has formed with %s. If %s "+
+		"does not start, set spec.version to another release of %s", wanted, has, has, state.Minor(has)))
 }

@@ -39,13 +39,13 @@ func (w *walk) renewalAsked() time.Time {
 	at, err := time.Parse(time.RFC3339, asked)
 	switch {
 	case err != nil:
-		w.wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is refused: %q is no time. Set it to one such as "+
-			"%s, or remove it", v1alpha1.AnnotationRenewCertificates, asked, w.c.Now.UTC().Format(time.RFC3339)))
+		w.wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a timestamp. Set it to a "+
+			"value such as %s, or remove it", v1alpha1.AnnotationRenewCertificates, asked, w.c.Now.UTC().Format(time.RFC3339)))
 	case !w.c.TLS.Managed:
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s has no effect, because somebody else issues the "+
-			"certificates: remove it, and renew them there", v1alpha1.AnnotationRenewCertificates))
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s has no effect because the operator does not "+
+			"issue the certificates: remove it, and renew them at their issuer", v1alpha1.AnnotationRenewCertificates))
 	case w.c.Now.Before(at):
-		w.pend(v1alpha1.ReasonAsSpecified, "a person asked for new certificates at "+at.UTC().Format(time.RFC3339))
+		w.pend(v1alpha1.ReasonAsSpecified, "certificate renewal is scheduled for "+at.UTC().Format(time.RFC3339))
 		w.wakeAfter(at.Sub(w.c.Now))
 	default:
 		return at
@@ -63,14 +63,14 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	}
 	why := w.outOfDate(name, cert, a, asked)
 	if needed := name == state.PeerCertificate || name == state.ServerCertificate; needed && lostForGood(w.c, name, cert) {
-		w.ask(v1alpha1.ReasonCertificateProblem, "nobody can issue the certificate of Secret "+cert.Secret+" again, "+
-			"which members need to start", "Restore the Secret, or "+withoutTrust(w.c))
+		w.ask(v1alpha1.ReasonCertificateProblem, "the certificate in Secret "+cert.Secret+" cannot be reissued, and "+
+			"members need it to start", "Restore the Secret, or "+withoutTrust(w.c))
 	}
 	switch {
 	case why != "":
 		w.ensure(PublishCertificate{Name: name, Renew: true, Why: why})
 	case cert.Exists && cert.Bundle != a.Bundle:
-		w.ensure(PublishCertificate{Name: name, Why: "the certificate authorities have changed"})
+		w.ensure(PublishCertificate{Name: name, Why: "the CA bundle has changed"})
 	}
 	if cert.Exists && cert.Source == nil && w.c.Now.Before(cert.RenewAt) {
 		w.wakeAfter(cert.RenewAt.Sub(w.c.Now))
@@ -89,13 +89,13 @@ func (w *walk) outOfDate(
 	case cert.Problem != "":
 		why = "its Secret " + cert.Problem
 	case !cert.Exists:
-		why = "there is none"
+		why = "it does not exist yet"
 	case cert.Issuer != a.Signer.ID:
-		why = "its CA is another one"
+		why = "it was issued by a different CA"
 	case !w.c.Now.Before(cert.RenewAt):
-		why = "two thirds of its life are over"
+		why = "two thirds of its lifetime have passed"
 	case cert.Issued.Add(time.Second).Before(asked): // what was issued since is not renewed again
-		why = "a person asked for new certificates"
+		why = "renewal was requested"
 	case w.c.Now.Before(cert.NotBefore) && !w.c.Now.Before(a.Signer.NotBefore) &&
 		w.c.Now.Add(cert.Wanted.Lifetime).After(cert.RenewAt): // else it is this clock that is far behind
 		why = "it is not valid yet: the clock was ahead when it was issued"
@@ -106,7 +106,7 @@ func (w *walk) outOfDate(
 	case w.c.CanIssue(name):
 		return why
 	case !cert.Accepted() && cert.Remembered:
-		return "it was lost with the key of its CA"
+		return "it was lost along with the key of its CA"
 	default:
 		return "" // a rotation is under way; what is published is used until its end
 	}
@@ -123,7 +123,7 @@ func (w *walk) sourceHasNew(name state.CertificateName, cert state.Certificate, 
 	case source.CA.ID != a.Signer.ID:
 	case name == state.PeerCertificate && cutsOff(w.c, cert, source.CommonName):
 	default:
-		return "its source " + source.Secret + " has another one"
+		return "its source " + source.Secret + " has a new certificate"
 	}
 	return ""
 }
@@ -134,9 +134,9 @@ func (w *walk) untilThen(cert state.Certificate) string {
 	case !cert.Exists:
 		return ". No member can start without it"
 	case !w.c.Now.Before(cert.NotAfter):
-		return ". The former certificate expired at " + end
+		return ". The previous certificate expired at " + end
 	default:
-		return ". The former certificate is used until " + end
+		return ". The previous certificate remains in use until " + end
 	}
 }
 
@@ -150,15 +150,16 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 	if !cert.Exists || w.c.Now.Before(nearEnd(renewAt, end)) {
 		return
 	}
-	advice := "Put a new one into its source, Secret " + cert.Source.Secret
+	advice := "Put a new certificate in its source, Secret " + cert.Source.Secret
 	if resources.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
-		advice = fmt.Sprintf("Certificate %s-%s, or that of its issuer's CA, says why cert-manager does not renew it",
+		advice = fmt.Sprintf("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager is "+
+			"not renewing it",
 			w.c.Object.Name, name)
 	}
 	if why := cert.Source.NotIssued; why != "" {
 		advice = "Fix its renewal: " + why
 	}
-	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA above it, expires at %s. %s",
+	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA in its chain, expires at %s. %s",
 		cert.Secret, end.UTC().Format(time.RFC3339), advice))
 }
 
@@ -216,7 +217,7 @@ func (w *walk) refresh() {
 		}
 	}
 	if len(waiting) > 0 {
-		w.pend(v1alpha1.ReasonCertificateRenewing, "members load renewed certificates: "+few(waiting))
+		w.pend(v1alpha1.ReasonCertificateRenewing, "members are loading renewed certificates: "+few(waiting))
 	}
 	if reached { // a connection to one that cannot be reached yet wakes us
 		w.wakeAfter(servedPoll)

@@ -42,11 +42,11 @@ func changeMembers(w *walk) {
 
 // changesLeft says what is done to the member and why, and who comes after it.
 func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) string {
-	n, fate := nextNeed(c, m), "is restarted"
+	n, fate := nextNeed(c, m), "will be restarted"
 	if n.how == moved {
-		fate = "is replaced by a new member"
+		fate = "will be replaced by a new member"
 	}
-	message := fmt.Sprintf("%s %s, because %s", m.Name, fate, n.why)
+	message := fmt.Sprintf("%s %s because %s", m.Name, fate, n.why)
 	rest := slices.DeleteFunc(slices.Clone(changing), func(other state.Member) bool { return other.ID == m.ID })
 	if len(rest) > 0 {
 		message += "; then " + few(names(rest))

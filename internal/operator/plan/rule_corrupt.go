@@ -31,8 +31,9 @@ func (w *walk) unknownAlarm(a state.Alarm) {
 		forbidden = cleanup
 	}
 	w.call(reasons.UnknownAlarm, a.Type, "")
-	w.forbid(forbidden, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd raises the alarm %s for %s, which this operator does "+
-		"not know. Until it ends, only lost members are replaced, and no volume is deleted", a.Type, a.Member))
+	w.forbid(forbidden, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd has raised the alarm %s for %s, which this operator "+
+		"does not recognize. Until it is disarmed, only lost members are replaced, and no volume is deleted", a.Type,
+		a.Member))
 }
 
 // corruption handles an alarm about corrupt data: etcd accepts no writes while it is raised. The member is replaced by
@@ -42,24 +43,24 @@ func (w *walk) corruption(a state.Alarm) {
 	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
 	switch {
 	case recoveredWith(c, a):
-		w.call(reasons.DataDiffers, a.Member, "Look at the data, and run etcdctl alarm disarm to accept it")
-		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s, and accepts no writes. "+
-			"The cluster was recovered with the data of one member, which may be what is corrupt", a.Type, a.Member))
+		w.call(reasons.DataDiffers, a.Member, "Check the data, and run etcdctl alarm disarm to accept it")
+		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes. "+
+			"The cluster was recovered from the data of one member, and that data may be corrupt", a.Type, a.Member))
 	case overcome(c, a):
 		w.propose(cleanup, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
 			"all members hold the same data")
-		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s, and accepts no writes until the alarm is disarmed",
+		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s and is rejecting writes until the alarm is disarmed",
 			a.Type))
 	case len(wrong) > 0:
-		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s: the data of %s differs from the others', which agree. "+
-			"etcd accepts no writes until it is replaced", a.Type, namesOf(wrong)))
+		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s: the data of %s differs from the majority's. etcd "+
+			"rejects writes until that member is replaced", a.Type, namesOf(wrong)))
 	case c.Etcd.Hashing && (a.ID == 0 || !majorityAgrees(c)):
-		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s, and accepts no writes. "+
-			"The members compare their data", a.Type, a.Member))
+		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes. "+
+			"The operator is comparing the members' data", a.Type, a.Member))
 	default:
 		w.call(reasons.DataDiffers, a.Member, corruptionAdvice(c))
-		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s, and accepts no writes. "+
-			"The hashes of %d of %d voters agree, which does not tell whose data is wrong", a.Type, a.Member, c.Agreeing(),
+		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes. "+
+			"The hashes of %d of %d voters agree, which does not show whose data is wrong", a.Type, a.Member, c.Agreeing(),
 			len(c.Voters())))
 	}
 }
@@ -91,22 +92,22 @@ func revisionsDiffer(members []state.Member) bool {
 // meanwhile, so it takes etcdctl; new members get the data of those that are left.
 func corruptionAdvice(c *state.Cluster) string {
 	if c.Agreeing() == len(c.Voters()) && !revisionsDiffer(c.Voters()) {
-		return "As all agree, run etcdctl alarm disarm"
+		return "All hashes match, so run etcdctl alarm disarm"
 	}
 	gone := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return goneForGood(c, m) == "" })
 	if len(gone) > 0 {
-		return "First remove those whose data is lost (etcdctl member remove): " + namesOf(gone)
+		return "First remove the members whose data is lost (etcdctl member remove): " + namesOf(gone)
 	}
-	return "Compare their data (" + c.HashCommand() + "), save a snapshot of each (etcdctl snapshot save), remove " +
-		"the wrong members (etcdctl member remove), and run etcdctl alarm disarm"
+	return "Compare their data (" + c.HashCommand() + "), save a snapshot of each (etcdctl snapshot save), remove the " +
+		"corrupt members (etcdctl member remove), and run etcdctl alarm disarm"
 }
 
 // keptEvidence reports volumes whose data is corrupt or made etcd crash, which nobody but a person deletes.
 func keptEvidence(w *walk) {
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Evidence && v.Retired {
-			w.pend(v1alpha1.ReasonAlarm, fmt.Sprintf("the volume %s of a removed member is kept, because its data is "+
-				"corrupt or made etcd crash. Delete the claim when nobody needs it any more", v.Name))
+			w.pend(v1alpha1.ReasonAlarm, fmt.Sprintf("the PVC %s of a removed member is kept because its data is corrupt or "+
+				"made etcd crash. Delete the PVC when you no longer need it", v.Name))
 		}
 	}
 }

@@ -36,7 +36,7 @@ func (w *walk) unfinished() string {
 	c, d := w.c, w.d
 	unhealthy := ""
 	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
-		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd does not answer")
+		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd is not responding")
 	}
 	switch {
 	case hasReason(d.Blocked, v1alpha1.ReasonDeleting):

@@ -25,7 +25,7 @@ func downgrade(w *walk) {
 	}
 	switch enabled := c.DowngradeTarget(); {
 	case enabled != "" && enabled != state.Minor(c.Version()):
-		w.cancelDowngrade("it is no longer wanted")
+		w.cancelDowngrade("it is no longer requested")
 	case enabled != "" && joining(c) != "":
 		w.cancelDowngrade(joining(c))
 	case enabled == "" && mayDowngrade(c):
@@ -36,7 +36,7 @@ func downgrade(w *walk) {
 
 func (w *walk) cancelDowngrade(why string) {
 	w.propose(membership, CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
-	w.forbid(membership, v1alpha1.ReasonDowngrading, fmt.Sprintf("etcd's downgrade to %s is being cancelled, because %s",
+	w.forbid(membership, v1alpha1.ReasonDowngrading, fmt.Sprintf("etcd's downgrade to %s is being canceled because %s",
 		w.c.DowngradeTarget(), why))
 	w.wakeAfter(learnerPoll)
 }
@@ -76,14 +76,15 @@ func (w *walk) forceSnapshots() bool {
 	case below == "" && c.Etcd.ClusterVersion == forgotten && minorChangeObstacle(c) == "" && uniform(c) &&
 		joining(c) == "":
 		w.propose(membership, EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
-			"the log of %s may have entries of etcd 3.5, which etcd %s cannot read", name, c.Version()))
+			"the log of %s may contain entries from etcd 3.5, which etcd %s cannot read", name, c.Version()))
 		return true
 	case below == "" || joining(c) != "" || !logsSaved(c):
 		return false
 	case converted(c, below):
 		w.ensure(RecordSnapshots{Members: idsOf(c)})
 	}
-	w.wait(v1alpha1.ReasonUpgrading, "the members save snapshots, because etcd "+c.Version()+" cannot read what etcd "+
+	w.wait(v1alpha1.ReasonUpgrading, "the members are saving snapshots because etcd "+c.Version()+
+		" cannot read what etcd "+
 		"3.5 wrote to their logs")
 	w.wakeAfter(learnerPoll)
 	return true

@@ -18,7 +18,7 @@ import (
 // does the deletion of its namespace, in which nothing can be created any more.
 func deleting(w *walk) {
 	if w.c.NamespaceDeleting {
-		w.forbid(everything, v1alpha1.ReasonDeleting, "the namespace is being deleted, and the cluster and its data with it")
+		w.forbid(everything, v1alpha1.ReasonDeleting, "the namespace is being deleted, along with the cluster and its data")
 		w.end()
 		return
 	}
@@ -26,7 +26,8 @@ func deleting(w *walk) {
 		return
 	}
 	w.releaseData()
-	w.forbid(everything, v1alpha1.ReasonDeleting, "the cluster is being deleted; Kubernetes collects what it owns")
+	w.forbid(everything, v1alpha1.ReasonDeleting, "the cluster is being deleted; Kubernetes garbage-collects the "+
+		"objects that it owns")
 	w.end()
 }
 
@@ -36,9 +37,9 @@ func paused(w *walk) {
 		return
 	}
 	w.releaseData()
-	message := "spec.paused is set: nothing is changed until it is removed"
+	message := "spec.paused is set: the operator changes nothing until it is removed"
 	if d := w.c.Disruption; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(len(w.c.Voters())) {
-		message += ". A removal was about to begin, so the PodDisruptionBudget blocks node drains meanwhile"
+		message += ". A removal was about to begin, so the PodDisruptionBudget blocks node drains until then"
 	}
 	w.forbid(everything, v1alpha1.ReasonPaused, message)
 	w.end()
@@ -56,9 +57,10 @@ func strayVolumes(w *walk) {
 		return
 	}
 	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonInvalidSpec, "volumes of a former cluster of this name exist: "+few(names), "Create this one "+
-		"without storage.ephemeral to use their data, or "+unlabel+" them, which keeps their data, and delete the ConfigMap "+
-		resources.LatchName(c.Object.Name))
+	w.ask(v1alpha1.ReasonInvalidSpec, "PVCs from an earlier cluster with this name exist: "+few(names),
+		"Recreate it without storage.ephemeral to use their data, or "+unlabel+" them, which keeps their data, and delete "+
+			"the ConfigMap "+
+			resources.LatchName(c.Object.Name))
 	w.end()
 }
 
@@ -77,12 +79,13 @@ func ownership(w *walk) {
 		}
 	}
 	if len(others) > 0 {
-		w.ask(v1alpha1.ReasonOwnershipConflict, "objects of the cluster's names belong to something else: "+few(others),
-			"The operator goes on once they are gone")
+		w.ask(v1alpha1.ReasonOwnershipConflict, "objects with names that this cluster needs have a different owner: "+
+			few(others),
+			"The operator continues once they are deleted")
 	}
 	if len(damaged) > 0 {
-		w.ask(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+few(damaged), "Correct that, but delete "+
-			"nothing, because data may go with it"+anotherLatch(w.c))
+		w.ask(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+few(damaged), "Correct that, but do not delete "+
+			"anything, because data could be lost"+anotherLatch(w.c))
 	}
 	if !w.c.Formed() {
 		w.end()
@@ -100,7 +103,7 @@ func invalidSpec(w *walk) {
 	if len(faults) == 0 {
 		return
 	}
-	w.forbid(forbidden, v1alpha1.ReasonInvalidSpec, "the spec is refused: "+strings.Join(faults, "; "))
+	w.forbid(forbidden, v1alpha1.ReasonInvalidSpec, "the spec is invalid: "+strings.Join(faults, "; "))
 	if w.c.Latch == nil {
 		w.end()
 	}
@@ -136,8 +139,8 @@ func tlsModeChanged(w *walk) {
 		made, again = again, made
 	}
 	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonInvalidSpec, "tls.mode cannot be changed, because this cluster's data was made "+made+" TLS",
-		"Delete the EtcdCluster with kubectl delete --cascade=orphan, which keeps its data, and create it again "+again+
+	w.ask(v1alpha1.ReasonInvalidSpec, "tls.mode cannot be changed because this cluster was created "+made+" TLS",
+		"Delete the EtcdCluster with kubectl delete --cascade=orphan, which keeps its data, and recreate it "+again+
 			" tls.mode Disabled")
 	w.end()
 }
@@ -148,11 +151,11 @@ func operationInFlight(w *walk) {
 	const nothing = membership | cleanup | authority
 	for _, m := range w.c.Members {
 		if m.Defragmentation.Running {
-			w.forbid(nothing, v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: nothing else is changed meanwhile")
+			w.forbid(nothing, v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: other changes are on hold")
 		}
 	}
 	if w.c.Etcd.Compaction.Running {
-		w.forbid(nothing, v1alpha1.ReasonAlarm, "etcd's history is being compacted: nothing else is changed meanwhile")
+		w.forbid(nothing, v1alpha1.ReasonAlarm, "etcd's history is being compacted: other changes are on hold")
 	}
 }
 
@@ -163,8 +166,8 @@ func wrongClusterID(w *walk) {
 		return
 	}
 	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to be another cluster's: it does not have "+
-		"the cluster ID %x", few(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID), "Put back the data that it had")
+	w.ask(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to belong to another cluster: its cluster "+
+		"ID is not %x", few(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID), "Restore its original data")
 	w.end()
 }
 
@@ -179,9 +182,9 @@ func unmanagedMember(w *walk) {
 		list = append(list, fmt.Sprintf("%x at %s", f.ID, strings.Join(f.PeerURLs, ",")))
 	}
 	w.forbidden |= membership | cleanup
-	w.ask(v1alpha1.ReasonUnmanagedMember, "etcd lists members at peer URLs that are not this cluster's: "+few(list),
-		"Set the peer URL of a member of this cluster back (etcdctl member update), and remove only what somebody else "+
-			"added (etcdctl member remove)")
+	w.ask(v1alpha1.ReasonUnmanagedMember, "etcd lists members whose peer URLs do not belong to this cluster: "+few(list),
+		"Revert a changed peer URL (etcdctl member update), and remove only members that were added by hand (etcdctl "+
+			"member remove)")
 }
 
 // authRequired reports that somebody switched etcd's authentication on and left the operator out. The members serve,
@@ -193,13 +196,13 @@ func authRequired(w *walk) {
 	}
 	do := "Run etcdctl auth disable --user=root:PASSWORD"
 	if t := w.c.TLS; t != nil {
-		do = "Give it a client certificate that names a user with the role root, or run" + strings.TrimPrefix(do, "Run")
+		do = "Give the operator a client certificate for a user with the role root, or run" + strings.TrimPrefix(do, "Run")
 		if name := t.Certificates[state.OperatorCertificate].CommonName; name != "" {
-			do = fmt.Sprintf("To let it in, grant the role root to the user %q", name)
+			do = fmt.Sprintf("To give it access, grant the role root to the user %q", name)
 		}
 	}
 	w.forbidden |= membership | cleanup | authority | leadership
-	w.ask(v1alpha1.ReasonAuthRequired, "etcd's authentication keeps the operator out, so nobody repairs the cluster", do)
+	w.ask(v1alpha1.ReasonAuthRequired, "etcd's authentication locks the operator out, so it cannot repair the cluster", do)
 }
 
 // noMajority forbids every change of the membership while no majority is proven. Members that do not run are started
@@ -211,20 +214,21 @@ func noMajority(w *walk) {
 	w.forbidden |= membership | cleanup
 	switch {
 	case len(w.c.Members) == 0 && len(w.c.Leftovers.Foreign) > 0:
-		w.forbid(everything, v1alpha1.ReasonQuorumLost, "no Pod or volume of a member can be used")
+		w.forbid(everything, v1alpha1.ReasonQuorumLost, "no member has a usable Pod or PVC")
 	case len(w.c.Members) == 0:
 		// The rule about lost data says how to start empty.
-		w.forbid(membership|cleanup, v1alpha1.ReasonQuorumLost, "no member and no volume is left")
+		w.forbid(membership|cleanup, v1alpha1.ReasonQuorumLost, "no members or PVCs remain")
 	case w.c.Etcd.Serving && !w.c.Etcd.Listed:
-		w.wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, and changes nothing: "+
+		w.wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, so it is making no changes: "+
 			state.Truncate(w.c.Etcd.Err, maxHeard))
 	case w.c.Etcd.Serving && w.c.DataDiffers():
 		// The alarm says what helps, which is not what helps an unhealthy member.
 	case w.c.Etcd.Serving:
-		w.wait(v1alpha1.ReasonMemberUnhealthy, "etcd serves, but too few voters are healthy for a change: "+
+		w.wait(v1alpha1.ReasonMemberUnhealthy, "etcd is serving, but too few voters are healthy for a change: "+
 			w.c.UnhealthyVoters())
 	default:
-		w.wait(v1alpha1.ReasonQuorumLost, "no majority serves: "+cmp.Or(w.c.UnhealthyVoters(), "etcd does not answer"))
+		w.wait(v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+cmp.Or(w.c.UnhealthyVoters(),
+			"etcd is not responding"))
 	}
 }
 

@@ -20,12 +20,12 @@ func hibernate(w *walk) {
 		return
 	case c.Etcd.Listed && c.Learner() != nil:
 		// The rule about learners promotes or removes it, and forbids all other changes meanwhile.
-		w.wait(v1alpha1.ReasonHibernating, "learner "+c.Learner().Name+" is promoted or removed before the members stop")
+		w.wait(v1alpha1.ReasonHibernating, "learner "+c.Learner().Name+" will be promoted or removed before the members stop")
 		return
 	case c.Etcd.Listed && len(c.Leftovers.Pods) > 0:
 		// Its end is waited for by the rule about removals.
 	case !c.Etcd.Listed && majorityReady(c):
-		w.wait(v1alpha1.ReasonHibernating, "the members stop once the operator can read etcd's member list ("+
+		w.wait(v1alpha1.ReasonHibernating, "the members will stop once the operator can read etcd's member list ("+
 			state.Truncate(c.Etcd.Err, maxHeard)+")")
 	default:
 		w.resumeUnwanted(0)
@@ -62,7 +62,7 @@ func (w *walk) stopAll() {
 // mustRun reports whether the member must not be stopped now, and says why.
 func (w *walk) mustRun(m state.Member) bool {
 	problem, do := stopObstacle(w.c, m)
-	if what := m.Name + " is not stopped, because " + problem; do != "" {
+	if what := m.Name + " cannot be stopped because " + problem; do != "" {
 		w.ask(v1alpha1.ReasonHibernating, what, do)
 	} else if problem != "" {
 		w.wait(v1alpha1.ReasonHibernating, what)
@@ -108,13 +108,13 @@ func (w *walk) stopsBefore(a, b state.Member) int {
 func stopObstacle(c *state.Cluster, m state.Member) (problem, do string) {
 	switch v := m.Volume; {
 	case v == nil:
-		return "its volume claim cannot be found", wakeAdvice(c, m)
+		return "its PVC cannot be found", wakeAdvice(c, m)
 	case v.Terminating:
-		return "its volume claim " + v.Name + " is being deleted, and goes with its Pod", wakeAdvice(c, m)
+		return "its PVC " + v.Name + " is being deleted and would disappear with its Pod", wakeAdvice(c, m)
 	case v.Vanishing() != "":
 		return "only its Pod holds the data: " + v.Vanishing(), wakeAdvice(c, m)
 	case v.Retired, v.Rebound():
-		return "its volume claim " + v.Name + " is not its own any more", wakeAdvice(c, m)
+		return "its PVC " + v.Name + " no longer belongs to it", wakeAdvice(c, m)
 	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():
 		return "it has just started", ""
 	default:
@@ -131,13 +131,13 @@ func wakeAdvice(c *state.Cluster, m state.Member) string {
 	case why != "" && replaceable(c, m):
 		return "Remove spec.hibernated until the member is replaced"
 	}
-	return "Remove spec.hibernated and, to have the member replaced, run " + askCommand(c, m)
+	return "Remove spec.hibernated and, to replace the member, run " + askCommand(c, m)
 }
 
 // asleep says that everything has ended, and what waits for the end of the sleep.
 func (w *walk) asleep() {
 	c := w.c
-	w.d.Asleep = "no Pod runs, and the volumes are kept. Remove spec.hibernated to wake the cluster"
+	w.d.Asleep = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
 	if len(c.Voters()) != c.Replicas() {
 		w.d.Asleep += ": " + otherSize(c)
 	}

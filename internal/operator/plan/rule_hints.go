@@ -31,9 +31,9 @@ func spread(w *walk) {
 	do := fmt.Sprintf("Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate "+
 		"replace %s %s -n %s", c.Object.Name, follower.Name, c.Object.Namespace)
 	if c.Spare != "" {
-		do = fmt.Sprintf("To have one moved, such as to node %s, run %s", c.Spare, askCommand(c, follower))
+		do = fmt.Sprintf("To move one, for example to node %s, run %s", c.Spare, askCommand(c, follower))
 	}
-	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share %s, whose loss would cost the quorum. %s",
+	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share %s, so its failure would break quorum. %s",
 		strings.Join(names(together), " and "), place, do))
 }
 
@@ -60,8 +60,8 @@ func logRoom(w *walk) {
 	}
 	if c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil {
 		if limit := resources.MemoryOfData(c.Object); limit > 0 {
-			w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("fast writes can fill the memory limit of %s with data, at which "+
-				"all members are killed. Set storage.ephemeral.sizeLimit to %s or more, and resources.limits.memory above it",
+			w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("heavy writes can fill the memory limit of %s with data and get "+
+				"all members OOM-killed. Set storage.ephemeral.sizeLimit to %s or more, and resources.limits.memory above it",
 				size(limit), size(resources.SmallestVolume)))
 		}
 		return
@@ -71,15 +71,15 @@ func logRoom(w *walk) {
 		place, field = "ephemeral storage of "+size(storageBytes(c)), "storage.ephemeral.sizeLimit"
 	}
 	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the write-ahead log of %s can fill their %s, until they restart. "+
-			"To restart them one at a time, change spec.restartedAt", few(names(outgrown)), place))
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the write-ahead log of %s can fill their %s until they are "+
+			"restarted. To restart them one at a time, change spec.restartedAt", few(names(outgrown)), place))
 	}
 	switch limit := resources.LogLimit(c.Object, quotaSize(c)); {
 	case storageBytes(c) < resources.SmallestVolume:
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("fast writes can fill %s with the write-ahead log, which stops "+
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("heavy writes can fill %s with the write-ahead log, which crashes "+
 			"members. Raise %s to %s or more", place, field, size(resources.SmallestVolume)))
 	case limit > resources.LogRoom(storageBytes(c)):
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("large requests can fill %s with the write-ahead log, which stops "+
-			"members. Lower etcd.snapshotCount, which lets it grow to %s, or remove it", place, size(limit)))
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("large requests can fill %s with the write-ahead log, which crashes "+
+			"members. Lower or remove etcd.snapshotCount, which lets the log grow to %s", place, size(limit)))
 	}
 }

@@ -50,7 +50,7 @@ func resize(w *walk) {
 		return
 	}
 	for _, m := range membersThat(c, isResized) {
-		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not changed its cpu and memory yet (%s)",
+		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not resized its CPU and memory yet (%s)",
 			m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard)))
 	}
 	if slices.ContainsFunc(c.Members, mayRunShort) { // it may get what the spec asks for by now, and no other
@@ -62,7 +62,8 @@ func resize(w *walk) {
 	m := slices.MinFunc(wanting, func(a, b state.Member) int { return turn(c, a, b) })
 	for _, other := range c.Voters() {
 		if other.ID != m.ID && (other.Health != state.Healthy || !other.Pod.Ready) {
-			w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("cpu and memory of %s change once %s is healthy and ready", m.Name,
+			w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("CPU and memory of %s will be resized once %s is healthy and ready",
+				m.Name,
 				other.Name))
 			return
 		}
@@ -92,9 +93,9 @@ func (w *walk) tellFitsNoNode() bool {
 		if !fitsNoNode(w.c, m) {
 			continue
 		}
-		w.call(reasons.NoRoom, "the spec asks for more cpu or memory than the node of "+m.Name+" can give", "")
-		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("%s keeps its cpu and memory, because no node is known that has so "+
-			"much as the spec asks for (%s). Lower podTemplate.spec.resources.requests, add such a node, or change "+
+		w.call(reasons.NoRoom, "the spec asks for more CPU or memory than the node of "+m.Name+" can provide", "")
+		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("%s cannot be resized because no known node has the CPU and memory "+
+			"that the spec asks for (%s). Lower podTemplate.spec.resources.requests, add a larger node, or change "+
 			"spec.restartedAt to restart the members anyway", m.Name,
 			cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard), whyNot(m))))
 		return true
@@ -106,5 +107,5 @@ func whyNot(m state.Member) string {
 	if m.Pod.Resize.TooLarge {
 		return "refused"
 	}
-	return "which takes a new Pod"
+	return "requires a new Pod"
 }

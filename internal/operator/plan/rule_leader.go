@@ -67,21 +67,22 @@ func preferredLeader(w *walk) {
 		return
 	}
 	if to.Pod.Terminating || !to.Pod.Ready || to.Retiring() || nodeLeaving(c, to.Pod.Node) {
-		w.pend(v1alpha1.ReasonMovingLeader, name+" cannot lead as a person asked, because it or its node is about to stop")
+		w.pend(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because it or its node is "+
+			"about to stop")
 		return
 	}
 	if !w.linkedForNewLeader() {
 		return
 	}
 	w.propose(membership, MoveLeader{From: c.LeaderName(), To: name, FromID: c.Etcd.Leader, ToID: to.ID},
-		v1alpha1.ReasonMovingLeader, "a person prefers "+name)
+		v1alpha1.ReasonMovingLeader, "the preferred leader is "+name)
 }
 
 // linkedForNewLeader reports whether every follower could follow another one. If not, it says what is missing.
 func (w *walk) linkedForNewLeader() bool {
 	missing := w.awaitLinks(w.c.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
-		w.pend(v1alpha1.ReasonMovingLeader, "before the leadership moves away from "+w.c.LeaderName()+", "+missing)
+		w.pend(v1alpha1.ReasonMovingLeader, "before leadership is transferred from "+w.c.LeaderName()+", "+missing)
 	}
 	return missing == ""
 }

@@ -11,9 +11,9 @@ import (
 
 // learnerInFlight carries a learner to its promotion, or removes it when it is no longer wanted.
 func learnerInFlight(w *walk) {
-	c, held := w.c, w.forbidden&membership != 0
+	c, blocked := w.c, w.forbidden&membership != 0
 	if c.Etcd.Listed && c.PeerService == nil { // a new member would not be found, nor are its flags known
-		w.forbid(membership, v1alpha1.ReasonStartingMember, "Kubernetes does not have the Service of the peers yet")
+		w.forbid(membership, v1alpha1.ReasonStartingMember, "the peer Service does not exist yet")
 		return
 	}
 	l := c.Learner()
@@ -22,7 +22,7 @@ func learnerInFlight(w *walk) {
 	}
 	if why := learnerUnwanted(c, *l); why != "" {
 		w.remove(*l, v1alpha1.ReasonScalingDown, why)
-		w.forbid(membership, v1alpha1.ReasonScalingDown, "learner "+l.Name+" is removed, because "+why)
+		w.forbid(membership, v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why)
 		return
 	}
 	w.resumeUnwanted(0)
@@ -30,21 +30,21 @@ func learnerInFlight(w *walk) {
 		promote(w, *l)
 	}
 	w.awaitLearner(*l)
-	if l.Probe.Answered && !held {
+	if l.Probe.Answered && !blocked {
 		w.wakeAfter(learnerPoll)
 	}
 }
 
 // learnerUnwanted says why a learner is not wanted; empty when it is.
 func learnerUnwanted(c *state.Cluster, l state.Member) string {
-	if voters := len(c.Voters()); voters >= goal(c) && !moverInTrouble(c) {
+	if voters := len(c.Voters()); voters >= goal(c) && !moverUnhealthy(c) {
 		return fmt.Sprintf("etcd has %s already", count(voters, "voter"))
 	}
 	if c.Hibernated() && l.Health != state.Healthy {
 		return "spec.hibernated is set, and it is not in sync yet"
 	}
 	if m := voterRejectingJoiners(c); m != nil && l.Health != state.Healthy {
-		return m.Name + " does not accept it before it restarts"
+		return m.Name + " must restart before it can accept the learner"
 	}
 	if why := cmp.Or(otherClass(c, l.Volume), strandedByCordon(c, l)); why != "" {
 		return why
@@ -53,7 +53,7 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 		return "its replacement was requested, and it has not joined yet"
 	}
 	if needsNewPod(c, l) {
-		return "it does not run, and the spec has changed"
+		return "it is not running, and the spec has changed"
 	}
 	return lost(c, l)
 }
@@ -62,11 +62,11 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 func (w *walk) awaitLearner(l state.Member) {
 	w.forbidden |= membership
 	if l.Health == state.Healthy {
-		w.wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" is in sync, and becomes a voter")
+		w.wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" is in sync and is being promoted")
 		return
 	}
 	what := "learner " + l.Name + " " + l.Reason
-	if do := cmp.Or(eventsOf(w.c, l), heldByFormer(w.c, l)); do != "" {
+	if do := cmp.Or(eventsOf(w.c, l), formerVolumesAdvice(w.c, l)); do != "" {
 		w.ask(v1alpha1.ReasonScalingUp, what, do)
 		return
 	}
@@ -78,12 +78,12 @@ func promote(w *walk, l state.Member) {
 	c := w.c
 	verdict := w.project(quorum.Promote, l.ID)
 	if !verdict.Allowed {
-		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot become a voter yet: "+verdict.Reason)
+		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot be promoted yet: "+verdict.Reason)
 		return
 	}
 	w.promoting = true
 	if !budgeted(c, protectedMajority(verdict.Voters)) {
-		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" becomes a voter once "+
+		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" will be promoted once "+
 			announced(protectedMajority(verdict.Voters)))
 		return
 	}
@@ -101,7 +101,7 @@ func learnerPod(w *walk) {
 	switch {
 	case l.Pod == nil && (c.SlotHeld(l.Slot) || startObstacle(c, *l) != ""):
 		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+
-			cmp.Or(startObstacle(c, *l), "a former Pod holds its name"))
+			cmp.Or(startObstacle(c, *l), "an old Pod with the same name still exists"))
 	case l.Pod == nil:
 		w.propose(creation, StartMembers{Members: []Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" has no Pod")

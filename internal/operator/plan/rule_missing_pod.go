@@ -12,7 +12,7 @@ func missingPod(w *walk) {
 	var launches []Launch
 	var awaited []state.Member
 	for _, m := range w.c.Voters() {
-		switch at, message := w.standing(m); at {
+		switch at, message := w.stageOf(m); at {
 		case starts:
 			launches = append(launches, launch(w.c, m))
 		case waits:
@@ -35,11 +35,11 @@ func missingPod(w *walk) {
 	w.await(awaited)
 }
 
-// standing is where a voter is on its way to serve clients.
-type standing int
+// stage is where a voter is on its way to serve clients.
+type stage int
 
 const (
-	serves standing = iota
+	serves stage = iota
 	// starts: nothing is in the way of its Pod.
 	starts
 	// waits for something that passes, or that a person ends.
@@ -48,8 +48,8 @@ const (
 	leaves
 )
 
-// standing says where the voter is, and what it waits for.
-func (w *walk) standing(m state.Member) (standing, string) {
+// stageOf says where the voter is, and what it waits for.
+func (w *walk) stageOf(m state.Member) (stage, string) {
 	switch c, p := w.c, m.Pod; {
 	case p != nil && p.Terminating:
 		return waits, m.Reason + onNode(c, p.Node)
@@ -62,7 +62,7 @@ func (w *walk) standing(m state.Member) (standing, string) {
 	case lost(c, m) != "" && (startObstacle(c, m) != "" || w.removable(m)):
 		return leaves, ""
 	case c.SlotHeld(m.Slot):
-		return waits, "cannot start before the former Pod of its name is gone"
+		return waits, "cannot start until the old Pod with the same name is deleted"
 	case startObstacle(c, m) != "":
 		return waits, "cannot start: " + startObstacle(c, m)
 	default:
@@ -75,7 +75,7 @@ func (w *walk) await(members []state.Member) {
 	if len(members) == 0 {
 		return
 	}
-	message, told := state.Told(members), false
+	message, told := state.Summarize(members), false
 	for _, m := range members {
 		if m.Pod != nil && m.Pod.Terminating && !told && ifOff(w.c, m.Pod.Node) != "" {
 			message, told = m.Name+" "+m.Reason+ifOff(w.c, m.Pod.Node), true
@@ -123,7 +123,7 @@ func (w *walk) correctImage(m state.Member, activity string) {
 	if state.Minor(m.Probe.Version) == state.Minor(c.Version()) {
 		version = c.Version() // it never left this minor, whatever its Pod was to run
 	}
-	if mendable(c, m, difference(c, m, version), version) {
-		w.propose(creation, patchStep(c, m, version), activity, "it runs another release than spec.version asks for")
+	if patchable(c, m, difference(c, m, version), version) {
+		w.propose(creation, patchStep(c, m, version), activity, "it runs a different release than spec.version asks for")
 	}
 }

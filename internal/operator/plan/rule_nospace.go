@@ -27,14 +27,14 @@ func noSpace(w *walk) {
 	}
 	if slices.ContainsFunc(w.c.Members, func(m state.Member) bool { return corrupt(w.c, m) }) {
 		// etcd compacts nothing before that is settled (server/etcdserver/apply/corrupt.go, Compaction).
-		w.wait(v1alpha1.ReasonAlarm, few(names)+" has reached its quota. The member with corrupt data is replaced first, "+
-			"so disarm no alarm before")
+		w.wait(v1alpha1.ReasonAlarm, few(names)+" has reached its quota. The member with corrupt data must be replaced "+
+			"first, so do not disarm any alarm yet")
 		return
 	}
-	full := few(names) + " has reached its quota, so etcd accepts no writes. "
+	full := few(names) + " has reached its quota, so etcd is rejecting writes. "
 	if above := aboveQuota(w.c); len(above) == 1 && above[0].Learner {
 		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
-		w.wait(v1alpha1.ReasonAlarm, full+"Learner "+above[0].Name+" is defragmented once it votes")
+		w.wait(v1alpha1.ReasonAlarm, full+"Learner "+above[0].Name+" will be defragmented once it is promoted")
 		return
 	}
 	message := full + w.makeSpace(raised)
@@ -56,19 +56,19 @@ func replacing(c *state.Cluster) bool {
 func (w *walk) makeSpace(raised []state.Alarm) string {
 	c := w.c
 	if w.forbidden&membership != 0 || !c.Etcd.Listed {
-		return "This is solved after that"
+		return "Another operation must finish first"
 	}
 	above := aboveQuota(c)
 	if silent := silentMembers(c); silent != "" {
-		return "It goes on once " + silent + " answers"
+		return "The operator continues once " + silent + " responds"
 	}
 	if len(above) == 0 {
 		w.disarm(raised)
-		return "There is space again, and the alarm is disarmed"
+		return "Space is available again, and the alarm is being disarmed"
 	}
 	full := membersThat(c, dataFillsQuota)
 	if len(full) > 0 && expanding(c) {
-		return "The quota grows once the volumes are expanded"
+		return "The quota will grow once the volumes are expanded"
 	}
 	// A quota as large as volumes that still grow would let them fill up, and ephemeral data would go with a restart.
 	if small := belowWantedQuota(c); len(small) > 0 && !expanding(c) && !c.Ephemeral() {
@@ -107,7 +107,7 @@ func (w *walk) disarm(raised []state.Alarm) {
 	for _, a := range raised {
 		if a.ID != 0 {
 			w.propose(membership, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
-				"there is space again")
+				"space is available again")
 		}
 	}
 }
@@ -115,8 +115,9 @@ func (w *walk) disarm(raised []state.Alarm) {
 // raiseQuota restarts a member whose quota is smaller than the spec and the volumes allow by now.
 func (w *walk) raiseQuota(small []state.Member) string {
 	m := w.lastLeader(small)
-	w.restart(m, v1alpha1.ReasonAlarm, "it has to load a larger quota")
-	return fmt.Sprintf("Members restart one at a time with a quota of %s: %s", size(quotaToGive(w.c)), namesOf(small))
+	w.restart(m, v1alpha1.ReasonAlarm, "it must load a larger quota")
+	return fmt.Sprintf("Members are restarting one at a time with a quota of %s: %s", size(quotaToGive(w.c)),
+		namesOf(small))
 }
 
 // defragmentAbove gives unused space back: the data itself leaves room in every member that is above.
@@ -127,7 +128,7 @@ func (w *walk) defragmentAbove(above []state.Member) string {
 			continue // once it votes; see noSpace
 		}
 		if room(m) < 0 && expanding(w.c) {
-			return m.Name + " is defragmented once its volume is expanded"
+			return m.Name + " will be defragmented once its volume is expanded"
 		}
 		if room(m) < 0 {
 			w.call(reasons.DatabaseFull, m.Name, "It can be defragmented once its volume is larger: "+largerVolumes(w.c))
@@ -145,7 +146,7 @@ func (w *walk) defragmentAbove(above []state.Member) string {
 	}
 	m := w.lastLeader(rested)
 	w.defragment(m, v1alpha1.ReasonAlarm, "its database file has reached the quota, and much of it is unused")
-	return "Members are defragmented one at a time: " + namesOf(rested)
+	return "Members are being defragmented one at a time: " + namesOf(rested)
 }
 
 // compact drops history. Invariant: the spec permits it; only what was overwritten or deleted, and is older than the
@@ -154,10 +155,11 @@ func (w *walk) compact() string {
 	c := w.c
 	switch {
 	case !c.Etcd.History.Known:
-		return "Its history is compacted once etcd reports its latest revision"
+		return "Its history will be compacted once etcd reports its latest revision"
 	case recently(c, c.Etcd.Compaction, operationRetry):
 		w.wakeAfter(operationRetry)
-		return "Its history was compacted" + because(c.Etcd.Compaction) + ", which shows in a while or is tried again"
+		return "Its history was compacted" + because(c.Etcd.Compaction) + ", and the compaction will be retried if it " +
+			"frees no space"
 	}
 	consent := "maintenance.compactOnNoSpace"
 	if c.AutoCompactionPending() {
@@ -165,7 +167,7 @@ func (w *walk) compact() string {
 	}
 	w.propose(membership, Compact{Keep: c.KeepRevisions()}, v1alpha1.ReasonAlarm,
 		"the data and its history fill the quota, and "+consent+" is set")
-	return fmt.Sprintf("Its history is compacted, all but the latest %s", count(int(c.KeepRevisions()), "revision"))
+	return fmt.Sprintf("Its history is being compacted, keeping the latest %s", count(int(c.KeepRevisions()), "revision"))
 }
 
 // advice is what a person can do where the operator may not, or where what it may does not help.

@@ -49,7 +49,7 @@ func (w *walk) tellDoubts(doubts []doubt) {
 	case dependsOnRebound(w.c):
 		w.wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].what)
 	default:
-		w.wait(v1alpha1.ReasonQuorumLost, "the operator finds out whether a majority has lost its data for good: "+
+		w.wait(v1alpha1.ReasonQuorumLost, "the operator is checking whether a majority has permanently lost its data: "+
 			doubts[0].what)
 	}
 }
@@ -74,7 +74,7 @@ func (w *walk) consented(loss state.QuorumLoss) {
 			w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss)), message)
 			return
 		}
-		w.wait(v1alpha1.ReasonQuorumLost, "a majority has lost its data for good: "+missingNames(loss)+". "+message)
+		w.wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)+". "+message)
 		w.call(reasons.DataLost, missingNames(loss), fmt.Sprintf("Bring one of them back, or see the plan: kubectl quorate "+
 			"recover %s -n %s", c.Object.Name, c.Object.Namespace))
 	}
@@ -84,22 +84,22 @@ func (w *walk) consented(loss state.QuorumLoss) {
 		return
 	}
 	if consent == nil {
-		say("Bring one of them back, or agree to the plan in status.quorumLoss with spec.recovery.quorumLossID: " + loss.ID +
+		say("Bring one of them back, or approve the plan in status.quorumLoss with spec.recovery.quorumLossID: " + loss.ID +
 			unconfirmedAdvice(loss, nil))
 		return
 	}
 	unconfirmed := unconfirmed(loss, consent.ConfirmMissing)
 	switch {
 	case consent.QuorumLossID != loss.ID:
-		say(fmt.Sprintf("spec.recovery.quorumLossID is %s, but this loss is %s: read status.quorumLoss before "+
-			"you agree to it",
+		say(fmt.Sprintf("spec.recovery.quorumLossID is %s, but this loss is %s: review status.quorumLoss before you "+
+			"approve it",
 			consent.QuorumLossID, loss.ID))
 	case slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool { return r.ID() == loss.ID }):
-		say("The consent to it was used already, and acts only once")
+		say("This approval has already been used, and applies only once")
 	case len(unconfirmed) > 0:
-		say("To complete the consent" + strings.Replace(unconfirmedAdvice(loss, consent.ConfirmMissing), " and", "", 1))
+		say("To complete the approval" + strings.Replace(unconfirmedAdvice(loss, consent.ConfirmMissing), " and", "", 1))
 	case loss.Uninspected && c.OperatorImage == "":
-		say("Set the operator's flag --image, without which it cannot read the volumes")
+		say("Set the operator's --image flag, which it needs to inspect the volumes")
 	case loss.Uninspected: // reboundVolumes stops the members first
 	default:
 		version, size := c.Version(), c.Replicas()
@@ -140,30 +140,30 @@ func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) string {
 	if len(names) == 0 {
 		return ""
 	}
-	return ", and name in spec.recovery.confirmMissing those that you keep from ever running again: " +
+	return ", and list in spec.recovery.confirmMissing the members that must never run again: " +
 		strings.Join(names, ", ")
 }
 
 // LossPlan is what the recovery does, in sentences.
 func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
-	plan := []string{"All Pods of the members are stopped. No volume is deleted or changed: all are kept aside."}
+	plan := []string{"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept."}
 	if len(loss.Survivors) > 0 {
 		plan = append(plan, copyPlan(loss),
-			"The revision is raised by 1,000,000,000 and everything before is compacted, so that every watcher notices.",
-			fmt.Sprintf("One member starts on it; then others join until there are %d.", c.Replicas()))
+			"The revision is raised by 1,000,000,000 and all earlier revisions are compacted, so that every watcher notices.",
+			fmt.Sprintf("One member starts on the new volume. Others then join until there are %d.", c.Replicas()))
 	} else {
-		plan = append(plan, fmt.Sprintf("No member's data is left: an empty cluster of %d members starts.", c.Replicas()))
+		plan = append(plan, fmt.Sprintf("No member data remains: an empty cluster of %d members starts.", c.Replicas()))
 		if kept := keptVolumes(c); len(kept) > 0 {
-			plan = append(plan, fmt.Sprintf("Volumes of former members are still there, and stay: %s. They may hold older data.",
+			plan = append(plan, fmt.Sprintf("PVCs of former members still exist and are kept: %s. They may hold older data.",
 				strings.Join(kept, ", ")))
 		}
 	}
 	switch {
 	case c.TLS != nil && c.TLS.Managed:
-		plan = append(plan, "New certificate authorities are made: clients must load the client Secret again.")
+		plan = append(plan, "New CAs are created: clients must reload the client Secret.")
 	case c.TLS != nil:
-		plan = append(plan, "The certificates come from elsewhere and stay: replace their CA there to lock former clients "+
-			"out.")
+		plan = append(plan, "The certificates are issued externally and do not change: replace their CA at the issuer to "+
+			"lock out old clients.")
 	}
 	return plan
 }
@@ -171,8 +171,8 @@ func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 // copyPlan says which data the new cluster gets.
 func copyPlan(loss state.QuorumLoss) string {
 	if s := loss.ChosenSurvivor(); s != nil {
-		return fmt.Sprintf("The data of %s (volume %s), whose log is the newest (term %d, index %d), is copied to a new "+
-			"volume: everything in its log, under a new cluster ID and new member IDs.", s.Name, s.Volume, s.LastTerm,
+		return fmt.Sprintf("The data of %s (PVC %s), whose log is the newest (term %d, index %d), is copied to a new "+
+			"volume, including every entry in its log, under a new cluster ID and new member IDs.", s.Name, s.Volume, s.LastTerm,
 			s.LastIndex)
 	}
 	var volumes []string
@@ -202,8 +202,8 @@ func MayBeLost(loss state.QuorumLoss) string {
 	}
 	s := loss.ChosenSurvivor()
 	if s == nil {
-		return "everything: no data of the cluster is left. Restore a backup, if there is one."
+		return "everything: none of the cluster's data remains. Restore a backup, if there is one."
 	}
 	return fmt.Sprintf("writes that were acknowledged after entry %d of term %d, which only the missing members had. "+
-		"Everything up to that entry is kept, even writes that no client got an answer to.", s.LastIndex, s.LastTerm)
+		"Everything up to that entry is kept, even writes that were never acknowledged.", s.LastIndex, s.LastTerm)
 }

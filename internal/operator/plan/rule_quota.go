@@ -17,13 +17,13 @@ import (
 // database of any member reaches none; see quotaToGive. What fits once the file is defragmented is defragmented first.
 func quotaEdit(w *walk) {
 	c := w.c
-	held := membersThat(c, func(m state.Member) bool { return quotaHeld(c, m) })
+	held := membersThat(c, func(m state.Member) bool { return quotaOnHold(c, m) })
 	if len(held) == 0 {
 		return
 	}
 	quota := wantedQuota(c)
 	above := crowding(c, quota)
-	asks := fmt.Sprintf("the new quota of %s, and with it the edit of %s, is held back: ", size(quota), editsOf(c, held))
+	asks := fmt.Sprintf("the new quota of %s, and with it the change to %s, is on hold: ", size(quota), editsOf(c, held))
 	data := slices.DeleteFunc(slices.Clone(above), func(m state.Member) bool {
 		return !m.Probe.Answered || percent(m.Probe.DBSizeInUse, quota) < highPercent
 	})
@@ -35,10 +35,10 @@ func quotaEdit(w *walk) {
 		if c.Ephemeral() {
 			field += " or storage.ephemeral.sizeLimit"
 		}
-		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("%sthe data of %s takes more than %d %% of it", asks, namesOf(data),
+		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("%sthe data of %s uses more than %d%% of it", asks, namesOf(data),
 			highPercent), "Delete data, compact and defragment, or raise "+field)
 	case !c.AllVotersHealthy() || !c.Formed():
-		w.wait(v1alpha1.ReasonRollingOut, asks+"database files are defragmented first, once all voters are healthy")
+		w.wait(v1alpha1.ReasonRollingOut, asks+"database files will be defragmented first, once all voters are healthy")
 	default:
 		w.wait(v1alpha1.ReasonRollingOut, asks+w.defragmentForQuota(above))
 	}
@@ -66,21 +66,22 @@ func (w *walk) defragmentForQuota(above []state.Member) string {
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled ||
 		len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
-		return "the database file of " + names + " is too large, and maintenance.defragmentation forbids to shrink it" + by
+		return "the database file of " + names + " is too large, and maintenance.defragmentation does not allow " +
+			"shrinking it" + by
 	}
 	switch opens, known := windowOpens(c); {
 	case !known:
-		return "the database file of " + names + " is too large, and maintenance.window is refused"
+		return "the database file of " + names + " is too large, and maintenance.window is invalid"
 	case opens.After(c.Now):
 		w.wakeAfter(opens.Sub(c.Now))
-		return "the database file of " + names + " is defragmented when the maintenance window opens, at " +
+		return "the database file of " + names + " will be defragmented when the maintenance window opens, at " +
 			opens.UTC().Format(time.RFC3339)
 	}
 	for _, m := range above {
 		switch {
 		case room(m) < 0:
-			return m.Name + " cannot be defragmented, because its volume has no space for a copy of the data. To give it " +
-				"some, " + largerVolumes(c)
+			return m.Name + " cannot be defragmented because its volume has no space for a copy of the data. To make room, " +
+				largerVolumes(c)
 		case recently(c, m.Defragmentation, operationRetry):
 			w.wakeAfter(operationRetry - c.Now.Sub(m.Defragmentation.Ended))
 			return "the database file of " + m.Name + " is still too large" + because(m.Defragmentation) + by
@@ -88,8 +89,8 @@ func (w *walk) defragmentForQuota(above []state.Member) string {
 	}
 	m := w.lastLeader(above)
 	if staysWithLeader(c, m) {
-		return m.Name + " leads, and is defragmented once another voter is on a node that is not cordoned"
+		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned"
 	}
 	w.defragment(m, v1alpha1.ReasonRollingOut, "its file is too large for the new quota")
-	return "database files are defragmented first: " + names
+	return "database files will be defragmented first: " + names
 }

@@ -21,16 +21,16 @@ func reboundVolumes(w *walk) {
 		w.ask(v1alpha1.ReasonVolumeRebound, notice, "Remove spec.hibernated so that the operator can check it")
 	case !dependsOnRebound(c):
 		if !c.Etcd.Listed {
-			w.wait(v1alpha1.ReasonReplacingMember, notice+". It is replaced once the other members have a quorum")
+			w.wait(v1alpha1.ReasonReplacingMember, notice+". It will be replaced once the other members have a quorum")
 		}
 	case agreedTo(c, uninspectedLoss(c)):
-		w.forbid(membership|cleanup|authority|leadership, v1alpha1.ReasonRecovering, "spec.recovery agrees to continue "+
-			"from the newest log, so the members are stopped and their volumes are read")
+		w.forbid(membership|cleanup|authority|leadership, v1alpha1.ReasonRecovering, "spec.recovery approves continuing "+
+			"from the newest log, so the members are being stopped to inspect their volumes")
 		w.stopRebound()
 	default:
 		w.forbidden |= membership | cleanup | authority | leadership
 		if examine(c).loss == nil {
-			w.ask(v1alpha1.ReasonVolumeRebound, notice, fmt.Sprintf("Keep the PVCs, and once they have been read, review "+
+			w.ask(v1alpha1.ReasonVolumeRebound, notice, fmt.Sprintf("Keep the PVCs, and once they have been inspected, review "+
 				"the plan: kubectl quorate recover %s -n %s", c.Object.Name, c.Object.Namespace))
 		}
 	}
@@ -39,7 +39,7 @@ func reboundVolumes(w *walk) {
 // stopRebound deletes the Pods on rebound volumes, which are never created again. Invariant: the user agreed to a
 // recovery from exactly these volumes, and every volume is kept.
 func (w *walk) stopRebound() {
-	const why = "spec.recovery agrees to it, and its volume is kept"
+	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range membersThat(w.c, state.Member.Rebound) {
 		if m.Pod != nil && !m.Pod.Terminating && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
 			w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)

@@ -37,8 +37,8 @@ func recovery(w *walk) {
 	defer w.end()
 	if why := contradiction(c, r); why != "" {
 		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonQuorumLost, "the recovery has stopped, and nothing is lost so far: "+why, "Undo what has "+
-			"changed, but delete no volume, or give the recovery up: remove spec.recovery and delete the ConfigMap "+r.Object)
+		w.ask(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why, "Undo that change "+
+			"without deleting any PVC, or cancel the recovery: remove spec.recovery and delete the ConfigMap "+r.Object)
 		return
 	}
 	switch {
@@ -70,7 +70,7 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 // giveUpRestore goes back to before a restore that the spec does not ask for any more. Invariant: the latch is still
 // that of the former cluster, and the volume was made for this restore: it holds a copy of what is in the archive.
 func (w *walk) giveUpRestore(r *state.Recovery) {
-	const why = "spec.restore or spec.version was edited meanwhile"
+	const why = "spec.restore or spec.version has changed"
 	if r.Salvage != nil && !r.Salvage.Terminating {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
@@ -78,7 +78,7 @@ func (w *walk) giveUpRestore(r *state.Recovery) {
 	case r.Volume != nil && !r.Volume.Terminating:
 		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, v1alpha1.ReasonRestoring, why)
 	case r.Volume != nil, r.Salvage != nil:
-		w.forbid(everything, v1alpha1.ReasonRestoring, "the restore is given up, because "+why)
+		w.forbid(everything, v1alpha1.ReasonRestoring, "the restore is being canceled because "+why)
 	default:
 		w.propose(creation, GiveUpRestore{Record: r.Object, UID: r.UID}, v1alpha1.ReasonRestoring, why)
 	}
@@ -91,7 +91,7 @@ func (w *walk) endStrays(r *state.Recovery) {
 		if !p.Terminating {
 			w.ensure(DeleteHelper{Name: p.Name, UID: p.UID})
 		}
-		w.wait(r.Words().Activity, "Pod "+p.Name+" of the former cluster is stopping")
+		w.wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping")
 	}
 }
 
@@ -101,12 +101,13 @@ func (w *walk) latchLostInRecovery() {
 		if r.Finished {
 			continue
 		}
-		way := "Create it again as it was, and delete no data: nothing else tells which is the cluster's"
+		way := "Recreate it as it was, and do not delete any data: only this ConfigMap records which data belongs to " +
+			"the cluster"
 		if left := w.c.Leftovers; len(w.c.Members)+len(left.Pods)+len(unretired(left.Volumes))+len(left.Foreign) == 0 {
-			way = "Create it again as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
+			way = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
 		}
 		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s is gone in the middle of a %s",
+		w.ask(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s was deleted during a %s",
 			resources.LatchName(w.c.Object.Name), r.Words().Name), way)
 		w.end()
 		return
@@ -131,10 +132,10 @@ func contradiction(c *state.Cluster, r *state.Recovery) string {
 	m := c.MemberByID(chosen.MemberID)
 	switch {
 	case m == nil || m.Volume == nil || m.Volume.UID != chosen.VolumeUID:
-		return fmt.Sprintf("the volume %s of %s, whose data was chosen, is not there", chosen.Volume, chosen.Name)
+		return fmt.Sprintf("the PVC %s of %s, whose data was chosen, is missing", chosen.Volume, chosen.Name)
 	case m.Volume.Vanishing() != "", m.Rebound() != chosen.Rebound,
 		chosen.PersistentVolume != "" && m.Volume.PersistentVolume != chosen.PersistentVolume:
-		return fmt.Sprintf("the volume %s of %s, whose data was chosen, is not what it was", chosen.Volume, chosen.Name)
+		return fmt.Sprintf("the PVC %s of %s, whose data was chosen, has changed", chosen.Volume, chosen.Name)
 	}
 	return ""
 }
@@ -146,13 +147,13 @@ func back(c *state.Cluster, gone state.Missing) string {
 	case m == nil:
 		return ""
 	case m.Probe.Answered && m.Probe.MemberID == m.ID:
-		return fmt.Sprintf("%s, which was missing, answers", m.Name)
+		return fmt.Sprintf("%s, which was missing, is responding", m.Name)
 	case m.Volume == nil || m.Volume.Vanishing() != "":
 		return ""
 	case gone.NoNode && !m.Volume.Disk.NoNode():
-		return fmt.Sprintf("there is a node again for the volume %s of %s, which was missing", m.Volume.Name, m.Name)
+		return fmt.Sprintf("a node is available again for the PVC %s of %s, which was missing", m.Volume.Name, m.Name)
 	case gone.Volume == "":
-		return fmt.Sprintf("the volume %s of %s, which was missing, is back", m.Volume.Name, m.Name)
+		return fmt.Sprintf("the PVC %s of %s, which was missing, is back", m.Volume.Name, m.Name)
 	default:
 		return ""
 	}
@@ -197,7 +198,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	w.forbid(everything, words.Activity, "the former cluster is stopping: "+few(waiting)+hint)
+	w.forbid(everything, words.Activity, "the old cluster is stopping: "+few(waiting)+hint)
 	return true
 }
 
@@ -211,7 +212,7 @@ func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		if a := t.Authority(side); a.Recorded && a.Recovery != r.ID() {
 			w.propose(creation, SetAuthority{Side: side, Change: ReplaceAuthority, Why: "the quorum was lost"},
-				v1alpha1.ReasonRecovering, "what trusted the former one belongs to the lost cluster")
+				v1alpha1.ReasonRecovering, "members and clients of the lost cluster must be locked out")
 			return true
 		}
 	}
@@ -262,7 +263,7 @@ func ofMember(c *state.Cluster, i state.Inspection) bool {
 func (w *walk) awaitSaving(p state.Pod) {
 	if left := mayServeIn(w.c, p); left > 0 {
 		w.wakeAfter(left)
-		w.forbid(everything, v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data, and may still start")
+		w.forbid(everything, v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start")
 		return
 	}
 	w.forbidden |= everything

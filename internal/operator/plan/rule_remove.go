@@ -33,7 +33,7 @@ func finishRemoval(w *walk) {
 			w.propose(cleanup, DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member", Force: force},
 				v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
 		}
-		ends := p.Name + " is leaving" + removedPodHint(c, p)
+		ends := p.Name + " is being removed" + removedPodHint(c, p)
 		if p.Terminating && len(c.Voters()) > c.Replicas() {
 			w.wait(v1alpha1.ReasonScalingDown, ends) // the next surplus member needs neither its slot nor its node
 			continue
@@ -59,9 +59,9 @@ func (w *walk) trimLaunched() {
 func removedPodHint(c *state.Cluster, p state.Pod) string {
 	switch {
 	case p.Forced:
-		return ", and only finalizers keep its Pod. Whoever set them has to take them off"
+		return ", but finalizers block the deletion of its Pod. The controller that owns them must remove them"
 	case c.Nodes == nil:
-		return ". If its node is off for good, delete its Pod with --force"
+		return ". If its node is permanently down, delete its Pod with --force"
 	default:
 		return ""
 	}

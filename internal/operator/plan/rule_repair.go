@@ -36,15 +36,15 @@ func replaceLost(w *walk) {
 		switch {
 		case len(c.Voters()) == 1:
 			w.forbidden |= membership
-			w.ask(reasonOf(m), m.Name+", the only member, is lost: "+l.why, "If it still answers, "+saveFirst)
+			w.ask(reasonOf(m), m.Name+", the only member, is lost: "+l.why, "If it still responds, "+saveFirst)
 		case !replaceable(c, m):
 			w.reportLost(m, l)
 		case i > 0:
-			w.forbid(membership, v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s is replaced after %s: %s", m.Name,
+			w.forbid(membership, v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
 				due[0].Name, l.why))
 		default:
 			w.remove(m, v1alpha1.ReasonReplacingMember, l.why)
-			w.forbid(membership, v1alpha1.ReasonReplacingMember, m.Name+" is replaced: "+l.why)
+			w.forbid(membership, v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.why)
 		}
 	}
 }
@@ -71,21 +71,21 @@ func losses(c *state.Cluster) (waits, due []state.Member) {
 // awaitLoss says what a member is waited for that may be lost, and until when.
 func (w *walk) awaitLoss(m state.Member) {
 	l := lossOf(w.c, m)
-	what, fate := m.Name+" does not serve: "+l.why, "it is replaced"
+	what, fate := m.Name+" is down: "+l.why, "it will be replaced"
 	if requested(w.c, m) {
 		what = m.Name + " " + m.Reason
 	}
 	if !replaceable(w.c, m) {
-		fate = "it is reported as lost"
+		fate = "it will be reported as lost"
 	}
 	if l.pending(w.c) {
 		w.waitUntil(l.at)
-		w.wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s. Unless it comes back, %s after %s", what, fate,
+		w.wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s. Unless it recovers, %s after %s", what, fate,
 			l.at.UTC().Format(time.RFC3339)))
 		w.d.Blocked[len(w.d.Blocked)-1].Until = l.at
 		return
 	}
-	w.wait(v1alpha1.ReasonMemberUnhealthy, what+". It is not replaced, because "+l.doubt(w.c, m))
+	w.wait(v1alpha1.ReasonMemberUnhealthy, what+". It is not being replaced because "+l.doubt(w.c, m))
 }
 
 // reportLost says how a person has a lost member replaced.
@@ -94,10 +94,10 @@ func (w *walk) reportLost(m state.Member, l loss) {
 		w.forbidden |= membership
 	}
 	if m.Rebound() {
-		w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}), "To have it replaced, run "+askCommand(w.c, m))
+		w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}), "To replace it, run "+askCommand(w.c, m))
 		return
 	}
-	w.ask(reasonOf(m), m.Name+" is lost: "+l.why, "To have it replaced, run "+askCommand(w.c, m))
+	w.ask(reasonOf(m), m.Name+" is lost: "+l.why, "To replace it, run "+askCommand(w.c, m))
 }
 
 func reasonOf(m state.Member) string {
@@ -112,8 +112,8 @@ func reportEndangered(w *walk) {
 	for _, m := range w.c.Voters() {
 		why := endangered(w.c, m)
 		if m.Listed && m.Health == state.Healthy && why != "" && !replaceable(w.c, m) {
-			w.ask(v1alpha1.ReasonMemberLost, m.Name+" is lost once its Pod ends: "+why,
-				"To have it moved before, run "+askCommand(w.c, m))
+			w.ask(v1alpha1.ReasonMemberLost, m.Name+" will lose its data when its Pod stops: "+why,
+				"To move it first, run "+askCommand(w.c, m))
 		}
 	}
 }
@@ -126,12 +126,12 @@ func reportCrashLoops(w *walk) {
 			w.c.Now.Before(m.Pod.NotReadySince.Add(resources.RepairAfter(w.c.Object))) {
 			continue
 		}
-		unless := fmt.Sprintf("If kubectl -n %s logs %s --previous names nothing that you can fix", w.c.Object.Namespace,
+		unless := fmt.Sprintf("If kubectl -n %s logs %s --previous shows nothing that you can fix", w.c.Object.Namespace,
 			m.Name)
 		if strings.Contains(m.Pod.LastExit.Message, state.DiffersFromPeers) {
 			unless = "If the others have the same data (docs/runbooks/alarm-corrupt.md#corrupt)"
 		}
-		w.ask(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s crashes again and again (last exit code %d)", m.Name,
-			m.Pod.LastExit.Code), unless+", have it replaced: "+askCommand(w.c, m))
+		w.ask(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s keeps crashing (last exit code %d)", m.Name,
+			m.Pod.LastExit.Code), unless+", replace it: "+askCommand(w.c, m))
 	}
 }

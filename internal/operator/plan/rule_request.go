@@ -19,7 +19,7 @@ func unmetRequests(w *walk) {
 	id, err := resources.ParseID(asked)
 	switch m := c.MemberByID(id); {
 	case err != nil:
-		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is refused: %q is no member ID",
+		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
 			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard)), "Set it to one of "+memberIDs(c)+
 			", or remove it")
 	case m == nil:
@@ -27,14 +27,14 @@ func unmetRequests(w *walk) {
 			"it, or set it to one of %s", v1alpha1.AnnotationReplaceMember, asked, memberIDs(c)))
 	case lostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
-		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It is replaced, as a person asked, once it is known "+
-			"whether it is healthy", m.Name, m.Reason))
+		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It will be replaced as requested once its health is known",
+			m.Name, m.Reason))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "" && loading(c, *m):
-		w.wait(v1alpha1.ReasonMovingMember, m.Name+" is starting. It is replaced, as a person asked, once it is healthy")
+		w.wait(v1alpha1.ReasonMovingMember, m.Name+" is starting. It will be replaced as requested once it is healthy")
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "":
 		// What runs and may be needed is not removed for trouble that may pass.
-		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It is replaced, as a person asked, once it is healthy or "+
-			"has not been ready for %s", m.Name, m.Reason, requestPatience))
+		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It will be replaced as requested once it is healthy or has "+
+			"not been ready for %s", m.Name, m.Reason, requestPatience))
 	}
 }
 

@@ -19,13 +19,13 @@ func restore(w *walk) {
 	empty := !c.Latch.Formed && len(c.Latch.Launched) == 0
 	switch {
 	case want == nil && empty:
-		w.forbid(everything, v1alpha1.ReasonRestoreRefused, "no member is started: "+c.RestoreProblem)
+		w.forbid(everything, v1alpha1.ReasonRestoreRefused, "no member can start: "+c.RestoreProblem)
 		w.end()
 	case want == nil:
-		w.wait(v1alpha1.ReasonRestoreRefused, "nothing is restored: "+c.RestoreProblem)
+		w.wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem)
 	case !empty && ptr.Deref(want.Asked.Replaces, "") != id:
-		w.ask(v1alpha1.ReasonRestoreRefused, "nothing is restored, because the cluster has data", "To replace its data "+
-			"and keep the volumes, set spec.restore.replaces to "+id+", else remove spec.restore")
+		w.ask(v1alpha1.ReasonRestoreRefused, "the restore cannot start because the cluster has data", "To replace its data "+
+			"and keep the volumes, set spec.restore.replaces to "+id+", or else remove spec.restore")
 	default:
 		begun := *want
 		begun.ClusterID = c.Latch.ClusterID

@@ -29,11 +29,11 @@ func addBeforeMove(w *walk) {
 		m, n := moving[0], needOf(c, moving[0])
 		if left := podMayFollowIn(c, m); left > 0 {
 			w.wakeAfter(left)
-			w.wait(n.activity, m.Name+" is replaced in a few seconds, because "+n.why)
+			w.wait(n.activity, m.Name+" will be replaced in a few seconds because "+n.why)
 			return
 		}
 		w.addLearner(slotInPlaceOf(c, m), n.activity,
-			fmt.Sprintf("%s is replaced by a new member, because %s", m.Name, n.why))
+			fmt.Sprintf("%s will be replaced by a new member because %s", m.Name, n.why))
 	}
 }
 
@@ -79,7 +79,7 @@ func scaleDown(w *walk) {
 	}
 	why := otherSize(c)
 	if i := slices.IndexFunc(voters, func(m state.Member) bool { return followsOtherLeader(c, m) }); i >= 0 {
-		w.forbid(membership, v1alpha1.ReasonScalingDown, why+". "+voters[i].Name+" does not follow the leader yet")
+		w.forbid(membership, v1alpha1.ReasonScalingDown, why+". "+voters[i].Name+" is not following the leader yet")
 		w.wakeAfter(learnerPoll)
 		return
 	}
@@ -92,7 +92,7 @@ func scaleDown(w *walk) {
 	w.resumeUnwanted(victim.ID)
 	w.remove(victim, v1alpha1.ReasonScalingDown, why)
 	if w.d.Step == nil && !hasReason(w.d.Blocked, v1alpha1.ReasonScalingDown) {
-		w.wait(v1alpha1.ReasonScalingDown, why+". That comes next")
+		w.wait(v1alpha1.ReasonScalingDown, why+". This is the next step")
 	}
 }
 

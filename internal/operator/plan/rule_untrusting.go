@@ -29,8 +29,8 @@ func untrusting(w *walk) {
 			case (c.Etcd.Serving || majorityReady(c) && renewing(c)) &&
 				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):
 			default:
-				why := fmt.Sprintf("it trusts only a %s CA that has no valid certificates any more", side)
-				w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "it trusts nothing of what is published"},
+				why := fmt.Sprintf("it trusts only a %s CA that no longer has valid certificates", side)
+				w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "it trusts none of the current certificates"},
 					v1alpha1.ReasonRotatingCA, why)
 			}
 		}

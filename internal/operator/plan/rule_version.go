@@ -45,16 +45,16 @@ func (w *walk) tellOtherReleases() {
 		}
 	}
 	if len(names) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, few(names)+". Find out who changes images, such as an admission webhook")
+		w.pend(v1alpha1.ReasonAsSpecified, few(names)+". Check what is rewriting the images, such as an admission webhook")
 	}
 }
 
 // tellCrashingVersion says how a member is mended that crashes, perhaps because of its release, where the wanted one is
 // of another minor and cannot reach it: while no majority serves, or before the member has run with its own.
 func (w *walk) tellCrashingVersion() {
-	wanted, until := w.c.Version(), "a majority serves"
+	wanted, until := w.c.Version(), "the cluster has quorum"
 	if w.c.Etcd.Listed {
-		until = "all members serve"
+		until = "all members are serving"
 	}
 	for _, m := range w.c.Members {
 		if m.Pod == nil || m.Pod.Running || m.Pod.LastExit == nil || m.Pod.Restarts < enoughRestarts {
@@ -135,16 +135,18 @@ func (w *walk) correctVersion() {
 		}
 		switch later := nextMinor(p.Version); {
 		case later != state.Minor(wanted):
-			w.ask(v1alpha1.ReasonVersionRefused, fmt.Sprintf("version %s is refused: the data of %s is of etcd %s", wanted,
+			w.ask(v1alpha1.ReasonVersionRefused, fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s",
+				wanted,
 				m.Name, later), "Set spec.version to a release of "+later)
 		case m.Volume == nil && sameFlags(w.c, m, wanted):
-			w.propose(creation, patchStep(w.c, m, wanted), v1alpha1.ReasonStartingMember, "its data is of a later minor")
+			w.propose(creation, patchStep(w.c, m, wanted), v1alpha1.ReasonStartingMember, "its data is from a later "+
+				"minor version")
 		case m.Volume == nil:
-			way := "To have it replaced, run " + askCommand(w.c, m)
+			way := "To replace it, run " + askCommand(w.c, m)
 			if len(w.c.Voters()) == 1 {
 				way = "Copy the data into a new cluster" + howTo
 			}
-			what := fmt.Sprintf("etcd %s does not start on the data of %s, which is of a later minor", p.Version, m.Name)
+			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)
 			w.call(reasons.VersionTooOld, what, way)
 			w.wait(v1alpha1.ReasonMemberUnhealthy, what+". "+way)
 		case nextMinor(m.Volume.Version) == later:

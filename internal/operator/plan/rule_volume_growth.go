@@ -21,7 +21,7 @@ func volumeGrowth(w *walk) {
 	}
 	step := ResizeVolumes{Size: size, Why: "storage.size asks for it"}
 	if size > specSize(c) {
-		step.Why = "all volumes are to have the same size"
+		step.Why = "all volumes must have the same size"
 	}
 	if due := w.automaticGrowth(size); due.to > size {
 		step = ResizeVolumes{Size: due.to, Full: due.full, Why: due.why}
@@ -59,7 +59,7 @@ func (w *walk) automaticGrowth(size int64) growth {
 	case due.stuck && due.full:
 		w.reportFullVolumes("raise storage.maxSize, which the volumes have reached")
 	case due.stuck:
-		w.pend(v1alpha1.ReasonVolumeGrowing, due.why+". Raise storage.maxSize (a quota above 8Gi takes "+
+		w.pend(v1alpha1.ReasonVolumeGrowing, due.why+". Raise storage.maxSize (a quota above 8Gi requires "+
 			"etcd.quotaBackendBytes), or delete data")
 	default:
 		return due
@@ -91,7 +91,7 @@ func (w *walk) tellGrowth() {
 		}
 	}
 	w.tellFailedGrowth(failed, inUse)
-	message := "Kubernetes expands volumes: " + few(waiting)
+	message := "Kubernetes is expanding volumes: " + few(waiting)
 	switch {
 	case len(waiting) == 0:
 	case behind && !c.Hibernated(): // a file system grows when a Pod mounts it
@@ -108,14 +108,14 @@ func (w *walk) tellFailedGrowth(failed, inUse []string) {
 		if maxSize(w.c) > 0 {
 			field = "storage.maxSize" // up to which the claims keep what they asked for
 		}
-		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider fails to expand "+few(failed),
-			"Give it room, or set "+
-				field+" to less, but more than the volumes have now")
+		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider failed to expand "+few(failed),
+			"Add storage capacity, or set "+
+				field+" to a smaller value that is still above the current volume size")
 	}
 	if len(inUse) > 0 {
-		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider does not expand volumes that a Pod uses: "+few(inUse),
-			"Stop the cluster with spec.hibernated until they are expanded, or have the members replaced one after the "+
-				"other ("+v1alpha1.AnnotationReplaceMember+")")
+		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider cannot expand volumes that are in use: "+few(inUse),
+			"Stop the cluster with spec.hibernated until they are expanded, or replace the members one at a time ("+
+				v1alpha1.AnnotationReplaceMember+")")
 	}
 }
 
@@ -136,13 +136,13 @@ func (w *walk) tellShrinking() {
 	case growing(c) || maxSize(c) > 0:
 		return
 	case !shrinking(c) && presentSize(c) > specSize(c):
-		w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes have %s and storage.size asks for %s. They stay so "+
-			"large, because not storage.size has made them so", size(presentSize(c)), size(specSize(c))))
+		w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s. They will not "+
+			"shrink, because their size did not come from storage.size", size(presentSize(c)), size(specSize(c))))
 		return
 	case !shrinking(c) || fit(c) != dataTooLarge:
 		return
 	}
-	w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes have %s and storage.size asks for %s. Members move to "+
-		"smaller volumes once the database file is below %s: delete data and defragment", size(presentSize(c)),
+	w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s. Members will move "+
+		"to smaller volumes once the database file is below %s: delete data and defragment", size(presentSize(c)),
 		size(specSize(c)), size(shrunkLimit(c)/100*roomyPercent)))
 }

@@ -30,10 +30,10 @@ func TestTheDataFitsOnTheNewVolume(t *testing.T) {
 		"and expanded when it is not": {
 			cluster: fenced().Salvaged().Recovery(small),
 			ensures: []plan.Step{plan.ResizeVolumes{
-				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes are to have the same size",
+				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
 				Claims: []plan.Claim{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
 			}},
-			blocked: []string{"Recovering: Pod p cannot salvage the data yet: there is no default StorageClass. When the spec"},
+			blocked: []string{"Recovering: Pod p cannot salvage the data yet: there is no default StorageClass. If the spec"},
 		},
 	}.run(t)
 }
@@ -64,7 +64,7 @@ func TestAVolumeThatIsNeverProvisionedIsTold(t *testing.T) {
 	b.Recovery(func(r *state.Recovery) { r.Volume.Terminating = true })
 	scenarios{"and its Pod does not keep it from going": {
 		cluster: b, ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}},
-		blocked: []string{"Recovering: because the new volume is being deleted"},
+		blocked: []string{"Recovering: because the new PVC is being deleted"},
 	}}.run(t)
 }
 
@@ -76,7 +76,7 @@ func TestASalvageThatWasGivenUpEnds(t *testing.T) {
 		"whatever became of the cluster": {cluster: statetest.Formed(3).With(given), ensures: []plan.Step{gone}},
 		"before another recovery reads what it reads": {
 			cluster: lostQuorum().Recover(loss).NoPod(0).With(given).With(func(c *state.Cluster) { c.Inspections = nil }),
-			ensures: []plan.Step{gone}, blocked: []string{"Recovering: the former cluster is stopping: p"},
+			ensures: []plan.Step{gone}, blocked: []string{"Recovering: the old cluster is stopping: p"},
 		},
 		"once": {
 			cluster: statetest.Formed(3).With(given).With(func(c *state.Cluster) { c.GivenUp[0].Terminating = true }),
@@ -106,19 +106,19 @@ func TestAPodThatHelpsIsMadeAnewWhenItHasFailed(t *testing.T) {
 	scenarios{
 		"one that reads": {
 			cluster: failed(time.Hour), ensures: []plan.Step{plan.DeleteHelper{Name: i.Pod, UID: i.UID}},
-			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"but not at once, as often as it fails": {
 			cluster: failed(10 * time.Second), absent: []plan.Step{plan.DeleteHelper{}}, wake: 50 * time.Second,
-			blocked: []string{unproven + "volume demo-0-", noQuorum, waiting0},
+			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"one that salvages": {
 			cluster: salvaging(time.Hour), ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}},
-			blocked: []string{"Recovering: the recovery begins again, because Pod p has failed to salvage the data (Evicted)"},
+			blocked: []string{"Recovering: the recovery is restarting because Pod p failed to salvage the data (Evicted)"},
 		},
 		"and that neither": {
 			cluster: salvaging(10 * time.Second), absent: []plan.Step{plan.DeleteHelper{}}, wake: 50 * time.Second,
-			blocked: []string{"Recovering: has failed to salvage the data (Evicted), and is tried again in a minute. To give the recovery up, remove spec.recovery and "},
+			blocked: []string{"Recovering: failed to salvage the data (Evicted), and will be retried in a minute. To cancel the recovery, remove spec.recovery and "},
 		},
 	}.run(t)
 }

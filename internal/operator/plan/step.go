@@ -52,14 +52,14 @@ func (s CreateLatch) String() string {
 	return fmt.Sprintf("bootstrap %s of etcd %s", count(s.Size, "member"), s.Version)
 }
 func (s RestartBootstrap) String() string {
-	return fmt.Sprintf("bootstrap again, generation %d", s.Generation)
+	return fmt.Sprintf("retry the bootstrap, generation %d", s.Generation)
 }
-func (s RestoreLatch) String() string  { return "restore the record of the bootstrap from the volumes" }
+func (s RestoreLatch) String() string  { return "recreate the bootstrap ConfigMap from the PVCs" }
 func (s FormLatch) String() string     { return "record that the cluster has formed" }
-func (s TrimLaunched) String() string  { return "forget the members that were removed" }
+func (s TrimLaunched) String() string  { return "drop removed members from the bootstrap ConfigMap" }
 func (s RecordVersion) String() string { return "record the version " + s.Version }
 func (s SwitchVersion) String() string {
-	return "record the version " + s.Version + ", of another minor"
+	return "record the version " + s.Version + ", which is a different minor version"
 }
 
 func (CreateLatch) live() bool      { return true }
@@ -178,7 +178,7 @@ type (
 func (s AddLearner) String() string { return "add " + s.Name + " as a learner" }
 func (s Promote) String() string    { return "promote " + s.Name + " to a voter" }
 func (s MoveLeader) String() string {
-	return "move the leadership from " + s.From + " to " + s.To
+	return "transfer leadership from " + s.From + " to " + s.To
 }
 func (s Retire) String() string       { return "record that " + s.Name + " is about to be removed" }
 func (s Resume) String() string       { return "keep " + s.Name }
@@ -186,7 +186,7 @@ func (s RemoveMember) String() string { return "remove member " + s.Name }
 func (s RecordRetired) String() string {
 	return "retire " + strings.Join(s.Volumes, ", ")
 }
-func (s DeleteVolume) String() string { return "delete the retired volume " + s.Name }
+func (s DeleteVolume) String() string { return "delete the retired PVC " + s.Name }
 
 func (AddLearner) live() bool    { return false }
 func (Promote) live() bool       { return false }
@@ -230,15 +230,17 @@ type (
 	}
 )
 
-func (s ApplyPodMetadata) String() string { return "bring the labels of " + s.Member + " up to date" }
-func (s RecordSurge) String() string      { return "record that " + s.Member + " stands in for another" }
+func (s ApplyPodMetadata) String() string { return "update the labels of " + s.Member }
+func (s RecordSurge) String() string {
+	return "record that " + s.Member + " is a temporary extra member"
+}
 func (s RecordVolumeVersion) String() string {
-	return "record on " + s.Volume + " that etcd " + s.Version + " is to run on it"
+	return "record on " + s.Volume + " that etcd " + s.Version + " will run on it"
 }
 func (s PatchPod) String() string {
 	return "restart " + s.Member + " in place with the image " + s.Image
 }
-func (s ResizePod) String() string { return "change cpu and memory of " + s.Member + " in place" }
+func (s ResizePod) String() string { return "resize CPU and memory of " + s.Member + " in place" }
 
 func (RecordSurge) live() bool         { return false }
 func (ApplyPodMetadata) live() bool    { return false }
@@ -264,7 +266,7 @@ func (s EnableDowngrade) String() string { return "enable etcd's downgrade to " 
 func (s CancelDowngrade) String() string { return "cancel etcd's downgrade to " + s.Target }
 func (s RecordSnapshots) String() string {
 	if len(s.Members) == 0 {
-		return "forget that members have saved a snapshot"
+		return "clear the record of saved snapshots"
 	}
 	return "record that all members have saved a snapshot"
 }

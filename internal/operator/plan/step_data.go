@@ -64,13 +64,13 @@ func (s ResizeVolumes) String() string {
 	for _, c := range s.Claims {
 		names = append(names, c.Name)
 	}
-	return fmt.Sprintf("have %s expanded to %s: %s", strings.Join(names, ", "), size(s.Size), s.Why)
+	return fmt.Sprintf("expand %s to %s: %s", strings.Join(names, ", "), size(s.Size), s.Why)
 }
 func (s RecordSizeInSpec) String() string { return "record the size in the spec on " + s.Volume }
-func (s RecordCopies) String() string     { return "record what defragmentations have left on " + s.Volume }
+func (s RecordCopies) String() string     { return "record leftover defragmentation files on " + s.Volume }
 func (s Defragment) String() string       { return "defragment " + s.Member }
 func (s Compact) String() string {
-	return "compact etcd's history, all but the latest " + count(int(s.Keep), "revision")
+	return "compact etcd's history, keeping the latest " + count(int(s.Keep), "revision")
 }
 func (s DisarmAlarm) String() string {
 	return fmt.Sprintf("disarm the alarm %s of member %x", s.Type, s.Member)
@@ -156,25 +156,25 @@ type (
 	FinishRecovery struct{ Record string }
 )
 
-func (s InspectVolume) String() string { return "read what is on volume " + s.Volume }
+func (s InspectVolume) String() string { return "inspect PVC " + s.Volume }
 func (s DeleteHelper) String() string  { return "delete Pod " + s.Name }
 func (s BeginRecovery) String() string {
 	return (&state.Recovery{Restore: s.Restore}).Words().Begin
 }
-func (s Salvage) String() string { return "bring the data onto the new volume " + s.Volume }
+func (s Salvage) String() string { return "copy the data to the new PVC " + s.Volume }
 func (s RecordSalvaged) String() string {
-	return "record that volume " + s.Volume + " holds the data"
+	return "record that PVC " + s.Volume + " holds the data"
 }
 func (s SwitchCluster) String() string {
 	if s.Empty {
-		return "start an empty cluster in the place of the one that is lost"
+		return "start an empty cluster to replace the lost one"
 	}
 	return "start the cluster on its new volume"
 }
 func (s KeepFormerVolumes) String() string {
-	return "keep " + strings.Join(s.Volumes, ", ") + " of the former cluster aside"
+	return "keep " + strings.Join(s.Volumes, ", ") + " of the old cluster"
 }
-func (s GiveUpRestore) String() string  { return "give up the restore that " + s.Record + " records" }
+func (s GiveUpRestore) String() string  { return "cancel the restore that " + s.Record + " records" }
 func (s FinishRecovery) String() string { return "record that the recovery is finished" }
 
 func (InspectVolume) live() bool     { return false }

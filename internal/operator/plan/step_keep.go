@@ -52,11 +52,11 @@ type (
 	}
 )
 
-func (s ApplyServices) String() string         { return "keep the Services" }
-func (s ApplyDisruptionBudget) String() string { return "keep the PodDisruptionBudget" }
-func (s ApplyNetworkPolicy) String() string    { return "keep the NetworkPolicy" }
-func (s ApplyMetadata) String() string         { return "keep the inherited labels and annotations" }
-func (s ApplyOwners) String() string           { return "keep the ownership of volumes" }
+func (s ApplyServices) String() string         { return "reconcile the Services" }
+func (s ApplyDisruptionBudget) String() string { return "reconcile the PodDisruptionBudget" }
+func (s ApplyNetworkPolicy) String() string    { return "reconcile the NetworkPolicy" }
+func (s ApplyMetadata) String() string         { return "reconcile the inherited labels and annotations" }
+func (s ApplyOwners) String() string           { return "reconcile the owner references of the PVCs" }
 func (s Adopt) String() string                 { return "adopt Pod " + s.Member }
 func (s Seal) String() string                  { return "seal " + s.Member }
 func (s RecordPlacement) String() string       { return "record the placement of " + s.Volume }
@@ -109,28 +109,28 @@ const (
 	// RestoreAuthority makes a lost record anew from what members trust, with a next one in place of the lost key.
 	RestoreAuthority AuthorityChange = "restore"
 	// SupplantAuthority does the same in the place of a record that is whole, but that no member trusts.
-	SupplantAuthority AuthorityChange = "supplant"
+	SupplantAuthority AuthorityChange = "rebuild"
 	// BeginRotation adds the next one, which is trusted from then on.
-	BeginRotation AuthorityChange = "begin to rotate"
+	BeginRotation AuthorityChange = "start rotating"
 	// SwitchAuthority lets the next one sign.
 	SwitchAuthority AuthorityChange = "switch"
 	// FinishRotation ends the trust in the previous one.
-	FinishRotation AuthorityChange = "finish the rotation of"
+	FinishRotation AuthorityChange = "finish rotating"
 )
 
 // ReplaceAuthority makes a CA from scratch after a lost quorum: nobody who trusted the former one trusts it.
 const ReplaceAuthority AuthorityChange = "replace"
 
-func (s RequestCertificates) String() string { return "keep the requests to cert-manager" }
+func (s RequestCertificates) String() string { return "reconcile the cert-manager Certificates" }
 func (s SetAuthority) String() string {
 	return fmt.Sprintf("%s the %s CA: %s", s.Change, s.Side, s.Why)
 }
-func (s PublishTrust) String() string { return "publish what members trust" }
-func (s PruneTrust) String() string   { return "delete what no member trusts any more" }
+func (s PublishTrust) String() string { return "publish the CA bundle" }
+func (s PruneTrust) String() string   { return "delete unused CA bundles" }
 func (s PublishCertificate) String() string {
 	return fmt.Sprintf("publish the %s certificate: %s", s.Name, s.Why)
 }
-func (s RefreshCertificates) String() string { return "bring renewed certificates to " + s.Member }
+func (s RefreshCertificates) String() string { return "refresh the certificates of " + s.Member }
 
 func (RequestCertificates) live() bool { return false }
 func (s SetAuthority) live() bool {

@@ -19,7 +19,7 @@ func TestAnEphemeralClusterKeepsAwayFromRetainedVolumes(t *testing.T) {
 		t.Errorf("step %v and ensures %v, want nothing to be done", d.Step, d.Ensures)
 	}
 	if len(d.Blocked) != 1 || d.Blocked[0].Reason != v1alpha1.ReasonInvalidSpec ||
-		!strings.Contains(d.Blocked[0].Message, "volumes of a former cluster of this name exist") {
+		!strings.Contains(d.Blocked[0].Message, "PVCs from an earlier cluster with this name exist") {
 		t.Errorf("blocked %v, want InvalidSpec that names the volumes", d.Blocked)
 	}
 }

@@ -54,14 +54,14 @@ func TestImageIsChangedInPlace(t *testing.T) {
 	to := func() *statetest.Builder { return statetest.Formed(3).Spec(version("3.6.17")) }
 	const why = "etcd 3.6.17 replaces 3.6.16"
 	left := func(who string) string {
-		return "RollingOut: " + oneByOne("is restarted", why, who)
+		return "RollingOut: " + oneByOne("will be restarted", why, who)
 	}
-	waits := func(what string) string { return "RollingOut: demo-1 is restarted, because " + why + ". " + what }
+	waits := func(what string) string { return "RollingOut: demo-1 will be restarted because " + why + ". " + what }
 	all := []string{left("demo-0, demo-1, demo-2")}
 	sameContainer, another := "containerd://demo-2", "containerd://former"
 	scenarios{
 		"first the budget is raised": {
-			cluster: to(), ensures: []plan.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 is restarted, because " + why + ". It goes on once Kubernetes has seen minAvailable 3", all[0]},
+			cluster: to(), ensures: []plan.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 will be restarted because " + why + ". This continues once Kubernetes has observed minAvailable 3", all[0]},
 		},
 		"then the highest slot is changed": {cluster: to().Budget(3), step: patched(to(), 2, "3.6.17"), blocked: all},
 		"also where members would start without comparing their data by now": {
@@ -70,12 +70,12 @@ func TestImageIsChangedInPlace(t *testing.T) {
 		"the old process that still answers is no proof, and Kubernetes is told that it ends": {
 			cluster: to().Budget(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []plan.Step{budget(3)},
 			blocked: []string{"StartingMember: demo-2 is about to be restarted with etcd 3.6.17",
-				waits("demo-2 has to be healthy and ready first"), left("demo-0, demo-1")},
+				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
 		"nor is a new process that reports the old version": {
 			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")), ensures: []plan.Step{budget(2)},
 			blocked: []string{"StartingMember: demo-2 runs etcd 3.6.16, but spec.version asks for 3.6.17",
-				waits("demo-2 has to be healthy and ready first"), left("demo-0, demo-1")},
+				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
 		"a new process of the new version is": {
 			cluster: to().Budget(3).RunVersion("3.6.17", 2).Member(2, patchedIn(another, "3.6.17")),
@@ -87,13 +87,13 @@ func TestImageIsChangedInPlace(t *testing.T) {
 		},
 		"a bad image stops at the first member": {
 			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []plan.Step{budget(2)},
-			blocked: []string{"StartingMember: demo-2 is not running", waits("demo-2 has to be healthy and ready first"),
+			blocked: []string{"StartingMember: demo-2 is not running", waits("demo-2 must be healthy and ready first"),
 				left("demo-0, demo-1")},
 		},
 		"and is mended at once by an edit": {
 			cluster: statetest.Formed(3).Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2),
 			step: plan.DeletePod{
-				Name: "demo-2", UID: podUID(2), Why: "it does not run, and the spec has changed",
+				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-2 is not running"},
 		},
@@ -117,18 +117,18 @@ func TestImageIsChangedInPlace(t *testing.T) {
 			}).Template(repository("right"), 0, 1),
 			step: patched(statetest.Ephemeral(3), 2, "3.6.17"),
 			blocked: []string{"StartingMember: demo-2 is not running",
-				"RollingOut: demo-1 is restarted, because " + why + ". demo-2 has to be healthy", left("demo-0, demo-1")},
+				"RollingOut: demo-1 will be restarted because " + why + ". demo-2 must be healthy", left("demo-0, demo-1")},
 		},
 		"also when more was edited since, which reaches it when it is moved": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Outdate(0).Template(repository("wrong"), 0).Crash(0).Unlisted().
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
-			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
 		},
 		"and without a quorum too": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Template(repository("wrong"), 0).Crash(0).Unlisted(),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
-			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
 		},
 	}.run(t)
 }
@@ -136,21 +136,21 @@ func TestImageIsChangedInPlace(t *testing.T) {
 func TestTemplateIsRolledOut(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Outdate(0, 1, 2) }
 	const why = "spec.restartedAt changed"
-	all := "RollingOut: " + oneByOne("is restarted", why, "demo-0, demo-1, demo-2")
+	all := "RollingOut: " + oneByOne("will be restarted", why, "demo-0, demo-1, demo-2")
 	scenarios{
 		"the highest slot first": {
 			cluster: three().Budget(3), step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: why}, blocked: []string{all},
 		},
 		"scaling up first": {
 			cluster: three().Replicas(5), step: addLearner(3), blocked: []string{
-				"RollingOut: demo-2 is restarted, because " + why + ". A voter is added first", all},
+				"RollingOut: demo-2 will be restarted because " + why + ". A voter must be added first", all},
 		},
 		"a record that nobody can read is replaced": {
 			cluster: statetest.Formed(3).Budget(3).Member(1, func(m *state.Member) { m.Pod.Applied = "damaged" }),
 			step: plan.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "spec.the unreadable record quorate.dev/applied changed",
 			},
-			blocked: []string{"RollingOut: demo-1 is restarted, because"},
+			blocked: []string{"RollingOut: demo-1 will be restarted because"},
 		},
 		"nothing while etcd raises an alarm": {
 			cluster: three().Budget(3).With(func(c *state.Cluster) {
@@ -169,7 +169,7 @@ func TestTemplateIsRolledOut(t *testing.T) {
 		},
 		"an ephemeral member is replaced, because its data would go with its Pod": {
 			cluster: statetest.Ephemeral(3).Outdate(2), step: addLearner(3),
-			blocked: []string{"RollingOut: " + oneByOne("is replaced by a new member", why, "demo-2")},
+			blocked: []string{"RollingOut: " + oneByOne("will be replaced by a new member", why, "demo-2")},
 		},
 	}.run(t)
 }
@@ -187,7 +187,7 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 	pending := func(why string, infeasible bool) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: why, Infeasible: infeasible} }
 	}
-	const waiting = "Resizing: the node of demo-2 has not changed its cpu and memory yet (Deferred: node is full)"
+	const waiting = "Resizing: the node of demo-2 has not resized its CPU and memory yet (Deferred: node is full)"
 	deferred := func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: "Deferred: node is full", Harmless: true} }
 	infeasible := func(room bool) func(*state.Member) {
 		return func(m *state.Member) {
@@ -198,21 +198,21 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 		return func(m *state.Member) { m.Pod.Resize = state.Resize{Refused: hash, TooLarge: true, Room: room} }
 	}
 	nowhere := func(why string) string {
-		return "Resizing: demo-2 keeps its cpu and memory, because no node is known that has so much as the spec asks for (" + why + ")"
+		return "Resizing: demo-2 cannot be resized because no known node has the CPU and memory that the spec asks for (" + why + ")"
 	}
 	guaranteed := func(s *v1alpha1.EtcdClusterSpec) { // another QoS class
 		cpu("4")(s)
 		s.PodTemplate.Spec.Resources.Limits = s.PodTemplate.Spec.Resources.Requests
 	}
 	roomy := func(m *state.Member) { m.Pod.Resize.Room = true }
-	const again = "its node cannot change its cpu and memory in place"
+	const again = "its node cannot resize its CPU and memory in place"
 	scenarios{
 		"the highest slot first": {cluster: three(), step: resized(2)},
 		"the leader last":        {cluster: three().Leader(2), step: resized(1)},
 		"one in trouble first, all others being healthy": {cluster: three().Member(0, func(m *state.Member) {
 			m.Probe.Leader = 0
 		}).Leader(1).Member(0, func(m *state.Member) { m.Probe.Leader = 0 }), step: resized(0), blocked: []string{
-			"StartingMember: demo-0 does not follow the leader"}},
+			"StartingMember: demo-0 is not following the leader"}},
 		"not while another is in trouble": {cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1), blocked: []string{
 			"StartingMember: demo-1", "Resizing: cpu and memory of demo-2 change once demo-1 is healthy and ready"}},
 		"not while another is being resized": {
@@ -232,7 +232,7 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 		"what its node can never fit takes a new Pod, where another node has room for it": {
 			cluster: statetest.Formed(3).Budget(3).Member(2, infeasible(true)),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
-			blocked: []string{"RollingOut: demo-2 is"},
+			blocked: []string{"RollingOut: demo-2 will be"},
 		},
 		"what no node can fit disturbs nobody, and is not asked of the others": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
@@ -244,14 +244,14 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 		},
 		"nor is a Pod that would have to be made anew for it": {
 			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed), ensures: []plan.Step{budget(2)},
-			blocked: []string{strings.Replace(nowhere("which takes a new Pod"), "demo-2", "demo-0", 1)},
+			blocked: []string{strings.Replace(nowhere("requires a new Pod"), "demo-2", "demo-0", 1)},
 		},
 		"which is, where a node has room": {
-			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 keeps its cpu and memory, because no node is known that has so much as the spec", "RollingOut: demo-2 is"},
+			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 cannot be resized because no known node has the CPU and memory that the spec", "RollingOut: demo-2 will be"},
 			step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
 		},
 		"which takes a new Pod too, where another node has room for it": {
-			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2 is"},
+			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2 will be"},
 		},
 		"and is over when less is asked for": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, infeasible(false)), step: resized(2),
@@ -262,14 +262,14 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 		"a restart that a person asks for is done all the same": {
 			cluster: statetest.Formed(3).Budget(3).Outdate(2).Member(2, infeasible(false)),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"RollingOut: demo-2 is"},
+			blocked: []string{"RollingOut: demo-2 will be"},
 		},
 		"so does what Kubernetes refused": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
 				m.Pod.Resize.Refused = hash
 			}),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
-			blocked: []string{"RollingOut: demo-2 is"},
+			blocked: []string{"RollingOut: demo-2 will be"},
 		},
 		"but another size is tried again": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) { m.Pod.Resize.Refused = "other" }),
@@ -280,7 +280,7 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 				cpu("200m")(s)
 				s.RestartedAt = new("earlier")
 			}, 2), step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"RollingOut: demo-2 is"},
+			blocked: []string{"RollingOut: demo-2 will be"},
 		},
 	}.run(t)
 }

@@ -15,7 +15,7 @@ func TestUpgrade(t *testing.T) {
 	}
 	const refused = "VersionRefused: version 3.7.3 is refused: "
 	left := func(who string) string {
-		return "Upgrading: " + oneByOne("is restarted", "etcd 3.7.3 replaces 3.6.16", who)
+		return "Upgrading: " + oneByOne("will be restarted", "etcd 3.7.3 replaces 3.6.16", who)
 	}
 	reports := func(slot int, v string) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Members[slot].Probe.Version = v }
@@ -28,63 +28,63 @@ func TestUpgrade(t *testing.T) {
 			cluster: to().RunVersion("3.7.3", 2), step: patched(to(), 1, "3.7.3"), blocked: []string{left("demo-0, demo-1")},
 		},
 		"waits for etcd to tell where it is": {
-			cluster: to().ClusterVersion(""), blocked: []string{"Upgrading: until etcd reports its cluster version"},
+			cluster: to().ClusterVersion(""), blocked: []string{"Upgrading: for etcd to report its cluster version"},
 		},
 		"skips no minor": {
 			cluster: to().RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5"), blocked: []string{refused +
-				"the cluster is at etcd 3.5, and minors cannot be skipped. Set spec.version to a release of 3.6 first"},
+				"the cluster is at etcd 3.5, and minor versions cannot be skipped. Set spec.version to a release of 3.6 first"},
 		},
 		"needs every member at a release that can be upgraded": {
 			cluster: to().With(reports(1, "3.6.13")), blocked: []string{refused +
-				"demo-1 runs 3.6.13, and only 3.6.14 or later can be upgraded. Set spec.version to it first"},
-			pending: []string{"AsSpecified: demo-1 runs etcd 3.6.13 instead of 3.6.16. Find out who changes images, such as an"},
+				"demo-1 runs 3.6.13, and only 3.6.14 or later can be upgraded. Set spec.version to that release first"},
+			pending: []string{"AsSpecified: demo-1 runs etcd 3.6.13 instead of 3.6.16. Check what is rewriting the images, such as an"},
 		},
 		"goes to no release that is too old": {
 			cluster: to().Spec(version("3.7.1")),
-			blocked: []string{"VersionRefused: version 3.7.1 is refused: releases before 3.7.2 cannot be upgraded to"},
+			blocked: []string{"VersionRefused: version 3.7.1 is refused: upgrading to a release before 3.7.2 is not supported"},
 		},
 		"needs members that agree on who they are": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
-			blocked: []string{"Upgrading: the upgrade to 3.7.3 waits: the member list of demo-1 differs from the cluster's"},
+			blocked: []string{"Upgrading: the upgrade to 3.7.3 is waiting: the member list of demo-1 differs from the cluster's"},
 		},
 		"needs healthy members": {
 			cluster: to().Crash(1),
-			blocked: []string{"StartingMember: demo-1", "Upgrading: the upgrade to 3.7.3 waits: demo-1 is not running"},
+			blocked: []string{"StartingMember: demo-1", "Upgrading: the upgrade to 3.7.3 is waiting: demo-1 is not running"},
 		},
 		"is not refused while its first member stops": {
-			cluster: to().Terminate(2), blocked: []string{"StartingMember: demo-2", "Upgrading: the upgrade to 3.7.3 waits: demo-2 is stopping"},
+			cluster: to().Terminate(2), blocked: []string{"StartingMember: demo-2", "Upgrading: the upgrade to 3.7.3 is waiting: demo-2 is stopping"},
 		},
 		"needs a cluster without alarms": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}} }),
-			blocked: []string{"Alarm: demo-0", "Upgrading: the upgrade to 3.7.3 waits: etcd raises the alarm NOSPACE"},
+			blocked: []string{"Alarm: demo-0", "Upgrading: the upgrade to 3.7.3 is waiting: etcd has raised the alarm NOSPACE"},
 		},
 		"once begun, waits for the member that has the new version": {
 			cluster: to().RunVersion("3.7.3", 2).Crash(2), blocked: []string{
-				"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 waits: demo-2 is not running: CrashLoopBackOff"},
+				"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 is waiting: demo-2 is not running: CrashLoopBackOff"},
 		},
 		"of a crash-looping new version goes to another patch": {
 			cluster: statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.2", 2).Crash(2).Spec(version("3.7.3")),
 			step: plan.DeletePod{
-				Name: "demo-2", UID: podUID(2), Why: "it does not run, and the spec has changed",
+				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
-			blocked: []string{"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 waits"},
+			blocked: []string{"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 is waiting"},
 		},
 		"with other flags makes a new Pod, and records the version before": {
 			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).Budget(3),
 			step: plan.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "etcd 3.6.16 replaces 3.5.35", Volume: volume(to(), 2), Version: "3.6.16",
 			},
-			blocked: []string{"Upgrading: " + oneByOne("is restarted", "etcd 3.6.16 replaces 3.5.35", "demo-0, demo-1, demo-2")},
+			blocked: []string{"Upgrading: " + oneByOne("will be restarted", "etcd 3.6.16 replaces 3.5.35", "demo-0, demo-1, demo-2")},
 		},
 		"with an edit of flags moves the members first where the data is in the Pods": {
 			cluster: statetest.Ephemeral(3).RunVersion("3.6.16", 0, 1, 2).ClusterVersion("3.6").Spec(version("3.7.3")).
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
 			step:    addLearner(3),
-			blocked: []string{"Upgrading: demo-2 is replaced by a new member, because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
+			blocked: []string{"Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
 		},
 		"with other flags is refused where the data is in the Pods": {
 			cluster: statetest.Ephemeral(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")),
-			blocked: []string{"VersionRefused: version 3.6.16 is refused: it takes other flags, and with ephemeral storage that"},
+			blocked: []string{"VersionRefused: version 3.6.16 is refused: it needs different flags, and with ephemeral storage that"},
 		},
 	}.run(t)
 }
@@ -96,7 +96,7 @@ func TestAVolumeThatIsToRunANewVersionIsStartedWithIt(t *testing.T) {
 		"its Pod was deleted for that": {
 			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).
 				Member(2, func(m *state.Member) { m.Volume.Version = "3.6.16" }).NoPod(2),
-			step: start(l), blocked: []string{"Upgrading: the upgrade to 3.6.16 waits: demo-2 has no Pod"},
+			step: start(l), blocked: []string{"Upgrading: the upgrade to 3.6.16 is waiting: demo-2 has no Pod"},
 		},
 	}.run(t)
 }
@@ -108,7 +108,7 @@ func TestAnUpgradeIsTakenBack(t *testing.T) {
 	}
 	const why = "etcd 3.6.16 replaces 3.7.3"
 	remade := plan.DeletePod{
-		Name: "demo-2", UID: podUID(2), Why: "it does not run, and the spec has changed",
+		Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 	}
 	single := func() *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).RunVersion("3.7.3", 0).Spec(version("3.6.16"))
@@ -116,29 +116,29 @@ func TestAnUpgradeIsTakenBack(t *testing.T) {
 	scenarios{
 		"by the former binary, while a member still has it": {
 			cluster: mixed(), step: patched(mixed(), 2, "3.6.16"),
-			blocked: []string{"Downgrading: " + oneByOne("is restarted", why, "demo-2")},
+			blocked: []string{"Downgrading: " + oneByOne("will be restarted", why, "demo-2")},
 		},
 		"at once where the new one does not run": {
 			cluster: mixed().Crash(2), step: remade, blocked: []string{"StartingMember: demo-2 is not running"},
 		},
 		"also of a single member that the new one never served": {
 			cluster: single().Crash(0).Unlisted(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: remade.Why},
-			blocked: []string{"QuorumLost: no majority serves", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
 		},
 		"not when its completion was seen: a member that is gone returns as it was": {
 			cluster: single().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }).NoPod(0).Unlisted(),
-			step:    start(with(resumed(1, 0), "3.7.3")), blocked: []string{"QuorumLost: no majority serves"},
+			step:    start(with(resumed(1, 0), "3.7.3")), blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
 		"not when etcd tells that it is completed": {
 			cluster: mixed().ClusterVersion("3.7").NoPod(2), step: start(with(resumed(3, 2), "3.7.3")),
 		},
 		"not while it is about to be completed, as no member has the former version": {
 			cluster: mixed().RunVersion("3.7.3", 0, 1), blocked: []string{
-				"Downgrading: the downgrade to 3.6.16 waits until etcd's cluster version follows its members to 3.7"},
+				"Downgrading: the downgrade to 3.6.16 is waiting for etcd's cluster version to catch up with its members at 3.7"},
 		},
 		"not by two minors": {
 			cluster: mixed().Spec(version("3.5.35")).RunVersion("3.7.3", 0, 1), blocked: []string{
-				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and only one minor back is possible"},
+				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and can be downgraded by only one minor version"},
 		},
 	}.run(t)
 }
@@ -162,11 +162,11 @@ func TestAnUpgradeIsRecordedOnceItIsCompleted(t *testing.T) {
 			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 1, 2).Budget(3),
 			absent:  []plan.Step{recorded}, step: plan.MoveLeader{
 				From: "demo-0", To: "demo-1", FromID: all().ID(0), ToID: all().ID(1),
-			}, blocked: []string{"RollingOut: demo-0 is restarted, because etcd 3.6.17 replaces 3.6.16"},
+			}, blocked: []string{"RollingOut: demo-0 will be restarted because etcd 3.6.17 replaces 3.6.16"},
 		},
 		"also when the next one is wanted by then": {
 			cluster: at36().Spec(version("3.7.1")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
-			blocked: []string{"VersionRefused: releases before 3.7.2"},
+			blocked: []string{"VersionRefused: a release before 3.7.2"},
 		},
 		"also when none is wanted any more, which is no wish for the former one": {
 			cluster: at36(), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
@@ -176,7 +176,7 @@ func TestAnUpgradeIsRecordedOnceItIsCompleted(t *testing.T) {
 		},
 		"unless an older one of them is wanted, to which they go": {
 			cluster: at36().RunVersion("3.6.17", 1).Spec(version("3.6.16")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
-			step: patched(at36(), 1, "3.6.16"), blocked: []string{"RollingOut: demo-1 is restarted, because"},
+			step: patched(at36(), 1, "3.6.16"), blocked: []string{"RollingOut: demo-1 will be restarted because"},
 		},
 		"and then nobody is taken back meanwhile": {
 			cluster: statetest.Formed(1).Replicas(1).RunVersion("3.6.17", 0), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
@@ -202,7 +202,7 @@ func TestAMemberThatWasTakenBackTooFarStartsAgain(t *testing.T) {
 	scenarios{
 		"because its etcd says that its data is of the wanted minor": {
 			cluster: b(), ensures: []plan.Step{plan.RecordVolumeVersion{Volume: volume(b(), 0), Version: "3.7.3"}},
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"in its Pod, when its data is there": {
 			cluster: inPod("3.7.3", "3.6.16"), step: patched(inPod("3.7.3", "3.6.16"), 2, "3.7.3"), absent: []plan.Step{plan.RecordVolumeVersion{}},
@@ -213,11 +213,11 @@ func TestAMemberThatWasTakenBackTooFarStartsAgain(t *testing.T) {
 		},
 		"unless the other minor takes other flags, and so another Pod: a person is told how to have it replaced": {
 			cluster: inPod("3.6.16", "3.5.35"), absent: []plan.Step{plan.RecordVolumeVersion{}},
-			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: etcd 3.5.35 does not start on the data of demo-2, which is of a later minor. To have it replaced, run", "Upgrading: demo-2 is replaced by a new member, because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 is replaced by a new member, because etcd 3.6.16 replaces 3.5.35. A member is"},
+			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: etcd 3.5.35 cannot start on the data of demo-2, which is from a later minor version. To replace it, run", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35. A member will be"},
 		},
 		"once a person wants that minor again, and is told so until then": {
 			cluster: b().Spec(version("3.6.16")), absent: []plan.Step{plan.RecordVolumeVersion{}},
-			blocked: []string{"QuorumLost: no majority", "StartingMember: demo-0", "VersionRefused: version 3.6.16 is refused: the data of demo-0 is of etcd 3.7. Set spec.version to a release of 3.7"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0", "VersionRefused: version 3.6.16 is refused: the data of demo-0 was written by etcd 3.7. Set spec.version to a release of 3.7"},
 		},
 	}.run(t)
 }

@@ -11,7 +11,7 @@ import (
 
 // A rotation of the client CA reaches the Secrets of EtcdUsers before anybody needs what is new in them.
 func TestARotationWaitsForTheSecretsOfEtcdUsers(t *testing.T) {
-	client, everybody := state.ClientSide, "everybody trusts the new one"
+	client, everybody := state.ClientSide, "all members and clients trust the new CA"
 	current := load(introduced(client))
 	users := func(list ...state.User) func(*state.Cluster) { return func(c *state.Cluster) { c.TLS.Users = list } }
 	written := func(name, holds string, after time.Duration) state.User {
@@ -22,7 +22,7 @@ func TestARotationWaitsForTheSecretsOfEtcdUsers(t *testing.T) {
 	for i := range many {
 		many[i] = written("web/"+string(rune('a'+i)), "former", 0)
 	}
-	const waits = "RotatingCA: the client CA is rotated: the Secrets of these EtcdUsers do not have it yet: "
+	const waits = "RotatingCA: the client CA is being rotated: the Secrets of these EtcdUsers have not been updated yet: "
 	scenarios{
 		"though somebody vouches for the clients": {
 			cluster: introduced(client).With(loaded(current)).With(users(behind)), wake: 5 * time.Second,

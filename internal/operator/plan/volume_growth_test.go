@@ -17,9 +17,9 @@ import (
 const (
 	gib      = int64(1 << 30)
 	specAsks = "storage.size asks for it"
-	sameSize = "all volumes are to have the same size"
-	dataFull = "the data fills more than 80 % of the quota"
-	crowded  = "the database leaves its volume too little room"
+	sameSize = "all volumes must have the same size"
+	dataFull = "the data fills more than 80% of the quota"
+	crowded  = "the database leaves too little free space on its volume"
 )
 
 func sizeOf(size string) func(*v1alpha1.EtcdClusterSpec) {
@@ -116,7 +116,7 @@ func TestVolumesGrowByThemselves(t *testing.T) {
 		})
 	}
 	full := func(b *statetest.Builder) plan.Step {
-		s, _ := resize(b, 12*gib, "demo-1 stopped, because its volume is full", 0, 1, 2).(plan.ResizeVolumes)
+		s, _ := resize(b, 12*gib, "demo-1 stopped because its volume is full", 0, 1, 2).(plan.ResizeVolumes)
 		s.Full = true
 		return s
 	}
@@ -180,7 +180,7 @@ func TestGrowthIsTold(t *testing.T) {
 				m.Volume.Growth.Failed, m.Volume.Growth.Waiting = true, "ControllerResizeError: no room"
 			}),
 			blocked: []string{
-				"VolumeGrowthRefused: the storage provider fails to expand demo-2-33dd4db283440442 from 8Gi to 16Gi",
+				"VolumeGrowthRefused: the storage provider failed to expand demo-2-33dd4db283440442 from 8Gi to 16Gi",
 				"VolumeGrowing: from 8Gi to 16Gi",
 			},
 		},
@@ -192,7 +192,7 @@ func TestGrowthIsTold(t *testing.T) {
 		},
 		"one that expands only what nobody uses is given the chance by a person": {
 			cluster: inUse(three()),
-			blocked: []string{"VolumeGrowthRefused: the storage provider does not expand volumes that a Pod uses:"},
+			blocked: []string{"VolumeGrowthRefused: the storage provider cannot expand volumes that are in use:"},
 		},
 		"and a member that is to be replaced meanwhile, for a larger volume, is": {
 			cluster: inUse(three()).With(func(c *state.Cluster) {
@@ -200,30 +200,30 @@ func TestGrowthIsTold(t *testing.T) {
 			}),
 			step: plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: resources.PeerURL(three().Build().Object, 3)},
 			blocked: []string{
-				"VolumeGrowthRefused: does not expand volumes that a Pod uses", "MovingMember: a person asked for its replacement",
+				"VolumeGrowthRefused: cannot expand volumes that are in use", "MovingMember: its replacement was requested",
 			},
 		},
 		"volumes that may not grow further": {
 			cluster: three().MaxSize("8Gi").Database("3Gi", "3Gi", 0),
-			pending: []string{"VolumeGrowing: the data fills more than 80 % of the quota. Raise storage.maxSize (a quota above 8Gi"},
+			pending: []string{"VolumeGrowing: the data fills more than 80% of the quota. Raise storage.maxSize (a quota above 8Gi"},
 		},
 		"a full volume that nobody permits to grow": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) { m.Pod.LastExit.Message = "no space left on device" }),
 			blocked: []string{
-				"VolumeFull: demo-1 stopped, because its volume is full. Raise storage.size, or set storage.maxSize",
+				"VolumeFull: demo-1 stopped because its volume is full, although the database takes less than a quarter of its 8Gi. Look for files on PVC",
 				"StartingMember: demo-1 is not running",
 			},
 		},
 		"Pods whose quota does not follow the volumes yet are restarted": {
 			cluster: three().Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).Budget(3),
 			step: plan.DeletePod{
-				Name: "demo-2", UID: podUID(2), Why: "its volume is larger, and its quota follows",
+				Name: "demo-2", UID: podUID(2), Why: "its volume was expanded, which raises its quota",
 			},
-			blocked: []string{"VolumeGrowing: demo-2 is restarted, because its volume is larger, and its quota follows; then"},
+			blocked: []string{"VolumeGrowing: demo-2 will be restarted because its volume was expanded, which raises its quota; then"},
 		},
 		"not while a volume has yet to grow": {
 			cluster: three().Grown("16Gi", 0, 1).Request("16Gi", 2).Spec(sizeOf("16Gi")).Budget(3),
-			blocked: []string{"VolumeGrowing: Kubernetes expands volumes:"},
+			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes:"},
 		},
 		"not for a larger quota of the same volumes, by another default rule": {
 			cluster: three().Member(1, func(m *state.Member) { m.Pod.Quota = gib }),

@@ -25,8 +25,8 @@ func TestMembersMoveToSmallerVolumes(t *testing.T) {
 			}
 		}
 	}
-	asIs := []string{"MovingMember: the volumes have 8Gi and storage.size asks for 4Gi. They stay so large, because not"}
-	stays := []string{"MovingMember: Members move to smaller volumes once the database file is below 819Mi"}
+	asIs := []string{"MovingMember: the volumes are 8Gi and storage.size asks for 4Gi. They will not shrink, because"}
+	stays := []string{"MovingMember: Members will move to smaller volumes once the database file is below 819Mi"}
 	scenarios{
 		"one more is added first": {
 			cluster: three(), step: addLearner(3), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
@@ -60,7 +60,7 @@ func TestMembersMoveToSmallerVolumes(t *testing.T) {
 		},
 		"nobody moves while the expansion that the size takes back has not happened": {
 			cluster: statetest.Formed(3).Volumes("8Gi").Request("16Gi", 0, 1, 2).Spec(sizeOf("12Gi")),
-			blocked: []string{"VolumeGrowing: Kubernetes expands volumes:"},
+			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes:"},
 		},
 	}.run(t)
 }

@@ -16,11 +16,11 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		return
 	}
 	if !c.AllVotersHealthy() {
-		w.forbid(membership, activity, want+". A member is added once all voters are healthy: "+c.UnhealthyVoters())
+		w.forbid(membership, activity, want+". A member will be added once all voters are healthy: "+c.UnhealthyVoters())
 		return
 	}
 	if c.TLS != nil && !c.TLS.Usable() {
-		w.wait(activity, want+". The certificates are not there yet")
+		w.wait(activity, want+". The certificates are not ready yet")
 		return
 	}
 	if m := voterRejectingJoiners(c); m != nil {
@@ -28,7 +28,7 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		return
 	}
 	if verdict := w.project(quorum.AddLearner, 0); !verdict.Allowed {
-		w.forbid(membership, activity, want+". That has to wait: "+verdict.Reason)
+		w.forbid(membership, activity, want+". This must wait: "+verdict.Reason)
 		return
 	}
 	w.propose(membership, AddLearner{
@@ -36,7 +36,7 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		PeerURL: resources.PeerURL(c.Object, slot),
 	}, activity, want)
 	if w.d.Step == nil && !hasReason(w.d.Blocked, activity) {
-		w.wait(activity, want+". That comes next")
+		w.wait(activity, want+". This is the next step")
 	}
 }
 
@@ -44,9 +44,10 @@ func (w *walk) addLearner(slot int, activity, want string) {
 // that cannot restart before the addition.
 func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
 	c := w.c
-	want += ". " + m.Name + " accepts no new member before it restarts"
+	want += ". " + m.Name + " cannot accept a new member until it restarts"
 	if c.Ephemeral() {
-		w.ask(activity, m.Name+" accepts no new member before it restarts, which would cost its data", sentence(saveFirst))
+		w.ask(activity, m.Name+" cannot accept a new member until it restarts, which would lose its data",
+			sentence(saveFirst))
 	} else {
 		w.wait(activity, want)
 	}

@@ -16,7 +16,8 @@ func (w *walk) authority(side state.Side) {
 	a := w.c.TLS.Authority(side)
 	why, urgent := rotationDue(w.c, side, a)
 	if name := disagreeing(w.c.TLS, side); name != "" {
-		w.wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" has another ca.crt than the other Secrets"+reissue(w.c, a))
+		w.wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" has a different ca.crt than the other Secrets"+reissue(w.c,
+			a))
 	}
 	switch {
 	case !a.Recorded || unrelated(w.c, side):
@@ -28,7 +29,7 @@ func (w *walk) authority(side state.Side) {
 	case why != "":
 		// The former one goes on being trusted when it was replaced by one that cannot sign, or not for long.
 		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: %s", side, why))
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: %s", side, why))
 	}
 }
 
@@ -50,12 +51,13 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 		w.wait(v1alpha1.ReasonCertificateProblem, problem)
 		return
 	}
-	why, anew := "there is none", RestoreAuthority
+	why, change := "it does not exist yet", RestoreAuthority
 	switch {
 	case a.Recorded:
-		why, anew = "no member trusts the one that is recorded", SupplantAuthority
+		why, change = "no member trusts the recorded CA", SupplantAuthority
 		w.forbid(membership|creation|revival, v1alpha1.ReasonCertificateProblem,
-			"no member trusts the CA in Secret "+name+", which somebody has replaced. It is made again from what they trust")
+			"no member trusts the CA in Secret "+name+", which was overwritten. The Secret is being rebuilt from the CAs that "+
+				"they trust")
 	case a.Problem != "":
 		why = "its Secret is damaged: " + a.Problem
 	}
@@ -75,7 +77,7 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 	}
 	switch {
 	case known > 0:
-		w.ensure(SetAuthority{Side: side, Change: anew, Why: why})
+		w.ensure(SetAuthority{Side: side, Change: change, Why: why})
 	case trusting == 0 && len(unreadablePods(w.c)) > 0:
 		// They may trust one; the rule about ownership waits for them.
 	case trusting == 0:
@@ -94,13 +96,13 @@ func (w *walk) introduce(side state.Side, a state.Authority) {
 		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
 		return
 	}
-	why, waiting := "everybody trusts the new one", distrusting(w.c, side, *a.Next)
+	why, waiting := "all members and clients trust the new CA", distrusting(w.c, side, *a.Next)
 	switch {
 	case worthless(w.c, side, a):
-		why = "the former one has expired, or its certificates are lost"
+		why = "the old CA has expired, or its certificates are lost"
 	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,
-			few(waiting)))
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, few(waiting)))
 		return
 	case side == state.ClientSide && !w.clientsLoaded(a):
 		return
@@ -121,18 +123,18 @@ func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 	distrusting := distrusting(w.c, side, a.Signer)
 	switch {
 	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these have certificates of the former one: %s",
-			side, few(waiting)))
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these still have certificates from the old CA: %s", side, few(waiting)))
 	case len(distrusting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: these do not trust the new one yet: %s", side,
-			few(distrusting)))
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
+			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, few(distrusting)))
 	case side == state.ClientSide && !w.clientsLoaded(a):
 	case otherGoesOn(w.c, side):
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is rotated: members restart for it together with the "+
-			"other one", side))
+		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs",
+			side))
 	default:
-		w.propose(authority, SetAuthority{Side: side, Change: FinishRotation, Why: "nobody uses the former one"},
-			v1alpha1.ReasonRotatingCA, "nobody uses the former one")
+		w.propose(authority, SetAuthority{Side: side, Change: FinishRotation, Why: "the old CA is no longer in use"},
+			v1alpha1.ReasonRotatingCA, "the old CA is no longer in use")
 	}
 }
 
@@ -148,7 +150,7 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 		return true // it comes with the next authority only
 	}
 	if !cert.Exists || cert.Bundle != a.Bundle {
-		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is rotated: Secret "+cert.Secret+" does not have it yet")
+		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is being rotated: Secret "+cert.Secret+" has not been updated yet")
 		return false
 	}
 	if clientsDone(w.c, a) {
@@ -156,15 +158,17 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 	}
 	if behind := usersBehind(c, a); len(behind) > 0 {
 		w.wakeAfter(usersPoll)
-		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is rotated: the Secrets of these EtcdUsers do not have it yet: "+
+		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is being rotated: the Secrets of these EtcdUsers have not been "+
+			"updated yet: "+
 			few(behind))
 		return false
 	}
 	load, until := clientsLoad(c), clientsUntil(c, a)
 	w.d.ClientsMustLoad, w.d.ClientsDeadline = load, until
 	w.wakeAfter(until.Sub(c.Now))
-	w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the client CA is rotated: clients must load Secret %s again. Restart "+
-		"those that read it once, such as kube-apiserver, then set the annotation %s=%s, or wait until %s", cert.Secret,
+	w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the client CA is being rotated: clients must reload Secret %s. "+
+		"Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or wait until %s",
+		cert.Secret,
 		v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339)))
 	return false
 }

@@ -83,7 +83,7 @@ func budgeted(c *state.Cluster, minAvailable int) bool {
 
 // announced says what has to be so before an eviction can come in between no more.
 func announced(minAvailable int) string {
-	return fmt.Sprintf("Kubernetes has seen minAvailable %d in the PodDisruptionBudget", minAvailable)
+	return fmt.Sprintf("Kubernetes has observed minAvailable %d in the PodDisruptionBudget", minAvailable)
 }
 
 // voterPodEnding reports whether the Pod of a voter is about to end on a node whose kubelet will see to that. Until

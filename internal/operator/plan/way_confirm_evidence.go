@@ -29,7 +29,7 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 			w.ensure(InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: inspectionNode(c, *m), Confirms: r.To})
 		case i.Report != nil:
 			continue
-		case !i.Terminating && (mended(c, *m, *i) || i.Finished && !c.Now.Before(i.Created.Add(helperRetry))):
+		case !i.Terminating && (staleSpec(c, *m, *i) || i.Finished && !c.Now.Before(i.Created.Add(helperRetry))):
 			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
 		case i.Finished:
 			w.wakeAfter(i.Created.Add(helperRetry).Sub(c.Now))
@@ -40,7 +40,7 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	message := "these volumes are read once more: " + few(waiting)
+	message := "these PVCs are being inspected again: " + few(waiting)
 	if stuck {
 		message += ". " + r.GiveUp()
 	}
@@ -74,10 +74,10 @@ func otherLogs(c *state.Cluster, r *state.Recovery) string {
 		switch {
 		case i == nil || i.Report == nil:
 		case i.Report.Problem != "":
-			return fmt.Sprintf("the data of %s cannot be read any more: %s", s.Name,
+			return fmt.Sprintf("the data of %s can no longer be read: %s", s.Name,
 				state.Truncate(i.Report.Problem, maxProblem))
 		case i.Report.LastTerm != s.LastTerm || i.Report.LastIndex != s.LastIndex:
-			return fmt.Sprintf("the log of %s ends with entry %d now, not with %d", s.Name, i.Report.LastIndex, s.LastIndex)
+			return fmt.Sprintf("the log of %s now ends at entry %d instead of %d", s.Name, i.Report.LastIndex, s.LastIndex)
 		}
 	}
 	return ""

@@ -13,7 +13,7 @@ func (w *walk) reportFullVolumes(grow string) {
 		if !stoppedByFullVolume(m) {
 			continue
 		}
-		what, do := m.Name+" stopped, because its volume is full", sentence(grow)
+		what, do := m.Name+" stopped because its volume is full", sentence(grow)
 		if mostlyOtherFiles(w.c, m) {
 			what += fmt.Sprintf(", although the database takes less than a quarter of its %s", size(m.Volume.Capacity))
 			do = fmt.Sprintf("Look for files on PVC %s that are not etcd's and remove them, or %s", m.Volume.Name, grow)

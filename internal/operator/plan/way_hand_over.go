@@ -23,11 +23,11 @@ func (w *walk) handOver(leader state.Member, activity, fate string) {
 		return m.ID == leader.ID || m.Health != state.Healthy
 	})
 	if len(heirs) == 0 {
-		w.forbid(membership, activity, leader.Name+" leads, and no other voter is healthy")
+		w.forbid(membership, activity, leader.Name+" is the leader, and no other voter is healthy")
 		return
 	}
 	if missing := w.awaitLinks(leader.ID, activity); missing != "" {
-		w.forbid(membership, activity, leader.Name+" gives up the leadership before it is "+fate+". First, "+missing)
+		w.forbid(membership, activity, leader.Name+" must transfer leadership before it is "+fate+". First, "+missing)
 		return
 	}
 	to := bestHeir(c, heirs)

@@ -15,28 +15,30 @@ import (
 func (w *walk) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
-		w.forbid(membership, activity, fmt.Sprintf("%s cannot leave yet: %s. It has to, because %s", m.Name,
+		w.forbid(membership, activity, fmt.Sprintf("%s cannot be removed yet: %s. It must be removed because %s", m.Name,
 			verdict.Reason, why))
 		return
 	}
 	if l := c.Learner(); !m.Learner && l != nil && needsMemberList(*l) {
-		w.remove(*l, activity, "it has not started yet, and "+m.Name+" leaves first")
+		w.remove(*l, activity, "it has not started yet, and "+m.Name+" must be removed first")
 		return
 	}
 	if other := terminating(c, m); !m.Learner && m.Pod != nil && other != "" {
-		w.forbid(membership, activity, fmt.Sprintf("%s leaves once %s runs again, because %s", m.Name, other, why))
+		w.forbid(membership, activity, fmt.Sprintf("%s will be removed once %s is running again, because %s", m.Name, other,
+			why))
 		return
 	}
 	if !m.Learner && m.Health != state.Unhealthy {
 		if missing := w.awaitLinks(m.ID, activity); missing != "" {
-			w.forbid(membership, activity, fmt.Sprintf("%s leaves, because %s. First, %s", m.Name, why, missing))
+			w.forbid(membership, activity, fmt.Sprintf("%s will be removed because %s. First, %s", m.Name, why, missing))
 			return
 		}
 	}
 	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
 	if w.announce {
 		if all := w.minAvailable(); !budgeted(c, all) {
-			w.forbid(membership, activity, fmt.Sprintf("%s leaves, because %s. It goes on once %s", m.Name, why, announced(all)))
+			w.forbid(membership, activity, fmt.Sprintf("%s will be removed because %s. This continues once %s", m.Name, why,
+				announced(all)))
 			return
 		}
 	}
@@ -45,7 +47,7 @@ func (w *walk) remove(m state.Member, activity, why string) {
 		return
 	}
 	if record := surgeRecord(c, m); record != nil {
-		w.propose(membership, record, activity, "it stays when "+m.Name+" leaves")
+		w.propose(membership, record, activity, "it stays when "+m.Name+" is removed")
 		return
 	}
 	record := retirement(c, m)
@@ -54,8 +56,8 @@ func (w *walk) remove(m state.Member, activity, why string) {
 			w.propose(membership, record, activity, why)
 			return
 		}
-		w.forbid(membership, activity, fmt.Sprintf("%s leaves, because %s. It goes on once the leader gives up its "+
-			"connection to it, after %s at most", m.Name, why, m.PeerStuck.Round(time.Second)))
+		w.forbid(membership, activity, fmt.Sprintf("%s will be removed because %s. This continues once the leader's "+
+			"connection to it times out, in at most %s", m.Name, why, m.PeerStuck.Round(time.Second)))
 		return
 	}
 	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
@@ -128,6 +130,6 @@ func (w *walk) resumeUnwanted(wanted uint64) {
 		if w.c.Ephemeral() && m.Pod != nil {
 			r.PodUID = m.Pod.UID
 		}
-		w.propose(membership, r, v1alpha1.ReasonScalingDown, "its removal is no longer wanted")
+		w.propose(membership, r, v1alpha1.ReasonScalingDown, "its removal is no longer needed")
 	}
 }

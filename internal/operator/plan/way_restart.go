@@ -40,12 +40,12 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 		return false
 	}
 	if missing := w.awaitLinks(m.ID, activity); missing != "" {
-		w.wait(activity, fmt.Sprintf("%s is restarted, because %s. First, %s", m.Name, why, missing))
+		w.wait(activity, fmt.Sprintf("%s will be restarted because %s. First, %s", m.Name, why, missing))
 		return false
 	}
 	w.announce = true
 	if voters := len(c.Voters()); voters > 1 && !budgeted(c, voters) {
-		w.forbid(membership, activity, fmt.Sprintf("%s is restarted, because %s. It goes on once %s", m.Name, why,
+		w.forbid(membership, activity, fmt.Sprintf("%s will be restarted because %s. This continues once %s", m.Name, why,
 			announced(voters)))
 		return false
 	}
@@ -68,7 +68,7 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 		return false
 	}
 	wait := func(first string) bool {
-		w.wait(activity, fmt.Sprintf("%s is %s, because %s. %s", m.Name, fates[kind], why, first))
+		w.wait(activity, fmt.Sprintf("%s will be %s because %s. %s", m.Name, fates[kind], why, first))
 		return false
 	}
 	if kind == quorum.Stop {
@@ -76,24 +76,24 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 			if do := wayOut(c, m); do != "" {
 				w.call(reasons.MemberNotStarting, m.Name+" cannot be restarted: "+problem, do)
 			}
-			return wait("It would not come back: " + problem)
+			return wait("It would not start again: " + problem)
 		}
 	}
 	if len(c.Voters()) < c.Replicas() && !quotaReached(c) && !rejectsJoiners(c, m) {
-		return wait("A voter is added first")
+		return wait("A voter must be added first")
 	}
 	for _, other := range c.Voters() {
 		p := other.Pod
 		if other.ID != m.ID && (other.Health != state.Healthy || p == nil || !p.Ready || p.Terminating) {
 			w.meanwhile(m, activity, fates[kind])
-			return wait(other.Name + " has to be healthy and ready first")
+			return wait(other.Name + " must be healthy and ready first")
 		}
 	}
 	if verdict := w.project(kind, m.ID); !verdict.Allowed && len(c.Voters()) > 1 {
-		return wait("That has to wait: " + verdict.Reason)
+		return wait("This must wait: " + verdict.Reason)
 	}
 	if name := memberRejectingReturn(c, m); name != "" {
-		return wait(name + " would not accept it, because it trusts only a CA that has no valid certificates any more")
+		return wait(name + " would not accept it, because it trusts only a CA that no longer has valid certificates")
 	}
 	return true
 }

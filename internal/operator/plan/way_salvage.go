@@ -17,13 +17,13 @@ func (w *walk) salvage(r *state.Recovery) {
 	switch s := r.Salvage; {
 	case c.OperatorImage == "":
 		w.forbidden |= everything
-		w.ask(words.Activity, "the operator does not know its own image", "Set its flag --image")
+		w.ask(words.Activity, "the operator does not know its own image", "Set the operator's --image flag")
 	case r.Volume != nil && r.Volume.Terminating && s != nil:
-		w.salvageAgain(r, "the new volume is being deleted")
+		w.salvageAgain(r, "the new PVC is being deleted")
 	case r.Volume != nil && r.Volume.Terminating:
-		w.forbid(everything, words.Activity, "the new volume is being deleted, and is made again then")
+		w.forbid(everything, words.Activity, "the new PVC is being deleted and will then be recreated")
 	case r.Volume == nil && s != nil:
-		w.salvageAgain(r, "the new volume is gone")
+		w.salvageAgain(r, "the new PVC was deleted")
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		setSizes(c, state.Member{}, &in)
@@ -31,16 +31,16 @@ func (w *walk) salvage(r *state.Recovery) {
 			LossID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
 		}, words.Activity, words.Asked)
 	case s.Report != nil && s.Report.QuorumLossID == r.ID():
-		why := fmt.Sprintf("%d keys were brought there and read back, at revision %d", s.Report.Digest.Keys,
+		why := fmt.Sprintf("%d keys were copied and verified, at revision %d", s.Report.Digest.Keys,
 			s.Report.Digest.Revision)
 		if s.Report.State != "" {
-			why = fmt.Sprintf("%d keys came back from the archive: those of %s", s.Report.Digest.Keys, s.Report.State)
+			why = fmt.Sprintf("%d keys were restored from the backup: the state of %s", s.Report.Digest.Keys, s.Report.State)
 		}
 		w.propose(creation, RecordSalvaged{Volume: volume, ClusterID: in.ClusterID}, words.Activity, why)
 	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
 		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
 		w.forbidden |= everything
-		w.ask(words.Activity, failedSalvage(r)+", and is tried again in a minute", r.GiveUp())
+		w.ask(words.Activity, failedSalvage(r)+", and will be retried in a minute", r.GiveUp())
 	case s.Finished:
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
@@ -57,12 +57,12 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 	switch v := r.Volume; {
 	case v != nil && v.Trouble() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
 		waiting = state.What(v.Trouble())
-		do = "When the spec names another StorageClass by now, delete the claim " + v.Name + ", which is made again"
+		do = "If the spec now names a different StorageClass, delete the PVC " + v.Name + ", which will be recreated"
 	case waiting == "":
 		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
 		return
 	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):
-		do = "When no node reaches both volumes, delete the claim " + v.Name + ", which is made again"
+		do = "If no node can attach both volumes, delete the PVC " + v.Name + ", which will be recreated"
 	}
 	why := fmt.Sprintf("Pod %s cannot %s yet: %s", r.Salvage.Pod, words.Fill, state.Truncate(waiting, maxHeard))
 	w.wait(words.Activity, why+". "+do)
@@ -71,7 +71,7 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 
 // failedSalvage says why a Pod that its kubelet does not start again has not brought the data.
 func failedSalvage(r *state.Recovery) string {
-	return "Pod " + r.Salvage.Pod + " has failed to " + r.Words().Fill + " (" +
+	return "Pod " + r.Salvage.Pod + " failed to " + r.Words().Fill + " (" +
 		state.Truncate(r.Salvage.Waiting, maxHeard) + ")"
 }
 
@@ -80,7 +80,7 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	if !r.Salvage.Terminating {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
-	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" begins again, because "+why)
+	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why)
 }
 
 // salvaged reports whether the data is on the new volume, and recorded to be. A claim that is being deleted does not

@@ -17,7 +17,7 @@ func (w *walk) tidyPod(m state.Member, activity string) bool {
 	}
 	if w.c.Ephemeral() && mayHoldData(w.c, m) {
 		// Its data would go with it: such a member is removed first, never just deleted.
-		return w.mendPod(m, activity)
+		return w.patchStoppedPod(m, activity)
 	}
 	if !w.c.Ephemeral() && (m.Volume == nil || m.Volume.Vanishing() != "") {
 		// The Pod is all that still keeps the data: a claim that is being deleted goes when its last Pod does.
@@ -46,17 +46,17 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 	stopped := !p.Running && !m.Probe.Answered
 	switch {
 	case p.Node == "" && p.Pinned != pin(c, m):
-		return "it has to go to another node"
+		return "it must be scheduled on a different node"
 	case p.Finished && admissionRetryIn(c, *p) == 0:
-		return "its containers ended for good"
+		return "its containers have terminated permanently"
 	case stopped && outdated(c, m):
-		return "it does not run, and the spec has changed"
+		return "it is not running, and the spec has changed"
 	case stopped && stuckAfterPatch(c, m):
 		return "its new image does not start in place, and admission may treat a new Pod differently"
 	case c.TLS.Outdated(*p) && startObstacle(c, m) == "" && (!c.Formed() || stopped):
-		return "it has to load other CAs"
+		return "it must load the new CA bundle"
 	case stopped && c.TLS.Remade(*p) && p.LastExit != nil && startObstacle(c, m) == "":
-		return "it does not run, and its CAs were published again"
+		return "it is not running, and its CA bundle was recreated"
 	default:
 		return ""
 	}
@@ -66,8 +66,8 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 func (w *walk) awaitAdmission(p state.Pod, activity string) {
 	if rest := admissionRetryIn(w.c, p); rest > 0 {
 		why := state.Truncate(p.Waiting, maxHeard)
-		w.call(reasons.PodNotStarting, p.Node+" refuses it: "+why, "")
-		w.wait(activity, fmt.Sprintf("node %s refuses to run %s (%s). Another Pod is tried every %s", p.Node, p.Name, why,
+		w.call(reasons.PodNotStarting, p.Node+" rejected it: "+why, "")
+		w.wait(activity, fmt.Sprintf("node %s refuses to run %s (%s). The Pod is recreated every %s", p.Node, p.Name, why,
 			admissionPause))
 		w.wakeAfter(rest)
 	}
@@ -80,21 +80,21 @@ func mayHoldData(c *state.Cluster, m state.Member) bool {
 	return m.Started || m.RecordedStarted() || c.Formed() && !c.Etcd.Listed && ran
 }
 
-// mendPod gives a Pod that does not run, and that keeps the data of its member, the newest image, cpu and memory. It
+// patchStoppedPod gives a Pod that does not run, and that keeps the data of its member, the newest image, cpu and memory. It
 // stops nothing.
-func (w *walk) mendPod(m state.Member, activity string) bool {
+func (w *walk) patchStoppedPod(m state.Member, activity string) bool {
 	c := w.c
 	if m.Pod.Running || m.Probe.Answered || m.Pod.Finished {
 		return false
 	}
 	version := versionFor(c, m)
 	d := difference(c, m, version)
-	const why = "it does not run, and its %s"
+	const why = "it is not running, and its %s"
 	switch {
-	case mendable(c, m, d, version):
+	case patchable(c, m, d, version):
 		w.propose(creation, patchStep(c, m, version), activity, fmt.Sprintf(why, "image has changed"))
 	case d.Resources && !unresizable(c, m, d):
-		w.propose(creation, resizeStep(c, m), activity, fmt.Sprintf(why, "cpu and memory have changed"))
+		w.propose(creation, resizeStep(c, m), activity, fmt.Sprintf(why, "CPU and memory have changed"))
 	default:
 		return false
 	}

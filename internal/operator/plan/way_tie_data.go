@@ -24,7 +24,7 @@ func (w *walk) releaseData() {
 		return
 	}
 	w.ensure(ApplyOwners{Owned: false})
-	w.wait(v1alpha1.ReasonWaiting, "reclaimPolicy Retain is not in force yet. Do not delete the EtcdCluster now: that "+
+	w.wait(v1alpha1.ReasonWaiting, "reclaimPolicy Retain is not in effect yet. Do not delete the EtcdCluster now: that "+
 		"would delete its volumes")
 }
 

@@ -28,15 +28,14 @@ var Scenes = map[string]Scene{
 		happened(k, 3*time.Hour, "Normal", v1alpha1.ReasonDefragmenting, defragmented)
 		c.Status.Recent = []v1alpha1.Happening{
 			{Time: ago(3 * time.Hour), Reason: v1alpha1.ReasonDefragmenting, Message: defragmented},
-			{Time: ago(26 * time.Hour), Reason: v1alpha1.ReasonQuorate, Message: "Available is True: a majority serves"},
+			{Time: ago(26 * time.Hour), Reason: v1alpha1.ReasonQuorate, Message: "Available is True: the cluster has quorum"},
 		}
 	}},
 	"node-away": {State: view.Degraded, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		fail(k, away, 1)
 		k.Nodes[1].Status.Conditions[0].Status = "Unknown"
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy,
-			"demo-1 does not serve: its data is on node node-b, which is not ready. "+
-				"Unless it comes back, it is replaced after 2026-12-21T02:04:00Z")
+			"demo-1 is down: its data is on node node-b, which is not ready. Unless it recovers, it will be replaced after 2026-12-21T02:04:00Z")
 		c.Status.Waits = []v1alpha1.Wait{{
 			Reason: v1alpha1.ReasonMemberUnhealthy, Message: away, Since: ago(4 * time.Minute),
 			Deadline: new(metav1.NewTime(time.Date(2026, 12, 21, 2, 4, 0, 0, time.UTC))),
@@ -63,7 +62,7 @@ var Scenes = map[string]Scene{
 	"clients-must-reload": {State: view.Serving, Act: true, Health: 1, Change: func(
 		_ *view.Known, c *v1alpha1.EtcdCluster,
 	) {
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonRotatingCA, "the client CA is rotated")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonRotatingCA, "the client CA is being rotated")
 		call(c, v1alpha1.Wait{
 			Reason: "ClientsMustReload", Deadline: ago(-24 * time.Hour),
 			Message: "the client CA is being replaced, and clients that do not reload Secret demo-client-tls will lose access",
@@ -91,10 +90,8 @@ var Scenes = map[string]Scene{
 	"waiting-for-a-person": {State: view.Degraded, Act: true, Health: 1, Change: func(
 		k *view.Known, c *v1alpha1.EtcdCluster,
 	) {
-		message := "demo-2 is lost: its volume is gone. spec.repair.mode is Manual: to have it replaced, run " +
-			"kubectl annotate --overwrite etcdcluster demo -n shop quorate.dev/replace-member=8e9e05c521646942; see " +
-			"https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/member-lost.md#memberlost"
-		fail(k, "its volume is gone", 2)
+		message := "demo-2 is lost: its PVC was deleted. spec.repair.mode is Manual: to replace it, run kubectl annotate --overwrite etcdcluster demo -n shop quorate.dev/replace-member=8e9e05c521646942; see https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/member-lost.md#memberlost"
+		fail(k, "its PVC was deleted", 2)
 		c.Spec.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual)}
 		formerly(c)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberLost, message)
@@ -108,20 +105,20 @@ var Scenes = map[string]Scene{
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "waiting until demo-0, demo-1, demo-2 run")
 	}},
 	"quorum-lost": {State: view.Down, Act: true, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		fail(k, "its volume is gone", 1, 2)
+		fail(k, "its PVC was deleted", 1, 2)
 		c.Status.Leader, c.Status.Members, k.Pods = nil, c.Status.Members[:2], k.Pods[:2]
 		c.Status.QuorumLoss = &v1alpha1.QuorumLossStatus{
 			ID: "bf3e4140961f62b0", Chosen: ptr.To("demo-0"),
 			Missing: []v1alpha1.MissingStatus{
-				{Name: "demo-1", MemberID: "8e9e05c521646941", Reason: "its volume is gone"},
-				{Name: "demo-2", MemberID: "8e9e05c521646942", Node: ptr.To("node-c"), Reason: "its volume is gone"},
+				{Name: "demo-1", MemberID: "8e9e05c521646941", Reason: "its PVC was deleted"},
+				{Name: "demo-2", MemberID: "8e9e05c521646942", Node: ptr.To("node-c"), Reason: "its PVC was deleted"},
 			},
 		}
 		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost, "a majority of the members has lost its "+
 			"data for good: status.quorumLoss shows what is left and how to recover")
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "waiting for your consent")
 		call(c, v1alpha1.Wait{
-			Reason: v1alpha1.ReasonQuorumLost, Message: "a majority has lost its data for good: demo-1, demo-2",
+			Reason: v1alpha1.ReasonQuorumLost, Message: "a majority has permanently lost its data: demo-1, demo-2",
 			Action: ptr.To("Bring one of them back, or see the plan: kubectl quorate recover demo -n shop"),
 		})
 	}},

@@ -65,7 +65,7 @@ func healthy(name string) v1alpha1.EtcdCluster {
 	voters(&c, 3)
 	set(&c, v1alpha1.ConditionActionRequired, "False", v1alpha1.ReasonNone, "no action is required")
 	set(&c, v1alpha1.ConditionReady, "True", v1alpha1.ReasonAsSpecified, "all 3 voters are healthy")
-	set(&c, v1alpha1.ConditionAvailable, "True", v1alpha1.ReasonQuorate, "a majority serves")
+	set(&c, v1alpha1.ConditionAvailable, "True", v1alpha1.ReasonQuorate, "the cluster has quorum")
 	set(&c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonAsSpecified, "all 3 voters are healthy")
 	set(&c, v1alpha1.ConditionDegraded, "False", v1alpha1.ReasonAllMembersHealthy, "all voting members are healthy")
 	set(&c, v1alpha1.ConditionCertificatesValid, "True", v1alpha1.ReasonCertificatesValid, "all certificates are valid")
