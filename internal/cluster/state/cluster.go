@@ -1,5 +1,6 @@
-// Package state is everything that one reconcile knows about a cluster, as plain data: what the spec asks for, what
-// Kubernetes holds, and what etcd answered. It has no client and no clock, so code that gets it can decide but not act.
+// Package state holds everything that one reconcile knows about a cluster, as plain data: what the spec asks for, what
+// exists in Kubernetes, and what etcd reported. It has no client and no clock, so code that receives it can decide but
+// not act.
 package state
 
 import (
@@ -11,49 +12,50 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Cluster is one observation of an EtcdCluster. Nobody changes it once it is made.
+// Cluster is one observation of an EtcdCluster. It is never modified after it is built.
 type Cluster struct {
 	// Now is the time of the observation.
 	Now time.Time
 	// Object is the EtcdCluster as the user wrote it.
 	Object *v1alpha1.EtcdCluster
-	// NamespaceDeleting reports whether the namespace is being deleted, so that nothing can be created in it any more. It
-	// is only looked for while a part of the cluster is missing or being deleted.
+	// NamespaceDeleting reports whether the namespace is being deleted, which means that nothing can be created in it. It
+	// is only checked while a part of the cluster is missing or being deleted.
 	NamespaceDeleting bool
 	// DefaultVersion is the etcd version that a new cluster without spec.version gets.
 	DefaultVersion string
-	// Latch is the record of the bootstrap; nil when there is none.
+	// Latch is the bootstrap record (the ConfigMap NAME-latch); nil if there is none.
 	Latch *Latch
-	// Members are all members that matter: listed by etcd, or meant by the latch or by an unretired volume while
-	// etcd's list is not known. Ordered by slot.
+	// Members are the members that etcd lists or, while that list is unknown, those that the latch or an unretired volume
+	// names. They are ordered by slot.
 	Members []Member
-	// Leftovers are Pods and volumes that belong to no member: retired, of an earlier generation, or another owner's.
+	// Leftovers are Pods and volumes that belong to no member: they are retired, from an earlier generation, or have
+	// another owner.
 	Leftovers Leftovers
 	// Etcd is what etcd said about the cluster as a whole.
 	Etcd Etcd
-	// Nodes are the Kubernetes nodes on which members run, or could run, by name. A node that is missing here does not
-	// exist. It is nil when the operator may not read nodes.
+	// Nodes are the Kubernetes nodes on which members run or could run, by name. A node that is missing here does not
+	// exist. It is nil if the operator has no permission to read nodes.
 	Nodes map[string]Node
 	// GoneSince is when the operator first saw that a node on which a member ran no longer exists, by the node's name.
 	GoneSince map[string]time.Time
-	// Spare is a node that could run a member and has none. It is only looked for when another node is Crowded.
+	// Spare is a node that could run a member and has none. It is only looked up when another node is Crowded.
 	Spare string
 	// Zones is the number of zones that the nodes have. It is only counted while there is a MajorityZone.
 	Zones int
-	// MemberServices are the slots whose member Service exists: clients know their names.
+	// MemberServices are the slots that have a member Service, so clients may know their names.
 	MemberServices []int
-	// PeerService is the headless Service of the peers; nil until Kubernetes has it.
+	// PeerService is the headless peer Service; nil until it exists.
 	PeerService *PeerService
-	// Inspections are the Pods that read what is left on the members' volumes after a quorum was lost.
+	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
 	Inspections []Inspection
-	// Recoveries are the records of consents to recover from a lost quorum.
+	// Recoveries are the records of approved recoveries and restores.
 	Recoveries []*Recovery
-	// GivenUp are Pods that salvage data for a recovery whose record was deleted.
+	// GivenUp are salvage Pods of a recovery whose record was deleted.
 	GivenUp []Salvage
-	// Restore is what spec.restore asks for; nil when it asks for nothing. RestoreProblem is why it is not known.
+	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.
 	Restore        *Restore
 	RestoreProblem string
-	// ImageRepository is where the image of etcd comes from for clusters that do not say; empty: the official one.
+	// ImageRepository is the default repository of the etcd image; empty means the official one.
 	ImageRepository string
 	// OperatorImage is the image of this operator, which inspections run; empty when it is not known.
 	OperatorImage string
@@ -61,14 +63,13 @@ type Cluster struct {
 	OperatorPullSecrets []string
 	// PlatformIDs reports whether the platform chooses the user and groups of Pods, as OpenShift does.
 	PlatformIDs bool
-	// TLS is what is known of the certificates; nil when the cluster speaks plain text.
+	// TLS is what is known about the certificates; nil if the cluster does not use TLS.
 	TLS *TLS
 	// Disruption is the PodDisruptionBudget; nil when there is none.
 	Disruption *DisruptionBudget
 	// Progressed is when the cluster last reached a milestone, was Ready, or had a known cause that requires action.
 	Progressed time.Time
-	// Findings are what a decision has found out about this observation so far, so that no rule finds it out again; nil
-	// outside of a decision.
+	// Findings caches results during one decision, so that rules do not compute them twice; nil outside of a decision.
 	Findings map[any]any `json:"-"`
 }
 
@@ -78,47 +79,46 @@ type Etcd struct {
 	Listed bool
 	// ClusterID is the ID that came with the list, or that the latch records; 0 when none is known.
 	ClusterID uint64
-	// Serving reports whether a linearizable read succeeded: a majority serves.
+	// Serving reports whether a linearizable read succeeded, which proves that the cluster has quorum.
 	Serving bool
-	// Forbidden reports whether etcd's authentication keeps the operator from changing the membership, although it may be
-	// answered about it.
+	// Forbidden reports whether etcd's authentication keeps the operator from changing the membership, even if it can
+	// still list the members.
 	Forbidden bool
 	// ClientsLockedOut reports whether authentication was enabled by hand, without the user that NAME-client-tls names.
 	ClientsLockedOut bool
 	// Leader is the member ID that the voters agree on; 0 when there is none.
 	Leader uint64
-	// Alarms that are raised.
+	// Alarms are the active alarms.
 	Alarms []Alarm
-	// Hashing reports whether the data of members is being hashed, because an alarm says that some is corrupt; see
-	// Member.Hash.
+	// Hashing reports whether the members' data is being hashed because of a corruption alarm; see Member.Hash.
 	Hashing bool
-	// History is asked for only while the quota is reached and the spec allows a compaction.
+	// History is only queried while the quota is reached and the spec allows a compaction.
 	History History
-	// Compaction is what the operator remembers of the last one that it began.
+	// Compaction is what the operator remembers of the last compaction that it started.
 	Compaction Operation
-	// Unmanaged are listed members whose peer URL is none of the cluster's slots: somebody else added or moved them.
+	// Unmanaged are listed members whose peer URL matches none of the cluster's slots: they were added or changed by hand.
 	Unmanaged []UnmanagedMember
 	// WrongClusterID names members that answered with another cluster's ID.
 	WrongClusterID []string
-	// ClusterVersion is the minor at which the members work together, such as "3.6". It is asked for only while the
-	// minor of a member differs from the wanted one; empty when it was not, or is not known.
+	// ClusterVersion is the minor version at which the members work together, such as "3.6". It is only queried while a
+	// member's minor version differs from the desired one; otherwise, or if it is unknown, it is empty.
 	ClusterVersion string
-	// ListsDiffer names members whose own member list differs from the linearizable one, or is not known. It is asked for
+	// ListsDiffer names the members whose own member list is unknown or differs from the linearizable one. It is queried
 	// together with ClusterVersion.
 	ListsDiffer []string
-	// Err is the last error met while listing; empty when the list is known.
+	// Err is the last error from listing the members; empty if the list is known.
 	Err string
 	// PeersErr says why the leader could not be asked for its active peers; see Member.Peer.
 	PeersErr string
 	// LinksRead reports whether the healthy followers were asked for Member.Links. That is only done before a step that
 	// depends on them.
 	LinksRead bool
-	// ListenAgain is after what time another reading of the leader can prove that a peer is silent, which counts as active
-	// until then; zero when another reading would prove nothing new.
+	// ListenAgain is how long until another reading of the leader's metrics can prove that a peer is silent. The peer
+	// counts as active until then. It is zero if another reading would prove nothing new.
 	ListenAgain time.Duration
 }
 
-// UnmanagedMember is a listed member at a peer URL that is none of the cluster's.
+// UnmanagedMember is a listed member whose peer URL does not belong to the cluster.
 type UnmanagedMember struct {
 	ID       uint64
 	PeerURLs []string
@@ -129,10 +129,10 @@ type UnmanagedMember struct {
 type Leftovers struct {
 	// Pods of removed members and of earlier generations.
 	Pods []Pod
-	// Volumes that are retired or of an earlier generation: never started again.
+	// Volumes that are retired or from an earlier generation. They are never started again.
 	Volumes []Volume
-	// Foreign are objects that carry the cluster's label or name but belong to something else, such as a predecessor of
-	// the same name that is being deleted. The operator waits until they are gone, and never uses them.
+	// Foreign are objects that carry the cluster's label or name but belong to something else, such as a predecessor with
+	// the same name that is being deleted. The operator never uses them, and waits until they are deleted.
 	Foreign []ForeignObject
 }
 
@@ -140,7 +140,7 @@ type Leftovers struct {
 type ForeignObject struct {
 	Kind string
 	Name string
-	// Problem says what is wrong with an object of the cluster's own; empty when it belongs to something else.
+	// Problem says what is wrong with one of the cluster's own objects; empty if the object belongs to something else.
 	Problem string
 }
 
@@ -151,16 +151,16 @@ func (o ForeignObject) String() string {
 	return o.Kind + " " + o.Name + " (" + o.Problem + ")"
 }
 
-// Node is a Kubernetes node, as far as it matters here.
+// Node is the part of a Kubernetes node that the planner needs.
 type Node struct {
 	// Zone is its label topology.kubernetes.io/zone.
 	Zone  string
 	Ready bool
-	// NotReadySince is when it ceased to be ready, or when this operator first saw that if that was later; zero while it
-	// is ready, or when that is not known.
+	// NotReadySince is when the node stopped being ready, or when this operator first saw that, whichever is later. It is
+	// zero if the node is ready or the time is unknown.
 	NotReadySince time.Time
-	// OutOfService reports whether the node has the taint node.kubernetes.io/out-of-service, by which an administrator
-	// vouches that nothing runs there any more.
+	// OutOfService reports whether the node has the taint node.kubernetes.io/out-of-service, with which an administrator
+	// confirms that nothing runs there anymore.
 	OutOfService bool
 	// Unschedulable reports whether the node is cordoned, or an autoscaler is about to remove it.
 	Unschedulable bool
@@ -169,9 +169,9 @@ type Node struct {
 	Repels bool
 }
 
-// PeerService is the headless Service of the peers, as far as it matters here.
+// PeerService is the part of the headless peer Service that the planner needs.
 type PeerService struct {
-	// IPv6 reports whether its first IP family is IPv6: members listen on [::] then.
+	// IPv6 reports whether its first IP family is IPv6, in which case members listen on [::].
 	IPv6 bool
 }
 
@@ -191,7 +191,7 @@ type Latch struct {
 	ResourceVersion string
 	// Owner is the UID of the EtcdCluster that owns it; empty with reclaimPolicy Retain.
 	Owner types.UID
-	// Prunable reports whether a tool such as Argo CD may take it for one of its own objects and delete it.
+	// Prunable reports whether a tool such as Argo CD may mistake it for one of its own objects and delete it.
 	Prunable bool
 	// Terminating reports whether the object is being deleted.
 	Terminating bool
@@ -203,14 +203,15 @@ type Latch struct {
 	Token string
 	// Size is the number of members that bootstrap starts.
 	Size int
-	// Version of etcd that was chosen when the latch was made, or last for a cluster without spec.version.
+	// Version is the etcd version that was chosen when the latch was created, or that the members last settled on.
 	Version string
-	// LogSince is the earliest minor, such as "3.6", of which the members' logs may hold entries; empty when not known.
+	// LogSince is the earliest minor version, such as "3.6", whose entries may be in the members' logs; empty if unknown.
 	LogSince string
-	// Snapshots are the members that have saved a snapshot since, so their logs hold no entry of an earlier minor.
+	// Snapshots are the members that have saved a snapshot since then, so their logs hold no entries from an earlier minor
+	// version.
 	Snapshots []uint64
-	// Saving reports whether etcd's downgrade was enabled only to have snapshots saved, and no member has been given the
-	// lower minor since.
+	// Saving reports whether etcd's downgrade was enabled only to force snapshots, and no member has been given the lower
+	// minor version since.
 	Saving bool
 	// InitialCluster is etcd's --initial-cluster of this generation.
 	InitialCluster string
@@ -240,7 +241,7 @@ func (c *Cluster) Replicas() int {
 	return int(ptr.Deref(c.Object.Spec.Replicas, 3))
 }
 
-// Version is the etcd version that the cluster is to run: the one in the spec, or else the one chosen at its creation.
+// Version is the etcd version that the cluster should run: the one in the spec, or else the one chosen at its creation.
 func (c *Cluster) Version() string {
 	switch {
 	case ptr.Deref(c.Object.Spec.Version, "") != "":
@@ -252,8 +253,8 @@ func (c *Cluster) Version() string {
 	}
 }
 
-// Hibernated reports whether the members are to be stopped, with their data kept. A bootstrap is finished first, and
-// ephemeral clusters are not stopped, because their data would go with the Pods.
+// Hibernated reports whether the members should be stopped, with their data kept. A bootstrap finishes first. Ephemeral
+// clusters are never stopped, because their data would be deleted with the Pods.
 func (c *Cluster) Hibernated() bool {
 	return ptr.Deref(c.Object.Spec.Hibernated, false) && c.Formed() && !c.Ephemeral()
 }

@@ -2,30 +2,29 @@ package state
 
 import "slices"
 
-// Disk is the PersistentVolume to which a claim is bound.
+// Disk is the PersistentVolume that a PVC is bound to.
 type Disk struct {
 	// Gone reports whether no PersistentVolume of this name exists.
 	Gone bool
-	// Terminating reports whether it is being deleted. It stays until the claim is gone.
+	// Terminating reports whether it is being deleted. It remains until the PVC is deleted.
 	Terminating bool
-	// Searched reports whether Hosts were looked for. They are if the member is not healthy, its node is gone, or the spec
-	// limits the nodes.
+	// Searched reports whether Hosts were looked up. That happens if the member is unhealthy, its node was deleted, or the
+	// spec restricts the nodes.
 	Searched bool
 	// Hosts are the existing nodes to which it can be attached, by name.
 	Hosts []string
-	// Zonal reports whether it names no single node, but something that nodes share, such as their zone. Another such node
-	// may still come.
+	// Zonal reports whether it is tied to something that nodes share, such as a zone, instead of a single node. Another
+	// such node may still be added.
 	Zonal bool
-	// Excluded reports whether there are Hosts, but spec.podTemplate (nodeSelector, required node affinity) admits none of
-	// them. A Pod that is created now could not run.
+	// Excluded reports whether there are Hosts, but spec.podTemplate (nodeSelector, required node affinity) allows none of
+	// them. A new Pod could not be scheduled.
 	Excluded bool
 }
 
 // NoNode reports whether no node exists to which it can be attached.
 func (d *Disk) NoNode() bool { return d != nil && !d.Gone && d.Searched && len(d.Hosts) == 0 }
 
-// Vanishing says why no Pod can be created on the volume any more; empty when one can. The volume goes together with
-// its last Pod.
+// Vanishing says why no new Pod can use the volume; empty if one can. The volume disappears with its last Pod.
 func (v Volume) Vanishing() string {
 	switch {
 	case v.Terminating:
@@ -37,8 +36,8 @@ func (v Volume) Vanishing() string {
 	}
 }
 
-// Endangered says why the volume is about to be lost, or could not be attached again once its Pod has ended; empty when
-// there is no such danger. The member on it may still be healthy.
+// Endangered says why the volume is about to be lost, or could not be attached again after its Pod stops; empty if
+// there is no such risk. The member on it may still be healthy.
 func (v Volume) Endangered() string {
 	switch why := v.Vanishing(); {
 	case why != "":

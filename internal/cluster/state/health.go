@@ -13,7 +13,7 @@ import (
 const maxLag = 1000
 
 // wipedMarks are what etcd logs when a sealed member finds no write-ahead log: it asks the peers in its list for the
-// membership, and the list holds nobody but itself (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL).
+// membership, and the list contains only itself (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL).
 var wipedMarks = []string{"cannot fetch cluster info from peer urls"}
 
 // DiffersFromPeers is what etcd logs when it refuses to start because a peer has other data at the same revision,
@@ -73,7 +73,7 @@ func (c *Cluster) judge(m *Member, committed uint64) (Health, string) {
 	}
 }
 
-// wrongImage reports whether the member runs another release than its Pod is to.
+// wrongImage reports whether the member runs a different release than its Pod should.
 func (c *Cluster) wrongImage(m *Member) bool {
 	runs := m.Probe.Version
 	return m.Probe.Answered && !m.Outlived() &&
@@ -87,7 +87,7 @@ func (c *Cluster) strays(runs, wanted string) bool {
 	return Minor(runs) != Minor(wanted) && known != "" && known != Minor(runs)
 }
 
-// judgeSilence is the verdict on a member that does not answer.
+// judgeSilence returns the health of a member that does not respond.
 func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 	switch {
 	case m.Defragmentation.Running:
@@ -103,8 +103,8 @@ func (c *Cluster) judgeSilence(m *Member) (Health, string) {
 	}
 }
 
-// Outlived reports whether the container from before a change of the image still runs. What it answers proves nothing
-// about the new one.
+// Outlived reports whether the container from before an image change is still running. Its responses prove nothing
+// about the new image.
 func (m *Member) Outlived() bool {
 	return m.Pod != nil && m.Pod.PatchedContainer != "" && m.Pod.ContainerID == m.Pod.PatchedContainer
 }
@@ -116,7 +116,7 @@ func Release(version string) string {
 	return number
 }
 
-// notRunning says why a member does not answer, by what Kubernetes knows.
+// notRunning says why a member does not respond, based on what Kubernetes reports.
 func (c *Cluster) notRunning(m *Member) string {
 	switch {
 	case m.Wiped():
@@ -142,7 +142,7 @@ func (c *Cluster) notRunning(m *Member) string {
 	}
 }
 
-// maxWaiting bounds what Kubernetes says of a Pod, in bytes, so that a sentence about it can still be read.
+// maxWaiting limits the length of a Pod's waiting reason, in bytes, so that the message stays readable.
 const maxWaiting = 160
 
 // Wiped reports whether the member was sealed, found its volume empty and refused to start.
@@ -150,8 +150,8 @@ func (m *Member) Wiped() bool {
 	if m.Pod == nil || !m.Pod.Sealed || m.Pod.LastExit == nil || m.Probe.Answered {
 		return false
 	}
-	// A container that goes on running has found its data. And a joining member may have exited with the same words before
-	// it was sealed, because no peer answered.
+	// A container that keeps running has found its data. Also, a joining member may have exited with the same message
+	// before it was sealed, because no peer responded.
 	exits := m.Pod.Restarts
 	if !m.Pod.Running {
 		exits++

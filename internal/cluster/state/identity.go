@@ -61,7 +61,7 @@ type InitialMember struct {
 	PeerURL string
 }
 
-// Incarnation is one member ID plus one volume. A Pod and its volume are made for an incarnation, and record it.
+// Incarnation is one member ID plus one volume. A Pod and its volume are created for an incarnation, and record it.
 type Incarnation struct {
 	// Slot is the number in the member's name.
 	Slot int
@@ -76,16 +76,15 @@ type Incarnation struct {
 	PeerURL       string
 	// Version of etcd to run.
 	Version string
-	// Surge reports whether the member is added beyond the wanted number of voters, to stand in for members that are
-	// moved.
+	// Surge reports whether the member is an extra voter that temporarily stands in for members that are being moved.
 	Surge bool
-	// VolumeSize is what the incarnation's claim asks for when it is made, and QuotaSize the volume size from which the
-	// default quota of its database follows, both in bytes; 0 stands for what the spec says.
+	// VolumeSize is what the incarnation's PVC requests when it is created, and QuotaSize is the volume size from which
+	// its default database quota is derived. Both are in bytes; 0 means the size in the spec.
 	VolumeSize int64
 	QuotaSize  int64
 	// Quota of its database, in bytes, when it differs from the one in the spec; else 0.
 	Quota int64
-	// SizeInSpec is what the claim records as Volume.SizeInSpec, in bytes; 0 stands for what the spec says.
+	// SizeInSpec is what the PVC records as Volume.SizeInSpec, in bytes; 0 means the size in the spec.
 	SizeInSpec int64
 }
 
@@ -102,13 +101,13 @@ type Start struct {
 	Voter bool
 	// IPv6 listens on [::] instead of 0.0.0.0.
 	IPv6 bool
-	// Trust is the ConfigMap with the CAs that the member trusts, and Certificates the revision of the certificates
-	// that it finds at its start; both are empty when it speaks plain text.
+	// Trust is the ConfigMap with the CAs that the member trusts, and Certificates is the revision of the certificates
+	// that it starts with. Both are empty without TLS.
 	Trust        string
 	Certificates string
-	// AnyPeerName lets peers show any common name; see TLS.AnyPeerName.
+	// AnyPeerName accepts any common name in peer certificates; see TLS.AnyPeerName.
 	AnyPeerName bool
-	// Uncompared skips the comparison of its data with the peers' at the start, for which they would hash all of theirs.
+	// Uncompared skips the initial corruption check, for which the peers would hash their whole databases.
 	Uncompared bool
 	// Node pins the Pod to a node; empty leaves it to the scheduler.
 	Node string

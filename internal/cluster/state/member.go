@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// Member is one member: a slot, joined with what etcd lists, its volume, its Pod and what it answered.
+// Member is one member: a slot, combined with its entry in etcd's member list, its volume, its Pod and its probe.
 type Member struct {
 	// Slot is the number in the member's name, stable across replacement.
 	Slot int
@@ -33,20 +33,21 @@ type Member struct {
 	Probe Probe
 	// Process is only checked while the member runs and does not answer.
 	Process Process
-	// Serves are the certificates that it was seen to serve.
+	// Serves are the certificates that it was seen serving.
 	Serves Serves
 	// Peer says whether the leader hears from the member, when it does not answer the operator.
 	Peer Peer
-	// PeerStuck is for how long at most the leader can still hold a connection to a member that it no longer hears. Etcd
-	// closes it under a lock when the member is removed, and all writes wait for that (rafthttp, Transport.RemovePeer).
+	// PeerStuck is how much longer, at most, the leader may keep a connection to a member that it no longer hears from.
+	// etcd closes the connection under a lock when the member is removed, and all writes wait for that (rafthttp,
+	// Transport.RemovePeer).
 	PeerStuck time.Duration
 	// Links are the peers that it reports as connected; nil if its metrics were not read. See Etcd.LinksRead.
 	Links map[uint64]bool
-	// Hash of its data; nil unless it was asked for, because an alarm says that a member's data is corrupt.
+	// Hash is the hash of its data. It is only requested during a corruption alarm, and is nil otherwise.
 	Hash *Hash
 	// Defragmentation is what the operator remembers of the last defragmentation of the process in Pod.
 	Defragmentation Operation
-	// Health is the verdict over Probe and Pod.
+	// Health is derived from Probe and Pod.
 	Health Health
 	// Reason says why the member is not healthy. It follows the member's name in a sentence.
 	Reason string
@@ -58,8 +59,8 @@ type Health int
 const (
 	// Unhealthy members do not serve, or are not sealed yet.
 	Unhealthy Health = iota
-	// Unknown members cannot be reached although their Pods are ready. No change relies on such a member, and none is
-	// removed for it.
+	// Unknown members are unreachable although their Pods are ready. No change relies on such a member, and it is never
+	// removed for being unreachable.
 	Unknown
 	// Healthy members answered as themselves, follow the agreed leader, have applied their logs, and are sealed.
 	Healthy
@@ -88,8 +89,7 @@ func (m Member) Retiring() bool {
 	return m.Pod != nil && m.Pod.Retiring
 }
 
-// Surge reports whether the member was added beyond the wanted number of voters, to stand in for members that are
-// moved.
+// Surge reports whether the member is an extra voter that temporarily stands in for members that are being moved.
 func (m Member) Surge() bool {
 	if m.Volume != nil {
 		return m.Volume.Surge
@@ -108,7 +108,7 @@ type Probe struct {
 	Term      uint64
 	Committed uint64
 	Applied   uint64
-	// Revision is the latest of its data.
+	// Revision is the latest revision of its data.
 	Revision int64
 	Learner  bool
 	// DBSize, DBSizeInUse and Quota in bytes. Quota is 0 before etcd 3.6, which does not report it.
@@ -116,7 +116,7 @@ type Probe struct {
 	DBSizeInUse int64
 	Quota       int64
 	Errors      []string
-	// StorageVersion is the minor that its data can be opened with, such as "3.6.0"; empty with etcd 3.5.
+	// StorageVersion is the minor version that can open its data, such as "3.6.0"; empty with etcd 3.5.
 	StorageVersion string
 	// DowngradeTarget is the minor to which a downgrade is enabled; empty when none is, and with etcd 3.5.
 	DowngradeTarget string
@@ -124,13 +124,13 @@ type Probe struct {
 	Stalled bool
 	// Err says why it did not answer.
 	Err string
-	// Late reports whether it did not answer in time although it is connected. No event says when it answers again.
+	// Late reports whether it is connected but did not respond in time. No event signals when it responds again.
 	Late bool
 	// Forbidden reports whether it refused to answer because the operator is not one of its users.
 	Forbidden bool
 }
 
-// Pod is a member's Pod, as far as it matters here.
+// Pod is the part of a member's Pod that the planner needs.
 type Pod struct {
 	Name            string
 	UID             types.UID
@@ -138,7 +138,7 @@ type Pod struct {
 	// Owner is the UID of the controlling EtcdCluster.
 	Owner types.UID
 	Slot  int
-	// Generation, MemberID and Volume name the incarnation. Volume is the claim's name; empty when ephemeral.
+	// Generation, MemberID and Volume identify the incarnation. Volume is the PVC's name; empty with ephemeral storage.
 	Generation int64
 	MemberID   uint64
 	Volume     string
@@ -160,17 +160,16 @@ type Pod struct {
 	Surge    bool
 	// Unused reports whether no etcd had run on its volume when the Pod was created.
 	Unused bool
-	// Trust is the name of the ConfigMap with the CAs that it trusts; empty when it speaks plain text.
+	// Trust is the name of the ConfigMap with the CAs that it trusts; empty without TLS.
 	Trust string
-	// Certificates is the revision of the certificates that the kubelet was last told to bring up to date.
+	// Certificates is the certificate revision that the kubelet was last prompted to refresh.
 	Certificates string
 	// Applied is the part of the spec that it was last rendered from.
 	Applied string
 	// Version of etcd that it was rendered with, and the quota of its database in bytes; 0 when it has none.
 	Version string
 	Quota   int64
-	// Args are the flags that its etcd has, and Flags is a hash of those that it was given by the operator; empty in Pods
-	// of former releases.
+	// Args are its etcd's flags, and Flags is a hash of those that the operator set; empty in Pods from earlier releases.
 	Args  []string
 	Flags string
 	// Image is the image of etcd in its spec.
@@ -180,7 +179,7 @@ type Pod struct {
 	PatchedContainer string
 	// ImageRefused is an image that only a new Pod can get, because admission treats updates differently.
 	ImageRefused string
-	// Resize is what became of a change of cpu or memory in place.
+	// Resize is the status of an in-place change of CPU or memory.
 	Resize Resize
 	IP     string
 	Node   string
@@ -189,7 +188,7 @@ type Pod struct {
 	Seen    time.Time
 	// Terminating reports whether it is being deleted; its containers may still run.
 	Terminating bool
-	// Forced reports whether its deletion does not wait for the kubelet. Only finalizers still keep it.
+	// Forced reports whether it was force-deleted, without waiting for the kubelet. Only finalizers still keep it.
 	Forced bool
 	// GraceEnds is when the kubelet has to kill a Pod that is being deleted; zero for any other Pod.
 	GraceEnds  time.Time
@@ -198,7 +197,7 @@ type Pod struct {
 	HasLivenessProbe bool
 	// LastWarning is its latest warning event. It is only read once the cluster has stopped making progress.
 	LastWarning string
-	// Finished reports whether its containers ended and will not be started again.
+	// Finished reports whether its containers have terminated and will not be restarted.
 	Finished bool
 	// Running reports whether the etcd container runs, and RunningFor how long it has at the time of the observation.
 	Running    bool
@@ -208,47 +207,47 @@ type Pod struct {
 	Loading bool
 	// RunningSince is when the container was started; zero when it does not run.
 	RunningSince time.Time
-	// Pinned is the node that the Pod must go to; empty when it may go anywhere.
+	// Pinned is the node that the Pod must be scheduled on; empty if it may run anywhere.
 	Pinned string
 	// Tolerations are those that the Pod was given, by the spec and by admission.
 	Tolerations []corev1.Toleration
 	Ready       bool
-	// Beside is what keeps the Pod from being ready other than etcd, such as a container that admission added, in the
-	// words of Kubernetes; empty when nothing does.
+	// Beside is what keeps the Pod from being ready other than etcd, such as an injected sidecar, as Kubernetes reports
+	// it; empty if nothing does.
 	Beside string
-	// NotReadySince is when it ceased to be ready, or when this operator first saw that if that was later; zero while it
-	// is ready, or when that is not known.
+	// NotReadySince is when the Pod stopped being ready, or when this operator first saw that, whichever is later. It is
+	// zero if the Pod is ready or the time is unknown.
 	NotReadySince time.Time
 	// ContainerID of the running container.
 	ContainerID string
 	Restarts    int
-	// Waiting is why the container or the Pod does not run yet, in the words of Kubernetes.
+	// Waiting is why the container or the Pod is not running yet, as Kubernetes reports it.
 	Waiting string
-	// Trouble is what keeps it from running and may need a person; nil when Kubernetes tells of nothing.
+	// Trouble is what keeps it from running and may need an administrator; nil if Kubernetes reports nothing.
 	Trouble *reasons.Trouble
-	// LastExit is how the container last ended; nil when it never did.
+	// LastExit is how the container last exited; nil if it never has.
 	LastExit *Exit
 }
 
-// Resize is what became of a change of cpu or memory in place.
+// Resize is the status of an in-place change of CPU or memory.
 type Resize struct {
-	// Pending says why it is not done yet, in the words of Kubernetes; empty when there is none or it is done.
+	// Pending says why it is not done yet, as Kubernetes reports it; empty if no resize is pending.
 	Pending string
 	// Infeasible reports whether the node can never fit it.
 	Infeasible bool
-	// Harmless reports whether the node merely has no room for it now, and the change lowers no limit. The member runs on
-	// as it is, and cannot die of the change when it comes.
+	// Harmless reports whether the node only lacks room for now, and the change lowers no limit. The member keeps running
+	// unchanged, and the resize cannot kill it later.
 	Harmless bool
 	// Refused is the template with which Kubernetes refused it; see resources.RefuseResize.
 	Refused string
-	// TooLarge reports whether it was refused because the node does not have that much.
+	// TooLarge reports whether it was refused because it exceeds the node's capacity.
 	TooLarge bool
-	// Room reports whether some node could run the Pod with as much as the spec asks for. It is only looked for when the
-	// Pod's own node cannot, or the spec asks for more.
+	// Room reports whether some node could run the Pod with the resources in the spec. It is only checked if the Pod's own
+	// node cannot, or the spec asks for more.
 	Room bool
 }
 
-// Exit is how a container ended.
+// Exit is how a container exited.
 type Exit struct {
 	Code int
 	// Message is the end of its log.
@@ -263,7 +262,7 @@ type Volume struct {
 	ResourceVersion string
 	// Owner is the UID of the EtcdCluster that owns it; empty with reclaimPolicy Retain.
 	Owner types.UID
-	// Prunable reports whether a tool such as Argo CD may take it for one of its own objects and delete it.
+	// Prunable reports whether a tool such as Argo CD may mistake it for one of its own objects and delete it.
 	Prunable bool
 	Slot     int
 	// Generation of the bootstrap that it belongs to.
@@ -277,7 +276,7 @@ type Volume struct {
 	// Version of etcd that last ran on it, or is about to.
 	Version string
 	PeerURL string
-	// Started reports whether the member was seen started on it: from then on it must never start empty.
+	// Started reports whether the member was seen running on it. From then on it must never start empty.
 	Started bool
 	// Retiring is recorded before the member's removal is sent.
 	Retiring bool
@@ -293,30 +292,30 @@ type Volume struct {
 	Terminating bool
 	// Deleted is when its deletion was requested; zero unless it is Terminating.
 	Deleted time.Time
-	// DiskGone reports whether Kubernetes found that the claim's PersistentVolume is gone, or bound to another claim.
+	// DiskGone reports whether Kubernetes found the PVC's PersistentVolume missing, or bound to another PVC.
 	DiskGone bool
-	// Disk is its PersistentVolume; nil when it has none yet, or the operator may not read them.
+	// Disk is its PersistentVolume; nil if it has none yet, or the operator has no permission to read it.
 	Disk *Disk
 	// Evidence reports whether its data is corrupt or made etcd crash. Such a volume is kept after its member was removed.
 	Evidence bool
-	// StorageClass that it was created with; empty when none was asked for. ActualStorageClass is the one that it has: the
-	// default class, for example, or what an admission webhook has made of it.
+	// StorageClass is the class that it was created with; empty if none was requested. ActualStorageClass is the class
+	// that it has, such as the default class or one that an admission webhook set.
 	StorageClass       string
 	ActualStorageClass string
-	// ClassMissing reports whether there is no StorageClass of the name ActualStorageClass. It is only looked for while
-	// the scheduler waits for the volume, and where the operator may read them.
+	// ClassMissing reports whether no StorageClass is named ActualStorageClass. It is only checked while the scheduler
+	// waits for the volume, and if the operator has permission to read StorageClasses.
 	ClassMissing bool
-	// Request is the size that the claim asks for, and Capacity what its volume has, both in bytes. Capacity is 0 before
-	// it has a volume.
+	// Request is the size that the PVC requests, and Capacity the size of its volume, both in bytes. Capacity is 0 until
+	// it is bound.
 	Request  int64
 	Capacity int64
-	// SizeInSpec is the largest storage.size that the spec has asked for since the volume (or the one that it was sized
-	// after) was made; in bytes. The volume may be larger: because the data needed it, or by an admission webhook or a
-	// person. 0 when it is not recorded yet.
+	// SizeInSpec is the largest storage.size, in bytes, that the spec has asked for since this volume (or the one it was
+	// sized after) was created. The volume may be larger, because the data needed it or because an admission webhook or an
+	// administrator changed it. It is 0 if not recorded yet.
 	SizeInSpec int64
-	// Growth is how Kubernetes expands the volume.
+	// Growth is the status of the volume's expansion.
 	Growth Growth
-	// Copies are what is recorded of defragmentations; see Member.Copies.
+	// Copies records the temporary files of defragmentations; see Member.Copies.
 	Copies Copies
 }
 
@@ -329,7 +328,7 @@ func (v Volume) Rebound() bool {
 // Rebound reports whether the member has a volume that is rebound.
 func (m Member) Rebound() bool { return m.Volume != nil && m.Volume.Rebound() }
 
-// HeldUp is Beside as an addition to a sentence.
+// HeldUp returns Beside in parentheses, to append to a sentence.
 func (p *Pod) HeldUp() string {
 	if p.Beside == "" {
 		return ""

@@ -61,8 +61,8 @@ func (c *Cluster) HoldsOther(m Member) bool {
 		m.Hash.Compacted == shared.Compacted && voters >= quorum.Majority(len(c.Voters()))
 }
 
-// HashCommand is how a person compares the data of the members that run. Each is asked in its own Pod, because Services
-// do not lead to one that is not ready.
+// HashCommand is the command that compares the data of the running members. It runs in each member's own Pod, because
+// Services do not route to Pods that are not ready.
 func (c *Cluster) HashCommand() string {
 	var running []string
 	for _, m := range c.Members {

@@ -22,8 +22,8 @@ func (c *Cluster) Learner() *Member {
 	return nil
 }
 
-// DowngradeTarget is the minor to which a downgrade is enabled, as a member reports it; empty when none does. Only
-// members that follow the leader count: the others do not hear when it ends.
+// DowngradeTarget is the minor version to which a downgrade is enabled, as a member reports it; empty if none does.
+// Only members that follow the leader count, because the others do not learn when it ends.
 func (c *Cluster) DowngradeTarget() string {
 	for _, m := range c.Members {
 		follows := c.Etcd.Leader != 0 && m.Probe.Leader == c.Etcd.Leader
@@ -44,7 +44,7 @@ func (c *Cluster) MemberByID(id uint64) *Member {
 	return nil
 }
 
-// Remembered reports whether anything of a member with this ID is left: an entry in etcd's list, whatever its peer URL,
+// Remembered reports whether any trace of the member with this ID remains: an entry in etcd's list (with any peer URL),
 // a Pod, or a volume that is not retired.
 func (c *Cluster) Remembered(id uint64) bool {
 	return c.MemberByID(id) != nil ||
@@ -53,7 +53,7 @@ func (c *Cluster) Remembered(id uint64) bool {
 		slices.ContainsFunc(c.Leftovers.Volumes, func(v Volume) bool { return v.MemberID == id && !v.Retired })
 }
 
-// LeaderName is the name of the member that leads; empty when there is none.
+// LeaderName is the name of the leader; empty if there is none.
 func (c *Cluster) LeaderName() string {
 	if m := c.MemberByID(c.Etcd.Leader); m != nil && c.Etcd.Leader != 0 {
 		return m.Name
@@ -82,10 +82,11 @@ func (c *Cluster) UnhealthyVoters() string {
 	return Summarize(unhealthy)
 }
 
-// maxReasons is for how many different reasons members are named: each of them has its own message in the status.
+// maxReasons is how many different reasons a summary names. Every member also has its own message in the status.
 const maxReasons = 2
 
-// Summarize says what is wrong with members, each reason once. What follows from others that do not answer comes last.
+// Summarize says what is wrong with the members, naming each reason once. Members that respond come last, because their
+// problem usually follows from those that do not.
 func Summarize(members []Member) string {
 	members = slices.Clone(members)
 	slices.SortStableFunc(members, func(a, b Member) int {
@@ -122,8 +123,8 @@ func Summarize(members []Member) string {
 	return strings.Join(list, "; ")
 }
 
-// Unusable reports whether an object of this name exists that the cluster cannot use, because it belongs to something else
-// or its records cannot be read. Such an object does not count as missing.
+// Unusable reports whether an object with this name exists that the cluster cannot use, because it belongs to something
+// else or its records cannot be read. Such an object does not count as missing.
 func (c *Cluster) Unusable(kind, name string) bool {
 	return slices.ContainsFunc(c.Leftovers.Foreign, func(o ForeignObject) bool { return o.Kind == kind && o.Name == name })
 }

@@ -11,7 +11,7 @@ import (
 
 // DataReport is what an inspection found in a member's data directory. It is the Pod's termination message, in JSON.
 type DataReport struct {
-	// Empty reports whether there is no write-ahead log: the data was wiped.
+	// Empty reports whether there is no write-ahead log, which means that the data was wiped.
 	Empty bool `json:"empty,omitempty"`
 	// Problem says why the log cannot be read. Then the other fields mean nothing.
 	Problem string `json:"problem,omitempty"`
@@ -30,7 +30,7 @@ type DataReport struct {
 	Names map[uint64]string `json:"names,omitempty"`
 }
 
-// DataDigest sums up the keys of a database at its newest revision.
+// DataDigest summarizes the keys of a database at its latest revision.
 type DataDigest struct {
 	Revision int64 `json:"revision"`
 	Keys     int   `json:"keys"`
@@ -38,19 +38,20 @@ type DataDigest struct {
 	Hash string `json:"hash"`
 }
 
-// SalvageReport is what came of a salvage: the termination message of its Pod, in JSON.
+// SalvageReport is the result of a salvage. It is the Pod's termination message, in JSON.
 type SalvageReport struct {
 	// QuorumLossID of the loss that the data was salvaged from.
 	QuorumLossID string `json:"quorumLossID"`
 	// Digest of the data. It was the same before and after the restore.
 	Digest DataDigest `json:"digest"`
-	// State is what was found in an archive, in words.
+	// State describes the point in time that was restored from a backup.
 	State string `json:"state,omitempty"`
 }
 
-// QuorumLoss is the proof that a majority of the voters has lost its data for good, and what is left to recover from.
+// QuorumLoss is the proof that a majority of the voters has permanently lost its data, and what remains to recover
+// from.
 type QuorumLoss struct {
-	// ID is a hash over ClusterID and the evidence: consent to one loss is no consent to another.
+	// ID is a hash of ClusterID and the evidence, so that approving one loss does not approve another.
 	ID        string `json:"id"`
 	ClusterID uint64 `json:"clusterID"`
 	// Survivors are the members that still have their data, in the order of their slots.
@@ -79,7 +80,7 @@ func (r *Recovery) ID() string {
 type Survivor struct {
 	Name     string `json:"name"`
 	MemberID uint64 `json:"memberID"`
-	// Volume is its claim, and PersistentVolume what that is bound to.
+	// Volume is its PVC, and PersistentVolume is what the PVC is bound to.
 	Volume           string    `json:"volume"`
 	VolumeUID        types.UID `json:"volumeUID"`
 	PersistentVolume string    `json:"persistentVolume,omitempty"`
@@ -101,8 +102,8 @@ type Missing struct {
 	Node string `json:"node,omitempty"`
 	// Fenced reports whether the node no longer exists or is out of service, so that the member cannot run there.
 	Fenced bool `json:"fenced,omitempty"`
-	// Volume that exists but is of no use. Empty when there is none, or when only its claim is left and the volume may
-	// come back.
+	// Volume is a PVC that exists but is unusable. It is empty if there is none, or if only the PVC remains and its volume
+	// may come back.
 	Volume string `json:"volume,omitempty"`
 	// NoNode reports whether the volume exists, but no node to which it can be attached.
 	NoNode bool `json:"noNode,omitempty"`
@@ -115,7 +116,7 @@ func (l QuorumLoss) Rebound() bool {
 	return slices.ContainsFunc(l.Survivors, func(s Survivor) bool { return s.Rebound })
 }
 
-// ChosenSurvivor is the survivor whose data is taken; nil when nothing is left.
+// ChosenSurvivor is the survivor whose data is used; nil if no data remains.
 func (l QuorumLoss) ChosenSurvivor() *Survivor {
 	i := slices.IndexFunc(l.Survivors, func(s Survivor) bool { return s.MemberID == l.Chosen })
 	if i < 0 {
@@ -130,25 +131,26 @@ type Inspection struct {
 	UID       types.UID
 	Volume    string
 	VolumeUID types.UID
-	// Confirms is the token of the new cluster (Recovery.To), if the inspection was made after all Pods of the lost one
-	// had ended; else empty.
+	// Confirms is the token of the new cluster (Recovery.To) if the inspection ran after all Pods of the lost cluster had
+	// stopped; empty otherwise.
 	Confirms string
-	// At is when it ended; zero while it has not.
+	// At is when it finished; zero until then.
 	At time.Time
-	// Report is what it has read; nil before it ended well.
+	// Report is what it read; nil until it has succeeded.
 	Report      *DataReport
 	Terminating bool
 	// Orphaned reports whether no EtcdCluster owns it. It would then outlive the EtcdCluster, and keep its volume from
 	// being deleted.
 	Orphaned bool
-	// Created is when Kubernetes accepted it. Finished reports whether its containers ended and will not be started again.
+	// Created is when Kubernetes accepted it. Finished reports whether its containers have terminated and will not be
+	// restarted.
 	Created  time.Time
 	Finished bool
-	// Spec names what the Pod was made from.
+	// Spec identifies the spec that the Pod was created from.
 	Spec string
-	// Waiting is why there is no report yet, in the words of Kubernetes.
+	// Waiting is why there is no report yet, as Kubernetes reports it.
 	Waiting string
-	// Trouble as that of a Pod.
+	// Trouble is the same as Pod.Trouble.
 	Trouble *reasons.Trouble
 }
 
@@ -162,9 +164,9 @@ type Recovery struct {
 	Loss QuorumLoss
 	// Restore is the backup that the new cluster starts from. It is nil for a recovery from a quorum loss.
 	Restore *Restore
-	// Confirmed are the missing members for which the user vouches that they never come back.
+	// Confirmed are the missing members that the user has confirmed will never come back.
 	Confirmed []string
-	// From is the token of the cluster that was lost, To that of the one that takes its place.
+	// From is the token of the lost cluster, and To is the token of the cluster that replaces it.
 	From, To string
 	// Generation and Size of the new cluster's bootstrap; Version of its etcd.
 	Generation int64
@@ -177,27 +179,28 @@ type Recovery struct {
 	Volume *Volume
 	// Salvage is the Pod that does it; nil when there is none.
 	Salvage *Salvage
-	// Former are the volumes of the lost cluster that are not marked as kept aside yet, once the latch is the new one's.
+	// Former are the lost cluster's volumes that are not yet marked as kept, after the latch has switched to the new
+	// cluster.
 	Former []Volume
 	// Strays are Pods on the lost cluster's volumes. An operator that had not seen the recovery yet started them.
 	Strays []Pod
 }
 
-// Salvage is the Pod that brings the data of the lost cluster onto the volume of the new one.
+// Salvage is the Pod that copies the data of the lost cluster to the volume of the new one.
 type Salvage struct {
 	Pod         string
 	UID         types.UID
 	Terminating bool
-	// Created and Finished as those of an Inspection.
+	// Created and Finished are the same as in an Inspection.
 	Created  time.Time
 	Finished bool
-	// Spec names what the Pod was made from.
+	// Spec identifies the spec that the Pod was created from.
 	Spec string
-	// Report is what it has done; nil before it ended well.
+	// Report is what it has done; nil until it has succeeded.
 	Report *SalvageReport
-	// Waiting is why it has not ended well yet, in the words of Kubernetes or of the last attempt.
+	// Waiting is why it has not succeeded yet, as Kubernetes or the last attempt reports it.
 	Waiting string
-	// Trouble as that of a Pod.
+	// Trouble is the same as Pod.Trouble.
 	Trouble *reasons.Trouble
 }
 
@@ -205,7 +208,7 @@ type Salvage struct {
 // an empty cluster may have been restarted.
 func (r *Recovery) Switched(l *Latch) bool { return l != nil && Lineage(l.Token) == Lineage(r.To) }
 
-// Underway is the recovery whose new cluster has not taken the lost one's place; nil when there is none.
+// Underway is the recovery whose new cluster has not replaced the lost one yet; nil if there is none.
 func (c *Cluster) Underway() *Recovery {
 	for _, r := range c.Recoveries {
 		if c.Latch != nil && r.From == c.Latch.Token {

@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// defaultKeepRevisions is how many revisions a compaction leaves that maintenance.compactOnNoSpace permits.
+// defaultKeepRevisions is how many revisions a compaction under maintenance.compactOnNoSpace keeps.
 const defaultKeepRevisions = 1000
 
-// Maintenance is what the spec says about it.
+// Maintenance returns spec.maintenance, or its zero value.
 func (c *Cluster) Maintenance() v1alpha1.MaintenanceSpec {
 	return ptr.Deref(c.Object.Spec.Maintenance, v1alpha1.MaintenanceSpec{})
 }
@@ -29,25 +29,25 @@ func (c *Cluster) KeepRevisions() int64 {
 	return ptr.Deref(c.Maintenance().KeepRevisions, defaultKeepRevisions)
 }
 
-// Growth is how Kubernetes expands a volume.
+// Growth is the status of a volume expansion.
 type Growth struct {
-	// Waiting is what the expansion waits for, in the words of Kubernetes; empty when it does not say.
+	// Waiting is what the expansion is waiting for, as Kubernetes reports it; empty if it reports nothing.
 	Waiting string
-	// Failed reports whether Waiting is a failure that Kubernetes tries again, and that somebody should know of.
+	// Failed reports whether Waiting is a failure that Kubernetes retries and that the user should know about.
 	Failed bool
-	// InUse reports whether it failed because a Pod uses the volume: the provider expands only what nobody uses.
+	// InUse reports whether it failed because a Pod uses the volume and the provider only supports offline expansion.
 	InUse bool
-	// TooSoon reports whether it failed because the provider wants time between two changes of a volume.
+	// TooSoon reports whether it failed because the provider requires a delay between two changes to a volume.
 	TooSoon bool
-	// At is when the operator last had the volume expanded because its member had found it full; zero when never.
+	// At is when the operator last expanded the volume because it was full; zero if it never has.
 	At time.Time
 }
 
-// Growing reports whether the claim asks for more than its volume has.
+// Growing reports whether the PVC requests more than its volume's capacity.
 func (v Volume) Growing() bool { return v.Capacity > 0 && v.Capacity < v.Request }
 
-// Usable is what the member can rely on, in bytes: what was asked for, and while that is not there yet what is there. A
-// volume that is larger than was asked for, as some are from the beginning, counts as what was asked for.
+// Usable is the size that the member can rely on, in bytes: the request or, during an expansion, the current capacity.
+// A volume that was provisioned larger than requested counts as the requested size.
 func (v Volume) Usable() int64 {
 	if v.Growing() {
 		return v.Capacity
@@ -55,30 +55,30 @@ func (v Volume) Usable() int64 {
 	return v.Request
 }
 
-// Operation is a long call to a member that the operator does in the background, as far as it remembers.
+// Operation is what the operator remembers of a long call to a member that it runs in the background.
 type Operation struct {
-	// Running reports whether it goes on.
+	// Running reports whether it is in progress.
 	Running bool
 	// Ended is when the last one ended; zero when none has since the operator started.
 	Ended time.Time
-	// Err is why the last one failed, in stable words; empty when it did not.
+	// Err is why the last one failed, without details that vary between attempts; empty if it succeeded.
 	Err string
 }
 
-// History is how much of its past etcd holds.
+// History is how many old revisions etcd keeps.
 type History struct {
 	// Known reports whether etcd was asked.
 	Known bool
 	// Revision is the latest one.
 	Revision int64
-	// Compacted reports whether nothing older than the revisions that are to be kept is left.
+	// Compacted reports whether everything older than the revisions to keep is already compacted.
 	Compacted bool
 	// Growing reports whether the database is nearly full, and more than half of all revisions were never compacted.
 	Growing bool
 }
 
-// Quota is the database size in bytes at which the member stops accepting writes: in its own words (since etcd 3.6), or
-// those of its command line; 0 when it is not known.
+// Quota is the database size in bytes at which the member starts rejecting writes, as it reports it (since etcd 3.6) or
+// as its flags set it; 0 if unknown.
 func (m Member) Quota() int64 {
 	switch {
 	case m.Probe.Answered && m.Probe.Quota > 0:
@@ -93,17 +93,17 @@ func (m Member) Quota() int64 {
 // Unused are the bytes of the member's database file that hold no data.
 func (m Member) Unused() int64 { return max(0, m.Probe.DBSize-m.Probe.DBSizeInUse) }
 
-// Copies are what defragmentations leave on a volume when the member is killed meanwhile: etcd 3.7 never deletes them,
-// other minors do when they start (server/etcdserver/api/snap/snapshotter.go, cleanupSnapdir).
+// Copies are the temporary files that remain on a volume when the member is killed during a defragmentation. etcd 3.7
+// never deletes them; other minor versions do on startup (server/etcdserver/api/snap/snapshotter.go, cleanupSnapdir).
 type Copies struct {
-	// Left are the bytes that they take at most.
+	// Left is the most that they occupy, in bytes.
 	Left int64
 	// Begun is the size of the copy that a defragmentation has begun in Container, and may not have finished.
 	Begun     int64
 	Container string
 }
 
-// Copies are those on the member's volume, of which none is being made.
+// Copies returns the leftover files on the member's volume. No defragmentation may be in progress.
 func (m Member) Copies() Copies {
 	if m.Volume == nil || m.Pod == nil || !LeavesCopies(m.Probe.Version) {
 		return Copies{}
@@ -115,5 +115,5 @@ func (m Member) Copies() Copies {
 	return Copies{Left: left}
 }
 
-// LeavesCopies reports whether this version of etcd never deletes what a defragmentation left that was cut off.
+// LeavesCopies reports whether this etcd version never deletes the files of an interrupted defragmentation.
 func LeavesCopies(version string) bool { return Minor(version) == "3.7" }

@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-// Side of the traffic. Each has its own certificate authorities, so nobody can join as a member with a client's
-// certificate.
+// Side is peer or client traffic. Each has its own CAs, so that a client certificate cannot be used to join as a
+// member.
 type Side string
 
 const (
@@ -22,9 +22,9 @@ const (
 type CertificateName string
 
 const (
-	// PeerCertificate is what members show one another.
+	// PeerCertificate is what members present to each other.
 	PeerCertificate CertificateName = "peer"
-	// ServerCertificate is what members show to clients.
+	// ServerCertificate is what members present to clients.
 	ServerCertificate CertificateName = "server"
 	// ClientCertificate is for the users of the cluster.
 	ClientCertificate CertificateName = "client"
@@ -47,7 +47,7 @@ func (n CertificateName) Side() Side {
 
 // TLS is what is known of the certificates of a cluster. It holds no private key.
 type TLS struct {
-	// Managed reports whether the operator is the certificate authority; else the certificates come from a source.
+	// Managed reports whether the operator is the CA. Otherwise the certificates come from a source.
 	Managed bool
 	// Peer and Client are the authorities of the two sides.
 	Peer, Client Authority
@@ -55,14 +55,14 @@ type TLS struct {
 	Certificates map[CertificateName]Certificate
 	// AnyPeerName reports whether members must accept any common name of one another for now.
 	AnyPeerName bool
-	// Trust is the name of the ConfigMap that holds what members shall trust; empty while an authority is missing.
+	// Trust is the name of the ConfigMap with the CA bundle that members should trust; empty while a CA is missing.
 	Trust string
 	// Trusts are the ConfigMaps that exist, by name.
 	Trusts map[string]Trust
 	// Users are the EtcdUsers that have Secrets with a certificate of the client side. They are known during a rotation
 	// of that side only.
 	Users []User
-	// Damaged are such ConfigMaps whose content is not what their name says, with their resource versions.
+	// Damaged are the trust ConfigMaps whose content does not match their name, with their resource versions.
 	Damaged map[string]string
 }
 
@@ -74,17 +74,17 @@ type Authority struct {
 	Problem string
 	// Signer signs the certificates in use.
 	Signer CA
-	// Next is to take the signer's place; nil without a rotation.
+	// Next will replace the signer; nil if no rotation is in progress.
 	Next *CA
-	// Previous was replaced. It is trusted until nobody uses its certificates any more; nil after a rotation.
+	// Previous is the replaced CA. It stays trusted until none of its certificates is in use; nil after a rotation.
 	Previous *CA
 	// Bundle is the hash of all trusted CAs.
 	Bundle string
-	// Since is when the present phase of a rotation began.
+	// Since is when the current phase of a rotation began.
 	Since time.Time
 	// Rotation is the value of spec.tls.caRotation for which the CA was last rotated.
 	Rotation string
-	// Recovery is the ID of the quorum loss after which it was made from scratch; empty when there was none.
+	// Recovery is the ID of the quorum loss after which it was created from scratch; empty if there was none.
 	Recovery string
 }
 
@@ -97,12 +97,12 @@ type User struct {
 	Since time.Time
 }
 
-// CA is a certificate authority: one certificate, or several that its owner gives together.
+// CA is a certificate authority: one certificate, or several that its owner provides as a bundle.
 type CA struct {
 	// ID is a hash of its certificates, whose fingerprints are Certificates.
 	ID           string
 	Certificates []string
-	// NotBefore and NotAfter are those of the certificate that expires last. RenewAt is after two thirds of that time.
+	// NotBefore and NotAfter are those of the certificate that expires last. RenewAt is two thirds into that period.
 	NotBefore, RenewAt, NotAfter time.Time
 	// Key reports whether the operator holds its private key.
 	Key bool
@@ -117,12 +117,12 @@ type Certificate struct {
 	Problem string
 	// Fingerprint of the certificate, and its common name.
 	Fingerprint, CommonName string
-	// Issuer is the ID of the authority's CA that it leads to; empty when it leads to none of them.
+	// Issuer is the ID of the authority's CA that it chains to; empty if it chains to none of them.
 	Issuer string
-	// NotBefore is when it begins to be valid. NotAfter is until when anybody accepts it: the first end on the way from it
-	// over the intermediates to the CA. RenewAt is after two thirds of the life of what ends then.
+	// NotBefore is when it becomes valid. NotAfter is the earliest expiry in its chain, including the intermediates and
+	// the CA. RenewAt is two thirds into the lifetime of the certificate that expires then.
 	NotBefore, RenewAt, NotAfter time.Time
-	// Issued is when the operator made it, to the second; zero when somebody else did.
+	// Issued is when the operator issued it, to the second; zero if it was issued externally.
 	Issued time.Time
 	// Wanted is the certificate as the spec asks for it. Differs says how this one differs from that.
 	Wanted  pki.Request
@@ -138,7 +138,7 @@ type Certificate struct {
 	Source *CertificateSource
 }
 
-// Accepted reports whether a CA of the cluster has signed the certificate. Nobody accepts any other.
+// Accepted reports whether one of the cluster's CAs signed the certificate. No other certificate is accepted.
 func (c Certificate) Accepted() bool { return c.Exists && c.Issuer != "" }
 
 // CertificateSource is the Secret from which a certificate is taken, which the operator does not own.
@@ -147,18 +147,19 @@ type CertificateSource struct {
 	Secret string
 	// Problem says, in a sentence, why it cannot be used; empty when it can.
 	Problem string
-	// NotIssued is why cert-manager has not issued the certificate, in its own words. It is only read while there is a
-	// Problem, which then includes it, or a renewal is due.
+	// NotIssued is cert-manager's own message about why it has not issued the certificate. It is only read while there is
+	// a Problem, which then includes it, or a renewal is due.
 	NotIssued string
 	// Fingerprint and common name of its certificate, and the CA that comes with it.
 	Fingerprint, CommonName string
 	CA                      CA
-	// NotBefore is when its certificate begins to be valid. IssuersEnd is when the first of the CAs expires that lead from
-	// it to those who accept it, zero when none do: however long it lives itself, nobody accepts it after that.
+	// NotBefore is when its certificate becomes valid. IssuersEnd is when the first CA in its chain expires, or zero if
+	// there is none. The certificate is rejected after that, however long its own lifetime is.
 	NotBefore, IssuersEnd time.Time
 }
 
-// Trust is a ConfigMap with what members trust. It never changes: a Pod that names it trusts exactly that.
+// Trust is a ConfigMap with the CA bundle that members trust. It is immutable, so a Pod that mounts it trusts exactly
+// those CAs.
 type Trust struct {
 	// Peer and Client are the fingerprints of the CA certificates of each side.
 	Peer, Client []string
@@ -167,7 +168,7 @@ type Trust struct {
 	Created         time.Time
 }
 
-// Of is what is trusted on the side.
+// Of returns the fingerprints of the CAs that are trusted on the side.
 func (t Trust) Of(side Side) []string {
 	if side == PeerSide {
 		return t.Peer
@@ -183,7 +184,7 @@ func (t *TLS) Authority(side Side) Authority {
 	return t.Client
 }
 
-// Usable reports whether everything that a member needs to start is there.
+// Usable reports whether all certificates that a member needs to start exist.
 func (t *TLS) Usable() bool {
 	if t == nil {
 		return true
@@ -192,7 +193,7 @@ func (t *TLS) Usable() bool {
 	return t.Trust != "" && published && t.Certificates[PeerCertificate].Exists && t.Certificates[ServerCertificate].Exists
 }
 
-// Revision names the certificates that the members are to serve; it changes with each renewal.
+// Revision identifies the certificates that the members should serve. It changes with each renewal.
 func (t *TLS) Revision() string {
 	peer, server := t.Certificates[PeerCertificate].Fingerprint, t.Certificates[ServerCertificate].Fingerprint
 	if peer == "" || server == "" {
@@ -224,15 +225,15 @@ func (t *TLS) Knows(p Pod) bool {
 	return known
 }
 
-// Outdated reports whether the Pod trusts something else than what is wanted now.
+// Outdated reports whether the Pod trusts a different CA bundle than the current one.
 func (t *TLS) Outdated(p Pod) bool { return t != nil && t.Trust != "" && p.Trust != t.Trust }
 
-// Remade reports whether what the Pod trusts was published again after the Pod was created. The Pod may have mounted
-// the former ConfigMap, and then keeps it for ever: a kubelet never reads an immutable ConfigMap again
+// Remade reports whether the Pod's trust ConfigMap was recreated after the Pod was created. The Pod may have mounted
+// the old ConfigMap, and then keeps it forever, because a kubelet never rereads an immutable ConfigMap
 // (kubernetes/pkg/kubelet/util/manager/watch_based_manager.go).
 func (t *TLS) Remade(p Pod) bool { return t != nil && t.Trusts[p.Trust].Created.After(p.Created) }
 
-// CanIssue reports whether somebody can issue the certificate with the CA that signs now.
+// CanIssue reports whether the certificate can be issued by the CA that currently signs.
 func (c *Cluster) CanIssue(name CertificateName) bool {
 	signer := c.TLS.Authority(name.Side()).Signer
 	if source := c.TLS.Certificates[name].Source; source != nil {

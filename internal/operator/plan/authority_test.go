@@ -105,7 +105,9 @@ func TestAuthorityIsMade(t *testing.T) {
 
 func TestRotationBegins(t *testing.T) {
 	begin := func(side state.Side, why string) []plan.Step { return []plan.Step{set(side, plan.BeginRotation, why)} }
-	rotated := func(side, why string) []string { return []string{"RotatingCA: the " + side + " CA is being rotated: " + why} }
+	rotated := func(side, why string) []string {
+		return []string{"RotatingCA: the " + side + " CA is being rotated: " + why}
+	}
 	wants := func(s *v1alpha1.TLSSpec) { s.CARotation = ptr.To("2026") }
 	const key, asked, source = "its private key is missing", "spec.tls.caRotation asks for it",
 		"the certificate source has a new CA"

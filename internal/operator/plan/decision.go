@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// Decision is what to do now, and what is waited for.
+// Decision is what to do now, and what the operator is waiting for.
 type Decision struct {
 	// Ensures are harmless and done in order before Step.
 	Ensures []Step
-	// Step is the one thing that affects membership or availability; nil when there is none to do.
+	// Step is the one action that affects membership or availability; nil if there is none.
 	Step Step
 	// Activity is the reason (a constant of the API) under which Step or the first of Blocked is reported.
 	Activity string
@@ -20,42 +20,44 @@ type Decision struct {
 	Reason string
 	// Rule is the rule that proposed Step; empty without a step.
 	Rule string
-	// Rules are those that had something to say: an ensure, Step, or what is waited for; in their order.
+	// Rules are the rules that contributed an ensure, the Step or a wait, in their order.
 	Rules []string
-	// Blocked says what is waited for, the most important first.
+	// Blocked lists what the operator is waiting for, most important first.
 	Blocked []Blocked
-	// Troubles are for a person to end, in addition to those of Blocked whose reasons say so.
+	// Troubles are problems that need an administrator, in addition to those in Blocked whose reasons say so.
 	Troubles []reasons.Trouble
-	// Pending goes on in the background and asks for no attention: the cluster is as specified meanwhile.
+	// Pending lists background work that needs no attention. The cluster still counts as matching its spec.
 	Pending []Blocked
-	// ClientsMustLoad names what clients have to load before a rotation goes on; empty when none waits for them.
+	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
+	// them.
 	ClientsMustLoad string
 	// ClientsDeadline is when the rotation continues without them.
 	ClientsDeadline time.Time
-	// Asleep says that the cluster is hibernated as it shall be, no Pod of it being left; empty when it is not.
+	// Asleep is the status message of a cluster that is fully hibernated, with no Pods left; empty otherwise.
 	Asleep string
-	// Wake is when to look again although no event may come; zero leaves it to the events and the slow poll.
+	// Wake is when to reconcile again even without an event. Zero relies on events and the slow poll.
 	Wake time.Duration
 	// NeedsLinks means that the decision is provisional: it assumes that the followers are connected to each other, and
 	// has to be made again with Member.Links.
 	NeedsLinks bool
-	// AwaitsEtcd means that etcd is about to do by itself what is waited for, and that no event says when it has.
+	// AwaitsEtcd means that the operator is waiting for something that etcd does by itself, and that no event signals.
 	AwaitsEtcd bool
 }
 
-// Proposes reports whether this very step is to be done.
+// Proposes reports whether the decision contains exactly this step.
 func (d Decision) Proposes(step Step) bool {
 	same := func(s Step) bool { return reflect.DeepEqual(s, step) }
 	return same(d.Step) || slices.ContainsFunc(d.Ensures, same)
 }
 
-// Blocked is one thing that is waited for.
+// Blocked is one thing that the operator is waiting for.
 type Blocked struct {
 	// Reason is a constant of the API.
 	Reason string
-	// Message says what is waited for and, where a person must act, what to do.
+	// Message says what the operator is waiting for and, if action is required, what to do.
 	Message string
-	// Trouble is what Kubernetes refuses or a person has to end; nil when the reason tells whether anybody has to act.
+	// Trouble is what Kubernetes rejects or an administrator must fix; nil if the reason alone says whether action is
+	// required.
 	Trouble *reasons.Trouble
 	// Until is when the operator stops waiting for a member that may be lost; zero for any other wait.
 	Until time.Time

@@ -13,20 +13,20 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// People do what the status says to the letter. So what takes something away is advised only where nothing is lost by
-// it; elsewhere they are told how to save the data, or what to wait for. advice_test.go holds that for all rules.
+// Users follow the status to the letter. So a destructive action is advised only if it loses nothing. Otherwise the
+// status says how to save the data, or what to wait for. advice_test.go checks this for all rules.
 
 const (
-	// saveFirst is how data is saved that nothing but a Pod holds. The page says how a new cluster begins with it.
+	// saveFirst says how to save data that exists only in a Pod. The page explains how to start a new cluster from it.
 	saveFirst = "copy the data into a new cluster with etcdctl snapshot save" + howTo
 	saveIt    = "save it with etcdctl snapshot save" + howTo
 	howTo     = " (docs/operate/copy-data.md)"
-	// unlabel is how a claim is put out of the operator's sight without a loss.
+	// unlabel says how to hide a PVC from the operator without losing its data.
 	unlabel = "remove the label " + resources.LabelCluster + " from"
 )
 
-// withoutTrust is what a person can do when nothing that the members accept can be brought back. Another CA is made
-// only when no Pod trusts the former one any more: one that cannot end would keep all others from starting.
+// withoutTrust is the advice for when no certificate that the members accept can be restored. A new CA is created only
+// after no Pod trusts the old one, so a Pod that cannot terminate would keep all others from starting.
 func withoutTrust(c *state.Cluster) string {
 	if c.Ephemeral() {
 		return saveFirst + ": do not delete the Pods first, because they hold the data"
@@ -40,7 +40,7 @@ func withoutTrust(c *state.Cluster) string {
 	return "delete all member Pods at once: they restart on their volumes with a new CA"
 }
 
-// onlyInPods names the members whose data is lost, or out of reach, once their Pods end.
+// onlyInPods names the members whose data would be lost or inaccessible after their Pods stop.
 func onlyInPods(c *state.Cluster) []string {
 	var names []string
 	for _, m := range c.Members {
@@ -56,15 +56,15 @@ func onlyInPods(c *state.Cluster) []string {
 	return names
 }
 
-// holdsLostVolume reports whether the Pod is all that is left of a member's data, because somebody took the finalizers
-// off its claim. Where etcd lists the members, a Pod that is none's is that of one that was removed.
+// holdsLostVolume reports whether the Pod is all that remains of a member's data, because the finalizers were removed
+// from its PVC. If etcd's member list is known, a Pod without a member belongs to one that was removed.
 func holdsLostVolume(c *state.Cluster, p state.Pod) bool {
 	return !c.Etcd.Listed && c.MemberByID(p.MemberID) == nil && p.Volume != "" && p.Node != "" && !p.Finished &&
 		(c.Latch == nil || slices.Contains(c.Latch.Launched, p.MemberID))
 }
 
-// restartAllObstacle says which Pod could not end now, or which member not start again on its volume; empty when all
-// could.
+// restartAllObstacle says which Pod could not terminate now, or which member could not restart on its volume; empty if
+// all could.
 func restartAllObstacle(c *state.Cluster) string {
 	for _, p := range c.Pods() {
 		if n, known := c.Nodes[p.Node]; known && !n.Ready && !n.OutOfService {
@@ -89,8 +89,8 @@ func restartAllObstacle(c *state.Cluster) string {
 	return ""
 }
 
-// wayToStart is what a person can do about a member that does not start; empty when there is nothing to do, or when
-// Kubernetes says itself what is wrong.
+// wayToStart is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
+// reports the cause.
 func wayToStart(c *state.Cluster, m state.Member) string {
 	if m.Health == state.Healthy || m.Pod != nil && m.Pod.Terminating {
 		return ""
@@ -103,8 +103,8 @@ func wayToStart(c *state.Cluster, m state.Member) string {
 	return ""
 }
 
-// awaitedNode says what to do about a Pod whose volume only nodes can attach that are out of service, while nobody can
-// replace its member: as long as there is such a node, it may come back, and no data counts as lost.
+// awaitedNode is the advice for a Pod whose volume can only be attached to out-of-service nodes, while its member
+// cannot be replaced. As long as such a node exists it may come back, so no data counts as lost.
 func awaitedNode(c *state.Cluster, m state.Member) string {
 	if c.Etcd.Serving || m.Pod == nil || m.Pod.Node != "" || m.Volume == nil ||
 		m.Volume.Disk == nil || len(m.Volume.Disk.Hosts) == 0 {
@@ -119,8 +119,8 @@ func awaitedNode(c *state.Cluster, m state.Member) string {
 		" (out of service): bring the node back, or delete the Node object if it is permanently gone"
 }
 
-// wayOut is what a person can do about a member that never starts again on its data; empty when it may. Its
-// replacement is advised only where it can begin.
+// wayOut is the advice for a member that will never start on its data again; empty if it may. A replacement is advised
+// only if it can begin.
 func wayOut(c *state.Cluster, m state.Member) string {
 	unusable := m.Volume != nil && m.Volume.Retired
 	alone := len(c.Voters()) == 1 && m.Health != state.Healthy
@@ -132,22 +132,22 @@ func wayOut(c *state.Cluster, m state.Member) string {
 	return "To replace it, run " + askCommand(c, m)
 }
 
-// askCommand is the command by which a person asks for the replacement of the member.
+// askCommand is the command that requests the replacement of the member.
 func askCommand(c *state.Cluster, m state.Member) string {
 	return fmt.Sprintf("kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s",
 		c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationReplaceMember, resources.FormatID(m.ID))
 }
 
-// mountTime is how long a Pod may wait for a node, its volumes and its image before people are told where to look.
+// mountTime is how long a Pod may wait for a node, its volumes and its image before the status says where to look.
 const mountTime = 2 * time.Minute
 
-// waitsLong reports whether the Pod has not run for so long.
+// waitsLong reports whether the Pod has been waiting for at least mountTime.
 func waitsLong(c *state.Cluster, p *state.Pod) bool {
 	return p != nil && !p.Running && c.Now.Sub(p.AwaitedSince()) >= mountTime && c.Now.Sub(p.NotReadySince) >= mountTime
 }
 
-// eventsOf says where Kubernetes says why a node does not create the containers of a Pod: only in events. The
-// directory of a local volume may be gone, for example.
+// eventsOf points to the Pod's events, the only place where Kubernetes says why a node does not create its containers.
+// For example, the directory of a local volume may be missing.
 func eventsOf(c *state.Cluster, m state.Member) string {
 	if !waitsLong(c, m.Pod) || m.Pod.Waiting != "ContainerCreating" || m.Pod.Node == "" {
 		return ""
@@ -162,9 +162,9 @@ func eventsOf(c *state.Cluster, m state.Member) string {
 	return where
 }
 
-// formerVolumesAdvice says which former members still hold volumes: where every node has one disk, a new member finds none
-// before their claims are deleted, which otherwise waits for it. Healthy voters have all that is in them, unless an
-// alarm leaves in doubt whose data is right.
+// formerVolumesAdvice names removed members that still hold volumes. If every node has one disk, a new member gets none
+// until their PVCs are deleted, and that deletion normally waits for the new member. Healthy voters have all of that
+// data, unless an alarm leaves it unclear whose data is correct.
 func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.PersistentVolume != "" || !waitsLong(c, m.Pod) || !c.AllVotersHealthy() ||
 		len(c.Etcd.Alarms) > 0 {
@@ -184,9 +184,8 @@ func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
 		few(names)
 }
 
-// unmountable says what to do about a Pod that waits in vain for its volume, after a restart of its node for example,
-// while so many do that no majority serves: until the Pod is gone its volume is not taken for lost, which a Pod may
-// still have mounted.
+// unmountable is the advice for a Pod that cannot mount its volume, for example after a node restart, while the cluster
+// has no quorum. The volume does not count as lost until the Pod is deleted, because the Pod may still have it mounted.
 func unmountable(c *state.Cluster, m state.Member) string {
 	if c.Etcd.Listed || m.Volume == nil || m.Volume.Vanishing() == "" || m.Pod == nil ||
 		m.Pod.Waiting != "ContainerCreating" {
@@ -195,8 +194,8 @@ func unmountable(c *state.Cluster, m state.Member) string {
 	return "Its PersistentVolume is missing: restore it, or set it to Retain if it still exists, then delete Pod " + m.Name
 }
 
-// saveThenDelete is what a person can do about the Pod of an ephemeral member that serves nobody, when so many others
-// are lost that no majority is left.
+// saveThenDelete is the advice for the Pod of an ephemeral member that is not serving, after so many others were lost
+// that no majority remains.
 func saveThenDelete(c *state.Cluster, p state.Pod) string {
 	if n, known := c.Nodes[p.Node]; known && !n.Ready && !n.OutOfService {
 		return "Wait until it is serving again" + onNode(c, p.Node)
@@ -204,13 +203,13 @@ func saveThenDelete(c *state.Cluster, p state.Pod) string {
 	return sentence(saveIt) + ", then delete the Pod: any unsaved data will be lost"
 }
 
-// withoutClaims is what a person can do when neither the latch nor a usable claim is there, but Pods or volumes are.
+// withoutClaims is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
 func withoutClaims(c *state.Cluster) string {
 	return fmt.Sprintf("If the PVCs lost the label %s=%s, restore it, or else %s, then delete and recreate the "+
 		"EtcdCluster", resources.LabelCluster, c.Object.Name, saveIt)
 }
 
-// withoutAnything is what a person can do when nothing is found of a cluster that has served before.
+// withoutAnything is the advice for when nothing remains of a cluster that has run before.
 func withoutAnything(c *state.Cluster) string {
 	return fmt.Sprintf("Restore the members' PVCs or their label %s=%s, or delete and recreate the EtcdCluster to "+
 		"start empty", resources.LabelCluster, c.Object.Name)
@@ -230,8 +229,8 @@ func byBootstrap(c *state.Cluster) string {
 	return strings.Join(groups, " / ")
 }
 
-// anotherLatch says what becomes of the cluster when somebody deletes a latch that cannot be read, and forgot what was
-// in it: it is made anew from what the volumes or Pods record. Without them an empty cluster would start.
+// anotherLatch says what happens if an unreadable latch is deleted: it is recreated from what the volumes or Pods
+// record. Without them, an empty cluster would start.
 func anotherLatch(c *state.Cluster) string {
 	name := resources.LatchName(c.Object.Name)
 	unreadable := func(o state.ForeignObject) bool { return o.Kind == "ConfigMap" && o.Name == name && o.Problem != "" }

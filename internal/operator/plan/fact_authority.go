@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// unrelated reports whether no Pod trusts the authority that is recorded: somebody put back the Secret of another time,
-// or of another cluster. What it signs would cut the members off.
+// unrelated reports whether no Pod trusts the recorded CA, because an outdated Secret or one from another cluster was
+// restored. Certificates signed by it would disconnect the members.
 func unrelated(c *state.Cluster, side state.Side) bool {
 	t, known := c.TLS, false
 	a := t.Authority(side)
@@ -40,7 +40,7 @@ func unreadablePods(c *state.Cluster) []string {
 	return names
 }
 
-// distrusting names the Pods whose process does not trust the authority, or of which nobody knows what they trust.
+// distrusting names the Pods whose process does not trust the CA, or whose CA bundle is unknown.
 func distrusting(c *state.Cluster, side state.Side, ca state.CA) []string {
 	names := unreadablePods(c)
 	for _, p := range c.Pods() {
@@ -51,7 +51,7 @@ func distrusting(c *state.Cluster, side state.Side, ca state.CA) []string {
 	return names
 }
 
-// issuedByOthers names the Secrets of the side's certificates that are not of the signer.
+// issuedByOthers names the Secrets of the side's certificates that the current signer did not issue.
 func issuedByOthers(c *state.Cluster, side state.Side, a state.Authority) []string {
 	var names []string
 	for _, name := range state.CertificateNames() {
@@ -62,8 +62,8 @@ func issuedByOthers(c *state.Cluster, side state.Side, a state.Authority) []stri
 	return names
 }
 
-// rotationDue says why the authority has to be replaced, empty when it has not; urgent, when that must not wait for the
-// end of the rotation before.
+// rotationDue says why the CA must be replaced; empty if it need not be. urgent means that this cannot wait for the
+// previous rotation to finish.
 func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why string, urgent bool) {
 	if !c.TLS.Managed {
 		ca, problem := sourceCA(c, side)
@@ -99,9 +99,9 @@ func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string 
 	}
 }
 
-// worthless reports whether there is nothing to lose: nobody accepts what the signer has signed; or no majority serves,
-// and without a certificate that nobody can issue any more none ever will. It does not hold while members serve on
-// connections that they have: these would be lost.
+// worthless reports whether there is nothing to lose: certificates from the signer are no longer accepted, or the
+// cluster has no quorum and cannot regain it without a certificate that can no longer be issued. It is false while
+// members are serving over existing connections, which would be lost.
 func worthless(c *state.Cluster, side state.Side, a state.Authority) bool {
 	needed := []state.CertificateName{state.PeerCertificate}
 	if side == state.ClientSide {
@@ -114,8 +114,8 @@ func worthless(c *state.Cluster, side state.Side, a state.Authority) bool {
 	return expired(c, a.Signer) || !c.Etcd.Serving && !c.Ephemeral() && slices.ContainsFunc(needed, useless)
 }
 
-// cutsOff reports whether a member may run that does not accept peers of the common name. For those of which nobody
-// knows what they demand, nothing changes with another certificate of the name that is published.
+// cutsOff reports whether a running member might reject peers with this common name. For Pods whose requirement is
+// unknown, a new certificate with the already published name changes nothing.
 func cutsOff(c *state.Cluster, published state.Certificate, commonName string) bool {
 	same := published.Accepted() && published.CommonName == commonName
 	return !same && len(unreadablePods(c)) > 0 || slices.ContainsFunc(c.Members, func(m state.Member) bool {
@@ -127,7 +127,7 @@ func cutsOff(c *state.Cluster, published state.Certificate, commonName string) b
 	})
 }
 
-// otherGoesOn reports whether the rotation of the other side is not as far as this one.
+// otherGoesOn reports whether the other side's rotation is behind this one.
 func otherGoesOn(c *state.Cluster, side state.Side) bool {
 	other := state.PeerSide
 	if side == state.PeerSide {
@@ -137,8 +137,8 @@ func otherGoesOn(c *state.Cluster, side state.Side) bool {
 	return a.Recorded && (a.Next != nil || other == state.ClientSide && a.Previous != nil && !clientsDone(c, a))
 }
 
-// clientsDone reports whether the Secrets of all EtcdUsers are written, and the clients' time is over or somebody
-// vouches for them.
+// clientsDone reports whether the Secrets of all EtcdUsers are written, and the clients' grace period is over or an
+// administrator has confirmed that they reloaded.
 func clientsDone(c *state.Cluster, a state.Authority) bool {
 	if expired(c, a.Signer) {
 		return true
@@ -153,8 +153,8 @@ func clientsLoad(c *state.Cluster) string {
 	return resources.ClientsLoad(cert.Bundle, cert.Issuer)
 }
 
-// usersBehind names the EtcdUsers whose Secrets do not hold what the client Secret holds. When something is about to
-// expire, the rotation goes on without them: all others would lose access, too.
+// usersBehind names the EtcdUsers whose Secrets do not match the client Secret. If something is about to expire, the
+// rotation continues without them, because all other clients would lose access too.
 func usersBehind(c *state.Cluster, a state.Authority) []string {
 	if end := clientsEnd(c, a); !end.IsZero() && !c.Now.Before(end) {
 		return nil
@@ -168,8 +168,8 @@ func usersBehind(c *state.Cluster, a state.Authority) []string {
 	return names
 }
 
-// clientsUntil is when clients have had their time: the grace that the spec gives, counted from when the last Secret
-// was written, but never so long that something expires meanwhile.
+// clientsUntil is when the clients' grace period ends. It is counted from the last Secret update, and is cut short if
+// something would expire first.
 func clientsUntil(c *state.Cluster, a state.Authority) time.Time {
 	since := a.Since
 	if published := c.TLS.Certificates[state.ClientCertificate].Since; published.After(since) {
@@ -187,8 +187,8 @@ func clientsUntil(c *state.Cluster, a state.Authority) time.Time {
 	return until
 }
 
-// clientsEnd is when clients cannot be waited for any longer, because the signer, or a certificate that nobody can
-// renew, is about to expire; zero when nothing is.
+// clientsEnd is the latest time to wait for clients, because the signer or a certificate that cannot be renewed is
+// about to expire; zero if nothing is.
 func clientsEnd(c *state.Cluster, a state.Authority) (end time.Time) {
 	sooner := func(at time.Time) {
 		if end.IsZero() || at.Before(end) {
@@ -211,7 +211,7 @@ func clientsEnd(c *state.Cluster, a state.Authority) (end time.Time) {
 	return end
 }
 
-// nearEnd is when half of the time is over in which something is to be replaced.
+// nearEnd is the midpoint between the renewal time and the expiry.
 func nearEnd(renewAt, notAfter time.Time) time.Time { return renewAt.Add(notAfter.Sub(renewAt) / 2) }
 
 func expired(c *state.Cluster, ca state.CA) bool { return !c.Now.Before(ca.NotAfter) }

@@ -7,10 +7,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// neverRan reports whether surely no etcd ran on what is there of the member's data: its only Pod has no node, or its
-// image cannot be pulled; that it is not seen to run proves nothing, because its kubelet may be about to start it. Of a
-// member without a Pod that is known only when its volume was given another version than the latch has by now: the
-// latch took that up because none had run.
+// neverRan reports whether it is certain that etcd never ran on the member's data: its only Pod has no node, or its
+// image cannot be pulled. Not seeing it run proves nothing, because the kubelet may be about to start it. For a member
+// without a Pod, this is only known if its volume records a different version than the latch, which changed because no
+// member had run.
 func neverRan(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	switch {
@@ -26,7 +26,7 @@ func neverRan(c *state.Cluster, m state.Member) bool {
 	}
 }
 
-// imageMissing reports whether a container waits for an image that cannot be had (Kubernetes
+// imageMissing reports whether a container is waiting for an image that cannot be pulled (Kubernetes
 // pkg/kubelet/images/types.go).
 func imageMissing(waiting string) bool {
 	reasons := []string{"ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "RegistryUnavailable"}

@@ -8,11 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Where the operator does not issue certificates, they are taken from Secrets of somebody else: of cert-manager, or of
-// the user.
+// If the operator does not issue the certificates, they are copied from Secrets that cert-manager or the user owns.
 
-// sourceCA is the authority from which all sources of the side come; a problem when one cannot be used, or when they
-// come from several.
+// sourceCA is the CA that all sources of the side share. It returns a problem if a source is unusable or their CAs
+// differ.
 func sourceCA(c *state.Cluster, side state.Side) (state.CA, string) {
 	var ca state.CA
 	for _, name := range state.CertificateNames() {
@@ -44,8 +43,8 @@ func disagreeing(t *state.TLS, side state.Side) string {
 	return ""
 }
 
-// reissue is how a person has cert-manager issue what is still of the former CA: it does so by itself only when the
-// certificates are due (cert-manager#2478).
+// reissue says how to make cert-manager reissue the certificates that are still from the old CA. By itself it does so
+// only when they are due (cert-manager#2478).
 func reissue(c *state.Cluster, a state.Authority) string {
 	if resources.TLSMode(c.Object) != v1alpha1.TLSCertManager {
 		return ""
@@ -62,7 +61,7 @@ func reissue(c *state.Cluster, a state.Authority) string {
 	return ". To make cert-manager reissue the others, delete the Secrets " + strings.Join(former, ", ")
 }
 
-// lostForGood reports whether there is no certificate that anybody accepts, and that nobody can bring it back.
+// lostForGood reports whether there is no accepted certificate, and no way to get one back.
 func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
 	told := cert.Source != nil && cert.Source.Problem != "" // what is wrong with its source
 	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !told

@@ -8,14 +8,15 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// enoughRestarts of a container make a crash loop.
+// enoughRestarts is how many container restarts count as a crash loop.
 const enoughRestarts = 3
 
-// crashLoop reports whether etcd itself gives up again and again, and is not being tried once more right now.
+// crashLoop reports whether etcd keeps crashing, and is not in the middle of another attempt.
 func crashLoop(c *state.Cluster, m state.Member) bool { return gaveUp(c, m) && !m.Pod.Running }
 
-// gaveUp reports whether etcd itself gave up again and again (exit code 1 of its logger, 2 of a panic), while another
-// member runs in the same way. The member's kubelet says so, which has to be ready to be trusted.
+// gaveUp reports whether etcd itself has exited repeatedly (code 1 from its logger, 2 from a panic) while another
+// member runs with the same configuration. This comes from the member's kubelet, which is only trusted if its node is
+// ready.
 func gaveUp(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || p.Terminating || p.Ready || m.Health != state.Unhealthy || p.NotReadySince.IsZero() ||
@@ -26,9 +27,10 @@ func gaveUp(c *state.Cluster, m state.Member) bool {
 	return !exists || n.Ready
 }
 
-// sameRuns reports whether another member is healthy with the same template and trust: neither is what the crash comes
-// from. What it trusts stops no member that ran before, nor one that blames its data, only one that has to ask the
-// others for the cluster: during a rotation the others wait for a crashing one before they load what is trusted by now.
+// sameRuns reports whether another member is healthy with the same template and CA bundle, which rules out both as the
+// cause of the crash. The CA bundle cannot crash a member that has run before or that reports corrupt data, only one
+// that must ask its peers for the membership. That matters because, during a rotation, the others wait for a crashing
+// member before they load the new bundle.
 func sameRuns(c *state.Cluster, m state.Member) bool {
 	return slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
 		return other.ID != m.ID && other.Health == state.Healthy && other.Pod != nil &&
@@ -37,20 +39,20 @@ func sameRuns(c *state.Cluster, m state.Member) bool {
 	})
 }
 
-// blamesItsData reports whether etcd has given up on the member's data again and again, also when it is just trying it
-// once more. Without a majority nobody can be compared with: that is for a person to judge.
+// blamesItsData reports whether etcd keeps crashing on the member's data, even if another attempt is running. Without
+// quorum there is no member to compare with, so an administrator must judge.
 func blamesItsData(m state.Member) bool {
 	p := m.Pod
 	return p != nil && !p.Ready && !m.Probe.Answered && p.Restarts >= enoughRestarts && blamed(*p)
 }
 
-// blamed reports whether the Pod's etcd gave up on its data when it ended last.
+// blamed reports whether the Pod's etcd last exited because of its data.
 func blamed(p state.Pod) bool {
 	return p.LastExit != nil && (p.LastExit.Code == 1 || p.LastExit.Code == 2) && blamesData(p.LastExit.Message)
 }
 
-// damaged are words by which etcd and what it is made of say that the member's own data is damaged or incomplete, and
-// nothing else: the same words would not come from a full disk, a certificate or a flag. In lower case.
+// damaged are the messages, in lower case, with which etcd and its libraries report that the member's own data is
+// corrupt or incomplete. A full disk, a certificate or a flag cannot cause any of them.
 var damaged = []string{
 	// The write-ahead log (etcd server/storage/wal/wal.go, walpb/record.go, 3.5: server/wal).
 	"walpb: crc mismatch", "wal: crc mismatch", "wal: conflicting metadata found", "wal: file not found",
@@ -69,22 +71,22 @@ var damaged = []string{
 	"non-freelist page: ", "misplaced bucket header: ", "unexpected bucket header flag: ", "free page id: ",
 }
 
-// opening are functions of a panic's trace, where the words before it did not fit into what the kubelet keeps of a log
-// (2 KiB): the database is behind the log's snapshot (etcd server/etcdserver/bootstrap.go), or bbolt walks over its
-// pages, as it does when it opens it (db.go, tx_check.go).
+// opening are functions in a panic's stack trace, for when the message did not fit in the 2 KiB of log that the kubelet
+// keeps: the database is behind the log's snapshot (etcd server/etcdserver/bootstrap.go), or bbolt is walking its
+// pages, as it does on open (db.go, tx_check.go).
 var opening = []string{
 	"etcdserver.recoversnapshot(",
 	"go.etcd.io/bbolt.(*tx).recursivelycheckbucket(", "go.etcd.io/bbolt.(*db).freepages(",
 	"go.etcd.io/bbolt.(*db).loadfreelist(",
 }
 
-// allGoroutines marks the trace of an error of the Go runtime, such as a want of memory or threads: it lists whatever
+// allGoroutines marks the trace of a Go runtime error, such as running out of memory or threads, which lists whatever
 // was running.
 const allGoroutines = " fp=0x"
 
-// blamesData reports whether etcd's last words can only mean that its own data is damaged. Unknown words are no blame:
-// a member that could come back with its data must not be given up for them. Nor is a difference from a peer's data:
-// etcd refuses to start when a single peer has other data, so that one corrupt member would have all good ones removed.
+// blamesData reports whether the end of etcd's log can only mean that its own data is corrupt. Unknown messages do not
+// count, because a member that could come back with its data must not be replaced. Neither does a mismatch with a peer:
+// etcd refuses to start if a single peer has different data, so one corrupt member would get all the good ones removed.
 func blamesData(message string) bool {
 	message = strings.ToLower(message)
 	says := func(words string) bool { return strings.Contains(message, words) }

@@ -119,8 +119,8 @@ func mayReplace(c *state.Cluster, m state.Member) bool {
 }
 
 // neverJoined reports whether the member is a learner that has not received the cluster's data. Restarting it may not
-// help. If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
-// without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that.
+// help. If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and
+// waits without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that.
 func neverJoined(c *state.Cluster, m state.Member) bool {
 	return c.Etcd.Listed && m.Learner && !m.Started && !requested(c, m)
 }

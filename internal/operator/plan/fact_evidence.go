@@ -11,26 +11,26 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// examination is what is known of a quorum that may be lost for ever.
+// examination is what is known about a quorum that may be permanently lost.
 type examination struct {
 	// loss is proven; nil otherwise.
 	loss *state.QuorumLoss
 	// unknown says what has to be known before it can be.
 	unknown []doubt
-	// inspect are volumes to be read, stale the Pods of inspections whose report does not count any more.
+	// inspect are the volumes to inspect, and stale are the inspection Pods whose reports are outdated.
 	inspect []InspectVolume
 	stale   []string
 	wake    time.Duration
 }
 
-// doubt is something that has to be known first, and what a person can do about it; empty when it passes.
+// doubt is something that must be known first, and what an administrator can do about it (empty if it resolves itself).
 type doubt struct{ what, do string }
 
 func (e *examination) doubt(format string, args ...any) {
 	e.unknown = append(e.unknown, doubt{what: fmt.Sprintf(format, args...)})
 }
 
-// needs a person to do something before the loss can be judged.
+// needs adds a doubt that an administrator must resolve before the loss can be judged.
 func (e *examination) needs(do, format string, args ...any) {
 	e.unknown = append(e.unknown, doubt{what: fmt.Sprintf(format, args...), do: do})
 }
@@ -115,7 +115,8 @@ func uninspectedLoss(c *state.Cluster) state.QuorumLoss {
 	return loss
 }
 
-// unfenceUnread has the user give up by name each member whose data is there, but of no use: its log may be the newest.
+// unfenceUnread makes the user confirm by name each member whose data exists but is unusable, because its log may be
+// the newest.
 func unfenceUnread(c *state.Cluster, missing []state.Missing, reports map[uint64]state.DataReport) {
 	for i := range missing {
 		gone := &missing[i]
@@ -125,8 +126,8 @@ func unfenceUnread(c *state.Cluster, missing []state.Missing, reports map[uint64
 	}
 }
 
-// unusableData says why the data on the volume is not what the cluster can go on with; empty when it is, or when there
-// is none.
+// unusableData says why the cluster cannot continue from the data on the volume; empty if it can, or if there is no
+// data.
 func unusableData(m state.Member, r state.DataReport) string {
 	switch {
 	case r.Problem != "":
@@ -154,8 +155,8 @@ func survivor(c *state.Cluster, m state.Member, r state.DataReport) state.Surviv
 	}
 }
 
-// salvageVersion is the release that reads the member's data: the wanted one, unless the data is of another minor. Even
-// an upgrade that was taken back is not: where etcd's cluster version is, nobody can tell any more.
+// salvageVersion is the release that reads the member's data: the desired one, unless the data is from another minor
+// version. That includes a reverted upgrade, because etcd's cluster version can no longer be determined.
 func salvageVersion(c *state.Cluster, m state.Member) string {
 	if recorded := m.Volume.Version; state.Minor(recorded) != state.Minor(c.Version()) {
 		return recorded
@@ -184,7 +185,7 @@ func missing(
 		}
 		entry.Why = cmp.Or(entry.Why, withoutTrace(c))
 		entry.Fenced = nodeFenced(c, entry.Node)
-		// The user vouches for names: one must not stand for another member too, not for one that is left.
+		// The user confirms members by name, so a name must not also refer to another member, least of all a survivor.
 		if slices.ContainsFunc(list, func(m state.Missing) bool { return m.Name == entry.Name }) ||
 			slices.ContainsFunc(loss.Survivors, func(s state.Survivor) bool { return s.Name == entry.Name }) {
 			entry.Name = resources.FormatID(id)
@@ -197,7 +198,7 @@ func missing(
 	return list
 }
 
-// withoutTrace is why a member is missing of which nothing is left.
+// withoutTrace is the reason for a missing member of which nothing remains.
 func withoutTrace(c *state.Cluster) string {
 	if c.Ephemeral() {
 		return "its Pod was deleted along with its data"

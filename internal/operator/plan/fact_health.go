@@ -5,8 +5,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// majorityReady reports whether the kubelets find what may be a majority ready, so that only we cannot reach it. While
-// etcd's list cannot be read, one of an even number may be a learner.
+// majorityReady reports whether the kubelets see a possible majority as ready, so that only the operator cannot reach
+// it. While etcd's member list is unknown, one of an even number of members may be a learner.
 func majorityReady(c *state.Cluster) bool {
 	ready, voters := 0, len(c.Voters())
 	if !c.Etcd.Listed && voters%2 == 0 {
@@ -20,15 +20,15 @@ func majorityReady(c *state.Cluster) bool {
 	return ready > 0 && ready >= quorum.Majority(voters)
 }
 
-// corrupt reports whether an alarm calls the member's data corrupt, or names nobody while this member's differs, and
-// that a majority of the voters, without it, holds the same data: then it is known who is right.
+// corrupt reports whether the member is known to be corrupt: an alarm names it, or names no member while its hash
+// differs, and a majority of the voters without it has identical data.
 func corrupt(c *state.Cluster, m state.Member) bool {
 	return (c.CalledCorrupt(m.ID) || c.NobodyNamed() && c.HoldsOther(m)) && majorityAgrees(c)
 }
 
 func majorityAgrees(c *state.Cluster) bool { return c.Agreeing() >= quorum.Majority(len(c.Voters())) }
 
-// QuorumMembers is the membership as the projection takes it.
+// QuorumMembers returns the membership in the form that quorum.Project takes.
 func QuorumMembers(c *state.Cluster) []quorum.Member {
 	list := make([]quorum.Member, 0, len(c.Members))
 	for _, m := range c.Members {

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// lost says why the member is lost; empty when it is not, or not surely, or not yet.
+// lost says why the member is lost; empty if it is not, or if that is not certain yet.
 func lost(c *state.Cluster, m state.Member) string {
 	l := lossOf(c, m)
 	if l.why == "" || l.pending(c) || l.doubt(c, m) != "" {
@@ -29,7 +29,7 @@ type loss struct {
 	at time.Time
 	// certain means that it is a loss whether the member's process runs or not.
 	certain bool
-	// unseen means that nobody who could know says that the process has ended.
+	// unseen means that nothing authoritative confirms that the process has stopped.
 	unseen bool
 }
 
@@ -50,8 +50,8 @@ func (l loss) doubt(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// lossOf reports whether and why a member is lost. A healthy one never is, nor one that only we cannot reach, unless
-// its data is corrupt. One whose Pod can be created again on its volume is not either.
+// lossOf reports whether and why a member is lost. A member that is healthy, or that only the operator cannot reach, is
+// never lost unless its data is corrupt. Neither is one whose Pod can be recreated on its volume.
 func lossOf(c *state.Cluster, m state.Member) loss {
 	switch {
 	case c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot,
@@ -80,7 +80,7 @@ func lossOf(c *state.Cluster, m state.Member) loss {
 	return l
 }
 
-// crashing is the loss of a member that crashes on its own data, by its last words.
+// crashing is the loss of a member whose log shows that it crashes on its own data.
 func crashing(c *state.Cluster, m state.Member) loss {
 	if !crashLoop(c, m) || !blamesData(m.Pod.LastExit.Message) {
 		return loss{}
@@ -91,18 +91,18 @@ func crashing(c *state.Cluster, m state.Member) loss {
 	}
 }
 
-// requestPatience is how long a member that a person asked to have replaced may be not ready before it counts as lost:
-// longer than a restart takes. One that comes back is moved instead, which takes nothing away meanwhile.
+// requestPatience is how long a member whose replacement was requested may be unready before it counts as lost. It is
+// longer than a restart takes. A member that recovers is moved instead, which does not reduce redundancy.
 const requestPatience = time.Minute
 
-// onRequest is the loss of an unhealthy member whose replacement a person asked for. It is certain: the person vouches.
+// onRequest is the loss of an unhealthy member whose replacement was requested. The request makes it certain.
 func onRequest(c *state.Cluster, m state.Member, found loss) loss {
 	l := loss{why: cmp.Or(found.why, "its replacement was requested"), certain: true}
 	switch {
 	case found.why != "" && !found.pending(c):
 	case m.Pod == nil && m.Volume != nil && m.Volume.Retired: // it can never be started
 	case m.Pod == nil || m.Pod.Ready || loading(c, m):
-		return found // it is started first, or serves and is in a trouble that may pass
+		return found // it is started first, or is serving and its problem may be temporary
 	default:
 		since := m.Pod.NotReadySince
 		if since.IsZero() {
@@ -116,24 +116,24 @@ func onRequest(c *state.Cluster, m state.Member, found loss) loss {
 	return l
 }
 
-// requested reports whether a person asked for the replacement of this very incarnation: the new one has another ID, so
-// that it happens once.
+// requested reports whether the replacement of this exact incarnation was requested. The new member has a different ID,
+// so a request applies only once.
 func requested(c *state.Cluster, m state.Member) bool {
 	id, err := resources.ParseID(c.Object.Annotations[v1alpha1.AnnotationReplaceMember])
 	return err == nil && id != 0 && id == m.ID
 }
 
-// replaceable reports whether a lost member is replaced without being asked for, or that a person asked. One that never
-// served has nothing to lose.
+// replaceable reports whether a lost member may be replaced, automatically or on request. One that never served has
+// nothing to lose.
 func replaceable(c *state.Cluster, m state.Member) bool {
 	return resources.RepairsAutomatically(c.Object) || !m.Started || requested(c, m)
 }
 
-// loadingGrace is what a kubelet may take to stop what has not answered its startup probe.
+// loadingGrace is how long a kubelet may take to stop a container that failed its startup probe.
 const loadingGrace = 5 * time.Minute
 
-// loading reports whether the member's etcd reads its data still. One that has not got there after several starts will
-// not, nor one that its kubelet should have started anew by now: it may hang in its disk.
+// loading reports whether the member's etcd is still loading its data. That excludes one that has failed to finish in
+// several starts, and one that its kubelet should have restarted by now, whose disk may be hung.
 func loading(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || !p.Loading || p.Terminating || p.Restarts >= enoughRestarts ||
@@ -152,7 +152,7 @@ func dataMissing(c *state.Cluster, m state.Member) bool {
 	return m.Volume == nil
 }
 
-// endangered says why a member that runs would be lost once its Pod ends; empty when it would not.
+// endangered says why a running member would be lost when its Pod stops; empty if it would not.
 func endangered(c *state.Cluster, m state.Member) string {
 	switch {
 	case m.Volume != nil:
@@ -164,7 +164,7 @@ func endangered(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// dataGone is the loss of a member of which what held the data is gone, or goes with the last Pod that uses it.
+// dataGone is the loss of a member whose storage was deleted, or will be deleted with the last Pod that uses it.
 func dataGone(c *state.Cluster, m state.Member) loss {
 	switch {
 	case c.Ephemeral() && m.Pod == nil && (m.Launched || m.Started):
@@ -184,13 +184,13 @@ func dataGone(c *state.Cluster, m state.Member) loss {
 	case m.Volume.Vanishing() != "":
 		return keptByPod(c, m, loss{why: m.Volume.Vanishing(), certain: true})
 	default:
-		// A PersistentVolume that is being deleted stays until its claim goes: the Pod can be created again on it.
+		// A PersistentVolume that is being deleted remains until its PVC is deleted, so the Pod can be recreated on it.
 		return loss{}
 	}
 }
 
-// keptByPod takes into account that a Pod on a node keeps its volume, whatever became of the claim (the finalizers
-// kubernetes.io/pvc-protection and pv-protection): the member may recover and is moved then.
+// keptByPod accounts for a scheduled Pod keeping its volume, whatever happened to the PVC (the finalizers
+// kubernetes.io/pvc-protection and pv-protection). The member may recover, and is then moved.
 func keptByPod(c *state.Cluster, m state.Member, l loss) loss {
 	p := m.Pod
 	switch {
@@ -204,8 +204,8 @@ func keptByPod(c *state.Cluster, m state.Member, l loss) loss {
 	}
 }
 
-// noNodeForVolume is the loss of a member when no node exists any more to which the volume could be attached. For one
-// in a zone another may come: an autoscaler brings it for a Pod that waits, and for nothing else.
+// noNodeForVolume is the loss of a member whose volume cannot be attached to any existing node. A zonal volume may
+// still get one, but an autoscaler only adds a node for a pending Pod.
 func noNodeForVolume(c *state.Cluster, m state.Member) loss {
 	switch p := m.Pod; {
 	case m.Volume == nil || !m.Volume.Disk.NoNode():
@@ -213,13 +213,13 @@ func noNodeForVolume(c *state.Cluster, m state.Member) loss {
 	case !m.Volume.Disk.Zonal:
 		return loss{why: m.Volume.Endangered()}
 	case p == nil || p.Node != "":
-		return loss{} // a Pod is made first, once the one of the former node is gone
+		return loss{} // a new Pod is created first, once the old one is deleted
 	default:
 		return loss{why: m.Volume.Endangered(), at: awaitedSince(c, m).Add(resources.RepairAfter(c.Object))}
 	}
 }
 
-// awaitedSince is since when the member's Pod has waited for a node of which there is none any more.
+// awaitedSince is when the member's Pod began waiting for a node that does not exist.
 func awaitedSince(c *state.Cluster, m state.Member) time.Time {
 	if gone := c.GoneSince[m.Volume.Node]; gone.After(m.Pod.AwaitedSince()) {
 		return gone
@@ -227,8 +227,8 @@ func awaitedSince(c *state.Cluster, m state.Member) time.Time {
 	return m.Pod.AwaitedSince()
 }
 
-// unreachable is the loss of a member whose node is not ready, and that its volume cannot be attached elsewhere: to no
-// other node, or because nobody vouches, with the taint out-of-service, that the member does not run there any more.
+// unreachable is the loss of a member whose node is not ready and whose volume cannot be attached elsewhere: either no
+// other node can attach it, or no out-of-service taint confirms that the member has stopped.
 func unreachable(c *state.Cluster, m state.Member) loss {
 	name := nodeOf(m)
 	n, exists := c.Nodes[name]
@@ -237,7 +237,7 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 	}
 	since := n.NotReadySince
 	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
-		since = m.Pod.AwaitedSince() // while the cluster hibernated, nobody missed the node
+		since = m.Pod.AwaitedSince() // time spent hibernated does not count
 	}
 	l := loss{at: since.Add(resources.RepairAfter(c.Object)), unseen: !n.OutOfService}
 	switch {
@@ -253,8 +253,8 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 	return l
 }
 
-// goneForGood says why the member's data cannot come back by itself. A claim that is being deleted keeps it as long as
-// a Pod is on a node with it. What repair takes for lost after a while is not: a node that is not ready may come back.
+// goneForGood says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a
+// scheduled Pod uses it. This is stricter than repair, because a node that is not ready may come back.
 func goneForGood(c *state.Cluster, m state.Member) string {
 	if c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot,
 		m.ID)) {
@@ -269,8 +269,8 @@ func goneForGood(c *state.Cluster, m state.Member) string {
 	return noNodeForLong(c, m)
 }
 
-// noNodeForLong says that the member's Pod has waited in vain for a node to which its volume can be attached: so long
-// that an autoscaler would have added one.
+// noNodeForLong says that the member's Pod has waited for a node that can attach its volume for longer than an
+// autoscaler would take to add one.
 func noNodeForLong(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < resources.RepairAfter(c.Object) {

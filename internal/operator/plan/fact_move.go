@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// A healthy member is moved without ever being missed: one voter more than wanted is added, in the lowest free slot
-// (the surge slot), then the member is removed, and its slot is free for the next one. In the end the member in the
-// surge slot is moved to the slot that is left, so that slots and endpoints end as they began.
+// A healthy member is moved without reducing redundancy. An extra voter is added in the lowest free slot (the surge
+// slot), then the member is removed, which frees its slot for the next move. Finally the member in the surge slot is
+// moved to the remaining free slot, so that slots and endpoints end up as they began.
 
-// goal is the number of voters that members are added for: one more than wanted while one has to be moved.
+// goal is the number of voters to grow to: one more than desired while a member must be moved.
 func goal(c *state.Cluster) int {
 	if len(movers(c)) > 0 {
 		return c.Replicas() + 1
@@ -30,8 +30,8 @@ func movers(c *state.Cluster) []state.Member {
 	return list
 }
 
-// moverUnhealthy reports whether a voter which had to be moved got into trouble: it is moved once it is healthy, or
-// replaced once it is lost. The learner that takes its place is kept meanwhile, and not removed and added each time.
+// moverUnhealthy reports whether a voter that must be moved has become unhealthy. It is moved once it is healthy, or
+// replaced once it is lost. Until then its learner is kept, instead of being removed and added each time.
 func moverUnhealthy(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Listed && m.Health != state.Healthy && lost(c, m) == "" &&
@@ -39,9 +39,9 @@ func moverUnhealthy(c *state.Cluster) bool {
 	})
 }
 
-// surplus chooses the voter to remove, in this order: one that is unhealthy, and of those rather one that is not just
-// starting, one whose removal was begun, one that would have to be moved, the one with the highest slot. A voter of
-// unknown health is not blamed for it.
+// surplus chooses the voter to remove, in this order: an unhealthy one (preferably not one that is just starting), one
+// whose removal has begun, one that must be moved anyway, the one with the highest slot. Unknown health does not count
+// as unhealthy.
 func surplus(c *state.Cluster, voters []state.Member) state.Member {
 	return slices.MaxFunc(voters, func(a, b state.Member) int {
 		for _, key := range []func(state.Member) int{
@@ -62,9 +62,9 @@ func surplus(c *state.Cluster, voters []state.Member) state.Member {
 // arrival is how long a scale-down waits for a member whose Pod was just created.
 const arrival = time.Minute
 
-// arriving is how long an unhealthy voter may still take to become healthy; 0 when it is not waited for. It reads its
-// data, or nothing has happened to it yet, and were it removed from a slot that stays, another would have to be moved
-// there. A clock that is far from that of Kubernetes makes no wait.
+// arriving is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. It is loading its
+// data or has not failed yet, and removing it from a slot that stays would force another member to move there. A clock
+// that is far from that of Kubernetes causes no wait.
 func arriving(c *state.Cluster, m state.Member) time.Duration {
 	p := m.Pod
 	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// treatment is how a change reaches a member, in the order of how much it takes.
+// treatment is how a change is applied to a member, from least to most disruptive.
 type treatment int
 
 const (
@@ -20,7 +20,7 @@ const (
 	untouched treatment = iota
 	// patched: its container is restarted with another image, in its Pod.
 	patched
-	// recreated: its Pod is created again on its volume.
+	// recreated: its Pod is recreated on its volume.
 	recreated
 	// moved: a new member takes its place; see fact_move.go.
 	moved
@@ -31,17 +31,17 @@ type need struct {
 	how treatment
 	// activity is a reason of the API, and why a sentence part.
 	activity, why string
-	// unreachable means that the change also ends that nobody can reach the member: it is not waited for.
+	// unreachable means that the change also makes the member reachable again, so it does not wait for the member's
+	// health.
 	unreachable bool
 }
 
-// changeSources tell what a voter has to undergo, each for a reason of its own. To add a reason, add a
-// function here.
+// changeSources each report one reason why a voter must change. To add a reason, add a function here.
 var changeSources = []func(*state.Cluster, state.Member) need{
 	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed,
 }
 
-// needOf is what takes most of all that the sources ask of the member; of equals the first.
+// needOf is the most disruptive change that any source requires of the member. The first one wins a tie.
 func needOf(c *state.Cluster, m state.Member) need {
 	var most need
 	if m.Learner || !m.Listed {
@@ -55,8 +55,8 @@ func needOf(c *state.Cluster, m state.Member) need {
 	return keepingData(c, most)
 }
 
-// nextNeed is what the member undergoes first: what makes it reachable again comes before all else, which waits for its
-// health; and so does what makes it accept others, which take its place when it is moved.
+// nextNeed is the change that the member gets first. Making it reachable again comes first, because everything else
+// waits for its health. So does making it accept new members, which a move requires.
 func nextNeed(c *state.Cluster, m state.Member) need {
 	if n := trustNeed(c, m); n.how != untouched && (m.Health != state.Healthy || rejectsJoiners(c, m)) {
 		return keepingData(c, n)
@@ -64,7 +64,7 @@ func nextNeed(c *state.Cluster, m state.Member) need {
 	return needOf(c, m)
 }
 
-// keepingData moves an ephemeral member instead of creating its Pod again: its data would go with it.
+// keepingData moves an ephemeral member instead of recreating its Pod, which would lose its data.
 func keepingData(c *state.Cluster, n need) need {
 	if n.how == recreated && c.Ephemeral() {
 		n.how = moved
@@ -72,8 +72,8 @@ func keepingData(c *state.Cluster, n need) need {
 	return n
 }
 
-// turn orders members for a change: those in trouble first, then those that would accept no other that has restarted,
-// the leader last, of the others the highest slot first.
+// turn orders members for a change: unhealthy ones first, then those that would reject a restarted peer, then from the
+// highest slot down, with the leader last.
 func turn(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(rank(a.Health == state.Healthy), rank(b.Health == state.Healthy)),
@@ -87,8 +87,8 @@ func leaderLast(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(cmp.Compare(rank(a.ID == c.Etcd.Leader), rank(b.ID == c.Etcd.Leader)), cmp.Compare(b.Slot, a.Slot))
 }
 
-// trustNeed has members restart whose process trusts something else than what is wanted now: etcd reads CA files only
-// at its start. One that would not survive a restart is replaced once a person asks for it.
+// trustNeed restarts members whose process has an outdated CA bundle, because etcd reads CA files only on startup. A
+// member that would not survive a restart is replaced on request.
 func trustNeed(c *state.Cluster, m state.Member) need {
 	if m.Pod == nil || !c.TLS.Outdated(*m.Pod) {
 		return need{}
@@ -103,8 +103,8 @@ func trustNeed(c *state.Cluster, m state.Member) need {
 	return n
 }
 
-// templateNeed says what a member has to undergo because of the spec: its Pod is compared with what was last applied
-// to it, whatever others changed in it. Labels, cpu and memory are changed without it; see podMetadata and resize.
+// templateNeed is the change that the spec requires of a member. The spec is compared with what was last applied to the
+// Pod, ignoring changes by others. Labels, CPU and memory are handled elsewhere; see podMetadata and resize.
 func templateNeed(c *state.Cluster, m state.Member) need {
 	if m.Pod == nil || m.Pod.Terminating {
 		return need{}
@@ -120,11 +120,11 @@ func templateNeed(c *state.Cluster, m state.Member) need {
 	remade := len(d.Recreate) > 0 || d.Image && !runsWith(c, m, version) || behind
 	switch {
 	case stopped && (!c.Ephemeral() || patchable(c, m, d, version)):
-		return need{} // it is made anew at once; see tidy
+		return need{} // it is recreated immediately; see tidyPod
 	case quotaOnHold(c, m):
-		return need{} // told by quotaEdit
+		return need{} // reported by quotaEdit
 	case remade && fitsNoNode(c, m):
-		return need{} // told by resize
+		return need{} // reported by resize
 	case remade:
 		return need{how: recreated, activity: activity, why: why}
 	case unresizable(c, m, d) && (m.Pod.Resize.Room || !nodeTooSmall(m, d)):
@@ -139,9 +139,9 @@ func templateNeed(c *state.Cluster, m state.Member) need {
 	}
 }
 
-// quotaNeed has members restart whose volumes have grown, and the quota that follows with them: etcd reads it only at
-// its start. So do those that were started while the spec's own was held back. A quota that differs for another reason,
-// such as another default rule of a later operator, restarts nobody.
+// quotaNeed restarts members whose quota has grown with their volumes, because etcd reads it only on startup. It also
+// restarts those that started while the spec's quota was on hold. A quota that differs for another reason, such as a
+// new default in a later operator, restarts no member.
 func quotaNeed(c *state.Cluster, m state.Member) need {
 	wanted := wantedQuota(c)
 	heldBack := m.Pod != nil && !resources.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota != wanted
@@ -159,7 +159,7 @@ func quotaNeed(c *state.Cluster, m state.Member) need {
 	}
 }
 
-// quotaOnHold reports whether the member is not restarted for what it is rendered from, because of the quota in it.
+// quotaOnHold reports whether the member's rollout is on hold because of the new quota.
 func quotaOnHold(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.Terminating {
 		return false
@@ -173,8 +173,8 @@ func quotaOnHold(c *state.Cluster, m state.Member) bool {
 	return quota != m.Quota() && (quotaAheadOfVolumes(c, quota) || quota < m.Quota() && len(crowding(c, quota)) > 0)
 }
 
-// repairNeed moves a healthy member whose volume is about to be lost, or that a person asked to have replaced: while it
-// runs it is of use, and its Pod keeps its data.
+// repairNeed moves a healthy member whose volume is about to be lost, or whose replacement was requested. It is useful
+// as long as it runs, and its Pod keeps its data.
 func repairNeed(c *state.Cluster, m state.Member) need {
 	why := endangered(c, m)
 	switch {
@@ -188,8 +188,8 @@ func repairNeed(c *state.Cluster, m state.Member) need {
 	return need{how: moved, activity: v1alpha1.ReasonMovingMember, why: why}
 }
 
-// relocationNeed has a voter moved that cannot stay on its volume or node. It may well be healthy: nothing stops it
-// before another one has taken its place.
+// relocationNeed moves a voter that cannot stay on its volume or node. It may be healthy, and is not stopped until
+// another member has replaced it.
 func relocationNeed(c *state.Cluster, m state.Member) need {
 	why := otherClass(c, m.Volume)
 	if why == "" {
@@ -204,9 +204,9 @@ func relocationNeed(c *state.Cluster, m state.Member) need {
 	return need{how: moved, activity: v1alpha1.ReasonMovingMember, why: why}
 }
 
-// otherClass says that the volume is of another storage class than the spec names; empty when it is not. A spec that
-// names none is content with what there is. What was asked for counts as well as what the claim has: an admission
-// webhook that changes it has nobody moved for ever.
+// otherClass says that the volume has a different StorageClass than the spec; empty if it does not. A spec without a
+// class accepts any. Both the requested and the actual class count, so that an admission webhook that changes the class
+// does not cause endless moves.
 func otherClass(c *state.Cluster, v *state.Volume) string {
 	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
 	if v == nil || wanted == "" || v.StorageClass == wanted || v.ActualStorageClass == wanted {
@@ -216,9 +216,8 @@ func otherClass(c *state.Cluster, v *state.Volume) string {
 		cmp.Or(v.ActualStorageClass, v.StorageClass), wanted)
 }
 
-// strandedBySpec says that the Pod, created again as the spec asks for now, could not be where its volume is; empty
-// when it could. A node that ceases to be one that the spec admits moves nobody: what runs there stays, as for any
-// other Pod.
+// strandedBySpec says that a Pod recreated from the current spec could not run where its volume is; empty if it could.
+// A node that merely stops matching the spec causes no move: running Pods stay, as they do for any workload.
 func strandedBySpec(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.Disk == nil || !m.Volume.Disk.Excluded || m.Pod == nil {
 		return ""
@@ -233,8 +232,8 @@ func strandedBySpec(c *state.Cluster, m state.Member) string {
 	return "its volume cannot be attached to any node that spec.podTemplate allows"
 }
 
-// shrinkNeed has voters moved to smaller volumes, which Kubernetes cannot make of theirs. The data of all is known to
-// fit there, with room to grow.
+// shrinkNeed moves voters to smaller volumes, because Kubernetes cannot shrink a volume. All members' data is known to
+// fit, with room to grow.
 func shrinkNeed(c *state.Cluster, m state.Member) need {
 	if m.Volume == nil || !oversized(c, *m.Volume) || fit(c) != dataFits {
 		return need{}
@@ -250,7 +249,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) need {
 	}
 }
 
-// surgeNeed moves the member in the surge slot back to a slot that is left.
+// surgeNeed moves the member in the surge slot back to a free slot.
 func surgeNeed(c *state.Cluster, m state.Member) need {
 	l := c.Learner()
 	returning := l != nil && l.Slot < c.Replicas()
@@ -266,7 +265,7 @@ func surgeNeed(c *state.Cluster, m state.Member) need {
 // inSurgeSlot reports whether the member was added in the surge slot, and stands in for another.
 func inSurgeSlot(c *state.Cluster, m state.Member) bool { return m.Surge() && m.Slot >= c.Replicas() }
 
-// vacancy is the lowest slot that nothing holds, of those that the members shall have in the end.
+// vacancy is the lowest free slot among those that the members should end up in.
 func vacancy(c *state.Cluster) (slot int, vacant bool) {
 	for slot := range c.Replicas() {
 		if !c.SlotOccupied(slot) {

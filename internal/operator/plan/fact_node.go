@@ -7,20 +7,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// nodeDeleted reports whether no such node exists any more.
+// nodeDeleted reports whether the node no longer exists.
 func nodeDeleted(c *state.Cluster, node string) bool {
 	_, exists := c.Nodes[node]
 	return c.Nodes != nil && !exists
 }
 
-// nodeFenced reports whether nothing runs on the node any more: it does not exist, or an administrator vouches for it.
+// nodeFenced reports whether nothing can be running on the node: it does not exist, or it is tainted as out of service.
 func nodeFenced(c *state.Cluster, node string) bool {
 	n, exists := c.Nodes[node]
 	return node != "" && c.Nodes != nil && (!exists || n.OutOfService)
 }
 
-// cordoned reports whether the member runs on a node that takes no new Pods any more: it is most likely about to be
-// drained.
+// cordoned reports whether the member's node is unschedulable, which usually means that it is about to be drained.
 func cordoned(c *state.Cluster, m state.Member) bool {
 	return m.Pod != nil && c.Nodes[m.Pod.Node].Unschedulable
 }
@@ -37,8 +36,8 @@ func nodeOf(m state.Member) string {
 	}
 }
 
-// pin names the node that a Pod must go back to: its predecessor may still run there when the node is not ready and
-// nobody vouches, by the out-of-service taint, that it is off.
+// pin names the node that a new Pod must return to. The old Pod may still be running there if the node is not ready and
+// has no out-of-service taint.
 func pin(c *state.Cluster, m state.Member) string {
 	if m.Volume == nil || m.Volume.Node == "" {
 		return ""
@@ -60,7 +59,7 @@ func onNode(c *state.Cluster, node string) string {
 	}
 }
 
-// ifOff is what a person can do about a Pod whose node does not end it; empty when the node does.
+// ifOff is the advice for a Pod that its node cannot terminate; empty if the node can.
 func ifOff(c *state.Cluster, node string) string {
 	if n, known := c.Nodes[node]; !known || n.Ready || n.OutOfService {
 		return ""
@@ -69,9 +68,9 @@ func ifOff(c *state.Cluster, node string) string {
 		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 }
 
-// strandedByCordon says that a member that ran was evicted and cannot come back for now, because its volume can be
-// attached only to nodes that are cordoned or not ready, or that the spec does not admit; empty when it can, or nobody
-// knows. A learner has nothing that the voters lack: another one is added where it can run.
+// strandedByCordon says that an evicted member cannot come back for now, because its volume can only be attached to
+// nodes that are cordoned, not ready, or excluded by the spec. It is empty if the member can, or if that is unknown. A
+// learner has nothing that the voters lack, so another one is added where it can run.
 func strandedByCordon(c *state.Cluster, m state.Member) string {
 	v := m.Volume
 	if v == nil || v.Node == "" || m.Pod == nil || m.Pod.Node != "" || v.Disk == nil || !v.Disk.Searched ||
@@ -88,12 +87,12 @@ func strandedByCordon(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// admissionPause is how long after its creation a Pod is created again that its node refused to run.
+// admissionPause is how long after its creation a Pod that its node rejected is recreated.
 const admissionPause = 30 * time.Second
 
-// admissionRetryIn is what is left of that pause; 0 for a Pod that ran, or may run. A kubelet refuses a Pod at once
-// (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the scheduler may well send it the next one. A clock
-// that is far from that of Kubernetes makes no pause.
+// admissionRetryIn is the rest of that pause; 0 for a Pod that ran or may run. A kubelet rejects a Pod immediately
+// (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the scheduler may well send it the next one too. A
+// clock that is far from that of Kubernetes causes no pause.
 func admissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	age := c.Now.Sub(p.Created)
 	if !p.Finished || p.LastExit != nil || p.Restarts > 0 || age.Abs() >= admissionPause {

@@ -10,16 +10,16 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// startingGrace is how long a member's etcd may be starting, and run without serving, before its volume is read: a
-// cluster that merely starts again serves by then (or its next restart shows a reason).
+// startingGrace is how long a member's etcd may run without serving before its volume is inspected. A cluster that is
+// only restarting is serving by then, or its next restart shows a reason.
 const startingGrace = 30 * time.Second
 
-// helperRetry is how long after its creation a Pod is replaced that has failed and is not started again by its kubelet.
+// helperRetry is how long after its creation a failed helper Pod, which its kubelet does not restart, is replaced.
 const helperRetry = time.Minute
 
-// examine finds out whether so many voters have lost their data that the rest is no majority. How many voters there
-// are is taken from the log of the newest survivor; the latch, which records every member that ever had a volume, only
-// says when to look.
+// examine determines whether so many voters have lost their data that the rest is not a majority. The number of voters
+// comes from the newest surviving log. The latch, which records every member that ever had a volume, only decides when
+// to check.
 func examine(c *state.Cluster) examination {
 	var e examination
 	if c.Etcd.Listed && !c.Hibernated() && dependsOnRebound(c) {
@@ -46,8 +46,8 @@ func examine(c *state.Cluster) examination {
 	return e
 }
 
-// triesAgain waits until it is known whether a member that has crashed on its data does so each time: which data is the
-// newest that can be used must not change while a person reads the evidence.
+// triesAgain waits until it is known whether a member that crashed on its data does so every time. The newest usable
+// data must not change while an administrator is reviewing the evidence.
 func (e *examination) triesAgain(m state.Member) {
 	p := m.Pod
 	switch {
@@ -62,7 +62,7 @@ func (e *examination) triesAgain(m state.Member) {
 	e.doubt("%s crashed on its data and is restarting", m.Name)
 }
 
-// stillHeld finds Pods that hold data whose claim is gone, because somebody took its finalizers off.
+// stillHeld finds Pods that hold data whose PVC was deleted after its finalizers were removed.
 func (e *examination) stillHeld(c *state.Cluster) {
 	for _, p := range c.Leftovers.Pods {
 		if holdsLostVolume(c, p) && !p.Terminating && !nodeFenced(c, p.Node) && !e.mayServeSoon(c, p) {
@@ -72,7 +72,7 @@ func (e *examination) stillHeld(c *state.Cluster) {
 	}
 }
 
-// remains are the members whose data is there, and whether they may be too few for ever.
+// remains returns the members that still have their data, and whether they may be permanently too few.
 func remains(c *state.Cluster) (left []state.Member, suspected bool) {
 	if !c.Formed() || c.Hibernated() || c.Etcd.Serving || c.Etcd.Listed || len(c.Latch.Launched) == 0 {
 		return nil, false
@@ -94,9 +94,9 @@ func remains(c *state.Cluster) (left []state.Member, suspected bool) {
 	return left, mayBeTooFew(c, usable)
 }
 
-// leaderless reports whether all members that are left run, and have found no leader for long: others may vote of which
-// the latch knows nothing, because it was lost and made anew from what was left. A majority of ephemeral members merely
-// has to reach each other: nobody may be told to delete their Pods.
+// leaderless reports whether all remaining members are running but have had no leader for a long time. There may be
+// voters that the latch does not know, if it was lost and recreated from what remained. A majority of ephemeral members
+// only needs to reconnect, so the status must not advise deleting their Pods.
 func (e *examination) leaderless(c *state.Cluster, left []state.Member) bool {
 	if len(left) == 0 || c.Ephemeral() && len(left) >= quorum.Majority(knownVoters(c.Latch, c.Replicas())) {
 		return false
@@ -112,8 +112,8 @@ func (e *examination) leaderless(c *state.Cluster, left []state.Member) bool {
 	return wait <= 0
 }
 
-// knownVoters is how many voters the latch knows of. One that was made anew knows of those that were left, though there
-// may have been as many as are wanted.
+// knownVoters is how many voters the latch knows. A recreated latch knows only those that remained, although there may
+// have been as many as the spec asks for.
 func knownVoters(l *state.Latch, wanted int) int {
 	if recreatedLatch := l.LogSince == ""; recreatedLatch {
 		return max(len(l.Launched), l.Size, wanted)
@@ -121,9 +121,9 @@ func knownVoters(l *state.Latch, wanted int) int {
 	return len(l.Launched)
 }
 
-// mayBeTooFew reports whether those that are left may be no majority. Until the logs were read, one of them may be a
-// learner: then it is one less, of one voter less. The Pod of an ephemeral member is never made anew, so that its label
-// shows it.
+// mayBeTooFew reports whether the remaining members may not be a majority. Until the logs are read, one of them may be
+// a learner, which means one survivor fewer out of one voter fewer. An ephemeral member's Pod is never recreated, so
+// its label shows whether it votes.
 func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
 	launched := len(c.Latch.Launched)
 	if !c.Ephemeral() {
@@ -138,7 +138,7 @@ func mayBeTooFew(c *state.Cluster, left []state.Member) bool {
 	return len(left)-learners < quorum.Majority(launched-learners)
 }
 
-// reportOf is what the inspection of the member's volume told. Without one that counts, it asks for it.
+// reportOf returns the inspection report for the member's volume. If there is no valid one, it requests an inspection.
 func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataReport, bool) {
 	if c.Ephemeral() {
 		e.askForPod(c, m)
@@ -181,7 +181,7 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 	return state.DataReport{}, false
 }
 
-// askForPod says what becomes of an ephemeral member, whose Pod nobody but a person deletes.
+// askForPod reports on an ephemeral member, whose Pod only an administrator may delete.
 func (e *examination) askForPod(c *state.Cluster, m state.Member) {
 	switch {
 	case m.Pod == nil:
@@ -203,9 +203,9 @@ func (e *examination) mayServeSoon(c *state.Cluster, p state.Pod) bool {
 	return left > 0
 }
 
-// mayServeIn is how much longer the etcd in the Pod is given to serve, which was started, or its Pod created, shortly
-// ago. One that has ended is read at once, unless its data is in the Pod: nobody but its own etcd can bring that back,
-// which has tried often enough after a while.
+// mayServeIn is how much longer a recently started or created Pod is given to start serving. One whose etcd has exited
+// is inspected immediately, unless the data exists only in the Pod. Then only its own etcd can bring the data back, and
+// it gets a limited time to keep trying.
 func mayServeIn(c *state.Cluster, p state.Pod) time.Duration {
 	onlyThere := c.Ephemeral() || holdsLostVolume(c, p)
 	switch {
@@ -230,15 +230,14 @@ func outrun(m state.Member, i state.Inspection) bool {
 	return p != nil && p.Running && p.RunningFor >= startingGrace && !i.At.IsZero() && p.RunningSince.After(i.At)
 }
 
-// staleSpec reports whether an inspection without a report was made with another image, or for another place, than is
-// wanted.
+// staleSpec reports whether an inspection without a report was created with an outdated image or node.
 func staleSpec(c *state.Cluster, m state.Member, i state.Inspection) bool {
 	wanted := resources.InspectionPod(c, m.Volume.Name, m.Volume.UID, inspectionNode(c, m))
 	return i.Report == nil && i.Spec != resources.HelperSpec(wanted)
 }
 
-// failed reports whether the Pod of an inspection ended without a report, for example because its node evicted it, and
-// that it is time for another one.
+// failed reports whether an inspection Pod terminated without a report, for example because it was evicted, and it is
+// time to retry.
 func (e *examination) failed(c *state.Cluster, i state.Inspection) bool {
 	if i.Report != nil || !i.Finished {
 		return false

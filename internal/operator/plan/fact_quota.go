@@ -7,7 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// quotaReached reports whether an alarm stands until which nobody is added: what mends it cannot wait for more voters.
+// quotaReached reports whether a NOSPACE alarm is active. No member is added during it, so the fix cannot wait for more
+// voters.
 func quotaReached(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Etcd.Alarms, func(a state.Alarm) bool { return a.Means().QuotaReached })
 }
@@ -15,8 +16,8 @@ func quotaReached(c *state.Cluster) bool {
 // wantedQuota is the quota that the spec asks for, or that follows from the volumes.
 func wantedQuota(c *state.Cluster) int64 { return resources.QuotaBackendBytes(c.Object, quotaSize(c)) }
 
-// quotaToGive is the quota that a member is started with, in bytes: the spec's, unless that is held back. Then it is
-// what the volumes have, or what the others run with. A quota that follows from the volumes is never held back.
+// quotaToGive is the quota, in bytes, that a member starts with: the spec's, unless that is on hold. Then it is the
+// size of the volumes, or the quota that the others run with. A quota derived from the volumes is never on hold.
 func quotaToGive(c *state.Cluster) int64 {
 	quota := wantedQuota(c)
 	if resources.DerivesQuota(c.Object) && !c.Ephemeral() {
@@ -39,8 +40,9 @@ func quotaAheadOfVolumes(c *state.Cluster, quota int64) bool {
 	return !c.Ephemeral() && !resources.DerivesQuota(c.Object) && quota > quotaSize(c)
 }
 
-// crowding are the members whose database file takes too much of the quota, or that run and do not tell. One that has
-// that quota already holds nothing back: the file of a new member, written from the log, may be larger than all others.
+// crowding are the members whose database file uses too much of the quota, or that are running but do not report their
+// size. One that already has this quota blocks nothing: a new member's file, written from the log, may be larger than
+// all others.
 func crowding(c *state.Cluster, quota int64) []state.Member {
 	return membersThat(c, func(m state.Member) bool {
 		if m.Quota() == quota {

@@ -6,12 +6,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// returnTime is how long a member that was stopped in good order may take until it serves again.
+// returnTime is how long a member that was stopped gracefully may take to serve again.
 const returnTime = 2 * time.Minute
 
-// Returns reports whether a voter that does not serve is no trouble: it has never served yet, is being defragmented, or
-// was stopped in good order, as for a rollout or a drain, and has its time to start again. One that is ready and does
-// not answer is cut off.
+// Returns reports whether a voter that is not serving is expected back: it has never served yet, is being defragmented,
+// or was stopped gracefully (as in a rollout or a drain) and is still within its time to restart. One that is ready but
+// does not respond is partitioned.
 func Returns(c *state.Cluster, d Decision, m state.Member) bool {
 	p, node := m.Pod, nodeOf(m)
 	n, known := c.Nodes[node]
@@ -39,7 +39,8 @@ func Returns(c *state.Cluster, d Decision, m state.Member) bool {
 	}
 }
 
-// inGoodOrder reports whether somebody ended the process: etcd ends with 0 then, or by the signal itself.
+// inGoodOrder reports whether the process was stopped gracefully. etcd then exits with 0, or is terminated by the
+// signal.
 func inGoodOrder(e state.Exit) bool {
 	const terminated = 128 + 15
 	return e.Code == 0 || e.Code == terminated

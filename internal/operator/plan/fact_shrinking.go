@@ -6,10 +6,10 @@ import (
 )
 
 const (
-	// roomyPercent of what a smaller volume may hold, taken by the database file, is the most with which members start
-	// to move there: it has to have room to grow.
+	// roomyPercent is the most of a smaller volume's limit that the database file may use for a move to begin. The
+	// database needs room to grow.
 	roomyPercent = 50
-	// tightPercent of it ends that: the volumes become as large again as the largest is.
+	// tightPercent is where the move is abandoned, and all volumes are expanded to the largest size again.
 	tightPercent = 80
 )
 
@@ -22,15 +22,15 @@ const (
 	dataTooLarge
 )
 
-// oversized reports whether the spec asks for a smaller volume than it once did of this one. One that became larger by
-// need, or by somebody else, such as an admission webhook, is not: its successor would be as large, and be moved again.
-// With automatic growth storage.size is what volumes begin with.
+// oversized reports whether the spec now asks for a smaller size than it once did for this volume. A volume that grew
+// because it had to, or that something else such as an admission webhook enlarged, is not oversized: its successor
+// would be as large, and be moved again. With automatic growth, storage.size is only the initial size.
 func oversized(c *state.Cluster, v state.Volume) bool {
 	return !c.Ephemeral() && maxSize(c) == 0 && v.Usable() > specSize(c) && v.SizeInSpec > specSize(c)
 }
 
-// largestInSpec is what a volume records that is made as large as the others: the spec's size, or what one of them
-// records.
+// largestInSpec is the SizeInSpec for a volume that is sized like the others: the spec's size, or the largest that they
+// record.
 func largestInSpec(c *state.Cluster) int64 {
 	largest := specSize(c)
 	for _, v := range livingVolumes(c) {
@@ -49,8 +49,9 @@ func shrinking(c *state.Cluster) bool {
 	return false
 }
 
-// fit judges by the database files of the members that answer: a new member gets a copy of the leader's, free pages
-// included. Once a volume has the smaller size it takes more to give up, so that members do not move to and fro.
+// fit judges by the database files of the members that respond, because a new member gets a copy of the leader's file,
+// including free pages. Once a volume has the smaller size, the threshold is higher, so that members do not move back
+// and forth.
 func fit(c *state.Cluster) fitting {
 	percentage, verdict := int64(roomyPercent), dataUnknown
 	for _, v := range livingVolumes(c) {
@@ -70,9 +71,9 @@ func fit(c *state.Cluster) fitting {
 	return verdict
 }
 
-// bytesToSmallerVolume is what the member's database brings to a smaller volume, in bytes: its file, of which a new
-// member gets a copy. Of one that has moved only its data counts: a file that it wrote from the log can be larger than
-// those of the others, and be defragmented (found by the simulation: members moved to and fro for ever).
+// bytesToSmallerVolume is how many bytes the member's database needs on a smaller volume: its whole file, which a new
+// member gets a copy of. For a member that has already moved, only the data in use counts. A file written from the log
+// can be larger than the others and can be defragmented; counting it would move members back and forth forever.
 func bytesToSmallerVolume(c *state.Cluster, m state.Member) int64 {
 	if m.Volume != nil && !oversized(c, *m.Volume) {
 		return m.Probe.DBSizeInUse

@@ -31,8 +31,8 @@ func incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 	return in
 }
 
-// setSizes makes a new incarnation's volume as large as the others', unless they are to shrink, and its quota theirs,
-// or what its own volume can hold. What the spec says is left to it.
+// setSizes makes a new incarnation's volume as large as the others, unless they are shrinking, and gives it their
+// quota, limited to what its own volume can hold. Values that equal the spec's are left at zero.
 func setSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 	if c.Ephemeral() {
 		return
@@ -59,10 +59,10 @@ func bootstrapped(c *state.Cluster, m state.Member) bool {
 		state.BootstrapMemberID(resources.PeerURL(c.Object, m.Slot), c.Latch.Token) == m.ID
 }
 
-// comparedSize is up to which size, in bytes, a member compares its data with the peers' when it starts: etcd's
-// default quota. The peers hash their whole databases for it, and take no writes meanwhile (etcd
-// server/storage/mvcc/kvstore.go, hashByRev): about a second for each GiB in memory, far more from a disk. After 7 s
-// the hash is not waited for.
+// comparedSize is the database size, in bytes, up to which a member compares its data with its peers' on startup. It is
+// etcd's default quota. The peers hash their whole databases for this, and block writes while they do (etcd
+// server/storage/mvcc/kvstore.go, hashByRev): about a second per GiB in memory, and far longer from disk. The check
+// times out after 7 s.
 const comparedSize = 2 << 30
 
 // start says how the member's etcd starts: sealed once it ran; else as a member of the bootstrap, whose list never
@@ -71,7 +71,7 @@ func start(c *state.Cluster, m state.Member) state.Start {
 	s := state.Start{Voter: !m.Learner || m.Pod != nil && m.Pod.Voter, Node: pin(c, m)}
 	s.IPv6, s.PlatformIDs = c.PeerService != nil && c.PeerService.IPv6, c.PlatformIDs
 	s.ImageRepository = c.ImageRepository
-	// An ephemeral member that is to have other flags is replaced: it always has the same.
+	// An ephemeral member is replaced if its flags change, so it always gets the same ones.
 	s.Uncompared = !c.Ephemeral() && slices.ContainsFunc(c.Voters(), func(peer state.Member) bool {
 		return peer.ID != m.ID && peer.Probe.DBSizeInUse > comparedSize
 	})
@@ -121,8 +121,9 @@ func launch(c *state.Cluster, m state.Member) Launch {
 	return l
 }
 
-// Restarted is how the member will be started again whose Pod the step deletes; false when the step stops nothing that
-// is to come back: a Pod that does not run, or whose member was removed, hibernates or belongs to a lost cluster.
+// Restarted returns how the member whose Pod the step deletes will be started again. It is false if the step stops
+// nothing that should come back: a Pod that is not running, or whose member was removed, is hibernating or belongs to a
+// lost cluster.
 func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
 	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil {
 		return Launch{}, false

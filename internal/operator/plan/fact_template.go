@@ -23,7 +23,7 @@ func desiredTemplate(c *state.Cluster, m state.Member) string {
 	return kept(c, m, resources.AppliedOn(c.Object, versionFor(c, m), size))
 }
 
-// kept is what is desired of the member's Pod, with what it has anyway written as in its own record.
+// kept is the desired template, with the values that the Pod effectively has already written as in its own record.
 func kept(c *state.Cluster, m state.Member, desired string) string {
 	desired = resources.KeepImage(c.Object, desired, m.Pod.Applied)
 	return resources.KeepSizes(c.Object, desired, *m.Pod, quotaSize(c))
@@ -46,22 +46,22 @@ func edit(c *state.Cluster, m state.Member) resources.Difference {
 	})
 }
 
-// outdated reports whether the Pod was made from another template than it would be now, its labels aside.
+// outdated reports whether the Pod was created from a different template than it would be now, ignoring labels.
 func outdated(c *state.Cluster, m state.Member) bool {
 	d := resources.Compare(m.Pod.Applied, desiredTemplate(c, m))
 	d.Metadata = false
 	return !d.None()
 }
 
-// behindOperator reports whether the member is to have another minor, and that its Pod cannot take it in place, because
-// a former release of the operator gave it other flags. Where the data is in the Pods it is moved before, whether or
-// not the minor is admitted now: while it is moved none is.
+// behindOperator reports whether the member needs a different minor version that its Pod cannot get in place, because
+// an earlier operator release gave it different flags. An ephemeral member is moved first, whether or not the version
+// change is allowed right now, because none is during a move.
 func behindOperator(c *state.Cluster, m state.Member) bool {
 	return c.Ephemeral() && state.Minor(c.Version()) != state.Minor(m.Pod.Version) && sameFlags(c, m, c.Version()) &&
 		!runsWith(c, m, m.Pod.Version)
 }
 
-// templateChange says what goes on, and what has changed for the member.
+// templateChange returns the activity, and what has changed for the member.
 func templateChange(m state.Member, version string, d resources.Difference) (activity, why string) {
 	switch {
 	case m.Pod.Version != version:
@@ -84,9 +84,9 @@ func versionActivity(from, to string) string {
 	}
 }
 
-// runsWith reports whether etcd of the version would be given exactly the flags that the Pod has: only then can the
-// image be changed in place. Whether it compares its data with the peers' is no reason for another Pod; nor is how its
-// log is bounded, where the data would go with the Pod.
+// runsWith reports whether etcd of this version would get exactly the flags that the Pod has. Only then can the image
+// be changed in place. The initial corruption check is no reason for a new Pod. Neither are the log limits, if the data
+// would be lost with the Pod.
 func runsWith(c *state.Cluster, m state.Member, version string) bool {
 	in, at := incarnation(c, m), start(c, m)
 	in.Version = version
@@ -97,8 +97,7 @@ func runsWith(c *state.Cluster, m state.Member, version string) bool {
 	})
 }
 
-// sameFlags reports whether the version by itself needs no other flags than the one that the member has. What else was
-// edited may need some.
+// sameFlags reports whether the version change alone needs no different flags. Other edits may.
 func sameFlags(c *state.Cluster, m state.Member, version string) bool {
 	has, gets := incarnation(c, m), incarnation(c, m)
 	has.Version, gets.Version = m.Pod.Version, version
@@ -106,13 +105,13 @@ func sameFlags(c *state.Cluster, m state.Member, version string) bool {
 	return slices.Equal(resources.Flags(c.Object, has, at), resources.Flags(c.Object, gets, at))
 }
 
-// patchable reports whether another image can be given to a Pod that does not run: one of the minor that it has, or one
-// that takes the same flags. Whatever else was edited reaches the member later.
+// patchable reports whether a Pod that is not running can get a new image in place: one of the same minor version, or
+// one that takes the same flags. Other edits reach the member later.
 func patchable(c *state.Cluster, m state.Member, d resources.Difference, version string) bool {
 	return d.Image && (state.Minor(version) == state.Minor(m.Pod.Version) || sameFlags(c, m, version))
 }
 
-// unresizable reports whether Kubernetes will not change the Pod's cpu and memory in place: it said so.
+// unresizable reports whether Kubernetes has refused to change the Pod's CPU and memory in place.
 func unresizable(c *state.Cluster, m state.Member, d resources.Difference) bool {
 	if d.Resources {
 		return m.Pod.Resize.Refused == resources.TemplateHash(resources.Applied(c.Object, m.Pod.Version))
@@ -120,7 +119,7 @@ func unresizable(c *state.Cluster, m state.Member, d resources.Difference) bool 
 	return m.Pod.Resize.Infeasible
 }
 
-// nodeTooSmall reports whether the member's node can never give it the cpu and memory that is wanted.
+// nodeTooSmall reports whether the member's node can never provide the requested CPU and memory.
 func nodeTooSmall(m state.Member, d resources.Difference) bool {
 	if d.Resources {
 		return m.Pod.Resize.TooLarge
@@ -128,8 +127,8 @@ func nodeTooSmall(m state.Member, d resources.Difference) bool {
 	return m.Pod.Resize.Infeasible
 }
 
-// fitsNoNode reports whether no node is known that could give the member the cpu and memory that is wanted: a new Pod
-// would not run anywhere, and the others are not to ask for as much.
+// fitsNoNode reports whether no known node can provide the requested CPU and memory. A new Pod would be unschedulable,
+// and the other members must not request as much either.
 func fitsNoNode(c *state.Cluster, m state.Member) bool {
 	if m.Pod == nil || m.Pod.Terminating || m.Pod.Resize.Room {
 		return false
@@ -157,8 +156,8 @@ func placementObstacle(c *state.Cluster, m state.Member) string {
 	}
 }
 
-// needsNewPod reports whether an ephemeral member crashes again and again, and that what was edited since takes a new
-// Pod: its data would go with the old one.
+// needsNewPod reports whether an ephemeral member keeps crashing, and the edits since then require a new Pod, which
+// would lose its data.
 func needsNewPod(c *state.Cluster, m state.Member) bool {
 	if !c.Ephemeral() || m.Pod == nil || m.Pod.Terminating || m.Pod.Running || m.Pod.Restarts < enoughRestarts {
 		return false
@@ -167,8 +166,9 @@ func needsNewPod(c *state.Cluster, m state.Member) bool {
 	return len(d.Recreate) > 0 || unresizable(c, m, d)
 }
 
-// found is what find returns. Within one decision it is called once for each key, which names all that find depends on
-// beside the observation. Several rules ask for the same, and to compare records takes most of the time of a decision.
+// found memoizes find. Within one decision it is called once per key, which must identify everything that find depends
+// on besides the observation. Several rules ask the same question, and comparing records takes most of a decision's
+// time.
 func found[K comparable, T any](c *state.Cluster, key K, find func() T) T {
 	if known, is := c.Findings[key].(T); is {
 		return known

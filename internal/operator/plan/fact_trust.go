@@ -5,8 +5,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// trustsIssuer reports whether the Pod trusts the authority of a published certificate, or that nobody knows what it
-// trusts, its ConfigMap being lost.
+// trustsIssuer reports whether the Pod trusts the CA of a published certificate, or its CA bundle is unknown because
+// the ConfigMap was lost.
 func trustsIssuer(t *state.TLS, p state.Pod, name state.CertificateName) bool {
 	if t == nil {
 		return true // plain text asks for nothing
@@ -48,10 +48,11 @@ func rejectsJoiners(c *state.Cluster, m state.Member) bool {
 		expiredForGood(c, state.PeerCertificate) && c.TLS.Outdated(*m.Pod)
 }
 
-// voterRejectingJoiners is a voter because of which no new member can join: its process does not trust the CA of the
-// peer certificate that is published, because the former one was lost or has expired, or that certificate has expired
-// and is renewed by a CA that it does not trust yet; and it leads or can be restarted at once. Another may be restarted
-// only after somebody has joined, or never, because its volume goes with its Pod. Nil when there is none.
+// voterRejectingJoiners is a voter that keeps new members from joining, and that is the leader or can be restarted
+// immediately; nil if there is none. Either it does not trust the CA of the published peer certificate, because the old
+// CA was lost or has expired, or that certificate has expired and is renewed by a CA that it does not trust yet. Other
+// such voters may only be restartable after a member has joined, or never, if their volume would be deleted with their
+// Pod.
 func voterRejectingJoiners(c *state.Cluster) *state.Member {
 	voters := c.Voters()
 	healthy := 0
@@ -67,15 +68,15 @@ func voterRejectingJoiners(c *state.Cluster) *state.Member {
 	return nil
 }
 
-// lockedOut reports whether the member does not accept the operator's certificate before it has restarted: only we
+// lockedOut reports whether the member rejects the operator's certificate until it restarts, so that only the operator
 // cannot reach it.
 func lockedOut(c *state.Cluster, m state.Member) bool {
 	return m.Health == state.Unknown && m.Pod != nil && c.TLS.Outdated(*m.Pod) &&
 		!trustsIssuer(c.TLS, *m.Pod, state.OperatorCertificate)
 }
 
-// lostByRestart reports whether nobody can reach a member before it restarts, and that it would not come back: its
-// volume goes with its Pod. Whether it is needed only a person can say.
+// lostByRestart reports whether a member is unreachable until it restarts, but would not come back because its volume
+// would be deleted with its Pod. Only an administrator can decide whether it is needed.
 func lostByRestart(c *state.Cluster, m state.Member) bool {
 	v := m.Volume
 	return !c.Ephemeral() && lockedOut(c, m) && (v == nil || v.Vanishing() != "" || v.Disk.NoNode())

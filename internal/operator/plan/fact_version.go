@@ -9,10 +9,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// versionFor is the etcd version that a member is started with that does not run: the cluster's, unless its data is of
-// another minor. Such a change goes through the gates of an upgrade, never through a Pod that is created again; only a
-// change that was taken back before the cluster had settled on it needs no gate. Of the minor of its data it gets the
-// release that the cluster settled on: the last one may be why it does not run.
+// versionFor is the etcd version that a stopped member starts with: the cluster's, unless its data is from a different
+// minor version. Such a change must pass the upgrade checks, and never happens by recreating a Pod. Only a change that
+// was reverted before the cluster settled on it needs no check. Within its data's minor version, the member gets the
+// release that the cluster settled on, because the last one may be why it is down.
 func versionFor(c *state.Cluster, m state.Member) string {
 	if !c.Formed() {
 		return bootstrapVersion(c)
@@ -30,10 +30,10 @@ func versionFor(c *state.Cluster, m state.Member) string {
 	return last
 }
 
-// Until a quorum was seen all members run one minor, which the latch records: each writes data that others may refuse
-// ("invalid downgrade", or a log that etcd 3.7 cannot read), and nothing shows yet what the members agreed on. An edit
-// to another minor is taken up at once while surely none of them ran, so that a version that does not exist can be
-// mended; else once the cluster has formed, as any other.
+// Until a quorum has been seen, all members run one minor version, which the latch records. Each version writes data
+// that others may reject ("invalid downgrade", or a log that etcd 3.7 cannot read), and nothing shows yet what the
+// members agreed on. A change of the minor version applies immediately if it is certain that no member has run, so that
+// a nonexistent version can be corrected. Otherwise it applies after the cluster has formed, like any other.
 
 // bootstrapVersion is what members start with until a quorum was seen.
 func bootstrapVersion(c *state.Cluster) string {
@@ -62,10 +62,11 @@ func versionThatRan(c *state.Cluster) string {
 	return latest
 }
 
-// takenBack reports whether a member with this version may return to the wanted one, on which the cluster had settled:
-// the latch records a version once the cluster version has followed it. A minor below, etcd's cluster version was never
-// above it; were that wrong, etcd would refuse to start (server/etcdserver/version/downgrade.go, MustDetectDowngrade).
-// A minor above, a downgrade is taken back, and etcd reads what the lower one wrote.
+// takenBack reports whether a member with this version may return to the desired one, which the cluster had settled on.
+// The latch records a version once the cluster version has followed it. When going one minor version down, etcd's
+// cluster version was therefore never higher; if that were wrong, etcd would refuse to start
+// (server/etcdserver/version/downgrade.go, MustDetectDowngrade). When going one up, a downgrade is being reverted, and
+// etcd can read what the lower version wrote.
 func takenBack(c *state.Cluster, last string) bool {
 	wanted, known := state.Minor(c.Version()), c.Etcd.ClusterVersion
 	switch {
@@ -78,12 +79,12 @@ func takenBack(c *state.Cluster, last string) bool {
 	}
 }
 
-// etcd 3.7 before 3.7.4 cannot read what etcd 3.5 wrote to a member's log (tried: 3.5.35, 3.6.16 and 3.7.3 one after
-// the other end in "panic: unmarshal should never fail"). Such entries are gone once the member saved a snapshot at
-// 3.6, which it does after spec.etcd.snapshotCount entries, or when the cluster version is lowered (etcd
-// server/etcdserver/apply/backend.go, ClusterVersionSet). So before an upgrade to 3.7 that is done: a downgrade to 3.5
-// is enabled, until all members have converted their data, and cancelled again. One that was enabled to run 3.5 proves
-// nothing: members may have written at 3.5 since they converted their data.
+// etcd 3.7 before 3.7.4 cannot read what etcd 3.5 wrote to a member's log: running 3.5.35, 3.6.16 and 3.7.3 in sequence
+// ends in "panic: unmarshal should never fail". Those entries are dropped once the member saves a snapshot at 3.6,
+// which it does after spec.etcd.snapshotCount entries or when the cluster version is lowered (etcd
+// server/etcdserver/apply/backend.go, ClusterVersionSet). So before an upgrade to 3.7, a downgrade to 3.5 is enabled
+// until all members have converted their data, and is then canceled. A downgrade that was enabled in order to run 3.5
+// proves nothing, because members may have written at 3.5 after converting their data.
 const (
 	forgets   = "3.7" // cannot read logs from before
 	forgotten = "3.6"
@@ -145,8 +146,8 @@ func nextMinor(v string) string {
 	return version.MajorMinor(parsed.Major(), parsed.Minor()+1).String()
 }
 
-// floors are the oldest releases of their minors that may be upgraded from or to: older ones lose promotions of
-// learners or refuse repairs in the next minor.
+// floors are the oldest releases of each minor version that may be upgraded from or to. Older ones lose learner
+// promotions, or reject repairs in the next minor version.
 func floors() map[string]string {
 	return map[string]string{"3.5": "3.5.32", "3.6": "3.6.14", "3.7": "3.7.2"}
 }

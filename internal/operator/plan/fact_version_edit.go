@@ -11,14 +11,14 @@ import (
 
 // refusal is why a version edit does not reach a member now.
 type refusal struct {
-	// reason is a constant of the API: VersionRefused when a person has to do something.
+	// reason is an API constant: VersionRefused if action is required.
 	reason  string
 	message string
 	// etcd is about to do what is waited for.
 	etcd bool
 }
 
-// refuse says what a person has to mend or to change.
+// refuse says what an administrator must fix or change.
 func refuse(wanted, format string, args ...any) *refusal {
 	return &refusal{
 		reason: v1alpha1.ReasonVersionRefused, message: "version " + wanted + " is refused: " + fmt.Sprintf(format, args...),
@@ -30,13 +30,13 @@ func postpone(format string, args ...any) *refusal {
 	return &refusal{reason: v1alpha1.ReasonUpgrading, message: fmt.Sprintf(format, args...)}
 }
 
-// awaitEtcd says what is waited for that etcd does by itself.
+// awaitEtcd reports a wait for something that etcd does by itself.
 func awaitEtcd(reason, format string, args ...any) *refusal {
 	return &refusal{reason: reason, message: fmt.Sprintf(format, args...), etcd: true}
 }
 
-// target is the version that a member that has a Pod is brought to: the wanted one, if the change is admitted; else the
-// one that it has. Patch releases of one minor go both ways.
+// target is the version that a member with a Pod should get: the desired one if the change is allowed, or else its
+// current one. Patch releases of one minor version can change in both directions.
 func target(c *state.Cluster, m state.Member) (string, *refusal) {
 	wanted, has := c.Version(), m.Pod.Version
 	switch {
@@ -59,9 +59,9 @@ func target(c *state.Cluster, m state.Member) (string, *refusal) {
 	return wanted, nil
 }
 
-// backForSnapshots is the version of a member that is upgraded already. It goes back when another, which joined since
-// or of which nobody knows any more, has to save a snapshot: a downgrade to 3.5 needs all members at 3.6. They can,
-// because etcd's cluster version has not followed the upgrade (refuseReturn).
+// backForSnapshots is the version for a member that is already upgraded. It is reverted if another member, which joined
+// since or whose record was lost, must save a snapshot, because a downgrade to 3.5 needs all members at 3.6. That is
+// possible because etcd's cluster version has not followed the upgrade (refuseReturn).
 func backForSnapshots(c *state.Cluster, wanted string) (string, *refusal) {
 	name := oldLogs(c)
 	if name == "" || c.Etcd.ClusterVersion != forgotten || c.DowngradeTarget() != "" {
@@ -75,8 +75,8 @@ func backForSnapshots(c *state.Cluster, wanted string) (string, *refusal) {
 		"run etcd %s", wanted, name, forgotten)
 }
 
-// refuseUpgrade says why no member may be brought to the wanted minor now; nil when one may. etcd itself would let
-// everything pass, and break (skipped minors lose the hand-over of the membership from one store to the other).
+// refuseUpgrade says why no member may be upgraded to the desired minor version now; nil if one may. etcd itself would
+// allow anything and then break: skipping a minor version misses the migration of the membership between its stores.
 func refuseUpgrade(c *state.Cluster) *refusal {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	switch {
@@ -137,9 +137,9 @@ func minorChangeObstacle(c *state.Cluster) string {
 	}
 }
 
-// refuseReturn says why a member may not be brought a minor back now. By another binary alone that is possible until
-// etcd's cluster version has followed the upgrade, which it does once no member has the former minor; from then on etcd
-// has to lower it first.
+// refuseReturn says why a member may not go back one minor version now. Replacing the binary is enough until etcd's
+// cluster version has followed the upgrade, which happens once no member runs the old version. After that, etcd must
+// lower it first.
 func refuseReturn(c *state.Cluster, has string) *refusal {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	waits := func(format string, args ...any) *refusal {

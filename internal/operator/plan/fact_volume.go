@@ -13,15 +13,15 @@ import (
 )
 
 const (
-	// highPercent of the quota, used by data, is when volumes grow; and the file has to be below it for the quota to
-	// count as observed again.
+	// highPercent is the share of the quota in use at which volumes are expanded. The file must also shrink below it
+	// before a NOSPACE alarm is disarmed.
 	highPercent = 80
-	// fullAgain is how long after an expansion a container's end with a full volume is still that from before: a crashed
-	// container is started again within 5 minutes.
+	// fullAgain is how long after an expansion a crash on a full volume is still attributed to the old size. A crashed
+	// container is restarted within 5 minutes.
 	fullAgain = 10 * time.Minute
 )
 
-// fullMark is how etcd's last words tell of a full volume (the text of ENOSPC).
+// fullMark is how etcd's log reports a full volume (the text of ENOSPC).
 const fullMark = "no space left on device"
 
 // livingVolumes are those that may be started, or run: the members', those whose member is not known to be removed, and
@@ -69,8 +69,8 @@ func maxSize(c *state.Cluster) int64 {
 	return 0
 }
 
-// presentSize is the size that all volumes are to have, apart from growth that is due now: the spec's, or that of the
-// largest volume. With automatic growth also what a claim asks for: its request is the record of the growth.
+// presentSize is the size that all volumes should have, not counting growth that is due now: the spec's, or that of the
+// largest volume. With automatic growth a PVC's request counts too, because it is the record of the growth.
 func presentSize(c *state.Cluster) int64 {
 	wanted := specSize(c)
 	for _, v := range livingVolumes(c) {
@@ -84,7 +84,7 @@ func presentSize(c *state.Cluster) int64 {
 	return wanted
 }
 
-// largerVolumes is how a person gives the volumes more room: the spec counts only above what they have grown to.
+// largerVolumes is the advice for getting larger volumes. storage.size only has an effect above their current size.
 func largerVolumes(c *state.Cluster) string {
 	advice := "raise storage.size"
 	if present := presentSize(c); present > specSize(c) {
@@ -139,8 +139,8 @@ func sizeUntil(size, limit int64, enough func(int64) bool) int64 {
 	}
 }
 
-// larger is the next size: half as much again and 1 GiB more at least, in whole GiB. Cloud providers let a volume be
-// changed a few times a day only, so that many small steps would end in waiting.
+// larger is the next size: 50% and at least 1 GiB more, in whole GiB. Cloud providers allow only a few changes to a
+// volume per day, so many small steps would end in waiting.
 func larger(size int64) int64 {
 	const gib = 1 << 30
 	return (max(size/2*3, size+gib) + gib - 1) / gib * gib
@@ -161,7 +161,7 @@ func growing(c *state.Cluster) bool {
 	return slices.ContainsFunc(livingVolumes(c), state.Volume.Growing)
 }
 
-// expanding reports whether volumes grow, and that Kubernetes does not try in vain: it is worth waiting for.
+// expanding reports whether volumes are being expanded without errors, so that it is worth waiting.
 func expanding(c *state.Cluster) bool {
 	fails := func(v state.Volume) bool { return v.Growing() && v.Growth.Failed }
 	return growing(c) && !slices.ContainsFunc(livingVolumes(c), fails)
@@ -180,8 +180,8 @@ func spacious(c *state.Cluster, file, volumeSize int64) bool {
 	return file < roomBesideLog(volumeSize)
 }
 
-// logOutgrows reports of a member whether its log may take more than its room, which it will not once it restarts: a
-// former release started it.
+// logOutgrows reports whether a member's log may exceed its reserved space until it restarts, because an earlier
+// release started it.
 func logOutgrows(c *state.Cluster) func(state.Member) bool {
 	next := resources.LogLimit(c.Object, quotaSize(c))
 	return func(m state.Member) bool {

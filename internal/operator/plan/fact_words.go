@@ -37,10 +37,10 @@ func names(members []state.Member) []string {
 
 func namesOf(members []state.Member) string { return strings.Join(names(members), ", ") }
 
-// sentence begins with a capital letter.
+// sentence capitalizes the first letter.
 func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
-// few names the first of many things, so that a sentence about them can still be read.
+// few lists the first few names, so that the message stays readable.
 func few(names []string) string {
 	const most = 3
 	if len(names) <= most+1 {
@@ -64,5 +64,5 @@ func volumeName(m state.Member) string {
 // maxProblem bounds a message from elsewhere, in bytes, that goes into a record or the status.
 const maxProblem = 400
 
-// maxHeard bounds what others say, in bytes, within a sentence that people are told.
+// maxHeard limits the length, in bytes, of text from other components that is quoted within a message.
 const maxHeard = 120

@@ -24,7 +24,9 @@ func switched(side state.Side) *statetest.Builder {
 
 func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
-	drop := func(side state.Side) plan.Step { return set(side, plan.FinishRotation, "the old CA is no longer in use") }
+	drop := func(side state.Side) plan.Step {
+		return set(side, plan.FinishRotation, "the old CA is no longer in use")
+	}
 	serves := func(side, who string) string {
 		return "RotatingCA: the " + side + " CA is being rotated: these still have certificates from the old CA: " + who
 	}

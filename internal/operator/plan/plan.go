@@ -1,21 +1,21 @@
-// Package plan decides what to do next with a cluster. It is pure: ordered rules look at one observation
-// (state.Cluster) and yield a Decision. Its files are storeys, each of which uses only those below:
+// Package plan decides what to do next with a cluster. It is pure: ordered rules examine one observation
+// (state.Cluster) and produce a Decision. Its files form layers, and each layer uses only those below it:
 //
 //	plan.go    the rules in their order, and the walk over them
 //	rule_*.go  the rules by theme; no other file names them
-//	way_*.go   how something is done that several rules do: start, restart, remove a member
+//	way_*.go   procedures that several rules share: start, restart, remove a member
 //	walk.go    what rules and ways can say: do this step, wait for that
 //	fact_*.go  what is true of the cluster
-//	step*.go   what can be done, as plain data: to members (step.go), to data, and what is kept around both
+//	step*.go   what can be done, as plain data: to members (step.go), to data, and to supporting objects
 //
-// To add a rule: write a function that takes a *walk, put it at its place in rules, and describe it in a table test.
+// To add a rule, write a function that takes a *walk, insert it in rules, and describe it in a table test.
 package plan
 
 import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Next decides. It depends on nothing but the observation.
+// Next returns the decision for the cluster. It depends only on the observation.
 func Next(c *state.Cluster) Decision {
 	considered := *c
 	considered.Findings = map[any]any{}
@@ -31,74 +31,76 @@ func Next(c *state.Cluster) Decision {
 	return w.d
 }
 
-// rules in their order, which is the policy. One that waits forbids classes of steps to those below, but does not end
-// the walk, so that a member that is not running can always be started again. What Kubernetes may refuse for long, a
-// Pod, comes after what it does not have to accept; and that of a learner after those of voters.
+// rules are evaluated in order, and the order is the policy. A rule that waits forbids classes of steps to later rules
+// but does not end the walk, so that a member that is down can always be restarted. Creating a Pod, which Kubernetes
+// may reject for a long time, comes after steps that need no admission, and a learner's Pod comes after the voters'
+// Pods.
 var rules = []rule{
 	// May this cluster be touched at all?
 	{"deleting", deleting},              // Kubernetes collects what it owns
-	{"paused", paused},                  // a person works on it
+	{"paused", paused},                  // an administrator is working on it
 	{"stray volumes", strayVolumes},     // an ephemeral cluster would take over data that was promised to be kept
-	{"ownership", ownership},            // objects of its names belong to something else, or cannot be read
-	{"invalid spec", invalidSpec},       // no member is made from it
-	{"change of TLS", tlsModeChanged},   // the data names peers by URLs that would be others
+	{"ownership", ownership},            // objects with its names have another owner or cannot be read
+	{"invalid spec", invalidSpec},       // no member is created from it
+	{"change of TLS", tlsModeChanged},   // the peer URLs stored in the data would change
 	{"keep services and records", keep}, // harmless, and the seals must never wait
 	{"volume growth", volumeGrowth},     // a full volume may be what everything else waits for
 
 	// Is something under way that must not be disturbed, or has the cluster yet to begin?
-	{"operation in flight", operationInFlight}, // a member that defragments does not answer, and must not be missed
-	{"labels of Pods", podMetadata},            // disturbs nobody
+	{"operation in flight", operationInFlight}, // a defragmenting member does not respond, but is still needed
+	{"labels of Pods", podMetadata},            // causes no disruption
 	{"certificates", certificates},             // without them no member starts
-	{"recovery", recovery},                     // a new cluster takes the place of a lost one: nothing else acts
+	{"recovery", recovery},                     // a new cluster replaces a lost one: no other rule acts
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
 	{"bootstrap", bootstrap},                   // before a first quorum there is nothing to look after
 
 	// Is etcd's membership the one that the operator knows?
 	{"wrong cluster ID", wrongClusterID},      // the data on a volume is another cluster's
-	{"unmanaged member", unmanagedMember},     // somebody else changes the membership
+	{"unmanaged member", unmanagedMember},     // the membership was changed by hand
 	{"authentication required", authRequired}, // no change of the membership would succeed
 	{"outliving containers", outliving},       // an interruption is not over yet
-	{"finish removal", finishRemoval},         // what was begun ends first
+	{"finish removal", finishRemoval},         // a removal in progress finishes first
 	{"rebound volumes", reboundVolumes},       // a copy of the data may be older than what was acknowledged
-	{"hibernate", hibernate},                  // while it sleeps nothing is repaired
-	{"data lost for good", dataLostForGood},   // a majority cannot come back: a person decides
+	{"hibernate", hibernate},                  // nothing is repaired while it is hibernated
+	{"data lost for good", dataLostForGood},   // a majority cannot come back: an administrator decides
 	{"no majority", noMajority},               // a majority may come back: no change of the membership until then
-	{"untrusting members", untrusting},        // nobody can connect to them before they restart
+	{"untrusting members", untrusting},        // they accept no connections until they restart
 
 	// What endangers data or writes, before what is merely wanted.
-	{"alarms", alarms},                                   // somebody's data is corrupt: nobody is removed on a guess
-	{"no space", noSpace},                                // etcd accepts no writes
-	{"downgrade", downgrade},                             // while it is enabled nobody can join, so it is cancelled first
+	{"alarms", alarms},    // some data is corrupt: no member is removed on a guess
+	{"no space", noSpace}, // etcd accepts no writes
+	{"downgrade", downgrade},
+	// while it is enabled no member can join, so it is canceled first
 	{"replace lost member", replaceLost},                 // one more failure could cost the majority
-	{"requests that cannot be met", unmetRequests},       // a person waits for an answer
+	{"requests that cannot be met", unmetRequests},       // the user is waiting for an answer
 	{"leader on a cordoned node", leaderOffCordonedNode}, // an eviction is near, and would cost an election
 	{"learner in flight", learnerInFlight},               // one change of the membership at a time
-	{"missing Pod", missingPod},                          // a voter that does not run helps nobody
+	{"missing Pod", missingPod},                          // a voter that is down is restarted
 	{"Pod of a learner", learnerPod},
 	{"hung members", hungMembers}, // needs no quorum
 
-	// What the spec asks for, from what takes least.
+	// What the spec asks for, least disruptive first.
 	{"version edit", versionEdit},        // says what an upgrade or downgrade waits for
 	{"quota edit", quotaEdit},            // says why a quota would stop all writes
-	{"resize", resize},                   // cpu and memory, without a restart
+	{"resize", resize},                   // CPU and memory, without a restart
 	{"change members", changeMembers},    // restarts, one at a time
 	{"scale up", scaleUp},                // more voters first, so that a failure costs less
-	{"add before a move", addBeforeMove}, // nobody is missed while a member moves
+	{"add before a move", addBeforeMove}, // a move never reduces redundancy
 	{"scale down", scaleDown},            // last, because it takes redundancy away
 
 	// What can wait until all is well.
-	{"clean up", cleanUp},                 // volumes of removed members, once nobody can need them
+	{"clean up", cleanUp},                 // volumes of removed members, once they cannot be needed
 	{"defragmentation", defragmentation},  // never urgent
-	{"kept evidence", keptEvidence},       // a person may want to look at it
+	{"kept evidence", keptEvidence},       // an administrator may want to examine it
 	{"kept rebound volumes", keptRebound}, // only their owner deletes them
-	{"preferred leader", preferredLeader}, // a wish
+	{"preferred leader", preferredLeader}, // only a preference
 	{"spread", spread},                    // a hint
 	{"growing history", growingHistory},   // a warning long before writes stop
 	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
 	{"log room", logRoom},                 // a warning that holds up nothing
 }
 
-// rule looks at the cluster and adds to the decision.
+// rule examines the cluster and adds to the decision.
 type rule struct {
 	name string
 	look func(*walk)
@@ -113,8 +115,9 @@ func Rules() []string {
 	return names
 }
 
-// finish adds what follows from all that the rules have said: first of all the disruption budget, which protects more
-// voters when one of them announced that a member is about to stop or to be promoted (walk.announce, walk.promoting).
+// finish adds what follows from all the rules together. The most important part is the disruption budget, which
+// protects more voters if a rule announced that a member is about to be stopped or promoted (walk.announce,
+// walk.promoting).
 func (w *walk) finish() {
 	w.rule = "disruption budget"
 	w.budget()

@@ -26,8 +26,8 @@ func bootstrap(w *walk) {
 		w.ask(v1alpha1.ReasonResuming, "the bootstrap ConfigMap is missing, and no member can start from what remains",
 			withoutClaims(c))
 	case c.Latch == nil && len(c.Object.Status.Endpoints) > 0:
-		// Invariant: an EtcdCluster that ever served starts empty by a person's decision only. One that is created anew
-		// has no status.
+		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
+		// EtcdCluster has no status.
 		w.forbidden |= everything
 		w.ask(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
 			resources.LatchName(c.Object.Name)+" can be found", withoutAnything(c))
@@ -42,8 +42,8 @@ func bootstrap(w *walk) {
 	w.end()
 }
 
-// restoreLatch makes a lost latch anew from what the incarnations record, so that existing data is resumed and never
-// bootstrapped over. Whatever ran, or joined later, proves that the cluster had formed.
+// restoreLatch recreates a lost latch from what the incarnations record, so that existing data is resumed and never
+// bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
 func restoreLatch(w *walk) {
 	c := w.c
 	records := map[origin]bool{}
@@ -125,8 +125,8 @@ func form(w *walk) {
 	waitForMembers(w)
 }
 
-// bootstrapPause before a bootstrap starts again grows with each that failed, up to five minutes: what keeps the
-// members from being created may last.
+// bootstrapPause is the delay before a bootstrap is retried. It grows with each failure, up to five minutes, because
+// the cause may persist.
 func bootstrapPause(generation int64) time.Duration {
 	return min(time.Duration(generation-1)*10*time.Second, 5*time.Minute)
 }
@@ -151,12 +151,11 @@ func formedNow(c *state.Cluster) bool {
 }
 
 // bootstrapFailed says why this generation can never form: so many members lost their data, or their volume's content,
-// after they had run, or may have, that the others are no majority. None may start empty under its ID, so the
-// generation is given up. Invariant: the latch does not say formed, hence the client Services never existed and no
-// write was acknowledged to anybody; RestartBootstrap checks that again by writing the latch at the resourceVersion
-// that it saw. While a majority is left it may have formed unseen: it goes on, and those that are lost are replaced
-// once it has. A claim that waits for a volume of a class that the spec no longer names counts as gone: Kubernetes
-// changes no claim's class.
+// after they ran (or may have) that the rest is not a majority. None may start empty under its ID, so the generation is
+// abandoned. Invariant: the latch does not say formed, so the client Services never existed and no write was
+// acknowledged; RestartBootstrap checks that again by writing the latch at the resourceVersion that it saw. While a
+// majority remains, it may have formed unobserved, so it continues and the lost members are replaced afterward. A
+// pending PVC of a class that the spec no longer names counts as lost, because Kubernetes cannot change a PVC's class.
 func bootstrapFailed(c *state.Cluster) string {
 	var gone, waiting []string
 	for _, m := range c.Members {
@@ -177,7 +176,7 @@ func bootstrapFailed(c *state.Cluster) string {
 	}
 }
 
-// misplaced reports whether a claim waits for a volume of another storage class than the spec asks for by now.
+// misplaced reports whether a PVC is pending with a different StorageClass than the spec now asks for.
 func misplaced(c *state.Cluster, v *state.Volume) bool {
 	wanted := ptr.Deref(c.Object.Spec.Storage.StorageClassName, "")
 	return v != nil && v.PersistentVolume == "" && v.StorageClass != wanted &&
@@ -224,7 +223,7 @@ func (w *walk) recordBootstrapVersion() {
 	}
 }
 
-// reportDeferredVersion says why the wanted version does not reach the members yet.
+// reportDeferredVersion says why the desired version is not applied to the members yet.
 func (w *walk) reportDeferredVersion() {
 	wanted, has := w.c.Version(), bootstrapVersion(w.c)
 	if wanted == has || len(resources.Validate(w.c.Object, wanted)) > 0 {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// certificates keeps the authorities, the certificates that they sign, and what members are told to trust.
+// certificates reconciles the CAs, the certificates that they sign, and the members' CA bundle.
 func certificates(w *walk) {
 	if w.c.TLS == nil {
 		return
@@ -29,8 +29,8 @@ func certificates(w *walk) {
 	w.refresh()
 }
 
-// renewalAsked is a time that a person gave: certificates from before it are renewed. It is zero when nobody asked, or
-// when that cannot be done now.
+// renewalAsked is the time in the renewal annotation: certificates issued before it are renewed. It is zero if no
+// renewal was requested, or it cannot be done now.
 func (w *walk) renewalAsked() time.Time {
 	asked := w.c.Object.Annotations[v1alpha1.AnnotationRenewCertificates]
 	if asked == "" {
@@ -53,8 +53,8 @@ func (w *walk) renewalAsked() time.Time {
 	return time.Time{}
 }
 
-// certificate issues what is missing, damaged, about to expire, no longer what is wanted, or older than a person asked,
-// and publishes with it the CAs of its side.
+// certificate issues a certificate that is missing, damaged, about to expire, outdated, or older than a requested
+// renewal, and publishes the CAs of its side with it.
 func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	t := w.c.TLS
 	cert, a := t.Certificates[name], t.Authority(name.Side())
@@ -77,7 +77,7 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	}
 }
 
-// outOfDate says why a certificate has to be made or taken anew; empty when it need not, or cannot.
+// outOfDate says why a certificate must be issued or copied again; empty if it need not or cannot be.
 func (w *walk) outOfDate(
 	name state.CertificateName, cert state.Certificate, a state.Authority, asked time.Time,
 ) string {
@@ -112,8 +112,8 @@ func (w *walk) outOfDate(
 	}
 }
 
-// sourceHasNew says why a certificate is to be taken from its source. One of another authority has to wait until
-// everybody trusts that, and the peers' until no member demands another common name.
+// sourceHasNew says why a certificate should be copied from its source. One from a new CA must wait until that CA is
+// trusted everywhere, and the peer certificate until no member requires a different common name.
 func (w *walk) sourceHasNew(name state.CertificateName, cert state.Certificate, a state.Authority) string {
 	switch source := cert.Source; {
 	case source.Problem != "":
@@ -140,8 +140,8 @@ func (w *walk) untilThen(cert state.Certificate) string {
 	}
 }
 
-// remind reports a certificate whose source has no newer one, although five sixths of the life of what ends first, of
-// itself or of a CA above it, are over.
+// remind reports a certificate that its source has not renewed, although five sixths of its lifetime, or that of a CA
+// in its chain, have passed.
 func (w *walk) remind(name state.CertificateName, cert state.Certificate, a state.Authority) {
 	renewAt, end := cert.RenewAt, cert.NotAfter
 	if w.c.Now.Before(nearEnd(renewAt, end)) {
@@ -163,8 +163,8 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 		cert.Secret, end.UTC().Format(time.RFC3339), advice))
 }
 
-// trust publishes what members are to trust, and removes what no Pod mounts any more. Invariant: a ConfigMap that a Pod
-// names stays, or the Pod could not start again.
+// trust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap that a
+// Pod names stays, or the Pod could not restart.
 func (w *walk) trust() {
 	t := w.c.TLS
 	if t.Trust == "" || unrelated(w.c, state.PeerSide) || unrelated(w.c, state.ClientSide) {
@@ -175,7 +175,7 @@ func (w *walk) trust() {
 		return
 	}
 	if len(unreadablePods(w.c)) > 0 {
-		return // nobody knows what they mount
+		return // what they mount is unknown
 	}
 	used := []string{t.Trust}
 	for _, p := range w.c.Pods() {
@@ -192,10 +192,10 @@ func (w *walk) trust() {
 	}
 }
 
-// servedPoll is how often to look for what gives no event: which certificate a process serves.
+// servedPoll is how often to check which certificate a process serves. No event reports that.
 const servedPoll = time.Second
 
-// refresh has the kubelets bring renewed certificates to their Pods at once, and watches them being served.
+// refresh makes the kubelets deliver renewed certificates to their Pods immediately, and waits until they are served.
 func (w *walk) refresh() {
 	t := w.c.TLS
 	revision := t.Revision()

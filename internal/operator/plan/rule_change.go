@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// changeMembers changes one member at a time: those in trouble first, then the followers, the leader last, and after
-// all of them the one in the surge slot. Surplus voters are removed before, by another rule.
+// changeMembers changes one member at a time: unhealthy ones first, then the followers, then the leader, and finally
+// the one in the surge slot. Another rule removes surplus voters first.
 func changeMembers(w *walk) {
 	c := w.c
 	if !c.Etcd.Listed {

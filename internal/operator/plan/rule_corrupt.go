@@ -36,8 +36,8 @@ func (w *walk) unknownAlarm(a state.Alarm) {
 		a.Member))
 }
 
-// corruption handles an alarm about corrupt data: etcd accepts no writes while it is raised. The member is replaced by
-// another rule and the alarm ended then; what cannot be settled by a majority is for people.
+// corruption handles a corruption alarm, during which etcd rejects writes. Another rule replaces the member, and the
+// alarm is then disarmed. What a majority cannot settle is left to an administrator.
 func (w *walk) corruption(a state.Alarm) {
 	c := w.c
 	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
@@ -65,17 +65,17 @@ func (w *walk) corruption(a state.Alarm) {
 	}
 }
 
-// recoveredWith reports whether the alarm is about the data that this cluster was recovered with, or may be: all others
-// have theirs from that member, so that it proves nothing that they agree.
+// recoveredWith reports whether the alarm is, or may be, about the data that this cluster was recovered from. All other
+// members copied their data from that member, so their agreement proves nothing.
 func recoveredWith(c *state.Cluster, a state.Alarm) bool {
 	return slices.ContainsFunc(c.Recoveries, func(r *state.Recovery) bool {
 		return r.Loss.Chosen != 0 && (r.Loss.Chosen == a.ID || a.ID == 0 && c.Agreeing() == len(c.Voters()))
 	})
 }
 
-// overcome reports whether the alarm can end. Invariant: the linearizable list lacks the member that it names, and a
-// majority holds the same data. Where it names nobody, all voters hold the same, up to the same last revision, and
-// there are several to be compared.
+// overcome reports whether the alarm can be disarmed. Invariant: the linearizable list lacks the member that it names,
+// and a majority holds identical data. If it names no member, there are several voters, and all hold identical data up
+// to the same last revision.
 func overcome(c *state.Cluster, a state.Alarm) bool {
 	if a.ID != 0 {
 		return c.Etcd.Listed && c.MemberByID(a.ID) == nil && majorityAgrees(c)
@@ -88,8 +88,8 @@ func revisionsDiffer(members []state.Member) bool {
 	return slices.ContainsFunc(members, func(m state.Member) bool { return m.Probe.Revision != members[0].Probe.Revision })
 }
 
-// corruptionAdvice is what a person can do where no majority shows whose data is right. The operator replaces nobody
-// meanwhile, so it takes etcdctl; new members get the data of those that are left.
+// corruptionAdvice is the advice for when no majority shows whose data is correct. The operator replaces no member in
+// that state, so it takes etcdctl. New members get the data of those that remain.
 func corruptionAdvice(c *state.Cluster) string {
 	if c.Agreeing() == len(c.Voters()) && !revisionsDiffer(c.Voters()) {
 		return "All hashes match, so run etcdctl alarm disarm"
@@ -102,7 +102,7 @@ func corruptionAdvice(c *state.Cluster) string {
 		"corrupt members (etcdctl member remove), and run etcdctl alarm disarm"
 }
 
-// keptEvidence reports volumes whose data is corrupt or made etcd crash, which nobody but a person deletes.
+// keptEvidence reports volumes whose data is corrupt or made etcd crash. Only an administrator deletes them.
 func keptEvidence(w *walk) {
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Evidence && v.Retired {

@@ -15,13 +15,13 @@ import (
 const (
 	defaultUnusedPercent = 50
 	defaultMinUnused     = 100 << 20
-	// defragmentationRest is how long a member is left alone after a defragmentation: where data comes and goes, the
-	// space would be used again soon.
+	// defragmentationRest is how long a member is left alone after a defragmentation. If data churns, the space would soon
+	// be used again.
 	defragmentationRest = time.Hour
 )
 
-// defragmentation gives unused space of the database files back, when all members are healthy and nothing else is to
-// be done or waited for. It comes last: it is never urgent. A full quota is another rule's.
+// defragmentation reclaims unused space in the database files when all members are healthy and nothing else is pending.
+// It comes last because it is never urgent. Another rule handles a full quota.
 func defragmentation(w *walk) {
 	w.copies()
 	c := w.c
@@ -53,13 +53,13 @@ func defragmentation(w *walk) {
 	w.defragmentNext(fragmented)
 }
 
-// copies settles what is recorded of defragmentations that have ended, and tells of those that were cut off.
+// copies updates the records of finished defragmentations, and reports those that were interrupted.
 func (w *walk) copies() {
 	for _, m := range w.c.Members {
 		if m.Volume == nil || !m.Probe.Answered || m.Defragmentation.Running {
 			continue
 		}
-		// After a failure its container may have ended, which the kubelet has yet to tell.
+		// After a failure the container may have exited without the kubelet having reported it yet.
 		unclear := m.Defragmentation.Err != "" && m.Volume.Copies.Container == m.Pod.ContainerID
 		if m.Copies() != m.Volume.Copies && !unclear {
 			w.ensure(RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})

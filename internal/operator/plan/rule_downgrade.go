@@ -8,12 +8,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// etcd goes back by a minor in two phases: once the downgrade is enabled, the cluster version is lowered and every
-// member converts its data; then the members get the former binary, one at a time. While it is enabled no member can
-// join, so that whatever adds one has it cancelled first.
+// etcd downgrades by one minor version in two phases. Once the downgrade is enabled, the cluster version is lowered and
+// every member converts its data. Then the members get the older binary, one at a time. No member can join while it is
+// enabled, so it is canceled before one is added.
 
 // downgrade enables and cancels etcd's downgrade. Invariant: it is enabled only while every member is healthy and none
-// is to be added, and cancelled before one is.
+// needs to be added, and is canceled before one is.
 func downgrade(w *walk) {
 	c := w.c
 	if !c.Formed() || !c.Etcd.Listed {
@@ -41,8 +41,7 @@ func (w *walk) cancelDowngrade(why string) {
 	w.wakeAfter(learnerPoll)
 }
 
-// mayDowngrade reports whether a person wants a version that is one minor below the cluster version, and that nothing
-// is in the way.
+// mayDowngrade reports whether the spec asks for one minor version below the cluster version, and nothing blocks that.
 func mayDowngrade(c *state.Cluster) bool {
 	return c.Object.Spec.Version != nil && c.Etcd.ClusterVersion != "" &&
 		nextMinor(c.Version()) == c.Etcd.ClusterVersion && refuseDowngrade(c) == nil && joining(c) == ""
@@ -64,7 +63,8 @@ func joining(c *state.Cluster) string {
 	return ""
 }
 
-// forceSnapshots has all members save a snapshot, before an upgrade that needs it. It reports whether it is at that.
+// forceSnapshots makes all members save a snapshot before an upgrade that needs it. It reports whether that is in
+// progress.
 func (w *walk) forceSnapshots() bool {
 	c := w.c
 	name := oldLogs(c)
@@ -90,7 +90,8 @@ func (w *walk) forceSnapshots() bool {
 	return true
 }
 
-// forgetSnapshots takes back that logs were saved, when the minor is wanted that writes what later ones cannot read.
+// forgetSnapshots clears the record of saved snapshots if the spec asks for the minor version whose log entries later
+// ones cannot read.
 func (w *walk) forgetSnapshots() {
 	if state.Older(w.c.Version(), forgotten) && logsSaved(w.c) {
 		w.ensure(RecordSnapshots{})

@@ -15,7 +15,7 @@ import (
 )
 
 // deleting leaves a cluster alone that is being deleted: owner references do the rest, with or without the operator. So
-// does the deletion of its namespace, in which nothing can be created any more.
+// does the deletion of its namespace, in which nothing can be created anymore.
 func deleting(w *walk) {
 	if w.c.NamespaceDeleting {
 		w.forbid(everything, v1alpha1.ReasonDeleting, "the namespace is being deleted, along with the cluster and its data")
@@ -64,8 +64,8 @@ func strayVolumes(w *walk) {
 	w.end()
 }
 
-// ownership waits for objects of the same names that belong to something else, most often to a predecessor of the
-// same name that is being collected. Nothing of theirs is ever used.
+// ownership waits for objects with the cluster's names that belong to something else, usually a predecessor that is
+// being garbage-collected. They are never used.
 func ownership(w *walk) {
 	if len(w.c.Leftovers.Foreign) == 0 {
 		return
@@ -92,8 +92,8 @@ func ownership(w *walk) {
 	}
 }
 
-// invalidSpec refuses what the schema cannot see. The members that run go on, and those that have lost their Pods get
-// new ones; nothing else is done to members as long as it is about what they are made from.
+// invalidSpec rejects what the schema cannot check. Running members keep running, and those that lose their Pods get
+// new ones. Nothing else is done to members while the error affects what they are created from.
 func invalidSpec(w *walk) {
 	faults, forbidden := resources.Validate(w.c.Object, w.c.Version()), class(0)
 	if len(faults) > 0 {
@@ -109,8 +109,8 @@ func invalidSpec(w *walk) {
 	}
 }
 
-// tlsModeChanged refuses to run data of members that spoke TLS without it, and the other way round: the peer URLs, from
-// which the members' IDs are made, would be others.
+// tlsModeChanged refuses to run data that was created with TLS without it, and vice versa. The peer URLs, from which
+// the member IDs are derived, would change.
 func tlsModeChanged(w *walk) {
 	c := w.c
 	recorded := ""
@@ -145,8 +145,8 @@ func tlsModeChanged(w *walk) {
 	w.end()
 }
 
-// operationInFlight leaves the cluster as it is while a member is defragmented or the history compacted: a member that
-// does not answer for minutes is one that must not be missed. Members that do not run are started all the same.
+// operationInFlight leaves the cluster unchanged while a member is defragmented or the history is compacted. A member
+// may not respond for minutes, and is still needed. Members that are down are still restarted.
 func operationInFlight(w *walk) {
 	const nothing = membership | cleanup | authority
 	for _, m := range w.c.Members {
@@ -159,8 +159,8 @@ func operationInFlight(w *walk) {
 	}
 }
 
-// wrongClusterID stops everything when a member answers for another cluster: an address leads to the wrong place, or
-// data was exchanged below us.
+// wrongClusterID stops everything if a member reports a different cluster ID: an address leads to the wrong place, or
+// the data was swapped.
 func wrongClusterID(w *walk) {
 	if len(w.c.Etcd.WrongClusterID) == 0 || !w.c.Formed() {
 		return
@@ -171,8 +171,8 @@ func wrongClusterID(w *walk) {
 	w.end()
 }
 
-// unmanagedMember keeps away from a membership that somebody else changes: a member at a peer URL that is none of the
-// cluster's may be its own, moved. Nothing is removed or deleted until a person has settled it.
+// unmanagedMember leaves the membership alone while it is being changed by hand. A member with an unknown peer URL may
+// be one of the cluster's own whose URL was changed. Nothing is removed or deleted until an administrator resolves it.
 func unmanagedMember(w *walk) {
 	if len(w.c.Etcd.Unmanaged) == 0 {
 		return
@@ -187,8 +187,8 @@ func unmanagedMember(w *walk) {
 			"member remove)")
 }
 
-// authRequired reports that somebody switched etcd's authentication on and left the operator out. The members serve,
-// and may even answer about themselves, but nobody could finish what is begun here.
+// authRequired reports that etcd's authentication was enabled without giving the operator access. The members serve,
+// and may even report their status, but the operator could not finish any change that it began.
 func authRequired(w *walk) {
 	refused := func(m state.Member) bool { return m.Probe.Forbidden }
 	if !w.c.Etcd.Forbidden && !slices.ContainsFunc(w.c.Members, refused) {
@@ -232,7 +232,7 @@ func noMajority(w *walk) {
 	}
 }
 
-// volumeNames are the claims that carry the cluster's name and are not retired.
+// volumeNames are the PVCs that carry the cluster's name and are not retired.
 func volumeNames(c *state.Cluster) []string {
 	var names []string
 	for _, m := range c.Members {

@@ -8,11 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// hibernate stops all members by the user's wish: followers first, and the leader, which holds every acknowledged
-// write, when the others have ended. A majority is given up on purpose, so no projection is asked. Invariant: each
-// member that is stopped has its data on a volume that is its own and stays, so that it can start again as the same
-// member; no change of the membership is in flight. While it holds, nothing is repaired: quorum lost, replacement and
-// missing Pods are rules that come later.
+// hibernate stops all members at the user's request: followers first, then the leader, which holds every acknowledged
+// write. Quorum is given up on purpose, so there is no projection. Invariant: each stopped member has its data on its
+// own volume, which is kept, so that it can restart as the same member; no membership change is in flight. Nothing is
+// repaired during hibernation, because the rules for quorum loss, replacement and missing Pods come later.
 func hibernate(w *walk) {
 	c := w.c
 	switch {
@@ -34,12 +33,12 @@ func hibernate(w *walk) {
 	w.end()
 }
 
-// stopAll stops one member after the other, and waits for the end of their Pods.
+// stopAll stops one member at a time, and waits for their Pods to terminate.
 func (w *walk) stopAll() {
 	c := w.c
 	running, ending, hint := w.toStop()
 	if len(running) > 0 && (w.d.Step != nil || w.forbidden&creation != 0) {
-		return // something else comes first, or what has been told above is in the way
+		return // something else comes first, or a problem reported above blocks it
 	}
 	all := len(running)
 	running = slices.DeleteFunc(running, w.mustRun)
@@ -70,8 +69,8 @@ func (w *walk) mustRun(m state.Member) bool {
 	return problem != ""
 }
 
-// toStop are the members that run, and the names of the Pods that are about to end; among them, while etcd's list
-// cannot be read any more, those of members whose removal was recorded; and what a person can do when a node is off.
+// toStop returns the running members, the names of the terminating Pods, and the advice for a node that is down. While
+// etcd's member list is unavailable, the Pods include those of members whose removal was recorded.
 func (w *walk) toStop() (running []state.Member, ending []string, hint string) {
 	c := w.c
 	for _, m := range c.Members {
@@ -84,7 +83,7 @@ func (w *walk) toStop() (running []state.Member, ending []string, hint string) {
 		}
 	}
 	for _, p := range c.Leftovers.Pods {
-		// No claim that could ever be started names its member: it was retired, or is of a bootstrap that failed.
+		// No PVC that could ever be started names its member: it was retired, or belongs to a failed bootstrap.
 		if !p.Terminating {
 			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: "the cluster is hibernated"},
 				v1alpha1.ReasonHibernating, "its member was removed")
@@ -94,7 +93,7 @@ func (w *walk) toStop() (running []state.Member, ending []string, hint string) {
 	return running, ending, hint
 }
 
-// stopsBefore orders the members: the leader last or, once there is none any more, the one that applied most; else from
+// stopsBefore orders the members: the leader last or, once there is none anymore, the one that applied most; else from
 // the highest slot down.
 func (w *walk) stopsBefore(a, b state.Member) int {
 	if w.c.Etcd.Leader == 0 {
@@ -103,8 +102,8 @@ func (w *walk) stopsBefore(a, b state.Member) int {
 	return leaderLast(w.c, a, b)
 }
 
-// stopObstacle says why the member's Pod must not be stopped now: its data would go, or it would not be known that it
-// must never start empty; and what a person can do about that. Empty when nothing is in the way.
+// stopObstacle says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
+// it is not yet recorded that it must never start empty. Both are empty if nothing blocks it.
 func stopObstacle(c *state.Cluster, m state.Member) (problem, do string) {
 	switch v := m.Volume; {
 	case v == nil:
@@ -122,8 +121,8 @@ func stopObstacle(c *state.Cluster, m state.Member) (problem, do string) {
 	}
 }
 
-// wakeAdvice is what a person can do about a member that must not be stopped. Only a cluster that is awake replaces it,
-// and not every one by itself.
+// wakeAdvice is the advice for a member that must not be stopped. It is only replaced while the cluster is awake, and
+// not always automatically.
 func wakeAdvice(c *state.Cluster, m state.Member) string {
 	switch why := endangered(c, m); {
 	case why == "" && m.Volume == nil: // it is there, but cannot be read
@@ -134,7 +133,7 @@ func wakeAdvice(c *state.Cluster, m state.Member) string {
 	return "Remove spec.hibernated and, to replace the member, run " + askCommand(c, m)
 }
 
-// asleep says that everything has ended, and what waits for the end of the sleep.
+// asleep reports that all Pods have terminated, and what is deferred until the cluster wakes.
 func (w *walk) asleep() {
 	c := w.c
 	w.d.Asleep = "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"

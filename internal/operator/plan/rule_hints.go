@@ -51,8 +51,8 @@ func pullSecrets(w *walk) {
 		"spec.image.pullSecrets", c.OperatorPullSecrets[0], c.Object.Namespace))
 }
 
-// logRoom warns of write-ahead logs that can fill what a member's data may take. It holds up nothing, and is silent
-// while there is something else to tell.
+// logRoom warns about write-ahead logs that can fill a member's storage. It blocks nothing, and stays silent while
+// there is something else to report.
 func logRoom(w *walk) {
 	c := w.c
 	if w.d.Step != nil || len(w.d.Blocked) > 0 {

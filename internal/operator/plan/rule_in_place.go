@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// podMetadata brings labels and annotations of running Pods up to date, which disturbs nobody.
+// podMetadata updates the labels and annotations of running Pods, which causes no disruption.
 func podMetadata(w *walk) {
 	for _, m := range w.c.Members {
 		if m.Pod == nil || m.Pod.Terminating {
@@ -22,8 +22,8 @@ func podMetadata(w *walk) {
 	}
 }
 
-// outliving keeps the announcement up while a container still runs whose image was changed: its Pod is about to be
-// interrupted, and Kubernetes still counts it.
+// outliving keeps the disruption budget raised while a container whose image was changed is still running. Its Pod is
+// about to be interrupted, and Kubernetes still counts it as available.
 func outliving(w *walk) {
 	for _, m := range w.c.Voters() {
 		if m.Pod != nil && m.Outlived() && m.Pod.Ready {
@@ -32,9 +32,9 @@ func outliving(w *walk) {
 	}
 }
 
-// resize brings cpu and memory of running Pods up to date: the container runs on. One at a time, and only while all
-// others are healthy, because a limit that is too low ends etcd. A member whose node has no room for more holds up
-// nobody: it may wait for days.
+// resize updates the CPU and memory of running Pods without a restart. It changes one at a time, and only while all
+// others are healthy, because a limit that is too low kills etcd. A member whose node has no room blocks no other,
+// because it may wait for days.
 func resize(w *walk) {
 	c := w.c
 	if !c.Etcd.Listed {
@@ -79,15 +79,15 @@ func wantsResize(c *state.Cluster, m state.Member) bool {
 	return d.Resources && len(d.Recreate) == 0 && !unresizable(c, m, d)
 }
 
-// isResized reports whether the member's node has yet to change its cpu and memory.
+// isResized reports whether the member's node has yet to change its CPU and memory.
 func isResized(m state.Member) bool {
 	return m.Pod != nil && m.Pod.Resize.Pending != "" && !m.Pod.Resize.Infeasible
 }
 
-// mayRunShort reports whether the member may be short of cpu or memory once its node has changed them.
+// mayRunShort reports whether the member may run short of CPU or memory after its resize.
 func mayRunShort(m state.Member) bool { return isResized(m) && !m.Pod.Resize.Harmless }
 
-// tellFitsNoNode reports a member that can neither be resized nor be created anew with what the spec asks for.
+// tellFitsNoNode reports a member that can neither be resized nor recreated with the resources in the spec.
 func (w *walk) tellFitsNoNode() bool {
 	for _, m := range w.c.Voters() {
 		if !fitsNoNode(w.c, m) {

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// leaderOffCordonedNode moves the leadership away from a node that is cordoned, before an eviction stops the leader
-// there: an orderly transfer costs no election. Where all nodes are cordoned it stays where it is. It goes on beside
-// other changes, which none of its heirs has to undergo: so nobody hands it back.
+// leaderOffCordonedNode transfers leadership away from a cordoned node before an eviction stops the leader, because an
+// orderly transfer needs no election timeout. If all nodes are cordoned, the leader stays. This runs alongside other
+// changes, and only picks a successor that needs no change, so leadership is not transferred back.
 func leaderOffCordonedNode(w *walk) {
 	c := w.c
 	leader := c.MemberByID(c.Etcd.Leader)
@@ -43,7 +43,7 @@ func mayInherit(c *state.Cluster, m state.Member) bool {
 	return known && n.Ready && !n.Unschedulable
 }
 
-// preferredLeader hands the leadership to the member that a person prefers, when there is nothing else to do.
+// preferredLeader transfers leadership to the preferred member when there is nothing else to do.
 func preferredLeader(w *walk) {
 	c := w.c
 	name := c.Object.Annotations[v1alpha1.AnnotationPreferredLeader]

@@ -58,7 +58,7 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	return lost(c, l)
 }
 
-// awaitLearner says what a new member waits for, and what a person can do about it.
+// awaitLearner says what a new member is waiting for, and what an administrator can do about it.
 func (w *walk) awaitLearner(l state.Member) {
 	w.forbidden |= membership
 	if l.Health == state.Healthy {

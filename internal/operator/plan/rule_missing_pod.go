@@ -7,7 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// missingPod starts members that have no Pod, on their volumes; more than one at once, because they do not run.
+// missingPod starts members that have no Pod, on their volumes. It starts several at once, because they are already
+// down.
 func missingPod(w *walk) {
 	var launches []Launch
 	var awaited []state.Member
@@ -35,20 +36,20 @@ func missingPod(w *walk) {
 	w.await(awaited)
 }
 
-// stage is where a voter is on its way to serve clients.
+// stage is how far a voter is on its way to serving clients.
 type stage int
 
 const (
 	serves stage = iota
 	// starts: nothing is in the way of its Pod.
 	starts
-	// waits for something that passes, or that a person ends.
+	// waits for something temporary, or for an administrator.
 	waits
 	// leaves: it is about to be removed, and not started before.
 	leaves
 )
 
-// stageOf says where the voter is, and what it waits for.
+// stageOf returns the voter's stage, and what it is waiting for.
 func (w *walk) stageOf(m state.Member) (stage, string) {
 	switch c, p := w.c, m.Pod; {
 	case p != nil && p.Terminating:
@@ -70,7 +71,7 @@ func (w *walk) stageOf(m state.Member) (stage, string) {
 	}
 }
 
-// await says what members wait for, and what a person can do about it.
+// await says what the members are waiting for, and what an administrator can do about it.
 func (w *walk) await(members []state.Member) {
 	if len(members) == 0 {
 		return
@@ -111,8 +112,8 @@ func (w *walk) dismisses() bool {
 	return victim.Pod == nil && w.project(quorum.Remove, victim.ID).Allowed
 }
 
-// correctImage gives the only voter, which runs another release than it is to, the image that is wanted by now, such as
-// with the right digest. Any other change waits for its health, which only this brings.
+// correctImage gives the desired image, such as one with the correct digest, to a sole voter that runs the wrong
+// release. Every other change waits for its health, which only this can restore.
 func (w *walk) correctImage(m state.Member, activity string) {
 	c := w.c
 	if len(c.Voters()) > 1 || !m.Probe.Answered || m.Outlived() || m.Pod.Terminating ||

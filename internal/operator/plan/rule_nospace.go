@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// noSpace makes a cluster accept writes again that has reached its quota, as far as it may: larger volumes give a
-// larger quota; unused space is given back, one member at a time; history is dropped only where the spec says so. The
-// alarm is disarmed once every member is well below its quota. Meanwhile no member is removed that is not lost.
+// noSpace makes a cluster that has reached its quota accept writes again, as far as it is allowed to. Larger volumes
+// give a larger quota, unused space is reclaimed one member at a time, and history is compacted only if the spec allows
+// it. The alarm is disarmed once every member is well below its quota. Until then only lost members are removed.
 func noSpace(w *walk) {
 	var raised []state.Alarm
 	var names []string
@@ -45,14 +45,14 @@ func noSpace(w *walk) {
 	w.forbid(membership, v1alpha1.ReasonAlarm, message)
 }
 
-// replacing reports whether a member is lost, or the one in its place on its way: restarts that load a larger quota,
-// and defragmentation, wait for it. Of two voters none can be restarted before there is a third.
+// replacing reports whether a member is lost or its replacement is joining. Restarts for a larger quota and
+// defragmentation wait for that. With two voters, neither can be restarted until there is a third.
 func replacing(c *state.Cluster) bool {
 	return c.Learner() != nil || len(c.Voters()) == 2 ||
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" })
 }
 
-// makeSpace does the next thing that helps, and says what it is, or what a person has to do.
+// makeSpace takes the next step that helps, and says what it is or what an administrator must do.
 func (w *walk) makeSpace(raised []state.Alarm) string {
 	c := w.c
 	if w.forbidden&membership != 0 || !c.Etcd.Listed {
@@ -70,7 +70,8 @@ func (w *walk) makeSpace(raised []state.Alarm) string {
 	if len(full) > 0 && expanding(c) {
 		return "The quota will grow once the volumes are expanded"
 	}
-	// A quota as large as volumes that still grow would let them fill up, and ephemeral data would go with a restart.
+	// A quota sized for volumes that are still being expanded would let them fill up, and a restart would lose ephemeral
+	// data.
 	if small := belowWantedQuota(c); len(small) > 0 && !expanding(c) && !c.Ephemeral() {
 		return w.raiseQuota(small)
 	}
@@ -88,9 +89,9 @@ func (w *walk) makeSpace(raised []state.Alarm) string {
 	}
 }
 
-// freedUnseen reports whether a compaction may have freed more of the database than the member says: pages count as
-// used until later writes, of which there are none now (bbolt, Stats.FreePageN, is without pending pages). A
-// defragmentation brings it to light; one after the compaction is enough.
+// freedUnseen reports whether a compaction may have freed more space than the member reports. Pages count as used until
+// later writes, and there are none now (bbolt, Stats.FreePageN, excludes pending pages). One defragmentation after the
+// compaction reveals it.
 func freedUnseen(c *state.Cluster, m state.Member) bool {
 	return m.Probe.Answered && percent(m.Probe.DBSize, m.Quota()) >= highPercent &&
 		(m.Defragmentation.Ended.IsZero() || m.Defragmentation.Err != "" || beforeCompaction(c, m))
@@ -101,8 +102,8 @@ func beforeCompaction(c *state.Cluster, m state.Member) bool {
 	return m.Defragmentation.Ended.Before(c.Etcd.Compaction.Ended)
 }
 
-// disarm proposes to end an alarm. Invariant: every member that can be asked is below its quota with room to spare, so
-// that etcd does not raise it again at once; that is looked at live.
+// disarm proposes to disarm an alarm. Invariant: every reachable member is well below its quota, so that etcd does not
+// raise it again immediately; that is checked live.
 func (w *walk) disarm(raised []state.Alarm) {
 	for _, a := range raised {
 		if a.ID != 0 {
@@ -120,7 +121,7 @@ func (w *walk) raiseQuota(small []state.Member) string {
 		namesOf(small))
 }
 
-// defragmentAbove gives unused space back: the data itself leaves room in every member that is above.
+// defragmentAbove reclaims unused space. The data itself fits in every member that is above its quota.
 func (w *walk) defragmentAbove(above []state.Member) string {
 	var rested []state.Member
 	for _, m := range above {
@@ -170,7 +171,7 @@ func (w *walk) compact() string {
 	return fmt.Sprintf("Its history is being compacted, keeping the latest %s", count(int(c.KeepRevisions()), "revision"))
 }
 
-// advice is what a person can do where the operator may not, or where what it may does not help.
+// advice is what an administrator can do when the operator is not allowed to act, or its actions do not help.
 func (w *walk) advice(above []state.Member) string {
 	c := w.c
 	todo := []string{"delete data, compact and defragment"}
@@ -187,12 +188,12 @@ func (w *walk) advice(above []state.Member) string {
 	return do
 }
 
-// either is a sentence of several things of which one helps.
+// either joins alternatives into a sentence.
 func either(todo []string) string {
 	return sentence(strings.Join(todo, ", or "))
 }
 
-// largerQuota is how a person gives the members a larger quota; nothing where that would cost their data.
+// largerQuota is the advice for getting a larger quota; nil if that would lose the members' data.
 func largerQuota(c *state.Cluster) []string {
 	const anySize = 1 << 60
 	switch {
@@ -220,8 +221,8 @@ func dataFillsQuota(m state.Member) bool {
 	return m.Probe.Answered && (m.Quota() == 0 || percent(m.Probe.DBSizeInUse, m.Quota()) >= highPercent)
 }
 
-// silentMembers names a member that may run, and does not tell its size. One that is known not to run counts for
-// nothing: when it is started again and above its quota, it raises the alarm anew.
+// silentMembers names the members that may be running but do not report their size. One that is known to be down does
+// not count: if it restarts above its quota, it raises the alarm again.
 func silentMembers(c *state.Cluster) string {
 	return namesOf(membersThat(c, func(m state.Member) bool {
 		return !m.Probe.Answered && m.Pod != nil && (m.Health == state.Unknown || m.Pod.Running)

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// dataLostForGood says when a majority of the voters has lost its data for ever, with the evidence, and begins the
-// recovery once the user agrees to exactly that. Invariant: without a consent that names this evidence nothing is done
-// but to read the volumes that are left; BeginRecovery is planned again on a live observation.
+// dataLostForGood reports, with evidence, that a majority of the voters has permanently lost its data, and begins the
+// recovery once the user approves exactly that. Invariant: without an approval that names this evidence, nothing is
+// done except reading the remaining volumes; BeginRecovery is planned again on a live observation.
 func dataLostForGood(w *walk) {
 	c := w.c
 	e := examine(c)
@@ -35,7 +35,8 @@ func dataLostForGood(w *walk) {
 	}
 }
 
-// tellDoubts says what has to be known before a loss is proven: what a person can do about it, or else what goes on.
+// tellDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is in
+// progress.
 func (w *walk) tellDoubts(doubts []doubt) {
 	asked := false
 	for _, d := range doubts {
@@ -54,7 +55,7 @@ func (w *walk) tellDoubts(doubts []doubt) {
 	}
 }
 
-// QuorumLoss is the loss that is proven now, or that is recovered from; nil when there is none.
+// QuorumLoss is the loss that is currently proven or being recovered from; nil if there is none.
 func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
 	switch r := c.Underway(); {
 	case r == nil:
@@ -106,7 +107,7 @@ func (w *walk) consented(loss state.QuorumLoss) {
 		if s := loss.ChosenSurvivor(); s != nil {
 			version, size = s.Version, 1
 		}
-		// Whoever names a survivor as well does not make it one whose Pod may be taken for ended.
+		// Listing a survivor in confirmMissing must not allow its Pod to be treated as stopped.
 		confirmed := slices.DeleteFunc(slices.Clone(consent.ConfirmMissing), func(name string) bool {
 			return !slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.Name == name })
 		})
@@ -124,7 +125,7 @@ func missingNames(loss state.QuorumLoss) string {
 	return strings.Join(names, ", ")
 }
 
-// unconfirmed are the missing members that may still run somewhere, as far as is known, and that nobody vouches for.
+// unconfirmed are the missing members that may still be running somewhere, and that the user has not confirmed.
 func unconfirmed(loss state.QuorumLoss, confirmed []string) []string {
 	var names []string
 	for _, m := range loss.Missing {
@@ -183,7 +184,7 @@ func copyPlan(loss state.QuorumLoss) string {
 		"under a new cluster ID and new member IDs."
 }
 
-// keptVolumes are the claims of members that are none any more.
+// keptVolumes are the PVCs of former members.
 func keptVolumes(c *state.Cluster) []string {
 	var names []string
 	for _, v := range c.Leftovers.Volumes {

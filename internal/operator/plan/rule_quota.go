@@ -44,7 +44,7 @@ func quotaEdit(w *walk) {
 	}
 }
 
-// editsOf names what else of the spec waits with the quota.
+// editsOf names the other spec changes that are on hold with the quota.
 func editsOf(c *state.Cluster, held []state.Member) string {
 	var fields []string
 	for _, m := range held {
@@ -58,8 +58,8 @@ func editsOf(c *state.Cluster, held []state.Member) string {
 	return strings.Join(slices.Compact(fields), ", ")
 }
 
-// defragmentForQuota has one of the members rewrite a file that is too large for the quota, and says what is waited
-// for. What a person has forbidden, or what does not help, is left to one.
+// defragmentForQuota defragments one member whose file is too large for the quota, and says what is pending. If the
+// spec forbids that, or it does not help, it is left to an administrator.
 func (w *walk) defragmentForQuota(above []state.Member) string {
 	const by = ". Defragment by hand (etcdctl defrag --cluster), or raise etcd.quotaBackendBytes"
 	c, names := w.c, namesOf(above)

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// recovery carries out what a record of consent says, level by level of what exists: no Pod of the lost cluster runs;
-// its data is on a new volume; nobody trusts the former CAs; the latch is the new cluster's. No other rule acts
-// meanwhile. Until the latch has changed nothing of the lost cluster is, so deleting the record goes back to before.
+// recovery carries out an approved recovery, working from what exists: no Pod of the lost cluster runs; its data is on
+// a new volume; the old CAs are no longer trusted; the latch belongs to the new cluster. No other rule acts in the
+// meantime. Nothing of the lost cluster changes before the latch does, so deleting the record rolls the recovery back.
 func recovery(w *walk) {
 	c := w.c
 	if c.Latch == nil {
@@ -67,8 +67,8 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 	return !r.RequestedBy(c.Object.Spec.Restore) || !salvaged(r) && r.Version != c.Version()
 }
 
-// giveUpRestore goes back to before a restore that the spec does not ask for any more. Invariant: the latch is still
-// that of the former cluster, and the volume was made for this restore: it holds a copy of what is in the archive.
+// giveUpRestore rolls back a restore that the spec no longer asks for. Invariant: the latch still belongs to the old
+// cluster, and the volume was created for this restore, so it only holds a copy of the backup.
 func (w *walk) giveUpRestore(r *state.Recovery) {
 	const why = "spec.restore or spec.version has changed"
 	if r.Salvage != nil && !r.Salvage.Terminating {
@@ -84,8 +84,8 @@ func (w *walk) giveUpRestore(r *state.Recovery) {
 	}
 }
 
-// endStrays deletes Pods that were started for the lost cluster after it was given up: they keep the names of the new
-// cluster's. Invariant: consent is recorded, and their data stays on the volumes.
+// endStrays deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the new
+// cluster's Pod names. Invariant: the approval is recorded, and their data stays on the volumes.
 func (w *walk) endStrays(r *state.Recovery) {
 	for _, p := range r.Strays {
 		if !p.Terminating {
@@ -95,7 +95,8 @@ func (w *walk) endStrays(r *state.Recovery) {
 	}
 }
 
-// latchLostInRecovery stops while nothing shows which of two clusters is the one: a bootstrap could start either empty.
+// latchLostInRecovery stops while nothing shows which of the two clusters is current, because a bootstrap could start
+// either one empty.
 func (w *walk) latchLostInRecovery() {
 	for _, r := range w.c.Recoveries {
 		if r.Finished {
@@ -114,8 +115,8 @@ func (w *walk) latchLostInRecovery() {
 	}
 }
 
-// contradiction says what does not fit the evidence any more: a missing member is back, or the chosen volume is
-// another. The rest of the evidence is not looked at again.
+// contradiction says what no longer matches the evidence: a missing member is back, or the chosen volume has changed.
+// The rest of the evidence is not checked again.
 func contradiction(c *state.Cluster, r *state.Recovery) string {
 	for _, gone := range r.Loss.Missing {
 		if why := back(c, gone); why != "" {
@@ -159,9 +160,9 @@ func back(c *state.Cluster, gone state.Missing) string {
 	}
 }
 
-// fence stops all Pods of the lost cluster, and those that inspected it, and waits until they are gone. One that cannot
-// end, because its node is gone, is deleted without its kubelet's word: only where the node is gone or out of service,
-// or the user vouches for the member. Invariant: a consent is recorded, and a Pod is no data: every volume stays.
+// fence stops all Pods of the lost cluster and its inspection Pods, and waits until they are deleted. A Pod that cannot
+// terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed the member.
+// Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
 func (w *walk) fence(r *state.Recovery) bool {
 	c, words, hint := w.c, r.Words(), ""
 	var waiting []string
@@ -202,7 +203,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 	return true
 }
 
-// replaceAuthorities makes CAs that neither a member nor a client of the lost cluster has a certificate of. It
+// replaceAuthorities creates new CAs, so that no member or client of the lost cluster has a valid certificate. It
 // reports whether there is still something to do.
 func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	t := w.c.TLS

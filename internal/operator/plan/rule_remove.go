@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// finishRemoval ends what a confirmed removal began: it retires the volume, then deletes the Pod. Invariant: etcd's
+// finishRemoval completes a confirmed removal: it retires the volume, then deletes the Pod. Invariant: etcd's
 // linearizable list lacks the member, so raft never lets it vote again, whatever its Pod and volume still do.
 func finishRemoval(w *walk) {
 	c := w.c
@@ -26,7 +26,7 @@ func finishRemoval(w *walk) {
 			"etcd no longer lists the member")
 	}
 	for _, p := range c.Leftovers.Pods {
-		// The removal is the fence: raft ignores the member from now on, also on a node that nobody can reach.
+		// The removal is the fence: raft ignores the member from now on, even on an unreachable node.
 		n, exists := c.Nodes[p.Node]
 		force := exists && !n.Ready || p.Node != "" && nodeDeleted(c, p.Node) || unkillable(c, p)
 		if !p.Terminating || force && !p.Forced {
@@ -42,9 +42,9 @@ func finishRemoval(w *walk) {
 	}
 }
 
-// trimLaunched keeps the record of launched members to those that etcd lists: were others counted, a majority would
-// seem lost that is not. Invariant: the list was read after the record, a member is listed before it is recorded, and
-// nothing of those that are forgotten could be taken for a member's once the list cannot be read any more.
+// trimLaunched limits the record of launched members to those that etcd lists. Counting others could make an intact
+// majority seem lost. Invariant: the list was read after the record, a member is listed before it is recorded, and
+// nothing of a dropped member could be mistaken for a member's once the list is unavailable.
 func (w *walk) trimLaunched() {
 	if !w.c.Formed() {
 		return
@@ -55,7 +55,7 @@ func (w *walk) trimLaunched() {
 	}
 }
 
-// removedPodHint says what keeps the Pod of a removed member, and what a person can do.
+// removedPodHint says what keeps the Pod of a removed member, and what an administrator can do.
 func removedPodHint(c *state.Cluster, p state.Pod) string {
 	switch {
 	case p.Forced:

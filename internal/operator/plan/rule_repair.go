@@ -12,14 +12,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// A voter that is lost is replaced on a new volume in the same slot: it is removed, which fences it, and scale-up fills
-// the slot. The dead first, one at a time, and nothing is added before: etcd refuses to add beside a dead member of
-// three (server/etcdserver/server.go, mayAddMember), and each removal of a dead one brings the rest further from the
-// loss of the majority.
+// A lost voter is replaced on a new volume in the same slot: it is removed, which fences it, and scale-up fills the
+// slot. Dead members are removed first, one at a time, before anything is added. etcd refuses to add a member while one
+// of three is down (server/etcdserver/server.go, mayAddMember), and each such removal takes the cluster further from
+// quorum loss.
 
 // replaceLost removes the lost voters, one at a time. Invariant: the projection shows a proven-healthy majority without
-// it (remove), the member is not healthy and not unknown, and its data is gone, out of reach or broken. Manual repair
-// waits for a person, and a cluster that is to hibernate until it wakes.
+// it (remove), the member is neither healthy nor unknown, and its data is deleted, inaccessible or corrupt. Manual
+// repair waits for a request, and a hibernated cluster waits until it wakes.
 func replaceLost(w *walk) {
 	c := w.c
 	if c.Hibernated() || dependsOnRebound(c) {
@@ -49,8 +49,8 @@ func replaceLost(w *walk) {
 	}
 }
 
-// losses are the listed members that count as lost in a while unless they come back, and the voters that are lost:
-// those first that may be replaced, of them the one whose removal was begun.
+// losses returns the listed members that will count as lost unless they recover, and the voters that are lost. Those
+// that may be replaced come first, starting with one whose removal has begun.
 func losses(c *state.Cluster) (waits, due []state.Member) {
 	for _, m := range c.Members {
 		switch l := lossOf(c, m); {
@@ -68,7 +68,7 @@ func losses(c *state.Cluster) (waits, due []state.Member) {
 	return waits, due
 }
 
-// awaitLoss says what a member is waited for that may be lost, and until when.
+// awaitLoss reports a member that may be lost, and how long the operator waits for it.
 func (w *walk) awaitLoss(m state.Member) {
 	l := lossOf(w.c, m)
 	what, fate := m.Name+" is down: "+l.why, "it will be replaced"
@@ -88,7 +88,7 @@ func (w *walk) awaitLoss(m state.Member) {
 	w.wait(v1alpha1.ReasonMemberUnhealthy, what+". It is not being replaced because "+l.doubt(w.c, m))
 }
 
-// reportLost says how a person has a lost member replaced.
+// reportLost says how to request the replacement of a lost member.
 func (w *walk) reportLost(m state.Member, l loss) {
 	if len(w.c.Voters()) <= w.c.Replicas() { // else scaling down removes the lost one first
 		w.forbidden |= membership
@@ -107,7 +107,7 @@ func reasonOf(m state.Member) string {
 	return v1alpha1.ReasonMemberLost
 }
 
-// reportEndangered reports healthy members that a person has to have replaced before their volumes are lost.
+// reportEndangered reports healthy members whose replacement must be requested before their volumes are lost.
 func reportEndangered(w *walk) {
 	for _, m := range w.c.Voters() {
 		why := endangered(w.c, m)
@@ -118,10 +118,10 @@ func reportEndangered(w *walk) {
 	}
 }
 
-// reportCrashLoops reports members that crash again and again for a reason that only a person can judge.
+// reportCrashLoops reports members that keep crashing for a reason that only an administrator can judge.
 func reportCrashLoops(w *walk) {
 	for _, m := range w.c.Voters() {
-		// A full volume is told of elsewhere, with what to do.
+		// A full volume is reported elsewhere, with its own advice.
 		if stoppedByFullVolume(m) || !m.Listed || !crashLoop(w.c, m) || lossOf(w.c, m).why != "" ||
 			w.c.Now.Before(m.Pod.NotReadySince.Add(resources.RepairAfter(w.c.Object))) {
 			continue

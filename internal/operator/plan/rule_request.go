@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// unmetRequests answers to what a person asked for and cannot have.
+// unmetRequests reports replacement requests that cannot be carried out now.
 func unmetRequests(w *walk) {
 	c := w.c
 	asked := c.Object.Annotations[v1alpha1.AnnotationReplaceMember]
@@ -32,7 +32,7 @@ func unmetRequests(w *walk) {
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "" && loading(c, *m):
 		w.wait(v1alpha1.ReasonMovingMember, m.Name+" is starting. It will be replaced as requested once it is healthy")
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "":
-		// What runs and may be needed is not removed for trouble that may pass.
+		// A running member that may be needed is not removed for a problem that may be temporary.
 		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It will be replaced as requested once it is healthy or has "+
 			"not been ready for %s", m.Name, m.Reason, requestPatience))
 	}

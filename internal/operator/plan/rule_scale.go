@@ -96,8 +96,9 @@ func scaleDown(w *walk) {
 	}
 }
 
-// followsOtherLeader reports whether a voter serves and names another leader than the others: it hears of the new one
-// in a moment, or ceases to be ready. To remove it would be wrong in the one case, and to remove another in the other.
+// followsOtherLeader reports whether a serving voter names a different leader than the others. It will soon either
+// learn of the new leader or stop being ready. Removing it would be wrong in the first case, and removing another in
+// the second.
 func followsOtherLeader(c *state.Cluster, m state.Member) bool {
 	known := c.Etcd.Leader != 0
 	return known && m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && c.Answers(m) && m.Probe.Leader != c.Etcd.Leader

@@ -8,10 +8,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// untrusting restarts members that trust nothing of what is published: only an authority that has expired, or whose key
-// and certificates were lost. Invariant: their data is on their volumes, they can start again, and either no majority
-// serves, so that stopping them takes nothing away, or only we cannot reach them, and all others are ready. We may only
-// seem to be locked out while renewed certificates are on their way: that is waited for.
+// untrusting restarts members that trust none of the published certificates, only a CA that has expired or whose key
+// and certificates were lost. Invariant: their data is on their volumes, they can restart, and either the cluster has
+// no quorum, so that stopping them costs nothing, or only the operator cannot reach them and all others are ready. The
+// operator may only seem locked out while renewed certificates are propagating, so it waits for that.
 func untrusting(w *walk) {
 	c := w.c
 	if c.TLS == nil || c.Ephemeral() || !c.TLS.Usable() {

@@ -14,7 +14,7 @@ import (
 func versionEdit(w *walk) {
 	c := w.c
 	if w.settleVersion() && c.Object.Spec.Version == nil {
-		w.end() // what is wanted is what is recorded now: nobody is taken back
+		w.end() // the recorded version is now the desired one, so no member is reverted
 		return
 	}
 	w.correctVersion()
@@ -35,8 +35,8 @@ func versionEdit(w *walk) {
 	}
 }
 
-// tellOtherReleases reports healthy members that run another release than their image is to be of: somebody rewrites
-// images, such as an admission webhook, or an image is not what its name says.
+// tellOtherReleases reports healthy members that run a different release than their image should contain. Something
+// such as an admission webhook rewrites images, or an image is mislabeled.
 func (w *walk) tellOtherReleases() {
 	var names []string
 	for _, m := range w.c.Members {
@@ -49,8 +49,8 @@ func (w *walk) tellOtherReleases() {
 	}
 }
 
-// tellCrashingVersion says how a member is mended that crashes, perhaps because of its release, where the wanted one is
-// of another minor and cannot reach it: while no majority serves, or before the member has run with its own.
+// tellCrashingVersion says how to fix a member that may be crashing because of its release, when the desired version is
+// a different minor version and cannot be applied: there is no quorum, or the member has not run with its own yet.
 func (w *walk) tellCrashingVersion() {
 	wanted, until := w.c.Version(), "the cluster has quorum"
 	if w.c.Etcd.Listed {
@@ -68,9 +68,9 @@ func (w *walk) tellCrashingVersion() {
 	}
 }
 
-// settleVersion records the version in the latch that the members have settled on: from then on it is what a cluster
-// without spec.version keeps, and what no member is taken behind. Another may be wanted by now. It reports whether
-// there was something to record.
+// settleVersion records in the latch the version that the members have settled on. A cluster without spec.version keeps
+// that version, and no member is reverted past it. The spec may already ask for another. It reports whether there was
+// something to record.
 func (w *walk) settleVersion() bool {
 	c := w.c
 	if !c.Formed() || !c.Etcd.Listed || !c.AllVotersHealthy() || c.Learner() != nil {
@@ -109,9 +109,8 @@ func settled(c *state.Cluster) string {
 	return newest
 }
 
-// tooOld reports whether the etcd of the Pod exited because it is older than its data. The last words may still be
-// those of the version that the Pod had before (server/etcdserver/version/downgrade.go,
-// server/storage/schema/schema.go).
+// tooOld reports whether the Pod's etcd exited because it is older than its data. The log may still be from the version
+// that the Pod had before (server/etcdserver/version/downgrade.go, server/storage/schema/schema.go).
 func tooOld(p state.Pod) bool {
 	if p.LastExit == nil {
 		return false
@@ -124,8 +123,8 @@ func tooOld(p state.Pod) bool {
 		strings.Contains(words, `version \"`+minor+`.0\" is not supported`)
 }
 
-// correctVersion lets a member start again that was taken back too far: an upgrade had been completed when nobody saw
-// it. Its etcd itself says so.
+// correctVersion lets a member restart that was reverted too far, because an upgrade had completed unobserved. Its etcd
+// reports that itself.
 func (w *walk) correctVersion() {
 	wanted := w.c.Version()
 	for _, m := range w.c.Members {

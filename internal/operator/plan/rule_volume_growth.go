@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// volumeGrowth has the volumes expanded: to the size in the spec, and with storage.maxSize by as much as is needed. It
-// is done whatever else is waited for, also for members that do not run and without a majority: a full volume may be
-// what they wait for. It takes nothing away: for smaller volumes members are moved (fact_shrinking.go).
+// volumeGrowth expands the volumes to the size in the spec and, with storage.maxSize, as far as needed. It runs
+// regardless of other waits, even for members that are down and without quorum, because a full volume may be the cause.
+// It never shrinks a volume: members are moved for that (fact_shrinking.go).
 func volumeGrowth(w *walk) {
 	c := w.c
 	if c.Ephemeral() {
@@ -28,7 +28,7 @@ func volumeGrowth(w *walk) {
 	}
 	step.SizeInSpec = largestInSpec(c)
 	for _, v := range livingVolumes(c) {
-		// Kubernetes changes the request of bound claims only, and takes it back only above what the volume has.
+		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
 		asks := v.Request < step.Size || v.Request > step.Size && v.Capacity < step.Size
 		if asks && v.Capacity > 0 {
 			step.Claims = append(step.Claims, Claim{Name: v.Name, UID: v.UID, Request: v.Request})
@@ -43,8 +43,8 @@ func volumeGrowth(w *walk) {
 	w.tellShrinking()
 }
 
-// automaticGrowth is the growth that is due, one at a time: none while volumes are still being expanded. What is
-// needed and not permitted is told.
+// automaticGrowth is the growth that is due. There is none while volumes are still being expanded. Growth that is
+// needed but not allowed is reported.
 func (w *walk) automaticGrowth(size int64) growth {
 	c := w.c
 	if growing(c) {
@@ -67,7 +67,7 @@ func (w *walk) automaticGrowth(size int64) growth {
 	return growth{}
 }
 
-// tellGrowth says which expansions go on, and what Kubernetes says about them.
+// tellGrowth reports the expansions in progress, and what Kubernetes says about them.
 func (w *walk) tellGrowth() {
 	c := w.c
 	var waiting, failed, inUse []string
@@ -101,12 +101,12 @@ func (w *walk) tellGrowth() {
 	}
 }
 
-// tellFailedGrowth says what a person can do about volumes that the provider does not expand.
+// tellFailedGrowth says what to do about volumes that the provider does not expand.
 func (w *walk) tellFailedGrowth(failed, inUse []string) {
 	if len(failed) > 0 {
 		field := "storage.size"
 		if maxSize(w.c) > 0 {
-			field = "storage.maxSize" // up to which the claims keep what they asked for
+			field = "storage.maxSize" // up to which the PVCs keep their requests
 		}
 		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider failed to expand "+few(failed),
 			"Add storage capacity, or set "+

@@ -10,17 +10,17 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Step is one thing to do. Ensures are harmless and idempotent, and all of them are done in every reconcile; of the
-// other steps at most one is. Steps are plain data, comparable by value.
+// Step is one action. Ensures are harmless and idempotent, and all of them run in every reconcile. At most one of the
+// other steps runs. Steps are plain data and comparable by value.
 type Step interface {
-	// String is the step as a sentence part, for logs and events.
+	// String describes the step as part of a sentence, for logs and events.
 	String() string
 	live() bool
 }
 
-// NeedsLiveConfirmation reports whether the cluster is observed once more, live, just before the step is done, and
-// planned again: it is done only when the very same step results. All that cannot be undone needs it, and what would do
-// harm on a view of yesterday.
+// NeedsLiveConfirmation reports whether the cluster is observed again, bypassing the cache, and planned again just
+// before the step runs. The step runs only if exactly the same step results. Every irreversible step needs this, as
+// does any step that would be harmful with a stale view.
 func NeedsLiveConfirmation(s Step) bool { return s.live() }
 
 type (
@@ -29,22 +29,22 @@ type (
 		Size    int
 		Version string
 	}
-	// RestartBootstrap gives up a generation that never formed, and starts another with an identity of its own.
+	// RestartBootstrap abandons a generation that never formed, and starts another with a new identity.
 	RestartBootstrap struct {
 		Generation int64
 		Size       int
 		Version    string
 	}
-	// RestoreLatch makes a lost latch anew from what the volumes or Pods record.
+	// RestoreLatch recreates a lost latch from what the volumes or Pods record.
 	RestoreLatch struct{ Latch state.Latch }
-	// FormLatch records that a quorum of sealed members was seen: there is no bootstrap any more.
+	// FormLatch records that a quorum of sealed members was seen. The cluster is never bootstrapped again.
 	FormLatch struct{}
-	// TrimLaunched takes removed members off the latch's record of those that were launched.
+	// TrimLaunched drops removed members from the latch's list of launched members.
 	TrimLaunched struct{ Removed []uint64 }
 	// RecordVersion keeps the latch's record of the chosen version up to date.
 	RecordVersion struct{ Version string }
-	// SwitchVersion records another minor in the latch before the cluster has formed. Invariant: no etcd of the former
-	// one has run on a member's data.
+	// SwitchVersion records a different minor version in the latch before the cluster has formed. Invariant: the previous
+	// minor version has never run on any member's data.
 	SwitchVersion struct{ Version string }
 )
 
@@ -71,7 +71,7 @@ func (RecordVersion) live() bool    { return false }
 func (SwitchVersion) live() bool    { return true }
 
 type (
-	// StartMembers creates the volumes and Pods of members that do not run.
+	// StartMembers creates the volumes and Pods of members that are not running.
 	StartMembers struct{ Members []Launch }
 	// UpdateStart gives a learner that never started the current member list.
 	UpdateStart struct {
@@ -79,7 +79,7 @@ type (
 		PodUID types.UID
 		Start  state.Start
 	}
-	// DeletePod deletes a Pod: to restart its member, to put it to sleep, or because it runs none that counts.
+	// DeletePod deletes a Pod to restart or hibernate its member, or because it no longer runs a member.
 	DeletePod struct {
 		Name string
 		UID  types.UID
@@ -87,8 +87,8 @@ type (
 		// Force does not wait for the kubelet of a node that is not ready. Only for Pods of removed members, and of those
 		// that a recovery leaves behind.
 		Force bool
-		// Version is recorded on the Volume before: the Pod is created again with it. Both are empty where that is for
-		// the next decision to tell.
+		// Version is recorded on the Volume first, and the Pod is recreated with it. Both are empty if the next decision
+		// chooses the version.
 		Volume, Version string
 	}
 )
@@ -97,7 +97,7 @@ type (
 type Launch struct {
 	Incarnation state.Incarnation
 	Start       state.Start
-	// Volume is the claim's name, empty when ephemeral; VolumeUID its UID, empty when it does not exist.
+	// Volume is the PVC's name, empty with ephemeral storage. VolumeUID is its UID, empty if it does not exist.
 	Volume    string
 	VolumeUID types.UID
 	// First means that the incarnation never had a volume (or, when ephemeral, a Pod): the latch must record it before
@@ -131,13 +131,13 @@ type (
 		Name    string
 		PeerURL string
 	}
-	// Promote makes a learner a voter. Its Pod gets the voter label before, so that the budget counts it.
+	// Promote makes a learner a voter. Its Pod gets the voter label first, so that the budget counts it.
 	Promote struct {
 		Name   string
 		ID     uint64
 		PodUID types.UID
 	}
-	// MoveLeader hands the leadership over.
+	// MoveLeader transfers leadership.
 	MoveLeader struct {
 		From, To     string
 		FromID, ToID uint64
@@ -151,19 +151,19 @@ type (
 		// Evidence means that the volume's data is corrupt, and has to be kept after the removal.
 		Evidence bool
 	}
-	// Resume withdraws Retire: the member is listed and its removal is no longer wanted.
+	// Resume reverts Retire: the member is still listed, and no longer needs to be removed.
 	Resume struct {
 		Name   string
 		Volume string
 		PodUID types.UID
 	}
-	// RemoveMember removes a member from etcd's list, for ever, then retires its volume and deletes its Pod. What is not
-	// done of that, because the operator ended meanwhile, finishRemoval does.
+	// RemoveMember permanently removes a member from etcd, then retires its volume and deletes its Pod. If the operator
+	// stops partway through, finishRemoval does the rest.
 	RemoveMember struct {
 		Name string
 		ID   uint64
 		Why  string
-		// Record is made before; zero when it was.
+		// Record is written first; zero if it already has been.
 		Record Retire
 	}
 	// RecordRetired records that etcd no longer lists the volume's member: it must never be started again.
@@ -210,10 +210,10 @@ type (
 		Volume string
 		PodUID types.UID
 	}
-	// RecordVolumeVersion records on a volume which version is to run on it.
+	// RecordVolumeVersion records on a volume which version will run on it.
 	RecordVolumeVersion struct{ Volume, Version string }
-	// PatchPod gives a running Pod another image, which restarts its container. The version is recorded on its volume
-	// (empty when ephemeral) before.
+	// PatchPod changes the image of a running Pod, which restarts its container. The version is first recorded on its
+	// volume (empty with ephemeral storage).
 	PatchPod struct {
 		Member  string
 		PodUID  types.UID
@@ -221,8 +221,8 @@ type (
 		Version string
 		Image   string
 	}
-	// ResizePod gives a running Pod another amount of cpu and memory; its container runs on. Template names the
-	// template that asks for it.
+	// ResizePod changes the CPU and memory of a running Pod without restarting its container. Template identifies the
+	// template that requests it.
 	ResizePod struct {
 		Member   string
 		PodUID   types.UID
@@ -249,16 +249,16 @@ func (PatchPod) live() bool            { return true }
 func (ResizePod) live() bool           { return false }
 
 type (
-	// EnableDowngrade lets etcd lower its cluster version to the minor, such as "3.6", and convert its data. With Save
-	// that is all: members save snapshots for it, and none gets the minor.
+	// EnableDowngrade makes etcd lower its cluster version to the target minor version, such as "3.6", and convert its
+	// data. With Save, the only purpose is to force snapshots, and no member is downgraded.
 	EnableDowngrade struct {
 		Target string
 		Save   bool
 	}
-	// CancelDowngrade ends that.
+	// CancelDowngrade cancels etcd's downgrade.
 	CancelDowngrade struct{ Target string }
-	// RecordSnapshots records in the latch that these members saved a snapshot at the present minor. Without members it
-	// takes the record back, before one gets the lower minor.
+	// RecordSnapshots records in the latch that these members saved a snapshot at the current minor version. Without
+	// members it clears the record, before a member is downgraded.
 	RecordSnapshots struct{ Members []uint64 }
 )
 

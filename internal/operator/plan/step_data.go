@@ -11,8 +11,8 @@ import (
 )
 
 type (
-	// ResizeVolumes makes claims ask for another size; an ensure. It destroys nothing: Kubernetes grows a volume or
-	// leaves it as it is, and lets a claim ask for less only as long as its volume is smaller still.
+	// ResizeVolumes changes the size that PVCs request; an ensure. It destroys nothing: Kubernetes either expands a volume
+	// or leaves it unchanged, and lets a PVC request less only while its volume is smaller still.
 	ResizeVolumes struct {
 		// Size in bytes, and what they record as state.Volume.SizeInSpec.
 		Size       int64
@@ -22,40 +22,40 @@ type (
 		Full bool
 		Why  string
 	}
-	// RecordSizeInSpec writes into a volume's record the size in the spec, in bytes, that it was to have; an ensure.
+	// RecordSizeInSpec records on a volume the size, in bytes, that the spec asked for; an ensure.
 	RecordSizeInSpec struct {
 		Volume string
 		Size   int64
 	}
-	// RecordCopies writes into a volume's record what defragmentations have left on it; an ensure.
+	// RecordCopies records on a volume the files that defragmentations have left on it; an ensure.
 	RecordCopies struct {
 		Volume string
 		Copies state.Copies
 	}
-	// Defragment rewrites a member's database without its unused space, in the background: the member does not answer
-	// meanwhile, but goes on in raft.
+	// Defragment rewrites a member's database without its unused space, in the background. The member does not respond to
+	// clients during that time, but keeps participating in raft.
 	Defragment struct {
 		Member string
 		ID     uint64
 		PodUID types.UID
 	}
-	// Compact drops etcd's history for ever, but for the latest revisions; in the background.
+	// Compact permanently drops etcd's history except for the latest revisions, in the background.
 	Compact struct {
-		// Keep is the number of revisions that are left.
+		// Keep is the number of revisions to keep.
 		Keep int64
 	}
-	// DisarmAlarm ends an alarm.
+	// DisarmAlarm clears an alarm.
 	DisarmAlarm struct {
 		Type   string
 		Member uint64
 	}
 )
 
-// Claim is a volume claim to change.
+// Claim is a PVC to resize.
 type Claim struct {
 	Name string
 	UID  types.UID
-	// Request is what it asks for now, in bytes.
+	// Request is its current request, in bytes.
 	Request int64
 }
 
@@ -76,7 +76,7 @@ func (s DisarmAlarm) String() string {
 	return fmt.Sprintf("disarm the alarm %s of member %x", s.Type, s.Member)
 }
 
-// count is a number with its noun, which has a plain plural.
+// count formats a number with its noun, which must have a regular plural.
 func count(n int, noun string) string {
 	if n == 1 {
 		return "1 " + noun
@@ -84,7 +84,7 @@ func count(n int, noun string) string {
 	return fmt.Sprintf("%d %ss", n, noun)
 }
 
-// size of so many bytes for people: rounded where it is no whole number of MiB.
+// size formats bytes for display, rounded down to whole MiB.
 func size(bytes int64) string {
 	const mib = 1 << 20
 	if bytes > mib {
@@ -102,22 +102,22 @@ func (DisarmAlarm) live() bool      { return true }
 
 // Ensures and steps of the recovery from a lost quorum.
 type (
-	// InspectVolume starts a Pod that reads, and only reads, what is on a member's volume.
+	// InspectVolume starts a Pod that reads a member's volume without modifying it.
 	InspectVolume struct {
 		Volume    string
 		VolumeUID types.UID
-		// Node to which the Pod must go; empty leaves it to the scheduler.
+		// Node is the node that the Pod must run on; empty leaves it to the scheduler.
 		Node string
-		// Confirms is the token of the new cluster when no Pod of the lost one is there any more; empty else.
+		// Confirms is the token of the new cluster if no Pod of the lost cluster remains; empty otherwise.
 		Confirms string
 	}
-	// DeleteHelper deletes a Pod that is no member's: it inspected or salvaged data, or belongs to a cluster that was
-	// given up, and its data is on a volume.
+	// DeleteHelper deletes a Pod that belongs to no member: it inspected or salvaged data, or belongs to an abandoned
+	// cluster and has its data on a volume.
 	DeleteHelper struct {
 		Name string
 		UID  types.UID
 	}
-	// BeginRecovery freezes evidence, plan and consent in an object of its own. The step itself destroys nothing.
+	// BeginRecovery freezes the evidence, plan and approval in a separate object. The step itself destroys nothing.
 	BeginRecovery struct {
 		// Either Loss or Restore is set.
 		Loss      state.QuorumLoss
@@ -126,7 +126,7 @@ type (
 		Size      int
 		Version   string
 	}
-	// Salvage creates the volume of the new cluster, and the Pod that brings the data of the chosen survivor onto it.
+	// Salvage creates the volume of the new cluster, and the Pod that copies the chosen survivor's data to it.
 	Salvage struct {
 		LossID string
 		Volume string
@@ -134,20 +134,20 @@ type (
 		Size       int64
 		SizeInSpec int64
 	}
-	// RecordSalvaged records on the new cluster's volume that it holds the data: it must never be started empty.
-	// It is confirmed live, because a cache may show the report of a former Pod next to a claim that was made again.
+	// RecordSalvaged records on the new cluster's volume that it holds the data and must never be started empty. It is
+	// confirmed live, because a cache may show the report of an old Pod next to a recreated PVC.
 	RecordSalvaged struct {
 		Volume    string
 		ClusterID uint64
 	}
-	// SwitchCluster lets the new cluster take the lost one's place: the latch becomes the new one's.
+	// SwitchCluster replaces the lost cluster with the new one by switching the latch.
 	SwitchCluster struct {
 		LossID string
 		Empty  bool
 	}
 	// KeepFormerVolumes marks the volumes of the lost cluster as retired: they are kept, and never started again.
 	KeepFormerVolumes struct{ Volumes []string }
-	// GiveUpRestore deletes the record of a restore that the spec does not ask for any more.
+	// GiveUpRestore deletes the record of a restore that the spec no longer asks for.
 	GiveUpRestore struct {
 		Record string
 		UID    types.UID

@@ -9,23 +9,24 @@ import (
 )
 
 type (
-	// ApplyServices keeps the Services: the peers' always; the client Service and one for each slot when Clients is
-	// set. Services of other slots are deleted when Prune is set.
+	// ApplyServices reconciles the Services: always the peer Service, and with Clients also the client Service and one for
+	// each slot. With Prune, the Services of other slots are deleted.
 	ApplyServices struct {
 		Clients bool
 		Slots   []int
 		Prune   bool
 	}
-	// ApplyDisruptionBudget keeps the PodDisruptionBudget; MinAvailable 0 means none.
+	// ApplyDisruptionBudget reconciles the PodDisruptionBudget. MinAvailable 0 removes it.
 	ApplyDisruptionBudget struct{ MinAvailable int }
-	// ApplyNetworkPolicy keeps the NetworkPolicy, or removes it when the spec asks for none.
+	// ApplyNetworkPolicy reconciles the NetworkPolicy, or removes it if the spec asks for none.
 	ApplyNetworkPolicy struct{ Wanted bool }
-	// ApplyMetadata keeps what volumes, Secrets and ConfigMaps have from spec.inheritedMetadata. Other steps do so with
-	// what they keep as a whole.
+	// ApplyMetadata applies spec.inheritedMetadata to PVCs, Secrets and ConfigMaps. Other steps apply it to the objects
+	// that they reconcile as a whole.
 	ApplyMetadata struct{}
-	// ApplyOwners makes the EtcdCluster own its volumes and latch (reclaimPolicy Delete), or nobody (Retain).
+	// ApplyOwners makes the EtcdCluster the owner of its PVCs and latch (reclaimPolicy Delete), or removes the owner
+	// (Retain).
 	ApplyOwners struct{ Owned bool }
-	// Adopt makes the EtcdCluster the owner of a member's Pod that has none: its predecessor was deleted and left it.
+	// Adopt makes the EtcdCluster the owner of a member Pod that was orphaned when its predecessor was deleted.
 	Adopt struct {
 		Member string
 		PodUID types.UID
@@ -73,7 +74,7 @@ func (RecordPlacement) live() bool       { return false }
 func (MarkVoter) live() bool             { return false }
 
 type (
-	// RequestCertificates keeps what is asked of cert-manager.
+	// RequestCertificates reconciles the cert-manager Certificates.
 	RequestCertificates struct{}
 	// SetAuthority changes the record of a side's certificate authorities. SwitchAuthority and FinishRotation are steps
 	// of their own; the other changes are ensures, of which only SupplantAuthority takes anything away.
@@ -82,9 +83,9 @@ type (
 		Change AuthorityChange
 		Why    string
 	}
-	// PublishTrust creates the ConfigMap with what members are to trust.
+	// PublishTrust creates the ConfigMap with the CA bundle that members should trust.
 	PublishTrust struct{ Name string }
-	// PruneTrust deletes such ConfigMaps that no Pod mounts.
+	// PruneTrust deletes the trust ConfigMaps that no Pod mounts.
 	PruneTrust struct{ Names []string }
 	// PublishCertificate publishes the CAs of its side with a certificate, and a new certificate when Renew is set.
 	PublishCertificate struct {
@@ -92,7 +93,7 @@ type (
 		Renew bool
 		Why   string
 	}
-	// RefreshCertificates changes the Pod so that its kubelet brings the renewed certificates at once.
+	// RefreshCertificates updates the Pod so that its kubelet refreshes the mounted certificates immediately.
 	RefreshCertificates struct {
 		Member   string
 		PodUID   types.UID
@@ -104,21 +105,21 @@ type (
 type AuthorityChange string
 
 const (
-	// CreateAuthority makes the first one.
+	// CreateAuthority creates the first CA.
 	CreateAuthority AuthorityChange = "create"
-	// RestoreAuthority makes a lost record anew from what members trust, with a next one in place of the lost key.
+	// RestoreAuthority recreates a lost record from what the members trust, and adds a next CA to replace the lost key.
 	RestoreAuthority AuthorityChange = "restore"
-	// SupplantAuthority does the same in the place of a record that is whole, but that no member trusts.
+	// SupplantAuthority does the same for a record that is intact but that no member trusts.
 	SupplantAuthority AuthorityChange = "rebuild"
-	// BeginRotation adds the next one, which is trusted from then on.
+	// BeginRotation adds the next CA, which is trusted from then on.
 	BeginRotation AuthorityChange = "start rotating"
-	// SwitchAuthority lets the next one sign.
+	// SwitchAuthority makes the next CA the signer.
 	SwitchAuthority AuthorityChange = "switch"
-	// FinishRotation ends the trust in the previous one.
+	// FinishRotation stops trusting the previous CA.
 	FinishRotation AuthorityChange = "finish rotating"
 )
 
-// ReplaceAuthority makes a CA from scratch after a lost quorum: nobody who trusted the former one trusts it.
+// ReplaceAuthority creates a CA from scratch after a quorum loss. Nothing that trusted the old CA trusts the new one.
 const ReplaceAuthority AuthorityChange = "replace"
 
 func (s RequestCertificates) String() string { return "reconcile the cert-manager Certificates" }

@@ -13,15 +13,15 @@ import (
 type class int
 
 const (
-	// membership: add, promote, remove, and hand over the leadership for that.
+	// membership: add, promote or remove a member, and transfer leadership for that.
 	membership class = 1 << iota
 	// creation: start members that do not run.
 	creation
-	// revival: create the Pod of a voter that has none, or whose containers ended for good.
+	// revival: create the Pod of a voter that has none, or whose containers have terminated permanently.
 	revival
 	// cleanup: delete what is no longer needed.
 	cleanup
-	// authority: go on with the rotation of a certificate authority.
+	// authority: continue the rotation of a CA.
 	authority
 	// leadership: move the leader away from where it may be stopped.
 	leadership
@@ -34,24 +34,24 @@ const everything = membership | creation | revival | cleanup | authority | leade
 type walk struct {
 	c         *state.Cluster
 	d         Decision
-	rule      string // that looks now
+	rule      string // the rule being evaluated
 	forbidden class
 	ended     bool
 	// scheduled is the latest time until which a rule waits on purpose, such as the end of spec.repair.after.
 	scheduled time.Time
 
-	// What rules tell the disruption budget, which is made up after all of them and applied before the step
-	// (way_budget.go, minAvailable).
+	// The following fields are the rules' input to the disruption budget, which is computed after all rules and applied
+	// before the step (way_budget.go, minAvailable).
 
-	// announce has it protect all voters: one is about to be stopped or removed.
+	// announce makes it protect all voters, because one is about to be stopped or removed.
 	announce bool
-	// promoting has it protect the majority of one voter more: a learner is about to become one.
+	// promoting makes it protect the majority of one more voter, because a learner is about to be promoted.
 	promoting bool
-	// stopping takes it away: all members are stopped, or are about to be, by the user's wish.
+	// stopping removes it, because the user asked for all members to be stopped.
 	stopping bool
 }
 
-// propose makes the step the decision's, unless an earlier rule has one already or forbade its class.
+// propose sets the decision's step, unless an earlier rule has set one or has forbidden its class.
 func (w *walk) propose(c class, s Step, activity, reason string) {
 	if w.d.Step != nil || w.forbidden&c != 0 {
 		return
@@ -60,13 +60,13 @@ func (w *walk) propose(c class, s Step, activity, reason string) {
 	w.spoke()
 }
 
-// wait adds something that is waited for. Its reason tells whether a person has to end it; see call.
+// wait adds something to wait for. Its reason determines whether action is required; see call.
 func (w *walk) wait(reason, message string) {
 	w.d.Blocked = append(w.d.Blocked, Blocked{Reason: reason, Message: message})
 	w.spoke()
 }
 
-// ask adds something that only a person can end: what is wrong, and what ends it, in a sentence each.
+// ask adds a problem that only an administrator can fix: what is wrong and what to do, in one sentence each.
 func (w *walk) ask(reason, what, do string) {
 	w.d.Blocked = append(w.d.Blocked, Blocked{
 		Reason: reason, Message: what + ". " + do, Trouble: &reasons.Trouble{Cause: reasons.Of(reason), What: what, Do: do},
@@ -74,18 +74,18 @@ func (w *walk) ask(reason, what, do string) {
 	w.spoke()
 }
 
-// call tells in short what a person has to do where the reason of a wait does not say that anybody has to.
+// call reports what an administrator must do, for waits whose reason does not imply that action is required.
 func (w *walk) call(cause *reasons.Cause, about, do string) {
 	w.d.Troubles = append(w.d.Troubles, reasons.Trouble{Cause: cause, About: about, Do: do})
 }
 
-// forbid adds something that is waited for, and forbids classes of steps to the rules that follow.
+// forbid adds something to wait for, and forbids classes of steps to later rules.
 func (w *walk) forbid(classes class, reason, message string) {
 	w.forbidden |= classes
 	w.wait(reason, message)
 }
 
-// pend adds something that goes on in the background.
+// pend adds background work.
 func (w *walk) pend(reason, message string) {
 	w.d.Pending = append(w.d.Pending, Blocked{Reason: reason, Message: message})
 	w.spoke()
@@ -96,14 +96,14 @@ func (w *walk) ensure(s Step) {
 	w.spoke()
 }
 
-// spoke notes that the rule that looks now had something to say.
+// spoke records that the current rule contributed to the decision.
 func (w *walk) spoke() {
 	if n := len(w.d.Rules); n == 0 || w.d.Rules[n-1] != w.rule {
 		w.d.Rules = append(w.d.Rules, w.rule)
 	}
 }
 
-// wakeAfter asks to look again after d at the latest.
+// wakeAfter requests another reconcile after d at the latest.
 func (w *walk) wakeAfter(d time.Duration) {
 	if w.d.Wake == 0 || d < w.d.Wake {
 		w.d.Wake = d
@@ -118,7 +118,7 @@ func (w *walk) waitUntil(t time.Time) {
 	}
 }
 
-// learnerPoll is how often a learner that catches up is looked at: no event says that it is in sync.
+// learnerPoll is how often a learner is checked while it catches up. No event signals that it is in sync.
 const learnerPoll = 500 * time.Millisecond
 
 func (w *walk) end() { w.ended = true }

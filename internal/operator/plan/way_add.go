@@ -40,8 +40,8 @@ func (w *walk) addLearner(slot int, activity, want string) {
 	}
 }
 
-// awaitAcceptance says what an addition waits for that a voter would not accept, and takes the leadership from one
-// that cannot restart before the addition.
+// awaitAcceptance reports that a voter would reject a new member, and transfers leadership away from one that cannot
+// restart before the addition.
 func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
 	c := w.c
 	want += ". " + m.Name + " cannot accept a new member until it restarts"

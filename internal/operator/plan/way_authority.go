@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// authority makes the certificate authority of a side, and rotates it in three steps, each of which waits for
-// everybody: all trust the next one as well; it signs; nobody trusts the former one any more. Invariant: at no moment
-// does somebody show a certificate of an authority that another does not trust.
+// authority creates the CA of a side, and rotates it in three phases, each of which waits for all members and clients:
+// they also trust the new CA; the new CA signs; they stop trusting the old CA. Invariant: no party ever presents a
+// certificate from a CA that another does not trust.
 func (w *walk) authority(side state.Side) {
 	a := w.c.TLS.Authority(side)
 	why, urgent := rotationDue(w.c, side, a)
@@ -27,15 +27,15 @@ func (w *walk) authority(side state.Side) {
 	case a.Previous != nil && !urgent:
 		w.dropPrevious(side, a)
 	case why != "":
-		// The former one goes on being trusted when it was replaced by one that cannot sign, or not for long.
+		// The old CA stays trusted if its replacement cannot sign, or is about to expire.
 		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: %s", side, why))
 	}
 }
 
-// establish makes the first authority. Where Pods trust one whose Secret was lost, or certificates of it are published,
-// it is made anew from those, without its key; a rotation follows. A second, unrelated one would cut the members off
-// from each other, and clients off from the members.
+// establish creates the first CA. If Pods trust a CA whose Secret was lost, or certificates from it are published, it
+// is rebuilt from those without its key, and a rotation follows. A second, unrelated CA would cut the members off from
+// each other and from their clients.
 func (w *walk) establish(side state.Side, a state.Authority) {
 	t, name := w.c.TLS, resources.AuthorityName(w.c.Object.Name, side)
 	switch a.Problem {
@@ -111,8 +111,8 @@ func (w *walk) introduce(side state.Side, a state.Authority) {
 		why)
 }
 
-// dropPrevious waits until nobody shows a certificate of the former authority any more, and everybody trusts the new
-// one, as they do unless the former has expired before; then it is trusted no longer.
+// dropPrevious stops trusting the old CA once no certificate from it is presented and the new CA is trusted everywhere.
+// The latter already holds unless the old CA expired first.
 func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 	waiting := issuedByOthers(w.c, side, a)
 	for _, m := range w.c.Members {
@@ -138,11 +138,11 @@ func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 	}
 }
 
-// usersPoll is how often to look whether the Secrets of EtcdUsers are written, which takes moments.
+// usersPoll is how often to check whether the Secrets of EtcdUsers are written, which takes only moments.
 const usersPoll = 5 * time.Second
 
-// clientsLoaded reports whether the clients were given the time to load what the client Secret holds, or that somebody
-// vouches that they have. A program such as kube-apiserver reads its CA file once, when it starts.
+// clientsLoaded reports whether the clients have had time to reload the client Secret, or an administrator has
+// confirmed that they did. A program such as kube-apiserver reads its CA file only on startup.
 func (w *walk) clientsLoaded(a state.Authority) bool {
 	c := w.c
 	cert := c.TLS.Certificates[state.ClientCertificate]

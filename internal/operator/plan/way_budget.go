@@ -25,7 +25,7 @@ func (w *walk) budget() {
 	case c.Etcd.Listed:
 		w.ensure(ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
 	case c.Disruption == nil && len(c.Members) > 0:
-		// It wakes, or somebody deleted the budget: until etcd lists the voters, all that were ever launched may be some.
+		// The cluster is waking, or the budget was deleted. Until etcd lists the voters, every launched member may be one.
 		w.ensure(ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
 	}
 }
@@ -56,14 +56,14 @@ func (w *walk) minAvailable() int {
 	case teachesLearner(w.c):
 		return 1
 	case voters > 1 && w.c.DataDiffers():
-		return voters // one that is evicted may not start again beside other data, and cannot be compared any more
+		return voters // one that is evicted may not start again beside other data, and cannot be compared anymore
 	default:
 		return protectedMajority(voters)
 	}
 }
 
 // protectedMajority is the majority that a budget protects; a single member gets no budget, which would block drains
-// for ever.
+// forever.
 func protectedMajority(voters int) int {
 	if voters <= 1 {
 		return 0
@@ -81,14 +81,13 @@ func budgeted(c *state.Cluster, minAvailable int) bool {
 	return d != nil && d.Observed && d.MinAvailable == minAvailable
 }
 
-// announced says what has to be so before an eviction can come in between no more.
+// announced describes the condition after which no eviction can interfere.
 func announced(minAvailable int) string {
 	return fmt.Sprintf("Kubernetes has observed minAvailable %d in the PodDisruptionBudget", minAvailable)
 }
 
-// voterPodEnding reports whether the Pod of a voter is about to end on a node whose kubelet will see to that. Until
-// then the budget stays as high as it was raised for it: lowered at once, it could let an eviction pass before the
-// disruption controller has noticed that a Pod is missing.
+// voterPodEnding reports whether a voter's Pod is terminating on a node with a working kubelet. The budget stays raised
+// until then. Lowering it immediately could allow an eviction before the disruption controller notices the missing Pod.
 func voterPodEnding(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		if m.Pod == nil || !m.Pod.Terminating {
@@ -102,8 +101,9 @@ func voterPodEnding(c *state.Cluster) bool {
 // drainPatience is how long a learner that runs may keep the single voter, from which it learns, from being evicted.
 const drainPatience = 10 * time.Minute
 
-// teachesLearner reports whether a learner gets its data from the only voter: no budget protects a single member, but
-// an eviction would stop both for nothing. Not for ever: a learner that makes no progress does not hold up a drain.
+// teachesLearner reports whether a learner is getting its data from the only voter. A single member normally has no
+// budget, but an eviction would needlessly stop both. This is time-limited, so that a stuck learner does not block a
+// drain.
 func teachesLearner(c *state.Cluster) bool {
 	l := c.Learner()
 	return l != nil && len(c.Voters()) == 1 && l.Pod != nil && l.Pod.Running && l.Pod.RunningFor < drainPatience
@@ -118,8 +118,9 @@ func justBegan(p *state.Pod) bool {
 	return p != nil && p.Running && p.Restarts == 0 && p.RunningFor < budgetLead
 }
 
-// Promotable reports whether the learner in the Pod is labelled as a voter, and may become one at any moment, also by a
-// call whose answer got lost. One that does not run is not promoted by etcd, and must not hold up a drain for ever.
+// Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even
+// through a call whose response was lost. etcd does not promote one that is down, so that must not block a drain
+// forever.
 func Promotable(c *state.Cluster, p *state.Pod) bool {
 	if p == nil || !p.Voter {
 		return false

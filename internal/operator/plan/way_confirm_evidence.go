@@ -7,10 +7,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// confirmEvidence reads the logs once more of which the newest was chosen, now that nothing can append to them. They
-// may have been read long before the consent, and a majority may have come and gone since while nobody looked: then
-// another log may be the newest by now. A single log cannot be outdone, and the salvage itself compares it with the
-// evidence. It reports whether there is still something to do.
+// confirmEvidence rereads the logs from which the newest was chosen, now that nothing can append to them. They may have
+// been read long before the approval, and a quorum may have formed and failed since without being observed, so another
+// log may be the newest now. A single log has no competitor, and the salvage itself compares it with the evidence. It
+// reports whether there is still something to do.
 func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	c := w.c
 	if len(r.Loss.Survivors) < 2 || salvaged(r) || c.OperatorImage == "" {
@@ -67,7 +67,7 @@ func waitingOf(i *state.Inspection) string {
 	return " (" + state.Truncate(i.Waiting, maxHeard) + ")"
 }
 
-// otherLogs says which survivor's log is not what the consent speaks of any more.
+// otherLogs says which survivor's log no longer matches the approved evidence.
 func otherLogs(c *state.Cluster, r *state.Recovery) string {
 	for _, s := range r.Loss.Survivors {
 		i := confirmation(c, r, s)

@@ -9,11 +9,10 @@ import (
 	"github.com/quorate/quorate/internal/operator/window"
 )
 
-// defragment has a member rewrite its database. It answers nothing meanwhile, reads and health checks included, but its
-// raft goes on: it votes and stores what the others need a majority for (server/storage/backend/backend.go, defrag,
-// locks the backend only). So no budget is announced; but the leader, whose clients would all wait, hands over first.
-// Raft stops at a change of the membership, until that is applied (server/etcdserver/raft.go): operationInFlight makes
-// none meanwhile.
+// defragment makes a member rewrite its database. It answers nothing during that time, including reads and health
+// checks, but it keeps voting and storing raft entries (server/storage/backend/backend.go, defrag, locks only the
+// backend). So the budget is not raised, but a leader, whose clients would all wait, transfers leadership first. Raft
+// blocks at a membership change until it is applied (server/etcdserver/raft.go), so operationInFlight allows none.
 func (w *walk) defragment(m state.Member, activity, why string) {
 	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {
 		w.handOver(m, activity, "defragmented")
@@ -28,9 +27,9 @@ func (w *walk) lastLeader(members []state.Member) state.Member {
 	return slices.MinFunc(members, func(a, b state.Member) int { return leads(a) - leads(b) })
 }
 
-// room is what would be left of the member's volume beside the copy of its data that a defragmentation makes, in bytes;
-// with ephemeral storage, whose size is not known, it is enough. Where a copy was left that nothing deletes, another
-// one may be, beside which the database has to be able to grow to its quota.
+// room is the free space, in bytes, that would remain on the member's volume next to the copy that a defragmentation
+// writes. Ephemeral storage, whose size is unknown, counts as sufficient. If an undeletable copy was left once, another
+// may be, and the database must still be able to grow to its quota.
 func room(m state.Member) int64 {
 	if m.Volume == nil || m.Volume.Capacity == 0 {
 		return 0
@@ -42,8 +41,8 @@ func room(m state.Member) int64 {
 	return m.Volume.Capacity - database - left - m.Probe.DBSizeInUse - resources.LogRoom(m.Volume.Capacity)
 }
 
-// windowOpens is when the maintenance window is open next: now, unless the spec sets one. One that cannot be read is
-// told of elsewhere: the spec is refused.
+// windowOpens is when the maintenance window is next open: now, unless the spec sets one. An invalid window is reported
+// elsewhere.
 func windowOpens(c *state.Cluster) (opens time.Time, known bool) {
 	win, err := window.Parse(c.Maintenance().Window, c.Now)
 	if err != nil {

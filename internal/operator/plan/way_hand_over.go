@@ -7,8 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// handsOver reports whether the member leads and has somebody to hand the leadership to. Only the leader itself can:
-// one that locks us out, or that runs on although its Pod is gone or is another by now, leaves the others to an
+// handsOver reports whether the member is the leader and can transfer leadership. Only the leader itself can do that.
+// If it locks the operator out, or keeps running after its Pod was deleted or replaced, the others must hold an
 // election.
 func handsOver(c *state.Cluster, m state.Member) bool {
 	reachable := m.Probe.Answered || m.Health == state.Unknown && !lockedOut(c, m)
@@ -35,8 +35,8 @@ func (w *walk) handOver(leader state.Member, activity, fate string) {
 		leader.Name+" is about to be "+fate)
 }
 
-// bestHeir is the member that is to lead next: one that stays, and stays as it is and where it is, if there is one, and
-// of those one that clients reach, which has applied most.
+// bestHeir is the next leader: preferably a member that is not about to be removed, changed or evicted, and among those
+// a ready one that has applied the most.
 func bestHeir(c *state.Cluster, heirs []state.Member) state.Member {
 	return slices.MaxFunc(heirs, func(a, b state.Member) int {
 		return cmp.Or(

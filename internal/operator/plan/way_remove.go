@@ -9,9 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// remove goes the way of every removal of a listed member: permission by the projection, announcement through the
-// disruption budget, leadership handed over, each as a step of its own, and only then the removal, which records itself
-// before.
+// remove performs every removal of a listed member, in separate steps: the projection allows it, the disruption budget
+// is raised, and leadership is transferred. Only then is the removal recorded and sent.
 func (w *walk) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {

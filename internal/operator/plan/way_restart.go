@@ -59,8 +59,8 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 // fates are what becomes of a member that may be stopped, by the kind of the change.
 var fates = map[quorum.Kind]string{quorum.Stop: "restarted", quorum.Remove: "replaced"}
 
-// mayStop reports whether a member may be stopped by our own wish: all others are healthy, ready and there to stay.
-// What it waits for may be for a later rule to do, such as the addition or removal of another member, so it forbids
+// mayStop reports whether the operator may stop a member voluntarily: all others are healthy, ready and not about to
+// stop. A later rule may have to do what it waits for, such as adding or removing another member, so it forbids
 // nothing.
 func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) bool {
 	c := w.c
@@ -98,9 +98,9 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 	return true
 }
 
-// meanwhile does what can go on while the member that was stopped before this one, and serves again, becomes ready for
-// clients: the next stop is announced, so that the disruption controller has seen it by then, and a leader hands over.
-// One that takes longer may be evicted: it holds up no drain.
+// meanwhile does what it can while the previously restarted member, which is serving again, becomes ready for clients.
+// It raises the budget for the next stop, so that the disruption controller has seen it in time, and transfers
+// leadership. A member that takes longer may be evicted, so that it does not block a drain.
 func (w *walk) meanwhile(m state.Member, activity, fate string) {
 	c, left := w.c, budgetLead
 	for _, other := range c.Voters() {

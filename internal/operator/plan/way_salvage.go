@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// salvage brings the data of the chosen survivor onto the new cluster's volume.
+// salvage copies the chosen survivor's data to the new cluster's volume.
 func (w *walk) salvage(r *state.Recovery) {
 	c := w.c
 	in := resources.RecoveredMember(c.Object, *r)
@@ -50,7 +50,7 @@ func (w *walk) salvage(r *state.Recovery) {
 	}
 }
 
-// awaitSalvage says what the Pod that brings the data waits for, and what a person can do.
+// awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
 func (w *walk) awaitSalvage(r *state.Recovery) {
 	w.forbidden |= everything
 	words, waiting, do := r.Words(), r.Salvage.Waiting, r.GiveUp()
@@ -75,7 +75,7 @@ func failedSalvage(r *state.Recovery) string {
 		state.Truncate(r.Salvage.Waiting, maxHeard) + ")"
 }
 
-// salvageAgain ends the Pod that brings the data: it may begin again at any time.
+// salvageAgain deletes the salvage Pod, which can be restarted at any time.
 func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	if !r.Salvage.Terminating {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
@@ -83,8 +83,8 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why)
 }
 
-// salvaged reports whether the data is on the new volume, and recorded to be. A claim that is being deleted does not
-// count: no member can start on it.
+// salvaged reports whether the data is on the new volume and is recorded as such. A PVC that is being deleted does not
+// count, because no member can start on it.
 func salvaged(r *state.Recovery) bool {
 	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
 }

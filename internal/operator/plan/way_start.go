@@ -8,19 +8,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// tidyPod proposes to delete a Pod of the member that does not run and never will as it is: its containers ended, or it
-// was made from an older template. It reports whether it did.
+// tidyPod proposes to delete a member's Pod that is not running and never will as it is: its containers have
+// terminated, or it was created from an older template. It reports whether it did.
 func (w *walk) tidyPod(m state.Member, activity string) bool {
 	p := m.Pod
 	if p == nil || p.Terminating {
 		return false
 	}
 	if w.c.Ephemeral() && mayHoldData(w.c, m) {
-		// Its data would go with it: such a member is removed first, never just deleted.
+		// Its data would be lost with it, so such a member is removed first, never just deleted.
 		return w.patchStoppedPod(m, activity)
 	}
 	if !w.c.Ephemeral() && (m.Volume == nil || m.Volume.Vanishing() != "") {
-		// The Pod is all that still keeps the data: a claim that is being deleted goes when its last Pod does.
+		// Only the Pod still keeps the data: a PVC that is being deleted disappears with its last Pod.
 		return false
 	}
 	if m.Rebound() && !p.Finished {
@@ -73,14 +73,14 @@ func (w *walk) awaitAdmission(p state.Pod, activity string) {
 	}
 }
 
-// mayHoldData reports whether an ephemeral member ran, or that it may have: somebody may have stopped its container
-// before it was seen to serve, and without a majority nobody knows that the others do without it.
+// mayHoldData reports whether an ephemeral member ran, or may have. Its container may have been stopped before it was
+// seen serving, and without quorum it is unknown whether the others can do without it.
 func mayHoldData(c *state.Cluster, m state.Member) bool {
 	ran := m.Pod.Running || m.Pod.LastExit != nil || m.Pod.Restarts > 0
 	return m.Started || m.RecordedStarted() || c.Formed() && !c.Etcd.Listed && ran
 }
 
-// patchStoppedPod gives a Pod that does not run, and that keeps the data of its member, the newest image, cpu and memory. It
+// patchStoppedPod gives the current image, CPU and memory to a Pod that is not running and holds its member's data. It
 // stops nothing.
 func (w *walk) patchStoppedPod(m state.Member, activity string) bool {
 	c := w.c

@@ -9,16 +9,16 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// tieData has the volumes and the latch go with the object where the spec says Delete; where nobody owns them, no other
-// tool shall take them for its own.
+// tieData makes the EtcdCluster the owner of the volumes and the latch if reclaimPolicy is Delete. If they have no
+// owner, it keeps other tools from mistaking them for their own.
 func (w *walk) tieData() {
 	if differ := ownersDiffer(w.c); differ && owned(w.c) || !differ && prunable(w.c) {
 		w.ensure(ApplyOwners{Owned: owned(w.c)})
 	}
 }
 
-// releaseData unties the volumes and the latch from the object where the spec says Retain. It is harmless at any time,
-// and must not be missed: until it is done, a deletion of the object takes the data along.
+// releaseData removes the owner reference from the volumes and the latch if reclaimPolicy is Retain. It is always
+// harmless and must not be skipped: until it is done, deleting the EtcdCluster deletes the data.
 func (w *walk) releaseData() {
 	if owned(w.c) || !ownersDiffer(w.c) {
 		return
