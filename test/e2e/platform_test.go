@@ -149,7 +149,11 @@ func TestAuthenticationEnabledByHandIsReportedAndEachAdviceFixesIt(t *testing.T)
 			c.etcdctl("demo-0", "--user=root:secret", "user", "add", "client", "--no-password")
 			c.etcdctl("demo-0", "--user=root:secret", "user", "grant-role", "client", "root")
 		},
-		"let the operator manage it": func(c *cluster) { c.edit(authentication(v1alpha1.AuthenticationEnabled)) },
+		"let the operator manage it": func(c *cluster) {
+			c.edit(func(s *v1alpha1.EtcdClusterSpec) {
+				s.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
+			})
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
