@@ -67,10 +67,9 @@ var rules = []rule{
 	{"untrusting members", untrusting},        // they accept no connections until they restart
 
 	// What endangers data or writes, before what is merely wanted.
-	{"alarms", alarms},    // some data is corrupt: no member is removed on a guess
-	{"no space", noSpace}, // etcd accepts no writes
-	{"downgrade", downgrade},
-	// while it is enabled no member can join, so it is canceled first
+	{"alarms", alarms},                                   // some data is corrupt: no member is removed on a guess
+	{"no space", noSpace},                                // etcd accepts no writes
+	{"downgrade", downgrade},                             // it blocks new members, so it is canceled first
 	{"replace lost member", replaceLost},                 // one more failure could cost the majority
 	{"requests that cannot be met", unmetRequests},       // the user is waiting for an answer
 	{"leader on a cordoned node", leaderOffCordonedNode}, // an eviction is near, and would cost an election

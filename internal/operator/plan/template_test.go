@@ -214,7 +214,7 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 		}).Leader(1).Member(0, func(m *state.Member) { m.Probe.Leader = 0 }), step: resized(0), blocked: []string{
 			"StartingMember: demo-0 is not following the leader"}},
 		"not while another is in trouble": {cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1), blocked: []string{
-			"StartingMember: demo-1", "Resizing: cpu and memory of demo-2 change once demo-1 is healthy and ready"}},
+			"StartingMember: demo-1", "Resizing: CPU and memory of demo-2 will be resized once demo-1 is healthy and ready"}},
 		"not while another is being resized": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, pending("Deferred: node is full", false)),
 			blocked: []string{waiting},

@@ -10,7 +10,7 @@ import (
 
 // Of a volume of 4Gi a database may take the quota that follows from it, 1.6Gi.
 func TestMembersMoveToSmallerVolumes(t *testing.T) {
-	const why = "its volume has 8Gi and storage.size asks for 4Gi"
+	const why = "its volume is 8Gi and storage.size asks for 4Gi"
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")) }
 	four := func() *statetest.Builder {
 		b := statetest.Formed(4).Replicas(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 3).Budget(4)
