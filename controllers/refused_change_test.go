@@ -89,11 +89,11 @@ func TestAChangeThatEtcdKeepsRefusingIsToldOnceWithItsReason(t *testing.T) {
 		want     string
 	}{
 		"a learner is not added while a link flaps": {5, unhealthy,
-			`etcd refuses for now ("unhealthy cluster") to add demo-3 as a learner`},
+			`etcd temporarily rejects the request to add demo-3 as a learner ("unhealthy cluster")`},
 		"a learner is not added beside another one": {5, learners,
-			`etcd refuses for now ("too many learner members in cluster") to add demo-3 as a learner`},
+			`etcd temporarily rejects the request to add demo-3 as a learner ("too many learner members in cluster")`},
 		"a member is not removed while a link flaps": {1, unhealthy,
-			`etcd refuses for now ("unhealthy cluster") to remove member demo-2`},
+			`etcd temporarily rejects the request to remove member demo-2 ("unhealthy cluster")`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
@@ -102,7 +102,7 @@ func TestAChangeThatEtcdKeepsRefusingIsToldOnceWithItsReason(t *testing.T) {
 			r.scale(row.replicas)
 			r.reconcile(5)
 			said, writes := r.aMinute()
-			if strings.Contains(said[20][1], "refuses") || said[59] != [2]string{row.want, row.want} || writes != 1 {
+			if strings.Contains(said[20][1], "rejects") || said[59] != [2]string{row.want, row.want} || writes != 1 {
 				t.Errorf("after 20 s the status says %q, after a minute %q, want %q; it was written %d times, want once",
 					said[20], said[59], row.want, writes)
 			}

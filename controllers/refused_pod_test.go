@@ -81,7 +81,7 @@ func TestATypoInThePodTemplateStopsNoMemberAndIsTold(t *testing.T) {
 	for _, kind := range []string{v1alpha1.ConditionReady, v1alpha1.ConditionProgressing} {
 		cond := meta.FindStatusCondition(obj.Status.Conditions, kind)
 		if cond == nil || cond.Reason != v1alpha1.ReasonInvalidSpec || !strings.Contains(cond.Message, faulty) ||
-			!strings.Contains(cond.Message, "Change the spec") {
+			!strings.Contains(cond.Message, "Fix the spec") {
 			t.Errorf("%s is %+v, want %s with %s", kind, cond, v1alpha1.ReasonInvalidSpec, faulty)
 		}
 	}

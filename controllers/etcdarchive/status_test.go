@@ -142,7 +142,7 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 		newest        int64
 	}{
 		"a schedule that never comes": {
-			schedule: "0 0 30 2 *", cluster: serving, ready: "False BadSchedule: it never comes", proven: "Unknown NotRehearsed",
+			schedule: "0 0 30 2 *", cluster: serving, ready: "False BadSchedule: it never occurs", proven: "Unknown NotRehearsed",
 		},
 		"no cluster":                          {ready: "False NoCluster: there is no EtcdCluster demo", proven: "Unknown NotRehearsed"},
 		"the first one is taken":              {cluster: serving, ready: "False Starting: is being taken", proven: "Unknown NotRehearsed"},

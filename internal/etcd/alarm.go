@@ -15,7 +15,7 @@ func (c *memberClient) Disarm(ctx context.Context, a Alarm) error {
 	kind, known := etcdserverpb.AlarmType_value[string(a.Type)]
 	if !known || kind == int32(etcdserverpb.AlarmType_NONE) {
 		// etcd would disarm every alarm that is raised.
-		return fmt.Errorf("disarm %q: no alarm of etcd", a.Type)
+		return fmt.Errorf("disarm %q: unknown etcd alarm type", a.Type)
 	}
 	_, err := c.maintenance.AlarmDisarm(ctx, &clientv3.AlarmMember{
 		MemberID: a.MemberID, Alarm: etcdserverpb.AlarmType(kind),

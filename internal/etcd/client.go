@@ -12,11 +12,11 @@ var (
 	// ErrLater means that etcd refuses the call for now: members are not connected for long enough
 	// (etcdserver.HealthInterval, 5 s), too few are started, a learner is not in sync, or the ID that the addition would
 	// get in this second was removed before. It is never a failure.
-	ErrLater = errors.New("etcd refuses the membership change for now")
+	ErrLater = errors.New("etcd temporarily rejects the membership change")
 	// ErrNotFound means that the member is not in the list, or no longer.
 	ErrNotFound = errors.New("member not found")
 	// ErrExists means that a member with this peer URL is listed already.
-	ErrExists = errors.New("a member with this peer URL exists")
+	ErrExists = errors.New("a member with this peer URL already exists")
 	// ErrNotLearner means that the member to promote votes already.
 	ErrNotLearner = errors.New("member is not a learner")
 	// ErrTooManyLearners means that a learner is listed already (--max-learners).

@@ -95,7 +95,7 @@ func (c *Credentials) Config(cluster string) *tls.Config {
 
 func verify(conn tls.ConnectionState, roots *x509.CertPool) error {
 	if len(conn.PeerCertificates) == 0 {
-		return errors.New("the member shows no certificate")
+		return errors.New("the member presented no certificate")
 	}
 	intermediates := x509.NewCertPool()
 	for _, cert := range conn.PeerCertificates[1:] {

@@ -38,7 +38,7 @@ func classify(err error) error {
 // peer URL and the second (etcd server/etcdserver/api/v3rpc/util.go maps ErrIDRemoved to it), so the next second does.
 func classifyAdd(err error) error {
 	if errors.Is(err, rpctypes.ErrMemberNotFound) {
-		return fmt.Errorf("%w: the ID for this second was removed before: %w", ErrLater, err)
+		return fmt.Errorf("%w: the generated member ID belongs to a removed member: %w", ErrLater, err)
 	}
 	return classify(err)
 }

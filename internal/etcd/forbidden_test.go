@@ -37,7 +37,7 @@ func TestForbidden(t *testing.T) {
 			if got := Forbidden(err); got != tc.want {
 				t.Errorf("forbidden is %t for %v", got, err)
 			}
-			const reason = "the operator is not permitted to ask: authentication is on"
+			const reason = "permission denied: etcd authentication is enabled"
 			if got := Reason(err); (got == reason) != tc.want {
 				t.Errorf("the reason is %q", got)
 			}

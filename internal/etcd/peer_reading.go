@@ -37,8 +37,8 @@ const (
 )
 
 var (
-	errNotTheMember = errors.New("its metrics are not those of the member")
-	errNotLeading   = errors.New("it does not lead any more")
+	errNotTheMember = errors.New("the metrics belong to a different member")
+	errNotLeading   = errors.New("the member is no longer the leader")
 )
 
 // Leadership is one of a process: from one election to the next.

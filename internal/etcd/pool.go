@@ -9,7 +9,7 @@ import (
 )
 
 // errPoolClosed answers a caller that asks for a client after Close.
-var errPoolClosed = errors.New("the pool of etcd clients is closed")
+var errPoolClosed = errors.New("the etcd client pool is closed")
 
 // PoolOptions configure a Pool. The zero value speaks plain text.
 type PoolOptions struct {
@@ -58,7 +58,7 @@ func (p *Pool) Client(t Target) (Client, error) {
 
 func (p *Pool) member(t Target) (*memberClient, error) {
 	if t.Address == "" || t.PodUID == "" || t.Cluster == "" {
-		return nil, fmt.Errorf("etcd client of Pod %q in cluster %q: address %q: all three are needed, wait until the "+
+		return nil, fmt.Errorf("etcd client of Pod %q in cluster %q: address %q: all three are required; wait until the "+
 			"Pod has an IP address", t.PodUID, t.Cluster, t.Address)
 	}
 	p.mu.Lock()

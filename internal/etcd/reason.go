@@ -13,15 +13,15 @@ import (
 func Reason(err error) string {
 	switch code := status.Code(rootCause(err)); {
 	case errors.Is(err, context.DeadlineExceeded), code == codes.DeadlineExceeded:
-		return "no answer in time"
+		return "request timed out"
 	case code == codes.Unavailable:
-		return "cannot be connected to"
+		return "connection failed"
 	case Forbidden(err):
-		return "the operator is not permitted to ask: authentication is on"
+		return "permission denied: etcd authentication is enabled"
 	case code != codes.Unknown && code != codes.OK:
-		return "answered with " + code.String()
+		return "request failed with " + code.String()
 	default:
-		return "failed to answer"
+		return "request failed"
 	}
 }
 

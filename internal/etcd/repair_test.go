@@ -74,11 +74,11 @@ func TestMetricsThatTellNothingOfPeers(t *testing.T) {
 		status         int
 		metrics, wrong string
 	}{
-		"of another process": {http.StatusOK, strings.ReplaceAll(metricsOfA(1), `server_id="a"`, `server_id="b"`), "are not those of the member"},
+		"of another process": {http.StatusOK, strings.ReplaceAll(metricsOfA(1), `server_id="a"`, `server_id="b"`), "belong to a different member"},
 		"of one that does not lead any more, to which nobody answers heartbeats": {
-			http.StatusOK, strings.ReplaceAll(metricsOfA(1), "is_leader 1", "is_leader 0"), "does not lead any more",
+			http.StatusOK, strings.ReplaceAll(metricsOfA(1), "is_leader 1", "is_leader 0"), "is no longer the leader",
 		},
-		"of something else entirely": {http.StatusOK, "up 1\n", "are not those of the member"},
+		"of something else entirely": {http.StatusOK, "up 1\n", "belong to a different member"},
 		"of an error":                {http.StatusServiceUnavailable, metricsOfA(1), "503"},
 		"of garbage":                 {http.StatusOK, "<html>", "parse"},
 	} {

@@ -50,7 +50,7 @@ func inTime[T any](ctx context.Context, call func(context.Context) (T, error)) (
 func (u *Users) Read(ctx context.Context, known *rights.Store) (*rights.Store, error) {
 	status, err := inTime(ctx, u.client.AuthStatus)
 	if err != nil {
-		return nil, fmt.Errorf("ask whether authentication is on: %w", err)
+		return nil, fmt.Errorf("check whether authentication is enabled: %w", err)
 	}
 	s := &rights.Store{
 		ClusterID: status.Header.GetClusterId(), Revision: status.AuthRevision, Enabled: status.Enabled,
@@ -152,6 +152,6 @@ func (u *Users) call(ctx context.Context, c rights.Change) (any, error) {
 	case rights.Disable:
 		return u.client.AuthDisable(ctx)
 	default:
-		return nil, fmt.Errorf("there is no call for %q", c.Kind)
+		return nil, fmt.Errorf("unknown kind of change %q", c.Kind)
 	}
 }

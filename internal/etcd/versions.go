@@ -37,7 +37,7 @@ func (c *memberClient) ClusterVersion(ctx context.Context) (string, error) {
 	}
 	defer response.Body.Close() //nolint:errcheck // it was read
 	if response.StatusCode != http.StatusOK {
-		return "", c.failed("version", fmt.Errorf("answered with %s", response.Status))
+		return "", c.failed("version", fmt.Errorf("unexpected HTTP status %s", response.Status))
 	}
 	var versions struct {
 		Cluster string `json:"etcdcluster"`

@@ -41,7 +41,7 @@ func (d *demo) stream(ctx context.Context, argv []string) error {
 
 // next tells what to type next.
 func (d *demo) next() {
-	d.print("\nThe demo took %s. The cluster stays up; what to type next:", seconds(time.Since(d.start)))
+	d.print("\nThe demo took %s. The cluster is still running. Commands to try next:", seconds(time.Since(d.start)))
 	if d.kube.Provider == framework.Local {
 		d.say("export KUBECONFIG=%s", d.kube.Kubeconfig())
 	}
@@ -50,15 +50,15 @@ func (d *demo) next() {
 		argv  []string
 		about string
 	}{
-		{d.kubectl("get", "etcdcluster,pods,pvc"), "the cluster and what it consists of"},
-		{d.kubectl("describe", "etcdcluster", d.cluster.Name), "its status and what happened to it"},
+		{d.kubectl("get", "etcdcluster,pods,pvc"), "the cluster, its Pods and its PVCs"},
+		{d.kubectl("describe", "etcdcluster", d.cluster.Name), "its status and events"},
 		{d.etcdctl(d.cluster.Name+"-0", "member", "list", "-w", "table"), "the members as etcd lists them"},
-		{scale, "shrink it again, one member at a time"},
-		{[]string{"make", "kube-down"}, "remove this Kubernetes and all that is in it"},
+		{scale, "scale it back down, one member at a time"},
+		{[]string{"make", "kube-down"}, "delete this Kubernetes cluster and everything in it"},
 	} {
 		if line.argv[0] == "make" && d.kube.Provider == framework.Current {
 			line.argv = []string{"make", "undeploy", "PROVIDER=current"}
-			line.about = "remove the operator; clusters and their data stay"
+			line.about = "uninstall the operator; etcd clusters and their data are kept"
 		}
 		d.say("%-62s # %s", framework.CommandLine(line.argv), line.about)
 	}

@@ -50,7 +50,7 @@ func run(ctx context.Context) error {
 		cluster: types.NamespacedName{Namespace: "default", Name: "demo"},
 	}
 	d.print("Quorate: etcd clusters on Kubernetes that stay quorate.")
-	d.print("Each command below can be typed again in %s.", kube.Root)
+	d.print("You can run each command below yourself in %s.", kube.Root)
 	err = d.play(ctx)
 	if d.members != nil {
 		d.members.Close()
@@ -68,15 +68,15 @@ func (d *demo) play(ctx context.Context) error {
 		explanation string
 		do          func(context.Context) error
 	}{
-		{"A Kubernetes to run on.", d.kubernetes},
-		{"The operator is compiled and packed into an image, and the nodes get it.", d.image},
-		{"The operator and its API are installed.", d.deploy},
-		{"A cluster of three members is created: all of them start at once and form a quorum.", d.create},
-		{"A key is written through one member and read through another.", d.writeAndRead},
-		{"All keys, as any etcd client lists them.", d.list},
-		{"The cluster grows to five members: each joins as a learner and is promoted once it is in sync.", d.grow},
-		{"The leader is killed: the others elect a new one, and its Pod comes back on its volume.", d.killLeader},
-		{"The key is still there, in every member.", d.readEverywhere},
+		{"Set up a Kubernetes cluster.", d.kubernetes},
+		{"Build the operator image and load it onto the nodes.", d.image},
+		{"Install the operator and its CRDs.", d.deploy},
+		{"Create a three-member cluster: all members start at once and form a quorum.", d.create},
+		{"Write a key through one member and read it through another.", d.writeAndRead},
+		{"List all keys, as any etcd client would.", d.list},
+		{"Scale up to five members: each joins as a learner and is promoted once it has caught up.", d.grow},
+		{"Kill the leader: the others elect a new one, and its Pod comes back on the same volume.", d.killLeader},
+		{"Check that every member still has the key.", d.readEverywhere},
 	} {
 		if err := d.step(part.explanation, func() error { return part.do(ctx) }); err != nil {
 			return err
@@ -110,7 +110,7 @@ func (d *demo) image(ctx context.Context) error {
 			return err
 		}
 		if !strings.HasPrefix(current, "kind-") {
-			d.say("this is no kind cluster: its nodes pull %s from a registry", os.Getenv("IMG"))
+			d.say("this is not a kind cluster: its nodes pull %s from a registry", os.Getenv("IMG"))
 			return d.imagePushed()
 		}
 	}
@@ -119,8 +119,8 @@ func (d *demo) image(ctx context.Context) error {
 
 func (d *demo) imagePushed() error {
 	if img := os.Getenv("IMG"); img == "" || img == localImage {
-		return errors.New("IMG names no image of a registry: push the operator's image to one that the nodes can pull " +
-			"from, and set IMG to its reference (\"make image\" builds it)")
+		return errors.New("IMG is not an image in a registry: push the operator image to a registry that the nodes can " +
+			"pull from, and set IMG to its reference (\"make image\" builds it)")
 	}
 	return nil
 }
@@ -131,10 +131,10 @@ func (d *demo) create(ctx context.Context) error {
 	err := d.env.Client.Get(ctx, d.cluster, &v1alpha1.EtcdCluster{})
 	switch {
 	case err == nil:
-		d.say("%s is there from an earlier run: the demo goes on with it and its data. Instead of becoming quorate it only "+
-			"returns to three members", d.cluster.Name)
+		d.say("%s exists from an earlier run: the demo reuses it and its data, and scales it back to three members "+
+			"instead of creating it", d.cluster.Name)
 	case !apierrors.IsNotFound(err):
-		return fmt.Errorf("look for cluster %s: %w", d.cluster, err)
+		return fmt.Errorf("check for cluster %s: %w", d.cluster, err)
 	}
 	d.created = true
 	if _, err := d.command(ctx, d.kubectl("apply", "-f", sample)); err != nil {
@@ -187,7 +187,7 @@ func (d *demo) killLeader(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.say("%s leads", leader)
+	d.say("%s is the leader", leader)
 	start := time.Now()
 	if _, err := d.command(ctx, d.kubectl("delete", "pod", leader, "--grace-period=0", "--force")); err != nil {
 		return err
@@ -199,7 +199,7 @@ func (d *demo) killLeader(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	d.say("%s leads now, and the cluster serves: %s after the kill", successor, seconds(time.Since(start)))
+	d.say("%s is the new leader, and the cluster is available %s after the kill", successor, seconds(time.Since(start)))
 	if err := d.read(ctx, successor); err != nil {
 		return err
 	}
@@ -235,7 +235,7 @@ func (d *demo) names(ctx context.Context) (members []string, leader string, err 
 	}
 	leader = ptr.Deref(c.Status.Leader, "")
 	if len(members) < 3 || leader == "" {
-		return nil, "", errors.New("the status lacks members or a leader: " + framework.ShortStatus(c))
+		return nil, "", errors.New("the status has no members or no leader: " + framework.ShortStatus(c))
 	}
 	return members, leader, nil
 }

@@ -76,7 +76,7 @@ func serving(without string) func(*v1alpha1.EtcdCluster) string {
 	return func(c *v1alpha1.EtcdCluster) string {
 		leader := ptr.Deref(c.Status.Leader, "")
 		if leader == "" || leader == without {
-			return "no other leader than " + without + ": " + framework.ShortStatus(c)
+			return "no leader other than " + without + ": " + framework.ShortStatus(c)
 		}
 		return framework.HasCondition(c, v1alpha1.ConditionAvailable, "True", v1alpha1.ReasonQuorate)
 	}

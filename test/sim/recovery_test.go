@@ -121,9 +121,9 @@ func (w *world) giveUp(status string) bool {
 		return deleteTold[*corev1.ConfigMap](w, status, "delete the ConfigMap ", "")
 	case asked("holds its data, because its PVC was deleted"):
 		return deleteTold[*corev1.Pod](w, status, "only Pod ", " holds its data")
-	case asked("holds data of another cluster of this name"):
+	case asked("holds data from another cluster with this name"):
 		w.discardSalvaged()
-		return deleteTold[*corev1.PersistentVolumeClaim](w, status, "PersistentVolumeClaim ", " (it holds data of another")
+		return deleteTold[*corev1.PersistentVolumeClaim](w, status, "PersistentVolumeClaim ", " (it holds data from another")
 	case asked("no node can attach the volume"):
 		gone := slices.IndexFunc(w.losses.nodes, func(node string) bool { return w.kube.node(node) == nil })
 		if gone >= 0 {

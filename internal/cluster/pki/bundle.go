@@ -125,7 +125,7 @@ func (b Bundle) Verify(chainPEM []byte, usage x509.ExtKeyUsage, now time.Time) e
 		return err
 	}
 	if now.IsZero() {
-		return errors.New("the time is not given") // crypto/x509 would take that of the machine
+		return errors.New("the current time is not set") // crypto/x509 would take that of the machine
 	}
 	_, err = chain[0].Verify(x509.VerifyOptions{
 		Roots:         b.Pool(),
@@ -153,9 +153,9 @@ func (r refusal) Error() string {
 		return cut(r.err.Error(), maxError)
 	}
 	if r.at.Before(invalid.Cert.NotBefore) {
-		return fmt.Sprintf("%s is not yet valid, but from %s on", describe(invalid.Cert), stamp(invalid.Cert.NotBefore))
+		return fmt.Sprintf("%s is not valid until %s", describe(invalid.Cert), stamp(invalid.Cert.NotBefore))
 	}
-	return fmt.Sprintf("%s has expired at %s", describe(invalid.Cert), stamp(invalid.Cert.NotAfter))
+	return fmt.Sprintf("%s expired at %s", describe(invalid.Cert), stamp(invalid.Cert.NotAfter))
 }
 
 func (r refusal) Unwrap() error { return r.err }

@@ -112,8 +112,8 @@ func TestRefusedBundles(t *testing.T) {
 		"a CA and its key":          {slices.Concat(ca.Cert, ca.Key), "PEM block 2 is a PRIVATE KEY, not a certificate"},
 		"a leaf":                    {leaf.Cert, `the certificate "CN=0a1b2c3d" is not a CA`},
 		"a CA and a leaf":           {slices.Concat(ca.Cert, leaf.Cert), `the certificate "CN=0a1b2c3d" is not a CA`},
-		"a CA that does not say so": {chain(unmarked.cert), "its basic constraints do not say so"},
-		"a leaf without key usage":  {chain(plain), "its basic constraints do not say so"},
+		"a CA that does not say so": {chain(unmarked.cert), "its basic constraints do not include CA:TRUE"},
+		"a leaf without key usage":  {chain(plain), "its basic constraints do not include CA:TRUE"},
 		"one that signs lists only": {chain(crl.cert), "its key usage does not allow it to sign certificates"},
 		"a trusted certificate":     {block("TRUSTED CERTIFICATE", nil), "is a TRUSTED CERTIFICATE, not a certificate"},
 	} {
@@ -243,13 +243,13 @@ func TestVerify(t *testing.T) {
 		"any usage is fine":                       {client.Cert, x509.ExtKeyUsageAny, now, ""},
 		"a client is no server":                   {client.Cert, x509.ExtKeyUsageServerAuth, now, "incompatible key usage"},
 		"it is valid four minutes earlier":        {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-4 * time.Minute), ""},
-		"it is not valid three hours earlier":     {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-3 * hour), "is not yet valid, but from 2027-03-04T03:06:07Z on"},
+		"it is not valid three hours earlier":     {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-3 * hour), "is not valid until 2027-03-04T03:06:07Z"},
 		"it is valid until its end":               {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24*hour - time.Second), ""},
-		"it is not valid after its end":           {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24 * hour), "has expired at 2027-03-05T05:06:07Z"},
+		"it is not valid after its end":           {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24 * hour), "expired at 2027-03-05T05:06:07Z"},
 		"a CA that only has the name is not it":   {issue(t, twin.pair(t), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
 		"another CA is not it":                    {issue(t, newCA(t, now), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
 		"what is no certificate is said to be so": {both.Key, x509.ExtKeyUsageServerAuth, now, "PEM block 1 is a PRIVATE KEY"},
-		"without a time none is taken":            {both.Cert, x509.ExtKeyUsageServerAuth, time.Time{}, "the time is not given"},
+		"without a time none is taken":            {both.Cert, x509.ExtKeyUsageServerAuth, time.Time{}, "the current time is not set"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantError(t, trust(t, ca).Verify(test.leaf, test.usage, test.at), test.fault)

@@ -55,7 +55,7 @@ func TestTheFirstToEndOnTheWayToACA(t *testing.T) {
 			if !first.Equal(test.want) {
 				t.Errorf("%s ends first, want %s", first.Subject, test.want.Subject)
 			}
-			for at, fault := range map[time.Time]string{first.NotAfter: "", first.NotAfter.Add(time.Second): "has expired at"} {
+			for at, fault := range map[time.Time]string{first.NotAfter: "", first.NotAfter.Add(time.Second): "expired at"} {
 				wantError(t, bundle.Verify(chain(test.chain...), x509.ExtKeyUsageAny, at), fault)
 			}
 		})

@@ -74,13 +74,13 @@ func (d *differences) compare(what string, has, wanted []string) {
 	}
 	d.lacks(what, filter(wanted, in(has)))
 	if more := filter(has, in(wanted)); len(more) > 0 {
-		*d = append(*d, "has the unwanted "+list(what, more))
+		*d = append(*d, "has the unexpected "+list(what, more))
 	}
 }
 
 func (d *differences) lacks(what string, missing []string) {
 	if len(missing) > 0 {
-		*d = append(*d, "lacks the "+list(what, missing))
+		*d = append(*d, "is missing the "+list(what, missing))
 	}
 }
 

@@ -23,18 +23,18 @@ func TestDiffers(t *testing.T) {
 			peer(same, names("localhost", "LOCALHOST", "demo-0.demo-peers.shop.svc"), addresses("fd00:0::1", "127.0.0.1")), "",
 		},
 		"not in the lifetime":       {peer(same, lifetime(hour)), ""},
-		"in a new name":             {peer(same, names("localhost", "demo-0.demo-peers.shop.svc", "b", "a")), `lacks the DNS names "a", "b"`},
-		"in a removed name":         {peer(same, names("localhost")), `has the unwanted DNS name "demo-0.demo-peers.shop.svc"`},
-		"in a new address":          {peer(same, addresses("127.0.0.1", "fd00::1", "10.0.0.1")), `lacks the address "10.0.0.1"`},
-		"in removed addresses":      {peer(same, addresses()), `has the unwanted addresses "127.0.0.1", "fd00::1"`},
-		"in a usage too many":       {peer(same, usages(true, false)), `has the unwanted usage "client"`},
-		"in all usages":             {peer(same, usages(false, false)), `has the unwanted usages "client", "server"`},
+		"in a new name":             {peer(same, names("localhost", "demo-0.demo-peers.shop.svc", "b", "a")), `is missing the DNS names "a", "b"`},
+		"in a removed name":         {peer(same, names("localhost")), `has the unexpected DNS name "demo-0.demo-peers.shop.svc"`},
+		"in a new address":          {peer(same, addresses("127.0.0.1", "fd00::1", "10.0.0.1")), `is missing the address "10.0.0.1"`},
+		"in removed addresses":      {peer(same, addresses()), `has the unexpected addresses "127.0.0.1", "fd00::1"`},
+		"in a usage too many":       {peer(same, usages(true, false)), `has the unexpected usage "client"`},
+		"in all usages":             {peer(same, usages(false, false)), `has the unexpected usages "client", "server"`},
 		"in the common name":        {peer(same, commonName("root")), `has the common name "0a1b2c3d" instead of "root"`},
 		"in having a common name":   {peer(same, commonName("")), `has the common name "0a1b2c3d" instead of ""`},
 		"in the organization":       {peer(), `has the organization "o" instead of ""`},
-		"a name only matches so":    {peer(same, names("localhost", "*.demo-peers.shop.svc")), `lacks the DNS name "*.demo-peers.shop.svc"; has the unwanted DNS name "demo-0.demo-peers.shop.svc"`},
-		"from a request of no name": {peer(names("a b")), `the DNS name "a b" may only have letters, digits, hyphens and dots, and a wildcard only as its first label`},
-		"from one of no address":    {peer(addresses("x")), `"x" is not an IP address without zone`},
+		"a name only matches so":    {peer(same, names("localhost", "*.demo-peers.shop.svc")), `is missing the DNS name "*.demo-peers.shop.svc"; has the unexpected DNS name "demo-0.demo-peers.shop.svc"`},
+		"from a request of no name": {peer(names("a b")), `the DNS name "a b" may contain only letters, digits, hyphens and dots, and a wildcard only as its first label`},
+		"from one of no address":    {peer(addresses("x")), `"x" is not an IP address without a zone`},
 	} {
 		t.Run(name, func(t *testing.T) { wantDifference(t, pki.Differs(c, test.request), test.want) })
 	}
@@ -56,8 +56,8 @@ func TestDiffersFromAForeignCertificate(t *testing.T) {
 		"in usages of other protocols": {func(c *x509.Certificate) {
 			c.ExtKeyUsage = append(c.ExtKeyUsage, x509.ExtKeyUsageAny, x509.ExtKeyUsageCodeSigning)
 			c.UnknownExtKeyUsage = []asn1.ObjectIdentifier{{1, 2, 3}}
-		}, `has the unwanted usages "1.2.3", "any", "number 3 of crypto/x509"`},
-		"in having no usages": {func(c *x509.Certificate) { c.ExtKeyUsage = nil }, `lacks the usage "client"`},
+		}, `has the unexpected usages "1.2.3", "any", "x509.ExtKeyUsage(3)"`},
+		"in having no usages": {func(c *x509.Certificate) { c.ExtKeyUsage = nil }, `is missing the usage "client"`},
 		"in hostile names, briefly": {func(c *x509.Certificate) {
 			for i := range 500 {
 				c.DNSNames = append(c.DNSNames, fmt.Sprintf("%03d\n%s", i, strings.Repeat("x", 500)))
@@ -108,24 +108,24 @@ func TestLacks(t *testing.T) {
 		"nothing, whatever the lifetime":        {good, peer(lifetime(0)), ""},
 		"nothing, in other capitals":            {good, peer(names("LocalHost")), ""},
 		"nothing, if the wildcard is requested": {good, peer(names("*.demo-peers.shop.svc")), ""},
-		"a name":                                {good, peer(names("localhost", "demo.shop.svc")), `lacks the DNS name "demo.shop.svc"`},
-		"a name two labels below the wildcard":  {good, peer(names("a.b.demo-peers.shop.svc")), `lacks the DNS name "a.b.demo-peers.shop.svc"`},
-		"the name of the wildcard itself":       {good, peer(names("demo-peers.shop.svc")), `lacks the DNS name "demo-peers.shop.svc"`},
-		"a wildcard, though one name matches":   {good, peer(names("*.example")), `lacks the DNS name "*.example"`},
-		"addresses":                             {good, peer(addresses("10.0.0.2", "fd00::2", "fd00::1")), `lacks the addresses "10.0.0.2", "fd00::2"`},
+		"a name":                                {good, peer(names("localhost", "demo.shop.svc")), `is missing the DNS name "demo.shop.svc"`},
+		"a name two labels below the wildcard":  {good, peer(names("a.b.demo-peers.shop.svc")), `is missing the DNS name "a.b.demo-peers.shop.svc"`},
+		"the name of the wildcard itself":       {good, peer(names("demo-peers.shop.svc")), `is missing the DNS name "demo-peers.shop.svc"`},
+		"a wildcard, though one name matches":   {good, peer(names("*.example")), `is missing the DNS name "*.example"`},
+		"addresses":                             {good, peer(addresses("10.0.0.2", "fd00::2", "fd00::1")), `is missing the addresses "10.0.0.2", "fd00::2"`},
 		"the common name":                       {good, peer(commonName("root")), `has the common name "0a1b2c3d" instead of "root"`},
 		"a usage": {func(c *x509.Certificate) { c.ExtKeyUsage = both[:1] }, peer(),
-			`lacks the usage "client"`},
+			`is missing the usage "client"`},
 		"both usages": {func(c *x509.Certificate) {
 			c.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageCodeSigning}
-		}, peer(), `lacks the usages "client", "server"`},
+		}, peer(), `is missing the usages "client", "server"`},
 		"both usages, of which it has only an unknown one": {func(c *x509.Certificate) {
 			c.ExtKeyUsage, c.UnknownExtKeyUsage = nil, []asn1.ObjectIdentifier{{1, 2, 3}}
-		}, peer(), `lacks the usages "client", "server"`},
+		}, peer(), `is missing the usages "client", "server"`},
 		"all names, when only the common name has it": {func(c *x509.Certificate) {
 			c.DNSNames, c.IPAddresses, c.Subject.CommonName = nil, nil, "localhost"
-		}, peer(commonName(""), names("localhost"), addresses()), `lacks the DNS name "localhost"`},
-		"what is no name": {good, peer(names("a b")), `the DNS name "a b" may only have letters, digits, hyphens and dots, and a wildcard only as its first label`},
+		}, peer(commonName(""), names("localhost"), addresses()), `is missing the DNS name "localhost"`},
+		"what is no name": {good, peer(names("a b")), `the DNS name "a b" may contain only letters, digits, hyphens and dots, and a wildcard only as its first label`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := foreign(t, nil, key, func(c *x509.Certificate) { good(c); test.change(c) })

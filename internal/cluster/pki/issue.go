@@ -74,7 +74,7 @@ func Issue(ca Pair, r Request, now time.Time) (Pair, error) {
 	// The CA may be a user's, with constraints on names, usages or lengths of paths.
 	for _, usage := range r.usages() {
 		if err := NewBundle(issuer).Verify(p.Cert, usage, now); err != nil {
-			return Pair{}, fmt.Errorf("the CA must not issue this certificate: %w", err)
+			return Pair{}, fmt.Errorf("the CA is not allowed to issue this certificate: %w", err)
 		}
 	}
 	return p, nil
@@ -88,7 +88,7 @@ func SigningRequest(r Request) (request, key []byte, err error) {
 	}
 	der, err := x509.CreateCertificateRequest(rand.Reader, &x509.CertificateRequest{Subject: r.subject()}, signer)
 	if err != nil {
-		return nil, nil, fmt.Errorf("make a signing request: %w", err)
+		return nil, nil, fmt.Errorf("create a certificate signing request: %w", err)
 	}
 	key, err = r.Key.encode(signer)
 	return encode("CERTIFICATE REQUEST", der), key, err
@@ -105,12 +105,12 @@ func (r Request) subject() pkix.Name {
 // leaf is the template of a valid request.
 func leaf(issuer *x509.Certificate, r Request, now time.Time) (*x509.Certificate, error) {
 	if now.Before(issuer.NotBefore) {
-		return nil, fmt.Errorf("the CA %s is not valid before %s: is a clock wrong?",
+		return nil, fmt.Errorf("the CA %s is not valid before %s: check for clock skew",
 			describe(issuer), stamp(issuer.NotBefore))
 	}
 	left := issuer.NotAfter.Sub(now)
 	if left < time.Second {
-		return nil, fmt.Errorf("the CA %s was valid until %s", describe(issuer), stamp(issuer.NotAfter))
+		return nil, fmt.Errorf("the CA %s expired at %s", describe(issuer), stamp(issuer.NotAfter))
 	}
 	from, to, err := validity(now, min(r.Lifetime, left))
 	if err != nil {
@@ -141,7 +141,7 @@ func leaf(issuer *x509.Certificate, r Request, now time.Time) (*x509.Certificate
 // validity is when a certificate that is issued now is valid, in the whole seconds of X.509.
 func validity(now time.Time, lifetime time.Duration) (from, to time.Time, err error) {
 	if now.IsZero() {
-		return from, to, errors.New("the time is not given")
+		return from, to, errors.New("the current time is not set")
 	}
 	if lifetime < time.Second {
 		return from, to, fmt.Errorf("the lifetime %s is shorter than one second", lifetime)
@@ -177,7 +177,7 @@ func sign(template, parent *x509.Certificate, parentKey crypto.Signer, kind KeyK
 func requireCA(c *x509.Certificate) error {
 	switch {
 	case !c.BasicConstraintsValid || !c.IsCA:
-		return fmt.Errorf("the certificate %s is not a CA: its basic constraints do not say so", describe(c))
+		return fmt.Errorf("the certificate %s is not a CA: its basic constraints do not include CA:TRUE", describe(c))
 	case c.KeyUsage != 0 && c.KeyUsage&x509.KeyUsageCertSign == 0:
 		return fmt.Errorf("the certificate %s is not a CA: its key usage does not allow it to sign certificates",
 			describe(c))

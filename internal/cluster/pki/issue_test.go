@@ -202,8 +202,8 @@ func TestRefusedRequests(t *testing.T) {
 		request pki.Request
 		fault   string
 	}{
-		"for nothing":                   {peer(usages(false, false)), "neither servers nor clients"},
-		"a server without name":         {peer(names(), addresses()), "needs a DNS name or an address"},
+		"for nothing":                   {peer(usages(false, false)), "needs a server or client key usage"},
+		"a server without name":         {peer(names(), addresses()), "needs a DNS name or an IP address"},
 		"a client without name":         {pki.Request{Client: true, Lifetime: hour}, "needs a common name"},
 		"no lifetime":                   {peer(lifetime(0)), "the lifetime 0s is shorter than one second"},
 		"a negative lifetime":           {peer(lifetime(-hour)), "the lifetime -1h0m0s is shorter"},
@@ -211,9 +211,9 @@ func TestRefusedRequests(t *testing.T) {
 		"a long organization":           {peer(organization(strings.Repeat("n", 65))), "longer than 64 bytes"},
 		"a common name that is no text": {peer(commonName("a\xff")), "sign a certificate"},
 		"no address":                    {peer(addresses("10.0.0")), `"10.0.0" is not an IP address`},
-		"an address with a zone":        {peer(addresses("fe80::1%eth0")), "is not an IP address without zone"},
+		"an address with a zone":        {peer(addresses("fe80::1%eth0")), "is not an IP address without a zone"},
 		"an address with a port":        {peer(addresses("10.0.0.1:2379")), "is not an IP address"},
-		"an address as a name":          {peer(names("10.0.0.1")), `the DNS name "10.0.0.1" is an address`},
+		"an address as a name":          {peer(names("10.0.0.1")), `the DNS name "10.0.0.1" is an IP address`},
 		"an empty name":                 {peer(names("")), `the DNS name "" has an empty label`},
 		"a name with two dots":          {peer(names("a..b")), "has an empty label"},
 		"a name with a dot at the end":  {peer(names("a.")), "has an empty label"},
@@ -221,9 +221,9 @@ func TestRefusedRequests(t *testing.T) {
 		"a wildcard of nothing":         {peer(names("*.")), "has an empty label"},
 		"a wildcard inside":             {peer(names("a.*.b")), "a wildcard only as its first label"},
 		"a part of a label as wildcard": {peer(names("a*.b")), "a wildcard only as its first label"},
-		"a URL":                         {peer(names("https://a")), "may only have letters"},
-		"a name with a line break":      {peer(names("a\nb")), `the DNS name "a\nb" may only have letters`},
-		"a name in another script":      {peer(names("é.example")), "may only have letters"},
+		"a URL":                         {peer(names("https://a")), "may contain only letters"},
+		"a name with a line break":      {peer(names("a\nb")), `the DNS name "a\nb" may contain only letters`},
+		"a name in another script":      {peer(names("é.example")), "may contain only letters"},
 		"a label with a hyphen first":   {peer(names("-a.b")), "begins or ends with a hyphen"},
 		"a long label":                  {peer(names(strings.Repeat("a", 64))), "longer than 63 bytes"},
 		"a long name":                   {peer(names(strings.Repeat("a.", 127) + "a")), "longer than 253 bytes"},
@@ -248,8 +248,8 @@ func TestRefusedIssuers(t *testing.T) {
 		"none":           {pki.Pair{}, now, "CA: certificate: no PEM block: it is empty"},
 		"a leaf":         {issue(t, good, peer(), now), now, "is not a CA"},
 		"another's key":  {pki.Pair{Cert: good.Cert, Key: newCA(t, now).Key}, now, "does not belong to the certificate"},
-		"one of the old": {good, now.Add(2 * year), "was valid until 2028-03-03T05:06:07Z"},
-		"one to come":    {good, now.Add(-3 * hour), "is not valid before 2027-03-04T03:06:07Z: is a clock wrong?"},
+		"one of the old": {good, now.Add(2 * year), "expired at 2028-03-03T05:06:07Z"},
+		"one to come":    {good, now.Add(-3 * hour), "is not valid before 2027-03-04T03:06:07Z: check for clock skew"},
 		"no time":        {good, time.Time{}, "is not valid before"},
 		"one that must not sign certificates": {
 			foreignCA(t, "x", nil, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCRLSign }).pair(t), now,
@@ -257,7 +257,7 @@ func TestRefusedIssuers(t *testing.T) {
 		},
 		"one for other names": {
 			foreignCA(t, "x", nil, func(c *x509.Certificate) { c.PermittedDNSDomains = []string{"example.org"} }).pair(t), now,
-			"the CA must not issue this certificate",
+			"the CA is not allowed to issue this certificate",
 		},
 		"one for clients only": {
 			foreignCA(t, "x", nil, func(c *x509.Certificate) {
@@ -277,7 +277,7 @@ func TestNewCARefusesTimesThatAreNone(t *testing.T) {
 	_, err := pki.NewCA("demo", now, time.Millisecond)
 	wantError(t, err, "the lifetime 1ms is shorter than one second")
 	_, err = pki.NewCA("demo", time.Time{}, year)
-	wantError(t, err, "the time is not given")
+	wantError(t, err, "the current time is not set")
 }
 
 func TestUsersCAsCanIssue(t *testing.T) {

@@ -102,7 +102,7 @@ func parseKey(data []byte) (crypto.Signer, error) {
 	_, encrypted := b.Headers["DEK-Info"]
 	switch {
 	case len(blocks) > 1:
-		return nil, errors.New("there must be only one PEM block, the key")
+		return nil, errors.New("expected only one PEM block, the private key")
 	case encrypted || b.Type == "ENCRYPTED PRIVATE KEY":
 		return nil, errors.New("the key is encrypted: store it without a passphrase")
 	default:
@@ -124,7 +124,7 @@ func signer(b *pem.Block) (crypto.Signer, error) {
 		return nil, fmt.Errorf("the PEM block is %s, not a private key", kind(b))
 	}
 	if err != nil {
-		return nil, fmt.Errorf("the %s cannot be parsed: it is damaged or of an unsupported kind", b.Type)
+		return nil, fmt.Errorf("the %s cannot be parsed: it is corrupt or of an unsupported type", b.Type)
 	}
 	switch k := key.(type) {
 	case *ecdsa.PrivateKey:

@@ -25,7 +25,7 @@ func ParseCertificate(chainPEM []byte) (*x509.Certificate, error) {
 func parseChain(data []byte) ([]*x509.Certificate, error) {
 	chain, err := parseCertificates(data)
 	if err == nil && len(chain) > maxChain {
-		return nil, fmt.Errorf("a chain of %d certificates: at most %d are allowed", len(chain), maxChain)
+		return nil, fmt.Errorf("the chain has %d certificates: at most %d are allowed", len(chain), maxChain)
 	}
 	return chain, err
 }
@@ -72,11 +72,11 @@ func decode(data []byte) ([]*pem.Block, error) {
 		}
 		switch {
 		case bytes.Count(read, []byte(beginMark)) != marks, bytes.Count(read, []byte(endMark)) != marks:
-			return nil, fmt.Errorf("PEM block %d is damaged, or does not begin at the start of a line", len(blocks)+1)
+			return nil, fmt.Errorf("PEM block %d is malformed or does not begin at the start of a line", len(blocks)+1)
 		case b == nil && len(blocks) > 0:
-			return nil, fmt.Errorf("something follows PEM block %d that is no PEM block", len(blocks))
+			return nil, fmt.Errorf("unexpected data after PEM block %d", len(blocks))
 		case b == nil && bytes.HasPrefix(bytes.TrimSpace(data), []byte(base64OfPEM)):
-			return nil, errors.New("no PEM block: it is encoded in base64 once more")
+			return nil, errors.New("no PEM block: the value is base64-encoded twice")
 		case b == nil:
 			return nil, errors.New("no PEM block")
 		}

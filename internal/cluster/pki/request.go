@@ -42,11 +42,11 @@ func (r Request) Validate() error {
 	case len(r.Organization) > maxName:
 		return fmt.Errorf("the organization %s is longer than %d bytes", quote(r.Organization), maxName)
 	case !r.Server && !r.Client:
-		return errors.New("a certificate for neither servers nor clients is good for nothing")
+		return errors.New("a certificate needs a server or client key usage")
 	case r.Server && len(r.DNSNames)+len(r.IPs) == 0:
-		return errors.New("a server's certificate needs a DNS name or an address: clients do not look at the common name")
+		return errors.New("a server certificate needs a DNS name or an IP address: clients ignore the common name")
 	case r.CommonName == "" && r.Organization == "" && len(r.DNSNames)+len(r.IPs) == 0:
-		return errors.New("a certificate needs a common name, an organization, a DNS name or an address")
+		return errors.New("a certificate needs a common name, an organization, a DNS name or an IP address")
 	case r.Lifetime < time.Second:
 		return fmt.Errorf("the lifetime %s is shorter than one second", r.Lifetime)
 	}
@@ -70,7 +70,7 @@ func (r Request) wanted() (identity, error) {
 	for _, ip := range r.IPs {
 		a, err := netip.ParseAddr(ip)
 		if err != nil || a.Zone() != "" {
-			return identity{}, fmt.Errorf("%s is not an IP address without zone", quote(ip))
+			return identity{}, fmt.Errorf("%s is not an IP address without a zone", quote(ip))
 		}
 		w.addresses = append(w.addresses, a.Unmap().String())
 	}
@@ -127,7 +127,7 @@ func usageName(u x509.ExtKeyUsage) string {
 	case x509.ExtKeyUsageAny:
 		return "any"
 	default:
-		return fmt.Sprintf("number %d of crypto/x509", u)
+		return fmt.Sprintf("x509.ExtKeyUsage(%d)", u)
 	}
 }
 
@@ -135,7 +135,7 @@ func usageName(u x509.ExtKeyUsage) string {
 // As crypto/x509 does, it allows underscores, which are no part of host names but of many names in use.
 func nameFault(name string) string {
 	if _, err := netip.ParseAddr(name); err == nil {
-		return "is an address: give it as one"
+		return "is an IP address: list it with the IP addresses"
 	}
 	if len(name) > 253 {
 		return "is longer than 253 bytes"
@@ -150,7 +150,7 @@ func nameFault(name string) string {
 		case strings.HasPrefix(label, "-") || strings.HasSuffix(label, "-"):
 			return "has a label that begins or ends with a hyphen"
 		case strings.Trim(label, "abcdefghijklmnopqrstuvwxyz0123456789-_") != "":
-			return "may only have letters, digits, hyphens and dots, and a wildcard only as its first label"
+			return "may contain only letters, digits, hyphens and dots, and a wildcard only as its first label"
 		}
 	}
 	return ""

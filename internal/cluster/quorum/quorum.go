@@ -70,7 +70,7 @@ func Project(members []Member, change Change) Verdict {
 		}
 	}
 	if needsTarget(change.Kind) && target.ID == 0 {
-		v.Reason = fmt.Sprintf("member %x is not listed", change.Member)
+		v.Reason = fmt.Sprintf("member %x is not in the member list", change.Member)
 		return v
 	}
 	switch change.Kind {
@@ -88,11 +88,11 @@ func Project(members []Member, change Change) Verdict {
 
 func promote(v Verdict, learner Member) Verdict {
 	if learner.Voter {
-		v.Reason = fmt.Sprintf("member %x votes already", learner.ID)
+		v.Reason = fmt.Sprintf("member %x is already a voter", learner.ID)
 		return v
 	}
 	if !learner.Healthy {
-		v.Reason = fmt.Sprintf("learner %x is not proven healthy", learner.ID)
+		v.Reason = fmt.Sprintf("learner %x is not confirmed healthy", learner.ID)
 		return v
 	}
 	v.Voters++

@@ -265,8 +265,8 @@ func PodWaiting(pod *corev1.Pod, now time.Time) string {
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue && pod.Status.Phase == corev1.PodPending &&
 			now.Sub(c.LastTransitionTime.Time) > slowStart {
-			return fmt.Sprintf("its containers are not created yet. The reason, such as a Secret that does not exist, is in "+
-				"the events of the Pod: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)
+			return fmt.Sprintf("its containers are not created yet. The Pod's events show the reason, such as a missing "+
+				"Secret: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)
 		}
 	}
 	return podWaiting(pod)

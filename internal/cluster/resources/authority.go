@@ -35,7 +35,7 @@ const (
 const BelongsToOther = "belongs to something else"
 
 // BeingDeleted is the problem of one of the cluster's own that is about to go, and that has finalizers.
-const BeingDeleted = "is being deleted, and is made anew once it is gone: its finalizers keep it"
+const BeingDeleted = "is being deleted and will be recreated, but its finalizers block the deletion"
 
 // Authority is what the Secret of an authority holds. It holds private keys and is never part of an observation.
 type Authority struct {
@@ -101,7 +101,7 @@ func ReadAuthority(s *corev1.Secret) (Authority, error) {
 	}
 	since, err := time.Parse(time.RFC3339, s.Annotations[annotationSince])
 	if err != nil {
-		return a, fmt.Errorf("annotation %s is no time", annotationSince)
+		return a, fmt.Errorf("annotation %s is not a valid timestamp", annotationSince)
 	}
 	a.Since = since
 	if len(a.Next.Cert) == 0 && len(a.Next.Key) > 0 {
@@ -140,7 +140,7 @@ func sameBundle(a Authority, pem []byte) error {
 		return err
 	}
 	if !bytes.Equal(bundle.PEM(), pem) {
-		return errors.New("key " + keyCA + " does not hold exactly the other certificates")
+		return errors.New("key " + keyCA + " does not match the other certificates in the Secret")
 	}
 	return nil
 }
@@ -236,7 +236,7 @@ func CertificateIn(s *corev1.Secret) (pki.Pair, *x509.Certificate, pki.Bundle, e
 	p := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
 	for _, key := range []string{corev1.TLSCertKey, corev1.TLSPrivateKeyKey, keyCA} {
 		if len(s.Data[key]) == 0 {
-			return p, nil, pki.Bundle{}, fmt.Errorf("lacks the key %s", key)
+			return p, nil, pki.Bundle{}, fmt.Errorf("is missing the key %s", key)
 		}
 	}
 	cert, err := pki.ParsePair(p)

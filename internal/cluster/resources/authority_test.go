@@ -144,17 +144,17 @@ func TestADamagedAuthorityIsToldInOneSentence(t *testing.T) {
 		want   string
 	}{
 		"nothing is left":                   {func(s *corev1.Secret) { s.Data = nil }, "key tls.crt: no PEM block: it is empty"},
-		"the time is gone":                  {func(s *corev1.Secret) { s.Annotations = nil }, "annotation quorate.dev/since is no time"},
-		"the time is none":                  {func(s *corev1.Secret) { s.Annotations[annotationSince] = "soon" }, "annotation quorate.dev/since is no time"},
+		"the time is gone":                  {func(s *corev1.Secret) { s.Annotations = nil }, "annotation quorate.dev/since is not a valid timestamp"},
+		"the time is none":                  {func(s *corev1.Secret) { s.Annotations[annotationSince] = "soon" }, "annotation quorate.dev/since is not a valid timestamp"},
 		"the certificate is missing":        {unset("tls.crt"), "key tls.crt: no PEM block: it is empty"},
 		"the certificate is garbage":        {set("tls.crt", []byte("garbage")), "key tls.crt: no PEM block"},
-		"the certificate is cut":            {set("tls.crt", signer.Cert[:200]), "key tls.crt: PEM block 1 is damaged"},
+		"the certificate is cut":            {set("tls.crt", signer.Cert[:200]), "key tls.crt: PEM block 1 is malformed"},
 		"the certificate is a key":          {set("tls.crt", signer.Key), "key tls.crt: PEM block 1 is a PRIVATE KEY, not a certificate"},
 		"the certificate is no CA":          {set("tls.crt", leaf.Cert), `key tls.crt: the certificate "CN=test" is not a CA`},
 		"the certificate is another one":    {set("tls.crt", next.Cert), "key tls.crt: the private key does not belong to the certificate"},
-		"the certificate is encoded twice":  {set("tls.crt", []byte("LS0tLS1CRUdJTiBD")), "it is encoded in base64 once more"},
+		"the certificate is encoded twice":  {set("tls.crt", []byte("LS0tLS1CRUdJTiBD")), "the value is base64-encoded twice"},
 		"the key is garbage":                {set("tls.key", []byte("garbage")), "key tls.crt: private key: no PEM block"},
-		"the key is cut":                    {set("tls.key", signer.Key[:100]), "private key: PEM block 1 is damaged"},
+		"the key is cut":                    {set("tls.key", signer.Key[:100]), "private key: PEM block 1 is malformed"},
 		"the key is another one":            {set("tls.key", next.Key), "the private key does not belong to the certificate"},
 		"the key is a certificate":          {set("tls.key", signer.Cert), "the PEM block is a CERTIFICATE, not a private key"},
 		"the next certificate is missing":   {unset("next.crt"), "key next.crt is missing"},
@@ -164,11 +164,11 @@ func TestADamagedAuthorityIsToldInOneSentence(t *testing.T) {
 		"the next key is garbage":           {set("next.key", []byte("garbage")), "key next.crt: private key: no PEM block"},
 		"the previous one is garbage":       {set("previous.crt", []byte("garbage")), "key previous.crt: no PEM block"},
 		"the previous one is no CA":         {set("previous.crt", leaf.Cert), "key previous.crt: the certificate"},
-		"the bundle is missing":             {unset("ca.crt"), "key ca.crt does not hold exactly the other certificates"},
-		"the bundle is garbage":             {set("ca.crt", []byte("garbage")), "key ca.crt does not hold exactly"},
-		"the bundle lacks one":              {set("ca.crt", pkitest.Bundle(t, signer, next).PEM()), "key ca.crt does not hold exactly"},
+		"the bundle is missing":             {unset("ca.crt"), "key ca.crt does not match the other certificates"},
+		"the bundle is garbage":             {set("ca.crt", []byte("garbage")), "key ca.crt does not match"},
+		"the bundle lacks one":              {set("ca.crt", pkitest.Bundle(t, signer, next).PEM()), "key ca.crt does not match"},
 		"the bundle has one more":           {set("ca.crt", pkitest.Bundle(t, signer, next, old, pkitest.CA(t, "x", now)).PEM()), "ca.crt does not"},
-		"a next one came beside the bundle": {unset("previous.crt"), "key ca.crt does not hold exactly"},
+		"a next one came beside the bundle": {unset("previous.crt"), "key ca.crt does not match"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := authoritySecret(t, Authority{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: now})

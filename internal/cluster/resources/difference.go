@@ -37,7 +37,7 @@ func Compare(applied, desired string) Difference {
 	a, errA := decode(applied)
 	b, errB := decode(desired)
 	if errA != nil || errB != nil {
-		return Difference{Recreate: []string{"the unreadable record " + AnnotationApplied}}
+		return Difference{Recreate: []string{"the unreadable annotation " + AnnotationApplied}}
 	}
 	a, b = a.normal(), b.normal()
 	d := Difference{

@@ -90,9 +90,9 @@ func (f *findings) extraArgs(args []v1alpha1.ExtraArg, m minor) {
 		known, ok := extraFlagNamed(arg.Name)
 		switch {
 		case !ok:
-			f.addf(field, "is not in the allow-list: remove it")
+			f.addf(field, "is not an allowed flag: remove it")
 		case known.names[m] == "":
-			f.addf(field, "does not exist in etcd %s: remove it, or set spec.version to a later minor", m)
+			f.addf(field, "does not exist in etcd %s: remove it, or set spec.version to a later minor version", m)
 		default:
 			if err := known.check(arg.Value); err != nil {
 				f.addf(field, "%v", err)
@@ -117,8 +117,8 @@ const ownPings = 10 * time.Second
 func (f *findings) pings(args []v1alpha1.ExtraArg) {
 	for _, arg := range args {
 		if d, err := time.ParseDuration(arg.Value); arg.Name == flagMinTime && err == nil && d > ownPings {
-			f.addf("spec.etcd.extraArgs["+arg.Name+"]", "is %s, but the operator pings every %s while a call waits, so that "+
-				"etcd would end a defragmentation's connection: set it to %s at most", arg.Value, ownPings, ownPings)
+			f.addf("spec.etcd.extraArgs["+arg.Name+"]", "is %s, but the operator pings every %s during a call, so etcd "+
+				"would close the connection during a defragmentation: set it to %s or less", arg.Value, ownPings, ownPings)
 		}
 	}
 }
@@ -127,7 +127,7 @@ func number(low, high int64) func(string) error {
 	return func(value string) error {
 		n, err := strconv.ParseInt(value, 10, 64)
 		if err != nil || n < low || n > high {
-			return fmt.Errorf("is %q: give a whole number from %d to %d", value, low, high)
+			return fmt.Errorf("is %q: use a whole number from %d to %d", value, low, high)
 		}
 		return nil
 	}
@@ -137,7 +137,7 @@ func duration(low time.Duration) func(string) error {
 	return func(value string) error {
 		d, err := time.ParseDuration(value)
 		if err != nil || d < low {
-			return fmt.Errorf("is %q: give a duration with its unit of at least %s, such as 10s", value, low)
+			return fmt.Errorf("is %q: use a duration of at least %s with a unit, such as 10s", value, low)
 		}
 		return nil
 	}
@@ -146,7 +146,7 @@ func duration(low time.Duration) func(string) error {
 func oneOf(allowed ...string) func(string) error {
 	return func(value string) error {
 		if !slices.Contains(allowed, value) {
-			return fmt.Errorf("is %q: give one of %s", value, strings.Join(allowed, ", "))
+			return fmt.Errorf("is %q: use one of %s", value, strings.Join(allowed, ", "))
 		}
 		return nil
 	}

@@ -193,7 +193,7 @@ func TestTheAllowListIsTheAPIs(t *testing.T) {
 		case f.check("10") == nil || f.check("1000000") == nil:
 			numbers = append(numbers, name)
 		default:
-			_, words, _ := strings.Cut(f.check("").Error(), "give one of ")
+			_, words, _ := strings.Cut(f.check("").Error(), "use one of ")
 			rule := `self\.name != '` + name + `' \|\| self\.value in \[([^\]]*)\]`
 			compare("rule for "+name, rule, strings.Split(words, ", "))
 			compare("message for "+name, `message="`+name+` must be ([^"]*)"`, strings.Split(words, ", "))

@@ -143,7 +143,7 @@ func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 	cluster := cm.Labels[LabelCluster]
 	if cm.Name != LatchName(cluster) {
-		return fmt.Errorf("label %s is %q, which does not fit the name; restore it", LabelCluster, cluster)
+		return fmt.Errorf("label %s is %q, which does not match the name; restore it", LabelCluster, cluster)
 	}
 	entries := strings.Split(l.InitialCluster, ",")
 	if len(entries) != l.Size {
@@ -159,7 +159,7 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 		name, url, _ := strings.Cut(entry, "=")
 		wantName, wantURL := MemberName(cluster, slot), peerURL(latchScheme, cm.Namespace, cluster, slot)
 		if name != wantName || url != wantURL {
-			return fmt.Errorf("%s has %q where %s=%s belongs; restore it. If it was copied from another "+
+			return fmt.Errorf("%s has %q instead of %s=%s; restore it. If it was copied from another "+
 				"cluster or namespace, its data can be used only there", latchInitialCluster, entry, wantName, wantURL)
 		}
 		ids = append(ids, state.BootstrapMemberID(url, l.Token))

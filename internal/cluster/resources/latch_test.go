@@ -122,7 +122,7 @@ func TestParseLatchRefusesARecordThatContradictsItself(t *testing.T) {
 		"launched is no list":  {func(cm *corev1.ConfigMap) { cm.Data["launched"] = "abc,,1" }, "launched has"},
 		"launched has no ID":   {func(cm *corev1.ConfigMap) { cm.Data["launched"] = "0" }, "launched has"},
 		"another namespace":    {func(cm *corev1.ConfigMap) { cm.Namespace = "copy" }, "another cluster or namespace"},
-		"another cluster's":    {func(cm *corev1.ConfigMap) { cm.Labels[LabelCluster] = "x" }, "does not fit"},
+		"another cluster's":    {func(cm *corev1.ConfigMap) { cm.Labels[LabelCluster] = "x" }, "does not match"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster()

@@ -66,7 +66,7 @@ func describe(s corev1.ContainerStatus) string {
 	case s.State.Terminated != nil:
 		return fmt.Sprintf("%s: %s, exit code %d", s.Name, s.State.Terminated.Reason, s.State.Terminated.ExitCode)
 	default:
-		return s.Name + ": it runs and is not ready"
+		return s.Name + ": running but not ready"
 	}
 }
 

@@ -47,7 +47,7 @@ func TestContainersBesideEtcdAreNamed(t *testing.T) {
 		},
 		"one that runs on": {
 			change:  inits(false, corev1.ContainerStatus{Name: "a", State: runs}),
-			waiting: "init container a: it runs and is not ready",
+			waiting: "init container a: running but not ready",
 		},
 		"one that is yet to be created: the node works on the Pod, as without any": {
 			change: inits(false, corev1.ContainerStatus{Name: "a", State: initializing}), waiting: containerCreating,
@@ -67,7 +67,7 @@ func TestContainersBesideEtcdAreNamed(t *testing.T) {
 			change: beside(corev1.ContainerStatus{State: pulls}), beside: "container proxy: ImagePullBackOff: Back-off pulling image",
 		},
 		"a container whose probe fails": {
-			change: beside(corev1.ContainerStatus{State: runs}), beside: "container proxy: it runs and is not ready",
+			change: beside(corev1.ContainerStatus{State: runs}), beside: "container proxy: running but not ready",
 		},
 		"a container that ended": {
 			change: beside(corev1.ContainerStatus{State: ended}), beside: "container proxy: Error, exit code 3",

@@ -73,10 +73,10 @@ func podSlot(cluster string, pod *corev1.Pod, peerURL string) (int, error) {
 	slot, ok := ParseSlot(cluster, pod.Name)
 	switch {
 	case !ok || pod.Labels[LabelMember] != pod.Name:
-		return 0, fmt.Errorf("the name and label %s=%q fit no member of %s; restore the label, or, if it runs "+
-			"none, take the label %s off", LabelMember, pod.Labels[LabelMember], cluster, LabelCluster)
+		return 0, fmt.Errorf("the name and label %s=%q match no member of %s; restore the label or, if the Pod is not "+
+			"a member, remove the label %s", LabelMember, pod.Labels[LabelMember], cluster, LabelCluster)
 	case !isPeerURL(peerURL, pod.Namespace, cluster, slot):
-		return 0, fmt.Errorf("%s is %q, which is not at %s; restore it",
+		return 0, fmt.Errorf("%s is %q, which does not point to %s; restore it",
 			AnnotationPeerURL, peerURL, PeerHost(pod.Namespace, cluster, slot))
 	}
 	return slot, nil
@@ -131,7 +131,7 @@ func podWaiting(pod *corev1.Pod) string {
 		}
 	}
 	if named := pod.Spec.SchedulerName; pod.Spec.NodeName == "" && named != "" && named != corev1.DefaultSchedulerName {
-		return "no scheduler named " + named + " has looked at it yet"
+		return "no scheduler named " + named + " has processed it yet"
 	}
 	return ""
 }

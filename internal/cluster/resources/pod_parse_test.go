@@ -67,7 +67,7 @@ func TestPodRoundTrip(t *testing.T) {
 		},
 		"waits for a scheduler that may not exist": {
 			func(p *corev1.Pod) { p.Spec.SchedulerName = "mine" },
-			func(p *state.Pod) { p.Waiting = "no scheduler named mine has looked at it yet" },
+			func(p *state.Pod) { p.Waiting = "no scheduler named mine has processed it yet" },
 		},
 		"was restarted and crashed again": {
 			func(p *corev1.Pod) {
@@ -216,8 +216,8 @@ func TestParsePodRefusesRecordsThatDoNotFit(t *testing.T) {
 		"member ID 0":          {annotate(AnnotationMemberID, "0"), "member-id is"},
 		"no list":              {annotate(AnnotationInitialCluster, ""), "initial-cluster is missing"},
 		"started is none":      {annotate(AnnotationStarted, "maybe"), "started is"},
-		"no member label":      {func(p *corev1.Pod) { p.Labels = nil }, "fit no member"},
-		"a name of no slot":    {func(p *corev1.Pod) { p.Name = "demo-0-1" }, "fit no member"},
+		"no member label":      {func(p *corev1.Pod) { p.Labels = nil }, "match no member"},
+		"a name of no slot":    {func(p *corev1.Pod) { p.Name = "demo-0-1" }, "match no member"},
 		"another peer URL":     {annotate(AnnotationPeerURL, "http://10.0.0.1:2380"), "peer-url is"},
 		"no token":             {annotate(AnnotationToken, ""), "token is missing"},
 		"no bootstrap size":    {annotate(AnnotationSize, "none"), "size is"},

@@ -97,7 +97,7 @@ func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 	}
 	// A deletion counts as a generation, too.
 	if p.Resize.Pending == "" && p.Running && pod.DeletionTimestamp == nil && !seen(pod, container) {
-		p.Resize.Pending = "the kubelet has not taken it up yet"
+		p.Resize.Pending = "the kubelet has not started the resize yet"
 	}
 }
 

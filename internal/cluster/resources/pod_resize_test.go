@@ -35,8 +35,8 @@ func TestResizeIsReadFromThePod(t *testing.T) {
 		"the node can never fit it": {condition(corev1.PodResizePending, "Infeasible", "big"), state.Resize{Pending: "Infeasible: big", Infeasible: true}},
 		"it is in progress":         {condition(corev1.PodResizeInProgress, "", ""), state.Resize{Pending: "in progress"}},
 		"the memory is given":       {given("100Mi"), state.Resize{}},
-		"the memory is not there":   {given("50Mi"), state.Resize{Pending: "the kubelet has not taken it up yet"}},
-		"the kubelet lags behind":   {func(p *corev1.Pod) { p.Generation, p.Status.ObservedGeneration = 2, 1 }, state.Resize{Pending: "the kubelet has not taken it up yet"}},
+		"the memory is not there":   {given("50Mi"), state.Resize{Pending: "the kubelet has not started the resize yet"}},
+		"the kubelet lags behind":   {func(p *corev1.Pod) { p.Generation, p.Status.ObservedGeneration = 2, 1 }, state.Resize{Pending: "the kubelet has not started the resize yet"}},
 		"the kubelet has seen it":   {func(p *corev1.Pod) { p.Generation, p.Status.ObservedGeneration = 2, 2 }, state.Resize{}},
 		"it is being deleted, which its kubelet has not seen": {
 			func(p *corev1.Pod) {
@@ -67,7 +67,7 @@ func TestResizeIsReadFromThePod(t *testing.T) {
 // A kubelet reports the memory limit in whole bytes, rounded up, and everything else as the Pod asks for it
 // (pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses).
 func TestMemoryThatIsNoWholeNumberOfBytesIsGiven(t *testing.T) {
-	const notYet = "the kubelet has not taken it up yet"
+	const notYet = "the kubelet has not started the resize yet"
 	for _, tc := range []struct {
 		name, request, limit     string
 		givenRequest, givenLimit string

@@ -19,7 +19,7 @@ type record struct {
 
 func (r *record) fail(key, problem string) {
 	if r.err == nil {
-		r.err = fmt.Errorf("%s %s: the record was not written by the operator or was edited; restore it", key, problem)
+		r.err = fmt.Errorf("%s %s: the value was edited or not written by the operator; restore it", key, problem)
 	}
 }
 
@@ -36,7 +36,7 @@ func (r *record) text(key string) string {
 func (r *record) positive(key string) int64 {
 	n, err := strconv.ParseInt(r.values[key], 10, 64)
 	if err != nil || n < 1 {
-		r.fail(key, fmt.Sprintf("is %q, not a number above 0", r.values[key]))
+		r.fail(key, fmt.Sprintf("is %q, not a positive number", r.values[key]))
 		return 0
 	}
 	return n
@@ -59,7 +59,7 @@ func (r *record) time(key string) time.Time {
 	}
 	t, err := time.Parse(time.RFC3339, r.values[key])
 	if err != nil {
-		r.fail(key, fmt.Sprintf("is %q, not a time", r.values[key]))
+		r.fail(key, fmt.Sprintf("is %q, not a timestamp", r.values[key]))
 	}
 	return t
 }

@@ -88,7 +88,7 @@ func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMa
 	}
 	confirmed, err := json.Marshal(r.Confirmed)
 	if err != nil {
-		return nil, fmt.Errorf("encode the consent: %w", err)
+		return nil, fmt.Errorf("encode the confirmation: %w", err)
 	}
 	cm := &corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
@@ -123,11 +123,11 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 	var cause storedCause
 	for key, into := range map[string]any{recoveryLoss: &cause, recoveryConfirmed: &out.Confirmed} {
 		if err := json.Unmarshal([]byte(cm.Data[key]), into); err != nil {
-			r.fail(key, "cannot be read")
+			r.fail(key, "cannot be parsed")
 		}
 	}
 	if r.err == nil && (!cause.decode(out) || cm.Name != RecoveryName(cluster, out.ID())) {
-		r.fail(recoveryLoss, "does not fit the name")
+		r.fail(recoveryLoss, "does not match the name")
 	}
 	if r.err != nil {
 		return nil, fmt.Errorf("recovery ConfigMap %s/%s: %w", cm.Namespace, cm.Name, r.err)

@@ -159,22 +159,22 @@ func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting string) {
 		case w.Reason != podInitializing && w.Reason != containerCreating:
 			waiting = "container " + describe(status)
 		case i == 0: // a Secret that it mounts may not exist, which no status says
-			waiting = fmt.Sprintf("its containers are not created yet. If that lasts, its events tell why: kubectl -n %s "+
+			waiting = fmt.Sprintf("its containers are not created yet. If this persists, check its events: kubectl -n %s "+
 				"describe pod %s", pod.Namespace, pod.Name)
 		}
 		exit := lastExit(&status)
 		switch {
 		case exit == nil:
 		case exit.Code == killed:
-			waiting = "it was killed, most likely for want of memory (podTemplate.spec.resources.limits.memory)"
+			waiting = "it was killed, probably because it ran out of memory (podTemplate.spec.resources.limits.memory)"
 		case strings.Contains(exit.Message, "exec format error"):
-			waiting = "its image is not for the processor of its node: deploy the operator by an image for all of them " +
-				"(README, Install)"
+			waiting = "its image does not match the node's CPU architecture: deploy the operator with a multi-arch " +
+				"image (README, Install)"
 		case exit.Code != 0:
 			waiting = "it failed: " + exit.Message
 		case status.Name == helperContainer:
 			if err := json.Unmarshal([]byte(exit.Message), into); err != nil {
-				return nil, "what it told cannot be read: " + err.Error()
+				return nil, "its termination message cannot be parsed: " + err.Error()
 			}
 			return &metav1.Time{Time: exit.At}, ""
 		}

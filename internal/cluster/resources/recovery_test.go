@@ -188,15 +188,15 @@ func TestWhatHelperPodsTell(t *testing.T) {
 	}{
 		"it ended well":   {ended(0, `{"memberID":10}`), &state.DataReport{MemberID: 10}, ""},
 		"it failed":       {ended(1, "no space left"), nil, "it failed: no space left"},
-		"it had no room":  {ended(137, ""), nil, "it was killed, most likely for want of memory"},
+		"it had no room":  {ended(137, ""), nil, "it was killed, probably because it ran out of memory"},
 		"it is retried":   {retried, nil, "it failed: no space left"},
-		"it is no report": {ended(0, "hello"), nil, "what it told cannot be read"},
+		"it is no report": {ended(0, "hello"), nil, "its termination message cannot be parsed"},
 		"its image is for another processor": {
-			ended(255, "exec /quorate: exec format error"), nil, "its image is not for the processor of its node",
+			ended(255, "exec /quorate: exec format error"), nil, "its image does not match the node's CPU architecture",
 		},
 		"no containers yet": {
 			corev1.ContainerStatus{Name: helperContainer, State: waitingFor(containerCreating, "")}, nil,
-			"its containers are not created yet. If that lasts, its events tell why: kubectl -n shop describe pod demo-0-a-inspect",
+			"its containers are not created yet. If this persists, check its events: kubectl -n shop describe pod demo-0-a-inspect",
 		},
 		"no image": {corev1.ContainerStatus{Name: helperContainer, State: corev1.ContainerState{
 			Waiting: &corev1.ContainerStateWaiting{Reason: "ImagePullBackOff"}}}, nil, "container quorate: ImagePullBackOff"},

@@ -11,10 +11,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// HasSource reports whether certificates come from somebody else, not from the operator.
+// HasSource reports whether certificates are issued externally instead of by the operator.
 func HasSource(c *v1alpha1.EtcdCluster) bool { return len(SourceSecretNames(c)) > 0 }
 
-// SourceSecretNames are the Secrets that certificates are taken from.
+// SourceSecretNames returns the names of the Secrets that provide certificates.
 func SourceSecretNames(c *v1alpha1.EtcdCluster) []string {
 	var names []string
 	for _, name := range state.CertificateNames() {
@@ -25,14 +25,14 @@ func SourceSecretNames(c *v1alpha1.EtcdCluster) []string {
 	return names
 }
 
-// ParseSource describes a Secret that a certificate is to be taken from, and why it cannot be.
+// ParseSource describes a Secret that provides a certificate, including why it is unusable, if it is.
 func ParseSource(
 	c *v1alpha1.EtcdCluster, certificate state.CertificateName, s *corev1.Secret, want pki.Request, now time.Time,
 ) state.CertificateSource {
 	name := SourceSecretName(c, certificate)
 	out := state.CertificateSource{Secret: name}
 	if keepsSecret(c.Name, name) {
-		out.Problem = "Secret " + name + " is one that the operator writes: take the certificate from one of another name"
+		out.Problem = "Secret " + name + " is managed by the operator: provide the certificate in a different Secret"
 		return out
 	}
 	if s == nil {
@@ -53,7 +53,7 @@ func ParseSource(
 		want.CommonName = "" // nobody but a peer demands one
 	}
 	if lacks := pki.Lacks(cert, want); lacks != "" {
-		out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": " + lacks
+		out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": the certificate " + lacks
 		return out
 	}
 	for _, usage := range usages(want) {

@@ -106,9 +106,9 @@ func TestASourceThatCannotBeUsedIsToldBySecretAndKey(t *testing.T) {
 		parts  []string
 	}{
 		"it is not there":         {nil, server, now, []string{"does not exist"}},
-		"no certificate":          {with("tls.crt", nil), server, now, []string{"tls.crt", "lacks"}},
-		"no private key":          {with("tls.key", nil), server, now, []string{"tls.key", "lacks"}},
-		"no CA":                   {with("ca.crt", nil), server, now, []string{"ca.crt", "lacks"}},
+		"no certificate":          {with("tls.crt", nil), server, now, []string{"tls.crt", "is missing"}},
+		"no private key":          {with("tls.key", nil), server, now, []string{"tls.key", "is missing"}},
+		"no CA":                   {with("ca.crt", nil), server, now, []string{"ca.crt", "is missing"}},
 		"a damaged certificate":   {with("tls.crt", []byte("garbage")), server, now, []string{"tls.crt", "no PEM block"}},
 		"a damaged private key":   {with("tls.key", []byte("garbage")), server, now, []string{"tls.key", "private key"}},
 		"an encrypted key":        {with("tls.key", []byte(encryptedKey)), server, now, []string{"tls.key", "encrypted"}},
@@ -117,16 +117,16 @@ func TestASourceThatCannotBeUsedIsToldBySecretAndKey(t *testing.T) {
 		"a CA that is none":       {with("ca.crt", good.Cert), server, now, []string{"ca.crt", "is not a CA"}},
 		"a CA that signed others": {with("ca.crt", other.Cert), server, now, []string{"tls.crt", "unknown authority"}},
 		"it has expired":          {source(good, ca.Cert), server, now.Add(2 * time.Hour), []string{"tls.crt", "expired"}},
-		"it is not valid yet":     {source(good, ca.Cert), server, now.Add(-3 * time.Hour), []string{"tls.crt", "not yet valid"}},
+		"it is not valid yet":     {source(good, ca.Cert), server, now.Add(-3 * time.Hour), []string{"tls.crt", "not valid until"}},
 		"a name is missing": {
 			source(issue(func(r *pki.Request) { r.DNSNames = []string{"localhost", "demo-0.shop.svc"} }), ca.Cert), server, now,
-			[]string{"tls.crt", `lacks the DNS names "*.demo-peers.shop.svc", "demo-1.shop.svc", "demo-2.shop.svc"`},
+			[]string{"tls.crt", `is missing the DNS names "*.demo-peers.shop.svc", "demo-1.shop.svc", "demo-2.shop.svc"`},
 		},
 		"an address is missing": {
-			source(issue(func(r *pki.Request) { r.IPs = nil }), ca.Cert), server, now, []string{"tls.crt", `lacks the address "127.0.0.1"`},
+			source(issue(func(r *pki.Request) { r.IPs = nil }), ca.Cert), server, now, []string{"tls.crt", `is missing the address "127.0.0.1"`},
 		},
 		"it is for servers only, and etcdctl in the Pod is a client": {
-			source(issue(func(r *pki.Request) { r.Client = false }), ca.Cert), server, now, []string{"tls.crt", `lacks the usage "client"`},
+			source(issue(func(r *pki.Request) { r.Client = false }), ca.Cert), server, now, []string{"tls.crt", `is missing the usage "client"`},
 		},
 		"it is for clients only": {
 			source(issue(func(r *pki.Request) { r.Server = false }), ca.Cert), server, now, []string{"tls.crt", "usage"},
@@ -233,7 +233,7 @@ func TestTheOperatorsOwnSecretsAreNoSources(t *testing.T) {
 	} {
 		c := cluster(tlsMode(v1alpha1.TLSSecrets), tlsGiven(func(s *v1alpha1.TLSSpec) { s.Secrets.Client = name }))
 		got := ParseSource(c, state.ClientCertificate, source(pkitest.Leaf(t, ca, now), ca.Cert), pki.Request{Client: true}, now)
-		if want := "Secret " + name + " is one that the operator writes: take the certificate from one of another name"; got.Problem != want {
+		if want := "Secret " + name + " is managed by the operator: provide the certificate in a different Secret"; got.Problem != want {
 			t.Errorf("the problem is %q, want %q", got.Problem, want)
 		}
 	}

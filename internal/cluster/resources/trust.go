@@ -49,7 +49,7 @@ func ReadTrust(cluster string, cm *corev1.ConfigMap) (peer, client pki.Bundle, e
 		return peer, client, fmt.Errorf("key %s: %w", keyClientTrust, err)
 	}
 	if cm.Name != TrustName(cluster, peer, client, cm.Data[keyPeerName]) {
-		return peer, client, errors.New("its name does not fit its content")
+		return peer, client, errors.New("its name does not match its content")
 	}
 	return peer, client, nil
 }

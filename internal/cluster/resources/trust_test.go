@@ -84,10 +84,10 @@ func TestATrustThatDoesNotHoldWhatItsNameSaysIsNone(t *testing.T) {
 		"the clients' CA is missing":    {func(cm *corev1.ConfigMap) { delete(cm.Data, "client-ca.crt") }, "key client-ca.crt: no PEM"},
 		"the clients' CA is garbage":    {set("client-ca.crt", "garbage"), "key client-ca.crt: no PEM block"},
 		"a certificate that is no CA":   {set("client-ca.crt", string(leaf.Cert)), "key client-ca.crt: the certificate"},
-		"a CA was added":                {set("peer-ca.crt", string(peer.Cert)+string(other.Cert)), "its name does not fit its content"},
-		"a CA was exchanged":            {set("client-ca.crt", string(other.Cert)), "its name does not fit its content"},
-		"the common name was taken off": {func(cm *corev1.ConfigMap) { delete(cm.Data, "peer-common-name") }, "its name does not fit"},
-		"it was copied from elsewhere":  {func(cm *corev1.ConfigMap) { cm.Name = "other-trust" }, "its name does not fit its content"},
+		"a CA was added":                {set("peer-ca.crt", string(peer.Cert)+string(other.Cert)), "its name does not match its content"},
+		"a CA was exchanged":            {set("client-ca.crt", string(other.Cert)), "its name does not match its content"},
+		"the common name was taken off": {func(cm *corev1.ConfigMap) { delete(cm.Data, "peer-common-name") }, "its name does not match"},
+		"it was copied from elsewhere":  {func(cm *corev1.ConfigMap) { cm.Name = "other-trust" }, "its name does not match its content"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			cm := Trust(cluster(), pkitest.Bundle(t, peer), pkitest.Bundle(t, client), false)
@@ -166,13 +166,13 @@ func TestADamagedCertificateIsToldByItsKey(t *testing.T) {
 		value []byte
 		want  string
 	}{
-		"no certificate":          {"tls.crt", nil, "lacks the key tls.crt"},
-		"no private key":          {"tls.key", nil, "lacks the key tls.key"},
-		"no CA":                   {"ca.crt", nil, "lacks the key ca.crt"},
+		"no certificate":          {"tls.crt", nil, "is missing the key tls.crt"},
+		"no private key":          {"tls.key", nil, "is missing the key tls.key"},
+		"no CA":                   {"ca.crt", nil, "is missing the key ca.crt"},
 		"a certificate of others": {"tls.crt", other.Cert, "key tls.crt or tls.key: the private key does not belong"},
 		"a key of others":         {"tls.key", other.Key, "key tls.crt or tls.key: the private key does not belong"},
 		"a damaged certificate":   {"tls.crt", []byte("garbage"), "key tls.crt or tls.key: certificate: no PEM block"},
-		"a damaged key":           {"tls.key", leaf.Key[:50], "key tls.crt or tls.key: private key: PEM block 1 is damaged"},
+		"a damaged key":           {"tls.key", leaf.Key[:50], "key tls.crt or tls.key: private key: PEM block 1 is malformed"},
 		"a damaged CA":            {"ca.crt", []byte("garbage"), "key ca.crt: no PEM block"},
 		"a CA that is none":       {"ca.crt", leaf.Cert, "key ca.crt: the certificate"},
 	} {

@@ -31,7 +31,7 @@ func (f *findings) addf(field, format string, args ...any) {
 func Validate(c *v1alpha1.EtcdCluster, version string) []string {
 	m, known := minorOf(version)
 	if !known {
-		return []string{fmt.Sprintf("spec.version %q is not supported: give a release of 3.5, 3.6 or 3.7", version)}
+		return []string{fmt.Sprintf("spec.version %q is not supported: use a release of 3.5, 3.6 or 3.7", version)}
 	}
 	var f findings
 	if e := c.Spec.Etcd; e != nil {
@@ -70,7 +70,7 @@ func ValidateBeside(c *v1alpha1.EtcdCluster) []string {
 	if m := c.Spec.Maintenance; m != nil {
 		// Any time does, to find schedules that name no time at all.
 		if _, err := window.Parse(m.Window, time.Unix(0, 0)); err != nil {
-			f.addf("spec.maintenance.window", "is refused: %s", err)
+			f.addf("spec.maintenance.window", "is invalid: %s", err)
 		}
 	}
 	return f
@@ -78,7 +78,7 @@ func ValidateBeside(c *v1alpha1.EtcdCluster) []string {
 
 func (f *findings) wholeMilliseconds(field string, d *metav1.Duration) {
 	if d != nil && d.Duration%time.Millisecond != 0 {
-		f.addf(field, "is %s, but etcd counts in milliseconds: give a whole number of them", d.Duration)
+		f.addf(field, "is %s, but etcd takes milliseconds: use a whole number of milliseconds", d.Duration)
 	}
 }
 
@@ -95,12 +95,12 @@ func (f *findings) compaction(a *v1alpha1.AutoCompaction) {
 func compactionProblem(a v1alpha1.AutoCompaction) string {
 	if a.Mode == v1alpha1.AutoCompactionPeriodic {
 		if d, err := time.ParseDuration(a.Retention); err != nil || d <= 0 {
-			return "give a duration above 0 such as 10h, or remove autoCompaction"
+			return "use a positive duration such as 10h, or remove autoCompaction"
 		}
 		return ""
 	}
 	if n, err := strconv.ParseInt(a.Retention, 10, 64); err != nil || n < 1 {
-		return fmt.Sprintf("give a number of revisions from 1 to %d", math.MaxInt64)
+		return fmt.Sprintf("use a number of revisions from 1 to %d", math.MaxInt64)
 	}
 	return ""
 }
@@ -109,7 +109,7 @@ func (f *findings) clientService(s *v1alpha1.ClientServiceSpec) {
 	f.labels("spec.clientService.labels", s.Labels)
 	f.keys("spec.clientService.annotations", s.Annotations)
 	if s.LoadBalancerClass != nil && ptr.Deref(s.Type, "") != corev1.ServiceTypeLoadBalancer {
-		f.addf("spec.clientService.loadBalancerClass", "needs type LoadBalancer: set that type, or remove the class")
+		f.addf("spec.clientService.loadBalancerClass", "requires type LoadBalancer: set that type, or remove the class")
 	}
 }
 
@@ -117,7 +117,7 @@ func (f *findings) labels(field string, labels map[string]string) {
 	f.keys(field, labels)
 	for _, key := range sortedKeys(labels) {
 		if errs := validation.IsValidLabelValue(labels[key]); len(errs) > 0 {
-			f.addf(field, "gives %s the value %q: %s", key, labels[key], strings.Join(errs, "; "))
+			f.addf(field, "sets %s to %q: %s", key, labels[key], strings.Join(errs, "; "))
 		}
 	}
 }
@@ -150,12 +150,12 @@ func annotationsSize(annotations map[string]string) int {
 func (f *findings) podAnnotations(field string, annotations map[string]string, most int) {
 	for _, key := range sortedKeys(annotations) {
 		if strings.HasPrefix(key, corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix) {
-			f.addf(field, "has the key %q, which Kubernetes changes in no running Pod: set "+
+			f.addf(field, "has the key %q, which cannot be changed on a running Pod: set "+
 				"podTemplate.spec.securityContext.appArmorProfile instead", key)
 		}
 	}
 	if total := annotationsSize(annotations); total > most {
-		f.addf(field, "takes %d bytes: shorten it to %d", total, most)
+		f.addf(field, "is %d bytes long: shorten it to %d or less", total, most)
 	}
 }
 

@@ -37,12 +37,12 @@ func (f *findings) podSpec(p v1alpha1.PodSpec) {
 
 func (f *findings) resources(field string, r corev1.ResourceRequirements) {
 	if len(r.Claims) > 0 {
-		f.addf(field+".claims", "names resource claims, of which a member Pod has none: remove it")
+		f.addf(field+".claims", "is not supported, because member Pods have no ResourceClaims: remove it")
 	}
 	f.quantities(field+".requests", r.Requests)
 	f.quantities(field+".limits", r.Limits)
 	if limit, limited := r.Limits[corev1.ResourceMemory]; limited && limit.Sign() > 0 && limit.Value() < leastMemory {
-		f.addf(field+".limits.memory", "is %s, and nothing starts with less than 1Mi: give an amount such as 512Mi",
+		f.addf(field+".limits.memory", "is %s, but a container cannot start with less than 1Mi: use a value such as 512Mi",
 			limit.String())
 	}
 	for _, name := range sortedKeys(r.Requests) {
@@ -57,24 +57,24 @@ func (f *findings) resources(field string, r corev1.ResourceRequirements) {
 func (f *findings) quantities(field string, list corev1.ResourceList) {
 	for _, name := range sortedKeys(list) {
 		if q := list[name]; q.Sign() < 0 {
-			f.addf(field+"."+string(name), "is %s: give a quantity of 0 or more", q.String())
+			f.addf(field+"."+string(name), "is %s: use a quantity of 0 or more", q.String())
 		}
 	}
 }
 
 func (f *findings) securityContext(field string, s corev1.PodSecurityContext) {
 	if ptr.Deref(s.RunAsUser, unprivilegedID) == 0 && ptr.Deref(s.RunAsNonRoot, true) {
-		f.addf(field+".runAsUser", "is 0, but members run as non-root: give another user, or set runAsNonRoot to false")
+		f.addf(field+".runAsUser", "is 0, but members run as non-root: use another user ID, or set runAsNonRoot to false")
 	}
 	if s.WindowsOptions != nil {
-		f.addf(field+".windowsOptions", "does not fit, since etcd runs on Linux: remove it")
+		f.addf(field+".windowsOptions", "is not supported, because etcd runs on Linux: remove it")
 	}
 }
 
 func (f *findings) affinity(field string, a corev1.Affinity) {
 	if n := a.NodeAffinity; n != nil {
 		if r := n.RequiredDuringSchedulingIgnoredDuringExecution; r != nil && len(r.NodeSelectorTerms) == 0 {
-			f.addf(field+".nodeAffinity", "requires one of no terms: add a term, or remove the requirement")
+			f.addf(field+".nodeAffinity", "has a requirement with no nodeSelectorTerms: add a term, or remove the requirement")
 		}
 		for _, t := range n.PreferredDuringSchedulingIgnoredDuringExecution {
 			f.weight(field+".nodeAffinity", t.Weight)
@@ -110,40 +110,40 @@ func (f *findings) podTerm(field string, t corev1.PodAffinityTerm) {
 
 func (f *findings) weight(field string, weight int32) {
 	if weight < 1 || weight > 100 {
-		f.addf(field, "has a preferred term of weight %d: give 1 to 100", weight)
+		f.addf(field, "has a preferred term with weight %d: use 1 to 100", weight)
 	}
 }
 
 func (f *findings) topologyKey(field, key string) {
 	if key == "" {
-		f.addf(field, "has an entry without topologyKey: add one, such as %s", corev1.LabelTopologyZone)
+		f.addf(field, "has an entry without a topologyKey: add one, such as %s", corev1.LabelTopologyZone)
 	}
 }
 
 func (f *findings) selector(field string, s *metav1.LabelSelector) {
 	if _, err := metav1.LabelSelectorAsSelector(s); err != nil {
-		f.addf(field, "has a selector that Kubernetes refuses: correct it (%v)", err)
+		f.addf(field, "has an invalid selector: correct it (%v)", err)
 	}
 }
 
 func (f *findings) toleration(field string, t corev1.Toleration) {
 	if t.Key == "" && t.Operator != corev1.TolerationOpExists {
-		f.addf(field, "has an entry without key: add the key, or set operator to Exists to tolerate every taint")
+		f.addf(field, "has an entry without a key: add the key, or set operator to Exists to tolerate every taint")
 	}
 	if t.Operator == corev1.TolerationOpExists && t.Value != "" {
-		f.addf(field, "has for key %q operator Exists and a value: remove the value, or set Equal", t.Key)
+		f.addf(field, "has a value with operator Exists for key %q: remove the value, or use Equal", t.Key)
 	}
 	if t.TolerationSeconds != nil && t.Effect != corev1.TaintEffectNoExecute {
-		f.addf(field, "has for key %q tolerationSeconds, which need effect NoExecute: set it, or remove them", t.Key)
+		f.addf(field, "has tolerationSeconds for key %q: set effect to NoExecute, or remove tolerationSeconds", t.Key)
 	}
 }
 
 func (f *findings) spread(field string, t corev1.TopologySpreadConstraint) {
 	if t.MaxSkew < 1 {
-		f.addf(field, "has maxSkew %d: give 1 or more", t.MaxSkew)
+		f.addf(field, "has maxSkew %d: use 1 or more", t.MaxSkew)
 	}
 	if t.WhenUnsatisfiable != corev1.DoNotSchedule && t.WhenUnsatisfiable != corev1.ScheduleAnyway {
-		f.addf(field, "has whenUnsatisfiable %q: give %s or %s",
+		f.addf(field, "has whenUnsatisfiable %q: use %s or %s",
 			t.WhenUnsatisfiable, corev1.DoNotSchedule, corev1.ScheduleAnyway)
 	}
 	f.topologyKey(field, t.TopologyKey)

@@ -52,24 +52,24 @@ func compaction(mode v1alpha1.AutoCompactionMode, retention string) func(*v1alph
 
 func TestValidateRefusesExtraArgs(t *testing.T) {
 	for name, tc := range map[string]struct{ version, flag, value, want string }{
-		"a flag of the operator":      {"3.6.16", "data-dir", "/x", "is not in the allow-list: remove it"},
-		"an older name":               {"3.5.35", "experimental-warning-apply-duration", "1s", "not in the allow-list"},
+		"a flag of the operator":      {"3.6.16", "data-dir", "/x", "is not an allowed flag: remove it"},
+		"an older name":               {"3.5.35", "experimental-warning-apply-duration", "1s", "not an allowed flag"},
 		"a flag that the minor lacks": {"3.5.35", "warning-unary-request-duration", "1s", "does not exist in etcd 3.5"},
-		"no number":                   {"3.6.16", "max-txn-ops", "many", "give a whole number from 1"},
-		"a number in hexadecimal":     {"3.6.16", "max-txn-ops", "0x10", "give a whole number"},
-		"a negative number":           {"3.6.16", "max-wals", "-1", "give a whole number from 1"},
+		"no number":                   {"3.6.16", "max-txn-ops", "many", "use a whole number from 1"},
+		"a number in hexadecimal":     {"3.6.16", "max-txn-ops", "0x10", "use a whole number"},
+		"a negative number":           {"3.6.16", "max-wals", "-1", "use a whole number from 1"},
 		"too small for etcd itself":   {"3.6.16", "max-request-bytes", "1024", "from 65536"},
-		"files without end":           {"3.6.16", "max-wals", "0", "give a whole number from 1"},
+		"files without end":           {"3.6.16", "max-wals", "0", "use a whole number from 1"},
 		"beyond 32 bits":              {"3.6.16", "max-concurrent-streams", "4294967296", "to 4294967295"},
 		"a cost that bcrypt refuses":  {"3.6.16", "bcrypt-cost", "32", "from 4 to 31"},
-		"a duration without unit":     {"3.6.16", "grpc-keepalive-interval", "10", "duration with its unit"},
+		"a duration without unit":     {"3.6.16", "grpc-keepalive-interval", "10", "with a unit"},
 		"a negative duration":         {"3.6.16", "grpc-keepalive-timeout", "-1s", "of at least 0s"},
 		"a duration too short":        {"3.6.16", "watch-progress-notify-interval", "10ms", "of at least 100ms"},
-		"no level":                    {"3.6.16", "log-level", "verbose", "give one of debug, info"},
-		"no freelist type":            {"3.6.16", "backend-bbolt-freelist-type", "hashmap", "give one of array, map"},
-		"a reference to a variable":   {"3.6.16", "metrics", "$(INITIAL_CLUSTER)", "give one of basic, extensive"},
-		"neither true nor false":      {"3.6.16", "enable-grpc-gateway", "yes", "give one of true, false"},
-		"a value with more flags":     {"3.6.16", "max-wals", "5 --force-new-cluster", "give a whole number"},
+		"no level":                    {"3.6.16", "log-level", "verbose", "use one of debug, info"},
+		"no freelist type":            {"3.6.16", "backend-bbolt-freelist-type", "hashmap", "use one of array, map"},
+		"a reference to a variable":   {"3.6.16", "metrics", "$(INITIAL_CLUSTER)", "use one of basic, extensive"},
+		"neither true nor false":      {"3.6.16", "enable-grpc-gateway", "yes", "use one of true, false"},
+		"a value with more flags":     {"3.6.16", "max-wals", "5 --force-new-cluster", "use a whole number"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			args := []v1alpha1.ExtraArg{{Name: tc.flag, Value: tc.value}}
@@ -100,8 +100,8 @@ func TestValidateRefusesEtcdOptions(t *testing.T) {
 			etcdOptions(v1alpha1.EtcdOptions{HeartbeatInterval: &metav1.Duration{Duration: 100500 * time.Microsecond}}),
 			"spec.etcd.heartbeatInterval is 100.5ms",
 		},
-		"a retention of nothing":   {compaction(v1alpha1.AutoCompactionPeriodic, "0h"), "give a duration above 0"},
-		"a retention beyond time":  {compaction(v1alpha1.AutoCompactionPeriodic, "99999999999h"), "give a duration"},
+		"a retention of nothing":   {compaction(v1alpha1.AutoCompactionPeriodic, "0h"), "use a positive duration"},
+		"a retention beyond time":  {compaction(v1alpha1.AutoCompactionPeriodic, "99999999999h"), "use a positive duration"},
 		"revisions beyond 64 bits": {compaction(v1alpha1.AutoCompactionRevision, "99999999999999999999"), "number of"},
 		"a tmpfs above the memory limit": {
 			func(c *v1alpha1.EtcdCluster) {
@@ -112,7 +112,7 @@ func TestValidateRefusesEtcdOptions(t *testing.T) {
 		"a load balancer class without one": {
 			func(c *v1alpha1.EtcdCluster) {
 				c.Spec.ClientService = &v1alpha1.ClientServiceSpec{LoadBalancerClass: new("x")}
-			}, "needs type LoadBalancer",
+			}, "requires type LoadBalancer",
 		},
 		"an annotation that is no key": {
 			func(c *v1alpha1.EtcdCluster) {
@@ -124,20 +124,20 @@ func TestValidateRefusesEtcdOptions(t *testing.T) {
 				c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}
 				etcdOptions(v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: flagMinTime, Value: "30s"}}})(c)
 			},
-			"set it to 10s at most",
+			"set it to 10s or less",
 		},
 		"an annotation that no running Pod takes": {
 			podMetadataGiven(v1alpha1.PodMetadata{Annotations: map[string]string{
 				"container.apparmor.security.beta.kubernetes.io/etcd": "runtime/default",
-			}}), "which Kubernetes changes in no running Pod",
+			}}), "which cannot be changed on a running Pod",
 		},
 		"annotations beyond what a Pod can hold twice": {
 			podMetadataGiven(v1alpha1.PodMetadata{Annotations: map[string]string{"note": strings.Repeat("x", 64<<10)}}),
-			"takes 65540 bytes: shorten it to 65536",
+			"is 65540 bytes long: shorten it to 65536",
 		},
 		"a label value that is none": {
 			podMetadataGiven(v1alpha1.PodMetadata{Labels: map[string]string{"a": "b c"}}),
-			`spec.podTemplate.metadata.labels gives a the value "b c"`,
+			`spec.podTemplate.metadata.labels sets a to "b c"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -175,11 +175,11 @@ func TestValidateRefusesPodFields(t *testing.T) {
 		},
 		"a negative request": {
 			v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Requests: list("-1Gi")}},
-			"give a quantity of 0 or more",
+			"use a quantity of 0 or more",
 		},
 		"a thousandth of a byte for a mebibyte": {
 			v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Limits: list("512m")}},
-			"resources.limits.memory is 512m, and nothing starts with less than 1Mi",
+			"resources.limits.memory is 512m, but a container cannot start with less than 1Mi",
 		},
 		"a resource claim": {
 			v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Claims: []corev1.ResourceClaim{{Name: "gpu"}}}},
@@ -193,41 +193,41 @@ func TestValidateRefusesPodFields(t *testing.T) {
 			"windowsOptions",
 		},
 		"a node selector that is none": {
-			v1alpha1.PodSpec{NodeSelector: map[string]string{"pool": "a/b"}}, "nodeSelector gives pool the value",
+			v1alpha1.PodSpec{NodeSelector: map[string]string{"pool": "a/b"}}, "nodeSelector sets pool to",
 		},
 		"node affinity to nothing": {
 			v1alpha1.PodSpec{Affinity: &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
 				RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{},
-			}}}, "nodeAffinity requires one of no terms",
+			}}}, "nodeAffinity has a requirement with no nodeSelectorTerms",
 		},
 		"a weight of 0": {
 			v1alpha1.PodSpec{Affinity: antiAffinity(0, corev1.PodAffinityTerm{TopologyKey: "zone"})},
-			"weight 0: give 1 to 100",
+			"weight 0: use 1 to 100",
 		},
 		"affinity without a topology key": {
 			v1alpha1.PodSpec{Affinity: antiAffinity(1, corev1.PodAffinityTerm{})},
-			"podAntiAffinity has an entry without topologyKey",
+			"podAntiAffinity has an entry without a topologyKey",
 		},
 		"affinity with a selector that is none": {
 			v1alpha1.PodSpec{Affinity: antiAffinity(1, corev1.PodAffinityTerm{
 				TopologyKey: "zone", LabelSelector: badSelector,
 			})},
-			"a selector that Kubernetes refuses",
+			"an invalid selector",
 		},
 		"required affinity without a topology key": {
 			v1alpha1.PodSpec{Affinity: &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
 				RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{}},
-			}}}, "podAffinity has an entry without topologyKey",
+			}}}, "podAffinity has an entry without a topologyKey",
 		},
 		"a toleration without key": {
-			tolerating(corev1.Toleration{Effect: corev1.TaintEffectNoSchedule}), "an entry without key",
+			tolerating(corev1.Toleration{Effect: corev1.TaintEffectNoSchedule}), "an entry without a key",
 		},
 		"a toleration with value and Exists": {
 			tolerating(corev1.Toleration{Key: "a", Operator: corev1.TolerationOpExists, Value: "b"}),
-			"operator Exists and a value",
+			"a value with operator Exists",
 		},
 		"seconds without NoExecute": {
-			tolerating(corev1.Toleration{Key: "a", TolerationSeconds: new(int64(1))}), "need effect NoExecute",
+			tolerating(corev1.Toleration{Key: "a", TolerationSeconds: new(int64(1))}), "set effect to NoExecute",
 		},
 		"no skew": {
 			spread(corev1.TopologySpreadConstraint{TopologyKey: "zone", WhenUnsatisfiable: corev1.DoNotSchedule}),

@@ -118,7 +118,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 		v.Slot, r.err = volumeSlot(cluster, pvc, v)
 	}
 	if r.err != nil {
-		return state.Volume{}, fmt.Errorf("volume claim %s/%s: %w", pvc.Namespace, pvc.Name, r.err)
+		return state.Volume{}, fmt.Errorf("PVC %s/%s: %w", pvc.Namespace, pvc.Name, r.err)
 	}
 	return v, nil
 }
@@ -128,12 +128,12 @@ func volumeSlot(cluster string, pvc *corev1.PersistentVolumeClaim, v state.Volum
 	member := pvc.Labels[LabelMember]
 	slot, ok := ParseSlot(cluster, member)
 	if !ok || pvc.Name != VolumeName(cluster, slot, v.MemberID) {
-		return 0, fmt.Errorf("label %s is %q and %s is %s, which do not make up the name; restore them",
+		return 0, fmt.Errorf("label %s is %q and %s is %s, which do not match the name; restore them",
 			LabelMember, member, AnnotationMemberID, FormatID(v.MemberID))
 	}
 	if !isPeerURL(v.PeerURL, pvc.Namespace, cluster, slot) {
-		return 0, fmt.Errorf("%s is %q, which is not at %s: restore that. If the claim was copied from "+
-			"another namespace, its data can be used only there: take the label %s off",
+		return 0, fmt.Errorf("%s is %q, which does not point to %s: restore it. If the PVC was copied from "+
+			"another namespace, its data can be used only there: remove the label %s",
 			AnnotationPeerURL, v.PeerURL, PeerHost(pvc.Namespace, cluster, slot), LabelCluster)
 	}
 	return slot, nil

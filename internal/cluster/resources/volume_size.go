@@ -85,7 +85,7 @@ func readGrowth(cond corev1.PersistentVolumeClaimCondition, g *state.Growth) {
 	g.InUse = atProvider && strings.Contains(cond.Message, "code = FailedPrecondition")
 	g.TooSoon = atProvider && strings.Contains(cond.Message, "VolumeModificationRateExceeded")
 	if g.TooSoon {
-		g.Waiting = "the storage provider wants some hours between two changes of a volume"
+		g.Waiting = "the storage provider requires several hours between modifications of a volume"
 	}
 }
 

@@ -107,7 +107,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 				)}
 			},
 			state.Growth{
-				Waiting: "the storage provider wants some hours between two changes of a volume", Failed: true, TooSoon: true,
+				Waiting: "the storage provider requires several hours between modifications of a volume", Failed: true, TooSoon: true,
 			}, 8 << 30,
 		},
 		"has failed at the provider before it succeeded there": {

@@ -155,16 +155,16 @@ func TestParseVolumeRefusesRecordsThatDoNotFit(t *testing.T) {
 		want   string
 	}{
 		"no records":             {func(p *corev1.PersistentVolumeClaim) { p.Annotations = nil }, "generation is"},
-		"no label":               {func(p *corev1.PersistentVolumeClaim) { p.Labels = nil }, "do not make up the name"},
+		"no label":               {func(p *corev1.PersistentVolumeClaim) { p.Labels = nil }, "do not match the name"},
 		"retired is no Boolean":  {annotate(AnnotationRetired, "1"), "retired is"},
 		"started is no Boolean":  {annotate(AnnotationStarted, "TRUE"), "started is"},
 		"cluster ID is none":     {annotate(AnnotationClusterID, "zz"), "cluster-id is"},
 		"no member ID":           {annotate(AnnotationMemberID, ""), "member-id is"},
-		"another member's ID":    {annotate(AnnotationMemberID, "abc"), "do not make up the name"},
-		"another slot's label":   {label("demo-1"), "do not make up"},
+		"another member's ID":    {annotate(AnnotationMemberID, "abc"), "do not match the name"},
+		"another slot's label":   {label("demo-1"), "do not match"},
 		"no size":                {annotate(AnnotationSize, ""), "size is"},
 		"restored elsewhere":     {func(p *corev1.PersistentVolumeClaim) { p.Namespace = "copy" }, "another namespace"},
-		"of a cluster demo-0":    {label("demo-0-0"), "do not make up"},
+		"of a cluster demo-0":    {label("demo-0-0"), "do not match"},
 		"peer URL of other slot": {annotate(AnnotationPeerURL, PeerURL(cluster(), 1)), "peer-url is"},
 	} {
 		t.Run(name, func(t *testing.T) {

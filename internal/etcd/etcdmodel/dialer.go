@@ -62,7 +62,7 @@ type modelDialer struct{ model *Model }
 
 func (d modelDialer) Client(t etcd.Target) (etcd.Client, error) {
 	if t.Address == "" || t.PodUID == "" || t.Cluster == "" {
-		return nil, fmt.Errorf("etcd client of Pod %q in cluster %q: address %q: all three are needed",
+		return nil, fmt.Errorf("etcd client of Pod %q in cluster %q: address %q: all three are required",
 			t.PodUID, t.Cluster, t.Address)
 	}
 	return modelClient{d.model, t}, nil
@@ -242,7 +242,7 @@ func (c modelClient) AddLearner(ctx context.Context, peerURL string) (id uint64,
 	err = c.call(ctx, Call{Method: MethodAddLearner, PeerURL: peerURL}, func(p *process) error {
 		id, err = c.model.addLearner(p, peerURL)
 		if errors.Is(err, errIDRemoved) {
-			return fmt.Errorf("%w: the ID for this second was removed before", etcd.ErrLater)
+			return fmt.Errorf("%w: the generated member ID belongs to a removed member", etcd.ErrLater)
 		}
 		return err
 	})

@@ -134,7 +134,7 @@ func (m *Model) hasQuorum(leader *process) bool {
 	return n >= leader.disk.view.quorum()
 }
 
-var errNotLeading = errors.New("it does not lead any more")
+var errNotLeading = errors.New("the member is no longer the leader")
 
 // ReadPeers is what etcd.ReadPeers reads of the process in the Pod.
 func (m *Model) ReadPeers(podUID string) (etcd.PeerReading, error) {

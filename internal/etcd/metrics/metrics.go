@@ -41,7 +41,7 @@ func Open(ctx context.Context, client *http.Client, url string) (io.ReadCloser, 
 	}
 	if response.StatusCode != http.StatusOK {
 		_ = response.Body.Close() // the status says it
-		return nil, fmt.Errorf("read the metrics: %s answers %s", url, response.Status)
+		return nil, fmt.Errorf("read the metrics: %s returned %s", url, response.Status)
 	}
 	return response.Body, nil
 }

@@ -151,7 +151,7 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step plan.Step)
 		return nil, err
 	}
 	if !equality.Semantic.DeepEqual(successor(live, step), tried) {
-		return nil, fmt.Errorf("%q: the Pod that follows is another by now: %w", step, errChanged)
+		return nil, fmt.Errorf("%q: the replacement Pod would now be different: %w", step, errChanged)
 	}
 	return live, nil
 }
@@ -166,7 +166,7 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step plan.Step
 		return nil, fmt.Errorf("read the EtcdCluster: %w", err)
 	}
 	if obj.UID != c.Object.UID {
-		return nil, fmt.Errorf("the EtcdCluster is another one by now: %w", errChanged)
+		return nil, fmt.Errorf("the EtcdCluster was recreated: %w", errChanged)
 	}
 	var ns corev1.Namespace
 	if err := reader.Get(ctx, client.ObjectKey{Name: obj.Namespace}, &ns); err != nil {
@@ -185,6 +185,6 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step plan.Step
 	case d.Step == nil && len(d.Blocked) > 0:
 		return nil, &RefusedError{Step: step, Blocked: d.Blocked, Live: true}
 	default:
-		return nil, fmt.Errorf("%q is not what the live state asks for: %w", step, errChanged)
+		return nil, fmt.Errorf("%q is no longer the next step for the live state: %w", step, errChanged)
 	}
 }

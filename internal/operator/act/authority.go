@@ -31,7 +31,7 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAu
 	if made && seen != nil && bundleOf(seen) != c.TLS.Authority(s.Side).Bundle {
 		// Invariant: a readable CA is never replaced unseen. Another operator has made this one since the observation, and a
 		// second one would cut the members off from one another.
-		return fmt.Errorf("the %s CA exists by now: %w", s.Side, errChanged)
+		return fmt.Errorf("the %s CA already exists: %w", s.Side, errChanged)
 	}
 	var now resources.Authority
 	switch s.Change {
@@ -70,7 +70,7 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 			return resources.Authority{}, err
 		}
 		if _, _, _, err := resources.CertificateIn(published); err == nil {
-			return resources.Authority{}, fmt.Errorf("the Secret %s is there by now: %w", published.Name, errChanged)
+			return resources.Authority{}, fmt.Errorf("the Secret %s already exists: %w", published.Name, errChanged)
 		}
 	}
 	signer, err := newAuthority(ctx, w, c, side)
@@ -82,7 +82,7 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
 	r := c.Underway()
 	if r == nil {
-		return resources.Authority{}, fmt.Errorf("no recovery is under way: %w", errChanged)
+		return resources.Authority{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
 	}
 	signer, err := newAuthority(ctx, w, c, side)
 	return resources.Authority{Signer: signer, Rotation: resources.CARotation(w.cluster), Recovery: r.ID()}, err
@@ -140,7 +140,7 @@ func newAuthority(ctx context.Context, w *writer, c *state.Cluster, side state.S
 		name := w.cluster.Name + " " + string(side)
 		ca, err := pki.NewCA(name, c.Now, resources.CALifetime(w.cluster))
 		if err != nil {
-			return ca, fmt.Errorf("make a CA: %w", err)
+			return ca, fmt.Errorf("create a CA: %w", err)
 		}
 		return ca, nil
 	}
@@ -170,7 +170,7 @@ func rotated(
 	ctx context.Context, w *writer, c *state.Cluster, s plan.SetAuthority, seen *corev1.Secret,
 ) (resources.Authority, error) {
 	if seen == nil {
-		return resources.Authority{}, fmt.Errorf("the %s CA is gone: %w", s.Side, errChanged)
+		return resources.Authority{}, fmt.Errorf("the %s CA no longer exists: %w", s.Side, errChanged)
 	}
 	now, err := resources.ReadAuthority(seen)
 	if err != nil {
@@ -277,7 +277,7 @@ func trustedNow(ctx context.Context, w *writer, c *state.Cluster, side state.Sid
 		}
 	}
 	if trusted.Empty() {
-		return trusted, fmt.Errorf("what the members trust: %w", errChanged)
+		return trusted, fmt.Errorf("the members' trust bundle: %w", errChanged)
 	}
 	return trusted, nil
 }

@@ -36,7 +36,7 @@ func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s plan
 	case s.Renew:
 		pair, err = renewed(ctx, w, c, s.Name, authority)
 	case seen == nil:
-		err = fmt.Errorf("the %s certificate is gone: %w", s.Name, errChanged)
+		err = fmt.Errorf("the %s certificate no longer exists: %w", s.Name, errChanged)
 	default:
 		pair, _, _, err = resources.CertificateIn(seen)
 	}
@@ -71,7 +71,7 @@ func readAuthority(ctx context.Context, w *writer, side state.Side) (resources.A
 	case err != nil:
 		return resources.Authority{}, pki.Bundle{}, err
 	case s == nil:
-		return resources.Authority{}, pki.Bundle{}, fmt.Errorf("the %s CA is gone: %w", side, errChanged)
+		return resources.Authority{}, pki.Bundle{}, fmt.Errorf("the %s CA no longer exists: %w", side, errChanged)
 	}
 	a, err := resources.ReadAuthority(s)
 	if err != nil {
@@ -117,7 +117,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.Publi
 	}
 	cm := resources.Trust(w.cluster, peer, clients, c.TLS.AnyPeerName)
 	if cm.Name != s.Name {
-		return fmt.Errorf("what members trust: %w", errChanged)
+		return fmt.Errorf("the members' trust bundle: %w", errChanged)
 	}
 	err = w.create(ctx, cm)
 	if !apierrors.IsAlreadyExists(err) {

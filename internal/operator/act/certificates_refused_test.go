@@ -87,15 +87,15 @@ func TestACertificateIsNotPublishedWhen(t *testing.T) {
 				s.Finalizers = []string{"example.com/hold"}
 				return errors.Join(w.api.Update(w.t.Context(), s), w.api.Delete(w.t.Context(), s))
 			}, []plan.PublishCertificate{renewal, republication}, waits,
-			"Secret demo-server-tls is being deleted, and is made anew once it is gone",
+			"Secret demo-server-tls is being deleted and will be recreated",
 		},
 		"its Secret is gone, and only the CAs were to be changed": {
 			func(w *world) error { return w.api.Delete(w.t.Context(), w.secret(serverTLS)) },
-			[]plan.PublishCertificate{republication}, observeAgain, "the server certificate is gone",
+			[]plan.PublishCertificate{republication}, observeAgain, "the server certificate no longer exists",
 		},
 		"the authority is gone": {
 			func(w *world) error { return w.api.Delete(w.t.Context(), w.secret("demo-client-ca")) },
-			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA is gone",
+			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA no longer exists",
 		},
 		"the authority is damaged": {
 			func(w *world) error {

@@ -60,7 +60,7 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 	before = pod.DeepCopy() // as the API server answered: the cache does not show it yet
 	resources.ForgetPatchedContainer(pod)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("change Pod %s, whose image a webhook has kept: %w", s.Member, err)
+		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", s.Member, err)
 	}
 	w.expect.Wrote(w.key(), pod)
 	return nil
@@ -98,7 +98,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePo
 	before = pod.DeepCopy()
 	resources.RecordResources(pod, w.cluster)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("record the size of Pod %s: %w", s.Member, err)
+		return fmt.Errorf("record the resources of Pod %s: %w", s.Member, err)
 	}
 	w.expect.Wrote(w.key(), pod)
 	return nil

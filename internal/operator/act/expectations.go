@@ -164,7 +164,7 @@ func (x expectation) shownBy(obj client.Object) bool {
 func read(ctx context.Context, reader client.Reader, key expectationKey) (client.Object, error) {
 	obj, ok := reflect.New(key.kind.Elem()).Interface().(client.Object)
 	if !ok {
-		return nil, fmt.Errorf("%s is no Kubernetes object", key.kind)
+		return nil, fmt.Errorf("%s is not a Kubernetes object", key.kind)
 	}
 	switch err := reader.Get(ctx, key.name, obj); {
 	case apierrors.IsNotFound(err):

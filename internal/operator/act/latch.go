@@ -80,12 +80,12 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 	var seen corev1.ConfigMap
 	key := clientKey(w.cluster.Namespace, resources.LatchName(w.cluster.Name))
 	if liveErr := w.live.Get(ctx, key, &seen); liveErr != nil {
-		return fmt.Errorf("read the latch: %w", liveErr)
+		return fmt.Errorf("read the latch ConfigMap: %w", liveErr)
 	}
 	if seen.Labels[resources.LabelCluster] != w.cluster.Name {
-		return conflictError(fmt.Sprintf("ConfigMap %s lacks the label %s=%s: restore it, or an empty cluster may start "+
-			"beside the data. Delete the ConfigMap only if it belongs to something else", seen.Name, resources.LabelCluster,
-			w.cluster.Name))
+		return conflictError(fmt.Sprintf("ConfigMap %s is missing the label %s=%s: restore it, or an empty cluster may "+
+			"start next to the existing data. Delete the ConfigMap only if it belongs to something else", seen.Name,
+			resources.LabelCluster, w.cluster.Name))
 	}
 	return err
 }
@@ -93,7 +93,7 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 // changeLatch applies change to the latch as it was observed, not as the cache holds it by now, and writes that.
 func changeLatch(ctx context.Context, w *writer, c *state.Cluster, change func(*state.Latch) state.Latch) error {
 	if c.Latch == nil {
-		return fmt.Errorf("the latch is gone: %w", errChanged)
+		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
 	observed := *c.Latch
 	return w.update(ctx, resources.Latch(w.cluster, change(&observed)))

@@ -64,7 +64,7 @@ func TestALatchThatLostItsLabelIsToGetItBack(t *testing.T) {
 	again := *c.Latch
 	again.UID, again.ResourceVersion = "", ""
 	err := createLatch(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, again)
-	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), "lacks the label quorate.dev/cluster=demo: restore it") {
+	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), "is missing the label quorate.dev/cluster=demo: restore it") {
 		t.Errorf("error %v, want a conflict that tells to restore the label", err)
 	}
 }

@@ -67,10 +67,10 @@ func (e *Executor) inBackground(
 	e.Operations.Start(c.Object.Namespace+"/"+c.Object.Name, key, func(ctx context.Context) error {
 		err := call(ctx)
 		if err != nil {
-			logger.Error(err, "Failed in the background", "step", step.String())
+			logger.Error(err, "Background operation failed", "step", step.String())
 			return err
 		}
-		logger.Info("Finished in the background", "step", step.String())
+		logger.Info("Background operation finished", "step", step.String())
 		return nil
 	})
 }

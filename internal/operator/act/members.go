@@ -68,7 +68,7 @@ func startEach(ctx context.Context, w *writer, launches []plan.Launch) (nothing 
 // recordLaunched adds the IDs to the latch's record, and drops those of members that no longer exist.
 func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint64) (*state.Latch, error) {
 	if c.Latch == nil {
-		return nil, fmt.Errorf("the latch is gone: %w", errChanged)
+		return nil, fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
 	latch := *c.Latch
 	if len(ids) == 0 {
@@ -162,13 +162,13 @@ func usable(ctx context.Context, w *writer, l plan.Launch) error {
 	}
 	v, err := resources.ParseVolume(w.cluster.Name, claim)
 	if err != nil {
-		return fmt.Errorf("read the records of the claim: %w", err)
+		return fmt.Errorf("read the annotations of the PVC: %w", err)
 	}
 	if v.UID != l.VolumeUID || v.Retired || v.Terminating || v.Rebound() {
-		return fmt.Errorf("the claim %s: %w", l.Volume, errChanged)
+		return fmt.Errorf("PVC %s: %w", l.Volume, errChanged)
 	}
 	if state.Lineage(latch.Token) != state.Lineage(v.Token) {
-		return fmt.Errorf("the claim %s is of a cluster that was given up: %w", v.Name, errChanged)
+		return fmt.Errorf("PVC %s belongs to a cluster that was replaced: %w", v.Name, errChanged)
 	}
 	return nil
 }
@@ -185,14 +185,14 @@ func claimAndLatch(ctx context.Context, w *writer, volume string) (*corev1.Persi
 	})
 	reads.Wait()
 	if claimErr != nil {
-		return nil, state.Latch{}, fmt.Errorf("read the claim %s: %w", volume, claimErr)
+		return nil, state.Latch{}, fmt.Errorf("read PVC %s: %w", volume, claimErr)
 	}
 	if latchErr != nil {
-		return nil, state.Latch{}, fmt.Errorf("read the latch: %w", latchErr)
+		return nil, state.Latch{}, fmt.Errorf("read the latch ConfigMap: %w", latchErr)
 	}
 	latch, err := resources.ParseLatch(&cm)
 	if err != nil {
-		return nil, state.Latch{}, fmt.Errorf("read the records of the latch: %w", err)
+		return nil, state.Latch{}, fmt.Errorf("parse the latch ConfigMap: %w", err)
 	}
 	return &claim, latch, nil
 }
@@ -206,8 +206,8 @@ func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object,
 		return fmt.Errorf("read %s: %w", name, liveErr)
 	}
 	if seen.GetLabels()[resources.LabelCluster] != w.cluster.Name {
-		return conflictError(fmt.Sprintf("%s %s lacks the label %s=%s: restore it if this is the cluster's, else delete or "+
-			"rename it", kindOf(seen), name, resources.LabelCluster, w.cluster.Name))
+		return conflictError(fmt.Sprintf("%s %s is missing the label %s=%s: restore it if the object belongs to this "+
+			"cluster, otherwise delete or rename it", kindOf(seen), name, resources.LabelCluster, w.cluster.Name))
 	}
 	return err
 }
@@ -257,5 +257,5 @@ func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s plan.Delet
 			return w.remove(ctx, claim)
 		}
 	}
-	return fmt.Errorf("volume %s: %w", s.Name, errChanged)
+	return fmt.Errorf("PVC %s: %w", s.Name, errChanged)
 }

@@ -112,7 +112,7 @@ func TestAnObjectOfAMembersNameWithoutTheLabelIsLeftAloneAndTold(t *testing.T) {
 	claim.Labels = nil
 	w.create(claim)
 	err := w.operator.Do(t.Context(), c, step)
-	want := "lacks the label quorate.dev/cluster=demo: restore it if this is the cluster's, else delete or rename it"
+	want := "is missing the label quorate.dev/cluster=demo: restore it if the object belongs to this cluster, otherwise delete or rename it"
 	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), want) {
 		t.Errorf("got error %v, want one that tells that the claim %s", err, want)
 	}

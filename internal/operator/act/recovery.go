@@ -59,7 +59,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 // one wins.
 func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluster, s plan.BeginRecovery) error {
 	if c.Latch == nil {
-		return fmt.Errorf("the latch is gone: %w", errChanged)
+		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
 	// A later generation, as after any bootstrap that is begun anew.
 	generation := c.Latch.Generation + 1
@@ -78,7 +78,7 @@ func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluste
 func salvage(ctx context.Context, w *writer, c *state.Cluster, s plan.Salvage) error {
 	r := c.Underway()
 	if r == nil {
-		return fmt.Errorf("the record of the recovery is gone: %w", errChanged)
+		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
 	}
 	if r.Volume == nil {
 		member := resources.RecoveredMember(w.cluster, *r)
@@ -96,7 +96,7 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s plan.Salvage) e
 func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 	r := c.Underway()
 	if r == nil {
-		return fmt.Errorf("the record of the recovery is gone: %w", errChanged)
+		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
 	}
 	if r.Empty() {
 		if err := closeClientServices(ctx, w); err != nil {
@@ -148,7 +148,7 @@ func (w *writer) keepsForClients(svc *corev1.Service) bool {
 func finishRecovery(ctx context.Context, w *writer, s plan.FinishRecovery) error {
 	var record corev1.ConfigMap
 	if err := w.Get(ctx, clientKey(w.cluster.Namespace, s.Record), &record); err != nil {
-		return fmt.Errorf("read the record of the recovery: %w", err)
+		return fmt.Errorf("read the recovery ConfigMap: %w", err)
 	}
 	return w.change(ctx, &record, record.UID, func() { resources.RecordFinished(&record) })
 }

@@ -57,6 +57,6 @@ func (e *Executor) tellRefusal(c *state.Cluster, step plan.Step, err error) erro
 	_, reason, _ := strings.Cut(err.Error(), "etcdserver: ")
 	return &RefusedError{Cause: err, Blocked: []plan.Blocked{{
 		Reason:  v1alpha1.ReasonWaiting,
-		Message: fmt.Sprintf("etcd refuses for now (%q) to %s", cmp.Or(reason, err.Error()), step),
+		Message: fmt.Sprintf("etcd temporarily rejects the request to %s (%q)", step, cmp.Or(reason, err.Error())),
 	}}}
 }

@@ -44,8 +44,8 @@ func promoteAt(t *testing.T, seconds []int, forget bool) (err error) {
 }
 
 func TestHowLongEtcdRefusesAChangeBeforeItIsTold(t *testing.T) {
-	const want = `etcd refuses for now ("can only promote a learner member which is in sync with leader") to promote ` +
-		`demo-3 to a voter`
+	const want = `etcd temporarily rejects the request to promote demo-3 to a voter ` +
+		`("can only promote a learner member which is in sync with leader")`
 	for name, row := range map[string]struct {
 		seconds []int // at which it is tried
 		forget  bool

@@ -33,6 +33,6 @@ func clearAway(ctx context.Context, w *writer, c *state.Cluster, removed uint64)
 		err = deletePod(ctx, w, c, plan.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID})
 	}
 	if err != nil {
-		log.FromContext(ctx).V(1).Info("Left for later", "member", m.Name, "cause", err.Error())
+		log.FromContext(ctx).V(1).Info("Postponed the cleanup of a removed member", "member", m.Name, "cause", err.Error())
 	}
 }

@@ -50,13 +50,13 @@ func judge(err error, pod *corev1.Pod, step plan.Step) error {
 	case err == nil, apierrors.IsAlreadyExists(err):
 		return nil
 	case NamespaceGone(err), !errors.As(err, &answer), !refusesPod(err) && passing(err):
-		return fmt.Errorf("ask whether Kubernetes accepts another %s: %w", describe(pod), err)
+		return fmt.Errorf("dry-run the replacement of %s: %w", describe(pod), err)
 	case refusesPod(err):
 		return &RefusedError{Step: step, Blocked: []plan.Blocked{{
 			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf("Kubernetes refuses the Pod with which %s would be restarted: %s. Nothing is stopped: all "+
-				"members run on as they are. Change the spec, or what refuses the Pod; it is tried again every few seconds. "+
-				"Until then the PodDisruptionBudget blocks node drains, if there are several members", pod.Name,
+			Message: fmt.Sprintf("Kubernetes rejects the new Pod for %s: %s. Nothing is stopped: all members keep "+
+				"running unchanged. Fix the spec or the policy that rejects the Pod; the operator retries every few seconds. "+
+				"Until then, the PodDisruptionBudget blocks node drains if the cluster has more than one member", pod.Name,
 				answerOf(answer.Status())),
 			Trouble: new(reasons.OfError(err)),
 		}}}

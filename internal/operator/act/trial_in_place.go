@@ -42,7 +42,8 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step plan.Ste
 		return &RefusedError{Step: step, Blocked: []plan.Blocked{{
 			Reason: v1alpha1.ReasonInvalidSpec,
 			Message: fmt.Sprintf("%s keeps its image, because an admission policy rewrites only the images of new Pods and "+
-				"this Pod cannot be recreated. Make the policy cover Pod updates, or name its result in spec.image", s.Member),
+				"this Pod cannot be recreated. Make the policy cover Pod updates, or set the rewritten image in spec.image",
+				s.Member),
 		}}}
 	}
 	return judge(err, pod, step)

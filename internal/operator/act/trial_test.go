@@ -140,8 +140,8 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 			answer: apierrors.NewInvalid(kind, "demo-0", field.ErrorList{
 				field.NotSupported(field.NewPath("spec", "tolerations").Index(0).Child("effect"), "NoExec", []string{"NoExecute"}),
 			}), deleted: kept,
-			says: []string{`demo-0 would be restarted: Pod "demo-0" is invalid: spec.tolerations[0].effect: Unsupported value: ` +
-				`"NoExec": supported values: "NoExecute". Nothing is stopped`, "Change the spec"},
+			says: []string{`rejects the new Pod for demo-0: Pod "demo-0" is invalid: spec.tolerations[0].effect: Unsupported value: ` +
+				`"NoExec": supported values: "NoExecute". Nothing is stopped`, "Fix the spec"},
 		},
 		"several fields are wrong, which it tells in any order": {
 			answer: apierrors.NewInvalid(kind, "demo-0", field.ErrorList{
@@ -154,7 +154,7 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 		},
 		"its priority class does not exist": {
 			answer: forbiddenFor("no PriorityClass with name fast was found"), deleted: kept,
-			says: []string{"no PriorityClass with name fast was found", "what refuses the Pod"},
+			says: []string{"no PriorityClass with name fast was found", "the policy that rejects the Pod"},
 		},
 		"a policy of the namespace forbids it": {
 			answer: forbiddenFor(`violates PodSecurity "restricted:latest"`), deleted: kept, says: []string{"violates PodSecurity"},

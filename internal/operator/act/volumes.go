@@ -78,7 +78,7 @@ func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Cla
 	if inSpec := resources.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
 		field = "storage.maxSize" // the volumes grow by themselves
 	}
-	advice := fmt.Sprintf("Let the StorageClass permit it (allowVolumeExpansion: true), or set %s back to %s", field, was)
+	advice := fmt.Sprintf("Set allowVolumeExpansion: true in the StorageClass, or set %s back to %s", field, was)
 	switch {
 	case s.Size < claim.Request:
 		advice = fmt.Sprintf("Set %s to %s", field, was)

@@ -63,7 +63,7 @@ func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, m
 		return fmt.Errorf("read %s: %w", describe(obj), err)
 	}
 	if uid != "" && obj.GetUID() != uid {
-		return fmt.Errorf("%s is another one by now: %w", describe(obj), errChanged)
+		return fmt.Errorf("%s was recreated: %w", describe(obj), errChanged)
 	}
 	before, _ := obj.DeepCopyObject().(client.Object)
 	mutate()

@@ -66,7 +66,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	}
 	switch {
 	case speaker == "":
-		a.etcd.Err = "no voter answers"
+		a.etcd.Err = "no voter responds"
 	case !a.complaint():
 		o.hashes.Forget(clusterKey(c))
 		a.askGrowth(ctx, c, clients[speaker], pods, speaker)
@@ -204,7 +204,7 @@ func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
 	switch {
 	case listErr != nil:
 	case e.ClusterID != 0 && list.ClusterID != e.ClusterID:
-		e.Err = fmt.Sprintf("the list came from cluster %x", list.ClusterID)
+		e.Err = fmt.Sprintf("the member list came from cluster %x", list.ClusterID)
 	default:
 		e.Listed, e.ClusterID, a.list = true, list.ClusterID, list.Members
 	}

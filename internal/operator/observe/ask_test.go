@@ -91,7 +91,7 @@ func TestAskCluster(t *testing.T) {
 		"lists and serves": {speaker{list: list}, nil, state.Etcd{ClusterID: id, Listed: true, Serving: true}, 2},
 		"a list of another cluster is none": {
 			speaker{list: etcd.MemberList{ClusterID: 0xbad}}, nil,
-			state.Etcd{ClusterID: id, Serving: true, Err: "the list came from cluster bad"}, 0,
+			state.Etcd{ClusterID: id, Serving: true, Err: "the member list came from cluster bad"}, 0,
 		},
 		"a list without a read does not serve": {
 			speaker{list: list, readErr: lost}, nil, state.Etcd{ClusterID: id, Listed: true, Err: etcd.Reason(lost)}, 2,
@@ -187,7 +187,7 @@ func (hanging) Status(ctx context.Context) (etcd.Status, error) {
 func TestAMemberThatAnswersLateIsToldFromOneThatIsAway(t *testing.T) {
 	soon, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
-	if p := probe(soon, hanging{}); !p.Late || p.Err != "no answer in time" {
+	if p := probe(soon, hanging{}); !p.Late || p.Err != "request timed out" {
 		t.Errorf("a member that is connected and silent gives %+v", p)
 	}
 	if p := probe(t.Context(), away{}); p.Late {

@@ -39,7 +39,7 @@ func TestTheStatesOfACertificate(t *testing.T) {
 		"without its private key": {
 			change: func(*testing.T, *kubetest.TLS) func(client.Object) client.Object {
 				return kubetest.Changing(secret, keyLost)
-			}, problem: "lacks the key tls.key",
+			}, problem: "is missing the key tls.key",
 		},
 		"damaged": {
 			change: func(*testing.T, *kubetest.TLS) func(client.Object) client.Object {
@@ -71,17 +71,17 @@ func TestTheStatesOfACertificate(t *testing.T) {
 		"with a name less": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.DNSNames = r.DNSNames[1:] })
-			}, exists: true, differs: `lacks the DNS name "*.demo-peers.shop.svc"`,
+			}, exists: true, differs: `is missing the DNS name "*.demo-peers.shop.svc"`,
 		},
 		"with a name more": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.DNSNames = append(r.DNSNames, "gone.example") })
-			}, exists: true, differs: `has the unwanted DNS name "gone.example"`,
+			}, exists: true, differs: `has the unexpected DNS name "gone.example"`,
 		},
 		"that lives longer than is wanted by now": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.Lifetime += time.Hour })
-			}, exists: true, differs: "its life is longer than is wanted now",
+			}, exists: true, differs: "it is valid for longer than the configured lifetime",
 		},
 		"that lives shorter is renewed soon enough": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
@@ -159,7 +159,7 @@ func TestWhatDecidesOnTheNamesOfTheServerCertificate(t *testing.T) {
 		"a load balancer's address": {
 			kubetest.Cluster(v1alpha1.TLSManaged, wanted(corev1.ServiceTypeLoadBalancer)),
 			[]client.Object{service(corev1.ServiceTypeLoadBalancer)},
-			`lacks the DNS name "lb.example.com"; lacks the address "198.51.100.7"`,
+			`is missing the DNS name "lb.example.com"; is missing the address "198.51.100.7"`,
 		},
 		"no address yet": {
 			kubetest.Cluster(v1alpha1.TLSManaged, wanted(corev1.ServiceTypeLoadBalancer)), nil, "",
@@ -170,7 +170,7 @@ func TestWhatDecidesOnTheNamesOfTheServerCertificate(t *testing.T) {
 		},
 		"a member with a high slot": {
 			kubetest.Cluster(v1alpha1.TLSManaged), []client.Object{volume(kubetest.Cluster(v1alpha1.TLSManaged))},
-			`lacks the DNS names "demo-8"`,
+			`is missing the DNS names "demo-8"`,
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

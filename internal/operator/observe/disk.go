@@ -36,7 +36,7 @@ func (o *Observer) readDisks(ctx context.Context, reader client.Reader, c *state
 			}
 		}
 		if err := findHosts(pv, nodes, m.Volume.Disk); err != nil {
-			return fmt.Errorf("volume %s of claim %s: %w", pv.Name, m.Volume.Name, err)
+			return fmt.Errorf("PersistentVolume %s of PVC %s: %w", pv.Name, m.Volume.Name, err)
 		}
 		m.Volume.Disk.Zonal = zonal(pv, m.Volume.Node)
 		m.Volume.Disk.Excluded = excluded(c.Object, nodes, m.Volume.Disk.Hosts)
@@ -76,7 +76,7 @@ func boundDisk(ctx context.Context, reader client.Reader, v *state.Volume) (*cor
 	case apierrors.IsNotFound(err):
 		return nil, nil //nolint:nilnil // no volume is an answer
 	case err != nil:
-		return nil, fmt.Errorf("read volume %s: %w", v.PersistentVolume, err)
+		return nil, fmt.Errorf("read PersistentVolume %s: %w", v.PersistentVolume, err)
 	case ref != nil && ref.UID != "" && ref.UID != v.UID:
 		return nil, nil //nolint:nilnil // it is another one of the name
 	}

@@ -57,9 +57,9 @@ func judgeAnswer(c *state.Cluster, m *state.Member) {
 	case foreign && certain:
 		c.Etcd.WrongClusterID = append(c.Etcd.WrongClusterID, m.Name)
 	case foreign:
-		m.Probe = state.Probe{Err: "another cluster answers at its address"}
+		m.Probe = state.Probe{Err: "a different cluster responds at its address"}
 	case m.Probe.MemberID != m.ID && !certain:
-		m.Probe = state.Probe{Err: "another member answers at its address"}
+		m.Probe = state.Probe{Err: "a different member responds at its address"}
 	}
 }
 
@@ -166,10 +166,10 @@ func ofLineage(c *state.Cluster, o objects) objects {
 
 // Problems of objects that a restore or a copy brought.
 var (
-	errOtherClaim = errors.New("it holds data of another cluster of this name, such as a restored one, and is left " +
-		"alone; remove its label " + resources.LabelCluster + " to keep the data aside")
-	errOtherPod = errors.New("it belongs to another cluster of this name, and is left alone; save its data, if you " +
-		"still need it, before you delete the Pod")
+	errOtherClaim = errors.New("it holds data from another cluster with this name, such as a restored one, and " +
+		"is left alone; remove its label " + resources.LabelCluster + " to set the data aside")
+	errOtherPod = errors.New("it belongs to another cluster with this name and is left alone; if you still need its " +
+		"data, back it up before you delete the Pod")
 )
 
 // attach gives every Pod and volume to the member of its incarnation. The others are leftovers.

@@ -64,7 +64,7 @@ func TestOperationsInTheBackgroundAreObserved(t *testing.T) {
 			t.Errorf("defragmentation of %s runs: %t", m.Name, m.Defragmentation.Running)
 		}
 	}
-	if want := (state.Operation{Ended: statetest.Now, Err: "no answer in time"}); c.Etcd.Compaction != want {
+	if want := (state.Operation{Ended: statetest.Now, Err: "request timed out"}); c.Etcd.Compaction != want {
 		t.Errorf("the compaction is %+v, want %+v", c.Etcd.Compaction, want)
 	}
 }

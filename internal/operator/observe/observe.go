@@ -160,7 +160,7 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 	}
 	var claims corev1.PersistentVolumeClaimList
 	if err := reader.List(ctx, &claims, in...); err != nil {
-		return found, fmt.Errorf("list the volume claims: %w", err)
+		return found, fmt.Errorf("list the PVCs: %w", err)
 	}
 	for i := range claims.Items {
 		takeVolume(c, &claims.Items[i], &found)
@@ -225,7 +225,7 @@ func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) erro
 	case apierrors.IsNotFound(err):
 		return nil
 	case err != nil:
-		return fmt.Errorf("read the latch: %w", err)
+		return fmt.Errorf("read the latch ConfigMap: %w", err)
 	}
 	latch, err := resources.ParseLatch(&cm)
 	switch {
@@ -296,7 +296,7 @@ func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
 		}
 		err := get(ctx, o.Live, c, name, into)
 		if err != nil && !apierrors.IsNotFound(err) {
-			return fmt.Errorf("look for %s %s: %w", kind, name, err)
+			return fmt.Errorf("check for %s %s: %w", kind, name, err)
 		}
 		if err == nil {
 			foreign(c, kind, name, hiddenBecause(into, c.Object.Name))
@@ -317,7 +317,7 @@ func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error 
 	}
 	var claims corev1.PersistentVolumeClaimList
 	if err := o.Live.List(ctx, &claims, client.InNamespace(c.Object.Namespace)); err != nil {
-		return fmt.Errorf("look for claims without the cluster's label: %w", err)
+		return fmt.Errorf("check for PVCs without the cluster's label: %w", err)
 	}
 	for i := range claims.Items {
 		claim := &claims.Items[i]
@@ -337,7 +337,7 @@ func hiddenBecause(obj client.Object, cluster string) error {
 	return errNotListed
 }
 
-var errNotListed = errors.New("it exists but is not listed yet")
+var errNotListed = errors.New("it exists but is not in the operator's cache yet")
 
 var errLabelLost = fmt.Errorf("its label %s with the cluster's name is missing; restore it", resources.LabelCluster)
 

@@ -39,7 +39,7 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 	}
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader == nil || leader.Pod == nil || leader.Pod.IP == "" || !leader.Probe.Answered {
-		c.Etcd.PeersErr = "the leader does not answer"
+		c.Etcd.PeersErr = "the leader does not respond"
 		return
 	}
 	begun := o.Now()

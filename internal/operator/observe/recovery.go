@@ -47,7 +47,7 @@ func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster,
 		resources.LabelCluster: c.Object.Name, resources.ComponentLabel: resources.ComponentRecovery,
 	})
 	if err := reader.List(ctx, &records, in...); err != nil {
-		return fmt.Errorf("list the records of recoveries: %w", err)
+		return fmt.Errorf("list the recovery ConfigMaps: %w", err)
 	}
 	for i := range records.Items {
 		cm := &records.Items[i]

@@ -33,8 +33,8 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	err := o.Live.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: name}, &a)
 	switch {
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
-		c.RestoreProblem = fmt.Sprintf("there is no EtcdArchive %s in this namespace. Create it, or say in "+
-			"spec.restore.from.archive where the archive is", name)
+		c.RestoreProblem = fmt.Sprintf("there is no EtcdArchive %s in this namespace. Create it, or set "+
+			"spec.restore.from.archive to the location of the backup", name)
 		return nil
 	case err != nil:
 		return fmt.Errorf("read the EtcdArchive: %w", err)
@@ -68,7 +68,7 @@ func (o *Observer) readBackup(ctx context.Context, namespace string, want *state
 		return fmt.Sprintf("the EtcdBackup %s is in the EtcdArchive %s, not in %s: correct spec.restore.from.archiveName",
 			name, b.Spec.ArchiveName, archive), nil
 	case !meta.IsStatusConditionTrue(b.Status.Conditions, v1alpha1.ConditionReady):
-		return fmt.Sprintf("the EtcdBackup %s is not in the store: its status says why", name), nil
+		return fmt.Sprintf("the EtcdBackup %s is not in object storage: its status shows why", name), nil
 	}
 	want.Lineage = ptr.Deref(b.Status.Lineage, "")
 	return "", nil

@@ -29,7 +29,7 @@ func TestANamedPointIsFoundByItsEtcdBackup(t *testing.T) {
 		lineage, problem string
 	}{
 		"it is stored":            {backup: named("demo", metav1.ConditionTrue), lineage: "l"},
-		"it is not stored":        {backup: named("demo", metav1.ConditionFalse), problem: "is not in the store"},
+		"it is not stored":        {backup: named("demo", metav1.ConditionFalse), problem: "is not in object storage"},
 		"it is elsewhere":         {backup: named("other", metav1.ConditionTrue), problem: "is in the EtcdArchive other"},
 		"only the store knows it": {},
 	} {

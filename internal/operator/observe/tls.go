@@ -199,7 +199,7 @@ func certificate(
 	if out.Source == nil {
 		out.Issued, out.Differs = pki.IssuedAt(cert), pki.Differs(cert, want)
 		if out.Differs == "" && pki.Outlives(cert, want) {
-			out.Differs = "its life is longer than is wanted now"
+			out.Differs = "it is valid for longer than the configured lifetime"
 		}
 	}
 	out.Issuer = resources.IssuerID(secrets.own(c, resources.AuthorityName(c.Object.Name, name.Side())), s)

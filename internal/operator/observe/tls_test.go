@@ -161,7 +161,7 @@ func TestTheStatesOfAnAuthority(t *testing.T) {
 		"left by a deleted predecessor":    {kubetest.Changing("demo-peer-ca", ownerless), true, true, true, ""},
 		"whose key is garbage":             {kubetest.Changing("demo-peer-ca", garbage("tls.key")), true, false, false, "key tls.crt: private key: no PEM block"},
 		"whose certificate is garbage":     {kubetest.Changing("demo-peer-ca", garbage("tls.crt")), true, false, false, "key tls.crt: no PEM block"},
-		"whose bundle is another":          {kubetest.Changing("demo-peer-ca", garbage("ca.crt")), true, false, false, "key ca.crt does not hold exactly the other certificates"},
+		"whose bundle is another":          {kubetest.Changing("demo-peer-ca", garbage("ca.crt")), true, false, false, "key ca.crt does not match the other certificates in the Secret"},
 		"that belongs to something else":   {kubetest.Changing("demo-peer-ca", somebodyElses), true, false, false, resources.BelongsToOther},
 		"that is about to be deleted":      {kubetest.Changing("demo-peer-ca", beingDeleted), true, false, false, resources.BeingDeleted},
 		"that nobody touched, to compare":  {kubetest.Without(), true, true, true, ""},
@@ -201,7 +201,7 @@ func TestARotationAsItIsObserved(t *testing.T) {
 		t.Errorf("the peer CA is told as %+v", got.Peer)
 	}
 	cert := got.Certificates[state.PeerCertificate]
-	if cert.Issuer != got.Peer.Previous.ID || !strings.Contains(cert.Differs, "lacks the DNS name") {
+	if cert.Issuer != got.Peer.Previous.ID || !strings.Contains(cert.Differs, "is missing the DNS name") {
 		t.Errorf("a certificate of the previous CA, for another name, is told as %+v", cert)
 	}
 	trusted := got.Trusts[got.Trust].Peer

@@ -76,7 +76,7 @@ func TestAuthorityIsMade(t *testing.T) {
 		},
 		"not while its Secret is being deleted, which a person need not do": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BeingDeleted), absent: noChange,
-			blocked: append([]string{"CertificateProblem: Secret demo-peer-ca is being deleted, and is made anew once it is gone"},
+			blocked: append([]string{"CertificateProblem: Secret demo-peer-ca is being deleted and will be recreated"},
 				notYet...),
 		},
 		"not while Pods run that trust one of which nothing is left": {

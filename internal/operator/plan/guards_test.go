@@ -91,7 +91,7 @@ func TestInvalidSpec(t *testing.T) {
 	refusedFlag := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "max-txn-ops", Value: "many"}}}
 	}
-	const flag = "InvalidSpec: the spec is invalid: spec.etcd.extraArgs[max-txn-ops] is \"many\": give a whole number"
+	const flag = "InvalidSpec: the spec is invalid: spec.etcd.extraArgs[max-txn-ops] is \"many\": use a whole number"
 	left := func(who string) string {
 		return "RollingOut: " + oneByOne("will be restarted", "spec.etcd changed", who)
 	}

@@ -20,7 +20,7 @@ type Window struct {
 }
 
 // errNever is what a schedule is refused with that names no day of any year, such as 30 February.
-var errNever = errors.New("it never comes: give days that exist")
+var errNever = errors.New("it never occurs: use dates that exist")
 
 // Parse reads a window; nil is the one that is always open. now is any time near the present: a schedule that names no
 // time in the years after it is refused.
@@ -33,7 +33,7 @@ func Parse(w *v1alpha1.MaintenanceWindow, now time.Time) (Window, error) {
 		return Window{}, err
 	}
 	if w.Duration == nil || w.Duration.Duration <= 0 {
-		return Window{}, errors.New("duration is missing: give one such as 2h")
+		return Window{}, errors.New("duration is missing: set one, such as 2h")
 	}
 	return Window{schedule: schedule, duration: w.Duration.Duration}, nil
 }
@@ -42,7 +42,7 @@ func Parse(w *v1alpha1.MaintenanceWindow, now time.Time) (Window, error) {
 func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, error) {
 	zone := ptr.Deref(timeZone, "UTC")
 	if _, err := time.LoadLocation(zone); err != nil {
-		return nil, fmt.Errorf("timeZone %q is not in the IANA time zone database: give a name such as Europe/Berlin", zone)
+		return nil, fmt.Errorf("timeZone %q is not in the IANA time zone database: use a name such as Europe/Berlin", zone)
 	}
 	schedule, err := cron.ParseStandard("CRON_TZ=" + zone + " " + text)
 	if err == nil && schedule.Next(now).IsZero() {

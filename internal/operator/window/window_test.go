@@ -55,7 +55,7 @@ func TestParseRefuses(t *testing.T) {
 		wants  string
 	}{
 		"a minute that does not exist": {window("61 3 * * *", "", time.Hour), "above maximum (59)"},
-		"a day that does not exist":    {window("0 3 30 2 *", "", time.Hour), "give days that exist"},
+		"a day that does not exist":    {window("0 3 30 2 *", "", time.Hour), "use dates that exist"},
 		"an unknown time zone":         {window("0 3 * * *", "Europe/Atlantis", time.Hour), "not in the IANA time zone database"},
 		"no duration":                  {&v1alpha1.MaintenanceWindow{Schedule: "0 3 * * *"}, "duration is missing"},
 	} {
