@@ -1,9 +1,9 @@
-// Command dist finishes the directory of a release: it packs the kubectl plugin for each platform, writes its manifest
-// for krew, and ends with the checksums of all files:
+// Command dist completes a release directory. It packages the kubectl plugin for each platform, writes the krew
+// manifest, and finally writes the checksums of all files:
 //
 //	dist -version v0.2.0 -source URL [-plugins DIR] [-license FILE] DIRECTORY
 //
-// The plugins lie in DIR/OS-ARCHITECTURE/. The same input gives the same bytes.
+// The plugin binaries are in DIR/OS-ARCHITECTURE/. The output is reproducible.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command notes prints the notes of a release: what its users notice. It compares the reference pages, which tests keep
-// equal to the code, with those of an earlier release:
+// Command notes prints the user-visible changes in a release. It compares the reference pages, which tests keep in sync
+// with the code, with those of an earlier release:
 //
 //	notes -source https://github.com/quorate/quorate -version v0.2.0 [-since v0.1.0]
 package main

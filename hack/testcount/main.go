@@ -1,11 +1,11 @@
-// Command testcount runs `go test` in one or more modules, prints failures in full and everything else in a line a
-// package, and ends with a line that counts the tests:
+// Command testcount runs `go test` in one or more modules. It prints failures in full, one line for each other package,
+// and a summary line with the test counts:
 //
 //	testcount [-v] [-out FILE] [-module DIR]... -- [flags of go test] PACKAGES
 //	testcount -sum FILE...
 //
-// With -out the closing lines are written to a file too; -sum adds such files up. It fails when a test failed, when go
-// test itself failed, and when no test ran at all. Package patterns begin with a dot, as in ./..., and flags do not.
+// -out also writes the summary to a file, and -sum adds up such files. The command fails if a test failed, if go test
+// itself failed, or if no test ran. Package patterns begin with a dot, as in ./..., and flags do not.
 //
 // A test whose only failure is marked as a timeout (package test/verdict) is retried once, alone, after everything else.
 // If it passes then, it counts as passed, and the closing lines list it as FLAKY with the beginning of its first output.

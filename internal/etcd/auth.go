@@ -9,7 +9,7 @@ import (
 	"google.golang.org/grpc/metadata"
 )
 
-// Lockout is whether authentication locks a user out.
+// Lockout is the result of checking whether authentication locks a user out.
 type Lockout struct {
 	// Locked reports whether authentication is enabled and the user does not exist.
 	Locked bool

@@ -1,5 +1,5 @@
-// Package etcd is the operator's narrow view of etcd: what it asks a member, and how it changes the membership.
-// Pool implements it over clientv3. The model in package etcdmodel is the stateful stand-in that tests use.
+// Package etcd is the operator's narrow interface to etcd: querying a member and changing the membership. Pool
+// implements it with clientv3. Package etcdmodel provides a stateful fake for tests.
 package etcd
 
 import (
@@ -7,33 +7,34 @@ import (
 	"errors"
 )
 
-// Errors by which a membership call is answered. Any other error leaves the outcome unknown: list again and see.
+// Errors returned by membership calls. After any other error the outcome is unknown: list the members again to find
+// out.
 var (
-	// ErrLater means that etcd refuses the call for now: members are not connected for long enough
-	// (etcdserver.HealthInterval, 5 s), too few are started, a learner is not in sync, or the ID that the addition would
-	// get in this second was removed before. It is never a failure.
+	// ErrLater means that etcd temporarily rejects the call: members have not been connected long enough
+	// (etcdserver.HealthInterval, 5 s), too few have started, a learner has not caught up, or the ID that a new member
+	// would get in this second belongs to a removed member. It is never a failure.
 	ErrLater = errors.New("etcd temporarily rejects the membership change")
-	// ErrNotFound means that the member is not in the list, or no longer.
+	// ErrNotFound means that the member is not in the member list.
 	ErrNotFound = errors.New("member not found")
-	// ErrExists means that a member with this peer URL is listed already.
+	// ErrExists means that a member with this peer URL already exists.
 	ErrExists = errors.New("a member with this peer URL already exists")
-	// ErrNotLearner means that the member to promote votes already.
+	// ErrNotLearner means that the member to promote is already a voter.
 	ErrNotLearner = errors.New("member is not a learner")
-	// ErrTooManyLearners means that a learner is listed already (--max-learners).
+	// ErrTooManyLearners means that the cluster already has a learner (--max-learners).
 	ErrTooManyLearners = errors.New("too many learners")
 	// ErrNotLeader means that the call must go to the leader, and this member is not the leader.
 	ErrNotLeader = errors.New("not the leader")
 )
 
-// Target names the process behind a Pod that a client speaks to.
+// Target identifies the etcd process that a client connects to.
 type Target struct {
 	// Cluster is "namespace/name" of the EtcdCluster: the key under which connection changes are reported.
 	Cluster string
-	// PodUID keys the client: a re-created Pod is another process, and gets another connection.
+	// PodUID is the client's key: a recreated Pod is a different process and gets a new connection.
 	PodUID string
-	// Address is the host and port that is dialled: the Pod's IP, so that the operator needs no DNS.
+	// Address is the host and port to dial. It uses the Pod's IP, so that the operator does not depend on DNS.
 	Address string
-	// TLS reports whether the member speaks TLS.
+	// TLS reports whether the member uses TLS.
 	TLS bool
 	// ServerName is the member's DNS name; with TLS the certificate must be valid for it.
 	ServerName string
@@ -52,7 +53,8 @@ type Member struct {
 // nothing: bootstrap writes names (etcd server/etcdserver/api/membership).
 func (m Member) Started() bool { return len(m.ClientURLs) > 0 }
 
-// Status is a member's answer about itself. It needs no quorum, but a member that started without one does not answer.
+// Status is what a member reports about itself. It needs no quorum, but a member that started without quorum does not
+// respond.
 type Status struct {
 	ClusterID      uint64
 	MemberID       uint64
@@ -68,11 +70,11 @@ type Status struct {
 	DBSizeQuota    int64 // bytes; 0 before etcd 3.6, which does not tell it
 	Errors         []string
 	StorageVersion string
-	// DowngradeTarget is the minor, such as "3.6", to which a downgrade is enabled; empty when none is.
+	// DowngradeTarget is the minor version of an enabled downgrade, such as "3.6", or empty.
 	DowngradeTarget string
 }
 
-// MemberList is a linearizable list, with the cluster ID of the header it came with.
+// MemberList is a linearizable member list, with the cluster ID from the response header.
 type MemberList struct {
 	ClusterID uint64
 	Members   []Member
@@ -81,7 +83,7 @@ type MemberList struct {
 // AlarmType is the kind of an alarm.
 type AlarmType string
 
-// The alarms of etcd; what each means stands in state.AlarmMeaning.
+// The alarms that etcd raises; state.AlarmMeaning explains each.
 const (
 	AlarmNoSpace AlarmType = "NOSPACE"
 	AlarmCorrupt AlarmType = "CORRUPT"
@@ -93,8 +95,8 @@ type Alarm struct {
 	Type     AlarmType
 }
 
-// Client speaks to one member. Every call has a deadline of its own, within the context's. Calls that change the
-// membership are sent once. After an error that is not one of this package's, the outcome is unknown.
+// Client talks to one member. Every call has its own deadline, within the context's. Membership changes are never
+// retried. After an error that this package does not define, the outcome is unknown.
 type Client interface {
 	// Status asks the member about itself. It is the only call that a learner answers.
 	Status(ctx context.Context) (Status, error)
@@ -127,8 +129,9 @@ type Client interface {
 	Downgrader
 }
 
-// Dialer hands out clients. Client never blocks on the network, the first call does; it fails for a target without an
-// address. A client stays valid until its Pod's address changes or Retain drops it: ask for it anew in every reconcile.
+// Dialer provides clients. Client never blocks on the network (the first call does), and fails for a target without an
+// address. A client stays valid until its Pod's address changes or Retain drops it, so request it again in every
+// reconcile.
 type Dialer interface {
 	Client(t Target) (Client, error)
 	// Retain closes the clients of the cluster whose Pods are not among keep; with no keep, all of them.

@@ -14,8 +14,8 @@ import (
 // errNoCredentials means that a member speaks TLS and the operator has no certificate for its cluster yet.
 var errNoCredentials = errors.New("the operator has no certificate for this cluster yet")
 
-// Credentials hold the operator's certificate for each cluster, and the CAs of its members. They are asked at every
-// handshake, so that a renewal takes effect without a new client. Safe for concurrent use.
+// Credentials hold the operator's certificate and the members' CAs for each cluster. They are read on every handshake,
+// so that a renewal takes effect without a new client. They are safe for concurrent use.
 type Credentials struct {
 	mu       sync.Mutex
 	clusters map[string]credential
@@ -27,7 +27,7 @@ type credential struct {
 	roots       *x509.CertPool
 }
 
-// SetPeer keeps the certificate that the members of the cluster show one another, for Served only.
+// SetPeer stores the cluster's peer certificate, which is used only for Served.
 func (c *Credentials) SetPeer(cluster string, certificate tls.Certificate) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -37,7 +37,7 @@ func (c *Credentials) SetPeer(cluster string, certificate tls.Certificate) {
 	c.peers[cluster] = certificate
 }
 
-// Set keeps the certificate for the cluster ("namespace/name"), and the CAs that its members' must come from.
+// Set stores the operator's certificate for the cluster ("namespace/name") and the CAs for verifying its members.
 func (c *Credentials) Set(cluster string, certificate tls.Certificate, roots *x509.CertPool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -47,7 +47,7 @@ func (c *Credentials) Set(cluster string, certificate tls.Certificate, roots *x5
 	c.clusters[cluster] = credential{certificate, roots}
 }
 
-// Forget drops what is held for the cluster.
+// Forget drops the cluster's credentials.
 func (c *Credentials) Forget(cluster string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,7 +55,7 @@ func (c *Credentials) Forget(cluster string) {
 	delete(c.peers, cluster)
 }
 
-// Certificates that a member of the cluster accepts of a peer and of a client; empty ones when none are held.
+// Certificates returns a peer and a client certificate that the members accept, or empty ones if none are stored.
 func (c *Credentials) Certificates(cluster string) (peer, client *tls.Certificate) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -73,8 +73,8 @@ func (c *Credentials) of(cluster string) (credential, error) {
 	return held, nil
 }
 
-// Config is the TLS configuration for the members of the cluster. Certificates are verified by VerifyConnection, with
-// the CAs of the time of the handshake, for the ServerName that the pool sets.
+// Config returns the TLS configuration for the cluster's members. VerifyConnection verifies certificates against the
+// CAs that are current at the handshake, for the ServerName that the pool sets.
 func (c *Credentials) Config(cluster string) *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS12,
@@ -110,8 +110,8 @@ func verify(conn tls.ConnectionState, roots *x509.CertPool) error {
 	return nil
 }
 
-// Served is the SHA-256 fingerprint of the certificate that a process serves at the address, whoever signed it. It
-// shows whether a renewed one has arrived. The process sees a handshake with the given certificate and nothing more.
+// Served returns the SHA-256 fingerprint of the certificate served at the address, regardless of its issuer. It shows
+// whether a renewed certificate has been loaded. The process sees only a handshake with the given certificate.
 func Served(ctx context.Context, address string, certificate *tls.Certificate) (string, error) {
 	dialer := tls.Dialer{Config: &tls.Config{
 		MinVersion:         tls.VersionTLS12,

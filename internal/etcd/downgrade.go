@@ -10,8 +10,9 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Downgrader is how etcd is told to go back by a minor. While it is enabled no member can join: a new one of either
-// minor finds the cluster version incompatible (etcd server/etcdserver/cluster_util.go, allowedVersionRange).
+// Downgrader controls a downgrade of etcd by one minor version. No member can join while a downgrade is enabled: a new
+// member of either minor version finds the cluster version incompatible (etcd server/etcdserver/cluster_util.go,
+// allowedVersionRange).
 type Downgrader interface {
 	// EnableDowngrade lowers the cluster version to the minor, such as "3.6", and has all members convert their data;
 	// Status tells when each has. ErrLater when one is enabled already.
@@ -34,7 +35,7 @@ func (c *memberClient) EnableDowngrade(ctx context.Context, minor string) error 
 	return nil
 }
 
-// CancelDowngrade implements Downgrader. The server logs its failures, and answers with a success.
+// CancelDowngrade implements Downgrader. The server only logs failures and still returns success.
 func (c *memberClient) CancelDowngrade(ctx context.Context) error {
 	ctx, cancel := c.begin(ctx, membershipTimeout)
 	defer cancel()

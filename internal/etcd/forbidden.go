@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// Forbidden reports whether the member answered, and refused because authentication is on and the operator is no user
-// with the right to ask (etcd server/auth/store.go). The operator's certificate names the user root.
+// Forbidden reports whether the member rejected the call because authentication is enabled and the operator's user is
+// missing or lacks permission (etcd server/auth/store.go). The operator's certificate identifies it as root.
 func Forbidden(err error) bool {
 	if err == nil {
 		return false
@@ -32,9 +32,10 @@ func Forbidden(err error) bool {
 		strings.HasPrefix(status.Convert(cause).Message(), "auth: ")
 }
 
-// MayChange implements Client. No call asks for rights alone. A hash wants the same ones as a change of the membership,
-// and they are looked at before the revision, of which there is none so high: nothing is read, and nothing goes through
-// raft (server/etcdserver/api/v3rpc/maintenance.go; server/storage/mvcc/kvstore.go, hashByRev).
+// MayChange implements Client. etcd has no call that only checks permissions. A hash request needs the same permissions
+// as a membership change, and they are checked before the revision, which is set too high to exist: nothing is read,
+// and nothing goes through raft (server/etcdserver/api/v3rpc/maintenance.go; server/storage/mvcc/kvstore.go,
+// hashByRev).
 func (c *memberClient) MayChange(ctx context.Context) error {
 	ctx, cancel := c.begin(ctx, statusTimeout)
 	defer cancel()

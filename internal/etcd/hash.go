@@ -11,9 +11,9 @@ import (
 // slow disk.
 const hashTimeout = 10 * time.Minute
 
-// Hash of a member's data. Hashes compare only when Revision and Compacted are equal.
+// Hash is a hash of a member's data. Hashes are comparable only if Revision and Compacted are equal.
 type Hash struct {
-	// Value is the hash over the keys up to Revision, without those that were compacted away up to Compacted.
+	// Value is the hash of the keys up to Revision, excluding history that was compacted up to Compacted.
 	Value     uint32
 	Revision  int64
 	Compacted int64

@@ -20,7 +20,7 @@ const (
 	compactTimeout = 10 * time.Minute
 )
 
-// Maintenance are the calls of a Client about the size of the database.
+// Maintenance holds the Client calls that manage the size of the database.
 type Maintenance interface {
 	// Compacted reports whether nothing older than the revision can be read any more.
 	Compacted(ctx context.Context, revision int64) (bool, error)
@@ -32,7 +32,7 @@ type Maintenance interface {
 	Defragment(ctx context.Context, dbSize int64) error
 }
 
-// Compacted implements Client. The revision of a compaction itself can still be read, the one before cannot
+// Compacted implements Client. The compaction revision itself is still readable; the one before it is not
 // (server/storage/mvcc/kvstore_txn.go, rangeKeys).
 func (c *memberClient) Compacted(ctx context.Context, revision int64) (bool, error) {
 	if revision <= 1 {

@@ -10,31 +10,31 @@ import (
 // memory is how long the end of an operation is remembered.
 const memory = 24 * time.Hour
 
-// Operation is a long call in the background, as far as it is remembered.
+// Operation is the last known state of a long-running background call.
 type Operation struct {
 	Running bool
-	// Ended is when the last one ended; zero when none has.
+	// Ended is when the last call finished, or zero if none has.
 	Ended time.Time
-	// Err is why the last one failed; nil when it did not.
+	// Err is the error from the last call, if it failed.
 	Err error
 }
 
-// Operations run calls that take minutes outside of the reconcile that starts them, each once at a time, and remember
-// how the last of each ended. The memory is lost with the operator, so a plan looks at what the call is to achieve, not
-// only at this.
+// Operations run calls that take minutes outside of the reconcile that starts them, one at a time per key, and remember
+// the last result of each. That state is lost when the operator restarts, so a plan must also check whether the call
+// had its intended effect.
 type Operations struct {
 	// Now is the clock.
 	Now func() time.Time
 	// Go runs a function in the background.
 	Go func(func())
-	// Ended is called with the cluster's key when an operation has ended.
+	// Ended is called with the cluster's key when an operation finishes.
 	Ended func(cluster string)
 
 	mu       sync.Mutex
 	clusters map[string]map[string]Operation
 }
 
-// Start runs the call, unless one with the same key of the cluster is still running, and reports whether it did.
+// Start runs the call unless the cluster already has a running call with the same key, and reports whether it did.
 func (o *Operations) Start(cluster, key string, call func(context.Context) error) bool {
 	if !o.begin(cluster, key) {
 		return false
@@ -47,7 +47,7 @@ func (o *Operations) Start(cluster, key string, call func(context.Context) error
 	return true
 }
 
-// Of is what is remembered of an operation. A nil receiver remembers none.
+// Of returns the last known state of an operation. It is safe to call on a nil receiver.
 func (o *Operations) Of(cluster, key string) Operation {
 	if o == nil {
 		return Operation{}
@@ -57,7 +57,7 @@ func (o *Operations) Of(cluster, key string) Operation {
 	return o.clusters[cluster][key]
 }
 
-// Forget drops what is remembered of a cluster that is gone. What still runs ends with its connection.
+// Forget drops the state of a deleted cluster. Calls that are still running stop when their connection closes.
 func (o *Operations) Forget(cluster string) {
 	if o == nil {
 		return

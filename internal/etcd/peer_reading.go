@@ -41,25 +41,26 @@ var (
 	errNotLeading   = errors.New("the member is no longer the leader")
 )
 
-// Leadership is one of a process: from one election to the next.
+// Leadership identifies one period in which a process is the leader, from one election to the next.
 type Leadership struct {
 	Member uint64
-	// Process is when the process was started, and Changes how many leaders it has seen since.
+	// Process is the start time of the process, and Changes is the number of leader changes it has seen since.
 	Process, Changes float64
 }
 
-// PeerReading is what the leader has heard from others up to now.
+// PeerReading is the leader's view of its traffic with its peers.
 type PeerReading struct {
 	Leadership Leadership
-	// Active are the peers that it holds for connected. That one is not is to be believed, that one is may be wrong.
+	// Active are the peers that the leader considers connected. An inactive peer is reliably disconnected, but an active
+	// one may be too.
 	Active map[uint64]bool
-	// Received are the bytes that came from each peer since the process was started. A follower answers each heartbeat.
+	// Received counts the bytes from each peer since the process started. A follower responds to every heartbeat.
 	Received map[uint64]float64
-	// Sent are the bytes that were sent to each peer, and Failures what could not be sent.
+	// Sent counts the bytes sent to each peer, and Failures counts the failed sends.
 	Sent, Failures map[uint64]float64
 }
 
-// ReadPeers reads the metrics at the address, which have to be the member's, and it has to lead.
+// ReadPeers reads the metrics at the address. They must belong to the member, and the member must be the leader.
 func ReadPeers(ctx context.Context, address string, member uint64) (PeerReading, error) {
 	families, err := metricsOf(ctx, address, member)
 	if err != nil {

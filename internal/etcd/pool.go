@@ -11,11 +11,11 @@ import (
 // errPoolClosed answers a caller that asks for a client after Close.
 var errPoolClosed = errors.New("the etcd client pool is closed")
 
-// PoolOptions configure a Pool. The zero value speaks plain text.
+// PoolOptions configure a Pool. The zero value uses plaintext.
 type PoolOptions struct {
-	// Credentials returns the TLS configuration for the members of a cluster ("namespace/name") that speak TLS.
-	// It is asked once for every client that is made; Retain(cluster, nil) drops the clients made with older ones.
-	// The pool sets ServerName on a copy. With TLS a Target needs a ServerName. A nil function means plain text.
+	// Credentials returns the TLS configuration for the members of a cluster ("namespace/name") that use TLS. It is called
+	// once for each new client; Retain(cluster, nil) drops clients with older credentials. The pool sets ServerName on a
+	// copy. With TLS, a Target needs a ServerName. A nil function means plaintext.
 	Credentials func(cluster string) *tls.Config
 }
 
@@ -39,15 +39,15 @@ func NewPool(opts PoolOptions) *Pool {
 	}
 }
 
-// Changed names the clusters in which a connection to a member was established or lost, and those given to Wake.
-// Changes of one cluster that nobody has received yet are told once. The channel is closed by Close.
+// Changed delivers the clusters in which a connection to a member was established or lost, and those passed to Wake.
+// Pending changes of the same cluster are coalesced. Close closes the channel.
 func (p *Pool) Changed() <-chan string { return p.changes.out }
 
-// Wake reports the cluster through Changed, as a change of a connection does.
+// Wake reports the cluster through Changed, as if a connection had changed.
 func (p *Pool) Wake(cluster string) { p.changes.add(cluster) }
 
-// Client returns the client of the process behind the Pod. It is made anew when the Pod's address or server name is
-// another than before. The error tells why no client can be made; it is never about the network.
+// Client returns the client for the Pod's etcd process. It creates a new one if the Pod's address or server name has
+// changed. An error means that no client can be created; it is never a network error.
 func (p *Pool) Client(t Target) (Client, error) {
 	c, err := p.member(t)
 	if err != nil {
@@ -86,8 +86,7 @@ func (p *Pool) member(t Target) (*memberClient, error) {
 	return made, nil
 }
 
-// Retain closes the clients of the cluster whose Pods are not among keep; with no keep, all of them. Calls in flight on
-// a closed client fail.
+// Retain closes the cluster's clients except those for the Pods in keep. In-flight calls on a closed client fail.
 func (p *Pool) Retain(cluster string, keep []string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -103,7 +102,7 @@ func (p *Pool) Retain(cluster string, keep []string) {
 	}
 }
 
-// Close closes every connection and the channel of Changed, and returns when all goroutines of the pool have ended.
+// Close closes all connections and the Changed channel, and waits for the pool's goroutines to exit.
 func (p *Pool) Close() {
 	p.mu.Lock()
 	p.closed = true

@@ -8,8 +8,8 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// Reason says in stable words why a call failed. The error itself may contain ports and other values that differ each
-// time, and must not go into a status.
+// Reason returns a stable description of why a call failed. The error itself may contain ports and other values that
+// change every time, so it must not be written to a status.
 func Reason(err error) string {
 	switch code := status.Code(rootCause(err)); {
 	case errors.Is(err, context.DeadlineExceeded), code == codes.DeadlineExceeded:

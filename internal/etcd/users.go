@@ -25,10 +25,10 @@ var permissionTypes = map[v1alpha1.KeyAccess]authpb.Permission_Type{
 	v1alpha1.AccessReadWrite: authpb.Permission_READWRITE,
 }
 
-// Users reads and changes etcd's users and roles through one member. It can touch neither keys nor the membership.
+// Users reads and changes etcd's users and roles through one member. It cannot change keys or the membership.
 type Users struct{ client *clientv3.Client }
 
-// DialUsers makes a connection of its own. It does not touch the network yet.
+// DialUsers creates a dedicated client. It does not connect until the first call.
 func DialUsers(t Target, credentials *tls.Config) (*Users, error) {
 	client, err := newEtcdClient(t, credentials, overTCP())
 	if err != nil {
@@ -37,7 +37,7 @@ func DialUsers(t Target, credentials *tls.Config) (*Users, error) {
 	return &Users{client}, nil
 }
 
-// Close ends the connection.
+// Close closes the connection.
 func (u *Users) Close() { _ = u.client.Close() } // every call has had its answer
 
 func inTime[T any](ctx context.Context, call func(context.Context) (T, error)) (T, error) {
@@ -46,7 +46,7 @@ func inTime[T any](ctx context.Context, call func(context.Context) (T, error)) (
 	return call(ctx)
 }
 
-// Read returns all users and roles. That takes one request while they are the known ones; known may be nil.
+// Read returns all users and roles. It needs only one request if they have not changed since known, which may be nil.
 func (u *Users) Read(ctx context.Context, known *rights.Store) (*rights.Store, error) {
 	status, err := inTime(ctx, u.client.AuthStatus)
 	if err != nil {
@@ -118,7 +118,7 @@ func rangeOf(p *authpb.Permission) rights.Range {
 	return r
 }
 
-// Do makes one change.
+// Do applies one change.
 func (u *Users) Do(ctx context.Context, c rights.Change) error {
 	if _, err := inTime(ctx, func(ctx context.Context) (any, error) { return u.call(ctx, c) }); err != nil {
 		return fmt.Errorf("%s: %w", c, err)

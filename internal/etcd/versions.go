@@ -13,7 +13,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Versions is what an upgrade asks of a member.
+// Versions holds the Client calls that an upgrade needs.
 type Versions interface {
 	// ClusterVersion is the minor at which the members work together, such as "3.6"; empty while etcd has not decided
 	// it. etcd raises it when every member, also one that does not vote, reports a later minor, and never lowers it but

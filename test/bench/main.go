@@ -1,12 +1,13 @@
-// Command bench measures the operator on a real Kubernetes against the floor: the same Pods, volumes and certificates,
-// written by hand. Floor and operator take turns in one run and are observed by the same code, through etcd itself.
+// Command bench measures the operator on a real Kubernetes cluster against a baseline, the floor: the same Pods,
+// volumes and certificates, created by hand. The two alternate in one run and are observed by the same code, through
+// etcd.
 //
 //	make bench                                        all of it, with Kubernetes and operator brought up before
 //	go run ./test/bench -repeats 2 -only create       on a Kubernetes with the operator that is up
 //	go run ./test/bench -tls=false                    both sides in plain text
 //
-// It needs the local Kubernetes, since it speaks to Pods directly and reads the API server's audit log. Nothing else
-// should run on the machine meanwhile.
+// It needs the local Kubernetes, because it connects to Pods directly and reads the API server's audit log. Nothing
+// else should run on the machine at the same time.
 package main
 
 import (

@@ -1,5 +1,5 @@
-// Command demo shows on a real Kubernetes what Quorate does: a cluster of etcd becomes quorate, is written to and read
-// from, grows, and loses its leader without losing data. It runs what a person would type and shows each command.
+// Command demo shows Quorate on a real Kubernetes cluster: an etcd cluster forms a quorum, serves writes and reads,
+// scales up, and loses its leader without losing data. It prints and runs the commands that you would type.
 //
 //	go run ./test/demo                     on a Kubernetes that it starts on this machine when none is there
 //	PROVIDER=current go run ./test/demo    on the Kubernetes of the current kubeconfig

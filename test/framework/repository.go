@@ -1,5 +1,6 @@
-// Package framework is what the end-to-end tests, the demo and the benchmark share: a Kubernetes with the operator on
-// it, clients of etcd's members, a writer that knows what was acknowledged, and the check that nothing of it is lost.
+// Package framework is shared by the end-to-end tests, the demo and the benchmark. It provides a Kubernetes cluster
+// with the operator, clients for etcd members, a writer that tracks acknowledged writes, and a check that none are
+// lost.
 package framework
 
 import (

@@ -1,5 +1,5 @@
 // Package integration tests Quorate against a real kube-apiserver and its etcd, without nodes: what the API accepts,
-// refuses and prints.
+// rejects and prints.
 package integration
 
 import (

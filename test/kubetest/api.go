@@ -1,4 +1,4 @@
-// Package kubetest is Kubernetes in memory for tests, and what it holds of a cluster that speaks TLS.
+// Package kubetest provides an in-memory Kubernetes API for tests, and the objects of a cluster that uses TLS.
 package kubetest
 
 import (

@@ -1,4 +1,4 @@
-// Package manual reads the commands and manifests of the manual, so that tests can try them.
+// Package manual extracts the commands and manifests from the documentation, so that tests can run them.
 package manual
 
 import (

@@ -1,4 +1,4 @@
-// Package monitoring tests what config/prometheus and config/grafana give to those who watch Quorate.
+// Package monitoring tests the alerts and dashboards in config/prometheus and config/grafana.
 package monitoring
 
 import (

@@ -1,5 +1,5 @@
-// Package sim runs the real reconciler against a model of Kubernetes and of etcd, under schedules of faults that are
-// drawn at random, and checks after every action that nothing happened that must never happen.
+// Package sim runs the real reconciler against models of Kubernetes and etcd, under random fault schedules, and checks
+// the invariants after every action.
 package sim
 
 import (

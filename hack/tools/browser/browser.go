@@ -1,5 +1,5 @@
-// Package browser shows the page of `kubectl quorate ui` to a real Chromium. It has a module of its own, so that
-// nothing else depends on what drives the browser.
+// Package browser tests the `kubectl quorate ui` page in a real Chromium. It is a separate module, so that nothing else
+// depends on the browser driver.
 package browser
 
 import (

@@ -12,14 +12,14 @@ import (
 	"time"
 )
 
-// Bundle is a set of CA certificates that are trusted together. It does not change; equal sets have equal hashes. The
-// zero value is the empty bundle, which trusts nobody.
+// Bundle is an immutable set of CA certificates that are trusted together. Equal sets have equal hashes. The zero value
+// is the empty bundle, which trusts nothing.
 type Bundle struct {
 	certs []*x509.Certificate // the oldest first, then by content; each once
 }
 
-// ParseBundle reads the CA certificates of a PEM file. It fails when there is none, and when anything in the file is
-// not a CA certificate.
+// ParseBundle reads the CA certificates in a PEM file. It fails if there are none, or if anything in the file is not a
+// CA certificate.
 func ParseBundle(bundlePEM []byte) (Bundle, error) {
 	certs, err := parseCertificates(bundlePEM)
 	if err != nil {
@@ -33,7 +33,7 @@ func ParseBundle(bundlePEM []byte) (Bundle, error) {
 	return NewBundle(certs...), nil
 }
 
-// NewBundle is the set of the certificates; nil ones are left out. The caller knows that they are CAs.
+// NewBundle returns a bundle of the certificates, skipping nil ones. The caller must ensure that they are CAs.
 func NewBundle(certs ...*x509.Certificate) Bundle {
 	set := slices.DeleteFunc(slices.Clone(certs), func(c *x509.Certificate) bool { return c == nil })
 	slices.SortFunc(set, func(a, b *x509.Certificate) int {
@@ -42,23 +42,23 @@ func NewBundle(certs ...*x509.Certificate) Bundle {
 	return Bundle{certs: slices.CompactFunc(set, (*x509.Certificate).Equal)}
 }
 
-// With is the union of the bundles.
+// With returns the union of the bundles.
 func (b Bundle) With(other Bundle) Bundle { return NewBundle(slices.Concat(b.certs, other.certs)...) }
 
-// Contains says whether the bundle trusts every CA of the other one.
+// Contains reports whether the bundle trusts every CA in the other bundle.
 func (b Bundle) Contains(other Bundle) bool {
 	return !slices.ContainsFunc(other.certs, func(c *x509.Certificate) bool {
 		return !slices.ContainsFunc(b.certs, c.Equal)
 	})
 }
 
-// Empty says whether the bundle trusts nobody.
+// Empty reports whether the bundle has no CAs.
 func (b Bundle) Empty() bool { return len(b.certs) == 0 }
 
-// Certificates are the CAs, the oldest first. They are shared: do not change them.
+// Certificates returns the CAs, oldest first. They are shared and must not be modified.
 func (b Bundle) Certificates() []*x509.Certificate { return slices.Clone(b.certs) }
 
-// PEM is the bundle as a file, without comments, the oldest CA first; empty for the empty bundle.
+// PEM encodes the bundle without comments, oldest CA first. The result is empty for the empty bundle.
 func (b Bundle) PEM() []byte {
 	var out []byte
 	for _, c := range b.certs {
@@ -67,7 +67,7 @@ func (b Bundle) PEM() []byte {
 	return out
 }
 
-// Hash is 16 hexadecimal digits that are equal for equal bundles; empty for the empty bundle.
+// Hash returns 16 hexadecimal digits that are the same for equal bundles, or "" for the empty bundle.
 func (b Bundle) Hash() string {
 	if b.Empty() {
 		return ""
@@ -91,7 +91,7 @@ func (b Bundle) String() string {
 	return list("CA", names)
 }
 
-// Pool is the bundle for crypto/tls. It is never nil, for which crypto/tls would take the CAs of the machine.
+// Pool returns the bundle for crypto/tls. It is never nil, because crypto/tls would then use the system's CAs.
 func (b Bundle) Pool() *x509.CertPool {
 	pool := x509.NewCertPool()
 	for _, c := range b.certs {
@@ -100,9 +100,8 @@ func (b Bundle) Pool() *x509.CertPool {
 	return pool
 }
 
-// Issuer is the CA of the bundle that signed the certificate: its name and its signature are checked, but not when it
-// is valid. Of several certificates of a CA that kept its key it is the newest. It is nil when no CA of the bundle
-// signed.
+// Issuer returns the CA in the bundle that signed the certificate, or nil if none did. It checks the name and the
+// signature, but not the validity period. If a CA was renewed with the same key, it returns the newest certificate.
 func (b Bundle) Issuer(c *x509.Certificate) *x509.Certificate {
 	for _, ca := range slices.Backward(b.certs) {
 		if signed(ca, c) {
@@ -116,9 +115,9 @@ func signed(ca, c *x509.Certificate) bool {
 	return bytes.Equal(ca.RawSubject, c.RawIssuer) && c.CheckSignatureFrom(ca) == nil
 }
 
-// Verify says why a peer that trusts the bundle would not accept the first certificate of a PEM chain, with the others
-// as intermediates, at the time for the usage; nil when it would. The names of the certificate are left to Lacks. The
-// error wraps that of crypto/x509, such as x509.UnknownAuthorityError.
+// Verify returns an error if a peer that trusts the bundle would reject the first certificate of a PEM chain at the
+// given time and for the given usage. The other certificates serve as intermediates. Use Lacks to check the names. The
+// error wraps the crypto/x509 error, such as x509.UnknownAuthorityError.
 func (b Bundle) Verify(chainPEM []byte, usage x509.ExtKeyUsage, now time.Time) error {
 	chain, err := parseChain(chainPEM)
 	if err != nil {

@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// Way leads from the first certificate of a PEM chain to a CA of the bundle: that certificate, the intermediates that
-// signed one another, and the CA. Names and signatures are checked, but not when they are valid. Of several ways it is
-// the one that lasts longest, because whoever verifies the chain accepts any. It is nil when nothing leads to a CA of
-// the bundle, and when the chain cannot be read.
+// Way returns the certification path from the first certificate of a PEM chain to a CA in the bundle: the leaf, the
+// intermediates and the CA. It checks names and signatures, but not validity periods. If there are several paths, it
+// returns the one that expires last, because a verifier accepts any of them. It returns nil if there is no path or the
+// chain cannot be parsed.
 func (b Bundle) Way(chainPEM []byte) []*x509.Certificate {
 	chain, err := parseChain(chainPEM)
 	if err != nil {
@@ -43,7 +43,7 @@ func (b Bundle) Way(chainPEM []byte) []*x509.Certificate {
 	return nil
 }
 
-// IssuerOf is the CA of the bundle to which the first certificate of a PEM chain leads; nil when it leads to none.
+// IssuerOf returns the CA in the bundle that the first certificate of a PEM chain chains up to, or nil.
 func (b Bundle) IssuerOf(chainPEM []byte) *x509.Certificate {
 	way := b.Way(chainPEM)
 	if len(way) == 0 {
@@ -52,7 +52,7 @@ func (b Bundle) IssuerOf(chainPEM []byte) *x509.Certificate {
 	return way[len(way)-1]
 }
 
-// FirstToEnd is the certificate that expires first, of at least one.
+// FirstToEnd returns the certificate that expires first. It requires at least one certificate.
 func FirstToEnd(certs []*x509.Certificate) *x509.Certificate {
 	return slices.MinFunc(certs, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 }

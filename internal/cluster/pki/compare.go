@@ -7,11 +7,11 @@ import (
 	"time"
 )
 
-// Differs says in what a certificate differs from what Issue makes of the request, "; " between the differences; empty
-// when in nothing. It compares common name, organization, and the sets of names, addresses and usages: one too many is
-// a difference as well, so that a name that is no longer wanted goes away. The lifetime is not compared.
+// Differs lists, separated by "; ", how a certificate differs from what Issue would create for the request. It returns
+// "" if they match. It compares the common name, the organization, and the sets of names, addresses and usages, but not
+// the lifetime. Extra entries count as differences, so that a name that is no longer wanted is removed.
 //
-// A request whose names or addresses are not valid differs from every certificate; Issue fails for the same reason.
+// A request with invalid names or addresses differs from every certificate; Issue fails for the same reason.
 func Differs(c *x509.Certificate, r Request) string {
 	wanted, err := r.wanted()
 	if err != nil {
@@ -31,17 +31,17 @@ func Differs(c *x509.Certificate, r Request) string {
 	return d.String()
 }
 
-// Outlives reports whether a certificate lives longer than one that Issue would make of the request: a shorter lifetime
-// is wanted now. A certificate is valid for the lifetime after it was made, and was backdated by no more than that.
-// Both ends are whole seconds.
+// Outlives reports whether a certificate is valid for longer than one that Issue would create for the request, which
+// means that the configured lifetime was shortened. A certificate is valid for its lifetime after issuance and is
+// backdated by at most that lifetime. Both ends are whole seconds.
 func Outlives(c *x509.Certificate, r Request) bool {
 	return c.NotAfter.Sub(c.NotBefore) > r.Lifetime+min(r.Lifetime, Backdate)+time.Second
 }
 
-// Lacks says what a certificate that others issued lacks to serve the request, "; " between the faults; empty when it
-// will do. Names are matched as TLS clients do it, wildcards included; a wildcard of the request only matches itself.
-// A certificate without extended key usages, or with "any", is good for all. More than is requested is no fault. The
-// common name counts if one is requested; the organization and the lifetime do not.
+// Lacks lists, separated by "; ", what an externally issued certificate is missing to satisfy the request. It returns
+// "" if the certificate is usable. Names are matched as TLS clients match them, including wildcards; a wildcard in the
+// request matches only itself. A certificate with no extended key usages, or with "any", allows every usage. Extra
+// entries are accepted. The common name is checked if one is requested; the organization and the lifetime are not.
 func Lacks(c *x509.Certificate, r Request) string {
 	wanted, err := r.wanted()
 	if err != nil {

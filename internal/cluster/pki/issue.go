@@ -13,17 +13,16 @@ import (
 	"time"
 )
 
-// Backdate is how long before its issue a certificate becomes valid, so that peers whose clocks are behind accept it.
-// It is less for lifetimes below it: a certificate is backdated by at most its lifetime. Two thirds of its life then
-// never are over before a third of the lifetime has passed, and a new certificate is never at once due for renewal.
+// Backdate is how long before issuance a certificate becomes valid, so that peers with slow clocks accept it. A
+// certificate is backdated by at most its lifetime. That way, two thirds of its validity period never pass before a
+// third of the lifetime has, and a new certificate is never immediately due for renewal.
 const Backdate = 2 * time.Hour
 
-// NewCA makes a self-signed CA that can sign leaf certificates only, with a new ECDSA P-256 key in PKCS #8. It is valid
-// from Backdate before now until lifetime after it.
+// NewCA creates a self-signed CA that can sign only leaf certificates, with a new ECDSA P-256 key in PKCS #8. It is
+// valid from Backdate before now until lifetime after now.
 //
-// The name is the start of the subject's common name, cut to what RFC 5280 leaves room for. A random end makes the
-// subject of every CA unique: a TLS server announces the subjects of the CAs that it trusts, so those in use can be
-// told apart from outside.
+// The name is the prefix of the subject's common name, truncated to the limit in RFC 5280. A random suffix makes every
+// CA's subject unique: a TLS server announces the subjects of the CAs it trusts, so a client can tell which are in use.
 func NewCA(name string, now time.Time, lifetime time.Duration) (Pair, error) {
 	if name == "" {
 		return Pair{}, errors.New("a CA needs a name")
@@ -45,13 +44,13 @@ func NewCA(name string, now time.Time, lifetime time.Duration) (Pair, error) {
 	return sign(template, template, nil, KeyKind{})
 }
 
-// Issue signs a new leaf certificate with a new key. The certificate comes without the CA's.
+// Issue signs a new leaf certificate with a new key. The result does not include the CA certificate.
 //
-// It is valid from Backdate before now until r.Lifetime after it, but only while its CA is: it neither outlives the CA
-// nor begins before it. As the end of the CA comes close, lifetimes get short, so the CA must be replaced in time.
+// It is valid from Backdate before now until r.Lifetime after now, limited to the CA's validity period. Lifetimes get
+// shorter as the CA approaches its expiry, so the CA must be rotated in time.
 //
-// It fails when the request is not valid, when ca is no CA or not valid at now, or when the CA's own constraints would
-// have the certificate refused.
+// Issue fails if the request is invalid, if ca is not a CA or is not valid at now, or if the CA's own constraints would
+// cause the certificate to be rejected.
 func Issue(ca Pair, r Request, now time.Time) (Pair, error) {
 	if err := r.Validate(); err != nil {
 		return Pair{}, err
@@ -80,7 +79,7 @@ func Issue(ca Pair, r Request, now time.Time) (Pair, error) {
 	return p, nil
 }
 
-// SigningRequest makes a key for a client, and the request in PEM with which another CA is asked to sign it.
+// SigningRequest generates a client key and a PEM-encoded certificate signing request for an external CA.
 func SigningRequest(r Request) (request, key []byte, err error) {
 	signer, err := r.Key.generate()
 	if err != nil {
@@ -185,12 +184,12 @@ func requireCA(c *x509.Certificate) error {
 	return nil
 }
 
-// IssuedAt is when Issue made the certificate, to the second.
+// IssuedAt returns when Issue created the certificate, to the second.
 func IssuedAt(c *x509.Certificate) time.Time {
 	return c.NotBefore.Add(min(Backdate, c.NotAfter.Sub(c.NotBefore)/2))
 }
 
-// RenewAt is when two thirds of the certificate's life are over, from NotBefore to NotAfter.
+// RenewAt returns the time at which two thirds of the period from NotBefore to NotAfter have passed.
 func RenewAt(c *x509.Certificate) time.Time {
 	life := c.NotAfter.Sub(c.NotBefore) // at most 292 years
 	return c.NotBefore.Add(life / 3 * 2)

@@ -17,15 +17,15 @@ const (
 	rsaBits    = 2048
 )
 
-// KeyKind is what a private key is like. The zero value is ECDSA P-256 in PKCS #8.
+// KeyKind is the algorithm and encoding of a private key. The zero value is ECDSA P-256 in PKCS #8.
 type KeyKind struct {
-	// RSA has 2048 bits.
+	// RSA selects a 2048-bit RSA key.
 	RSA bool
-	// Traditional is the encoding that names the algorithm: PKCS #1 for RSA, SEC 1 for ECDSA.
+	// Traditional selects the algorithm-specific encoding: PKCS #1 for RSA, SEC 1 for ECDSA.
 	Traditional bool
 }
 
-// KeyKindOf is the kind of the private key of a pair.
+// KeyKindOf returns the kind of a pair's private key.
 func KeyKindOf(p Pair) (KeyKind, error) {
 	blocks, err := decode(p.Key)
 	if err != nil {

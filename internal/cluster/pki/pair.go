@@ -1,7 +1,7 @@
-// Package pki makes, reads and compares the certificates of a cluster: certificate authorities, leaf certificates and
-// bundles of trusted authorities. It is pure: the time is passed in, and nothing is read or written.
+// Package pki creates, parses and compares a cluster's certificates: certificate authorities, leaf certificates and
+// trust bundles. It is pure: the caller passes in the time, and it does no I/O.
 //
-// Everything that it reads may come from a user. What it says about that is bounded in length and never repeats a key.
+// Any input may come from a user, so messages about it are bounded in length and never include a key.
 package pki
 
 import (
@@ -24,16 +24,17 @@ const (
 	privateKeyType  = "PRIVATE KEY"
 )
 
-// Pair is a certificate and its private key, PEM encoded as in a Secret of type kubernetes.io/tls. Cert may go on with
-// the intermediates that lead to a trusted CA.
+// Pair is a certificate and its private key, PEM-encoded as in a Secret of type kubernetes.io/tls. Cert may be followed
+// by the intermediates that chain up to a trusted CA.
 //
-// Printed or marshalled it shows the subject and the fingerprint of the certificate, never the key. Go's fmt does not
-// ask the values of unexported fields how they print: keep a Pair out of those of a struct that is printed.
+// When printed or marshaled, it shows the certificate's subject and fingerprint, never the key. Go's fmt does not call
+// the formatting methods of unexported fields, so do not keep a Pair in an unexported field of a struct that is
+// printed.
 type Pair struct {
 	Cert, Key []byte
 }
 
-// String is the subject and the fingerprint of the certificate, or "no certificate".
+// String returns the certificate's subject and fingerprint, or "no certificate".
 func (p Pair) String() string {
 	c, err := ParseCertificate(p.Cert)
 	if err != nil {
@@ -45,7 +46,7 @@ func (p Pair) String() string {
 // GoString is the same as String.
 func (p Pair) GoString() string { return p.String() }
 
-// Format prints the same as String, whatever the verb: %x of a struct would show the bytes of the key.
+// Format prints the same as String for every verb: %x of a struct would otherwise reveal the key.
 func (p Pair) Format(s fmt.State, _ rune) {
 	_, _ = io.WriteString(s, p.String()) // as in fmt itself, the printer keeps the error of its writer
 }
@@ -53,9 +54,9 @@ func (p Pair) Format(s fmt.State, _ rune) {
 // MarshalJSON is String as a JSON string.
 func (p Pair) MarshalJSON() ([]byte, error) { return json.Marshal(p.String()) }
 
-// ParsePair returns the certificate of the pair, which is the first of its chain. It fails when the certificate or the
-// key cannot be read or the key does not belong to the certificate. The key may be PKCS #8, SEC 1 or PKCS #1; RSA,
-// ECDSA or Ed25519. Whether the certificate is valid at some time, and who signed it, is not looked at.
+// ParsePair returns the pair's certificate, which is the first in its chain. It fails if the certificate or the key
+// cannot be parsed, or if they do not match. The key may be PKCS #8, SEC 1 or PKCS #1, and RSA, ECDSA or Ed25519. It
+// does not check the validity period or the issuer.
 func ParsePair(p Pair) (*x509.Certificate, error) {
 	c, _, err := loadPair(p)
 	return c, err
@@ -137,7 +138,7 @@ func signer(b *pem.Block) (crypto.Signer, error) {
 	return nil, errors.New("the key cannot sign: use ECDSA, RSA or Ed25519")
 }
 
-// Fingerprint is the SHA-256 of the certificate, in 64 hexadecimal digits.
+// Fingerprint returns the certificate's SHA-256 hash as 64 hexadecimal digits.
 func Fingerprint(c *x509.Certificate) string {
 	sum := sha256.Sum256(c.Raw)
 	return hex.EncodeToString(sum[:])

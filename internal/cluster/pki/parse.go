@@ -12,8 +12,8 @@ import (
 // maxChain is how many certificates a leaf's chain may have. It bounds the work of finding the way to a CA.
 const maxChain = 16
 
-// ParseCertificate returns the first certificate of a PEM chain. It fails when any block of the chain is something else
-// than a certificate, or when the chain has more than 16. Text before a block is a comment, as OpenSSL writes them.
+// ParseCertificate returns the first certificate of a PEM chain. It fails if any block is not a certificate, or if the
+// chain has more than 16. Text before a block is treated as a comment, as OpenSSL writes them.
 func ParseCertificate(chainPEM []byte) (*x509.Certificate, error) {
 	chain, err := parseChain(chainPEM)
 	if err != nil {

@@ -13,7 +13,7 @@ import (
 // maxName is the longest common name and organization that RFC 5280 allows (ub-common-name), in bytes.
 const maxName = 64
 
-// Request describes a leaf certificate. Order, repetition and upper case in its names and addresses do not matter.
+// Request describes a leaf certificate. Order, duplicates and case in its names and addresses do not matter.
 type Request struct {
 	// CommonName is the user in etcd's authentication and what --peer-cert-allowed-cn is compared with; at most 64 bytes.
 	CommonName string
@@ -21,17 +21,17 @@ type Request struct {
 	Organization string
 	// DNSNames may begin with a wildcard label: "*.demo-peers.shop.svc".
 	DNSNames []string
-	// IPs are IPv4 or IPv6 addresses without zone.
+	// IPs are IPv4 or IPv6 addresses without a zone.
 	IPs []string
-	// Server and Client are the extended key usages: a listener needs the first, a dialler the second, an etcd peer both.
+	// Server and Client are the extended key usages. An etcd peer needs both.
 	Server, Client bool
-	// Lifetime counts from the time of issue; at least a second.
+	// Lifetime is counted from issuance and must be at least one second.
 	Lifetime time.Duration
 	// Key is the kind of its private key.
 	Key KeyKind `json:",omitzero"`
 }
 
-// Validate says why no certificate can be issued for the request; nil when one can.
+// Validate returns an error if no certificate can be issued for the request.
 func (r Request) Validate() error {
 	if _, err := r.wanted(); err != nil {
 		return err

@@ -1,19 +1,19 @@
-// Package quorum is the only majority arithmetic in the project: it reports whether a change of the membership, or of
-// what runs, leaves a proven majority behind.
+// Package quorum holds all of the project's majority arithmetic. It reports whether a majority of confirmed healthy
+// voters remains after a membership change or after stopping a member.
 package quorum
 
 import "fmt"
 
-// Member is what a projection needs to know of a member.
+// Member is what a projection needs to know about a member.
 type Member struct {
 	ID    uint64
 	Voter bool
-	// Healthy is true only for a member proven healthy. What is not known counts as unhealthy: no permission is built
-	// on a guess.
+	// Healthy is true only if the member is confirmed healthy. Unknown counts as unhealthy, so that no change is allowed
+	// based on a guess.
 	Healthy bool
 }
 
-// Kind of a change.
+// Kind is the type of a change.
 type Kind int
 
 const (
@@ -23,9 +23,9 @@ const (
 	AddLearner
 	// Promote makes a learner a voter.
 	Promote
-	// Remove takes a member out of the membership.
+	// Remove removes a member from the cluster.
 	Remove
-	// Stop stops a member that stays in the membership.
+	// Stop stops a member without removing it.
 	Stop
 )
 
@@ -33,30 +33,31 @@ func (k Kind) String() string {
 	return [...]string{"none", "add a learner", "promote", "remove", "stop"}[k]
 }
 
-// Change is what is about to be done.
+// Change is a proposed change.
 type Change struct {
 	Kind Kind
-	// Member is the ID of the member that the change is about; 0 with None and AddLearner.
+	// Member is the ID of the affected member, or 0 for None and AddLearner.
 	Member uint64
 }
 
-// Verdict reports whether a change may be done, and how the cluster would stand after it.
+// Verdict reports whether a change is allowed, and the state of the cluster after it.
 type Verdict struct {
 	Allowed bool
-	// Reason is one sentence part with the operands, for people.
+	// Reason is a human-readable clause that includes the numbers.
 	Reason string
-	// Voters, Healthy (voters proven healthy) and Required (majority) after the change.
+	// Voters, Healthy (confirmed healthy voters) and Required (the majority) are the counts after the change.
 	Voters, Healthy, Required int
 }
 
-// FailureTolerance is the number of healthy voters that may fail before the majority is lost.
+// FailureTolerance is the number of healthy voters that can fail without losing quorum.
 func (v Verdict) FailureTolerance() int { return max(0, v.Healthy-v.Required) }
 
-// Majority of a number of voters.
+// Majority returns the quorum size for a number of voters.
 func Majority(voters int) int { return voters/2 + 1 }
 
-// Project says how the cluster stands after the change, and allows it only when a proven-healthy majority remains.
-// A learner that is promoted must be proven healthy itself, because from then on the majority may need it.
+// Project computes the state of the cluster after the change, and allows the change only if a majority of confirmed
+// healthy voters remains. A learner must itself be confirmed healthy to be promoted, because quorum may depend on it
+// afterward.
 func Project(members []Member, change Change) Verdict {
 	v := Verdict{}
 	target := Member{}

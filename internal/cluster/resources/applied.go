@@ -19,17 +19,17 @@ type appliedSpec struct {
 	Etcd        *v1alpha1.EtcdOptions      `json:"etcd,omitempty"`
 	PodTemplate *v1alpha1.PodTemplate      `json:"podTemplate,omitempty"`
 	Ephemeral   *v1alpha1.EphemeralStorage `json:"ephemeral,omitempty"`
-	// VolumeSize in bytes is what the quota follows from, where the spec gives none.
+	// VolumeSize, in bytes, determines the quota if the spec does not set one.
 	VolumeSize  int64   `json:"volumeSize,omitempty"`
 	RestartedAt *string `json:"restartedAt,omitempty"`
 }
 
-// Applied renders the part of the spec that shapes a member Pod of the version as canonical JSON: equal wishes give
-// equal strings, whatever the notation of a quantity or the order of flags. Compare finds what else comes to the same.
+// Applied renders the part of the spec that shapes a member Pod of the version as canonical JSON. Equivalent specs give
+// equal strings, regardless of how quantities are written or flags are ordered. Compare detects other equivalences.
 func Applied(c *v1alpha1.EtcdCluster, version string) string { return applied(c, version, 0) }
 
-// AppliedOn is Applied for members with volumes of so many bytes, from which their quota follows unless the spec gives
-// one. The size and not the quota is in it: another default rule, in a later operator, restarts no member.
+// AppliedOn is Applied for members with volumes of the given size in bytes, which determines their quota unless the
+// spec sets one. It records the size and not the quota, so that a new default in a later operator restarts no member.
 func AppliedOn(c *v1alpha1.EtcdCluster, version string, volumeSize int64) string {
 	if !DerivesQuota(c) {
 		volumeSize = 0
@@ -37,14 +37,14 @@ func AppliedOn(c *v1alpha1.EtcdCluster, version string, volumeSize int64) string
 	return applied(c, version, volumeSize)
 }
 
-// AsApplied reports whether the Pod would record just the same if it were created now, on volumes of the recorded size.
-// Then nothing differs, which is so nearly always, and takes a fraction of what Compare does.
+// AsApplied reports whether the Pod would get the same record if it were created now, on volumes of the recorded size.
+// If so, nothing differs. That is nearly always the case, and this check is much cheaper than Compare.
 func AsApplied(c *v1alpha1.EtcdCluster, version, applied string) bool {
 	return applied == AppliedOn(c, version, RecordedVolumeSize(applied))
 }
 
-// KeepImage is what is desired of a Pod, a rendering of Applied, with the image that it has: where the spec names the
-// digest of another version's image, nobody knows another one of the Pod's own version.
+// KeepImage returns the desired rendering of Applied with the Pod's current image. If the spec pins the digest of
+// another version's image, no other image is known for the Pod's own version.
 func KeepImage(c *v1alpha1.EtcdCluster, desired, applied string) string {
 	now, err := decode(applied)
 	then, _ := decode(desired)
@@ -54,9 +54,9 @@ func KeepImage(c *v1alpha1.EtcdCluster, desired, applied string) string {
 	return withImage(desired, applied)
 }
 
-// KeepSizes is what is desired of a Pod, a rendering of Applied, with the quota and the snapshot count as the Pod
-// records them, where the spec comes to what its etcd has: to write such a default out, or to remove it, changes
-// nothing. The volumes have volumeSize bytes.
+// KeepSizes returns the desired rendering of Applied with the quota and snapshot count that the Pod records, if the
+// spec resolves to the values its etcd already has. Spelling out or removing such a default therefore changes nothing.
+// The volumes have volumeSize bytes.
 func KeepSizes(c *v1alpha1.EtcdCluster, desired string, p state.Pod, volumeSize int64) string {
 	now, errNow := decode(p.Applied)
 	then, errThen := decode(desired)
@@ -81,7 +81,7 @@ func (s appliedSpec) options() v1alpha1.EtcdOptions {
 	return *s.Etcd
 }
 
-// RecordedVolumeSize is the size of the volumes, in bytes, in what a Pod was rendered from; 0 when it is not in it.
+// RecordedVolumeSize returns the volume size in bytes that a Pod was rendered from, or 0 if it is not recorded.
 func RecordedVolumeSize(applied string) int64 {
 	var a appliedSpec
 	if err := json.Unmarshal([]byte(applied), &a); err != nil {

@@ -16,37 +16,37 @@ import (
 )
 
 const (
-	// ArchiveProgram is the archive's program in the operator's image.
+	// ArchiveProgram is the backup binary in the operator's image.
 	ArchiveProgram = "/quorate-archive"
-	// ArchiverPort is where an archiver tells about itself.
+	// ArchiverPort is the port on which an archiver reports its status.
 	ArchiverPort = 8080
 
-	// LabelArchive on the Pods of an archive is its name. They lack the label by which a cluster's own objects are found.
+	// LabelArchive holds the EtcdArchive's name on its Pods. They do not have the label that selects a cluster's objects.
 	LabelArchive = "quorate.dev/archive"
-	// LabelArchived on them is the name of its cluster.
+	// LabelArchived holds the name of the backed-up cluster on those Pods.
 	LabelArchived = "quorate.dev/archived-cluster"
 	// ComponentArchiver writes the archive.
 	ComponentArchiver = "archiver"
-	// ComponentArchiveKeeper proves it.
+	// ComponentArchiveKeeper runs the restore tests.
 	ComponentArchiveKeeper = "archive-keeper"
-	// ComponentArchiveSnapshot takes snapshots by schedule, and proves them.
+	// ComponentArchiveSnapshot takes scheduled snapshots and verifies them.
 	ComponentArchiveSnapshot = "archive-snapshot"
-	// ComponentBackup makes the copy that an EtcdBackup stands for.
+	// ComponentBackup takes the backup for an EtcdBackup.
 	ComponentBackup = "backup"
 
 	certificatesVolume = "certificates"
 	certificatesPath   = "/etc/quorate/certificates"
 )
 
-// ArchiverName is the name of the Deployment that archives.
+// ArchiverName returns the name of the archiver Deployment.
 func ArchiverName(archive string) string { return archive + "-archiver" }
 
 // maxCronJobName leaves room for the time that Kubernetes adds to the names of a CronJob's Jobs
 // (pkg/apis/batch/validation, ValidateCronJobCreate).
 const maxCronJobName = 52
 
-// ArchiveKeeperName is the name of the CronJob that proves the archive and deletes what has expired. An archive with a
-// long name has a shorter ending, which no other archive's CronJob can have.
+// ArchiveKeeperName returns the name of the CronJob that runs restore tests and deletes expired backups. An archive
+// with a long name gets a shorter suffix, which cannot collide with another archive's CronJob.
 func ArchiveKeeperName(archive string) string {
 	if name := archive + "-archive-keeper"; len(name) <= maxCronJobName {
 		return name
@@ -75,7 +75,7 @@ func archiveMetadata(a *v1alpha1.EtcdArchive, name, component string) metav1.Obj
 	}
 }
 
-// Archiver is the Deployment that archives a cluster: one Pod, never two at once.
+// Archiver returns the Deployment that continuously backs up a cluster. It never runs more than one Pod at a time.
 func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployment {
 	c := observed.Object
 	var metrics []string
@@ -140,7 +140,7 @@ func rehearsalSchedule(a *v1alpha1.EtcdArchive) string {
 	return fmt.Sprintf("%d %d-23/%d * * *", sum%60, sum/60, every)
 }
 
-// RehearsalInterval is how often a restore is tried.
+// RehearsalInterval returns how often a restore test runs.
 func RehearsalInterval(a *v1alpha1.EtcdArchive) time.Duration {
 	if r := a.Spec.Rehearsal; r != nil && r.Every != nil {
 		return r.Every.Duration
@@ -148,7 +148,7 @@ func RehearsalInterval(a *v1alpha1.EtcdArchive) time.Duration {
 	return 24 * time.Hour
 }
 
-// ArchiveInterval is how often what was written is stored.
+// ArchiveInterval returns how often new writes are uploaded.
 func ArchiveInterval(a *v1alpha1.EtcdArchive) time.Duration {
 	if a.Spec.Interval == nil {
 		return 10 * time.Second
@@ -239,12 +239,12 @@ func besideArchive(a *v1alpha1.EtcdArchive) *corev1.Affinity {
 	}}
 }
 
-// SetDesired records on an object a hash of what is applied, so that it is not applied again and again.
+// SetDesired records a hash of the desired state on an object, so that it is not reapplied on every reconcile.
 func SetDesired(obj metav1.Object, content string) {
 	setAnnotation(obj, AnnotationDesired, shortHash(content))
 }
 
-// SameDesired reports whether the same was applied to both objects last.
+// SameDesired reports whether both objects record the same desired state.
 func SameDesired(a, b metav1.Object) bool {
 	return a.GetAnnotations()[AnnotationDesired] == b.GetAnnotations()[AnnotationDesired]
 }
@@ -252,7 +252,7 @@ func SameDesired(a, b metav1.Object) bool {
 // slowStart is how long a node may take to bring a Pod's volumes and images before people are told where to look.
 const slowStart = time.Minute
 
-// PodWaiting says why a Pod of an archive does not run; empty when nothing tells.
+// PodWaiting returns why an archive's Pod is not running, or "" if no reason is known.
 func PodWaiting(pod *corev1.Pod, now time.Time) string {
 	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		if w := s.State.Waiting; w != nil && !slices.Contains([]string{"", podInitializing, containerCreating}, w.Reason) {

@@ -22,19 +22,19 @@ const (
 	// backupAttempts are made within half an hour. After that the moment is another one than was meant.
 	backupAttempts = 7
 
-	// LabelBackup on the Pods of an EtcdBackup is its UID.
+	// LabelBackup holds the EtcdBackup's UID on its Pods.
 	LabelBackup = "quorate.dev/backup"
 )
 
 // FirstSnapshotName is the name of the Job that does not wait for the schedule.
 func FirstSnapshotName(archive string) string { return archive + "-first-snapshot" }
 
-// BackupJobName is the name of the Job that makes a named point.
+// BackupJobName returns the name of the Job that takes a named backup.
 func BackupJobName(backup string) string { return backup + "-etcd-backup" }
 
-// ArchiveKeeper is the CronJob that makes and proves the next full copy of an archive: from the last one and the log,
-// or with snapshots from a member. It brings the data back in an etcd of the cluster's release, with the operator's
-// program beside it. Kept are the UIDs of the archive's EtcdBackups; nil when they are not known.
+// ArchiveKeeper returns the CronJob that creates and verifies an archive's next full backup, either from the last one
+// plus the log or from a member's snapshot. It restores the data into an etcd of the cluster's version, with the
+// operator's binary alongside. Kept lists the UIDs of the archive's EtcdBackups, or is nil if they are unknown.
 func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []string) *batchv1.CronJob {
 	c := observed.Object
 	flags := []string{"--window=" + archiveWindow(a).String()}
@@ -73,7 +73,7 @@ func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []stri
 	return job
 }
 
-// FirstSnapshot is a Job like those of the keeper, at once.
+// FirstSnapshot returns a Job like the keeper's that runs immediately.
 func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Job {
 	job := &batchv1.Job{
 		ObjectMeta: archiveMetadata(a, FirstSnapshotName(a.Name), ComponentArchiveSnapshot),
@@ -85,7 +85,7 @@ func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Jo
 	return job
 }
 
-// BackupJob makes the copy that an EtcdBackup stands for.
+// BackupJob returns the Job that takes the backup for an EtcdBackup.
 func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.EtcdBackup) *batchv1.Job {
 	flags := []string{"--name=" + b.Name, "--id=" + string(b.UID), "--owner=" + string(a.UID)}
 	if a.Spec.Snapshots != nil {

@@ -11,16 +11,16 @@ import (
 )
 
 const (
-	// ComponentArchiveList is a Pod that tells once what an archive holds.
+	// ComponentArchiveList is a one-off Pod that lists the contents of an archive.
 	ComponentArchiveList = "archive-list"
-	// ArchiveContainer is the container with the program in the Pods of an archive.
+	// ArchiveContainer is the main container in an archive's Pods.
 	ArchiveContainer = helperContainer
 	// archiveListSeconds end the Pod when whoever has started it cannot delete it any more.
 	archiveListSeconds = 600
 )
 
-// ArchiveList is a Pod that tells once what an archive holds, in its log. Nothing of the archived cluster has to be
-// there: Object may have no more than its namespace. What else its spec says counts, as for other helpers.
+// ArchiveList returns a one-off Pod that logs the contents of an archive. The backed-up cluster does not have to exist:
+// Object needs only a namespace. Anything else in its spec applies, as for other helper Pods.
 func ArchiveList(observed *state.Cluster, name string, at v1alpha1.ArchiveLocation, flags ...string) *corev1.Pod {
 	c := observed.Object
 	pod := helperPod(observed, name, ComponentArchiveList, "")

@@ -23,7 +23,7 @@ const (
 	keyPreviousCert = "previous.crt"
 )
 
-// Annotations of the Secrets of authorities.
+// Annotations on CA Secrets.
 const (
 	annotationSince    = "quorate.dev/since"
 	annotationRotation = "quorate.dev/ca-rotation"
@@ -31,25 +31,25 @@ const (
 	annotationRecovery = "quorate.dev/quorum-loss"
 )
 
-// BelongsToOther is the problem of an object of the cluster's name that somebody else controls.
+// BelongsToOther describes an object that has one of the cluster's names but a different controller.
 const BelongsToOther = "belongs to something else"
 
-// BeingDeleted is the problem of one of the cluster's own that is about to go, and that has finalizers.
+// BeingDeleted describes one of the cluster's own objects that is terminating and still has finalizers.
 const BeingDeleted = "is being deleted and will be recreated, but its finalizers block the deletion"
 
-// Authority is what the Secret of an authority holds. It holds private keys and is never part of an observation.
+// Authority is the content of a CA Secret. It holds private keys and is never part of an observation.
 type Authority struct {
-	// Signer signs; Next is to take its place, Previous was replaced. A CA whose key is lost, or held by somebody else,
-	// has none here; Previous never has one.
+	// Signer is the current CA, Next will replace it, and Previous is the one it replaced. A CA has no key here if the key
+	// is lost or held externally; Previous never has one.
 	Signer, Next pki.Pair
 	Previous     pki.Bundle
 	Since        time.Time
 	Rotation     string
-	// Recovery is the ID of the quorum loss after which it was made from scratch; empty when there was none.
+	// Recovery is the ID of the quorum loss after which the CA was recreated, or empty.
 	Recovery string
 }
 
-// Bundle is all that the authority's side trusts.
+// Bundle returns all CAs that this side trusts.
 func (a Authority) Bundle() (pki.Bundle, error) {
 	all := a.Previous
 	for _, pem := range [][]byte{a.Signer.Cert, a.Next.Cert} {
@@ -65,7 +65,7 @@ func (a Authority) Bundle() (pki.Bundle, error) {
 	return all, nil
 }
 
-// AuthoritySecret is the Secret of an authority.
+// AuthoritySecret returns the Secret for a CA.
 func AuthoritySecret(c *v1alpha1.EtcdCluster, side state.Side, a Authority) (*corev1.Secret, error) {
 	bundle, err := a.Bundle()
 	if err != nil {
@@ -91,7 +91,7 @@ func AuthoritySecret(c *v1alpha1.EtcdCluster, side state.Side, a Authority) (*co
 	return s, nil
 }
 
-// ReadAuthority decodes the Secret of an authority. The error tells what is damaged, never a key.
+// ReadAuthority decodes a CA Secret. The error describes what is corrupt and never includes a key.
 func ReadAuthority(s *corev1.Secret) (Authority, error) {
 	a := Authority{
 		Signer:   pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]},
@@ -145,7 +145,7 @@ func sameBundle(a Authority, pem []byte) error {
 	return nil
 }
 
-// ParseAuthority describes the Secret of an authority without its keys.
+// ParseAuthority describes a CA Secret without its keys.
 func ParseAuthority(s *corev1.Secret) (state.Authority, error) {
 	a, err := ReadAuthority(s)
 	if err != nil {
@@ -183,8 +183,8 @@ func caState(p pki.Pair) (state.CA, error) {
 	return ca, nil
 }
 
-// CAOf describes CA certificates that are given together. Owners leave former ones in ca.crt past their end, so the
-// last end counts. When the CA above a certificate ends, its state.Certificate tells.
+// CAOf describes CA certificates that are provided together. Users leave expired ones in ca.crt, so the latest expiry
+// counts. The expiry of the CA that signed a given certificate is in its state.Certificate.
 func CAOf(b pki.Bundle) state.CA {
 	ca := state.CA{ID: b.Hash(), Certificates: fingerprints(b)}
 	for _, cert := range b.Certificates() {
@@ -213,7 +213,7 @@ func CertificateSecret(
 	return s
 }
 
-// PublishedSince is when what the Secret of a certificate holds, apart from renewals, was first published.
+// PublishedSince returns when the content of a certificate's Secret was first published, ignoring renewals.
 func PublishedSince(s *corev1.Secret) (time.Time, bool) {
 	at, err := time.Parse(time.RFC3339, s.Annotations[annotationSince])
 	return at, err == nil
@@ -230,8 +230,8 @@ func secret(c *v1alpha1.EtcdCluster, name, component string, kind corev1.SecretT
 	return s
 }
 
-// CertificateIn is the certificate, the key and the CAs in a Secret of type kubernetes.io/tls. The error names what is
-// missing or damaged.
+// CertificateIn returns the certificate, the key and the CAs in a Secret of type kubernetes.io/tls. The error says what
+// is missing or corrupt.
 func CertificateIn(s *corev1.Secret) (pki.Pair, *x509.Certificate, pki.Bundle, error) {
 	p := pki.Pair{Cert: s.Data[corev1.TLSCertKey], Key: s.Data[corev1.TLSPrivateKeyKey]}
 	for _, key := range []string{corev1.TLSCertKey, corev1.TLSPrivateKeyKey, keyCA} {

@@ -17,8 +17,8 @@ import (
 // certManagerKind is the kind by which certificates are asked of cert-manager.
 var certManagerKind = schema.GroupVersionKind{Group: "cert-manager.io", Version: "v1", Kind: "Certificate"}
 
-// CertManagerCertificate asks cert-manager for a certificate. Its Secret is a source: members and clients use the
-// copies that the operator publishes, once everybody trusts the issuer.
+// CertManagerCertificate returns a cert-manager Certificate. Its Secret is only a source: members and clients use the
+// copies that the operator publishes once they all trust the issuer.
 func CertManagerCertificate(
 	c *v1alpha1.EtcdCluster, name state.CertificateName, want pki.Request,
 ) *unstructured.Unstructured {
@@ -69,8 +69,8 @@ func privateKey(c *v1alpha1.EtcdCluster) map[string]any {
 	return map[string]any{"algorithm": string(algorithm), "size": size, "rotationPolicy": "Always"}
 }
 
-// UserCertificateRequest asks the issuer of the cluster's clients to sign the key of an EtcdUser. The request is in the
-// namespace of the cluster, because an Issuer serves no other.
+// UserCertificateRequest asks the cluster's client issuer to sign an EtcdUser's key. The request is in the cluster's
+// namespace, because an Issuer serves only its own namespace.
 func UserCertificateRequest(
 	c *v1alpha1.EtcdCluster, user string, want pki.Request, signingRequest []byte,
 ) *unstructured.Unstructured {
@@ -89,14 +89,14 @@ func UserCertificateRequest(
 	return u
 }
 
-// IssuedLifetime is how long a certificate of cert-manager is to live, for which it was asked before: as the spec has
-// it, halved until it is no longer than what is left of the CAs that it leads to. cert-manager lets certificates
-// outlive these (cert-manager#5864), and does not issue them again when one is renewed (cert-manager#2478), but does
-// when another lifetime is asked for. So the last ones before the end of a CA, be it an intermediate, are of the next
-// one.
+// IssuedLifetime returns the duration to request for a cert-manager certificate, given the previous request: the
+// duration in the spec, halved until it fits in the remaining validity of the CAs in its chain. cert-manager lets
+// certificates outlive their CAs (cert-manager#5864) and does not reissue them when a CA is renewed
+// (cert-manager#2478), but it does reissue them when the duration changes. So the last certificates before a CA or an
+// intermediate expires come from its successor.
 //
-// A longer lifetime than before has to wait until half of that is over, or an issuer whose CAs take turns and end at
-// different times would be asked again and again.
+// The duration increases only after half of the previous one has passed. Otherwise an issuer that alternates between
+// CAs with different expiry times would be asked to reissue in a loop.
 func IssuedLifetime(cert state.Certificate, asked *unstructured.Unstructured, now time.Time) time.Duration {
 	const least = time.Hour // that cert-manager issues
 	lifetime, s := cert.Wanted.Lifetime, ptr.Deref(cert.Source, state.CertificateSource{})

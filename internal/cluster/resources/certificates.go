@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// What the certificates last, unless the spec says otherwise.
+// Default certificate lifetimes.
 const (
 	defaultCertificateLifetime = 365 * 24 * time.Hour
 	defaultCALifetime          = 10 * 365 * 24 * time.Hour
@@ -28,29 +28,29 @@ const (
 // while a member is moved.
 const serverSlots = 8
 
-// Common names. With authentication by certificate etcd takes a client's for the name of its user.
+// Common names. With certificate authentication, etcd uses a client's common name as its user name.
 const (
 	operatorUser = rights.Root
 	clientUser   = rights.Client
 	serverName   = "etcd-server"
 )
 
-// CertificateLifetime of the members' and clients' certificates.
+// CertificateLifetime returns the lifetime of member and client certificates.
 func CertificateLifetime(c *v1alpha1.EtcdCluster) time.Duration {
 	return lifetime(tlsSpec(c).CertificateLifetime, defaultCertificateLifetime)
 }
 
-// CALifetime of the certificate authorities.
+// CALifetime returns the lifetime of the certificate authorities.
 func CALifetime(c *v1alpha1.EtcdCluster) time.Duration {
 	return lifetime(tlsSpec(c).CALifetime, defaultCALifetime)
 }
 
-// ClientGrace is how long clients get to load what a rotation has published.
+// ClientGrace returns how long clients have to load what a rotation has published.
 func ClientGrace(c *v1alpha1.EtcdCluster) time.Duration {
 	return lifetime(tlsSpec(c).ClientGrace, defaultClientGrace)
 }
 
-// CARotation is the text whose change asks for a rotation; empty when there is none.
+// CARotation returns the value that triggers a CA rotation when it changes, or "" if it is not set.
 func CARotation(c *v1alpha1.EtcdCluster) string { return ptr.Deref(tlsSpec(c).CARotation, "") }
 
 func lifetime(d *metav1.Duration, byDefault time.Duration) time.Duration {
@@ -67,8 +67,8 @@ func tlsSpec(c *v1alpha1.EtcdCluster) v1alpha1.TLSSpec {
 	return *c.Spec.TLS
 }
 
-// CertificateRequest is the certificate that is wanted; in mode Secrets, what it must be good for. Addresses are those
-// of the client Service's load balancer; the highest slot is that of a member with a number beyond the usual ones.
+// CertificateRequest describes the desired certificate or, in mode Secrets, what the provided one must cover. Addresses
+// are those of the client Service's load balancer. The highest slot covers members numbered beyond the usual range.
 func CertificateRequest(
 	c *v1alpha1.EtcdCluster, name state.CertificateName, addresses []string, highestSlot int,
 ) pki.Request {
@@ -127,8 +127,8 @@ func neededHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	return hosts
 }
 
-// PeerCommonName is the common name that members demand of one another (--peer-cert-allowed-cn). It is the same for
-// every EtcdCluster of this name and namespace, so that a re-created one goes on with the members that it finds.
+// PeerCommonName returns the common name that members require of each other (--peer-cert-allowed-cn). It depends only
+// on the EtcdCluster's name and namespace, so that a recreated EtcdCluster can adopt the existing members.
 func PeerCommonName(c *v1alpha1.EtcdCluster) string {
 	return "etcd-peer-" + shortHash(c.Namespace+"/"+c.Name)
 }
@@ -148,7 +148,7 @@ func ClientSecretName(cluster string) string {
 	return CertificateSecretName(cluster, state.ClientCertificate)
 }
 
-// SourceSecretName is the name of the Secret from which a certificate is taken, when the operator does not issue it.
+// SourceSecretName returns the name of the Secret that provides a certificate the operator does not issue.
 func SourceSecretName(c *v1alpha1.EtcdCluster, name state.CertificateName) string {
 	s := tlsSpec(c).Secrets
 	switch {
@@ -190,7 +190,7 @@ func LoadBalancerAddresses(svc *corev1.Service) []string {
 	return addresses
 }
 
-// ClientsLoad names what the client Secret holds, so that people can acknowledge that clients have loaded it.
+// ClientsLoad identifies the content of the client Secret, so that users can acknowledge that clients have loaded it.
 func ClientsLoad(bundle, issuer string) string {
 	return shortHash(fmt.Sprintf("%s/%s", bundle, issuer))
 }

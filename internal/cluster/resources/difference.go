@@ -11,18 +11,18 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Difference is what it takes to bring a Pod from what was last applied to it to what is wanted. What the Pod looks
-// like does not matter: others, such as webhooks that rewrite images, may have changed it.
+// Difference is what must change to bring a Pod from its last applied spec to the desired one. The Pod's actual fields
+// are ignored, because others, such as webhooks that rewrite images, may have changed them.
 type Difference struct {
-	// Metadata reports whether labels or annotations differ: harmless to change.
+	// Metadata reports whether labels or annotations differ. Changing them is harmless.
 	Metadata bool
-	// Resources reports whether cpu or memory differ, and that Kubernetes can change them in the running Pod.
+	// Resources reports whether CPU or memory differ and Kubernetes can resize the running Pod.
 	Resources bool
-	// More reports whether the Pod would ask for more of something than it does, so that a node may be too small for it.
+	// More reports whether any request would increase, so that the node may be too small.
 	More bool
-	// Image reports whether the version or the image differ: its change in place restarts the container.
+	// Image reports whether the version or the image differs. Changing it in place restarts the container.
 	Image bool
-	// Recreate names the fields of the spec that only a new Pod can take.
+	// Recreate lists the spec fields that require a new Pod.
 	Recreate []string
 }
 
@@ -31,8 +31,8 @@ func (d Difference) None() bool {
 	return !d.Metadata && !d.Resources && !d.Image && len(d.Recreate) == 0
 }
 
-// Compare tells what differs between two renderings of Applied; the size of the volumes only when it is in the second.
-// What asks for nothing is no difference; see normal. A record that cannot be read takes a new Pod.
+// Compare returns the difference between two renderings of Applied. The volume size counts only if the second has one.
+// Settings with no effect are ignored; see normal. An unreadable record requires a new Pod.
 func Compare(applied, desired string) Difference {
 	a, errA := decode(applied)
 	b, errB := decode(desired)
@@ -64,7 +64,7 @@ func Compare(applied, desired string) Difference {
 	return d
 }
 
-// Edited tells what differs between the record of a Pod and the spec, at the version that it has.
+// Edited returns the difference between a Pod's record and the spec, at the Pod's current version.
 func Edited(c *v1alpha1.EtcdCluster, version, applied string) Difference {
 	if AsApplied(c, version, applied) {
 		return Difference{}

@@ -101,8 +101,8 @@ func (f *findings) extraArgs(args []v1alpha1.ExtraArg, m minor) {
 	}
 }
 
-// flagMinTime is the least time between two pings of a client. With 0 etcd leaves the limit to gRPC, whose own is five
-// minutes (embed/etcd.go), and ends connections that ping every 10 s, as many do; anyPings has none of them ended.
+// flagMinTime is the minimum interval between a client's pings. With 0, etcd uses gRPC's default of five minutes
+// (embed/etcd.go) and closes connections that ping every 10 s, as many do. With anyPings, none are closed.
 const (
 	flagMinTime = "grpc-keepalive-min-time"
 	anyPings    = "1ms"

@@ -11,10 +11,10 @@ import (
 // maxDefaultQuota is the largest database that etcd recommends.
 const maxDefaultQuota int64 = 8 << 30
 
-// QuotaBackendBytes is the database size at which etcd stops accepting writes: the spec's, or 40 % of the volume, which
-// has volumeSize bytes, or of the limit of ephemeral storage; at most 8 GiB. Another rule, such as a
-// smaller share, would have etcd refuse the writes of clusters whose data is larger, and restart the members of every
-// cluster as soon as its volumes grow: what a Pod was rendered from is the size, not the quota; see Applied.
+// QuotaBackendBytes returns the database size at which etcd stops accepting writes: the value in the spec, or else 40%
+// of the volume (volumeSize bytes) or of the ephemeral storage limit, up to 8 GiB. Changing this rule, for example to a
+// smaller share, would make etcd reject writes in clusters with more data, and would restart the members of every
+// cluster as soon as its volumes grow: a Pod records the size, not the quota; see Applied.
 func QuotaBackendBytes(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
 	if e := c.Spec.Etcd; e != nil && e.QuotaBackendBytes != nil {
 		return e.QuotaBackendBytes.Value()

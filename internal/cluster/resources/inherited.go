@@ -33,8 +33,8 @@ func inheritedMetadata(c *v1alpha1.EtcdCluster) v1alpha1.InheritedMetadata {
 	return out
 }
 
-// Inherit gives an object the labels and annotations of spec.inheritedMetadata, and takes off those that it had from
-// there before. Keys of others, and the operator's own, stay as they are. What it gave is recorded on the object.
+// Inherit sets the labels and annotations from spec.inheritedMetadata on an object, and removes the ones it no longer
+// inherits. Other keys, including the operator's own, are unchanged. The inherited keys are recorded on the object.
 func Inherit(obj metav1.Object, c *v1alpha1.EtcdCluster) {
 	wanted := inheritedMetadata(c)
 	former, recorded := obj.GetAnnotations()[AnnotationInherited]
@@ -51,7 +51,7 @@ func Inherit(obj metav1.Object, c *v1alpha1.EtcdCluster) {
 	}
 }
 
-// Inherits reports whether the object has what Inherit gives.
+// Inherits reports whether the object already has the metadata that Inherit would set.
 func Inherits(obj metav1.Object, c *v1alpha1.EtcdCluster) bool {
 	m := metav1.ObjectMeta{Labels: obj.GetLabels(), Annotations: obj.GetAnnotations()}
 	Inherit(&m, c) // replaces the maps, and changes neither

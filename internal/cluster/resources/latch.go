@@ -68,8 +68,8 @@ func LatchMembers(c *v1alpha1.EtcdCluster, l state.Latch) []state.Incarnation {
 	return members
 }
 
-// Latch is the ConfigMap that holds the latch. A UID and resource version in it come along, so that an update fails
-// when somebody else changed the object; and the owner that it has.
+// Latch returns the ConfigMap that holds the latch. It keeps the latch's UID and resource version, so that an update
+// fails if the object changed in the meantime, and it keeps the existing owner.
 func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 	cm := &corev1.ConfigMap{
 		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
@@ -106,8 +106,8 @@ func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
 	return cm
 }
 
-// ParseLatch decodes the latch. It refuses one that contradicts itself or was made for another namespace or cluster:
-// a bootstrap with such a record could form a second cluster beside the data.
+// ParseLatch decodes the latch. It rejects one that is inconsistent or was created for another namespace or cluster,
+// because bootstrapping from it could form a second cluster next to the existing data.
 func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
 	r := record{values: cm.Data}
 	l := state.Latch{

@@ -12,8 +12,8 @@ import (
 // snapshot makes of it, and one is for the write-ahead log.
 
 const (
-	// SmallestVolume is the smallest one, in bytes, that large values do not fill although the quota admits them; see
-	// docs/reference/measurements.md#free-disk-space.
+	// SmallestVolume is the smallest volume size, in bytes, that large values cannot fill while staying within the quota;
+	// see docs/reference/measurements.md#free-disk-space.
 	SmallestVolume = 2 << 30
 	// logSegment is the size of a file of the log (etcd server/storage/wal/wal.go, SegmentSizeBytes).
 	logSegment = 64_000_000
@@ -24,22 +24,22 @@ const (
 	unlimitedStorage = 5 << 30
 )
 
-// Bounds of the default snapshot-count. The lower one costs a tenth of the writes of 100 bytes that etcd could take
-// otherwise; the upper one is etcd's own default since 3.6.
+// Bounds of the default snapshot-count. The lower one costs a tenth of etcd's throughput for 100-byte writes; the upper
+// one is etcd's own default since 3.6.
 const (
 	minSnapshotCount = 100
 	maxSnapshotCount = 10000
 )
 
-// LogRoom is how much of a volume the write-ahead log may take, in bytes: a fifth, and at least the files that etcd has
-// in any case.
+// LogRoom returns how many bytes of a volume the write-ahead log may use: a fifth, but at least the size of the files
+// that etcd always keeps.
 func LogRoom(volumeSize int64) int64 { return max(volumeSize/5, (1+sideSegments)*logSegment) }
 
 // databaseRoom is how much of a volume the database may take, in bytes: two fifths.
 func databaseRoom(volumeSize int64) int64 { return volumeSize / 5 * 2 }
 
-// StorageBytes is what a member's data may take in all: its volume, which has volumeSize bytes, or the limit of
-// ephemeral storage.
+// StorageBytes returns the total space for a member's data: its volume (volumeSize bytes) or the ephemeral storage
+// limit.
 func StorageBytes(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
 	switch e := c.Spec.Storage.Ephemeral; {
 	case e == nil:
@@ -99,8 +99,8 @@ func (b *logBounds) read(flag, value string) {
 	}
 }
 
-// LogLimit is what the log of a member that is started now may take, in bytes, apart from what is written in 30 s. The
-// volumes have volumeSize bytes.
+// LogLimit returns how many bytes the log of a newly started member may use, not counting 30 s of writes. The volumes
+// have volumeSize bytes.
 func LogLimit(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
 	return boundsOn(c, volumeSize).limit()
 }
@@ -109,7 +109,7 @@ func boundsOn(c *v1alpha1.EtcdCluster, volumeSize int64) logBounds {
 	return rendering{cluster: c, incarnation: state.Incarnation{QuotaSize: volumeSize}}.logBounds()
 }
 
-// LogLimitOf is LogLimit of an etcd that has these flags; 0 when they do not tell.
+// LogLimitOf returns LogLimit for an etcd with these flags, or 0 if the flags do not determine it.
 func LogLimitOf(flags []string) int64 {
 	b := boundsOf(flags)
 	if b.count == 0 {
@@ -128,7 +128,7 @@ func boundsOf(flags []string) logBounds {
 	return b
 }
 
-// FormerFlags are Flags as releases up to November 2026 gave them: the log could fill the volume.
+// FormerFlags returns Flags as set by releases up to November 2026, which let the log fill the volume.
 func FormerFlags(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) []string {
 	return rendering{cluster: c, incarnation: i, start: start, formerLog: true}.args()
 }

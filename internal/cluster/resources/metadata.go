@@ -16,9 +16,9 @@ import (
 
 // Labels of the objects.
 const (
-	// LabelCluster holds the name of the EtcdCluster, on every object of it.
+	// LabelCluster holds the name of the EtcdCluster on all of its objects.
 	LabelCluster = "quorate.dev/cluster"
-	// LabelMember holds the member's name, on its Pod, its claims and its Service.
+	// LabelMember holds the member's name on its Pod, its PVCs and its Service.
 	LabelMember = "quorate.dev/member"
 	// LabelRole holds RoleVoter or RoleLearner, on Pods only. The PodDisruptionBudget counts RoleVoter.
 	LabelRole   = "quorate.dev/role"
@@ -26,13 +26,13 @@ const (
 	RoleLearner = "learner"
 
 	NameLabel = "app.kubernetes.io/name"
-	// InstanceLabel is on nothing that holds data or keys. Argo CD, where it tracks by this label, takes what has it and
-	// no owner for a part of the application of that name, and prunes it when it is not in Git (gitops-engine,
-	// GetManagedLiveObjs). What has an owner may lose it: by an orphaning deletion, or in a backup.
+	// InstanceLabel is never set on objects that hold data or keys. When Argo CD tracks by this label, it treats an
+	// ownerless object with the label as part of the application of that name, and prunes it if it is not in Git
+	// (gitops-engine, GetManagedLiveObjs). An object can lose its owner through an orphaning deletion or in a backup.
 	InstanceLabel  = "app.kubernetes.io/instance"
 	ComponentLabel = "app.kubernetes.io/component"
 	ManagedByLabel = "app.kubernetes.io/managed-by"
-	// ManagedBy is the value of ManagedByLabel on every object that the operator makes.
+	// ManagedBy is the value of ManagedByLabel on every object that the operator creates.
 	ManagedBy = "quorate"
 )
 
@@ -49,25 +49,25 @@ const (
 	ComponentCertificate      = "certificate"
 	ComponentTrust            = "trust"
 	ComponentNetworkPolicy    = "network-policy"
-	// ComponentInspection and ComponentSalvage are Pods that read the members' volumes after a quorum was lost, and
-	// ComponentRecovery are the records of recoveries.
+	// ComponentInspection and ComponentSalvage mark Pods that read the members' volumes after a quorum loss, and
+	// ComponentRecovery marks the recovery ConfigMaps.
 	ComponentInspection = "inspection"
 	ComponentSalvage    = "salvage"
 	ComponentRecovery   = "recovery"
-	// ComponentSource are Secrets from which certificates are taken.
+	// ComponentSource marks Secrets that provide certificates.
 	ComponentSource = "certificate-source"
-	// ComponentRootUser is the Secret with the password of root.
+	// ComponentRootUser marks the Secret with the root password.
 	ComponentRootUser = "root-user"
-	// ComponentUser are the Secrets of EtcdUsers, which belong to no cluster.
+	// ComponentUser marks the Secrets of EtcdUsers, which belong to no cluster.
 	ComponentUser = "etcd-user"
 )
 
-// Annotations of Pods and claims: the records of their incarnation.
+// Annotations on Pods and PVCs that record their incarnation.
 const (
 	AnnotationGeneration = "quorate.dev/generation"
 	AnnotationToken      = "quorate.dev/token"
 	AnnotationSize       = "quorate.dev/size"
-	// AnnotationInitialCluster on a claim is the bootstrap's list, on a Pod the list that etcd starts with.
+	// AnnotationInitialCluster is the bootstrap member list on a PVC, and the list that etcd starts with on a Pod.
 	AnnotationInitialCluster      = "quorate.dev/initial-cluster"
 	AnnotationInitialClusterState = "quorate.dev/initial-cluster-state"
 	AnnotationClusterID           = "quorate.dev/cluster-id"
@@ -81,18 +81,18 @@ const (
 	AnnotationStarted             = "quorate.dev/started"
 	AnnotationSealedAfter         = "quorate.dev/sealed-after"
 	AnnotationRetiring            = "quorate.dev/retiring"
-	// AnnotationUnused on a Pod tells that no etcd had run on its volume when it was created.
+	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
 	AnnotationUnused = "quorate.dev/unused"
-	// AnnotationSurge marks a member that was added beyond the wanted number, to stand in for members that are moved.
+	// AnnotationSurge marks an extra member that was added to stand in for members that are being moved.
 	AnnotationSurge   = "quorate.dev/surge"
 	AnnotationRetired = "quorate.dev/retired"
-	// AnnotationEvidence on a volume tells that its data is corrupt, or made etcd crash: it is kept for people to look at.
+	// AnnotationEvidence marks a PVC whose data is corrupt or crashed etcd. The PVC is kept for investigation.
 	AnnotationEvidence = "quorate.dev/evidence"
-	// AnnotationGrownFull is when the operator last had the claim's volume expanded because it was full.
+	// AnnotationGrownFull is when the operator last expanded the PVC because it was full.
 	AnnotationGrownFull = "quorate.dev/grown-full"
-	// AnnotationCopies on a claim tells what defragmentations may have left on the volume; see state.Copies.
+	// AnnotationCopies on a PVC records what defragmentations may have left on the volume; see state.Copies.
 	AnnotationCopies = "quorate.dev/defragmentation-copies"
-	// AnnotationCertificates on a Pod is the revision of the certificates that its kubelet was told to bring.
+	// AnnotationCertificates on a Pod is the certificate revision that its kubelet was prompted to sync.
 	AnnotationCertificates = "quorate.dev/certificates"
 	// AnnotationApplied is the part of the spec that a Pod was last rendered from; see Applied.
 	AnnotationApplied = "quorate.dev/applied"
@@ -100,11 +100,11 @@ const (
 	AnnotationFlags = "quorate.dev/flags"
 	// AnnotationPatchedContainer is the container that ran when a Pod's image was changed in place, and its image.
 	AnnotationPatchedContainer = "quorate.dev/patched-container"
-	// AnnotationResizeRefused is the template with which Kubernetes refused to change cpu and memory in place.
+	// AnnotationResizeRefused is the template for which Kubernetes rejected an in-place resize of CPU and memory.
 	AnnotationResizeRefused = "quorate.dev/resize-refused"
 	// AnnotationImageRefused is the image that a Pod cannot get in place because of admission, but a new Pod can.
 	AnnotationImageRefused = "quorate.dev/image-refused"
-	// AnnotationInherited are the keys that an object has from spec.inheritedMetadata; see Inherit.
+	// AnnotationInherited lists the keys that an object inherited from spec.inheritedMetadata; see Inherit.
 	AnnotationInherited = "quorate.dev/inherited"
 	// AnnotationDesired is a hash of what the operator last applied to a Service or PodDisruptionBudget.
 	AnnotationDesired = "quorate.dev/desired"
@@ -157,14 +157,14 @@ func shortHash(s string) string {
 	return hex.EncodeToString(sum[:8])
 }
 
-// OwnsData reports whether the volumes and the latch go when the EtcdCluster is deleted. With reclaimPolicy Retain
-// nobody owns them, so that garbage collection leaves them alone.
+// OwnsData reports whether the PVCs and the latch are deleted with the EtcdCluster. With reclaimPolicy Retain they have
+// no owner, so that garbage collection leaves them alone.
 func OwnsData(c *v1alpha1.EtcdCluster) bool {
 	return (&state.Cluster{Object: c}).ReclaimPolicy() == v1alpha1.ReclaimDelete
 }
 
-// SetOwner makes the EtcdCluster the controlling owner of the object, or withdraws that.
-// References to other owners stay: the API server refuses a second controller, which is the wanted signal.
+// SetOwner adds or removes the EtcdCluster as the object's controlling owner. Other owner references are kept, so that
+// the API server rejects a second controller and reveals the conflict.
 func SetOwner(obj metav1.Object, c *v1alpha1.EtcdCluster, owned bool) {
 	refs := slices.DeleteFunc(slices.Clone(obj.GetOwnerReferences()), func(r metav1.OwnerReference) bool {
 		return r.UID == c.UID
@@ -178,7 +178,7 @@ func SetOwner(obj metav1.Object, c *v1alpha1.EtcdCluster, owned bool) {
 	obj.SetOwnerReferences(refs)
 }
 
-// SetDataOwner does that with a volume or the latch, and takes a label off that former releases set.
+// SetDataOwner is SetOwner for a PVC or the latch. It also removes a label that earlier releases set.
 func SetDataOwner(obj metav1.Object, c *v1alpha1.EtcdCluster, owned bool) {
 	SetOwner(obj, c, owned)
 	delete(obj.GetLabels(), InstanceLabel)

@@ -1,5 +1,5 @@
-// Package resources builds the Kubernetes objects of an EtcdCluster, and decodes what they record. Everything in it is
-// pure: from plain data to objects and back, without a client or a clock.
+// Package resources builds the Kubernetes objects of an EtcdCluster and decodes what they record. It is pure: it
+// converts plain data to objects and back, without a client or a clock.
 package resources
 
 import (
@@ -12,23 +12,23 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Ports of a member. The first two are etcd's own; the third serves /metrics, /livez and /readyz in plain HTTP, and is
-// up before the member has found a quorum, which the client port is not (etcd server/embed/etcd.go, serveMetrics).
+// Ports of a member. The first two are etcd's standard ports. The third serves /metrics, /livez and /readyz over plain
+// HTTP and, unlike the client port, is up before the member has quorum (etcd server/embed/etcd.go, serveMetrics).
 const (
 	ClientPort  = 2379
 	PeerPort    = 2380
 	MetricsPort = 2381
 )
 
-// OperatorLease is the Lease that the operator holds while it acts: its sign of life.
+// OperatorLease is the Lease that the active operator holds. It shows that the operator is running.
 const OperatorLease = "quorate.quorate.dev"
 
-// MemberName is the name of a slot's member: also its Pod's, its host's and its Service's.
+// MemberName returns the name of a slot's member, which is also its Pod name, hostname and Service name.
 func MemberName(cluster string, slot int) string {
 	return cluster + "-" + strconv.Itoa(slot)
 }
 
-// ParseSlot is the inverse of MemberName: false for every name that MemberName does not make for this cluster.
+// ParseSlot is the inverse of MemberName. It returns false for any name that is not a member name of this cluster.
 func ParseSlot(cluster, memberName string) (int, bool) {
 	digits, found := strings.CutPrefix(memberName, cluster+"-")
 	if !found {
@@ -41,13 +41,13 @@ func ParseSlot(cluster, memberName string) (int, bool) {
 	return slot, true
 }
 
-// VolumeName is the name of an incarnation's claim. The member ID is part of it, so that a new member can never come
-// upon its predecessor's volume.
+// VolumeName returns the name of an incarnation's PVC. It includes the member ID, so that a new member can never reuse
+// its predecessor's volume.
 func VolumeName(cluster string, slot int, memberID uint64) string {
 	return fmt.Sprintf("%s-%016x", MemberName(cluster, slot), memberID)
 }
 
-// IsVolumeOf reports whether a claim of the name is that of the member, in whatever slot.
+// IsVolumeOf reports whether the PVC name belongs to the member, in any slot.
 func IsVolumeOf(cluster string, memberID uint64, name string) bool {
 	member, found := strings.CutSuffix(name, fmt.Sprintf("-%016x", memberID))
 	_, isSlot := ParseSlot(cluster, member)
@@ -77,7 +77,7 @@ func PeerHost(namespace, cluster string, slot int) string {
 	return MemberName(cluster, slot) + "." + PeerServiceName(cluster) + "." + namespace + ".svc"
 }
 
-// SpeaksTLS reports whether the cluster speaks TLS: every mode but Disabled does.
+// SpeaksTLS reports whether the cluster uses TLS, which it does in every mode except Disabled.
 func SpeaksTLS(c *v1alpha1.EtcdCluster) bool { return TLSMode(c) != v1alpha1.TLSDisabled }
 
 // TLSMode is the mode that the spec asks for, or its default.
@@ -94,7 +94,7 @@ func PeerURL(c *v1alpha1.EtcdCluster, slot int) string {
 	return peerURL(scheme(c), c.Namespace, c.Name, slot)
 }
 
-// ParsePeerURL is the inverse of PeerURL: false for every URL that PeerURL does not make for this cluster.
+// ParsePeerURL is the inverse of PeerURL. It returns false for any URL that is not a peer URL of this cluster.
 func ParsePeerURL(c *v1alpha1.EtcdCluster, url string) (int, bool) {
 	host, _, found := strings.Cut(strings.TrimPrefix(url, scheme(c)), ".")
 	if !found {
@@ -112,7 +112,7 @@ func ClientURL(c *v1alpha1.EtcdCluster, slot int) string {
 	return fmt.Sprintf("%s%s.%s.svc:%d", scheme(c), MemberServiceName(c.Name, slot), c.Namespace, ClientPort)
 }
 
-// ClientServiceURL is the URL of the client Service, which leads to any voter.
+// ClientServiceURL returns the URL of the client Service, which routes to any voter.
 func ClientServiceURL(c *v1alpha1.EtcdCluster) string {
 	return fmt.Sprintf("%s%s.%s.svc:%d", scheme(c), ClientServiceName(c.Name), c.Namespace, ClientPort)
 }
@@ -130,7 +130,7 @@ func scheme(c *v1alpha1.EtcdCluster) string {
 	return plainScheme
 }
 
-// RecordsTLS reports whether a recorded peer URL, or list that begins with a member's name, speaks TLS.
+// RecordsTLS reports whether a recorded peer URL, or a list that begins with a member's name, uses TLS.
 func RecordsTLS(recorded string) bool {
 	_, url, listed := strings.Cut(recorded, "=")
 	if !listed {

@@ -18,9 +18,9 @@ const (
 // NetworkPolicyName is the name of the NetworkPolicy.
 func NetworkPolicyName(cluster string) string { return cluster }
 
-// NetworkPolicy lets peers reach peers, the operator (in any namespace: its own is not known when it runs elsewhere)
-// reach members, and others what the spec says. It limits what comes in, not what goes out: a member that cannot reach
-// DNS would be lost.
+// NetworkPolicy allows traffic between peers, from the operator, and from the sources in the spec. The operator is
+// allowed from any namespace, because its own is unknown when it runs outside the cluster. Only ingress is restricted:
+// a member that cannot reach DNS would be lost.
 func NetworkPolicy(c *v1alpha1.EtcdCluster) *networkingv1.NetworkPolicy {
 	spec := *c.Spec.NetworkPolicy
 	members := networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: Selector(c.Name)}}

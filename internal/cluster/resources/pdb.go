@@ -8,9 +8,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// DisruptionBudget keeps minAvailable voters from being evicted. The number is an integer, since a percentage or
-// maxUnavailable needs a scale subresource at the Pods' controller. IfHealthyBudget keeps an unhealthy voter in place
-// while the budget is not met: in a lost quorum its disk may be the one that is needed.
+// DisruptionBudget protects minAvailable voters from eviction. The number is an integer, because a percentage or
+// maxUnavailable requires a scale subresource on the Pods' controller. IfHealthyBudget keeps an unhealthy voter in
+// place while the budget is not met: after a quorum loss, its disk may be the one that is needed.
 func DisruptionBudget(c *v1alpha1.EtcdCluster, minAvailable int) *policyv1.PodDisruptionBudget {
 	pdb := &policyv1.PodDisruptionBudget{
 		TypeMeta: metav1.TypeMeta{APIVersion: "policy/v1", Kind: "PodDisruptionBudget"},

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// DemandedCommonName is what members demand of one another in the mode; empty when whoever brings the certificates
-// chooses it. While the mode changes they may have to demand nothing yet: see AcceptsAnyPeerName.
+// DemandedCommonName returns the common name that members require of each other in the TLS mode, or "" if the provider
+// of the certificates chooses it. During a mode change they may not require it yet; see AcceptsAnyPeerName.
 func DemandedCommonName(c *v1alpha1.EtcdCluster) string {
 	if mode := TLSMode(c); mode == v1alpha1.TLSDisabled || mode == v1alpha1.TLSSecrets {
 		return ""
@@ -24,7 +24,7 @@ func demandedName(c *v1alpha1.EtcdCluster, anyPeerName bool) string {
 	return DemandedCommonName(c)
 }
 
-// DemandedBy is the common name that the Pod's process demands of its peers; empty when it accepts all of them.
+// DemandedBy returns the common name that the Pod's etcd requires of its peers, or "" if it accepts any.
 func DemandedBy(p state.Pod) string {
 	for _, arg := range p.Args {
 		if name, found := strings.CutPrefix(arg, "--"+flagPeerName+"="); found {
@@ -34,12 +34,12 @@ func DemandedBy(p state.Pod) string {
 	return ""
 }
 
-// AcceptsAnyPeerName reports whether members must not demand the common name of the mode yet, because one may still
-// show a certificate with another one, as after mode Secrets. etcd compares the name on both ends of a connection
-// (client/pkg/transport, TLSInfo.baseConfig): a member that demands what the others do not have is cut off. Those that
-// demand it go on doing so, whatever is lost, damaged or not seen for a while, unless the published certificate has
-// another name and only a rotation can change that. To demand it anew takes a restart, so it waits for the end of a
-// rotation, which restarts members anyway.
+// AcceptsAnyPeerName reports whether members must not require the mode's common name yet, because a member may still
+// present a certificate with another name, as after mode Secrets. etcd checks the name on both ends of a connection
+// (client/pkg/transport, TLSInfo.baseConfig), so a member that requires a name the others lack is cut off. Members that
+// already require it keep doing so, even if something is lost, corrupt or temporarily not observed, unless the
+// published certificate has another name that only a rotation can change. Requiring it again takes a restart, so that
+// waits for the end of a rotation, which restarts the members anyway.
 func AcceptsAnyPeerName(c *state.Cluster) bool {
 	name := DemandedCommonName(c.Object)
 	if c.TLS == nil || name == "" {

@@ -22,7 +22,7 @@ const (
 	doNotDisrupt = "karpenter.sh/do-not-disrupt"
 )
 
-// Pod is the Pod of an incarnation, started as start says.
+// Pod returns the Pod of an incarnation, with the startup settings in start.
 func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev1.Pod {
 	template := podTemplateSpec(c)
 	pod := &corev1.Pod{

@@ -10,13 +10,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Flags are the flags that etcd of the incarnation's version is given, when it is started as start says.
+// Flags returns the etcd flags for the incarnation's version and the startup settings in start.
 func Flags(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) []string {
 	return args(c, i, start)
 }
 
-// Given reports whether etcd in the Pod was given exactly these flags, whatever was added to them on the way. Pods of
-// former releases have no record of it.
+// Given reports whether the Pod was rendered with exactly these etcd flags, ignoring any that were added afterward.
+// Pods from earlier releases do not record this.
 func Given(p state.Pod, flags []string) bool {
 	if p.Flags == "" {
 		return slices.Equal(p.Args, flags)
@@ -24,11 +24,11 @@ func Given(p state.Pod, flags []string) bool {
 	return p.Flags == FlagsHash(flags)
 }
 
-// FlagsHash names flags that etcd was given.
+// FlagsHash returns a hash of etcd's flags.
 func FlagsHash(flags []string) string { return shortHash(strings.Join(flags, "\n")) }
 
-// ChangeMetadata brings the user's labels and annotations of the Pod up to date, and takes off those that were applied
-// before and are wanted no more. Keys of others, and the operator's own, stay as they are.
+// ChangeMetadata updates the user's labels and annotations on the Pod, and removes those that are no longer in the
+// spec. Other keys, including the operator's own, are unchanged.
 func ChangeMetadata(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	applied, desired := pod.Annotations[AnnotationApplied], Applied(c, pod.Annotations[AnnotationVersion])
 	a, errA := decode(applied)
@@ -65,8 +65,8 @@ func ownKey(key string) bool {
 	return label || prefix == "quorate.dev" || strings.HasSuffix(prefix, ".quorate.dev")
 }
 
-// ChangeImage gives the running Pod the image of the version, and records which container ran until then: the new one
-// runs once another does.
+// ChangeImage sets the version's image on the running Pod and records the current container. The new image is running
+// once a different container is.
 func ChangeImage(pod *corev1.Pod, c *state.Cluster, version string) {
 	container := etcdContainer(pod)
 	if container == nil {
@@ -102,22 +102,22 @@ func patchedContainer(pod *corev1.Pod) string {
 	return id
 }
 
-// KeepsImage reports whether a Pod whose image was changed has the one that it had: an admission webhook maps both to
-// it. No container ends then.
+// KeepsImage reports whether a Pod still has its old image after a change, because an admission webhook maps both
+// images to the same one. The container does not restart in that case.
 func KeepsImage(before, changed *corev1.Pod) bool {
 	old, now := etcdContainer(before), etcdContainer(changed)
 	return old != nil && now != nil && old.Image == now.Image
 }
 
-// ForgetPatchedContainer takes back the record that a container is about to end.
+// ForgetPatchedContainer removes the record that a container is about to restart.
 func ForgetPatchedContainer(pod *corev1.Pod) { setFlag(pod, AnnotationPatchedContainer, false) }
 
-// Requests are the cpu and memory that a member's Pod asks for; where there is a limit alone, that.
+// Requests returns the CPU and memory requests of a member's Pod. A limit without a request counts as the request.
 func Requests(c *v1alpha1.EtcdCluster) corev1.ResourceList {
 	return requested(containerResources(podTemplateSpec(c).Resources))
 }
 
-// TemplateHash names a template.
+// TemplateHash returns a hash that identifies a template.
 func TemplateHash(applied string) string { return shortHash(applied) }
 
 func etcdContainer(pod *corev1.Pod) *corev1.Container {

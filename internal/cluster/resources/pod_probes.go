@@ -8,8 +8,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-// StartupTime is how long etcd may take to answer after its start before the kubelet restarts it. It is long, because
-// etcd first rebuilds its index from the whole database, and a restart would begin that again.
+// StartupTime is how long etcd may take to respond after it starts before the kubelet restarts it. It is long, because
+// etcd first rebuilds its index from the whole database, and a restart would start that over.
 const StartupTime = 30 * time.Minute
 
 // LivenessPath only shows that the process still runs Go code. Without serializable_read it does not touch the

@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// ChangeResources gives the Pod the cpu and memory that are wanted, for its subresource "resize". What admission added
-// to it stays, and a limit without a request is one as well, as when the Pod was created. All of it is in whole units.
+// ChangeResources sets the desired CPU and memory on the Pod, for the resize subresource. Values added by admission are
+// kept, and a limit without a request also sets the request, as on Pod creation. All values are in whole units.
 func ChangeResources(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	container := etcdContainer(pod)
 	if container == nil {
@@ -55,7 +55,7 @@ func mergedQuantities(base, over corev1.ResourceList) corev1.ResourceList {
 	return out
 }
 
-// RecordResources records that cpu and memory of the Pod were changed.
+// RecordResources records that the Pod's CPU and memory were changed.
 func RecordResources(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	desired := Applied(c, pod.Annotations[AnnotationVersion])
 	setAnnotation(pod, AnnotationApplied, withResources(pod.Annotations[AnnotationApplied], desired))
@@ -65,8 +65,8 @@ func RecordResources(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 // tooLarge marks the record of a resize that was refused because the node does not have so much.
 const tooLarge = "too-large"
 
-// RefuseResize records that Kubernetes refuses to change cpu and memory of the Pod to what this template wants, and
-// whether that is because its node does not have so much.
+// RefuseResize records that Kubernetes rejected resizing the Pod's CPU and memory to this template, and whether that is
+// because the node is too small.
 func RefuseResize(pod *corev1.Pod, c *v1alpha1.EtcdCluster, nodeTooSmall bool) {
 	record := TemplateHash(Applied(c, pod.Annotations[AnnotationVersion]))
 	if nodeTooSmall {

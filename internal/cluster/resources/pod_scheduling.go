@@ -29,7 +29,7 @@ func affinity(others *metav1.LabelSelector, user *corev1.Affinity, node string) 
 	return out
 }
 
-// OwnAntiAffinity reports whether the user decides from which Pods members keep away.
+// OwnAntiAffinity reports whether the user sets the members' Pod anti-affinity.
 func OwnAntiAffinity(c *v1alpha1.EtcdCluster) bool {
 	a := podTemplateSpec(c).Affinity
 	return a != nil && a.PodAntiAffinity != nil

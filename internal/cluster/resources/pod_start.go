@@ -20,9 +20,9 @@ func selfList(name, peerURL string) string {
 	return state.InitialCluster([]state.InitialMember{{Name: name, PeerURL: peerURL}})
 }
 
-// Seal makes sure that the member never starts empty again: from its next start on it needs its write-ahead log.
-// A member that never ran must not be sealed: it would never start. Restarts is how often its container was restarted
-// before, so that an earlier exit is not taken for a refusal to start empty.
+// Seal ensures that the member never starts empty again: every later start requires its write-ahead log. A member that
+// never ran must not be sealed, or it would never start. Restarts is the container's current restart count, so that an
+// earlier exit is not mistaken for a refusal to start empty.
 func Seal(pod *corev1.Pod, i state.Incarnation, restarts int) {
 	setStart(pod, state.Start{Sealed: true}, selfList(pod.Name, i.PeerURL))
 	if restarts > 0 {
@@ -30,8 +30,8 @@ func Seal(pod *corev1.Pod, i state.Incarnation, restarts int) {
 	}
 }
 
-// SetStart renders anew how the Pod starts its etcd, for a learner whose list became stale before it ever ran.
-// Only the sealed settings change; role, node and IP family are those that the Pod was made with.
+// SetStart renders the Pod's startup settings again, for a learner whose member list became stale before it ever ran.
+// Only the sealed settings change; the role, node and IP family stay as they were when the Pod was created.
 func SetStart(pod *corev1.Pod, start state.Start) {
 	setStart(pod, start, selfList(pod.Name, pod.Annotations[AnnotationPeerURL]))
 }
@@ -65,5 +65,5 @@ func MarkUnused(pod *corev1.Pod) { setFlag(pod, AnnotationUnused, true) }
 // RecordPodStarted records that an ephemeral member was seen started; the record lives as long as its data.
 func RecordPodStarted(pod *corev1.Pod) { setFlag(pod, AnnotationStarted, true) }
 
-// RecordPodRetiring records that the removal of an ephemeral member is about to be sent, or withdraws that.
+// RecordPodRetiring sets or clears the record that an ephemeral member is about to be removed.
 func RecordPodRetiring(pod *corev1.Pod, retiring bool) { setFlag(pod, AnnotationRetiring, retiring) }

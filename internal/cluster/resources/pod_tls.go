@@ -101,7 +101,7 @@ func certificateVolume(name, secret string) corev1.Volume {
 	}}}
 }
 
-// SetCertificates tells the Pod's kubelet, by a change of the Pod, to bring the certificates up to date at once.
+// SetCertificates changes the Pod so that its kubelet refreshes the mounted certificates immediately.
 func SetCertificates(pod *corev1.Pod, revision string) {
 	setAnnotation(pod, AnnotationCertificates, revision)
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Keys of the data of a recovery's record.
+// Data keys of a recovery ConfigMap.
 const (
 	recoveryLoss       = "loss"
 	recoveryConfirmed  = "confirmed"
@@ -23,13 +23,13 @@ const (
 	recoveryVersion    = "version"
 )
 
-// AnnotationFinished on the record of a recovery tells that the new cluster serves.
+// AnnotationFinished on a recovery ConfigMap means that the new cluster is serving.
 const AnnotationFinished = "quorate.dev/finished"
 
 // RecoveryName is the name of the ConfigMap that records the recovery from a loss.
 func RecoveryName(cluster, lossID string) string { return cluster + "-recovery-" + lossID }
 
-// LossID identifies a loss by the cluster and the evidence: what is left, how far it goes, and what is missing.
+// LossID identifies a loss by the cluster and the evidence: which data survives, how recent it is, and what is missing.
 func LossID(l state.QuorumLoss) string {
 	evidence := FormatID(l.ClusterID)
 	for _, s := range l.Survivors {
@@ -138,8 +138,8 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 // RecordFinished records that the new cluster serves.
 func RecordFinished(cm *corev1.ConfigMap) { setFlag(cm, AnnotationFinished, true) }
 
-// RecoveredLatch is the record of the bootstrap of the cluster that takes the lost one's place. With data it has
-// formed: a member of it must never start empty.
+// RecoveredLatch returns the bootstrap record of the cluster that replaces the lost one. If it has data, it counts as
+// formed: its members must never start empty.
 func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
 	l := NewLatch(c, r.Generation, r.To, r.Size, r.Version)
 	if r.Empty() {

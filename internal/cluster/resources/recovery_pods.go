@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// OperatorProgram is the operator's program in its image.
+	// OperatorProgram is the operator's binary in its image.
 	OperatorProgram = "/quorate"
 
 	helperContainer = "quorate"
@@ -37,11 +37,11 @@ const (
 // InspectionName is the name of the Pod that reads a volume.
 func InspectionName(volume string) string { return volume + "-inspect" }
 
-// SalvageName is the name of the Pod that brings the data of a lost cluster onto the volume of the new one.
+// SalvageName returns the name of the Pod that copies a lost cluster's data to the new cluster's volume.
 func SalvageName(cluster, lossID string) string { return RecoveryName(cluster, lossID) + "-salvage" }
 
-// InspectionPod reads the data on a volume and tells about it in its termination message. It can change nothing: the
-// volume is mounted for reading. It goes to node, where a Pod of the member is; anywhere when that is empty.
+// InspectionPod reads the data on a volume and reports on it in its termination message. The volume is mounted
+// read-only. The Pod runs on node, where the member's Pod is, or on any node if that is empty.
 func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) *corev1.Pod {
 	pod := helperPod(c, InspectionName(volume), ComponentInspection, node)
 	setAnnotation(pod, annotationVolumeUID, string(uid))
@@ -55,8 +55,8 @@ func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) 
 	return pod
 }
 
-// RecordConfirms records on the Pod of an inspection that no Pod of the lost cluster is there any more, so that what it
-// finds is what the cluster with this token starts from; empty records nothing.
+// RecordConfirms records on an inspection Pod that no Pod of the lost cluster remains, so that its findings are what
+// the cluster with this token starts from. An empty token records nothing.
 func RecordConfirms(pod *corev1.Pod, token string) {
 	if token != "" {
 		setAnnotation(pod, annotationConfirms, token)
@@ -86,9 +86,9 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 	return i
 }
 
-// SalvagePod brings the data of the chosen survivor onto the volume of the new cluster's first member: etcd itself, of
-// the version that wrote the data, takes up a copy of it all alone, reachable from nowhere, and etcdutl restores that
-// under the new identity. The operator's program, put beside them, runs both. The old volume is mounted for reading.
+// SalvagePod copies the chosen survivor's data to the volume of the new cluster's first member. An isolated etcd, of
+// the version that wrote the data, starts alone on a copy of it, and etcdutl restores the result under the new
+// identity. The operator's binary, copied alongside them, runs both. The old volume is mounted read-only.
 func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	c := observed.Object
 	if r.Restore != nil {
@@ -192,8 +192,8 @@ func recordSpec(pod *corev1.Pod) {
 	setAnnotation(pod, AnnotationApplied, shortHash(string(made)))
 }
 
-// HelperSpec names what a Pod of an inspection or a salvage was made from: one that differs from what would be made now
-// has an image, or a place to run, that may have been mended since.
+// HelperSpec identifies the spec that an inspection or salvage Pod was created from. If it differs from the current
+// one, the image or the placement may have been fixed since.
 func HelperSpec(pod *corev1.Pod) string { return pod.Annotations[AnnotationApplied] }
 
 // helperPod is a Pod beside the members': on no Service of the operator's, under the same security, and with the user's

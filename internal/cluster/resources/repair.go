@@ -16,7 +16,7 @@ const (
 	defaultHeartbeat = 100 * time.Millisecond
 )
 
-// RepairAfter is how long a member that may come back is waited for, or its default.
+// RepairAfter returns how long to wait for a member that may come back, or the default.
 func RepairAfter(c *v1alpha1.EtcdCluster) time.Duration {
 	if r := c.Spec.Repair; r != nil && r.After != nil {
 		return r.After.Duration
@@ -37,7 +37,7 @@ func HeartbeatInterval(c *v1alpha1.EtcdCluster) time.Duration {
 	return defaultHeartbeat
 }
 
-// GivenHeartbeat is the heartbeat interval among etcd's flags; 0 when they leave it to etcd.
+// GivenHeartbeat returns the heartbeat interval in etcd's flags, or 0 if they do not set it.
 func GivenHeartbeat(flags []string) time.Duration {
 	for _, flag := range flags {
 		if ms, given := strings.CutPrefix(flag, "--heartbeat-interval="); given {

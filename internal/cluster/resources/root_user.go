@@ -18,22 +18,22 @@ const (
 	keyTenantCAs = "tenant-cas"
 )
 
-// RootUser is what the Secret NAME-root-user holds: the password of root, and what the operator must not forget about
-// authentication.
+// RootUser is the content of the Secret NAME-root-user: the root password and the operator's persistent authentication
+// state.
 type RootUser struct {
 	Password string
 	// Seed is the key from which the passwords of EtcdUsers are derived.
 	Seed string
-	// Managed is set before the operator makes its first user in etcd, and until its last one is gone.
+	// Managed is set from before the operator creates its first etcd user until its last one is deleted.
 	Managed bool
-	// TenantCAs are the fingerprints of the CAs that may have signed for a user without all rights, the oldest first.
+	// TenantCAs are the fingerprints of the CAs that may have signed for a user with limited permissions, oldest first.
 	TenantCAs []string
 }
 
-// RootUserName is the name of the Secret with the password of root.
+// RootUserName returns the name of the Secret with the root password.
 func RootUserName(cluster string) string { return cluster + "-root-user" }
 
-// RootUserSecret is the Secret with the password of root. It lives as long as the volumes, which hold the users.
+// RootUserSecret returns the Secret with the root password. It is kept as long as the volumes, which hold the users.
 func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 	s := secret(c, RootUserName(c.Name), ComponentRootUser, corev1.SecretTypeOpaque)
 	SetOwner(s, c, OwnsData(c))
@@ -45,7 +45,7 @@ func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
 	return s
 }
 
-// ReadRootUser decodes the Secret with the password of root. What is missing is empty.
+// ReadRootUser decodes the Secret with the root password. Missing values are empty.
 func ReadRootUser(s *corev1.Secret) RootUser {
 	managed, _ := strconv.ParseBool(string(s.Data[keyManaged]))
 	return RootUser{
@@ -54,7 +54,7 @@ func ReadRootUser(s *corev1.Secret) RootUser {
 	}
 }
 
-// HasGateway reports whether the spec switches the JSON gateway on.
+// HasGateway reports whether the spec enables the JSON gateway.
 func HasGateway(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Etcd != nil && slices.ContainsFunc(c.Spec.Etcd.ExtraArgs, func(arg v1alpha1.ExtraArg) bool {
 		on, _ := strconv.ParseBool(arg.Value)

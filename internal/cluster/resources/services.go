@@ -13,9 +13,9 @@ import (
 // listen on that family's wildcard. PreferDualStack would publish addresses of a second family at which an IPv4
 // listener does not answer.
 
-// PeerService is the headless Service of all members. It publishes addresses of members that are not ready, since they
-// must find one another to become so. It names the metrics port as well, so that Prometheus finds members in trouble,
-// but not the client port: clients belong to the Services that readiness gates.
+// PeerService returns the headless Service of all members. It publishes unready addresses, because members must find
+// each other to become ready. It also exposes the metrics port, so that Prometheus finds unhealthy members, but not the
+// client port: clients must use the Services that are gated on readiness.
 func PeerService(c *v1alpha1.EtcdCluster) *corev1.Service {
 	svc := service(c, PeerServiceName(c.Name), ComponentPeerService)
 	svc.Spec = corev1.ServiceSpec{
@@ -31,8 +31,8 @@ func PeerService(c *v1alpha1.EtcdCluster) *corev1.Service {
 	return svc
 }
 
-// ClientService reaches all ready voters. Learners are left out twice: by the role, and by readiness (/readyz fails on
-// a learner), because a watch that lands on a learner is cancelled.
+// ClientService routes to all ready voters. Learners are excluded twice, by role and by readiness (/readyz fails on a
+// learner), because a watch that lands on a learner is canceled.
 func ClientService(c *v1alpha1.EtcdCluster) *corev1.Service {
 	var spec v1alpha1.ClientServiceSpec
 	if c.Spec.ClientService != nil {
@@ -53,8 +53,8 @@ func ClientService(c *v1alpha1.EtcdCluster) *corev1.Service {
 	return svc
 }
 
-// MemberService reaches one member while it is ready. Its name stays when the member is replaced, so it can stand in
-// static lists, such as kube-apiserver's --etcd-servers.
+// MemberService routes to one member while it is ready. Its name survives a replacement of the member, so it can be
+// used in static lists, such as kube-apiserver's --etcd-servers.
 func MemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
 	svc := service(c, MemberServiceName(c.Name, slot), ComponentMemberService)
 	member := map[string]string{LabelMember: MemberName(c.Name, slot)}

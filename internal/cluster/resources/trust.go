@@ -12,16 +12,16 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Keys of the ConfigMap with what members trust.
+// Keys of the trust bundle ConfigMap.
 const (
 	keyPeerTrust   = "peer-ca.crt"
 	keyClientTrust = "client-ca.crt"
 	keyPeerName    = "peer-common-name"
 )
 
-// Trust is the ConfigMap with the CAs that members trust, and the common name that they demand of one another, which
-// is none with anyPeerName. Its name is made from its content, so that a Pod that mounts it is known to trust exactly
-// that: etcd reads CAs only at its start (client/pkg/transport, TLSInfo).
+// Trust returns the ConfigMap with the CAs that members trust and the common name that they require of each other (none
+// with anyPeerName). Its name is derived from its content, so that a Pod that mounts it is known to trust exactly that:
+// etcd reads CAs only at startup (client/pkg/transport, TLSInfo).
 func Trust(c *v1alpha1.EtcdCluster, peer, client pki.Bundle, anyPeerName bool) *corev1.ConfigMap {
 	demanded := demandedName(c, anyPeerName)
 	cm := &corev1.ConfigMap{
@@ -40,7 +40,7 @@ func Trust(c *v1alpha1.EtcdCluster, peer, client pki.Bundle, anyPeerName bool) *
 	return cm
 }
 
-// ReadTrust decodes a ConfigMap that Trust made.
+// ReadTrust decodes a ConfigMap created by Trust.
 func ReadTrust(cluster string, cm *corev1.ConfigMap) (peer, client pki.Bundle, err error) {
 	if peer, err = pki.ParseBundle([]byte(cm.Data[keyPeerTrust])); err != nil {
 		return peer, client, fmt.Errorf("key %s: %w", keyPeerTrust, err)
@@ -54,7 +54,7 @@ func ReadTrust(cluster string, cm *corev1.ConfigMap) (peer, client pki.Bundle, e
 	return peer, client, nil
 }
 
-// ParseTrust describes a ConfigMap that Trust made.
+// ParseTrust describes a ConfigMap created by Trust.
 func ParseTrust(cluster string, cm *corev1.ConfigMap) (state.Trust, error) {
 	peer, client, err := ReadTrust(cluster, cm)
 	if err != nil {
@@ -66,7 +66,8 @@ func ParseTrust(cluster string, cm *corev1.ConfigMap) (state.Trust, error) {
 	}, nil
 }
 
-// WantedTrust is the name of the ConfigMap with what the authorities of the sides say; empty while one is missing.
+// WantedTrust returns the name of the trust bundle ConfigMap for the current peer and client CAs, or "" if one is
+// missing.
 func WantedTrust(c *v1alpha1.EtcdCluster, peer, client state.Authority, anyPeerName bool) string {
 	if !peer.Recorded || !client.Recorded {
 		return ""

@@ -25,9 +25,9 @@ func (f *findings) addf(field, format string, args ...any) {
 	*f = append(*f, field+" "+fmt.Sprintf(format, args...))
 }
 
-// Validate finds what the CEL rules of the API cannot see: values that etcd or Kubernetes would refuse once the member
-// is made, when it is too late to tell the user at once. The version is the one to run, which the spec may leave open.
-// Each message names the field, what is wrong, and what to do; none means that the spec is fine.
+// Validate checks what the API's CEL rules cannot: values that etcd or Kubernetes would reject only when the member is
+// created, too late for immediate feedback. The version is the one to run, which the spec may leave unset. Each message
+// names the field, what is wrong, and what to do. No messages means that the spec is valid.
 func Validate(c *v1alpha1.EtcdCluster, version string) []string {
 	m, known := minorOf(version)
 	if !known {
@@ -49,8 +49,8 @@ func Validate(c *v1alpha1.EtcdCluster, version string) []string {
 	return f
 }
 
-// ValidateBeside tells what is wrong with the parts of the spec from which no member is made, or that hurts none; nil
-// when nothing is.
+// ValidateBeside checks the parts of the spec that do not shape a member or cannot harm one. It returns nil if they are
+// valid.
 func ValidateBeside(c *v1alpha1.EtcdCluster) []string {
 	var f findings
 	if e := c.Spec.Etcd; e != nil && !SpeaksTLS(c) {
@@ -131,9 +131,9 @@ func (f *findings) keys(field string, values map[string]string) {
 	}
 }
 
-// maxAnnotations and maxInherited bound the annotations of a Pod from podTemplate and from inheritedMetadata, in bytes:
-// the operator records them once more beside its own, and Kubernetes takes 256 KiB in all (k8s.io/apimachinery
-// pkg/api/validation, TotalAnnotationSizeLimitB).
+// maxAnnotations and maxInherited limit the size in bytes of a Pod's annotations from podTemplate and
+// inheritedMetadata. The operator records a second copy next to its own, and Kubernetes allows 256 KiB in total
+// (k8s.io/apimachinery pkg/api/validation, TotalAnnotationSizeLimitB).
 const (
 	maxAnnotations = 64 << 10
 	maxInherited   = 32 << 10
@@ -173,7 +173,7 @@ func (f *findings) memoryMedium(c *v1alpha1.EtcdCluster) {
 	}
 }
 
-// MemoryOfData is the memory limit of members whose data lies in their memory, in bytes; 0 for all others.
+// MemoryOfData returns the memory limit in bytes of members that keep their data in memory, and 0 for all others.
 func MemoryOfData(c *v1alpha1.EtcdCluster) int64 {
 	e := c.Spec.Storage.Ephemeral
 	if e == nil || ptr.Deref(e.Medium, v1alpha1.EphemeralDisk) != v1alpha1.EphemeralMemory {

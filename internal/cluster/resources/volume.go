@@ -24,7 +24,7 @@ func StorageSize(c *v1alpha1.EtcdCluster) resource.Quantity {
 	return *resource.NewQuantity(defaultStorageSize, resource.BinarySI)
 }
 
-// Volume is the claim of an incarnation, with its records.
+// Volume returns the PVC of an incarnation, with its records.
 func Volume(c *v1alpha1.EtcdCluster, i state.Incarnation) *corev1.PersistentVolumeClaim {
 	member := map[string]string{LabelMember: MemberName(c.Name, i.Slot)}
 	pvc := &corev1.PersistentVolumeClaim{
@@ -74,7 +74,7 @@ func volumeRecords(c *v1alpha1.EtcdCluster, i state.Incarnation) map[string]stri
 	return records
 }
 
-// ParseVolume decodes a claim of the cluster and what it records.
+// ParseVolume decodes a PVC of the cluster and what it records.
 func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volume, error) {
 	r := record{values: pvc.Annotations}
 	v := state.Volume{
@@ -145,9 +145,9 @@ func RecordStarted(pvc *corev1.PersistentVolumeClaim, clusterID uint64) {
 	setAnnotation(pvc, AnnotationClusterID, FormatID(clusterID))
 }
 
-// RecordPlacement records the PersistentVolume that the claim is bound to and the node of its Pod; an empty value
-// leaves the record as it is. The PersistentVolume is recorded once only: a later one holds other data, and the
-// difference is how that is noticed.
+// RecordPlacement records the PersistentVolume that the PVC is bound to and the node of its Pod. An empty value leaves
+// the record unchanged. The PersistentVolume is recorded only once: a later one holds different data, and the mismatch
+// is how that is detected.
 func RecordPlacement(pvc *corev1.PersistentVolumeClaim, pvName, node string) {
 	if pvName != "" && pvc.Annotations[AnnotationVolumeName] == "" {
 		setAnnotation(pvc, AnnotationVolumeName, pvName)
@@ -162,7 +162,7 @@ func RecordVersion(pvc *corev1.PersistentVolumeClaim, version string) {
 	setAnnotation(pvc, AnnotationVersion, version)
 }
 
-// RecordRetiring records that the member's removal is about to be sent, or withdraws that.
+// RecordRetiring sets or clears the record that the member is about to be removed.
 func RecordRetiring(pvc *corev1.PersistentVolumeClaim, retiring bool) {
 	setFlag(pvc, AnnotationRetiring, retiring)
 }
@@ -170,7 +170,7 @@ func RecordRetiring(pvc *corev1.PersistentVolumeClaim, retiring bool) {
 // RecordSurge records on a volume, or on the Pod of an ephemeral member, that it stands in for one in a lower slot.
 func RecordSurge(o metav1.Object) { setFlag(o, AnnotationSurge, true) }
 
-// RecordEvidence records that the volume holds corrupt data and is kept once its member is removed, or withdraws that.
+// RecordEvidence sets or clears the record that the volume holds corrupt data and is kept after its member is removed.
 func RecordEvidence(pvc *corev1.PersistentVolumeClaim, evidence bool) {
 	setFlag(pvc, AnnotationEvidence, evidence)
 }

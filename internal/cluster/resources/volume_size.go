@@ -13,13 +13,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// VolumeRequest is the size that an incarnation's new claim asks for.
+// VolumeRequest returns the size that an incarnation's new PVC requests.
 func VolumeRequest(c *v1alpha1.EtcdCluster, i state.Incarnation) resource.Quantity {
 	return Bytes(c, i.VolumeSize)
 }
 
-// Bytes is a number of bytes as a quantity, in the notation of the spec where that asks for the same; 0 stands for what
-// the spec asks for.
+// Bytes converts a number of bytes to a quantity, using the spec's notation if the sizes are equal. 0 means the size in
+// the spec.
 func Bytes(c *v1alpha1.EtcdCluster, n int64) resource.Quantity {
 	for _, q := range []*resource.Quantity{new(StorageSize(c)), c.Spec.Storage.MaxSize} {
 		if q != nil && (n == 0 || q.Value() == n) {
@@ -41,8 +41,8 @@ func RecordSizeInSpec(pvc *corev1.PersistentVolumeClaim, size int64) {
 	setAnnotation(pvc, AnnotationStorageSize, strconv.FormatInt(size, 10))
 }
 
-// Grow makes the claim ask for another size. A full volume is recorded with the time, because the end of a container
-// that tells of it is remembered by Kubernetes for longer than it is true.
+// Grow changes the PVC's requested size. For a full volume it also records the time, because Kubernetes keeps the
+// container exit that reported the full disk after it is no longer true.
 func Grow(pvc *corev1.PersistentVolumeClaim, size resource.Quantity, full bool, now time.Time) {
 	if pvc.Spec.Resources.Requests == nil {
 		pvc.Spec.Resources.Requests = corev1.ResourceList{}
@@ -98,7 +98,7 @@ func quotaSize(c *v1alpha1.EtcdCluster, i state.Incarnation) int64 {
 	return size.Value()
 }
 
-// DerivesQuota reports whether the quota follows from the size of the volume: the spec gives none.
+// DerivesQuota reports whether the quota is derived from the volume size because the spec does not set one.
 func DerivesQuota(c *v1alpha1.EtcdCluster) bool {
 	return c.Spec.Storage.Ephemeral == nil && (c.Spec.Etcd == nil || c.Spec.Etcd.QuotaBackendBytes == nil)
 }

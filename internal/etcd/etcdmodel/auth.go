@@ -6,17 +6,17 @@ import (
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 )
 
-// User is whom a certificate names, as etcd's authentication sees it.
+// User is the identity in a certificate, as etcd's authentication sees it.
 type User int
 
 const (
-	// Root has the role root. While authentication is off, everybody may do what it may.
+	// Root has the root role. While authentication is disabled, every client has the same permissions.
 	Root User = iota
-	// Nameless shows no name: without TLS nobody does.
+	// Nameless presents no name, like every client without TLS.
 	Nameless
-	// Stranger has a name that no user has.
+	// Stranger presents a name that matches no user.
 	Stranger
-	// Ordinary is a user without the role root, who may read the key of a health check.
+	// Ordinary is a user without the root role who can read the health check key.
 	Ordinary
 )
 
@@ -54,7 +54,7 @@ func (p *process) guardsStatus() bool {
 	return p.minor == 5 && patch < 32 || p.minor == 6 && patch < 12
 }
 
-// MethodMayChange is the method of Client that asks for the operator's rights.
+// MethodMayChange is the Client method that checks the operator's permissions.
 const MethodMayChange Method = "MayChange"
 
 // MayChange implements Client.

@@ -7,20 +7,20 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// Corrupt has the data of the member in the Pod differ from that of all others, which nothing notices by itself.
+// Corrupt silently makes the data of the member in the Pod differ from the data of all other members.
 func (m *Model) Corrupt(podUID string) {
 	if p := m.pods[podUID]; p != nil && p.disk != nil {
 		m.corrupt[p.disk] = true
 	}
 }
 
-// Corrupted reports whether the data differs on which the member last ran.
+// Corrupted reports whether the data that the member last ran on is corrupt.
 func (m *Model) Corrupted(clusterID, memberID uint64) bool {
 	return m.corrupt[m.ran[identity{clusterID, memberID}]]
 }
 
-// FindCorrupt raises the alarm about the member in the Pod, whose data differs from a majority's, as the leader does
-// that compares all members after a compaction: etcd 3.5 names nobody, later ones name the member
+// FindCorrupt raises the alarm for the member in the Pod, whose data differs from the majority's, as the leader does
+// when it compares all members after a compaction. etcd 3.5 does not identify the member; later versions do
 // (server/etcdserver/corrupt.go, CompactHashCheck).
 func (m *Model) FindCorrupt(podUID string) {
 	p := m.pods[podUID]

@@ -24,18 +24,18 @@ const (
 	MethodMoveLeader Method = "MoveLeader"
 )
 
-// Call is one call of the operator.
+// Call is one call made by the operator.
 type Call struct {
 	Target  etcd.Target
 	Method  Method
 	PeerURL string // of AddLearner
 	ID      uint64 // of Promote, Remove and MoveLeader
 	Minor   string // of EnableDowngrade
-	// Revision of Compact.
+	// Revision is the argument of Compact.
 	Revision int64
 }
 
-// Outcome is what becomes of a call.
+// Outcome is what happens to a call.
 type Outcome int
 
 const (
@@ -43,7 +43,7 @@ const (
 	OK Outcome = iota
 	// DropRequest loses the call before the member sees it.
 	DropRequest
-	// LoseReply lets the member act, and loses its answer.
+	// LoseReply lets the member execute the call but drops the response.
 	LoseReply
 )
 
@@ -54,8 +54,8 @@ var (
 	errNotServing  = errors.New("context deadline exceeded: the member does not serve clients")
 )
 
-// Dialer returns a Dialer over the model's processes. A client finds the process that runs in the Pod at the time of a
-// call, if it has the target's address. No call waits: what would end by a deadline fails at once.
+// Dialer returns a Dialer for the model's processes. A client reaches the process that is running in the Pod at the
+// time of the call, if it has the target's address. Calls never block: one that would time out fails immediately.
 func (m *Model) Dialer() etcd.Dialer { return modelDialer{m} }
 
 type modelDialer struct{ model *Model }

@@ -2,13 +2,13 @@ package etcdmodel
 
 import "slices"
 
-// DataDir is the data directory of a process: what persists over restarts. The zero value is an empty volume.
+// DataDir is the data directory of a process, which persists across restarts. The zero value is an empty volume.
 type DataDir struct {
 	disk  *disk    // nil when there is no write-ahead log
 	owner *process // the process that runs on it
 }
 
-// Wipe loses the volume's content; a process that runs on it dies.
+// Wipe erases the volume. A process that is running on it crashes.
 func (d *DataDir) Wipe() {
 	if d.owner != nil {
 		d.owner.exit(2, "the data directory is gone")
@@ -19,7 +19,7 @@ func (d *DataDir) Wipe() {
 	d.disk = nil
 }
 
-// Clone is another volume with the same content, as a volume snapshot or a backup tool makes it.
+// Clone returns a copy of the volume, as a volume snapshot or a backup tool would create.
 func (d *DataDir) Clone() *DataDir {
 	if d.disk == nil {
 		return &DataDir{}

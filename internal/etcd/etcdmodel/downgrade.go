@@ -36,7 +36,7 @@ func (c modelClient) EnableDowngrade(ctx context.Context, minor string) error {
 	})
 }
 
-// CancelDowngrade implements Downgrader. As etcd does, it answers with a success also when it could do nothing.
+// CancelDowngrade implements Downgrader. Like etcd, it returns success even if it could do nothing.
 func (c modelClient) CancelDowngrade(ctx context.Context) error {
 	return c.call(ctx, Call{Method: MethodCancelDowngrade}, func(p *process) error {
 		if c.model.linearizable(p) == nil && p.disk.view.downgrade != 0 {

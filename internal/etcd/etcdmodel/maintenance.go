@@ -74,7 +74,7 @@ func (s *store) compact(revision int64) error {
 	return nil
 }
 
-// Overwrite writes a value of so many bytes through the member in the Pod, always to the same key: what it replaces
+// Overwrite writes a value of the given size through the member in the Pod, always to the same key. The previous value
 // stays in the database as history until a compaction.
 func (m *Model) Overwrite(podUID string, bytes int64) error {
 	_, err := m.write(podUID, &entry{kind: entryOverwrite, number: bytes + modelOverhead}, bytes+modelOverhead)

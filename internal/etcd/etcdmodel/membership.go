@@ -9,7 +9,7 @@ import (
 // healthInterval is how long members must be connected before a membership change (etcdserver.HealthInterval).
 const healthInterval = 5 * time.Second
 
-// What the server refuses a membership change with, in its own words (etcd api/v3rpc/rpctypes/error.go).
+// The server's errors for rejected membership changes, verbatim (etcd api/v3rpc/rpctypes/error.go).
 var (
 	errUnhealthy        = errors.New("etcdserver: unhealthy cluster")
 	errNotEnoughStarted = errors.New("etcdserver: re-configuration failed due to not enough started members")

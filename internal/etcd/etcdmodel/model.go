@@ -1,5 +1,5 @@
-// Package etcdmodel is an etcd for tests and simulations. The tests of package etcd run the same scenarios in the model
-// and on real servers.
+// Package etcdmodel is a fake etcd for tests and simulations. The tests of package etcd run the same scenarios against
+// the model and against real servers.
 package etcdmodel
 
 import (
@@ -10,17 +10,17 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// Model is an etcd for tests and simulations: processes with data directories, raft reduced to instant elections and
-// replication, and etcd's own rules for bootstrap and membership, as the server has them by default
-// (--strict-reconfig-check). It is deterministic, starts no goroutine, never waits, and is not safe for concurrent use.
-// Nothing happens between two calls: Tick lets time work (elections, publishing, the exit of removed members).
+// Model is a fake etcd for tests and simulations. It has processes with data directories, raft reduced to instant
+// elections and replication, and etcd's default rules for bootstrap and membership (--strict-reconfig-check). It is
+// deterministic, starts no goroutines, never blocks, and is not safe for concurrent use. Nothing happens between calls:
+// Tick advances time (elections, publishing, the exit of removed members).
 //
-// It keeps the logs of all members, so that it sees what etcd cannot see: a member that started without its memory, and
-// an acknowledged write that a new leader lacks.
+// It keeps the logs of all members, so it detects what etcd cannot: a member that started without its earlier state,
+// and an acknowledged write that is missing from a new leader.
 type Model struct {
-	// Fault decides what becomes of a call of the operator; nil lets all through. It may change the model.
+	// Fault decides the outcome of each call by the operator; nil lets all calls through. It may change the model.
 	Fault func(Call) Outcome
-	// Operator is whom the operator's certificate names to etcd's authentication.
+	// Operator is the identity that the operator's certificate presents to etcd's authentication.
 	Operator User
 
 	opts        ModelOptions
@@ -58,7 +58,7 @@ type write struct {
 	entry   *entry
 }
 
-// NewModel returns a world without processes.
+// NewModel returns a model with no processes.
 func NewModel(opts ModelOptions) *Model {
 	opts.ElectionTicks = max(opts.ElectionTicks, 1)
 	opts.SyncTicks = max(opts.SyncTicks, 1)
@@ -75,10 +75,10 @@ type ViolationKind string
 const (
 	// Amnesia is a member that started under its ID without what it had stored or voted for.
 	Amnesia ViolationKind = "Amnesia"
-	// LearnerAmnesia is Amnesia of one that nobody takes for a voter: no majority ever counted on what it had stored.
+	// LearnerAmnesia is Amnesia of a member that no one considers a voter, so no majority ever relied on its data.
 	LearnerAmnesia ViolationKind = "LearnerAmnesia"
-	// Reincarnation is a member that started on another data directory under an ID that had run before, at a time when
-	// there was nothing to forget yet.
+	// Reincarnation is a member that started on a new data directory with an ID that had run before, but had not yet
+	// stored anything.
 	Reincarnation ViolationKind = "Reincarnation"
 	// RemovedStarted is a process on the data directory of a member that was removed.
 	RemovedStarted ViolationKind = "RemovedStarted"
@@ -86,7 +86,7 @@ const (
 	DuplicateMember ViolationKind = "DuplicateMember"
 	// SharedDataDir is a second process on a data directory that is in use.
 	SharedDataDir ViolationKind = "SharedDataDir"
-	// LostWrite is an acknowledged write that a leader lacks, or that no data directory of a voter holds any more.
+	// LostWrite is an acknowledged write that is missing from a leader, or from the data directories of all voters.
 	LostWrite ViolationKind = "LostWrite"
 	// TwoLeaders are two leaders in one term, and a member that crashed because its log contradicts the leader's.
 	TwoLeaders ViolationKind = "TwoLeaders"
@@ -106,7 +106,7 @@ func (v Violation) String() string {
 	return fmt.Sprintf("%s: member %x of cluster %x: %s", v.Kind, v.MemberID, v.ClusterID, v.Detail)
 }
 
-// Violations are all that happened, in their order.
+// Violations returns all violations, in order.
 func (m *Model) Violations() []Violation { return m.violations }
 
 func (m *Model) violate(kind ViolationKind, id identity, format string, args ...any) {
@@ -115,7 +115,7 @@ func (m *Model) violate(kind ViolationKind, id identity, format string, args ...
 	})
 }
 
-// Clusters are the IDs of the clusters that ever had a leader, in the order of their first elections: more than one
+// Clusters returns the IDs of all clusters that ever had a leader, in the order of their first elections. More than one
 // means that a cluster was bootstrapped again.
 func (m *Model) Clusters() []uint64 { return m.clusters }
 
@@ -145,9 +145,9 @@ func (m *Model) AcknowledgedWrites(clusterID uint64) []string {
 	return values
 }
 
-// AckedWritesSurvive names the acknowledged writes that are lost: a leader with a quorum lacks them, or, while there is
-// none, no data directory of a member that is not removed holds them. A write on a minority of disks is not lost yet. A
-// simulation that destroys the disks of a majority must expect losses.
+// AckedWritesSurvive reports lost acknowledged writes: those missing from a leader with quorum or, if there is no such
+// leader, from the data directories of all members that were not removed. A write on a minority of disks is not lost
+// yet. A simulation that destroys a majority of the disks must expect losses.
 func (m *Model) AckedWritesSurvive() []Violation {
 	lost, where := []Violation(nil), map[uint64][]*disk{}
 	for _, w := range m.writes {

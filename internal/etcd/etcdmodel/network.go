@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// Partition cuts the member in the Pod off from all other members, or joins it again. It holds for later processes of
-// the Pod too.
+// Partition disconnects the member in the Pod from all other members, or reconnects it. It also applies to the Pod's
+// later processes.
 func (m *Model) Partition(podUID string, isolated bool) {
 	m.isolated[podUID] = isolated
 	m.reconnect()
@@ -21,7 +21,7 @@ func (m *Model) Separate(a, b string, separated bool) {
 	m.reconnect()
 }
 
-// Unreachable cuts the operator off from the Pod, or joins it again; clients of Put are not concerned.
+// Unreachable disconnects the operator from the Pod, or reconnects it. Put is not affected.
 func (m *Model) Unreachable(podUID string, unreachable bool) { m.unreachable[podUID] = unreachable }
 
 // linked reports whether two processes of one cluster can speak to each other over the network.
@@ -136,7 +136,7 @@ func (m *Model) hasQuorum(leader *process) bool {
 
 var errNotLeading = errors.New("the member is no longer the leader")
 
-// ReadPeers is what etcd.ReadPeers reads of the process in the Pod.
+// ReadPeers models etcd.ReadPeers for the process in the Pod.
 func (m *Model) ReadPeers(podUID string) (etcd.PeerReading, error) {
 	p := m.pods[podUID]
 	if p == nil || p.ended || m.unreachable[podUID] {
@@ -164,7 +164,7 @@ func (m *Model) ReadPeers(podUID string) (etcd.PeerReading, error) {
 	return r, nil
 }
 
-// ReadLinks is what etcd.ReadLinks reads of the process in the Pod.
+// ReadLinks models etcd.ReadLinks for the process in the Pod.
 func (m *Model) ReadLinks(podUID string) (map[uint64]bool, error) {
 	p := m.pods[podUID]
 	if p == nil || p.ended || m.unreachable[podUID] {

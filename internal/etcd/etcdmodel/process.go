@@ -26,7 +26,7 @@ type ProcessConfig struct {
 	Quota          int64 // --quota-backend-bytes, the default 2 GiB if 0
 }
 
-// ProcessState is what a container runtime and the metrics port tell of a process.
+// ProcessState is what the container runtime and the metrics port report about a process.
 type ProcessState struct {
 	Running  bool
 	ExitCode int    // when not running
@@ -63,8 +63,8 @@ type process struct {
 	active   []connection
 }
 
-// Start starts a process; the one that ran in the Pod before, if any, is killed. The state tells whether it runs or
-// with which message it exited at once.
+// Start starts a process and kills the Pod's previous one, if any. The returned state shows whether it is running, or
+// the message with which it exited immediately.
 func (m *Model) Start(cfg ProcessConfig) ProcessState {
 	m.Stop(cfg.PodUID)
 	if cfg.DataDir == nil {

@@ -6,8 +6,8 @@ import (
 	"slices"
 )
 
-// Tick lets time work once: removed members exit, leaders without a quorum step down, members without a leader elect
-// one, logs are brought up to date, and members that can publish themselves begin to serve.
+// Tick advances time by one step: removed members exit, leaders without quorum step down, members without a leader
+// elect one, logs catch up, and members that can publish themselves start serving.
 func (m *Model) Tick() {
 	m.exitRemoved()
 	m.reconnect()

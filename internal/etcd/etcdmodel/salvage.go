@@ -2,7 +2,7 @@ package etcdmodel
 
 import "maps"
 
-// LogReport is what a member's data directory holds of its log.
+// LogReport describes the log in a member's data directory.
 type LogReport struct {
 	ClusterID, MemberID, Term, Commit, LastTerm, LastIndex uint64
 	// Voters at the end of the log, and the Names of all members.
@@ -44,8 +44,8 @@ func (d *disk) atEnd() view {
 	return v
 }
 
-// Salvage fills a directory with everything in the log of another, as the only member of a new cluster: what the whole
-// log wrote counts as acknowledged there.
+// Salvage copies the whole log of one directory into another, as the only member of a new cluster. Every write in that
+// log counts as acknowledged there.
 func (m *Model) Salvage(from, into *DataDir, name, peerURL, token string) {
 	whole := from.disk.atEnd()
 	id := memberID(peerURL, token)

@@ -19,8 +19,8 @@ func (m *Model) Delete(podUID string) error {
 	return nil
 }
 
-// Space is how large the member's database file is and may become, in bytes, and the latest revision of its data; false
-// when no process runs in the Pod.
+// Space returns the size and quota of the member's database file in bytes, and its latest revision. It returns false if
+// no process is running in the Pod.
 func (m *Model) Space(podUID string) (file, quota, revision int64, running bool) {
 	p := m.pods[podUID]
 	if p == nil || p.ended {
@@ -29,5 +29,5 @@ func (m *Model) Space(podUID string) (file, quota, revision int64, running bool)
 	return p.disk.file, p.quota(), p.disk.view.store.revision(), true
 }
 
-// Alarms that are raised in a cluster.
+// Alarms returns the active alarms of a cluster.
 func (m *Model) Alarms(clusterID uint64) []etcd.Alarm { return m.alarms[clusterID] }

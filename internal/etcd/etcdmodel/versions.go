@@ -13,7 +13,7 @@ const (
 	MethodOwnMembers     Method = "OwnMembers"
 )
 
-// ClusterVersion implements Versions. Any member that serves answers it, a learner too.
+// ClusterVersion implements Versions. Any serving member responds, including a learner.
 func (c modelClient) ClusterVersion(ctx context.Context) (minor string, err error) {
 	err = c.call(ctx, Call{Method: MethodClusterVersion}, func(p *process) error {
 		if p.disk.view.minor != 0 {

@@ -1,5 +1,5 @@
-// Package metrics reads what an etcd member measures. It is no part of the client of etcd, so that the archiver and the
-// plugin need not link that for it.
+// Package metrics reads an etcd member's metrics. It is separate from the etcd client, so that the archiver and the
+// plugin do not have to link that client to read metrics.
 package metrics
 
 import (
@@ -19,7 +19,7 @@ const limit = 16 << 20
 // direct asks members themselves, never through a proxy of the environment, as all other connections to them do.
 var direct = &http.Client{Transport: &http.Transport{}}
 
-// Read is what the member at the URL measures, by the name of the metric.
+// Read returns the metrics of the member at the URL, by name.
 func Read(ctx context.Context, url string) (map[string]*dto.MetricFamily, error) {
 	body, err := Open(ctx, direct, url)
 	if err != nil {
@@ -29,7 +29,7 @@ func Read(ctx context.Context, url string) (map[string]*dto.MetricFamily, error)
 	return Parse(body)
 }
 
-// Open has the client ask for the metrics at the URL, and returns them as text. The caller closes it.
+// Open requests the metrics at the URL and returns them as text. The caller must close the result.
 func Open(ctx context.Context, client *http.Client, url string) (io.ReadCloser, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {

@@ -1,5 +1,6 @@
-// Package act executes what the plan decides, one file for each kind of step. Every step is idempotent. Before an
-// irreversible one, the cluster is observed live and planned again, and only the very same step is done.
+// Package act executes the steps that the plan decides on, with one file for each kind of step. Every step is
+// idempotent. Before an irreversible step, it observes the live cluster and plans again, and proceeds only if the
+// result is exactly the same step.
 package act
 
 import (
@@ -23,11 +24,11 @@ import (
 type Executor struct {
 	// Client reads from the cache and writes.
 	Client client.Client
-	// Live reads from the API server itself.
+	// Live reads directly from the API server.
 	Live client.Reader
-	// Anticipation speeds up the live observation; nil: it asks one question after the other.
+	// Anticipation speeds up the live observation. If it is nil, requests are sent one at a time.
 	Anticipation *Anticipation
-	// Etcd hands out clients of members.
+	// Etcd provides clients for members.
 	Etcd etcd.Dialer
 	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
 	PromoteAs func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
@@ -35,9 +36,9 @@ type Executor struct {
 	Observer *observe.Observer
 	// Expect remembers the operator's own writes until the cache shows them.
 	Expect *Expectations
-	// Operations run the calls that take minutes.
+	// Operations run the long-running calls.
 	Operations *etcd.Operations
-	// NewToken makes a lineage for the tokens of a new cluster. It must be unique for ever.
+	// NewToken generates a lineage for the tokens of a new cluster. It must never return the same value twice.
 	NewToken func() string
 
 	refusals       memory.PerCluster[refusal]

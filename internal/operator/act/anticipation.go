@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
-// Anticipation makes live observations fast: each asks the API server some twenty questions, one after the other, and
-// most are those of the last observation of the cluster. So those are all asked at its beginning.
+// Anticipation speeds up live observations by prefetching. An observation sends about twenty sequential requests to the
+// API server, mostly the same as in the cluster's previous observation, so those are all sent at the start.
 type Anticipation struct{ questions memory.PerCluster[[]question] }
 
 // question is a Get or a List.

@@ -104,8 +104,8 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePo
 	return nil
 }
 
-// Why the API server refuses a resize since Kubernetes 1.36: the node has less than the Pod asks for, or does not
-// support it (plugin/pkg/admission/podresize/admission.go). Earlier releases leave that to the kubelet.
+// The reasons why the API server rejects a resize since Kubernetes 1.36: the node has less than the Pod requests, or
+// does not support resizing (plugin/pkg/admission/podresize/admission.go). Earlier releases leave this to the kubelet.
 const (
 	causeNodeCapacity        metav1.CauseType = "NodeCapacity"
 	causeUnsupportedPlatform metav1.CauseType = "UnsupportedPlatform"

@@ -40,14 +40,14 @@ func noExecutor(s plan.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s
 
 var errNamespaceGone = errors.New("the namespace is being deleted")
 
-// RefusedError means that a step cannot be done yet: the live state forbids it, unlike the cache, or Kubernetes or etcd
-// refuses it. Blocked says what it waits for. Step is nil when Blocked says it all.
+// RefusedError means that a step cannot be executed yet: the live state forbids it although the cache did not, or
+// Kubernetes or etcd rejects it. Blocked says what it is waiting for. Step is nil if Blocked is self-explanatory.
 type RefusedError struct {
 	Step    plan.Step
 	Blocked []plan.Blocked
-	// Live is true when the live state forbids the step. That may soon change, or soon be in the cache as well.
+	// Live is true if the live state forbids the step. That may soon change, or soon show up in the cache.
 	Live bool
-	// Cause is what etcd answered; see Later for when to try again.
+	// Cause is the error from etcd; see Later for when to retry.
 	Cause error
 }
 
@@ -72,8 +72,8 @@ func awaitEnd(obj client.Object) error {
 // are connected for 5 s, a learner is in sync).
 const etcdRetry = time.Second
 
-// Later reports whether the error only means "not yet", and after how long to try again. Either etcd said so, or
-// something has changed since it was observed. That is no failure.
+// Later reports whether the error only means "not yet", and how long to wait before retrying. Either etcd said so, or
+// something changed since it was observed. Neither is a failure.
 func Later(err error) (after time.Duration, later bool) {
 	if several, ok := err.(interface{ Unwrap() []error }); ok {
 		for _, e := range several.Unwrap() {
@@ -101,7 +101,7 @@ func Later(err error) (after time.Duration, later bool) {
 	}
 }
 
-// NamespaceGone reports whether the namespace is being deleted: nothing can be created in it any more.
+// NamespaceGone reports whether the namespace is being deleted, so that nothing can be created in it.
 func NamespaceGone(err error) bool {
 	return errors.Is(err, errNamespaceGone) || apierrors.HasStatusCause(err, corev1.NamespaceTerminatingCause)
 }

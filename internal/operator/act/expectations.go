@@ -20,8 +20,8 @@ import (
 // deleted, or may have lost the label by which the cache selects.
 const liveCheckAfter = 2 * time.Second
 
-// Expectations remember the operator's own writes until the cache shows them, so that no decision relies on an older
-// view. They are lost with the process, which is safe: the next one starts its cache from a fresh list.
+// Expectations track the operator's own writes until the cache shows them, so that no decision relies on stale data.
+// Losing them on a restart is safe, because the new process fills its cache from a fresh list.
 type Expectations struct {
 	cached client.Reader
 	live   client.Reader
@@ -43,7 +43,7 @@ type expectation struct {
 	since   time.Time
 }
 
-// NewExpectations checks against cached, and against live when the cache takes long.
+// NewExpectations returns Expectations that check cached, and fall back to live if the cache lags.
 func NewExpectations(cached, live client.Reader, now func() time.Time) *Expectations {
 	return &Expectations{cached: cached, live: live, now: now,
 		pending: map[client.ObjectKey]map[expectationKey]expectation{}}
@@ -77,9 +77,9 @@ func (e *Expectations) add(cluster client.ObjectKey, obj client.Object, x expect
 	e.pending[cluster][expectationKey{reflect.TypeOf(obj), client.ObjectKeyFromObject(obj)}] = x
 }
 
-// Forget drops what is remembered of a cluster that is gone. While the cache still lacks a write it keeps everything,
-// because a new cluster of the same name must not be planned on an older view. The event of that write brings the next
-// call.
+// Forget drops the state of a deleted cluster. It keeps everything while a write is still missing from the cache,
+// because a new cluster with the same name must not be planned on stale data. The watch event for that write triggers
+// the next call.
 func (e *Expectations) Forget(ctx context.Context, cluster client.ObjectKey) error {
 	unsettled, err := e.Unsettled(ctx, cluster)
 	if err != nil || unsettled != "" {
@@ -91,8 +91,8 @@ func (e *Expectations) Forget(ctx context.Context, cluster client.ObjectKey) err
 	return nil
 }
 
-// Unsettled names a write that the cache does not show yet; empty when it shows all of them. No lock is held while the
-// API server is asked, so a slow answer for one cluster holds up no other.
+// Unsettled describes a write that the cache does not show yet, or returns "" if there is none. It holds no lock during
+// API requests, so a slow response for one cluster does not block the others.
 func (e *Expectations) Unsettled(ctx context.Context, cluster client.ObjectKey) (string, error) {
 	e.mu.Lock()
 	pending := maps.Clone(e.pending[cluster])

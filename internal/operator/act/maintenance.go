@@ -75,7 +75,7 @@ func (e *Executor) inBackground(
 	})
 }
 
-// Forget drops what is held in memory for a cluster ("namespace/name") that is gone.
+// Forget drops the in-memory state of a deleted cluster ("namespace/name").
 func (e *Executor) Forget(cluster string) {
 	e.Operations.Forget(cluster)
 	e.Anticipation.forget(cluster)

@@ -1,5 +1,5 @@
-// Package memory holds what the operator remembers of clusters from one reconcile to the next. It is lost with the
-// process, so no decision may need it to be safe.
+// Package memory holds the operator's per-cluster state between reconciles. It is lost on a restart, so the safety of a
+// decision must never depend on it.
 package memory
 
 import (
@@ -7,35 +7,35 @@ import (
 	"sync"
 )
 
-// PerCluster remembers one value for each cluster, by its key ("namespace/name"), until the cluster is forgotten. The
-// zero value is ready for use, by several goroutines. Maps in it are replaced, never changed: others may read them.
+// PerCluster stores one value per cluster key ("namespace/name") until Forget is called. The zero value is ready to use
+// and safe for concurrent use. Replace stored maps instead of modifying them, because others may be reading them.
 type PerCluster[T any] struct {
 	mu     sync.Mutex
 	values map[string]T
 }
 
-// Of is what is remembered of the cluster; the zero value when nothing is.
+// Of returns the cluster's value, or the zero value if there is none.
 func (p *PerCluster[T]) Of(cluster string) T {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.values[cluster]
 }
 
-// All is what is remembered of each cluster, by its key.
+// All returns the values of all clusters, by key.
 func (p *PerCluster[T]) All() map[string]T {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.values)
 }
 
-// Count is of how many clusters something is remembered.
+// Count returns the number of clusters that have a value.
 func (p *PerCluster[T]) Count() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.values)
 }
 
-// Keep remembers the value in place of the former one.
+// Keep stores the value, replacing the previous one.
 func (p *PerCluster[T]) Keep(cluster string, value T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -45,8 +45,7 @@ func (p *PerCluster[T]) Keep(cluster string, value T) {
 	p.values[cluster] = value
 }
 
-// Change replaces what is remembered of the cluster. It does nothing once the cluster is forgotten: what goes on in the
-// background may end after that.
+// Change updates the cluster's value. It does nothing after Forget, because background work may finish later.
 func (p *PerCluster[T]) Change(cluster string, change func(T) T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -55,7 +54,7 @@ func (p *PerCluster[T]) Change(cluster string, change func(T) T) {
 	}
 }
 
-// Forget drops what is remembered of the cluster.
+// Forget drops the cluster's value.
 func (p *PerCluster[T]) Forget(cluster string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -27,7 +27,7 @@ type answers struct {
 	hashes map[types.UID]state.Hash
 }
 
-// Target says how to reach a member's process: by the Pod's IP, so that the operator needs no DNS.
+// Target returns how to reach a member's process. It uses the Pod's IP, so that the operator does not depend on DNS.
 func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	return etcd.Target{
 		Cluster:    c.Namespace + "/" + c.Name,

@@ -164,7 +164,7 @@ func ofLineage(c *state.Cluster, o objects) objects {
 	return own
 }
 
-// Problems of objects that a restore or a copy brought.
+// Problems with objects that came from a restore or a copy.
 var (
 	errOtherClaim = errors.New("it holds data from another cluster with this name, such as a restored one, and " +
 		"is left alone; remove its label " + resources.LabelCluster + " to set the data aside")

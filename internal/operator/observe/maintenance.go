@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// CompactionKey is the key of the operation that compacts a cluster's history. That of a defragmentation is the UID of
-// the member's Pod.
+// CompactionKey is the key of the operation that compacts a cluster's history. A defragmentation uses the UID of the
+// member's Pod as its key.
 const CompactionKey = "compaction"
 
 // askGrowth asks whether anyone compacts a database that is nearly full. A client may, as kube-apiserver does.

@@ -64,7 +64,7 @@ func nodeFor(node *corev1.Node, tolerated []corev1.Toleration) state.Node {
 	return n
 }
 
-// NodeState is the state of a node, whoever runs on it.
+// NodeState returns the state of a node, independent of the Pods on it.
 func NodeState(node *corev1.Node) state.Node {
 	n := state.Node{Unschedulable: node.Spec.Unschedulable, Zone: node.Labels[corev1.LabelTopologyZone]}
 	for _, cond := range node.Status.Conditions {
@@ -94,7 +94,7 @@ func runsLinux(node *corev1.Node) bool {
 	return system == "" || system == string(corev1.Linux)
 }
 
-// SlimNode is a node without the fields that nobody reads here. Nodes carry long lists of images, and change every few
+// SlimNode strips the fields that the operator does not read. Nodes carry long image lists and change every few
 // seconds.
 func SlimNode(node *corev1.Node) *corev1.Node {
 	slim := &corev1.Node{

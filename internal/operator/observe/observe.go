@@ -1,5 +1,4 @@
-// Package observe makes a state.Cluster: what Kubernetes holds, read from the cache or live, and what each member
-// answered.
+// Package observe builds a state.Cluster from the Kubernetes objects, cached or live, and from each member's responses.
 package observe
 
 import (
@@ -26,18 +25,18 @@ import (
 
 // Observer observes clusters.
 type Observer struct {
-	// Etcd hands out clients of members.
+	// Etcd provides clients for members.
 	Etcd etcd.Dialer
 	// Now is the clock.
 	Now func() time.Time
 	// DefaultVersion is the etcd version of a new cluster without spec.version.
 	DefaultVersion string
-	// Live reads from the API server itself.
+	// Live reads directly from the API server.
 	Live client.Reader
-	// Nodes reports whether the operator may read nodes, PersistentVolumes and StorageClasses. If not, it cannot take
-	// their failure into account.
+	// Nodes reports whether the operator has permission to read nodes, PersistentVolumes and StorageClasses. Without it,
+	// the operator cannot take their failures into account.
 	Nodes bool
-	// ImageRepository is where the image of etcd comes from for clusters that do not say; empty: the official one.
+	// ImageRepository is the default repository of the etcd image. Empty means the official one.
 	ImageRepository string
 	// OperatorImage is the image of this operator; empty when it is not known.
 	OperatorImage string
@@ -45,11 +44,11 @@ type Observer struct {
 	OperatorPullSecrets []string
 	// PlatformIDs reports whether the platform chooses the user and groups of Pods.
 	PlatformIDs bool
-	// Credentials take the operator's certificates, for the etcd clients.
+	// Credentials receive the operator's certificates for the etcd clients.
 	Credentials *etcd.Credentials
 	// Handshake returns the fingerprint of the certificate that is served at an address; see etcd.Served.
 	Handshake func(ctx context.Context, address string, certificate *tls.Certificate) (string, error)
-	// ReadPeers reads what the leader hears of others; see etcd.ReadPeers.
+	// ReadPeers reads the leader's view of its peers; see etcd.ReadPeers.
 	ReadPeers func(ctx context.Context, address string, member uint64) (etcd.PeerReading, error)
 	// Liveness checks a process that does not answer; see etcd.ReadLiveness. Nil leaves the check out.
 	Liveness func(ctx context.Context, address, path string) etcd.Liveness
@@ -59,9 +58,9 @@ type Observer struct {
 	ReadLinks func(ctx context.Context, address string, member uint64) (map[uint64]bool, error)
 	// ReadLockout checks whether authentication locks a user out; see etcd.Pool.ReadLockout. It may be nil.
 	ReadLockout func(ctx context.Context, t etcd.Target, user string) (etcd.Lockout, error)
-	// Users reads the EtcdUsers that a rotation of the client CA has to wait for; nil where there is no such kind.
+	// Users reads the EtcdUsers that a client CA rotation must wait for. It is nil if that CRD is not installed.
 	Users func(context.Context, *v1alpha1.EtcdCluster) ([]state.User, error)
-	// Operations remember the long calls that go on in the background.
+	// Operations track the long-running background calls.
 	Operations *etcd.Operations
 
 	served    memory.PerCluster[served]
@@ -75,8 +74,8 @@ type Observer struct {
 	zones     zoneCount
 }
 
-// Observe makes one observation. It reads Kubernetes through reader: the cache, or the API server itself before an
-// irreversible step. An error means that Kubernetes could not be read. If etcd does not answer, that is part of the
+// Observe makes one observation. It reads Kubernetes through reader, which is the cache or, before an irreversible
+// step, the API server. An error means that Kubernetes could not be read. If etcd does not respond, that is part of the
 // observation.
 func (o *Observer) Observe(
 	ctx context.Context, reader client.Reader, obj *v1alpha1.EtcdCluster,
@@ -274,7 +273,7 @@ func readDisruptionBudget(ctx context.Context, reader client.Reader, c *state.Cl
 	return nil
 }
 
-// BudgetObserved reports whether evictions follow the budget as it is now, and no Pod is being evicted.
+// BudgetObserved reports whether the current PodDisruptionBudget is in effect and no Pod is being evicted.
 func BudgetObserved(pdb *policyv1.PodDisruptionBudget) bool {
 	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
 }

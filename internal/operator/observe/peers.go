@@ -14,8 +14,8 @@ import (
 // silenceWindow is how long, at least, nothing must come from a peer before it counts as silent.
 const silenceWindow = time.Second
 
-// A leader writes to a machine that hangs until the connection's buffer is full, and gives up 5 seconds later. Then the
-// other one of its two connections follows (etcd server/etcdserver/api/rafthttp/stream.go).
+// A leader keeps writing to a hung machine until the connection's buffer is full, and gives up 5 seconds later. The
+// second of its two connections then does the same (etcd server/etcdserver/api/rafthttp/stream.go).
 const (
 	// stuckTime is how long that takes at most, but for a leader that has next to nothing to send.
 	stuckTime = 30 * time.Second

@@ -66,7 +66,7 @@ func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Cert
 	return state.Serves{Peer: ask(resources.PeerPort, peer), Server: ask(resources.ClientPort, client)}
 }
 
-// Forget drops what is held in memory for a cluster that is gone.
+// Forget drops the in-memory state of a deleted cluster.
 func (o *Observer) Forget(cluster string) {
 	o.served.Forget(cluster)
 	o.published.Forget(cluster)

@@ -1,5 +1,5 @@
-// Package pages turns the pages that messages name, such as docs/runbooks/member-lost.md#memberlost, into URLs:
-// whoever has only kubectl has no repository.
+// Package pages turns documentation paths in messages, such as docs/runbooks/member-lost.md#memberlost, into URLs,
+// because kubectl users may not have the repository.
 package pages
 
 import (
@@ -10,18 +10,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// URL is where the pages below docs/ can be read. With an empty one messages go on naming paths.
+// URL is the base URL of the pages under docs/. If it is empty, messages keep their paths.
 type URL string
 
 const repository = "https://github.com/quorate/quorate/blob/"
 
-// What "git describe" calls a release, and what else has a commit in it: v0.2.0, v0.2.0-3-g917bba2-dirty, 917bba2.
+// The output of "git describe" for a release, and other versions that contain a commit: v0.2.0,
+// v0.2.0-3-g917bba2-dirty, 917bba2.
 var (
 	release = regexp.MustCompile(`^v\d+\.\d+\.\d+(-(alpha|beta|rc)[.\d]*)?$`)
 	commit  = regexp.MustCompile(`^(?:.*-g)?([0-9a-f]{7,40})(?:-dirty)?$`)
 )
 
-// Of is the manual as it was when a version of the operator was built, else that of the main branch.
+// Of returns the URL of the documentation for a version of the operator, falling back to the main branch.
 func Of(version string) URL {
 	at := "main"
 	if found := commit.FindStringSubmatch(version); found != nil {
@@ -35,7 +36,7 @@ func Of(version string) URL {
 // page is one that a text names by its path in the repository, not in a URL.
 var page = regexp.MustCompile(`(^|[^/\w])docs(/[\w/-]+\.md)`)
 
-// Link replaces the pages that a text names by their URLs. The text that comes out is at most limit bytes long.
+// Link replaces the page paths in a text with their URLs. The result is at most limit bytes long.
 func (u URL) Link(text string, limit int) string {
 	if u != "" {
 		text = page.ReplaceAllString(text, "${1}"+strings.ReplaceAll(u.base(), "$", "$$")+"${2}")
@@ -43,8 +44,8 @@ func (u URL) Link(text string, limit int) string {
 	return u.Shorten(text, limit)
 }
 
-// Explain does the same with the message of a condition, and ends it with the page about its reason, unless it names a
-// page itself.
+// Explain does the same for a condition message, and appends the page for its reason unless the message already refers
+// to a page.
 func (u URL) Explain(reason, message string, limit int) string {
 	about := reasons.Page(reason, message)
 	if u == "" || about == "" || message == "" || page.MatchString(message) || strings.Contains(message, u.base()) {
@@ -56,7 +57,7 @@ func (u URL) Explain(reason, message string, limit int) string {
 
 const see = "; see "
 
-// Shorten cuts a text to limit bytes, but keeps the URL at its end.
+// Shorten truncates a text to limit bytes, but keeps the URL at its end.
 func (u URL) Shorten(text string, limit int) string {
 	if len(text) <= limit {
 		return text

@@ -1,4 +1,5 @@
-// Package window tells whether a maintenance window is open, and when it opens next. It is pure: the time comes in.
+// Package window computes whether a maintenance window is open and when it opens next. It is pure: the caller passes in
+// the time.
 package window
 
 import (
@@ -13,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Window is a time that comes again and again. The zero value is always open.
+// Window is a recurring period of time. The zero value is always open.
 type Window struct {
 	schedule cron.Schedule
 	duration time.Duration
@@ -22,8 +23,8 @@ type Window struct {
 // errNever is what a schedule is refused with that names no day of any year, such as 30 February.
 var errNever = errors.New("it never occurs: use dates that exist")
 
-// Parse reads a window; nil is the one that is always open. now is any time near the present: a schedule that names no
-// time in the years after it is refused.
+// Parse parses a window; nil means always open. now is any time near the present: a schedule with no occurrence in the
+// following years is rejected.
 func Parse(w *v1alpha1.MaintenanceWindow, now time.Time) (Window, error) {
 	if w == nil {
 		return Window{}, nil
@@ -38,7 +39,7 @@ func Parse(w *v1alpha1.MaintenanceWindow, now time.Time) (Window, error) {
 	return Window{schedule: schedule, duration: w.Duration.Duration}, nil
 }
 
-// Schedule reads times that come again and again, in UTC where no zone is given. now is as for Parse.
+// Schedule parses a recurring schedule, in UTC if no time zone is given. now is the same as for Parse.
 func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, error) {
 	zone := ptr.Deref(timeZone, "UTC")
 	if _, err := time.LoadLocation(zone); err != nil {
@@ -54,7 +55,7 @@ func Schedule(text string, timeZone *string, now time.Time) (cron.Schedule, erro
 	return schedule, nil
 }
 
-// Opens tells when the window opens: now or earlier when it is open.
+// Opens returns when the window opens. If it is open, the result is now or earlier.
 func (w Window) Opens(now time.Time) time.Time {
 	if w.schedule == nil {
 		return now

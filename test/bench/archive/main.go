@@ -1,12 +1,12 @@
-// Command archive measures what an archive costs the cluster that it watches, what is lost when everything ends at
-// once, how long a restore takes beside etcd's own, and what clients notice of an archive after one. Both sides run in
-// turn, on this machine, with real programs.
+// Command archive measures the overhead of continuous backup, how much data is lost if the whole cluster is destroyed,
+// how long a restore takes compared with etcd's own, and how backups affect clients after a restore. Both sides run in
+// turn on this machine, with real binaries.
 //
 //	make bench-archive
 //	make bench-archive ARGS="-only restore -data 2Gi -changes 0"
 //	make bench-archive ARGS="-only restored -data 2Gi"
 //
-// Nothing else should run on the machine meanwhile.
+// Nothing else should run on the machine at the same time.
 package main
 
 import (

@@ -1,11 +1,12 @@
-// Command scale measures one operator with many clusters of three: how soon they serve, what it takes while nothing
-// happens, and how soon it notices a member that ends, also while a tenth of all clusters does not answer.
+// Command scale measures one operator with many three-member clusters: how quickly they become available, the
+// operator's resource usage when idle, and how quickly it detects a crashed member, even while a tenth of the clusters
+// are unresponsive.
 //
 //	make bench-scale
 //	make bench-scale ARGS="-clusters 100 -tls"
 //
-// The operator's program, kube-apiserver and its etcd are real. Nodes are simulated, and so are the members: each
-// answers at an address of its own on the loopback interface (127.100.0.1 and up), at etcd's ports.
+// The operator, kube-apiserver and its etcd are real. Nodes and members are simulated: each member listens on etcd's
+// ports at its own loopback address (127.100.0.1 and up).
 package main
 
 import (

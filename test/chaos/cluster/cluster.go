@@ -1,5 +1,5 @@
-// Package cluster follows one EtcdCluster from outside: its objects, the answers of its members, and the logs. It keeps
-// what it last saw, so that clients go on while the API server is away.
+// Package cluster watches one EtcdCluster from the outside: its objects, its members' responses, and the logs. It
+// caches the last known state, so that clients keep running while the API server is down.
 package cluster
 
 import (

@@ -1,4 +1,4 @@
-// Package fault makes things go wrong on the local Kubernetes, and heals them.
+// Package fault injects faults into the local Kubernetes and heals them.
 package fault
 
 import "context"

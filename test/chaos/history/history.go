@@ -1,5 +1,5 @@
-// Package history is all that happened in the life of one cluster, as plain data. The verdict and the picture need
-// nothing else. Times count from the beginning of the life.
+// Package history records everything that happened in one cluster's life as plain data. It is the only input to the
+// verdict and the picture. Times are relative to the start of the life.
 package history
 
 import (

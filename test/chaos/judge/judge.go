@@ -1,4 +1,4 @@
-// Package judge says which promises a history breaks. It needs no cluster.
+// Package judge reports which guarantees a history violates. It needs no cluster.
 package judge
 
 import (

@@ -1,4 +1,4 @@
-// Package life plans the life of a cluster, and lives it on the local Kubernetes.
+// Package life plans a cluster's life, from creation through faults, and runs it on the local Kubernetes.
 package life
 
 import (

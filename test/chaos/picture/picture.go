@@ -1,4 +1,4 @@
-// Package picture draws a history: a time line, and below it the calls around the first finding.
+// Package picture draws a history: a timeline, and below it the calls around the first finding.
 package picture
 
 import (

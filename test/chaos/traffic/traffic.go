@@ -1,4 +1,5 @@
-// Package traffic has the clients. They write, read and watch, and record it in the terms of etcd's own tests.
+// Package traffic runs clients that write, read and watch, and records their operations in the format of etcd's own
+// tests.
 package traffic
 
 import (

@@ -1,4 +1,5 @@
-// Package audit reads from the API server's audit log who asked for what, and compares it with what roles grant.
+// Package audit reads the requests in the API server's audit log and compares them with the permissions that roles
+// grant.
 package audit
 
 import (

@@ -1,5 +1,5 @@
-// Package parts lets a long run of tests go in several runs. Each has its share of the tests, and what it has found is
-// kept for the others.
+// Package parts splits a long test run into shards. Each shard runs a subset of the tests and saves its results for the
+// others.
 package parts
 
 import (

@@ -1,5 +1,5 @@
-// Package tenant runs a Kubernetes whose datastore is an EtcdCluster, as a provider of hosted control planes does. Of
-// the EtcdCluster it knows only what the operator publishes: status.endpoints and the client Secret.
+// Package tenant runs a Kubernetes control plane backed by an EtcdCluster, as a hosted control plane provider would. It
+// uses only what the operator publishes: status.endpoints and the client Secret.
 package tenant
 
 import (

@@ -1,5 +1,5 @@
-// Package addons applies what a usable cluster has beside the control plane, which is DNS and storage classes, and what
-// only some tests need, which is cert-manager.
+// Package addons installs the add-ons that every cluster needs (DNS and storage classes), and cert-manager, which only
+// some tests need.
 package addons
 
 import (

@@ -1,4 +1,4 @@
-// Package cli is the command line of kube: flags and wiring only.
+// Package cli is the kube command line: flags and wiring only.
 package cli
 
 import (

@@ -1,5 +1,4 @@
-// Package download fetches files of other projects' releases. A file is kept only if it has the SHA-256 that its
-// project publishes.
+// Package download fetches other projects' release files. A file is kept only if it matches the published SHA-256.
 package download
 
 import (

@@ -1,4 +1,4 @@
-// Package filelock lets one process at a time do something. The kernel releases a lock with its process.
+// Package filelock provides mutual exclusion between processes. The kernel releases a lock when its process exits.
 package filelock
 
 import (

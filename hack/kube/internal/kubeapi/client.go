@@ -1,4 +1,4 @@
-// Package kubeapi asks the apiserver the few questions that bringing a cluster up needs.
+// Package kubeapi is a minimal API server client for bringing a cluster up.
 package kubeapi
 
 import (

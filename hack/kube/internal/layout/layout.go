@@ -1,4 +1,4 @@
-// Package layout says where the local Kubernetes keeps its files and under which fixed names it runs.
+// Package layout defines the file locations and fixed names of the local Kubernetes.
 package layout
 
 import (

@@ -1,4 +1,4 @@
-// Package pki makes the certificate authorities and certificates of the local Kubernetes.
+// Package pki creates the certificate authorities and certificates of the local Kubernetes.
 package pki
 
 import (

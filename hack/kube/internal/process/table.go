@@ -1,4 +1,4 @@
-// Package process starts programs that outlive the command that started them, remembers them, and stops exactly them.
+// Package process starts background processes that outlive the command, tracks them, and stops only those processes.
 package process
 
 import (

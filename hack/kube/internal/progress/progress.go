@@ -1,4 +1,4 @@
-// Package progress tells a person at a terminal what is going on and how long it takes.
+// Package progress prints the current step and its duration to the terminal.
 package progress
 
 import (

@@ -1,4 +1,4 @@
-// Package provider serves people who bring a cluster of their own, such as kind or a cloud's.
+// Package provider supports existing clusters, such as kind or a cloud provider's.
 package provider
 
 import (

@@ -1,5 +1,5 @@
-// Package publish puts a release into a registry: the image, its bill of materials and the Helm chart. What a version
-// once was it stays.
+// Package publish pushes a release to a registry: the image, its SBOM and the Helm chart. A published version is never
+// overwritten.
 package publish
 
 import (

@@ -1,5 +1,5 @@
-// Package release joins the images of one program for several architectures into one archive, from which registries
-// and nodes take what they need.
+// Package release combines a program's images for several architectures into one multi-arch archive, for registries and
+// nodes.
 package release
 
 import (
