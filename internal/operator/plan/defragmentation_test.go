@@ -115,7 +115,7 @@ func TestAnImpossibleMaintenanceWindowIsRefused(t *testing.T) {
 	scenarios{
 		"a day that no year has": {
 			cluster: statetest.Formed(3).Spec(never),
-			blocked: []string{`InvalidSpec: spec.maintenance.window is refused: schedule "0 3 30 2 *": it never comes`},
+			blocked: []string{`InvalidSpec: spec.maintenance.window is invalid: schedule "0 3 30 2 *": it never occurs`},
 		},
 	}.run(t)
 }
