@@ -163,9 +163,9 @@ func TestToolsUncompactedHistoryIsReportedAndAutoCompactionEndsTheAlarm(t *testi
 	if why := framework.Ready(obj); why != "" {
 		t.Errorf("the warning makes the cluster not Ready: %s", why)
 	}
-	overwrite(100)
-	c.await("waiting for the alarm", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionDegraded, "Set etcd.autoCompaction")
+	c.eventually("writing until a defragmentation no longer helps", settle, func(context.Context) string {
+		overwrite(100)
+		return framework.Mentions(c.get(), v1alpha1.ConditionDegraded, "Set etcd.autoCompaction")
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd.AutoCompaction = &v1alpha1.AutoCompaction{Mode: v1alpha1.AutoCompactionPeriodic, Retention: "1h"}

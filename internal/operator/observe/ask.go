@@ -73,7 +73,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	default:
 		a.askAlarms(ctx, clients[speaker])
 		o.askHashes(clusterKey(c), &a, pods, clients)
-		a.askHistory(ctx, c, clients[speaker], a.probes[speaker].Revision)
+		a.askHistory(ctx, withPods(c, pods), clients[speaker], a.probes[speaker].Revision)
 	}
 	if a.etcd.Listed && a.minorsDiffer(c) {
 		a.askVersions(ctx, pods, clients, speaker)

@@ -27,6 +27,17 @@ func (a *answers) askGrowth(
 	a.etcd.History.Growing = err == nil && !compacted
 }
 
+// withPods is the cluster with a member for each Pod. The members are not joined yet, but whether the spec permits a
+// compaction depends on the flags that they run with.
+func withPods(c *state.Cluster, pods []state.Pod) *state.Cluster {
+	view := *c
+	view.Members = make([]state.Member, len(pods))
+	for i := range pods {
+		view.Members[i].Pod = &pods[i]
+	}
+	return &view
+}
+
 // askHistory asks whether a compaction would drop anything, given the member's latest revision. It asks only while the
 // quota is reached and the spec permits a compaction.
 func (a *answers) askHistory(ctx context.Context, c *state.Cluster, client etcd.Client, revision int64) {
