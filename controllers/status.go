@@ -197,9 +197,9 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Message = "spec.hibernated is set: the members are stopped, and their data is kept"
 	case waking(c):
 		cond.Reason, cond.Message = v1alpha1.ReasonWaking, "the members are starting with their data: "+unhealthy(c)
-	case restoring(c):
+	case plan.RestoreStopsMembers(c):
 		cond.Reason = v1alpha1.ReasonRestoring
-		cond.Message = "the members are stopped while restored data takes the place of theirs, as spec.restore asks"
+		cond.Message = "the members are stopped so that the restored data can replace theirs, as spec.restore asks"
 	case unreachable(c):
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
@@ -223,12 +223,6 @@ func withoutClients(c *state.Cluster) string {
 	}
 	return ". spec.networkPolicy lists no clients, so only clients that another NetworkPolicy allows can connect: " +
 		"list them, or remove networkPolicy"
-}
-
-// restoring reports whether restored data is taking the place of what the cluster had.
-func restoring(c *state.Cluster) bool {
-	r := c.Underway()
-	return r != nil && r.Restore != nil
 }
 
 // unreachable reports whether the cluster may have a quorum although the operator cannot reach it, because the kubelets

@@ -8,10 +8,15 @@ spec:
     - name: quorate-clusters
       rules:
         - alert: QuorateClusterUnavailable
+          # A restore reports QuorumLost next to Restoring unless it has stopped the members itself.
           expr: |-
             quorate_cluster_available == 0
               unless on (namespace, name) quorate_cluster_hibernated == 1
-              unless on (namespace, name) quorate_cluster_blocked{reason=~"Bootstrapping|Deleting|Restoring|Waking"}
+              unless on (namespace, name) quorate_cluster_blocked{reason=~"Bootstrapping|Deleting|Waking"}
+              unless on (namespace, name) (
+                quorate_cluster_blocked{reason="Restoring"}
+                  unless on (namespace, name) quorate_cluster_blocked{reason="QuorumLost"}
+              )
           for: 1m
           labels: {severity: critical}
           annotations:
@@ -51,7 +56,11 @@ spec:
               unless on (namespace, name) (
                 quorate_cluster_available == 0
                   unless on (namespace, name) quorate_cluster_hibernated == 1
-                  unless on (namespace, name) quorate_cluster_blocked{reason=~"Bootstrapping|Deleting|Restoring|Waking"}
+                  unless on (namespace, name) quorate_cluster_blocked{reason=~"Bootstrapping|Deleting|Waking"}
+                  unless on (namespace, name) (
+                    quorate_cluster_blocked{reason="Restoring"}
+                      unless on (namespace, name) quorate_cluster_blocked{reason="QuorumLost"}
+                  )
               )
           for: 5m
           labels: {severity: warning}

@@ -35,6 +35,20 @@ tests:
       - {series: 'quorate_cluster_blocked{namespace="shop",name="one",reason="Restoring"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 25m, alertname: QuorateClusterUnavailable, exp_alerts: []}
+  - name: a quorum is lost while a restore waits for its data
+    interval: 1m
+    input_series:
+      - {series: 'quorate_cluster_available{namespace="shop",name="demo"}', values: '0x30'}
+      - {series: 'quorate_cluster_blocked{namespace="shop",name="demo",reason="Restoring"}', values: '1x30'}
+      - {series: 'quorate_cluster_blocked{namespace="shop",name="demo",reason="QuorumLost"}', values: '1x30'}
+      - {series: 'quorate_cluster_condition{namespace="shop",name="demo",condition="ActionRequired",status="True"}', values: '1x30'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: QuorateClusterUnavailable
+        exp_alerts:
+          - exp_labels: {severity: critical, namespace: shop, name: demo}
+            exp_annotations: {summary: 'etcd shop/demo has no majority that serves'}
+      - {eval_time: 25m, alertname: QuorateClusterNeedsYou, exp_alerts: []}
   - name: one of three members is away, and a single member is as it should be
     interval: 1m
     input_series:

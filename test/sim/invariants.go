@@ -124,7 +124,7 @@ func (w *world) checkStop(pod *corev1.Pod) {
 	if !exists || live.UID != pod.UID || live.DeletionTimestamp != nil {
 		return
 	}
-	if r := w.restoring(); r != nil {
+	if r := w.restoring(); r != nil && w.copyRecorded() {
 		w.checkGivingWay(r, "Pod "+pod.Name+" is deleted")
 		return
 	}

@@ -8,7 +8,8 @@ func restoreMutants() []mutant {
 			breaks: "a restore replaces only the cluster that it names",
 			in:     "TestRestores",
 			edits: []mutation{{
-				"internal/operator/plan/rule_restore.go", `"") != id:`, `"") != id && !(MUTANT && want.Asked.Replaces != nil):`,
+				"internal/operator/plan/rule_restore.go", "case !empty && !restoreHasConsent(c):",
+				"case !empty && !restoreHasConsent(c) && !(MUTANT && want.Asked.Replaces != nil):",
 			}},
 		},
 		{
@@ -18,6 +19,23 @@ func restoreMutants() []mutant {
 			edits: []mutation{{
 				"internal/operator/plan/rule_recovery.go", "&& restoreEdited(c, r):",
 				"&& restoreEdited(c, r) && !(MUTANT && salvaged(r)):",
+			}},
+		},
+		{
+			name:   "repair nothing while a restore waits for its data",
+			breaks: "a planned activity never prolongs an outage",
+			in:     "TestRestores",
+			edits: []mutation{{
+				"internal/operator/plan/way_background.go", "if restorePending(w.c) {", "if restorePending(w.c) && !MUTANT {",
+			}},
+		},
+		{
+			name:   "blame an outage on a restore that has no data yet",
+			breaks: "a planned activity never hides an outage",
+			in:     "TestRestores",
+			edits: []mutation{{
+				"internal/operator/plan/fact_restore.go", "r.Restore != nil && salvaged(r)",
+				"r.Restore != nil && (salvaged(r) || MUTANT)",
 			}},
 		},
 		{

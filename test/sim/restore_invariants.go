@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -118,12 +119,38 @@ func (w *world) isRestoredCopy(claim *corev1.PersistentVolumeClaim) bool {
 		func(c *corev1.PersistentVolumeClaim) bool { return c.UID == claim.UID })
 }
 
+// copyRecorded reports whether the operator has recorded that the restored data is there: the members stop next.
+func (w *world) copyRecorded() bool {
+	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
+		return w.isRestoredCopy(c) && w.stays(c) && c.Annotations[resources.AnnotationStarted] != ""
+	})
+}
+
+// checkOutageIsNotHidden: Available blames a restore only after one has had its data.
+func (w *world) checkOutageIsNotHidden() {
+	w.restores.hadData = w.restores.hadData || w.copyRecorded()
+	if w.conditionReason(v1alpha1.ConditionAvailable) == v1alpha1.ReasonRestoring && !w.restores.hadData {
+		w.fail("the status says that a restore has stopped the members, although it has no data yet")
+	}
+}
+
+// conditionReason returns the reason of one of the cluster's conditions, or "" if there is none.
+func (w *world) conditionReason(condition string) string {
+	if c := w.cluster(); c != nil {
+		if found := meta.FindStatusCondition(c.Status.Conditions, condition); found != nil {
+			return found.Reason
+		}
+	}
+	return ""
+}
+
 // checkRestores: a cluster that is created with a restore never starts empty. A replaced cluster keeps its volumes, and
 // never runs next to the restored one.
 func (w *world) checkRestores() {
 	if w.restores.last == nil {
 		return
 	}
+	w.checkOutageIsNotHidden()
 	old, present := uint64(0), false
 	for uid := range w.kube.containers {
 		switch s, _ := w.etcd.State(string(uid)); {

@@ -21,7 +21,8 @@ func TestRestores(t *testing.T) {
 		seen.add(w.seen)
 	})
 	t.Log(seen)
-	checkExercised(t, seen, restoreActions, restoreFails, restoredNew, restoredOver, takenBackEarly, takenBackLate)
+	checkExercised(t, seen, restoreActions, restoreFails, restoredNew, restoredOver, takenBackEarly, takenBackLate,
+		repairedFirst)
 	checkReachedHere(t, seen, noRestore)
 }
 
@@ -36,10 +37,14 @@ func restoreSchedule(r *rapid.T) *world {
 	}
 	drawVersion(r, w)
 	create(w, size(r), false)
-	switch rapid.SampledFrom([]string{"serves", "is restored", "serves", "forms"}).Draw(r, "the cluster") {
+	switch rapid.SampledFrom([]string{"serves", "is restored", "serves", "forms", "waits"}).Draw(r, "the cluster") {
 	case "is restored":
 		w.restores.fromBirth = true
 		w.askRestore(drawRevision(r), noConsent)
+	case "waits":
+		if damageWhileRestoreWaits(r, w); len(w.failures) > 0 {
+			return w
+		}
 	case "forms":
 		w.work(rapid.IntRange(0, 8).Draw(r, "times"))
 	default:

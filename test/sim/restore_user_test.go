@@ -98,16 +98,6 @@ func (w *world) workUntil(reached func() bool) bool {
 	return reached()
 }
 
-// copyRecorded reports whether the operator has recorded that the restored data is there: the members stop next.
-func (w *world) copyRecorded() bool {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if w.isRestoredCopy(claim) && claim.Annotations[resources.AnnotationStarted] != "" {
-			return true
-		}
-	}
-	return false
-}
-
 // settleRestores ends all faults and waits for rest. The user gives up a revision that the archive does not have.
 func (w *world) settleRestores() {
 	w.restores.storeAway, w.interruptions = false, nil

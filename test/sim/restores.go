@@ -26,6 +26,8 @@ type restores struct {
 	kept     map[types.UID]string
 	// storeAway reports whether the archive's store fails every request.
 	storeAway bool
+	// hadData reports whether the operator has ever recorded that a restore has its data.
+	hadData bool
 }
 
 func newRestores() restores {
@@ -62,12 +64,25 @@ func (w *world) archivedData(revision int64, version string) *etcdmodel.DataDir 
 
 func isRestorer(pod *corev1.Pod) bool { return isHelper(pod) && option(pod, "--revision=") != "" }
 
+// storeError is what restore-member exits with while the store is down.
+const storeError = "list shop/demo: connection refused"
+
+// retriesRestore reports whether the kubelet restarts a restore that has failed, and that can succeed by now.
+func (k *kube) retriesRestore(pod *corev1.Pod) bool {
+	return isRestorer(pod) && pod.Status.Phase == corev1.PodRunning && !k.world.restores.storeAway
+}
+
 // restore is what restore-member would do.
 func (k *kube) restore(pod *corev1.Pod, into *disk) {
 	w := k.world
 	revision, err := strconv.ParseInt(option(pod, "--revision="), 10, 64)
 	must(err)
-	if w.restores.storeAway || revision > newestRevision {
+	if w.restores.storeAway {
+		w.seen.faults[restoreFails]++
+		k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: 1, Message: storeError})
+		return
+	}
+	if revision > newestRevision {
 		w.seen.faults[restoreFails]++
 		k.endHelper(pod, corev1.PodFailed, corev1.ContainerStateTerminated{ExitCode: 1, Message: "it cannot be read"})
 		return
@@ -86,6 +101,7 @@ const (
 	restoreFails   = "a Pod cannot read the archive"
 	restoredNew    = "a new cluster begins with restored data"
 	restoredOver   = "restored data replaces a cluster"
+	repairedFirst  = "a cluster is repaired while a restore waits for its data"
 	takenBackEarly = "a restore is taken back before its data is there"
 	takenBackLate  = "a restore is taken back when its data is there"
 )

@@ -111,6 +111,11 @@ var (
 		Reason: v1alpha1.ReasonRestoreRefused, NeedsPerson: true, OwnAdvice: true, Runbook: "stuck-change",
 		Do: "Correct spec.restore, or remove it",
 	})
+	RestoreFailed = row(Cause{
+		Reason: "RestoreFailed", Passes: applied, Runbook: "stuck-change",
+		Says: "no data has been changed, because the last attempt to restore the backup failed: %s",
+		Do:   "Fix that error (check the object storage and its credentials), or correct or remove spec.restore",
+	})
 )
 
 // Certificates and authentication.

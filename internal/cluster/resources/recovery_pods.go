@@ -145,8 +145,17 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	} else if waiting != "" {
 		s.Waiting = waiting
 	}
+	if failure, failed := strings.CutPrefix(waiting, failedPrefix); failed {
+		s.Failure = state.Lasting(strings.Join(strings.Fields(failure), " "))
+	}
+	if s.Failure != "" && s.Trouble != nil && s.Trouble.Cause.Reason == reasons.CrashLoop.Reason {
+		s.Trouble = nil // the error says more, and does not depend on the container's current state
+	}
 	return s
 }
+
+// failedPrefix introduces the error with which a helper's program exited.
+const failedPrefix = "it failed: "
 
 // killed is the exit code after SIGKILL, which is how the kernel ends what exceeds its memory limit.
 const killed = 137
@@ -171,7 +180,7 @@ func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting string) {
 			waiting = "its image does not match the node's CPU architecture: deploy the operator with a multi-arch " +
 				"image (README, Install)"
 		case exit.Code != 0:
-			waiting = "it failed: " + exit.Message
+			waiting = failedPrefix + exit.Message
 		case status.Name == helperContainer:
 			if err := json.Unmarshal([]byte(exit.Message), into); err != nil {
 				return nil, "its termination message cannot be parsed: " + err.Error()

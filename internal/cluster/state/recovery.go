@@ -200,6 +200,8 @@ type Salvage struct {
 	Report *SalvageReport
 	// Waiting is why it has not succeeded yet, as Kubernetes or the last attempt reports it.
 	Waiting string
+	// Failure is the error of the last attempt. It stays set while the next attempt runs.
+	Failure string
 	// Trouble is the same as Pod.Trouble.
 	Trouble *reasons.Trouble
 }

@@ -125,7 +125,7 @@ func launch(c *state.Cluster, m state.Member) Launch {
 // nothing that should come back: a Pod that is not running, or whose member was removed, is hibernating or belongs to a
 // lost cluster.
 func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
-	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil {
+	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil && !restorePending(c) {
 		return Launch{}, false
 	}
 	for _, m := range c.Members {

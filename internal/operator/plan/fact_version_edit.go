@@ -44,6 +44,8 @@ func target(c *state.Cluster, m state.Member) (string, *refusal) {
 		return versionFor(c, m), nil
 	case state.Minor(wanted) == state.Minor(has):
 		return backForSnapshots(c, wanted)
+	case restorePending(c): // the wanted minor is for the restored cluster
+		return has, nil
 	}
 	refused := refuseUpgrade(c)
 	if state.Older(wanted, has) {
@@ -122,6 +124,8 @@ func behindAll(c *state.Cluster) bool {
 // version: it may be the upgrade's own restart, and a problem that needs an administrator is reported by its own rule.
 func minorChangeObstacle(c *state.Cluster) string {
 	switch {
+	case restorePending(c):
+		return "a restore is about to replace the cluster"
 	case c.Learner() != nil:
 		return c.Learner().Name + " must be promoted or removed first"
 	case len(c.Etcd.Alarms) > 0:

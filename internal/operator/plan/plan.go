@@ -50,7 +50,7 @@ var rules = []rule{
 	{"operation in flight", operationInFlight}, // a defragmenting member does not respond, but is still needed
 	{"labels of Pods", podMetadata},            // causes no disruption
 	{"certificates", certificates},             // without them no member starts
-	{"recovery", recovery},                     // a new cluster replaces a lost one: no other rule acts
+	{"recovery", recovery},                     // a new cluster replaces this one: exclusive once members stop
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
 	{"bootstrap", bootstrap},                   // before a first quorum there is nothing to look after
 
@@ -118,6 +118,7 @@ func Rules() []string {
 // protects more voters if a rule announced that a member is about to be stopped or promoted (walk.announce,
 // walk.promoting).
 func (w *walk) finish() {
+	w.joinBackground()
 	w.rule = "disruption budget"
 	w.budget()
 	w.rule = "deadline" // not in the list, because it applies even when a rule ended the walk

@@ -30,6 +30,10 @@ func dataLostForGood(w *walk) {
 	switch {
 	case len(e.unknown) > 0:
 		w.tellDoubts(e.unknown)
+	case e.loss != nil && restorePending(c):
+		// Invariant: only one record at a time replaces a cluster.
+		w.wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data ("+missingNames(*e.loss)+"), and the "+
+			"restore will replace the cluster. To recover from the remaining volumes instead, remove spec.restore")
 	case e.loss != nil:
 		w.consented(*e.loss)
 	}
@@ -58,7 +62,7 @@ func (w *walk) tellDoubts(doubts []doubt) {
 // QuorumLoss is the loss that is currently proven or being recovered from; nil if there is none.
 func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
 	switch r := c.Underway(); {
-	case r == nil:
+	case r == nil, restorePending(c):
 		return examine(c).loss
 	case r.Restore == nil:
 		return &r.Loss

@@ -10,9 +10,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// recovery carries out an approved recovery, working from what exists: no Pod of the lost cluster runs; its data is on
-// a new volume; the old CAs are no longer trusted; the latch belongs to the new cluster. No other rule acts in the
-// meantime. Nothing of the lost cluster changes before the latch does, so deleting the record rolls the recovery back.
+// recovery carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
+// new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
+// CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
 func recovery(w *walk) {
 	c := w.c
 	if c.Latch == nil {
@@ -30,11 +30,14 @@ func recovery(w *walk) {
 			w.concludeRecovery(r)
 		}
 	}
-	r := c.Underway()
-	if r == nil {
-		return
+	if r := c.Underway(); r != nil {
+		w.replaceCluster(func(w *walk) { w.advance(r) })
 	}
-	defer w.end()
+}
+
+// advance plans the next step of a recovery or restore, judging only by which objects exist.
+func (w *walk) advance(r *state.Recovery) {
+	c := w.c
 	if why := contradiction(c, r); why != "" {
 		w.forbidden |= everything
 		w.ask(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why, "Undo that change "+

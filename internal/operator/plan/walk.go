@@ -39,6 +39,8 @@ type walk struct {
 	ended     bool
 	// scheduled is the latest time until which a rule waits on purpose, such as the end of spec.repair.after.
 	scheduled time.Time
+	// background are the decisions of inBackground. finish adds them to d.
+	background []Decision
 
 	// The following fields are the rules' input to the disruption budget, which is computed after all rules and applied
 	// before the step (way_budget.go, minAvailable).

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -45,9 +46,24 @@ func (w *walk) salvage(r *state.Recovery) {
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
 		w.salvageAgain(r, "the spec has changed")
+	case s.Failure != "" && r.Restore != nil:
+		w.reportFailedRestore(s)
 	default:
 		w.awaitSalvage(r)
 	}
+}
+
+// reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
+// minutes.
+func (w *walk) reportFailedRestore(s *state.Salvage) {
+	t := &reasons.Trouble{
+		Cause: reasons.RestoreFailed, About: s.Failure,
+		Do: fmt.Sprintf("%s; it is retried every few minutes, or at once after: kubectl -n %s delete pod %s",
+			reasons.RestoreFailed.Do, w.c.Object.Namespace, s.Pod),
+	}
+	w.forbidden |= everything
+	w.d.Blocked = append(w.d.Blocked, Blocked{Reason: v1alpha1.ReasonRestoring, Message: t.Text(), Trouble: t})
+	w.spoke()
 }
 
 // awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
@@ -81,10 +97,4 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
 	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why)
-}
-
-// salvaged reports whether the data is on the new volume and is recorded as such. A PVC that is being deleted does not
-// count, because no member can start on it.
-func salvaged(r *state.Recovery) bool {
-	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
 }

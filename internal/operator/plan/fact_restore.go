@@ -1,0 +1,39 @@
+package plan
+
+import (
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// restorePending reports whether a restore is going to replace a formed cluster, but does not have its data yet. Until
+// it does, that cluster is repaired and reported like any other. Only two things wait, because they cannot be undone
+// and the restore makes them pointless: a change of etcd's minor version, and a recovery from a quorum loss.
+func restorePending(c *state.Cluster) bool {
+	switch r := c.Underway(); {
+	case !c.Formed():
+		return false
+	case r != nil:
+		return r.Restore != nil && !salvaged(r)
+	default:
+		return c.Restore != nil && !c.Restored() && restoreHasConsent(c)
+	}
+}
+
+// restoreHasConsent reports whether spec.restore.replaces names this cluster.
+func restoreHasConsent(c *state.Cluster) bool {
+	return ptr.Deref(c.Restore.Asked.Replaces, "") == resources.FormatID(c.Latch.ClusterID)
+}
+
+// RestoreStopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
+func RestoreStopsMembers(c *state.Cluster) bool {
+	r := c.Underway()
+	return r != nil && r.Restore != nil && salvaged(r)
+}
+
+// salvaged reports whether the data is on the new volume and recorded there. A PVC that is being deleted does not
+// count, because no member can start on it.
+func salvaged(r *state.Recovery) bool {
+	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
+}

@@ -1,0 +1,95 @@
+package plan_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+const storeDown = "list shop/demo: dial tcp 10.0.0.1:443: connect: connection refused"
+
+// restoreRequested has consent to a restore that has not begun yet.
+func restoreRequested(b *statetest.Builder) *statetest.Builder {
+	return asks(b, new(resources.FormatID(b.Build().Latch.ClusterID)))
+}
+
+// restoreBegun has the record of a restore, and nothing else of it yet.
+func restoreBegun(b *statetest.Builder) *statetest.Builder {
+	b = restoreRequested(b)
+	return b.Restoring(begins(b).Restore).Recovery(func(r *state.Recovery) { r.Version = b.Build().Version() })
+}
+
+// restoreFailing has a restore whose Pod cannot reach the store.
+func restoreFailing(b *statetest.Builder) *statetest.Builder {
+	b = restoreBegun(b).Salvaged()
+	return b.Recovery(func(r *state.Recovery) {
+		r.Volume.Started = false
+		r.Salvage = &state.Salvage{Pod: "p", Failure: storeDown, Spec: resources.HelperSpec(resources.SalvagePod(b.Build(), *r))}
+	})
+}
+
+func TestAClusterIsRepairedAsUsualWhileARestoreIsPending(t *testing.T) {
+	for damage, cluster := range map[string]func() *statetest.Builder{
+		"a Pod is deleted":      func() *statetest.Builder { return statetest.Formed(3).NoPod(2) },
+		"a majority is deleted": func() *statetest.Builder { return statetest.Formed(3).NoPod(1, 2).Unlisted() },
+		"a member is lost":      func() *statetest.Builder { return statetest.Formed(3).NoPod(2).NoVolume(2) },
+		"a member is missing":   func() *statetest.Builder { return statetest.Formed(3).Replicas(5) },
+	} {
+		for stage, restore := range map[string]func(*statetest.Builder) *statetest.Builder{
+			"requested": restoreRequested, "begun": restoreBegun, "failing": restoreFailing,
+		} {
+			usual, got := plan.Next(cluster().Build()), plan.Next(restore(cluster()).Build())
+			if usual.Step == nil && len(usual.Blocked) == 0 {
+				t.Fatalf("%s: nothing is planned even without a restore", damage)
+			}
+			waits := heard(got.Blocked)
+			if usual.Step != nil && !got.Proposes(usual.Step) || len(waits) < len(usual.Blocked) ||
+				!slices.Equal(waits[:len(usual.Blocked)], heard(usual.Blocked)) {
+				t.Errorf("%s, restore %s: step %v and waits %q, want %v and first %q", damage, stage, got.Step, waits, usual.Step, heard(usual.Blocked))
+			}
+		}
+	}
+}
+
+func TestARepairThatKeepsFailingDoesNotStarveARestore(t *testing.T) {
+	b := restoreRequested(statetest.Formed(3).NoPod(2))
+	d := plan.Next(b.Build())
+	if _, starts := d.Step.(plan.StartMembers); !starts || !d.Proposes(begins(b)) {
+		t.Errorf("the step is %v and the ensures are %v, want both the repair and the restore", d.Step, d.Ensures)
+	}
+}
+
+func TestAFailingRestoreReportsItsErrorAndAnAction(t *testing.T) {
+	d := plan.Next(restoreFailing(statetest.Formed(3)).Build())
+	if len(d.Blocked) != 1 || len(d.Troubles) > 0 {
+		t.Fatalf("waits %q and troubles %v, want only the restore", heard(d.Blocked), d.Troubles)
+	}
+	b := d.Blocked[0]
+	if b.Reason != v1alpha1.ReasonRestoring || !strings.HasSuffix(b.Message, storeDown) ||
+		b.Trouble.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Trouble.Advice(), "delete pod p") {
+		t.Errorf("got %+v with %+v", b, b.Trouble)
+	}
+}
+
+func TestWhatCannotBeUndoneWaitsForAPendingRestore(t *testing.T) {
+	failing := []string{"Restoring: " + storeDown}
+	version := func(v string) *statetest.Builder {
+		return statetest.Formed(3).With(func(c *state.Cluster) { c.Object.Spec.Version = &v })
+	}
+	loss := lossOf(t, lostQuorum())
+	scenarios{
+		"an upgrade":  {cluster: restoreFailing(version("3.7.4")), blocked: failing},
+		"a downgrade": {cluster: restoreFailing(version("3.5.35")), blocked: failing},
+		"a recovery": {
+			cluster: restoreFailing(lostQuorum().Consent(loss.ID, "demo-1", "demo-2")),
+			blocked: []string{"QuorumLost: the restore will replace the cluster", "QuorumLost: ", failing[0]},
+		},
+	}.run(t)
+}

@@ -1,0 +1,42 @@
+package plan
+
+// inBackground plans work that does not touch the members, such as downloading a backup. Whatever it forbids or waits
+// for does not affect the rules that follow, so it can never delay a repair.
+func (w *walk) inBackground(plan func(*walk)) {
+	side := &walk{c: w.c, rule: w.rule, forbidden: w.forbidden}
+	plan(side)
+	w.background = append(w.background, side.d)
+	w.spoke()
+}
+
+// joinBackground adds the background work to the decision, after everything that concerns the running cluster. If the
+// decision already has a step, the background step becomes an ensure. So neither of them can starve the other when
+// Kubernetes keeps refusing it.
+func (w *walk) joinBackground() {
+	for _, b := range w.background {
+		w.d.Ensures = append(w.d.Ensures, b.Ensures...)
+		switch {
+		case b.Step == nil:
+		case w.d.Step == nil:
+			w.d.Step, w.d.Activity, w.d.Reason, w.d.Rule = b.Step, b.Activity, b.Reason, b.Rule
+		default:
+			w.d.Ensures = append(w.d.Ensures, b.Step)
+		}
+		w.d.Blocked = append(w.d.Blocked, b.Blocked...)
+		w.d.Troubles = append(w.d.Troubles, b.Troubles...)
+		if b.Wake > 0 {
+			w.wakeAfter(b.Wake)
+		}
+	}
+}
+
+// replaceCluster plans a step of a restore or recovery. While a restore is pending, that happens in the background.
+// Otherwise no later rule acts.
+func (w *walk) replaceCluster(plan func(*walk)) {
+	if restorePending(w.c) {
+		w.inBackground(plan)
+		return
+	}
+	plan(w)
+	w.end()
+}
