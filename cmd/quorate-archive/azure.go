@@ -59,13 +59,13 @@ func azureClient(account, address string, values map[string]string) (*container.
 	}
 	identity, err := azidentity.NewWorkloadIdentityCredential(nil)
 	if err != nil {
-		return nil, fmt.Errorf("there is neither a Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, nor an "+
-			"identity of the service account: %w", err)
+		return nil, fmt.Errorf("there is neither a Secret with AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN, nor a "+
+			"workload identity for the service account: %w", err)
 	}
 	return container.NewClient(address, identity, nil)
 }
 
-// Create uploads an object at once where it fits into memory, and else in parts, which become an object with the last.
+// Create uploads an object in one request if it fits in memory, and otherwise as a multipart upload.
 func (c *azureContainer) Create(ctx context.Context, name string, content io.Reader) error {
 	client, err := c.client.get()
 	if err != nil {
@@ -84,7 +84,7 @@ func (c *azureContainer) Create(ctx context.Context, name string, content io.Rea
 	return c.explain(err)
 }
 
-// Open reads an object. Where the connection breaks, it goes on with another one.
+// Open reads an object, and reconnects if the connection breaks.
 func (c *azureContainer) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	client, err := c.client.get()
 	if err != nil {
@@ -97,14 +97,14 @@ func (c *azureContainer) Open(ctx context.Context, name string) (io.ReadCloser, 
 	case bloberror.HasCode(err, bloberror.BlobNotFound):
 		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	case bloberror.HasCode(err, bloberror.BlobArchived, bloberror.BlobBeingRehydrated):
-		return nil, fmt.Errorf("read %s: %w: it is in the archive tier. Move it to a tier that can be read, and end the "+
-			"rule that moved it", name, archive.ErrUnreadable)
+		return nil, fmt.Errorf("read %s: %w: it is in the archive tier. Rehydrate it to an online tier, and remove the "+
+			"lifecycle rule that moved it", name, archive.ErrUnreadable)
 	default:
 		return nil, c.explain(err)
 	}
 }
 
-// List asks for the names of five thousand objects at a time. With a hierarchical namespace directories are among them.
+// List requests 5,000 names at a time. With a hierarchical namespace they include directories.
 func (c *azureContainer) List(ctx context.Context, prefix string) ([]archive.Object, error) {
 	client, err := c.client.get()
 	if err != nil {
@@ -154,10 +154,10 @@ func (c *azureContainer) explain(err error) error {
 	case err == nil:
 		return nil
 	case bloberror.HasCode(err, bloberror.ContainerNotFound):
-		return fmt.Errorf("there is no container %s in storage account %s: create it, or name another one in a new "+
+		return fmt.Errorf("there is no container %s in storage account %s: create it, or specify another one in a new "+
 			"EtcdArchive", c.name, c.account)
 	case errors.As(err, &noToken):
-		return fmt.Errorf("the identity of the service account is not accepted by Azure: %w", err)
+		return fmt.Errorf("the service account's workload identity was rejected by Azure: %w", err)
 	case errors.As(err, &answer) &&
 		(answer.StatusCode == http.StatusForbidden || answer.StatusCode == http.StatusUnauthorized):
 		return fmt.Errorf("%w the credentials (%s): check the Secret or the service account, and that they may list, read, "+
@@ -166,10 +166,10 @@ func (c *azureContainer) explain(err error) error {
 	case errors.As(err, &answer) && answer.StatusCode == http.StatusBadRequest:
 		return fmt.Errorf("%w the request (%s)", archive.ErrRefused, answer.ErrorCode)
 	case errors.As(err, &answer):
-		return fmt.Errorf("the store answers %d %s", answer.StatusCode, answer.ErrorCode) // the whole is a page long
+		return fmt.Errorf("the store returned %d %s", answer.StatusCode, answer.ErrorCode) // the whole is a page long
 	case errors.As(err, &request):
 		return fmt.Errorf("the store cannot be reached: %w", request.Err) // its URL can have a signature in it
 	default:
-		return fmt.Errorf("the store answers: %w", err)
+		return fmt.Errorf("the request to the store failed: %w", err)
 	}
 }

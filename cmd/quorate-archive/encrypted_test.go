@@ -110,12 +110,12 @@ func TestWhyAnEncryptedObjectCannotBeRead(t *testing.T) {
 		{store, "right.zst", "", false},
 		{store, "plain.zst", "", false},
 		{unencrypted{plain}, "plain.zst", "", false},
-		{store, "changed.zst", "read changed.zst: its content cannot be read any more", true},
-		{store, "cut.zst", "read cut.zst: its content cannot be read any more", true},
-		{store, "beginning.zst", "read beginning.zst: its content cannot be read any more", true},
-		{store, "empty.zst", "read empty.zst: its content cannot be read any more", true},
-		{other, "right.zst", "right.zst was encrypted for another identity", false},
-		{unencrypted{plain}, "right.zst", "the archive is encrypted: name the Secret", false},
+		{store, "changed.zst", "read changed.zst: its content is no longer readable", true},
+		{store, "cut.zst", "read cut.zst: its content is no longer readable", true},
+		{store, "beginning.zst", "read beginning.zst: its content is no longer readable", true},
+		{store, "empty.zst", "read empty.zst: its content is no longer readable", true},
+		{other, "right.zst", "right.zst was encrypted for a different identity", false},
+		{unencrypted{plain}, "right.zst", "the archive is encrypted: set encryption.identitySecret", false},
 	} {
 		_, err := readAll(t.Context(), row.from, row.name)
 		told := (err == nil) == (row.want == "") && strings.Contains(fmt.Sprint(err), row.want)

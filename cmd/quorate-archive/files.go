@@ -18,7 +18,7 @@ type files struct {
 	prefix string
 }
 
-// Open reads a file. Where there is none, the error names the places.
+// Open reads a file. If it does not exist, the error lists the locations that were tried.
 func (f files) Open(ctx context.Context, path string) (io.ReadCloser, error) {
 	names := []string{single(f.prefix + "/" + path), single(path)}
 	if prefix := strings.Trim(f.prefix, "/"); prefix != "" {
@@ -37,6 +37,6 @@ func (f files) Open(ctx context.Context, path string) (io.ReadCloser, error) {
 		}
 		tried = append(tried, name)
 	}
-	return nil, fmt.Errorf("the store has no file %s: correct path, which counts below the prefix",
+	return nil, fmt.Errorf("the store has no file %s: correct path, which is relative to the prefix",
 		strings.Join(tried, ", and no file "))
 }

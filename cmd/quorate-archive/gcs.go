@@ -64,7 +64,7 @@ func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	return service.Objects, nil
 }
 
-// Create uploads an object at once where it fits into memory, and else in parts, which become an object with the last.
+// Create uploads an object in one request if it fits in memory, and otherwise as a multipart upload.
 func (b *googleBucket) Create(ctx context.Context, name string, content io.Reader) error {
 	objects, err := b.client.get()
 	if err != nil {
@@ -103,7 +103,7 @@ func (b *googleBucket) Open(ctx context.Context, name string) (io.ReadCloser, er
 	return answer.Body, nil
 }
 
-// List asks for the names of a thousand objects at a time.
+// List requests 1,000 names at a time.
 func (b *googleBucket) List(ctx context.Context, prefix string) ([]archive.Object, error) {
 	objects, err := b.client.get()
 	if err != nil {
@@ -168,13 +168,13 @@ func (b *googleBucket) explain(err error) error {
 	case err == nil:
 		return nil
 	case answers(err, http.StatusNotFound):
-		return fmt.Errorf("there is no bucket %s: create it, or name another one in a new EtcdArchive", b.name)
+		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case answers(err, http.StatusBadRequest):
 		return fmt.Errorf("%w the request: %w", archive.ErrRefused, err)
 	case answers(err, http.StatusUnauthorized), answers(err, http.StatusForbidden), errors.As(err, &noToken):
 		return fmt.Errorf("%w the credentials: check the Secret or the service account, and that they may list, read, write "+
 			"and delete objects of bucket %s. A corrected Secret is used without a restart: %w", archive.ErrRefused, b.name, err)
 	default:
-		return fmt.Errorf("the store answers: %w", err)
+		return fmt.Errorf("the request to the store failed: %w", err)
 	}
 }

@@ -23,11 +23,11 @@ type keeper struct {
 
 func (k *keeper) flags(fs *flag.FlagSet) {
 	k.programs = archive.Programs{Etcd: "etcd", Etcdutl: "etcdutl"}
-	fs.StringVar(&k.work, "work", os.TempDir(), "directory with room for three copies of the database")
-	fs.DurationVar(&k.window, "window", 720*time.Hour, "how far back every moment is kept")
+	fs.StringVar(&k.work, "work", os.TempDir(), "working directory with space for three copies of the database")
+	fs.DurationVar(&k.window, "window", 720*time.Hour, "retention window for point-in-time restores")
 	fs.IntVar(&k.programs.FirstPort, "first-port", 2379, "first of three ports on the loopback interface")
-	fs.StringVar(&k.owner, "owner", "", "UID of the EtcdArchive. Points of its EtcdBackups that are gone are given up")
-	fs.Func("kept", "UIDs of the EtcdBackups that there are, comma-separated", func(s string) error {
+	fs.StringVar(&k.owner, "owner", "", "UID of the EtcdArchive. The copies of its deleted EtcdBackups are released")
+	fs.Func("kept", "UIDs of the existing EtcdBackups, comma-separated", func(s string) error {
 		k.kept = strings.Split(s, ",")
 		return nil
 	})
@@ -82,10 +82,10 @@ func (k *keeper) lineage(ctx context.Context, store archive.Store) error {
 	if err != nil {
 		return err
 	}
-	tried := "nothing was written since the last rehearsal"
+	tried := "nothing was written since the last restore test"
 	if proof.Full != "" {
-		tried = fmt.Sprintf("revision %d with %d keys came back in etcd %s", proof.Revision, proof.Keys, proof.Etcd)
+		tried = fmt.Sprintf("revision %d with %d keys was restored in etcd %s", proof.Revision, proof.Keys, proof.Etcd)
 	}
-	fmt.Fprintf(os.Stderr, "%d segments joined, %s, %d objects deleted\n", merged, tried, expired)
+	fmt.Fprintf(os.Stderr, "%d segments merged, %s, %d objects deleted\n", merged, tried, expired)
 	return nil
 }

@@ -21,12 +21,12 @@ func list(ctx context.Context, args []string) error {
 	var at place
 	fs := flag.NewFlagSet("quorate-archive list", flag.ContinueOnError)
 	at.flags(fs)
-	format := fs.String("o", "text", "text for people, or json for scripts")
+	format := fs.String("o", "text", "output format: text or json")
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
 	if *format != "text" && *format != "json" {
-		return fmt.Errorf("-o %s is not known: choose text or json", *format)
+		return fmt.Errorf("-o %s is not supported: use text or json", *format)
 	}
 	found, err := at.contents(ctx)
 	if errors.As(err, new(nothingStored)) && at.folder != "" && *format == "text" {
@@ -41,7 +41,7 @@ func list(ctx context.Context, args []string) error {
 	}
 	fmt.Print(view.Contents(found, at.folder, time.Now()))
 	if found.Newest() != nil {
-		fmt.Printf("This writes it to a snapshot file:\n\n  %s\n", at.restoreCommand(found))
+		fmt.Printf("To write it to a snapshot file:\n\n  %s\n", at.restoreCommand(found))
 	}
 	return nil
 }

@@ -1,5 +1,5 @@
-// Command quorate-archive keeps an archive of an etcd cluster, proves it, and brings data back from it. It runs in Pods
-// of its own, so that the operator needs no library of any store.
+// Command quorate-archive backs up an etcd cluster continuously, tests the backup, and restores from it. It runs in
+// separate Pods, so that the operator needs no object storage libraries.
 package main
 
 import (
@@ -18,12 +18,12 @@ type command struct {
 
 func commands() map[string]command {
 	return map[string]command{
-		"run":            {"archives a cluster until it is told to end", run},
-		"keep":           {"makes and proves the next full copy, and deletes what has expired", keep},
-		"snapshot":       {"stores a copy of a cluster, once, and tries it", snapshot},
-		"list":           {"tells what can be restored", list},
-		"restore-member": {"writes the data directory of a new cluster's first member", restoreMember},
-		"restore":        {"writes the state of a revision or time to a snapshot file", restore},
+		"run":            {"back up a cluster continuously until terminated", run},
+		"keep":           {"build and test the next full copy, and delete expired objects", keep},
+		"snapshot":       {"take one snapshot of a cluster and test it", snapshot},
+		"list":           {"list what can be restored", list},
+		"restore-member": {"write the data directory of a new cluster's first member", restoreMember},
+		"restore":        {"write the state of a revision or time to a snapshot file", restore},
 	}
 }
 

@@ -25,16 +25,16 @@ func restoreMember(ctx context.Context, args []string) error {
 	at.flags(fs)
 	target.Flags(fs)
 	job.Authentication.Flags(fs)
-	fs.StringVar(&job.QuorumLossID, "id", "", "what the operator calls this restore")
-	fs.StringVar(&job.Work, "work", "", "directory with room for two copies of the database")
+	fs.StringVar(&job.QuorumLossID, "id", "", "the operator's ID for this restore")
+	fs.StringVar(&job.Work, "work", "", "working directory with space for two copies of the database")
 	fs.StringVar(&job.Target, "target", "", "data directory of the member")
 	fs.StringVar(&job.NewName, "new-name", "", "name of the member")
 	fs.StringVar(&job.NewPeerURL, "new-peer-url", "", "peer URL of the member")
 	fs.StringVar(&job.NewToken, "new-token", "", "token of the cluster")
-	version := fs.String("etcd-version", "", "release that is to run on the data")
-	snapshot := fs.String("snapshot", "", "path of a snapshot file, in place of an archive")
-	quota := fs.Int64("quota", 0, "bytes that the database of the member may have")
-	fs.Func("new-member-id", "etcd ID in hexadecimal", func(s string) (err error) {
+	version := fs.String("etcd-version", "", "etcd version that will run on the data")
+	snapshot := fs.String("snapshot", "", "path of a snapshot file, to restore instead of an archive")
+	quota := fs.Int64("quota", 0, "the member's database quota in bytes")
+	fs.Func("new-member-id", "member ID in hexadecimal", func(s string) (err error) {
 		job.NewMemberID, err = strconv.ParseUint(s, 16, 64)
 		return err
 	})
@@ -123,7 +123,8 @@ func starts(database, version string) error {
 		minor = firstSchema
 	}
 	if state.Older(minor, needed) {
-		return fmt.Errorf("the data needs etcd %s or newer, and etcd %s is to run on it: set spec.version to a release of %s",
+		return fmt.Errorf("the data needs etcd %s or newer, but the cluster would run etcd %s: set spec.version to a "+
+			"release of %s",
 			needed, version, needed)
 	}
 	return nil
@@ -133,11 +134,11 @@ func starts(database, version string) error {
 func fits(database string, quota int64) error {
 	info, err := os.Stat(database)
 	if err != nil {
-		return fmt.Errorf("look at the database: %w", err)
+		return fmt.Errorf("inspect the database: %w", err)
 	}
 	if quota > 0 && info.Size() >= quota {
-		return fmt.Errorf("the database has %d bytes, but the quota of the cluster is %d: give it larger volumes "+
-			"(spec.storage.size), or a larger spec.etcd.quotaBackendBytes", info.Size(), quota)
+		return fmt.Errorf("the database has %d bytes, but the quota of the cluster is %d: increase spec.storage.size or "+
+			"spec.etcd.quotaBackendBytes", info.Size(), quota)
 	}
 	return nil
 }

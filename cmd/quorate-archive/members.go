@@ -49,7 +49,7 @@ func clientTLS(dir string) (*tls.Config, error) {
 	}
 	pool := x509.NewCertPool()
 	if !pool.AppendCertsFromPEM(pem) {
-		return nil, errors.New("there is no certificate in the CA of the cluster")
+		return nil, errors.New("the cluster's CA file contains no certificate")
 	}
 	return &tls.Config{RootCAs: pool, MinVersion: tls.VersionTLS12, GetClientCertificate: func(
 		*tls.CertificateRequestInfo,

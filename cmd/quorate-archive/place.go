@@ -22,15 +22,15 @@ type place struct {
 }
 
 func (p *place) flags(fs *flag.FlagSet) {
-	fs.Func("destination", "the store, as JSON of spec.destination of an EtcdArchive", func(s string) error {
+	fs.Func("destination", "spec.destination of the EtcdArchive, as JSON", func(s string) error {
 		d := json.NewDecoder(strings.NewReader(s))
 		d.DisallowUnknownFields()
 		return d.Decode(&p.destination)
 	})
 	fs.StringVar(&p.folder, "folder", "", "folder of the archive below the prefix: NAMESPACE/NAME of its EtcdArchive")
 	fs.StringVar(&p.identity, "identity", "", "file with the age identity of an encrypted archive")
-	fs.StringVar(&p.credentials, "credentials", "", "directory with the keys of credentialsSecret, one in each file. "+
-		"Without it they are environment variables")
+	fs.StringVar(&p.credentials, "credentials", "", "directory with the keys of credentialsSecret, one per file "+
+		"(default: read them from environment variables)")
 }
 
 // volumePath is where the claim of a destination is mounted.
@@ -39,7 +39,7 @@ const volumePath = "/archive"
 // open is the archive.
 func (p *place) open() (archive.Store, error) {
 	if p.folder == "" {
-		return nil, errors.New("--folder is missing: give NAMESPACE/NAME of the EtcdArchive")
+		return nil, errors.New("--folder is missing: specify NAMESPACE/NAME of the EtcdArchive")
 	}
 	whole, prefix, err := p.whole()
 	if err != nil {
@@ -78,7 +78,7 @@ func (p *place) whole() (store archive.Store, prefix string, err error) {
 	case d.Volume != nil:
 		store, err = archive.NewDirectory(volumePath)
 	default:
-		err = errors.New("--destination is missing: give spec.destination of the EtcdArchive, as JSON")
+		err = errors.New("--destination is missing: specify spec.destination of the EtcdArchive, as JSON")
 	}
 	return store, prefix, err
 }

@@ -16,7 +16,7 @@ func restore(ctx context.Context, args []string) error {
 	fs := flag.NewFlagSet("quorate-archive restore", flag.ContinueOnError)
 	at.flags(fs)
 	target.Flags(fs)
-	work := fs.String("work", os.TempDir(), "directory with room for a copy of the database")
+	work := fs.String("work", os.TempDir(), "working directory with space for a copy of the database")
 	out := fs.String("out", "snapshot.db", "the snapshot file to write")
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
@@ -33,7 +33,7 @@ func restore(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	fmt.Printf("%s has the %d keys of %s. Go on with etcdutl snapshot restore of etcd %s or newer\n",
+	fmt.Printf("%s has the %d keys of %s. Continue with etcdutl snapshot restore from etcd %s or newer\n",
 		*out, built.Keys, point, point.Way.Full.Etcd)
 	return nil
 }

@@ -31,10 +31,10 @@ func run(ctx context.Context, args []string) error {
 	var to members
 	to.flags(fs)
 	metrics := fs.String("metrics", "", "URLs of the members' metrics, comma-separated")
-	listen := fs.String("listen", ":8080", "address of /report")
-	fs.StringVar(&o.Work, "work", os.TempDir(), "directory for what the store does not have yet")
-	fs.Int64Var(&o.Buffer, "buffer", 1<<30, "bytes that wait there at most while the store does not answer")
-	fs.DurationVar(&o.Interval, "interval", 10*time.Second, "how often what was written is stored")
+	listen := fs.String("listen", ":8080", "listen address for /report")
+	fs.StringVar(&o.Work, "work", os.TempDir(), "directory for data that is not uploaded yet")
+	fs.Int64Var(&o.Buffer, "buffer", 1<<30, "maximum bytes to buffer while the store is unreachable")
+	fs.DurationVar(&o.Interval, "interval", 10*time.Second, "how often new writes are uploaded")
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
@@ -91,7 +91,7 @@ func serve(ctx context.Context, address string, r *reporter) error {
 		_ = server.Shutdown(last) // the process ends
 	}()
 	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
-		return fmt.Errorf("tell about the archive: %w", err)
+		return fmt.Errorf("serve /report: %w", err)
 	}
 	return nil
 }

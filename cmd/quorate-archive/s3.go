@@ -115,7 +115,7 @@ func trust(transport *http.Transport) error {
 	return nil
 }
 
-// Create uploads an object at once where it fits into memory, and else in parts, which become an object with the last.
+// Create uploads an object in one request if it fits in memory, and otherwise as a multipart upload.
 func (b *bucket) Create(ctx context.Context, name string, content io.Reader) error {
 	client, err := b.client.get()
 	if err != nil {
@@ -126,7 +126,7 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 	if _, err := io.CopyN(&first, content, partBytes); errors.Is(err, io.EOF) {
 		size = int64(first.Len())
 	} else if err != nil {
-		return fmt.Errorf("read what is to be stored: %w", err)
+		return fmt.Errorf("read the data to upload: %w", err)
 	}
 	if size >= 0 && !b.unconditional.Load() {
 		options := uploadOptions()
@@ -172,8 +172,8 @@ func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 		}
 		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	case minio.InvalidObjectState:
-		return nil, fmt.Errorf("read %s: %w: a lifecycle rule has moved it to cold storage. Restore it there, and end that "+
-			"rule for the archive", name, archive.ErrUnreadable)
+		return nil, fmt.Errorf("read %s: %w: a lifecycle rule has moved it to cold storage. Restore it there, and "+
+			"exclude the archive from that rule", name, archive.ErrUnreadable)
 	}
 	if err != nil {
 		return nil, b.explain(err)
@@ -181,7 +181,7 @@ func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	return object, nil
 }
 
-// List asks for the names of a thousand objects at a time.
+// List requests 1,000 names at a time.
 func (b *bucket) List(ctx context.Context, prefix string) ([]archive.Object, error) {
 	client, err := b.client.get()
 	if err != nil {
@@ -232,7 +232,7 @@ func (b *bucket) explain(err error) error {
 		return nil
 	}
 	if err = b.advise(err); b.unused != "" {
-		return fmt.Errorf("%w (the path /%s of s3.endpoint is not used: only its host counts)", err, b.unused)
+		return fmt.Errorf("%w (the path /%s of s3.endpoint is ignored: only its host is used)", err, b.unused)
 	}
 	return err
 }
@@ -240,13 +240,13 @@ func (b *bucket) explain(err error) error {
 func (b *bucket) advise(err error) error {
 	switch r := minio.ToErrorResponse(err); {
 	case r.Code == minio.NoSuchBucket:
-		return fmt.Errorf("there is no bucket %s: create it, or name another one in a new EtcdArchive", b.name)
+		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case r.Code == minio.AccessDenied, unknownKeys(r.Code):
 		return fmt.Errorf("%w the credentials (%s): check the Secret, and that they may list, read, write and delete "+
 			"objects of bucket %s. A corrected Secret is used without a restart", archive.ErrRefused, r.Code, b.name)
 	case r.StatusCode == http.StatusBadRequest:
 		return fmt.Errorf("%w the request: %w", archive.ErrRefused, err)
 	default:
-		return fmt.Errorf("the store answers: %w", err)
+		return fmt.Errorf("the request to the store failed: %w", err)
 	}
 }

@@ -167,7 +167,7 @@ func TestThePathOfAnEndpointIsNamedWhereTheStoreFails(t *testing.T) {
 	s := storetest.NewS3(t, storetest.Habits{})
 	d := bucketOf(s)
 	d.Endpoint = new(s.URL + "/any/path/")
-	for bucket, want := range map[string]string{"backups": "", "missing": "the path /any/path of s3.endpoint is not used"} {
+	for bucket, want := range map[string]string{"backups": "", "missing": "the path /any/path of s3.endpoint is ignored"} {
 		d.Bucket = bucket
 		b, err := openS3(d, keysOfS3(t, "test"))
 		if err != nil {

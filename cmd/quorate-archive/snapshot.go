@@ -22,10 +22,9 @@ func snapshot(ctx context.Context, args []string) error {
 	at.flags(fs)
 	to.flags(fs)
 	k.flags(fs)
-	fs.StringVar(&point.Name, "name", "", "name of the copy: with it the copy is not deleted")
-	fs.StringVar(&point.ID, "id", "", "tells it from others of the same name: the UID of the EtcdBackup")
-	schedule := fs.Bool("schedule", false, "no archiver runs: the copy stands for the time until the next one, and what "+
-		"has expired is deleted")
+	fs.StringVar(&point.Name, "name", "", "name of the backup; named backups do not expire")
+	fs.StringVar(&point.ID, "id", "", "UID of the EtcdBackup, to distinguish backups of the same name")
+	schedule := fs.Bool("schedule", false, "take a scheduled snapshot (no archiver runs), and delete expired objects")
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}

@@ -70,8 +70,8 @@ func (r *Reconciler) present(ctx context.Context, desired client.Object) (metav1
 	return &list.Items[0], nil
 }
 
-// Left reports whether an object was made for the archive of this name and has lost its owner. The owner was deleted
-// with --cascade=orphan, or the object comes from a backup of Kubernetes' objects.
+// Left reports whether an object was created for the archive of this name but has no owner. Either the owner was
+// deleted with --cascade=orphan, or the object was restored from a Kubernetes backup.
 func Left(present metav1.Object, archive string) bool {
 	labels := present.GetLabels()
 	return metav1.GetControllerOf(present) == nil && labels[resources.LabelArchive] == archive &&
@@ -99,8 +99,8 @@ type foreignError struct {
 func (e *foreignError) Error() string {
 	kind, name := e.object.GetObjectKind().GroupVersionKind().Kind, e.object.GetName()
 	if e.owner != nil && e.owner.Kind == "EtcdArchive" {
-		return fmt.Sprintf("the %s %s belongs to a former EtcdArchive, and Kubernetes is about to delete it", kind, name)
+		return fmt.Sprintf("the %s %s belongs to a previous EtcdArchive, and Kubernetes is about to delete it", kind, name)
 	}
-	return fmt.Sprintf("the %s %s was not made for this EtcdArchive, and is left as it is: delete it, or create an "+
-		"EtcdArchive with another name", kind, name)
+	return fmt.Sprintf("the %s %s does not belong to this EtcdArchive, so the operator leaves it unchanged: delete it, "+
+		"or give the EtcdArchive another name", kind, name)
 }

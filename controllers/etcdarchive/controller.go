@@ -1,4 +1,4 @@
-// Package etcdarchive looks after EtcdArchives. An archive is a client of its cluster: nothing here can change the
+// Package etcdarchive reconciles EtcdArchives. An archive is a client of its cluster: nothing here can change the
 // cluster.
 package etcdarchive
 
@@ -42,19 +42,19 @@ const (
 	fieldOwner = client.FieldOwner("quorate")
 )
 
-// Reconciler looks after EtcdArchives.
+// Reconciler reconciles EtcdArchives.
 type Reconciler struct {
 	Client client.Client
 	// Live reads Pods of archives, which are not cached.
 	Live client.Reader
-	// Image is the image of this operator. EtcdRepository has the image of etcd for clusters that name no repository.
-	// PlatformIDs leaves the user IDs of Pods to the platform.
+	// Image is the operator's image. EtcdRepository is the default repository of the etcd image. PlatformIDs lets the
+	// platform assign the user IDs of Pods.
 	Image          string
 	EtcdRepository string
 	PlatformIDs    bool
 	Metrics        *Metrics
 	Now            func() time.Time
-	// Manual is where people can read what a message refers to.
+	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
 
 	// backups reports whether the definition of EtcdBackups is installed.
@@ -73,8 +73,8 @@ func Installed(mgr ctrl.Manager, kind string) bool {
 	return true
 }
 
-// SetupWithManager wires the reconciler to the manager. Cluster is the type with which EtcdClusters are watched.
-// Without the definition of EtcdArchives it does nothing.
+// SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
+// are watched. It does nothing if the EtcdArchive CRD is not installed.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
 	if !Installed(mgr, "EtcdArchive") {
 		return nil
@@ -114,7 +114,7 @@ func (r *Reconciler) archivesOf(ctx context.Context, cluster client.Object) []re
 // +kubebuilder:rbac:groups=batch,resources=cronjobs,verbs=list;watch;create;patch;delete
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=list;watch;create
 
-// Reconcile runs an archiver next to the cluster, and reports what it has stored.
+// Reconcile runs an archiver for the cluster, and reports its progress.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	a := &v1alpha1.EtcdArchive{}
 	if err := r.Client.Get(ctx, req.NamespacedName, a); err != nil {
@@ -228,7 +228,7 @@ func (r *Reconciler) endArchiver(ctx context.Context, a *v1alpha1.EtcdArchive) e
 		err = r.Client.Delete(ctx, archiver, client.Preconditions{UID: &archiver.UID})
 	}
 	if client.IgnoreNotFound(err) != nil {
-		return fmt.Errorf("end the archiver: %w", err)
+		return fmt.Errorf("delete the archiver: %w", err)
 	}
 	return nil
 }
@@ -292,14 +292,14 @@ func report(ctx context.Context, address string, after time.Time) (r archive.Rep
 	url := "http://" + address + "/report?after=" + after.UTC().Format(time.RFC3339)
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, http.NoBody)
 	if err != nil {
-		return r, fmt.Errorf("ask the archiver: %w", err)
+		return r, fmt.Errorf("query the archiver: %w", err)
 	}
 	response, err := direct.Do(request)
 	if err != nil {
-		return r, fmt.Errorf("ask the archiver: %w", err)
+		return r, fmt.Errorf("query the archiver: %w", err)
 	}
 	if err := errors.Join(json.NewDecoder(response.Body).Decode(&r), response.Body.Close()); err != nil {
-		return r, fmt.Errorf("ask the archiver: %w", err)
+		return r, fmt.Errorf("query the archiver: %w", err)
 	}
 	return r, nil
 }

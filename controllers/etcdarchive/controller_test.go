@@ -59,8 +59,8 @@ func TestADeploymentOfSomebodyElseIsLeftAlone(t *testing.T) {
 	}{
 		"ours":                           {owners: owner(*a, a.UID), labels: labels("demo")},
 		"restored without its owner":     {labels: labels("demo")},
-		"somebody else's":                {foreign: "was not made for this EtcdArchive"},
-		"another archive's":              {labels: labels("other"), foreign: "was not made for this EtcdArchive"},
+		"somebody else's":                {foreign: "does not belong to this EtcdArchive"},
+		"another archive's":              {labels: labels("other"), foreign: "does not belong to this EtcdArchive"},
 		"restored with its former owner": {owners: owner(*a, "former"), labels: labels("demo"), foreign: "is about to delete it"},
 	} {
 		t.Run(name, func(t *testing.T) {

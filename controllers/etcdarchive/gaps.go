@@ -94,12 +94,12 @@ func describeGaps(gaps []v1alpha1.ArchiveGap) string {
 	case n < 0:
 		return "every revision is stored"
 	case open(gaps[n]):
-		return "new revisions are stored. Moments " + moments(gaps)
+		return "new revisions are being stored. Points in time " + moments(gaps)
 	default:
-		return "every revision is stored now. Moments " + moments(gaps)
+		return "every revision is stored now. Points in time " + moments(gaps)
 	}
 }
 
 func describeMissing(gaps []v1alpha1.ArchiveGap) string {
-	return "a part of the archive is missing: moments " + moments(gaps)
+	return "part of the archive is missing: points in time " + moments(gaps)
 }

@@ -30,7 +30,7 @@ func TestMomentsThatCannotBeRestoredAreTold(t *testing.T) {
 	open := hole(2*time.Hour, 0, 8, 9)
 	open.Open = true
 	ended := []archive.Hole{hole(2*time.Hour, time.Hour, 8, 9)}
-	const told = "every revision is stored now. Moments between 2026-01-31T10:00:00Z and 2026-01-31T11:00:00Z (revisions 8 to 9) cannot be restored"
+	const told = "every revision is stored now. Points in time between 2026-01-31T10:00:00Z and 2026-01-31T11:00:00Z (revisions 8 to 9) cannot be restored"
 	for name, tt := range map[string]struct {
 		was              v1alpha1.EtcdArchiveStatus
 		holes            []archive.Hole

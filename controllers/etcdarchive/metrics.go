@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// Metrics of the archives. The series of an archive are removed with it.
+// Metrics are the metrics of all archives. An archive's series are removed when it is deleted.
 type Metrics struct {
 	until, proven, gaps, stored *prometheus.GaugeVec
 	interval, rehearsal         *prometheus.GaugeVec
@@ -29,16 +29,16 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 	}
 	return &Metrics{
 		until: gauge("recoverable_until_timestamp_seconds",
-			"Time up to which all that was written can be restored, in seconds since 1970."),
+			"Unix time up to which all writes can be restored."),
 		proven: gauge("proven_until_timestamp_seconds",
-			"Time of the last restore that was tried and brought the data back, in seconds since 1970."),
-		gaps: gauge("gaps", "Stretches of time within the archive that cannot be restored."),
+			"Unix time of the last successful restore test."),
+		gaps: gauge("gaps", "Number of time ranges in the archive that cannot be restored."),
 		newGaps: gauge("new_gaps",
-			"Those gaps that have not ended, or were found within the last day."),
-		stored:    gauge("stored_bytes", "Bytes that the present history of the archive takes in the store."),
-		interval:  gauge("interval_seconds", "How often what was written is stored."),
-		rehearsal: gauge("rehearsal_interval_seconds", "How often a restore is tried."),
-		info:      gauge("info", "1, with the name of the cluster that is archived.", "cluster"),
+			"Number of gaps that are still open or were found in the last 24 hours."),
+		stored:    gauge("stored_bytes", "Size of the archive's current history in the store, in bytes."),
+		interval:  gauge("interval_seconds", "Interval at which new writes are uploaded, in seconds."),
+		rehearsal: gauge("rehearsal_interval_seconds", "Interval between restore tests, in seconds."),
+		info:      gauge("info", "Always 1, with the name of the archived cluster as a label.", "cluster"),
 		condition: gauge("condition", "1 for each condition of the status, with its status: True, False or Unknown.",
 			"condition", "status"),
 	}

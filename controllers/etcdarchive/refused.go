@@ -66,8 +66,7 @@ func (r *Reconciler) refusedJob(
 	return "", nil
 }
 
-// RefusedPod says why Kubernetes makes no Pod for a Job without Pods; empty when it does. Otherwise only events say
-// that.
+// RefusedPod returns why Kubernetes rejects the Pod of a Job that has none, or "". Otherwise only events show this.
 func RefusedPod(ctx context.Context, c client.Client, job *batchv1.Job, pods []corev1.Pod) string {
 	made := slices.ContainsFunc(pods, func(p corev1.Pod) bool { return metav1.IsControlledBy(&p, job) })
 	tried := job.Status.StartTime != nil && job.Status.Active == 0

@@ -31,7 +31,7 @@ func (o *observation) plan(a *v1alpha1.EtcdArchive) {
 	o.schedule = schedule
 }
 
-// Outcome is the result of a Pod that took a snapshot: what it made, or how it failed, and when.
+// Outcome returns the result of a snapshot Pod: the copy that it stored or its error, and when it exited.
 func Outcome(pod *corev1.Pod) (made *archive.Made, failed string, at time.Time) {
 	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		end := s.State.Terminated
@@ -126,21 +126,21 @@ func (o *observation) snapshotting(a *v1alpha1.EtcdArchive) metav1.Condition {
 	text := func(t time.Time) string { return t.UTC().Format(time.RFC3339) }
 	why := ""
 	if o.waiting != "" {
-		why = ". Its Pod waits: " + o.waiting
+		why = ". Its Pod is pending: " + o.waiting
 	}
 	if o.failed != "" && (o.report == nil || o.failedAt.After(o.report.Until)) {
 		why = ". The last attempt failed: " + o.failed
 	}
 	switch r := o.report; {
 	case o.badSchedule != "":
-		return no(v1alpha1.ReasonBadSchedule, "spec.snapshots is not carried out, and what there was before goes on: "+
+		return no(v1alpha1.ReasonBadSchedule, "spec.snapshots is invalid, so the previous settings stay in effect: "+
 			o.badSchedule)
 	case o.cluster == nil:
-		return no(v1alpha1.ReasonNoCluster, fmt.Sprintf("no snapshots are taken, because there is no EtcdCluster %s that "+
-			"has started. Those of a former one stay in the store", a.Spec.ClusterName))
+		return no(v1alpha1.ReasonNoCluster, fmt.Sprintf("no snapshots are taken, because EtcdCluster %s does not exist "+
+			"or has not started. Existing snapshots stay in the store", a.Spec.ClusterName))
 	case ptr.Deref(o.cluster.Spec.Hibernated, false) && r == nil:
 		return no(v1alpha1.ReasonStarting, "there is no snapshot, and the cluster is hibernated: the first one is taken "+
-			"when it runs again")
+			"when it wakes up")
 	case ptr.Deref(o.cluster.Spec.Hibernated, false):
 		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived,
 			"the cluster is hibernated, and nothing is written to it")
@@ -149,12 +149,12 @@ func (o *observation) snapshotting(a *v1alpha1.EtcdArchive) metav1.Condition {
 	case r == nil:
 		return no(v1alpha1.ReasonNotStored, "the first snapshot is being taken"+why)
 	case o.now.After(o.due.Add(patience)):
-		return no(v1alpha1.ReasonSnapshotMissing, fmt.Sprintf("the snapshot that was due at %s is missing, and the newest "+
-			"one is of %s%s", text(o.due), text(r.Until), why))
+		return no(v1alpha1.ReasonSnapshotMissing, fmt.Sprintf("the snapshot that was due at %s is missing, and the "+
+			"newest one is from %s%s", text(o.due), text(r.Until), why))
 	default:
 		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived, fmt.Sprintf(
-			"the newest snapshot is of %s, and the next one is due at %s. Only the states of snapshots can be restored, and "+
-				"none between them%s", text(r.Until), text(o.due), why))
+			"the newest snapshot is from %s, and the next one is due at %s. Only snapshots can be restored, not the times "+
+				"between them%s", text(r.Until), text(o.due), why))
 	}
 }
 
@@ -164,6 +164,6 @@ func (o *observation) provenSnapshot() metav1.Condition {
 		return observation{report: o.report}.proven()
 	}
 	return condition(v1alpha1.ConditionProven, metav1.ConditionFalse, v1alpha1.ReasonRehearsalFailed,
-		"the newest snapshot works, but the rest of the archive could not be looked after: "+o.unkept+". Nothing is deleted "+
-			"there until that succeeds")
+		"the newest snapshot passed its restore test, but maintenance of the archive failed: "+o.unkept+". No backups "+
+			"expire until it succeeds")
 }

@@ -94,8 +94,8 @@ func (o observation) ready(archiving, proven metav1.Condition, gaps []v1alpha1.A
 	switch {
 	case archiving.Status != metav1.ConditionTrue:
 	case o.refused != "":
-		ready = condition("", metav1.ConditionFalse, v1alpha1.ReasonNotApplied, "the archive goes on as it was, because an "+
-			"edit does not reach it: "+o.refused)
+		ready = condition("", metav1.ConditionFalse, v1alpha1.ReasonNotApplied, "archiving continues with the previous "+
+			"settings, because the new spec cannot be applied: "+o.refused)
 	case proven.Status == metav1.ConditionFalse:
 		ready = proven
 	case len(gaps) > 0 && open(gaps[len(gaps)-1]):
@@ -118,12 +118,13 @@ func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveG
 		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived,
 			"the cluster is hibernated, and nothing is written to it")
 	case r == nil && o.cluster == nil:
-		return no(v1alpha1.ReasonNoCluster, fmt.Sprintf("there is no EtcdCluster %s that has started. What was archived of "+
-			"a former one stays in the store", a.Spec.ClusterName))
+		return no(v1alpha1.ReasonNoCluster, fmt.Sprintf("EtcdCluster %s does not exist or has not started. Existing "+
+			"backups stay in the store", a.Spec.ClusterName))
 	case r == nil && o.waiting == "":
-		return no(v1alpha1.ReasonStarting, "the Pod that archives is being started")
+		return no(v1alpha1.ReasonStarting, "the archiver Pod is starting")
 	case r == nil:
-		return no(v1alpha1.ReasonArchiverNotRunning, "nothing is archived, because its Pod does not answer: "+o.waiting)
+		return no(v1alpha1.ReasonArchiverNotRunning, "nothing is being backed up, because the archiver Pod does not "+
+			"respond: "+o.waiting)
 	case r.Until.IsZero() && r.Problem == "":
 		return no(v1alpha1.ReasonStarting, "the first full copy is being stored")
 	case r.Problem != "" && o.now.Sub(r.Until) > late && o.cluster != nil &&
@@ -131,7 +132,7 @@ func (o observation) archiving(a *v1alpha1.EtcdArchive, gaps []v1alpha1.ArchiveG
 		return no(reasons.ClusterUnavailable.Reason, fmt.Sprintf("nothing is backed up, because EtcdCluster %s is not "+
 			"available: %s", a.Spec.ClusterName, r.Problem))
 	case r.Until.IsZero() || o.now.Sub(r.Until) > late && r.Problem != "":
-		return no(v1alpha1.ReasonNotStored, "what is written to the cluster does not reach the store: "+r.Problem)
+		return no(v1alpha1.ReasonNotStored, "new writes are not being backed up: "+r.Problem)
 	default:
 		return condition(v1alpha1.ConditionArchiving, metav1.ConditionTrue, v1alpha1.ReasonArchived,
 			describeGaps(gaps))
@@ -145,17 +146,17 @@ func (o observation) proven() metav1.Condition {
 	}
 	next := ""
 	if o.unrehearsed != "" {
-		next = ". The next restore cannot be tried, because Kubernetes refuses its Pod: " + o.unrehearsed
+		next = ". The next restore test cannot run, because Kubernetes rejects its Pod: " + o.unrehearsed
 	}
 	switch {
 	case o.failed != "" && (proof == nil || o.failedAt.After(proof.At)):
 		return condition(v1alpha1.ConditionProven, metav1.ConditionFalse, v1alpha1.ReasonRehearsalFailed,
-			"the last restore that was tried failed: "+o.failed+". Nothing is deleted from the store until one succeeds")
+			"the last restore test failed: "+o.failed+". No backups expire until one succeeds")
 	case proof == nil:
 		return condition(v1alpha1.ConditionProven, metav1.ConditionUnknown, v1alpha1.ReasonNotRehearsed,
-			"no restore was tried yet"+next)
+			"no restore test has run yet"+next)
 	default:
 		return condition(v1alpha1.ConditionProven, metav1.ConditionTrue, v1alpha1.ReasonRehearsed,
-			fmt.Sprintf("revision %d came back in etcd %s%s", proof.Revision, proof.Etcd, next))
+			fmt.Sprintf("revision %d passed a restore test with etcd %s%s", proof.Revision, proof.Etcd, next))
 	}
 }

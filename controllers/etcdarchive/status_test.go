@@ -38,9 +38,9 @@ func TestStatusOfAnArchive(t *testing.T) {
 		seen          observation
 		ready, proven string
 	}{
-		"no cluster": {observation{}, "False NoCluster: there is no EtcdCluster demo", "Unknown NotRehearsed"},
+		"no cluster": {observation{}, "False NoCluster: EtcdCluster demo does not exist", "Unknown NotRehearsed"},
 		"the archiver starts": {
-			observation{cluster: serving}, "False Starting: is being started", "Unknown NotRehearsed",
+			observation{cluster: serving}, "False Starting: is starting", "Unknown NotRehearsed",
 		},
 		"its Pod cannot start": {
 			observation{cluster: serving, waiting: "ErrImagePull"}, "False ArchiverNotRunning: ErrImagePull", "Unknown NotRehearsed",
@@ -60,15 +60,15 @@ func TestStatusOfAnArchive(t *testing.T) {
 			observation{cluster: asleep, report: reported(time.Hour, "no members")}, "True Archived: is hibernated", "Unknown NotRehearsed",
 		},
 		"a restore was tried": {
-			observation{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 came back",
+			observation{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",
 		},
 		"the next one is refused": {
 			observation{cluster: serving, report: proven(reported(0, "")), unrehearsed: "exceeded quota"},
-			"True Archived", "True Rehearsed: The next restore cannot be tried, because Kubernetes refuses its Pod: exceeded quota",
+			"True Archived", "True Rehearsed: The next restore test cannot run, because Kubernetes rejects its Pod: exceeded quota",
 		},
 		"the last one failed": {
 			observation{cluster: serving, report: proven(reported(0, "")), failed: "damaged", failedAt: now.Add(-time.Minute)},
-			"False RehearsalFailed: damaged", "False RehearsalFailed: Nothing is deleted",
+			"False RehearsalFailed: damaged", "False RehearsalFailed: No backups expire",
 		},
 		"an edit does not arrive": {
 			observation{cluster: serving, report: proven(reported(0, "")), refused: "exceeded quota"},
@@ -144,16 +144,16 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 		"a schedule that never comes": {
 			schedule: "0 0 30 2 *", cluster: serving, ready: "False BadSchedule: it never occurs", proven: "Unknown NotRehearsed",
 		},
-		"no cluster":                          {ready: "False NoCluster: there is no EtcdCluster demo", proven: "Unknown NotRehearsed"},
+		"no cluster":                          {ready: "False NoCluster: EtcdCluster demo does not exist", proven: "Unknown NotRehearsed"},
 		"the first one is taken":              {cluster: serving, ready: "False Starting: is being taken", proven: "Unknown NotRehearsed"},
-		"none before the cluster went asleep": {cluster: asleep, ready: "False Starting: when it runs again", proven: "Unknown NotRehearsed"},
+		"none before the cluster went asleep": {cluster: asleep, ready: "False Starting: when it wakes up", proven: "Unknown NotRehearsed"},
 		"the first one failed": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(1, "no route", time.Minute)},
 			ready: "False NotStored: The last attempt failed: no route", proven: "Unknown NotRehearsed",
 		},
 		"one was taken": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(0, made(time.Hour, ""), time.Hour)}, newest: 7,
-			ready: "True Archived: due at 2026-01-31T12:00:00Z. Only the states of snapshots", proven: "True Rehearsed: revision 7",
+			ready: "True Archived: due at 2026-01-31T12:00:00Z. Only snapshots", proven: "True Rehearsed: revision 7",
 		},
 		"its Pod is gone": {
 			cluster: serving, known: known, newest: 6, ready: "True Archived: is of 2026-01-31T11:00:00Z", proven: "True Rehearsed: revision 6",
@@ -170,7 +170,7 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 		"the cluster sleeps": {cluster: asleep, known: known, newest: 6, ready: "True Archived: is hibernated", proven: "True Rehearsed"},
 		"a former lineage is damaged": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(1, made(time.Minute, "damaged"), 0)}, newest: 7,
-			ready: "False RehearsalFailed: damaged", proven: "False RehearsalFailed: the newest snapshot works",
+			ready: "False RehearsalFailed: damaged", proven: "False RehearsalFailed: the newest snapshot passed its restore test",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

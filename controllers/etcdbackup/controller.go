@@ -1,4 +1,4 @@
-// Package etcdbackup makes a copy for each EtcdBackup. It only reads the cluster.
+// Package etcdbackup takes one full copy for each EtcdBackup. It only reads from the cluster.
 package etcdbackup
 
 import (
@@ -30,21 +30,21 @@ const (
 	maxMessage = 2400
 )
 
-// Reconciler looks after EtcdBackups.
+// Reconciler reconciles EtcdBackups.
 type Reconciler struct {
 	Client client.Client
 	// Live reads Pods of archives, which are not cached.
 	Live client.Reader
-	// Image is the image of this operator. EtcdRepository has the image of etcd for clusters that name no repository.
-	// PlatformIDs leaves the user IDs of Pods to the platform.
+	// Image is the operator's image. EtcdRepository is the default repository of the etcd image. PlatformIDs lets the
+	// platform assign the user IDs of Pods.
 	Image          string
 	EtcdRepository string
 	PlatformIDs    bool
-	// Manual is where people can read what a message refers to.
+	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
 }
 
-// SetupWithManager wires the reconciler to the manager.
+// SetupWithManager registers the reconciler with the manager.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler) error {
 	if !etcdarchive.Installed(mgr, "EtcdBackup") || !etcdarchive.Installed(mgr, "EtcdArchive") {
 		return nil
@@ -60,7 +60,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler) error {
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdbackups/finalizers,verbs=update
 // +kubebuilder:rbac:groups=batch,resources=jobs,verbs=list;watch;create;delete
 
-// Reconcile makes the copy once, with a Job, and reports the result.
+// Reconcile takes the backup once, with a Job, and reports the result.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	b := &v1alpha1.EtcdBackup{}
 	if err := r.Client.Get(ctx, req.NamespacedName, b); err != nil {
@@ -103,7 +103,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 	}
 	begun := err == nil
 	if begun && !metav1.IsControlledBy(job, b) {
-		seen.waiting = "the Job of a former EtcdBackup with this name is being deleted"
+		seen.waiting = "the Job of a previous EtcdBackup with this name is being deleted"
 		return seen, r.end(ctx, job, etcdarchive.Left(job, b.Spec.ArchiveName)) // what it copies is an older state
 	}
 	a, c, err := r.source(ctx, b, &seen)

@@ -181,7 +181,7 @@ func TestACopyIsGivenUp(t *testing.T) {
 	c := kubernetes(t, begun(), serving())
 	ready(t, c)
 	ends(t, c, "last", 1, "access denied", batchv1.JobFailed)
-	expect(t, ready(t, c), "False NothingStored: access denied. Once that is mended, delete this EtcdBackup")
+	expect(t, ready(t, c), "False NothingStored: access denied. Fix the cause, then delete this EtcdBackup")
 }
 
 // An EtcdBackup that is made again, as from a backup of Kubernetes' objects, means the state of now.

@@ -40,14 +40,15 @@ func missing(
 	case a == nil:
 		return v1alpha1.ReasonNoArchive, fmt.Sprintf("there is no EtcdArchive %s in this namespace", b.Spec.ArchiveName)
 	case c == nil || len(c.Status.Endpoints) == 0:
-		return v1alpha1.ReasonNoCluster, fmt.Sprintf("there is no EtcdCluster %s that has started", a.Spec.ClusterName)
+		return v1alpha1.ReasonNoCluster, fmt.Sprintf("EtcdCluster %s does not exist or has not started", a.Spec.ClusterName)
 	case ptr.Deref(c.Spec.Hibernated, false):
-		return v1alpha1.ReasonNoCluster, fmt.Sprintf("the EtcdCluster %s is hibernated, and has no member to copy", c.Name)
+		return v1alpha1.ReasonNoCluster, fmt.Sprintf("the EtcdCluster %s is hibernated, so no member can be backed up",
+			c.Name)
 	case a.Spec.Snapshots == nil && a.Status.Lineage == nil:
 		ready := ptr.Deref(meta.FindStatusCondition(a.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
 		return v1alpha1.ReasonNoArchive, fmt.Sprintf("the EtcdArchive %s has stored nothing yet: %s", a.Name, ready.Message)
 	case image == "":
-		return v1alpha1.ReasonNoArchive, "the operator does not know its own image: set its flag --image"
+		return v1alpha1.ReasonNoArchive, "the operator does not know its own image: set its --image flag"
 	}
 	return "", ""
 }
@@ -99,19 +100,20 @@ func (o observation) ready(b *v1alpha1.EtcdBackup) metav1.Condition {
 	switch {
 	case o.made != nil:
 		return metav1.Condition{Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonStored, Message: fmt.Sprintf(
-			"revision %d is stored, and came back in etcd %s. spec.restore.to.backupName: %s of an EtcdCluster restores it",
+			"revision %d is stored, and passed a restore test with etcd %s. To restore it, set spec.restore.to.backupName: "+
+				"%s in an EtcdCluster",
 			o.made.Revision, o.made.Etcd, b.Name)}
 	case o.gaveUp:
-		return no(v1alpha1.ReasonNothingStored, "nothing was stored, and nothing will be: "+o.cause()+
-			". Once that is mended, delete this EtcdBackup and create it again")
+		return no(v1alpha1.ReasonNothingStored, "the backup failed and will not be retried: "+o.cause()+
+			". Fix the cause, then delete this EtcdBackup and create it again")
 	case o.reason != "":
 		return no(o.reason, "nothing is stored yet: "+o.missing)
 	case o.failed != "":
-		return no(v1alpha1.ReasonRetrying, "nothing is stored yet, and it is tried again: "+o.failed)
+		return no(v1alpha1.ReasonRetrying, "the backup failed and is being retried: "+o.failed)
 	case o.waiting != "":
-		return no(v1alpha1.ReasonStoring, "the copy is being made: "+o.waiting)
+		return no(v1alpha1.ReasonStoring, "the backup is running: "+o.waiting)
 	default:
-		return no(v1alpha1.ReasonStoring, "the copy is being made")
+		return no(v1alpha1.ReasonStoring, "the backup is running")
 	}
 }
 
@@ -123,6 +125,6 @@ func (o observation) cause() string {
 	case o.failed != "":
 		return o.failed
 	default:
-		return "all attempts have failed, and their Pods are gone"
+		return "all attempts have failed, and their Pods were deleted"
 	}
 }

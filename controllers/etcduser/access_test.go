@@ -95,11 +95,11 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 			want: "False Starting: it does not serve (Restoring)",
 		},
 		"an issuer for all namespaces": {
-			mode: v1alpha1.TLSCertManager, want: "False NoCertificate: an Issuer of its own",
+			mode: v1alpha1.TLSCertManager, want: "False NoCertificate: a dedicated Issuer",
 			change: func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.CertManager.ClientIssuer.Kind = new("ClusterIssuer") },
 		},
 		"a cluster without TLS":              {mode: v1alpha1.TLSDisabled, want: "False NoCertificate: tls.mode Disabled"},
-		"a cluster with certificates of you": {mode: v1alpha1.TLSSecrets, want: "False NoCertificate: whoever runs that CA"},
+		"a cluster with certificates of you": {mode: v1alpha1.TLSSecrets, want: "False NoCertificate: that CA's administrator"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -124,7 +124,7 @@ func TestASecretOfSomebodyElseIsLeftAsItIs(t *testing.T) {
 		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "dns-etcd"}, Data: map[string][]byte{"password": []byte("x")},
 	}
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns"), theirs)
-	w.expect("False OwnershipConflict: Secret dns-etcd was not made for this EtcdUser")
+	w.expect("False OwnershipConflict: Secret dns-etcd does not belong to this EtcdUser")
 	if s := w.secret("dns-etcd"); string(s.Data["password"]) != "x" || len(s.Data) != 1 {
 		t.Errorf("the Secret of somebody else has %d keys now", len(s.Data))
 	}

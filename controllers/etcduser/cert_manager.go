@@ -54,7 +54,8 @@ func (r *Reconciler) fromCertManager(ctx context.Context, u *v1alpha1.EtcdUser, 
 	case encoded == "" && waited < signingTime:
 		return pki.Pair{}, errNotYet
 	case encoded == "":
-		return pki.Pair{}, fmt.Errorf("cert-manager has not signed it. See why: kubectl -n %s describe certificaterequest %s",
+		return pki.Pair{}, fmt.Errorf("cert-manager has not signed it. To see why, run: kubectl -n %s describe "+
+			"certificaterequest %s",
 			o.request.GetNamespace(), o.request.GetName())
 	}
 	certificate, err := base64.StdEncoding.DecodeString(encoded)

@@ -19,7 +19,7 @@ import (
 )
 
 // errUnsigned says that cert-manager has to sign a certificate first.
-var errUnsigned = errors.New("cert-manager was not asked yet")
+var errUnsigned = errors.New("the certificate has not been requested from cert-manager yet")
 
 // request is the certificate that the user wants. It does not outlive what the cluster's owner has chosen.
 func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
@@ -63,7 +63,7 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem string, 
 	case o.unsigned == nil && len(o.signed.Cert) == 0:
 		return pair, "", errUnsigned
 	default:
-		problem = "there is no new certificate: " + cmp.Or(o.unsigned, errors.New("the issuer signs with a CA that the "+
+		problem = "no new certificate was issued: " + cmp.Or(o.unsigned, errors.New("the issuer signs with a CA that the "+
 			"cluster does not use yet, or changes the name or the lifetime")).Error()
 	}
 	for _, p := range has {

@@ -1,4 +1,4 @@
-// Package etcduser looks after EtcdUsers. A user is a client of its cluster: nothing here can change the cluster.
+// Package etcduser reconciles EtcdUsers. A user is a client of its cluster: nothing here can change the cluster.
 package etcduser
 
 import (
@@ -35,17 +35,17 @@ const (
 	maxMessage = 1200
 )
 
-// Reconciler looks after EtcdUsers.
+// Reconciler reconciles EtcdUsers.
 type Reconciler struct {
 	Client client.Client
-	// Secrets has the Secrets of EtcdUsers. They have no label of a cluster, so they are in a cache of their own.
+	// Secrets reads the Secrets of EtcdUsers. They have no cluster label, so they are in a separate cache.
 	Secrets client.Reader
-	// Live reads the API server itself.
+	// Live reads directly from the API server.
 	Live client.Reader
-	// Namespaces that the operator watches; empty: all.
+	// Namespaces are the namespaces that the operator watches. Empty means all.
 	Namespaces []string
 	Now        func() time.Time
-	// Ledger says for which users etcd is ready.
+	// Ledger records which users have been set up in etcd.
 	Ledger *access.Ledger
 
 	woken chan event.GenericEvent
@@ -80,7 +80,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	case errors.As(err, new(*foreignError)):
 		d = refusal(v1alpha1.ReasonOwnershipConflict, err.Error())
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-		d = refusal(v1alpha1.ReasonNotApplied, "Kubernetes refuses a Secret: "+err.Error())
+		d = refusal(v1alpha1.ReasonNotApplied, "Kubernetes rejected a Secret: "+err.Error())
 	case err != nil:
 		return ctrl.Result{}, err
 	}

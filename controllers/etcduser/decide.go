@@ -100,8 +100,8 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	case seen.authority != nil && seen.authority.shared:
 		return refusal(v1alpha1.ReasonNoCertificate, sharedCA(c)), true
 	case seen.grant != nil && seen.grant.Taken:
-		return refusal(v1alpha1.ReasonUserExists, fmt.Sprintf("etcd has a user %[1]s that the operator has not made, and "+
-			"leaves as it is. Choose another name, or run etcdctl user delete %[1]s", rights.Name(u))), true
+		return refusal(v1alpha1.ReasonUserExists, fmt.Sprintf("etcd has a user %[1]s that the operator did not create "+
+			"and will not change. Choose another name, or run etcdctl user delete %[1]s", rights.Name(u))), true
 	default:
 		return decision{}, false
 	}
@@ -129,7 +129,7 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCertificate(u):
 		return decision{again: retry}, true // a former operator has given it
 	default:
-		ready.Message = "the user waits for " + cluster + ": " + seen.held
+		ready.Message = "the user is waiting for " + cluster + ": " + seen.held
 	}
 	return decision{ready: ready}, true
 }
@@ -138,11 +138,11 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 func noCA(c *v1alpha1.EtcdCluster) string {
 	switch mode := resources.TLSMode(c); {
 	case mode == v1alpha1.TLSDisabled:
-		return fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: whoever can connect has all rights, without an EtcdUser",
+		return fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: anyone who can connect has full access, without an EtcdUser",
 			c.Namespace, c.Name, mode)
 	case mode == v1alpha1.TLSSecrets:
-		return fmt.Sprintf("the CA of EtcdCluster %s/%s is not the operator's (tls.mode %s). Get a client certificate from "+
-			"whoever runs that CA", c.Namespace, c.Name, mode)
+		return fmt.Sprintf("the CA of EtcdCluster %s/%s is not managed by the operator (tls.mode %s). Request a client "+
+			"certificate from that CA's administrator", c.Namespace, c.Name, mode)
 	case mode == v1alpha1.TLSCertManager && c.Spec.TLS.CertManager != nil &&
 		strings.HasSuffix(ptr.Deref(c.Spec.TLS.CertManager.ClientIssuer.Kind, ""), "ClusterIssuer"):
 		return sharedCA(c)
@@ -152,8 +152,8 @@ func noCA(c *v1alpha1.EtcdCluster) string {
 }
 
 func sharedCA(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprintf("the client CA of EtcdCluster %s/%s serves others, too, so a certificate would open more than "+
-		"this cluster. Give the cluster an Issuer of its own, whose CA has signed itself", c.Namespace, c.Name)
+	return fmt.Sprintf("the client CA of EtcdCluster %s/%s is shared, so a certificate would grant access beyond this "+
+		"cluster. Give the cluster a dedicated Issuer with a self-signed CA", c.Namespace, c.Name)
 }
 
 // given is the condition of a user whose Secrets are written.

@@ -33,7 +33,8 @@ var errNotYet = errors.New("not yet")
 type foreignError struct{ name string }
 
 func (e *foreignError) Error() string {
-	return fmt.Sprintf("Secret %s was not made for this EtcdUser, and is left as it is. Delete it, or choose another "+
+	return fmt.Sprintf("Secret %s does not belong to this EtcdUser, so the operator leaves it unchanged. Delete it, or "+
+		"choose another "+
 		"name in spec.secrets", e.name)
 }
 

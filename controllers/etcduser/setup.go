@@ -29,7 +29,8 @@ import (
 // workers write the Secrets of a thousand users in seconds when a CA is rotated, and leave the API server to others.
 const workers = 4
 
-// SetupWithManager wires the reconciler to the manager. Cluster is the type with which EtcdClusters are watched.
+// SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
+// are watched.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
 	secrets, err := newSecrets(mgr, r.Namespaces)
 	if err != nil {
@@ -55,7 +56,7 @@ func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) er
 // secretCache has the Secrets of EtcdUsers. The manager starts it before the controllers.
 type secretCache struct{ cache.Cache }
 
-// GetCache is how the manager knows a cache.
+// GetCache lets the manager recognize this runnable as a cache.
 func (s secretCache) GetCache() cache.Cache { return s.Cache }
 
 func newSecrets(mgr ctrl.Manager, namespaces []string) (secretCache, error) {
@@ -96,7 +97,7 @@ func endpointsOf(obj client.Object) []string {
 	return list
 }
 
-// Wake has a user reconciled, because the ledger has news for it.
+// Wake triggers a reconcile of a user whose ledger entry has changed.
 func (r *Reconciler) Wake(ctx context.Context, user client.ObjectKey) {
 	u := &v1alpha1.EtcdUser{}
 	u.Namespace, u.Name = user.Namespace, user.Name
@@ -128,8 +129,8 @@ func (r *Reconciler) usersOfAuthority(ctx context.Context, secret client.Object)
 	}
 }
 
-// Of are the users that a rotation of the cluster's client CA has to wait for. Those who have got nothing yet, or are
-// no longer permitted, do not count.
+// Of returns the users that a rotation of the cluster's client CA must wait for. Users that have no certificate yet or
+// are no longer permitted are excluded.
 func Of(ctx context.Context, cached client.Reader, c *v1alpha1.EtcdCluster) ([]state.User, error) {
 	all, err := access.UsersOf(ctx, cached, client.ObjectKeyFromObject(c))
 	if err != nil || noCA(c) != "" {

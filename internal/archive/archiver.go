@@ -28,34 +28,34 @@ const (
 	maxBehind = 15_000
 )
 
-// Options of an Archiver.
+// Options configure an Archiver.
 type Options struct {
 	Client *clientv3.Client
-	// Metrics are URLs at which members tell their metrics.
+	// Metrics are the URLs of the members' metrics endpoints.
 	Metrics []string
 	Store   Store
-	// Work is a directory for what the store does not have yet, and for a copy of the database while it is taken.
+	// Work is a directory for data that is not uploaded yet, and for a full copy while it is being taken.
 	Work string
-	// Interval is how much time a segment spans: so much can be lost when everything is lost at once.
+	// Interval is the time that one segment spans. It is the most that is lost if the whole cluster is destroyed.
 	Interval time.Duration
-	// Buffer is how many bytes wait in Work at most while the store does not answer.
+	// Buffer is the maximum number of bytes that are kept in Work while the store is unreachable.
 	Buffer int64
 	Log    *slog.Logger
 }
 
-// State is what an Archiver tells of itself.
+// State is the progress that an Archiver reports.
 type State struct {
 	Lineage string `json:"lineage,omitempty"`
-	// Until is a time: all that was written before can be restored from the store, and Revision is the last of it.
+	// Until is the time up to which all writes can be restored from the store, and Revision is the last of them.
 	Until    time.Time `json:"until,omitzero"`
 	Revision int64     `json:"revision,omitempty"`
-	// Gaps counts those that began while this archiver ran.
+	// Gaps is the number of gaps that began while this archiver was running.
 	Gaps int `json:"gaps,omitempty"`
-	// Problem is what it waits for; empty when all is well.
+	// Problem is the error that currently blocks the archiver, or "".
 	Problem string `json:"problem,omitempty"`
 }
 
-// Archiver keeps an archive complete while it runs.
+// Archiver continuously backs up a cluster.
 type Archiver struct {
 	Options
 	outbox  *outbox
@@ -87,7 +87,7 @@ type Archiver struct {
 	state State
 }
 
-// New prepares an archiver.
+// New returns an Archiver that is ready to run.
 func New(o Options) (*Archiver, error) {
 	local, err := NewDirectory(filepath.Join(o.Work, "outbox"))
 	if err != nil {
@@ -103,7 +103,7 @@ func New(o Options) (*Archiver, error) {
 	return a, nil
 }
 
-// State can be asked for at any time.
+// State returns the current progress. It is safe for concurrent use.
 func (a *Archiver) State() State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -119,7 +119,7 @@ func (a *Archiver) tell(change func(*State)) {
 	}
 }
 
-// Run archives until the context ends. Then it stores what it has.
+// Run archives until the context is canceled, and then uploads what is left.
 func (a *Archiver) Run(ctx context.Context) error {
 	storing, stop := context.WithCancel(context.WithoutCancel(ctx))
 	var group sync.WaitGroup
@@ -158,7 +158,7 @@ func (a *Archiver) judge(err error) {
 func (a *Archiver) follow(ctx context.Context) error {
 	if size := a.outbox.size(ctx); size > a.Buffer {
 		a.outbox.wake()
-		return fmt.Errorf("%d bytes wait for the store, and no more fit into the buffer", size)
+		return fmt.Errorf("the buffer is full: %d bytes are waiting for upload", size)
 	}
 	if a.last.Number == 0 && a.lineage.Parent == "" {
 		if err := a.resume(ctx); err != nil {
@@ -171,7 +171,7 @@ func (a *Archiver) follow(ctx context.Context) error {
 	}
 	switch behind := revision - a.last.Number; {
 	case a.last.Number == 0:
-		a.gap = "the archive begins"
+		a.gap = "the archive is new"
 	case behind > maxBehind:
 		a.gap = fmt.Sprintf("the archive is %d revisions behind", behind)
 	}

@@ -156,7 +156,7 @@ func (l timeline) snapshotStands(revision int64) bool {
 func (l timeline) unsure(revision int64, in Stretch) error {
 	return &Unavailable{
 		What: "the state at " + timeText(l.t),
-		Why:  fmt.Sprintf("nobody saw when the revisions %d to %d were written", revision+1, in.Last),
+		Why:  fmt.Sprintf("the times of revisions %d to %d were not recorded", revision+1, in.Last),
 		// Both can be restored by their numbers.
 		Before: &Moment{Revision: revision, Time: in.After}, After: &Moment{Revision: in.Last, Time: in.By},
 	}
@@ -191,6 +191,6 @@ func (l timeline) outside() error {
 }
 
 func clockWentBack(t time.Time, first, again int64) error {
-	return fmt.Errorf("the clock of the archiver went back, so %s was twice: about revision %d, and about revision %d. "+
-		"Name a revision in place of the time", timeText(t), first, again)
+	return fmt.Errorf("the archiver's clock was set back, so %s occurred twice: near revision %d and near revision %d. "+
+		"Specify a revision instead of a time", timeText(t), first, again)
 }

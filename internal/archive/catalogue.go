@@ -9,41 +9,41 @@ import (
 	"time"
 )
 
-// Full is a copy of the whole database: an ordinary snapshot of etcd, compressed.
+// Full describes a full copy of the database, which is a compressed etcd snapshot.
 type Full struct {
-	// Revision is the last in it, and Compacted the one up to which it has no history. Both were read from the copy.
+	// Revision is the copy's last revision, and Compacted is its compaction revision. Both are read from the copy.
 	Revision  int64 `json:"revision"`
 	Compacted int64 `json:"compacted"`
-	// Authentication is the revision of etcd's users and roles, which no watch tells.
+	// Authentication is the revision of etcd's users and roles, which a watch does not report.
 	Authentication uint64 `json:"authentication"`
-	// Etcd is the release that it was taken from, or that whose data it was folded from. Older minors cannot read it.
+	// Etcd is the etcd version that wrote the data. Older minor versions cannot read it.
 	Etcd string `json:"etcd"`
-	// Size is that of the database, in bytes. It is 0 when the description is lost, and only the name is known.
+	// Size is the database size in bytes. It is 0 if the description is lost and only the object name is known.
 	Size int64 `json:"size"`
-	// Sum is that of the database.
+	// Sum is the checksum of the database.
 	Sum string `json:"sum"`
-	// Folded tells that it was made of a former copy and the log, and has one record a key.
+	// Folded reports whether the copy was built from an earlier copy and the log. It then has one record per key.
 	Folded bool      `json:"folded,omitempty"`
 	Taken  time.Time `json:"taken"`
 }
 
-// Catalogue is what a lineage holds, by the names of its objects. What cannot be read is left out.
+// Catalogue lists the contents of a lineage, based on object names. Unreadable objects are omitted.
 type Catalogue struct {
-	// Fulls by revision; of the same one the newest last.
+	// Fulls are sorted by revision, and then from oldest to newest.
 	Fulls []Full
-	// Segments by their first revision. They can overlap.
+	// Segments are sorted by their first revision. They can overlap.
 	Segments []Segment
-	// Head is the newest time at which the archive was known to be complete without new revisions, and HeadRevision the
-	// last one then.
+	// Head is the latest time at which an idle cluster's archive was known to be complete, and HeadRevision is the last
+	// revision at that time.
 	Head         time.Time
 	HeadRevision int64
 	// Bytes is the size of all objects.
 	Bytes int64
-	// Moments are snapshots by schedule, in the order of their times. No log goes on from them.
+	// Moments are the scheduled snapshots, sorted by time. No log follows them.
 	Moments []Moment
-	// Points are the copies with a name, the oldest first.
+	// Points are the named copies, oldest first.
 	Points []Named
-	// Unread are the descriptions that are damaged.
+	// Unread are the damaged descriptions.
 	Unread []*Damaged
 
 	// heads are names of which only the newest is needed.
@@ -54,7 +54,7 @@ type Catalogue struct {
 	undescribed bool
 }
 
-// ReadCatalogue lists a lineage.
+// ReadCatalogue lists the objects of a lineage.
 func ReadCatalogue(ctx context.Context, store Store) (Catalogue, error) {
 	c := Catalogue{undescribed: true}
 	objects, err := store.List(ctx, "")

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/contents"
 )
 
-// Contents tells what can be restored from an archive. A history that cannot be read hides no other.
+// Contents returns what can be restored from an archive. An unreadable history does not hide the others.
 func Contents(ctx context.Context, store Store) (contents.Archive, error) {
 	var a contents.Archive
 	lineages, err := Lineages(ctx, store)
@@ -152,7 +152,8 @@ func lastSecond(s Span) time.Time {
 	return firstSecond(s.From)
 }
 
-// Folders are those of the archives in a store. Below a prefix that was not named they have more than two parts.
+// Folders returns the folders of all archives in a store. Folders below an unspecified prefix have more than two path
+// elements.
 func Folders(ctx context.Context, store Store) ([]string, error) {
 	objects, err := store.List(ctx, "")
 	if err != nil {

@@ -73,7 +73,7 @@ func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avo
 		return f, err
 	}
 	if f.Revision < revision {
-		return f, fmt.Errorf("the copy that a member gave ends with revision %d, but the cluster is at %d", f.Revision,
+		return f, fmt.Errorf("the member's snapshot ends at revision %d, but the cluster is at %d", f.Revision,
 			revision)
 	}
 	if slices.Contains(avoided, f.Name()) {
@@ -95,7 +95,7 @@ func (a *Archiver) copyBeside(ctx context.Context, w *watched) {
 	}
 	w.copying = true
 	last, avoided, lineage := a.last, slices.Clone(a.avoided), a.lineage.ID
-	a.Log.Info("takes a full copy", "because", a.due)
+	a.Log.Info("taking a full copy", "because", a.due)
 	w.group.Go(func() {
 		f, err := a.copyWhile(ctx, last, avoided, lineage)
 		if err != nil && !errors.Is(err, errOther) {
@@ -118,7 +118,7 @@ func (a *Archiver) copyWhile(ctx context.Context, last Revision, avoided []strin
 		return f, err
 	}
 	if last.Number > f.Compacted && len(last.Events) > 0 && !sameEvents(has, last) {
-		return f, fmt.Errorf("%w: revision %d has other content", errOther, last.Number)
+		return f, fmt.Errorf("%w: revision %d has different content", errOther, last.Number)
 	}
 	return f, pushFull(ctx, Within(a.outbox.local, lineage), f, path)
 }
@@ -159,7 +159,7 @@ func (a *Archiver) compare(ctx context.Context, path string, f Full) error {
 		return err
 	}
 	if other > 0 {
-		return fmt.Errorf("%w: of the revisions %d to %d %d events are others", errOther, a.lastSegment.First,
+		return fmt.Errorf("%w: in revisions %d to %d, %d events differ", errOther, a.lastSegment.First,
 			a.lastSegment.Last, other)
 	}
 	return nil

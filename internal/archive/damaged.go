@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// ErrUnreadable is the answer of a store whose object is there, but no longer has the content that was written: it was
-// cut or changed, or went to a storage class from which nothing can be read. To ask again does not help.
-var ErrUnreadable = errors.New("its content cannot be read any more")
+// ErrUnreadable means that an object exists but no longer has its original content: it was truncated, modified, or
+// moved to a storage class that cannot be read. Retrying does not help.
+var ErrUnreadable = errors.New("its content is no longer readable")
 
-// Damaged tells that an object cannot be used: it is gone, cut or changed. What was asked for can often be had without
-// it, in another way. When the store only does not answer, the error is another one.
+// Damaged is the error for an object that is missing, truncated or modified. The requested state can often be rebuilt
+// without it. An unreachable store causes a different error.
 type Damaged struct {
-	// Object is the name below that of its lineage.
+	// Object is the name relative to the lineage.
 	Object string
 	Err    error
 }

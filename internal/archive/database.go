@@ -56,7 +56,7 @@ func describe(path string) (Full, error) {
 		f.Size = tx.Size()
 		meta, keys := tx.Bucket([]byte(metaBucket)), tx.Bucket([]byte(keyBucket))
 		if meta == nil || keys == nil {
-			return errors.New("it is no database of etcd")
+			return errors.New("it is not an etcd database")
 		}
 		f.Compacted = max(revisionOf(meta.Get([]byte(scheduledCompact))), revisionOf(meta.Get([]byte(finishedCompact))))
 		last, _ := keys.Cursor().Last()

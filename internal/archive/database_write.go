@@ -160,7 +160,7 @@ func (d *database) discard() {
 func appendSum(path string) error {
 	f, err := os.OpenFile(path, os.O_RDWR, 0)
 	if err != nil {
-		return fmt.Errorf("write a database's sum: %w", err)
+		return fmt.Errorf("write the database checksum: %w", err)
 	}
 	sum := sha256.New()
 	_, err = io.Copy(sum, f)
@@ -168,7 +168,7 @@ func appendSum(path string) error {
 		_, err = f.Write(sum.Sum(nil))
 	}
 	if err = errors.Join(err, f.Close()); err != nil {
-		return fmt.Errorf("write a database's sum: %w", err)
+		return fmt.Errorf("write the database checksum: %w", err)
 	}
 	return nil
 }

@@ -17,10 +17,10 @@ import (
 // unfinished begins the names of files that are being written. A listing leaves them out.
 const unfinished = ".unfinished-"
 
-// Directory is a Store of files, such as on a mounted volume.
+// Directory is a Store on a file system, such as a mounted volume.
 type Directory struct{ root string }
 
-// NewDirectory opens a directory as a store, and makes it if there is none.
+// NewDirectory opens a directory as a store, and creates it if needed.
 func NewDirectory(root string) (*Directory, error) {
 	if err := os.MkdirAll(root, 0o700); err != nil {
 		return nil, fmt.Errorf("open the archive's directory: %w", err)
@@ -30,12 +30,12 @@ func NewDirectory(root string) (*Directory, error) {
 
 func (d *Directory) path(name string) (string, error) {
 	if !filepath.IsLocal(name) {
-		return "", fmt.Errorf("%q is no name of an object", name)
+		return "", fmt.Errorf("%q is not a valid object name", name)
 	}
 	return filepath.Join(d.root, filepath.FromSlash(name)), nil
 }
 
-// Create writes the file under another name first, and syncs it before it gets its own.
+// Create writes a temporary file, syncs it, and then gives it its final name.
 func (d *Directory) Create(_ context.Context, name string, content io.Reader) error {
 	target, err := d.path(name)
 	if err != nil {
@@ -86,7 +86,7 @@ func (d *Directory) Open(_ context.Context, name string) (io.ReadCloser, error) 
 	return f, nil
 }
 
-// List walks through the directory that the prefix names.
+// List walks the directory that the prefix names.
 func (d *Directory) List(_ context.Context, prefix string) ([]Object, error) {
 	start, err := d.path(path.Join(".", path.Dir(prefix+"x")))
 	if err != nil {

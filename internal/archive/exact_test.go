@@ -72,7 +72,7 @@ func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 	}
 	got := point.Way.Revision
 	if target == (Target{}) && got < want && nothingTellsOfMore(store, got) {
-		if !strings.Contains(point.String(), "with which the archive ends") {
+		if !strings.Contains(point.String(), "the newest in the archive") {
 			t.Fatalf("revision %d is taken for the newest, which is %d, and only %q is told", got, want, point)
 		}
 		want = got

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-var errTorn = errors.New("a record is torn")
+var errTorn = errors.New("a record is truncated")
 
 // fields takes a record apart. After an error everything is zero.
 type fields struct {

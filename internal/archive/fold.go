@@ -39,12 +39,12 @@ type folding struct {
 	deadCount          int
 }
 
-// Folded is what came out of a folding.
+// Folded is the result of applying the log to a full copy.
 type Folded struct {
 	Keys int
-	// Proven tells that the data had the hash that etcd's members gave.
+	// Proven reports whether the data matched the hash that the etcd members reported.
 	Proven bool
-	// Digest is of what a member's database has to hold.
+	// Digest summarizes the keys that a member's database must contain.
 	Digest state.DataDigest
 }
 
@@ -86,8 +86,8 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 		return Folded{}, err
 	}
 	if f.hasher != nil && f.hasher.Sum32() != f.expected.Sum {
-		return Folded{}, fmt.Errorf("the data of revision %d has the hash %d, but the members of the cluster said %d: the "+
-			"archive is not what they held", f.way.Revision, f.hasher.Sum32(), f.expected.Sum)
+		return Folded{}, fmt.Errorf("the data of revision %d has the hash %d, but the members reported %d: the archive "+
+			"differs from the cluster's data", f.way.Revision, f.hasher.Sum32(), f.expected.Sum)
 	}
 	folded := Folded{Keys: f.chosen.keys, Proven: f.hasher != nil}
 	if f.sum != nil {

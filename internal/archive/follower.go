@@ -15,7 +15,7 @@ var errGap = errors.New("the log has a gap")
 
 // errOther tells that another history answers than the one that was archived: that of another cluster, or of one that
 // was put back to a former state.
-var errOther = errors.New("this is another history than the one that was archived")
+var errOther = errors.New("the cluster's history differs from the archived one")
 
 // follower turns what a watch of all keys sends into whole revisions, and sees when one is missing. The watch begins
 // with the last archived revision, not behind it: so a compaction that reached the next one is noticed, which etcd does
@@ -30,19 +30,19 @@ type follower struct {
 func (f *follower) take(r *etcdserverpb.WatchResponse) ([]Revision, error) {
 	switch {
 	case r.GetHeader().GetClusterId() != f.cluster:
-		return nil, fmt.Errorf("%w: cluster %x answers", errOther, r.GetHeader().GetClusterId())
+		return nil, fmt.Errorf("%w: the cluster ID is %x", errOther, r.GetHeader().GetClusterId())
 	case r.GetCompactRevision() != 0:
-		return nil, fmt.Errorf("%w: etcd has compacted up to revision %d, and %d was the last that is archived",
+		return nil, fmt.Errorf("%w: etcd has compacted up to revision %d, but the last archived revision is %d",
 			errGap, r.GetCompactRevision(), f.last.Number)
 	case r.GetCanceled():
-		return nil, fmt.Errorf("etcd ended the watch: %s", r.GetCancelReason())
+		return nil, fmt.Errorf("etcd canceled the watch: %s", r.GetCancelReason())
 	}
 	f.pending = append(f.pending, r.GetEvents()...)
 	if r.GetFragment() || r.GetCreated() {
 		return nil, nil
 	}
 	if at := r.GetHeader().GetRevision(); len(f.pending) == 0 && at > f.last.Number {
-		return nil, fmt.Errorf("%w: etcd has sent all up to revision %d, but %d is the last that came", errGap, at,
+		return nil, fmt.Errorf("%w: etcd reports progress up to revision %d, but the last one received is %d", errGap, at,
 			f.last.Number)
 	}
 	return f.revisions()
@@ -67,7 +67,7 @@ func (f *follower) revisions() ([]Revision, error) {
 		f.pending = f.pending[n:]
 		switch {
 		case r.Number == f.last.Number && len(f.last.Events) > 0 && !sameEvents(r, f.last):
-			return nil, fmt.Errorf("%w: revision %d has other content", errOther, r.Number)
+			return nil, fmt.Errorf("%w: revision %d has different content", errOther, r.Number)
 		case r.Number == f.last.Number:
 			continue
 		case r.Number != f.last.Number+1:

@@ -61,9 +61,9 @@ func TestAnArchiveOfAFormerReleaseOpensWhole(t *testing.T) {
 		want int64
 		told string
 	}{
-		"the newest": {Target{}, last, "with which the archive ends"},
+		"the newest": {Target{}, last, "the newest in the archive"},
 		"a name":     {Target{Name: "before-upgrade"}, f.Named, ""},
-		"a time":     {Target{Time: time.Date(2026, 12, 22, 11, 48, 10, 0, time.UTC)}, f.Named, "had come to the archiver"},
+		"a time":     {Target{Time: time.Date(2026, 12, 22, 11, 48, 10, 0, time.UTC)}, f.Named, "reached the archiver"},
 	} {
 		p, got := keysOf(t, store, tt.to)
 		if diff := cmp.Diff(states[tt.want], got); diff != "" || !strings.Contains(p.String(), tt.told) {

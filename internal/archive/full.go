@@ -67,7 +67,7 @@ func checkSum(path string) (string, error) {
 	}
 	size := info.Size() - sha256.Size
 	if size <= 0 || size%512 != 0 {
-		return "", errors.New("the snapshot is not complete: its sum is missing")
+		return "", errors.New("the snapshot is incomplete: its checksum is missing")
 	}
 	sum, end := sha256.New(), make([]byte, sha256.Size)
 	if _, err := io.CopyN(sum, f, size); err != nil {
@@ -77,7 +77,7 @@ func checkSum(path string) (string, error) {
 		return "", fmt.Errorf("check a snapshot: %w", err)
 	}
 	if got := sum.Sum(nil); !bytes.Equal(got, end) {
-		return "", errors.New("the snapshot is damaged: its sum is another")
+		return "", errors.New("the snapshot is damaged: its checksum does not match")
 	}
 	return hex.EncodeToString(end[:sha256.Size/2]), nil
 }
@@ -119,10 +119,10 @@ func fetchFull(ctx context.Context, store Store, f Full, path string, early bool
 		return damaged(f.Name(), fmt.Errorf("read %s: %w", f.Name(), from.err))
 	}
 	if file := new(os.PathError); errors.As(err, &file) {
-		return fmt.Errorf("bring %s to a file: %w", f.Name(), err)
+		return fmt.Errorf("download %s: %w", f.Name(), err)
 	}
 	if err == nil && sum != f.Sum {
-		err = fmt.Errorf("its sum is %s", sum)
+		err = fmt.Errorf("its checksum is %s", sum)
 	}
 	if err == nil {
 		err = f.compare(path)
@@ -182,7 +182,8 @@ func (f Full) compare(path string) error {
 		f.Compacted, f.Authentication = has.Compacted, has.Authentication
 	}
 	if has.Revision != f.Revision || has.Compacted != f.Compacted || has.Authentication != f.Authentication {
-		return fmt.Errorf("it is of revision %d, compacted at %d, with the users of %d; its description says %d, %d and %d",
+		return fmt.Errorf("it has revision %d, compaction revision %d and auth revision %d, but its description says %d, "+
+			"%d and %d",
 			has.Revision, has.Compacted, has.Authentication, f.Revision, f.Compacted, f.Authentication)
 	}
 	return nil

@@ -44,11 +44,11 @@ func choose(all []history, t Target) (history, error) {
 	var could []history
 	switch {
 	case len(all) == 0:
-		return history{}, errors.New("there is no archive at this place")
+		return history{}, errors.New("there is no archive at this location")
 	case t.Lineage != "":
 		could = slices.DeleteFunc(slices.Clone(all), func(h history) bool { return h.ID != t.Lineage })
 		if len(could) == 0 {
-			return history{}, fmt.Errorf("there is no lineage %s: there are %s", t.Lineage, idsOf(all))
+			return history{}, fmt.Errorf("lineage %s does not exist; the archive has %s", t.Lineage, idsOf(all))
 		}
 	case t.Name != "":
 		could = withPoint(all, t.Name)
@@ -139,7 +139,7 @@ func severalError(all []history) error {
 	var texts []string
 	for _, h := range all {
 		revision, at := h.newest()
-		texts = append(texts, fmt.Sprintf("%s ends with %s", h.ID, Moment{Revision: revision, Time: at}))
+		texts = append(texts, fmt.Sprintf("%s ends at %s", h.ID, Moment{Revision: revision, Time: at}))
 	}
-	return fmt.Errorf("several histories could be meant, so name one as the lineage: %s", strings.Join(texts, "; "))
+	return fmt.Errorf("several histories match, so specify one as the lineage: %s", strings.Join(texts, "; "))
 }

@@ -24,12 +24,12 @@ func TestTheNewestIsThatOfTheHistoryThatGoesOn(t *testing.T) {
 		to   Target
 		want string // an ID, or what the refusal says
 	}{
-		"GitOps made an empty cluster after a disaster":     {[]history{lost, empty}, Target{}, "lost ends with revision 5000"},
+		"GitOps made an empty cluster after a disaster":     {[]history{lost, empty}, Target{}, "lost ends at revision 5000"},
 		"nothing was stored of the cluster that came after": {[]history{lost, began("new", 2, 0, 0)}, Target{}, "lost"},
 		"a restore goes on":                        {[]history{lost, restored}, Target{}, "restored"},
 		"a restore goes on after an empty cluster": {[]history{lost, empty, restored}, Target{}, "restored"},
 		"one is named":                             {[]history{lost, empty}, Target{Lineage: "lost"}, "lost"},
-		"none has that name":                       {[]history{lost}, Target{Lineage: "x"}, "there is no lineage x: there are lost"},
+		"none has that name":                       {[]history{lost}, Target{Lineage: "x"}, "lineage x does not exist; the archive has lost"},
 		"a time before the disaster":               {[]history{lost, empty}, Target{Time: day(2).Add(-time.Hour)}, "lost"},
 		"a time after it":                          {[]history{lost, empty}, Target{Time: day(2).Add(time.Minute)}, "empty"},
 		"a revision that only one had":             {[]history{lost, empty}, Target{Revision: 300}, "lost"},

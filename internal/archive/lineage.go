@@ -16,15 +16,15 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// Lineage is one history of revisions. Another one begins when a cluster answers that does not go on where the archive
-// ends: after a restore, or when a cluster of the same name was made anew. So nothing is ever written over.
+// Lineage is one history of revisions. A new one begins when the cluster does not continue where the archive ends, for
+// example after a restore or after the cluster was recreated. So nothing is ever overwritten.
 type Lineage struct {
-	// ID is the folder of its objects.
+	// ID is the name of the lineage's folder.
 	ID      string    `json:"id"`
 	Created time.Time `json:"created"`
 	// Cluster is etcd's cluster ID.
 	Cluster uint64 `json:"cluster"`
-	// Parent is the lineage before it, and ParentRevision where that ended; empty for the first.
+	// Parent is the previous lineage, and ParentRevision is its last revision. Both are empty for the first lineage.
 	Parent         string `json:"parent,omitempty"`
 	ParentRevision int64  `json:"parentRevision,omitempty"`
 }
@@ -39,8 +39,8 @@ func newLineage(cluster uint64, parent string, revision int64) Lineage {
 	}
 }
 
-// Lineages are those in the store, the oldest first. One whose own description is lost or damaged is known by its
-// folder: then its cluster is not known, and Created is what its name tells.
+// Lineages returns the lineages in the store, oldest first. If the description of one is missing or damaged, its
+// cluster ID is unknown and Created is derived from the folder name.
 func Lineages(ctx context.Context, store Store) ([]Lineage, error) {
 	objects, err := store.List(ctx, "")
 	if err != nil {
@@ -147,7 +147,7 @@ func (a *Archiver) askAlways(ctx context.Context) {
 // begin starts a lineage, whose parent is known already.
 func (a *Archiver) begin(ctx context.Context, cluster uint64) error {
 	a.lineage = newLineage(cluster, a.lineage.Parent, a.lineage.ParentRevision)
-	a.Log.Info("a history begins", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
+	a.Log.Info("starting a new history", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
 	return a.describe(ctx, a.lineage)
 }
 

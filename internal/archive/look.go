@@ -60,6 +60,6 @@ func (a *Archiver) learn(f facts) {
 	case f.authentication > a.full.Authentication:
 		a.due = "users or roles have changed"
 	case older:
-		a.due = fmt.Sprintf("the cluster has gone back to etcd %s", f.version)
+		a.due = fmt.Sprintf("the cluster was downgraded to etcd %s", f.version)
 	}
 }

@@ -11,8 +11,8 @@ import (
 // mergedBytes is the size up to which segments are joined.
 const mergedBytes = 16 << 20
 
-// Merge joins the segments that ended before a time into few large ones, so that an archive stays cheap to list. The
-// small ones are deleted once the large one was read back.
+// Merge combines the segments that ended before a time into a few large ones, so that listing the archive stays cheap.
+// The small segments are deleted after the large one has been read back.
 func Merge(ctx context.Context, store Store, before time.Time) (merged int, err error) {
 	err = avoiding(ctx, store, func() error {
 		n, err := mergeAll(ctx, store, before)

@@ -5,14 +5,13 @@ import (
 	"time"
 )
 
-// Moment tells which revision was the newest at a time. A snapshot by schedule stands for all that follow until the
-// next one.
+// Moment records the newest revision at a point in time. A scheduled snapshot represents all times until the next.
 type Moment struct {
 	Revision int64
 	Time     time.Time // zero when it is not known
 }
 
-// String tells it to a person, who can copy both into a restore.
+// String formats the revision and the time so that either can be pasted into a restore.
 func (m Moment) String() string {
 	if m.Time.IsZero() {
 		return fmt.Sprintf("revision %d", m.Revision)

@@ -14,15 +14,15 @@ import (
 // settled is how long a named point is spared whatever is said of it: who says it may not have heard of the point yet.
 const settled = 24 * time.Hour
 
-// Named is a copy with a name. Retention spares it as long as this object is in the store.
+// Named is a named copy. Retention keeps the copy as long as this object is in the store.
 type Named struct {
 	Name string `json:"name"`
-	// ID tells apart points that had the same name one after the other: the UID of the EtcdBackup.
+	// ID is the UID of the EtcdBackup. It distinguishes backups that reused a name.
 	ID string `json:"id"`
-	// Owner is the UID of the EtcdArchive that it was made for. Nobody else can give it up: that of a former Kubernetes
-	// stays until a person deletes the object.
+	// Owner is the UID of the EtcdArchive. Only the owner releases the copy, so one from an earlier Kubernetes cluster
+	// stays until an administrator deletes this object.
 	Owner string `json:"owner,omitempty"`
-	// Full is the name of the copy.
+	// Full is the object name of the copy.
 	Full     string    `json:"full"`
 	Revision int64     `json:"revision"`
 	Time     time.Time `json:"time"`
@@ -30,16 +30,16 @@ type Named struct {
 
 func (n Named) object() string { return pointDir + n.Name + "/" + n.ID + describeSuffix }
 
-// Keep names a copy, once. Without an ID the revision tells it from others of the same name.
+// Keep gives a copy a name, once. Without an ID, the revision distinguishes it from others of the same name.
 func Keep(ctx context.Context, store Store, n Named) error {
 	if strings.Contains(n.Name, "/") || n.Name == "" {
-		return fmt.Errorf("%q is no name of a point", n.Name)
+		return fmt.Errorf("%q is not a valid backup name", n.Name)
 	}
 	n.ID = cmp.Or(n.ID, strconv.FormatInt(n.Revision, 10))
 	return writeJSON(ctx, store, n.object(), n)
 }
 
-// Recall finds a point that was made already, by name and ID; nil when there is none.
+// Recall returns the existing named copy with this name and ID, or nil.
 func Recall(ctx context.Context, store Store, wanted Named) (*Taken, error) {
 	if wanted.ID == "" {
 		return nil, nil //nolint:nilnil // there is none
@@ -62,7 +62,7 @@ func Recall(ctx context.Context, store Store, wanted Named) (*Taken, error) {
 	return nil, nil //nolint:nilnil // as above
 }
 
-// Release gives up the points of an owner that are not among the kept IDs, so that retention goes on with their copies.
+// Release removes the owner's named copies whose IDs are not listed as kept, so that retention applies to them again.
 func Release(ctx context.Context, store Store, owner string, kept []string, now time.Time) error {
 	c, err := ReadCatalogue(ctx, store)
 	if err != nil {
@@ -90,7 +90,7 @@ func (c Catalogue) full(name string) int {
 func (c Catalogue) named(name string) (Way, time.Time, error) {
 	for _, d := range c.Unread {
 		if strings.HasPrefix(d.Object, pointDir+name+"/") {
-			return Way{}, time.Time{}, fmt.Errorf("nobody knows which revision has the name %s: %w. Name a revision or a time",
+			return Way{}, time.Time{}, fmt.Errorf("the revision of backup %s is unknown: %w. Specify a revision or a time",
 				name, d)
 		}
 	}
@@ -107,7 +107,7 @@ func (c Catalogue) named(name string) (Way, time.Time, error) {
 		return way, n.Time, err
 	}
 	if len(names) == 0 {
-		return Way{}, time.Time{}, fmt.Errorf("there is no point %s, nor any other with a name", name)
+		return Way{}, time.Time{}, fmt.Errorf("backup %s does not exist, and the archive has no other named backups", name)
 	}
-	return Way{}, time.Time{}, fmt.Errorf("there is no point %s: there are %s", name, strings.Join(names, ", "))
+	return Way{}, time.Time{}, fmt.Errorf("backup %s does not exist; the archive has %s", name, strings.Join(names, ", "))
 }

@@ -24,7 +24,7 @@ const (
 	logSuffix      = ".log.zst"
 )
 
-// Name is that of the segment's object. It tells revisions and times, so that nothing has to be read to find one.
+// Name returns the segment's object name. It contains revisions and times, so a listing is enough to find a segment.
 func (s Segment) Name() string {
 	return fmt.Sprintf("%s%016d-%016d-%013d-%013d-%s%s", logDir, s.First, s.Last, s.From.UnixMilli(), s.Until.UnixMilli(),
 		s.Sum, logSuffix)
@@ -41,7 +41,7 @@ func parseSegment(name string) (Segment, bool) {
 	return s, isLog && ends && err == nil && n == 5 && s.Name() == name
 }
 
-// Name is that of the full copy's object; beside it lies its description, which is written last.
+// Name returns the full copy's object name. Its description is stored next to it, and is written last.
 func (f Full) Name() string {
 	return fmt.Sprintf("%s%016d-%s%s", fullDir, f.Revision, f.Sum, fullSuffix)
 }

@@ -14,7 +14,7 @@ var versionKeys = []struct{ bucket, key string }{ //nolint:gochecknoglobals // a
 	{metaBucket, "storageVersion"}, {"cluster", "clusterVersion"},
 }
 
-// NeededMinor is the oldest minor of etcd that a database is for, such as 3.7; empty when the database does not tell.
+// NeededMinor returns the oldest etcd minor version that can use a database, such as 3.7, or "" if it is not recorded.
 func NeededMinor(path string) (string, error) {
 	needed := ""
 	err := datadir.View(path, func(tx *bolt.Tx) error {

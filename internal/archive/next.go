@@ -9,16 +9,16 @@ import (
 	"time"
 )
 
-// Proof tells that a full copy was made of the one before it and the log, and what it was compared with. Only copies
-// that are proven replace older ones.
+// Proof records that a full copy was rebuilt from the previous copy and the log, and how it was verified. Only verified
+// copies replace older ones.
 type Proof struct {
-	// Full is the name of the copy.
+	// Full is the object name of the copy.
 	Full     string `json:"full"`
 	Revision int64  `json:"revision"`
 	Keys     int    `json:"keys"`
-	// Hash tells that the data had the hash that a majority of the members had given when they compacted it.
+	// Hash reports whether the data matched the hash that a majority of the members reported at compaction.
 	Hash bool `json:"hash"`
-	// Etcd is the release that served the data in the rehearsal; empty when there was none.
+	// Etcd is the etcd version that served the data in the restore test, or "" if there was no test.
 	Etcd string    `json:"etcd,omitempty"`
 	At   time.Time `json:"at"`
 }
@@ -28,18 +28,19 @@ func (p Proof) name() string {
 }
 
 func brokenCopy(f Full, err error) error {
-	return fmt.Errorf("the copy of revision %d does not work: %w", f.Revision, err)
+	return fmt.Errorf("the copy of revision %d failed its restore test: %w", f.Revision, err)
 }
 
-// ErrNothingNew tells that there is no newer full copy to make.
-var ErrNothingNew = errors.New("the log has nothing new")
+// ErrNothingNew means that there are no new revisions to build a full copy from.
+var ErrNothingNew = errors.New("the log has no new revisions")
 
-// Rehearsal starts an etcd on a snapshot and tells its release; an error when it does not serve what is in there.
+// Rehearsal is a restore test. It starts etcd on a snapshot and returns the etcd version, or an error if etcd does not
+// serve the snapshot's data.
 type Rehearsal func(ctx context.Context, snapshot string, revision int64, keys int) (etcd string, err error)
 
-// Advance makes the next full copy of a lineage, from the newest one and the log, and proves it. It does not touch the
-// cluster. The copy is of the newest revision of which members gave a hash, or of the last one where they gave none. If
-// nothing was written since the newest copy, that one is proven.
+// Advance builds and verifies the next full copy of a lineage from the newest copy and the log, without contacting the
+// cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
+// written since the newest copy, it verifies that copy.
 func Advance(ctx context.Context, store Store, work string, rehearse Rehearsal) (p Proof, err error) {
 	err = avoiding(ctx, store, func() (err error) {
 		p, err = advance(ctx, store, work, rehearse)

@@ -60,7 +60,7 @@ func (o *outbox) empty(ctx context.Context) (bool, error) {
 		}
 		err = o.store.Create(ctx, object.Name, content)
 		if err = errors.Join(err, content.Close()); err != nil {
-			return true, fmt.Errorf("the store does not take the archive: %w", err)
+			return true, fmt.Errorf("upload the archive: %w", err)
 		}
 		if err := o.local.Delete(ctx, object.Name); err != nil {
 			return true, err

@@ -10,8 +10,8 @@ import (
 	"sync"
 )
 
-// Places is one store whose objects lie in several places, as when a prefix was once written in another way. All of
-// them are read. A folder goes on where it began, and a new one begins in the first place.
+// Places is a store whose objects are spread over several locations, for example because a prefix was once spelled
+// differently. All locations are read. An existing folder stays where it is, and a new one goes to the first location.
 func Places(first Store, others ...Store) Store {
 	if len(others) == 0 {
 		return first

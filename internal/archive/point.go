@@ -12,22 +12,21 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// Target says which state is wanted: that of a revision, of a time, or of a named point; the newest where none is
-// given.
+// Target selects the state to restore by revision, time or backup name. The zero value selects the newest state.
 type Target struct {
-	// Lineage is needed only where several can be meant.
+	// Lineage is required only if several lineages match.
 	Lineage  string
 	Revision int64
 	Time     time.Time
 	Name     string
 }
 
-// Flags read a target from a command line.
+// Flags defines the command-line flags that set the target.
 func (t *Target) Flags(fs *flag.FlagSet) {
-	fs.StringVar(&t.Lineage, "lineage", "", "the history that is meant, where several have such a state")
-	fs.Int64Var(&t.Revision, "revision", 0, "revision whose state is wanted; default: the newest")
-	fs.StringVar(&t.Name, "backup", "", "name of the EtcdBackup whose state is wanted")
-	fs.Func("time", "time whose state is wanted, as in 2026-01-31T12:00:00Z", func(s string) (err error) {
+	fs.StringVar(&t.Lineage, "lineage", "", "history to restore from, if several match")
+	fs.Int64Var(&t.Revision, "revision", 0, "revision to restore (default: the newest)")
+	fs.StringVar(&t.Name, "backup", "", "name of the EtcdBackup to restore")
+	fs.Func("time", "point in time to restore, such as 2026-01-31T12:00:00Z", func(s string) (err error) {
 		t.Time, err = time.Parse(time.RFC3339, s)
 		return err
 	})
@@ -37,39 +36,39 @@ func (t *Target) Flags(fs *flag.FlagSet) {
 type Point struct {
 	Lineage Lineage
 	Way     Way
-	// Time is when its last revision was written, or when the snapshot was taken that stands for the time that was asked
-	// for.
+	// Time is when the last revision was written, or when the snapshot that represents the requested time was taken.
 	Time time.Time
-	// Came tells that a former release wrote the log, which knew only when revisions came to the archiver.
+	// Came reports whether an earlier release wrote the log, and recorded only when revisions reached the archiver.
 	Came bool
-	// Newest tells that the last state was asked for.
+	// Newest reports whether the newest state was requested.
 	Newest bool
-	// Highest is the last revision that any lineage holds. Clients can have seen it.
+	// Highest is the highest revision in any lineage. Clients may have seen it.
 	Highest int64
 
 	// held is what the lineage holds, for another way when an object of this one is damaged.
 	held Catalogue
 }
 
-// String tells a person which state it is.
+// String describes the state for users.
 func (p Point) String() string {
 	state := Moment{Revision: p.Way.Revision, Time: p.Time}
 	switch {
 	case p.Way.Snapshot:
-		return state.String() + ", a snapshot: no newer one was taken before the time that was asked for"
+		return state.String() + ", the last snapshot before the requested time"
 	case p.Newest:
-		return state.String() + ", with which the archive ends"
+		return state.String() + ", the newest in the archive"
 	case p.Came:
-		return state.String() + ", by which it had come to the archiver. A former release did not note when it was written"
+		return state.String() + ", which is when it reached the archiver. An earlier release did not record when it was " +
+			"written"
 	default:
 		return state.String()
 	}
 }
 
-// Find looks a state up, without reading more of the archive than it needs.
+// Find resolves a target, and reads as little of the archive as possible.
 func Find(ctx context.Context, store Store, t Target) (Point, error) {
 	if t.Time.After(time.Now()) {
-		return Point{}, fmt.Errorf("the time %s has not come yet", timeText(t.Time))
+		return Point{}, fmt.Errorf("the time %s is in the future", timeText(t.Time))
 	}
 	all, err := histories(ctx, store)
 	if err != nil {
@@ -108,12 +107,12 @@ func (h history) find(ctx context.Context, t Target) (p Point, err error) {
 	return p, err
 }
 
-// Build writes the state of a point to a file, as a snapshot of etcd. The directory is for what is needed meanwhile.
+// Build writes the state of a point to an etcd snapshot file. The directory is used for temporary files.
 func Build(ctx context.Context, store Store, p Point, work, out string) (Folded, error) {
 	return p.build(ctx, store, work, out, func() *datadir.Sum { return nil })
 }
 
-// BuildDatabase does the same for a member, whose database has no sum at its end.
+// BuildDatabase is like Build, but writes a member's database, which has no trailing checksum.
 func BuildDatabase(ctx context.Context, store Store, p Point, work, out string) (Folded, error) {
 	return p.build(ctx, store, work, out, datadir.NewSum)
 }
@@ -134,7 +133,7 @@ func (p Point) build(
 		p.held = p.held.without(d.Object)
 		way, none := p.held.To(p.Way.Revision)
 		if none != nil {
-			return Folded{}, fmt.Errorf("%w. This came to light: %w", none, d)
+			return Folded{}, fmt.Errorf("%w. Cause: %w", none, d)
 		}
 		p.Way = way
 	}

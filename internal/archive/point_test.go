@@ -21,8 +21,8 @@ func TestATimeIsFoundUnlessTheClockWentBack(t *testing.T) {
 		"at the end of one":                  {minutes: []int{1, 2, 3, 4, 5, 6}, at: 3, want: 4},
 		"between two revisions":              {minutes: []int{1, 2, 3, 6, 7, 8}, at: 5, want: 4},
 		"before it went back":                {minutes: []int{2, 6, 7, 4, 5, 8}, at: 3, want: 2},
-		"when it was twice, in one segment":  {minutes: []int{1, 2, 3, 4, 9, 5, 10, 11, 12}, at: 6, problem: "revision 6, and about revision 7"},
-		"when it was twice, in two segments": {minutes: []int{1, 6, 7, 8, 9, 10, 4, 5, 11}, at: 7, problem: "revision 5, and about revision 8"},
+		"when it was twice, in one segment":  {minutes: []int{1, 2, 3, 4, 9, 5, 10, 11, 12}, at: 6, problem: "revision 6 and near revision 7"},
+		"when it was twice, in two segments": {minutes: []int{1, 6, 7, 8, 9, 10, 4, 5, 11}, at: 7, problem: "revision 5 and near revision 8"},
 		"in the future":                      {minutes: []int{1, 2, 3}, at: 4, problem: "the archive ends before it"},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -14,20 +14,20 @@ import (
 	"github.com/quorate/quorate/internal/etcd/localetcd"
 )
 
-// Programs are etcd's own, with which a snapshot is brought back.
+// Programs are the etcd binaries that restore a snapshot.
 type Programs struct {
 	Etcd, Etcdutl string
-	// FirstPort of three on the loopback interface.
+	// FirstPort is the first of three consecutive loopback ports.
 	FirstPort int
 }
 
-// Rehearse brings a snapshot back as a person would, in a directory of its own, and asks the etcd that runs on it.
+// Rehearse runs a restore test: it restores a snapshot into a separate directory, starts etcd on it, and queries it.
 func (p Programs) Rehearse(work string) Rehearsal {
 	return func(ctx context.Context, snapshot string, revision int64, keys int) (string, error) {
 		dir := filepath.Join(work, "rehearsal")
 		defer func() { _ = os.RemoveAll(dir) }() // the next one clears it
 		if err := os.RemoveAll(dir); err != nil {
-			return "", fmt.Errorf("clear what a former rehearsal has left: %w", err)
+			return "", fmt.Errorf("clean up after an earlier restore test: %w", err)
 		}
 		if err := localetcd.Run(ctx, p.Etcdutl, "snapshot", "restore", snapshot, "--data-dir="+dir); err != nil {
 			return "", err
@@ -60,7 +60,7 @@ func admitAll(path string) error {
 		return auth.Put([]byte(authEnabledKey), []byte{0})
 	})
 	if err = errors.Join(err, db.Close()); err != nil {
-		return fmt.Errorf("turn authentication off for the rehearsal: %w", err)
+		return fmt.Errorf("disable authentication for the restore test: %w", err)
 	}
 	return nil
 }
@@ -69,12 +69,12 @@ func admitAll(path string) error {
 func holds(ctx context.Context, url string, revision int64, keys int) (version string, err error) {
 	c, err := clientv3.New(clientv3.Config{Endpoints: []string{url}, Logger: zap.NewNop()})
 	if err != nil {
-		return "", fmt.Errorf("ask the restored etcd: %w", err)
+		return "", fmt.Errorf("query the restored etcd: %w", err)
 	}
 	defer func() { _ = c.Close() }() // it was asked
 	r, err := c.Get(ctx, "\x00", clientv3.WithFromKey(), clientv3.WithCountOnly())
 	if err != nil {
-		return "", fmt.Errorf("ask the restored etcd: %w", err)
+		return "", fmt.Errorf("query the restored etcd: %w", err)
 	}
 	if r.Count != int64(keys) || r.Header.Revision != revision {
 		return "", fmt.Errorf("the restored etcd has %d keys at revision %d, want %d at revision %d", r.Count,
@@ -82,7 +82,7 @@ func holds(ctx context.Context, url string, revision int64, keys int) (version s
 	}
 	status, err := c.Status(ctx, url)
 	if err != nil {
-		return "", fmt.Errorf("ask the restored etcd: %w", err)
+		return "", fmt.Errorf("query the restored etcd: %w", err)
 	}
 	return status.Version, nil
 }

@@ -9,7 +9,7 @@ import (
 	"sync"
 )
 
-// Remember reads each description of a store only once: none ever changes, and a store counts requests.
+// Remember caches the descriptions in a store. They never change, and object storage charges per request.
 func Remember(store Store) Store { return &remembered{Store: store, known: map[string][]byte{}} }
 
 type remembered struct {

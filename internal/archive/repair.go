@@ -37,9 +37,9 @@ func newRepairs() *repairs {
 	return &repairs{wanted: make(chan Report, 1), due: make(chan dueCopy), hopeless: map[int64]bool{}}
 }
 
-// Survey lists the lineage that is written. What is missing counts once two listings agree, and then it is archived
-// again: a listing can miss what was joined or stored meanwhile. Again tells that the next one should follow soon. It
-// is called by one goroutine at a time.
+// Survey lists the current lineage. Missing revisions are archived again once two listings agree, because a single
+// listing can miss objects that were merged or uploaded meanwhile. The result again asks for another call soon. Survey
+// is not safe for concurrent use.
 func (a *Archiver) Survey(ctx context.Context) (r Report, again bool, err error) {
 	stored := a.State()
 	r, err = survey(ctx, Within(a.Store, stored.Lineage), stored)
@@ -86,7 +86,7 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage Lineage) {
 		a.repairs.began = time.Now()
 		if r.undescribed {
 			if err := a.describe(ctx, lineage); err != nil {
-				a.Log.Warn("cannot describe the history again", "error", err)
+				a.Log.Warn("cannot rewrite the description of the history", "error", err)
 			}
 		}
 		open := slices.IndexFunc(r.Holes, func(h Hole) bool { return h.Open })
@@ -108,7 +108,8 @@ func (a *Archiver) fillAll(ctx context.Context, lineage Lineage, lost []Hole) (c
 			continue
 		}
 		err := a.fill(ctx, lineage, h)
-		a.Log.Info("the store lacks revisions", "first", h.First, "last", h.Last, "archived again", err == nil, "error", err)
+		a.Log.Info("revisions are missing from the store", "first", h.First, "last", h.Last, "archived again",
+			err == nil, "error", err)
 		switch {
 		case err != nil:
 			a.repairs.hopeless[h.First] = errors.Is(err, errGap)
@@ -123,7 +124,7 @@ func (a *Archiver) fillAll(ctx context.Context, lineage Lineage, lost []Hole) (c
 // fill watches a stretch once more, and stores it. When it was written is known from the revisions next to it.
 func (a *Archiver) fill(ctx context.Context, lineage Lineage, h Hole) error {
 	if h.Last-h.First > maxBehind {
-		return fmt.Errorf("%w: its revisions are too many for a watch", errGap)
+		return fmt.Errorf("%w: too many revisions to fetch with a watch", errGap)
 	}
 	ctx, cancel := context.WithTimeout(ctx, repairTime)
 	defer cancel()

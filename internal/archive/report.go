@@ -7,16 +7,16 @@ import (
 	"time"
 )
 
-// Report is what an archiver tells the operator.
+// Report is what an archiver reports to the operator.
 type Report struct {
 	State
-	// From is the earliest moment of the lineage that can be restored.
+	// From is the earliest time in the lineage that can be restored.
 	From time.Time `json:"from,omitzero"`
-	// Holes are stretches of time after it that cannot be.
+	// Holes are the later time ranges that cannot be restored.
 	Holes []Hole `json:"holes,omitempty"`
-	// Bytes is what the lineage takes in the store.
+	// Bytes is the size of the lineage in the store.
 	Bytes int64 `json:"bytes,omitempty"`
-	// Proof is the newest; nil before the first.
+	// Proof is the newest verification, or nil before the first.
 	Proof *Proof `json:"proof,omitempty"`
 	// lost are revisions that no segment has, between others that are there.
 	lost []Hole
@@ -26,27 +26,27 @@ type Report struct {
 	undescribed bool
 }
 
-// Made is what the operator is told of a copy that was asked for.
+// Made is the result of an on-demand or scheduled copy, as reported to the operator.
 type Made struct {
 	Lineage  string    `json:"lineage"`
 	Revision int64     `json:"revision"`
 	Time     time.Time `json:"time"`
-	// Size is that of the database, in bytes.
+	// Size is the database size in bytes.
 	Size int64 `json:"size"`
-	// Etcd is the release that served the newest copy when that was tried.
+	// Etcd is the etcd version that served the newest copy in its restore test.
 	Etcd string `json:"etcd"`
-	// From is the earliest moment of the lineage that can be restored.
+	// From is the earliest time in the lineage that can be restored.
 	From time.Time `json:"from"`
-	// Bytes is what the lineage takes in the store.
+	// Bytes is the size of the lineage in the store.
 	Bytes int64 `json:"bytes"`
-	// Problem is what went wrong after the copy was stored.
+	// Problem is an error that occurred after the copy was stored.
 	Problem string `json:"problem,omitempty"`
 }
 
 // maxProblem leaves room for the rest in the termination message of a container.
 const maxProblem = 2000
 
-// Tell describes the copy. Failed is what went wrong later.
+// Tell describes the copy. The argument failed is an error that occurred after it was stored.
 func (t Taken) Tell(ctx context.Context, store Store, failed error) (Made, error) {
 	store = Within(store, t.Lineage.ID)
 	survey, err := Survey(ctx, store)
@@ -67,7 +67,7 @@ func (t Taken) Tell(ctx context.Context, store Store, failed error) (Made, error
 	return m, nil
 }
 
-// Survey tells what a lineage holds.
+// Survey reports the contents of a lineage.
 func Survey(ctx context.Context, store Store) (Report, error) { return survey(ctx, store, State{}) }
 
 // survey looks for all that an archiver knows to have stored.

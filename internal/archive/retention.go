@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// Expire deletes what neither a moment of the window nor a named point needs, and returns how many objects went.
+// Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number.
 func Expire(ctx context.Context, store Store, now time.Time, window time.Duration) (int, error) {
 	c, err := ReadCatalogue(ctx, store)
 	if err != nil {

@@ -11,11 +11,11 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// Revision is one revision of etcd: all that a single write changed.
+// Revision is one etcd revision: all changes of a single write.
 type Revision struct {
 	Number int64
-	// Time is when it had been written at the latest, and After when it had not yet; zero when nobody knows. etcd itself
-	// records no times.
+	// Time and After bound when the revision was written: after After, and no later than Time. They are zero if unknown.
+	// etcd itself records no times.
 	Time, After time.Time
 	Events      []Event
 }
@@ -23,23 +23,23 @@ type Revision struct {
 // Event is the change of one key.
 type Event struct {
 	Deleted bool
-	// Record is the key with its content, encoded as in etcd's own database; of a deletion the key alone.
+	// Record is the key and its value, encoded as in etcd's database. For a deletion it contains only the key.
 	Record []byte
 }
 
-// Hash is what a majority of the members say of their data when they compact it. It covers each record that is left
-// below Compacted, and each one from there to Revision.
+// Hash is the data hash that a majority of the members reported at compaction. It covers the remaining records below
+// Compacted, and all records from there to Revision.
 type Hash struct {
 	Revision, Compacted int64
 	Sum                 uint32
 }
 
-// Segment is a stretch of the log: whole revisions without a gap.
+// Segment is a part of the log: consecutive, complete revisions.
 type Segment struct {
 	First, Last int64
 	// From and Until are the times of the first and the last revision.
 	From, Until time.Time
-	// Sum is that of the object's content, and Size its length where the store told it.
+	// Sum is the object's checksum, and Size its length if the store reported it.
 	Sum  string
 	Size int64
 }

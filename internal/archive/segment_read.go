@@ -46,7 +46,7 @@ func fetchSegment(ctx context.Context, store Store, name string, s Segment) ([]b
 		return nil, damaged(name, fmt.Errorf("read %s: %w", name, err))
 	}
 	if sum := sumOf(b.Bytes()); sum != s.Sum {
-		return nil, &Damaged{Object: name, Err: fmt.Errorf("%w: it has the sum %s", ErrUnreadable, sum)}
+		return nil, &Damaged{Object: name, Err: fmt.Errorf("%w: its checksum is %s", ErrUnreadable, sum)}
 	}
 	return b.Bytes(), nil
 }
@@ -69,13 +69,13 @@ func decodeSegment(content []byte, s Segment, v visitor) error {
 	zip, err := zstd.NewReader(bytes.NewReader(content), zstd.WithDecoderConcurrency(1),
 		zstd.WithDecoderMaxMemory(maxSegment))
 	if err != nil {
-		return fmt.Errorf("it is no segment: %w", err)
+		return fmt.Errorf("it is not a segment: %w", err)
 	}
 	defer zip.Close()
 	d := segmentDecoder{in: bufio.NewReaderSize(zip, 1<<16), segment: s, visitor: v}
 	magic := make([]byte, len(segmentMagic))
 	if _, err := io.ReadFull(d.in, magic); err != nil || string(magic) != segmentMagic {
-		return errors.New("it is no segment, or one that a newer release wrote")
+		return errors.New("it is not a segment, or a newer release wrote it")
 	}
 	for !d.ended {
 		if err := d.record(); err != nil {
@@ -83,7 +83,7 @@ func decodeSegment(content []byte, s Segment, v visitor) error {
 		}
 	}
 	if _, err := d.in.ReadByte(); !errors.Is(err, io.EOF) {
-		return errors.New("it goes on after its end")
+		return errors.New("it has data after its end marker")
 	}
 	return nil
 }
@@ -99,7 +99,7 @@ type segmentDecoder struct {
 func (d *segmentDecoder) record() error {
 	kind, err := d.in.ReadByte()
 	if err != nil {
-		return fmt.Errorf("it ends too early: %w", err)
+		return fmt.Errorf("it is truncated: %w", err)
 	}
 	length, err := binary.ReadUvarint(d.in)
 	if err != nil || length > maxSegment {
@@ -126,7 +126,7 @@ func (d *segmentDecoder) record() error {
 	case recordEnd:
 		d.ended = true
 		if n := f.number(); n != d.revisions || d.revisions != d.segment.Last-d.segment.First+1 {
-			return fmt.Errorf("it has %d revisions, its end says %d, its name %d", d.revisions, n,
+			return fmt.Errorf("it has %d revisions, but its end marker says %d and its name says %d", d.revisions, n,
 				d.segment.Last-d.segment.First+1)
 		}
 	default:
@@ -154,7 +154,7 @@ func (d *segmentDecoder) revision(f *fields) error {
 		r.Events = append(r.Events, Event{Deleted: deleted, Record: f.bytes()})
 	}
 	if want := d.segment.First + d.revisions; f.err == nil && r.Number != want {
-		return fmt.Errorf("revision %d stands where revision %d belongs", r.Number, want)
+		return fmt.Errorf("found revision %d, expected revision %d", r.Number, want)
 	}
 	d.revisions++
 	if f.err != nil || d.visitor.revision == nil {

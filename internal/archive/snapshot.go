@@ -16,32 +16,32 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// SnapshotFile is what a person has to know of the data in a snapshot file of any origin.
+// SnapshotFile describes an etcd snapshot file from any source.
 type SnapshotFile struct {
-	// Name of the object.
+	// Name is the object name.
 	Name string
-	// Revision is the last in it.
+	// Revision is the last revision in the file.
 	Revision int64
-	// Copied tells that it was copied from a data directory: it has no sum.
+	// Copied reports whether the file was copied from a data directory, and so has no checksum.
 	Copied bool
 }
 
-const copyAgain = "Copy it to the store again from where it was made, or name an older one"
+const copyAgain = "Upload it again from its source, or specify an older snapshot"
 
-var errCut = errors.New("it is not complete: an upload or a copy of it was cut off. " + copyAgain)
+var errCut = errors.New("it is incomplete: an upload or a copy was interrupted. " + copyAgain)
 
-// String continues "the keys are those of".
+// String describes the file as the source of restored keys.
 func (s SnapshotFile) String() string {
 	text := fmt.Sprintf("%s, revision %d", s.Name, s.Revision)
 	if s.Copied {
-		text += ". That file has no sum at its end, as when it was copied from a data directory: its pages and records are " +
-			"whole, but the last writes before the copy can be missing"
+		text += ". The file has no checksum, so it was probably copied from a data directory: its pages and records are " +
+			"intact, but the last writes before the copy may be missing"
 	}
 	return text
 }
 
-// ReadSnapshot brings the database of a snapshot file of any origin to a path, unpacks it, and tells what it is. The
-// error says what to do where it is something else.
+// ReadSnapshot downloads and decompresses a snapshot file to a path, and describes it. If the file is not a snapshot,
+// the error says what to do.
 func ReadSnapshot(ctx context.Context, store Store, name, path string) (SnapshotFile, error) {
 	name = strings.Trim(name, "/")
 	s := SnapshotFile{Name: name}
@@ -68,7 +68,7 @@ func ReadSnapshot(ctx context.Context, store Store, name, path string) (Snapshot
 func checkSnapshot(path string) (revision int64, copied bool, err error) {
 	info, err := os.Stat(path)
 	if err != nil {
-		return 0, false, fmt.Errorf("look at the file: %w", err)
+		return 0, false, fmt.Errorf("inspect the file: %w", err)
 	}
 	size := info.Size()
 	const unit = 512 // of a database's pages
@@ -99,8 +99,8 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 		f, err = describe(path)
 	}
 	if err != nil && copied {
-		err = fmt.Errorf("%w. If it was copied while etcd ran, make a new one with etcdctl snapshot save, or copy it once "+
-			"etcd has ended", err)
+		err = fmt.Errorf("%w. If it was copied while etcd was running, take a new one with etcdctl snapshot save, or "+
+			"copy it after etcd has stopped", err)
 	}
 	return f.Revision, copied, err
 }

@@ -160,7 +160,7 @@ func TestSnapshotsThatPeopleHaveAreRead(t *testing.T) {
 			if left, err := os.ReadDir(filepath.Dir(path)); err != nil || len(left) != 1 {
 				t.Errorf("%d files are left, %v, want only the database", len(left), err)
 			}
-			if told := strings.Contains(got.String(), "has no sum"); told != tt.copied {
+			if told := strings.Contains(got.String(), "has no checksum"); told != tt.copied {
 				t.Errorf("the outcome says %q", got)
 			}
 		})
@@ -177,33 +177,33 @@ func TestWhatIsNoSnapshotIsRefusedWithWhatToDo(t *testing.T) {
 		want  string
 	}{
 		"a data directory in a tar archive": {
-			files: map[string][]byte{"old": gzipped(t, tarOf(t, saved, "member/snap/db"))}, want: "Unpack it, and store only the file",
+			files: map[string][]byte{"old": gzipped(t, tarOf(t, saved, "member/snap/db"))}, want: "Extract it, and upload only the database file",
 		},
 		"a backup of Velero": {
 			files: map[string][]byte{"old": gzipped(t, tarOf(t, []byte("1"), "metadata/version"))}, want: "velero restore create",
 		},
 		"a repository of restic": {
 			files: map[string][]byte{"old/config": {1}, "old/keys/a": {1}, "old/index/a": {1}, "old/snapshots/a": {1}},
-			want:  "Have restic restore the file",
+			want:  "Restore the file with restic",
 		},
 		"a data directory": {
 			files: map[string][]byte{"old/member/snap/db": saved, "old/member/wal/0.wal": {1}},
-			want:  "Name the database in it: old/member/snap/db",
+			want:  "Specify its database file: old/member/snap/db",
 		},
 		"a folder":              {files: map[string][]byte{"old/monday.db": saved}, want: "such as old/monday.db"},
 		"nothing":               {want: "there is no such file"},
 		"an empty file":         {files: map[string][]byte{"old": nil}, want: "it is empty"},
-		"a text":                {files: map[string][]byte{"old": []byte("hello")}, want: "it is no snapshot of etcd"},
+		"a text":                {files: map[string][]byte{"old": []byte("hello")}, want: "it is not an etcd snapshot"},
 		"an error of a server":  {files: map[string][]byte{"old": []byte("<?xml version")}, want: "Download it again"},
-		"cut in a page":         {files: map[string][]byte{"old": saved[:len(saved)-1000]}, want: "was cut off"},
-		"cut between pages":     {files: map[string][]byte{"old": saved[:64<<10]}, want: "was cut off"},
-		"cut and packed":        {files: map[string][]byte{"old": gzipped(t, saved)[:8000]}, want: "was cut off"},
-		"cut and packed by k3s": {files: map[string][]byte{"old": zippedFiles(t, saved, "a")[:8000]}, want: "was cut off"},
+		"cut in a page":         {files: map[string][]byte{"old": saved[:len(saved)-1000]}, want: "was interrupted"},
+		"cut between pages":     {files: map[string][]byte{"old": saved[:64<<10]}, want: "was interrupted"},
+		"cut and packed":        {files: map[string][]byte{"old": gzipped(t, saved)[:8000]}, want: "was interrupted"},
+		"cut and packed by k3s": {files: map[string][]byte{"old": zippedFiles(t, saved, "a")[:8000]}, want: "was interrupted"},
 		"two files in one":      {files: map[string][]byte{"old": zippedFiles(t, saved, "a", "b")}, want: "2 files in it"},
-		"a changed byte":        {files: map[string][]byte{"old": changed}, want: "its sum is another"},
+		"a changed byte":        {files: map[string][]byte{"old": changed}, want: "its checksum does not match"},
 		"a copy of several moments": {
 			files: map[string][]byte{"old": withoutSum(snapshotOf(t, func(r int64) int64 { return max(r, 1000) }))},
-			want:  "If it was copied while etcd ran",
+			want:  "If it was copied while etcd was running",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

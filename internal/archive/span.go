@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// Span is a stretch of revisions without a gap in the log: any moment in it can be restored.
+// Span is a range of revisions without a gap in the log. Any point in it can be restored.
 type Span struct {
 	First, Last int64
-	// From and Until are times: the state at any between them is known.
+	// From and Until bound the times whose state is known.
 	From, Until time.Time
 }
 
-// Spans are the stretches that can be restored, in their order.
+// Spans returns the ranges that can be restored, in order.
 func (c Catalogue) Spans() []Span {
 	var spans []Span
 	for _, f := range c.Fulls {
@@ -35,13 +35,13 @@ func (c Catalogue) Spans() []Span {
 	return spans
 }
 
-// Hole is a stretch of time whose moments cannot be restored, and the revisions that are missing.
+// Hole is a time range that cannot be restored, with the missing revisions.
 type Hole struct {
 	From  time.Time `json:"from"`
 	To    time.Time `json:"to"`
 	First int64     `json:"first,omitempty"`
 	Last  int64     `json:"last,omitempty"`
-	// Open tells that nothing ends the hole yet: the newest state is in it.
+	// Open reports whether the hole has no end yet, so that it includes the newest state.
 	Open bool `json:"open,omitempty"`
 }
 

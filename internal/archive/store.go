@@ -1,8 +1,12 @@
-// Package archive keeps every revision of an etcd in a store outside of it, and rebuilds the database of any of them.
+// Package archive continuously backs up every revision of an etcd cluster to a store, and rebuilds the database at any
+// revision.
 //
-// A watch of all keys holds all that is needed for that: what it sends is written down as etcd itself stores it. A full
-// copy is an ordinary snapshot of etcd. Restoring puts the records of both into one database file while no etcd runs,
-// so that no lease ends meanwhile, no limit applies, and nothing is numbered anew.
+// A watch on all keys provides the log, which is recorded in etcd's own encoding. A full copy is an ordinary etcd
+// snapshot. A restore combines both into one database file while no etcd runs, so no lease expires, no request limit
+// applies, and no revision is renumbered.
+//
+// The prefix of a file name says what it holds: format_ is the stored format and its catalog, store_ the Store
+// interface and its wrappers, archiver_ the writing of an archive, and rebuild_ restores, restore tests and retention.
 package archive
 
 import (
@@ -11,26 +15,26 @@ import (
 	"io"
 )
 
-// Store holds objects by name. Each object has a name of its own and is written once, so that several writers do one
-// another no harm, and a store that forbids changes will do.
+// Store holds objects by name. Every object has a unique name and is written once, so concurrent writers are safe and
+// immutable buckets work.
 type Store interface {
-	// Create writes an object, which is there whole or not at all. One that exists already stays as it is.
+	// Create writes an object atomically. An existing object is left unchanged.
 	Create(ctx context.Context, name string, content io.Reader) error
-	// Open reads an object. The error is fs.ErrNotExist when there is none.
+	// Open reads an object. It returns fs.ErrNotExist if the object does not exist.
 	Open(ctx context.Context, name string) (io.ReadCloser, error)
-	// List tells the objects whose names begin with the prefix, in the order of their names.
+	// List returns the objects whose names begin with the prefix, sorted by name.
 	List(ctx context.Context, prefix string) ([]Object, error)
-	// Delete removes an object, if there is one. The error is ErrKept where the store does not allow that.
+	// Delete removes an object if it exists. It returns ErrKept if the store forbids deletion.
 	Delete(ctx context.Context, name string) error
 }
 
-// ErrKept is the answer of a store that forbids to delete: by the rights of the credentials, or to protect its content.
-// An archive goes on there, and everything stays.
-var ErrKept = errors.New("the store does not allow to delete")
+// ErrKept means that the store forbids deletion, because of permissions or an object lock. Archiving continues, but
+// nothing expires.
+var ErrKept = errors.New("the store does not allow deletion")
 
-// ErrRefused is the answer of a store that does not admit what was asked for, because of the credentials or the name.
-// To ask again does not help before a person has changed something.
-var ErrRefused = errors.New("the store refuses")
+// ErrRefused means that the store rejected a request because of the credentials or the name. Retrying does not help
+// until an administrator changes something.
+var ErrRefused = errors.New("the store rejected")
 
 // Object is an entry of a listing.
 type Object struct {

@@ -41,10 +41,10 @@ func (s *summed) add(b []byte) {
 // check compares the sum with that at the end, and returns it as names have it.
 func (s *summed) check() (string, error) {
 	if size := s.size - sha256.Size; size <= 0 || size%pageBytes != 0 {
-		return "", errors.New("the snapshot is not complete: its sum is missing")
+		return "", errors.New("the snapshot is incomplete: its checksum is missing")
 	}
 	if !bytes.Equal(s.sum.Sum(nil), s.end) {
-		return "", errors.New("the snapshot is damaged: its sum is another")
+		return "", errors.New("the snapshot is damaged: its checksum does not match")
 	}
 	return hex.EncodeToString(s.end[:sha256.Size/2]), nil
 }

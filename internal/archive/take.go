@@ -9,17 +9,17 @@ import (
 	"time"
 )
 
-// Taken is a copy that was asked for.
+// Taken is an on-demand or scheduled copy.
 type Taken struct {
 	Lineage Lineage
 	Full    Full
-	// Time is when the cluster had this state. The copy can be older: nothing was written since.
+	// Time is when the cluster had this state. The copy is older if nothing was written since it was taken.
 	Time time.Time
 }
 
-// Take stores a full copy of the cluster in the lineage that an archiver would go on with, or begins one as that does.
-// Where nothing was written since the newest copy, that one is taken. By schedule means that no archiver runs beside
-// it, and that the copy stands for the moments until the next one.
+// Take stores a full copy of the cluster in the lineage that an archiver would continue or begin. If nothing was
+// written since the newest copy, it reuses that copy. For a scheduled snapshot no archiver runs, and the copy
+// represents all times until the next one.
 func Take(ctx context.Context, o Options, schedule bool) (Taken, error) {
 	a, err := New(o)
 	if err != nil {
@@ -45,7 +45,7 @@ func (a *Archiver) takeOne(ctx context.Context, schedule bool) (Taken, error) {
 	if _, err := a.outbox.empty(ctx); err != nil {
 		return Taken{}, err
 	}
-	a.due = "one was asked for"
+	a.due = "a backup was requested"
 	path, remove := a.database()
 	defer remove()
 	f, err := a.copyTo(ctx, path, revision)
@@ -84,7 +84,7 @@ func (a *Archiver) storeLast(ctx context.Context, path string, f Full) error {
 	return err
 }
 
-// Prove brings a copy back from the store, starts an etcd on it, and writes down that it works.
+// Prove downloads a copy, runs a restore test on it, and records the success.
 func Prove(ctx context.Context, store Store, f Full, work string, rehearse Rehearsal) (Proof, error) {
 	path := filepath.Join(work, "full.db")
 	if err := fetchFull(ctx, store, f, path, false); err != nil {

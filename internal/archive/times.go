@@ -11,12 +11,12 @@ import (
 // sure is how well the time is known at which a revision was written. What is less exact is noted.
 const sure = 2 * time.Second
 
-// Stretch of revisions whose times are not exact.
+// Stretch is a range of revisions whose exact times are unknown.
 type Stretch struct {
 	Revisions
-	// After and By are times between which they were written.
+	// After and By bound when they were written.
 	After, By time.Time
-	// Came tells that a former release wrote them down, which knew only when they came.
+	// Came reports whether an earlier release archived them, which recorded only when they arrived.
 	Came bool `json:",omitempty"`
 }
 

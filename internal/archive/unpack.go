@@ -43,7 +43,7 @@ type format struct {
 const firstPage, secondPage, databaseMagic = 16, 4096 + 16, "\xed\xda\x0c\xed"
 
 func formats() []format {
-	const unpackIt = "Unpack it, and store what is in it"
+	const unpackIt = "Decompress it, and upload the result"
 	return []format{
 		{magic: databaseMagic, offset: firstPage},
 		{magic: databaseMagic, offset: secondPage},
@@ -51,21 +51,21 @@ func formats() []format {
 		{magic: "\x1f\x8b", open: openGzip},
 		{magic: "PK\x03\x04", open: openZip}, // as k3s does with --etcd-snapshot-compress
 		{magic: "ustar", offset: 257, open: refuseTar},
-		{magic: "\xfd7zXZ", refusal: "it is packed by xz. " + unpackIt},
-		{magic: "BZh", refusal: "it is packed by bzip2. " + unpackIt},
-		{magic: "7z\xbc\xaf", refusal: "it is packed by 7z. " + unpackIt},
-		{magic: ageMagic, refusal: "it is encrypted by age. Decrypt it, and store the result"},
-		{magic: "Salted__", refusal: "it is encrypted by openssl. Decrypt it, and store the result"},
-		{magic: "SQLite format 3", refusal: "it is a database of SQLite, which k3s uses without etcd. Start that k3s with " +
-			"--cluster-init, which brings its data into an etcd, and save a snapshot there"},
-		{magic: "<", refusal: "it is a text for a browser, such as the error of a server that was saved in place of the " +
-			"file. Download it again"},
+		{magic: "\xfd7zXZ", refusal: "it is compressed with xz. " + unpackIt},
+		{magic: "BZh", refusal: "it is compressed with bzip2. " + unpackIt},
+		{magic: "7z\xbc\xaf", refusal: "it is compressed with 7z. " + unpackIt},
+		{magic: ageMagic, refusal: "it is encrypted with age. Decrypt it, and upload the result"},
+		{magic: "Salted__", refusal: "it is encrypted with openssl. Decrypt it, and upload the result"},
+		{magic: "SQLite format 3", refusal: "it is a SQLite database, which k3s uses instead of etcd. Start that k3s " +
+			"with --cluster-init to migrate its data to etcd, and save a snapshot there"},
+		{magic: "<", refusal: "it is HTML or XML, probably an error page that was saved instead of the file. Download it " +
+			"again"},
 	}
 }
 
 var (
-	errEmpty = errors.New("it is empty. Take it from where it was made again")
-	errOpen  = errors.New("it is no snapshot of etcd. Name a file that etcdctl snapshot save has written")
+	errEmpty = errors.New("it is empty. Upload it again from its source")
+	errOpen  = errors.New("it is not an etcd snapshot. Specify a file written by etcdctl snapshot save")
 )
 
 // unpack writes the database in an object to a path. The content tells how it is packed, not its name.
@@ -114,7 +114,7 @@ func cutOr(err error) error {
 func openZstd(content io.Reader, _ string) (io.ReadCloser, error) {
 	packed, err := zstd.NewReader(content, zstd.WithDecoderConcurrency(1))
 	if err != nil {
-		return nil, fmt.Errorf("unpack it: %w", err)
+		return nil, fmt.Errorf("decompress it: %w", err)
 	}
 	return packed.IOReadCloser(), nil
 }
@@ -122,7 +122,7 @@ func openZstd(content io.Reader, _ string) (io.ReadCloser, error) {
 func openGzip(content io.Reader, _ string) (io.ReadCloser, error) {
 	packed, err := gzip.NewReader(content)
 	if err != nil {
-		return nil, fmt.Errorf("unpack it: %w", cutOr(err))
+		return nil, fmt.Errorf("decompress it: %w", cutOr(err))
 	}
 	return packed, nil
 }
@@ -142,9 +142,9 @@ func openZip(content io.Reader, path string) (io.ReadCloser, error) {
 		return f.FileInfo().IsDir() || strings.HasPrefix(f.Name, "__MACOSX/")
 	})
 	if len(files) != 1 {
-		err = fmt.Errorf("it is a zip file with %d files in it. Unpack it, and store the snapshot alone", len(files))
+		err = fmt.Errorf("it is a zip file with %d files in it. Extract it, and upload only the snapshot", len(files))
 	} else if unpacked.ReadCloser, err = files[0].Open(); err != nil {
-		err = fmt.Errorf("unpack it: %w", err)
+		err = fmt.Errorf("decompress it: %w", err)
 	}
 	if err != nil {
 		return nil, errors.Join(err, unpacked.Close())
@@ -171,11 +171,11 @@ func (z *zipped) Close() error {
 func refuseTar(content io.Reader, _ string) (io.ReadCloser, error) {
 	first, err := tar.NewReader(content).Next()
 	if err == nil && slices.Contains([]string{"resources", "metadata"}, strings.Split(path.Clean(first.Name), "/")[0]) {
-		return nil, errors.New("it is a backup of Velero, which holds objects of Kubernetes and no data of etcd. Bring it " +
-			"back with velero restore create")
+		return nil, errors.New("it is a Velero backup, which contains Kubernetes objects and no etcd data. Restore it " +
+			"with velero restore create")
 	}
-	return nil, errors.New("it is a tar archive. Unpack it, and store only the file with the database: of a data " +
-		"directory that is member/snap/db")
+	return nil, errors.New("it is a tar archive. Extract it, and upload only the database file (member/snap/db in a " +
+		"data directory)")
 }
 
 // isMissing reports whether there is no such file, but perhaps a folder.
@@ -195,17 +195,17 @@ func whereElse(ctx context.Context, store Store, name string, err error) error {
 	}
 	switch {
 	case has("keys/") && has("index/") && has("snapshots/"):
-		return errors.New("it is a repository of restic. Have restic restore the file, and store that file alone")
+		return errors.New("it is a restic repository. Restore the file with restic, and upload only that file")
 	case has("kopia.repository"):
-		return errors.New("it is a repository of Kopia. Have it restore the file, and store that file alone")
+		return errors.New("it is a Kopia repository. Restore the file with Kopia, and upload only that file")
 	case has("member/snap/db"):
-		return fmt.Errorf("it is a data directory of etcd. Name the database in it: %s/member/snap/db", name)
+		return fmt.Errorf("it is an etcd data directory. Specify its database file: %s/member/snap/db", name)
 	case len(below) > 0:
-		return fmt.Errorf("it is a folder. Name a file in it, such as %s", below[len(below)-1].Name)
+		return fmt.Errorf("it is a folder. Specify a file in it, such as %s", below[len(below)-1].Name)
 	}
 	for _, rest, found := strings.Cut(name, "/"); found; _, rest, found = strings.Cut(rest, "/") {
 		if same, listErr := store.List(ctx, rest); listErr == nil && len(same) > 0 && same[0].Name == rest {
-			return fmt.Errorf("there is no such file. A path counts below the prefix of the store: write %s", rest)
+			return fmt.Errorf("there is no such file. The path is relative to the store's prefix: use %s", rest)
 		}
 	}
 	if errors.Is(err, fs.ErrNotExist) {

@@ -169,7 +169,7 @@ func (a *Archiver) sealWhenDue(ctx context.Context) error {
 		return nil
 	}
 	if size := a.outbox.size(ctx); size > a.Buffer {
-		return fmt.Errorf("%d bytes wait for the store, and no more fit into the buffer", size)
+		return fmt.Errorf("the buffer is full: %d bytes are waiting for upload", size)
 	}
 	return a.seal(ctx)
 }

@@ -7,17 +7,17 @@ import (
 	"time"
 )
 
-// Way is how a revision is rebuilt: from a full copy, and the log after it.
+// Way describes how to rebuild a revision: from a full copy and the log after it.
 type Way struct {
 	Full     Full
 	Segments []Segment
 	Revision int64
-	// Snapshot tells that no log leads to the time that was asked for, and that the newest snapshot before it is taken.
+	// Snapshot reports whether no log reaches the requested time, so that the last snapshot before it is used.
 	Snapshot bool
 }
 
-// To is a way to a revision: from the newest full copy before it that the log connects with it. Where there is none, a
-// copy that was taken later can have that revision in its history. The error is Unavailable when no way is left.
+// To finds a way to a revision, starting from the newest earlier full copy that the log connects to it. Failing that, a
+// later copy may have the revision in its history. If there is no way, the error is Unavailable.
 func (c Catalogue) To(revision int64) (Way, error) {
 	for _, f := range slices.Backward(c.Fulls) {
 		if f.Revision > revision {
@@ -70,11 +70,11 @@ func (c Catalogue) after(revision int64) (chain []Segment, last int64) {
 	return chain, last
 }
 
-// Unavailable tells that a state cannot be restored, and which ones next to it can.
+// Unavailable is the error for a state that cannot be restored. It names the nearest states that can.
 type Unavailable struct {
-	// What was asked for, and Why it is not to be had.
+	// What is the requested state, and Why is the reason.
 	What, Why string
-	// Before is the last state before it that can be restored, and After the first one after it; nil when there is none.
+	// Before and After are the nearest states that can be restored. Each is nil if there is none.
 	Before, After *Moment
 }
 
@@ -82,13 +82,13 @@ func (u *Unavailable) Error() string {
 	text := fmt.Sprintf("%s cannot be restored: %s", u.What, u.Why)
 	switch {
 	case u.Before != nil && u.After != nil:
-		return fmt.Sprintf("%s. The last state before it is %s, and the first one after it %s", text, u.Before, u.After)
+		return fmt.Sprintf("%s. The nearest restorable states are %s before it and %s after it", text, u.Before, u.After)
 	case u.Before != nil:
-		return fmt.Sprintf("%s. The last state that can be is %s", text, u.Before)
+		return fmt.Sprintf("%s. The last restorable state is %s", text, u.Before)
 	case u.After != nil:
-		return fmt.Sprintf("%s. The first state that can be is %s", text, u.After)
+		return fmt.Sprintf("%s. The first restorable state is %s", text, u.After)
 	default:
-		return text + ". Nothing else can be either"
+		return text + ". No other state can be restored either"
 	}
 }
 
@@ -121,9 +121,9 @@ func (c Catalogue) unavailable(what string, first, last int64) *Unavailable {
 
 func missing(first, last int64) string {
 	if first >= last {
-		return fmt.Sprintf("revision %d is missing in the store", first)
+		return fmt.Sprintf("revision %d is missing from the store", first)
 	}
-	return fmt.Sprintf("the revisions %d to %d are missing in the store", first, last)
+	return fmt.Sprintf("revisions %d to %d are missing from the store", first, last)
 }
 
 // Revisions are those from First to Last.

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// Within is the part of a store below a prefix, as a store of its own.
+// Within returns the part of a store below a prefix, as a Store.
 func Within(store Store, prefix string) Store {
 	if prefix = strings.Trim(prefix, "/"); prefix == "" {
 		return store

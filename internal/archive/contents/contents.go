@@ -1,15 +1,14 @@
-// Package contents is what can be restored from an archive, as data: for scripts, and for whatever shows it to people.
-// It knows no store, so that the plugin of kubectl can use it.
+// Package contents describes what can be restored from an archive, for scripts and user interfaces. It depends on no
+// storage library, so that the kubectl plugin can use it.
 package contents
 
 import "time"
 
-// Archive is what a store holds of an archive. All times are whole seconds in which the state can be restored, so that
-// they can be copied into a command.
+// Archive is the content of one archive. All times are whole, restorable seconds, so they can be pasted into a command.
 type Archive struct {
 	// Bytes is the size in the store.
 	Bytes int64 `json:"bytes"`
-	// Histories of revisions, the oldest first. An EtcdArchive goes on in the last one.
+	// Histories are sorted from oldest to newest. An EtcdArchive continues the last one.
 	Histories []History `json:"histories"`
 }
 
@@ -17,57 +16,57 @@ type Archive struct {
 type History struct {
 	Lineage string    `json:"lineage"`
 	Begun   time.Time `json:"begun,omitzero"`
-	// ClusterID is status.clusterID of the EtcdCluster that it is of.
+	// ClusterID is status.clusterID of the archived EtcdCluster.
 	ClusterID string `json:"clusterID,omitempty"`
 	Bytes     int64  `json:"bytes"`
-	// Replaced tells that a restore has taken its place. What is newest there is not the newest any more.
+	// Replaced reports whether a restore superseded this history, so that its newest state is outdated.
 	Replaced bool `json:"replaced,omitempty"`
-	// Newest is the state that a restore brings back when it is asked for no other; nil when there is no full copy.
+	// Newest is the state that a restore without a target selects. It is nil if there is no full copy.
 	Newest *State `json:"newest,omitempty"`
-	// Stretches of time, the oldest first: any moment in them can be restored.
+	// Stretches are the time ranges that can be restored, oldest first.
 	Stretches []Stretch `json:"stretches,omitempty"`
-	// Holes between them, and after the last one.
+	// Holes are the gaps between them, and after the last one.
 	Holes []Hole `json:"holes,omitempty"`
-	// Snapshots were taken by schedule: between two of them nothing else can be restored.
+	// Snapshots are the scheduled snapshots. No state between two of them can be restored.
 	Snapshots []State `json:"snapshots,omitempty"`
-	// Backups are the states with a name.
+	// Backups are the named backups.
 	Backups []Backup `json:"backups,omitempty"`
-	// Problem is what is in the way of a restore, as a sentence; empty when nothing is known.
+	// Problem is a sentence that says what prevents a restore, or "".
 	Problem string `json:"problem,omitempty"`
 }
 
-// State is that of the cluster at a time.
+// State is the state of the cluster at a point in time.
 type State struct {
 	Time     time.Time `json:"time"`
 	Revision int64     `json:"revision"`
 }
 
-// Stretch is a time of which any moment can be restored, and any revision.
+// Stretch is a time range in which any time and any revision can be restored.
 type Stretch struct {
 	From State `json:"from"`
 	To   State `json:"to"`
 }
 
-// Hole is a time of which no moment can be restored.
+// Hole is a time range that cannot be restored.
 type Hole struct {
-	// Before is the last state that can be restored, and After the next one. Without After nothing newer can be.
+	// Before and After are the nearest restorable states. Without After, nothing newer can be restored.
 	Before State  `json:"before"`
 	After  *State `json:"after,omitempty"`
-	// Stored is the last revision in the store behind a hole without an end. Without what is missing it is of no use.
+	// Stored is the last revision in the store after an open hole. It is unusable without the missing revisions.
 	Stored *State `json:"stored,omitempty"`
 }
 
-// Backup is a state with a name: that of an EtcdBackup.
+// Backup is the named state of an EtcdBackup.
 type Backup struct {
 	Name string `json:"name"`
 	State
 	// Bytes is the size of the database.
 	Bytes int64 `json:"databaseBytes,omitempty"`
-	// Gone tells that somebody has deleted the copy from the store.
+	// Gone reports whether the copy was deleted from the store.
 	Gone bool `json:"gone,omitempty"`
 }
 
-// Newest is the history whose newest state is wanted when nothing else is said; nil when nothing can be restored.
+// Newest returns the history that a restore without a target uses, or nil if nothing can be restored.
 func (a Archive) Newest() *History {
 	if could := a.Newests(); len(could) > 0 {
 		return &could[len(could)-1]
@@ -75,7 +74,7 @@ func (a Archive) Newest() *History {
 	return nil
 }
 
-// Newests are the histories that could be meant by that. Of several a restore has to name one.
+// Newests returns the candidates for Newest. If there are several, a restore must specify one.
 func (a Archive) Newests() []History {
 	var could []History
 	for _, h := range a.Histories {
@@ -86,8 +85,8 @@ func (a Archive) Newests() []History {
 	return could
 }
 
-// Naming is what a restore of the newest state has to name: the lineage where several could be meant, and the revision
-// where more was stored than can be restored. What is zero need not be named.
+// Naming returns what a restore of the newest state must specify: the lineage if several match, and the revision if
+// more was stored than can be restored. Zero values need not be specified.
 func (a Archive) Naming() (lineage string, revision int64) {
 	h := a.Newest()
 	if h == nil {

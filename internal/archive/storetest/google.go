@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// GoogleKey is the key of a service account that does not exist. Who has it signs tokens by itself, and asks nobody for
-// them.
+// GoogleKey returns the key of a nonexistent service account. A client signs its own tokens with it, and so contacts no
+// server.
 func GoogleKey(t *testing.T) []byte {
 	t.Helper()
 	key, err := rsa.GenerateKey(rand.Reader, 2048)

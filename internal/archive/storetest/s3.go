@@ -18,7 +18,7 @@ import (
 	"time"
 )
 
-// Habits are what stores that speak S3 do in their own way. Without any a store does as Amazon's documentation says.
+// Habits are the quirks of S3-compatible stores. The zero value behaves as Amazon documents.
 type Habits struct {
 	// RefusesConditions is the status with which If-None-Match is refused, whatever the request: 501 by Backblaze B2
 	// (github.com/sathinduga/obsidian-s3-sync-and-backup/issues/78), 400 by Alibaba OSS
@@ -27,21 +27,21 @@ type Habits struct {
 	// RefusesDeletion is the code with which a deletion is refused: AccessDenied where the credentials lack the right, by
 	// Backblaze B2 with the message "not entitled" (github.com/nixys/nxs-backup/issues/98).
 	RefusesDeletion string
-	// RefusesEmptyFolders has names with // refused, as MinIO does (IsValidObjectPrefix in its cmd/object-api-utils.go).
+	// RefusesEmptyFolders rejects names that contain //, as MinIO does (IsValidObjectPrefix in cmd/object-api-utils.go).
 	RefusesEmptyFolders bool
-	// Rights are the beginnings of names that the credentials may list, as a policy with the condition s3:prefix.
+	// Rights are the prefixes that the credentials may list, like a policy with the condition s3:prefix.
 	Rights string
 	// Keys are the access keys that are accepted; empty for any.
 	Keys []string
-	// Page is how many names a listing tells at once; 0 for 1000, as Amazon does.
+	// Page is the page size of listings. 0 means 1000, as at Amazon.
 	Page int
-	// Late has listings tell only what was there before this time, while everything can be read. So does NetApp
-	// StorageGRID (github.com/it-at-m/digiwf-core/issues/1408).
+	// Late hides objects created after this time from listings, although they can be read. NetApp StorageGRID does this
+	// (github.com/it-at-m/digiwf-core/issues/1408).
 	Late time.Time
 	// Cold are endings of names whose content was moved to a class such as S3 Glacier: they are listed, but not read
 	// (API_GetObject, InvalidObjectState).
 	Cold string
-	// Breaks has the connection end after so many bytes of an object; 0 for never.
+	// Breaks closes the connection after this many bytes of an object. 0 means never.
 	Breaks int
 }
 
@@ -79,21 +79,21 @@ func (s *S3) Become(habits Habits) {
 	s.habits = habits
 }
 
-// Put writes an object as a person does, past all rules.
+// Put writes an object directly, ignoring the habits.
 func (s *S3) Put(name string, content []byte) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.objects[name] = stored{content, time.Now()}
 }
 
-// Names are those of all objects, in order.
+// Names returns the sorted names of all objects.
 func (s *S3) Names() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.names()
 }
 
-// Content is that of an object; nil when there is none.
+// Content returns an object's content, or nil if it does not exist.
 func (s *S3) Content(name string) []byte {
 	s.mu.Lock()
 	defer s.mu.Unlock()

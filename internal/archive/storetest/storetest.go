@@ -1,4 +1,4 @@
-// Package storetest is what every kind of store of an archive has to pass.
+// Package storetest is the conformance test for implementations of archive.Store.
 package storetest
 
 import (
@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// KeepsPromises tries all that archive.Store promises. The store is empty. An object of more than the given bytes is
-// uploaded in parts.
+// KeepsPromises tests the contract of archive.Store on an empty store. Objects larger than the given size must use a
+// multipart upload.
 func KeepsPromises(t *testing.T, store archive.Store, part int) {
 	t.Helper()
 	large := make([]byte, part+1)

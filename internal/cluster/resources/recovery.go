@@ -152,7 +152,7 @@ func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
 	return l
 }
 
-// RecoveredMember is the member whose volume the data is salvaged onto.
+// RecoveredMember returns the member whose volume receives the data.
 func RecoveredMember(c *v1alpha1.EtcdCluster, r state.Recovery) state.Incarnation {
 	return LatchMembers(c, RecoveredLatch(c, r))[0]
 }

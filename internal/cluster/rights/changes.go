@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// Kind is a call of etcd's API for users.
+// Kind is an operation of etcd's auth API.
 type Kind string
 
 // Kinds of changes.
@@ -22,8 +22,8 @@ const (
 	SetPassword Kind = "set password"
 	GrantRole   Kind = "grant role"
 	RevokeRole  Kind = "revoke role"
-	Enable      Kind = "switch authentication on"
-	Disable     Kind = "switch authentication off"
+	Enable      Kind = "enable authentication"
+	Disable     Kind = "disable authentication"
 )
 
 // Change is one call to etcd.
@@ -31,18 +31,18 @@ type Change struct {
 	Kind       Kind
 	User, Role string
 	Range      Range
-	// Password of AddUser and SetPassword. Empty means a password that nobody knows: a user that etcd has made without a
-	// password can never get one.
+	// Password is for AddUser and SetPassword. Empty means an unknown password, because a user that etcd created without
+	// a password can never get one.
 	Password string
 }
 
-// String never shows the password.
+// String describes the change without its password.
 func (c Change) String() string {
 	return strings.Join(strings.Fields(fmt.Sprintln(c.Kind, c.User, c.Role, c.Range.Key)), " ")
 }
 
-// Changes make the operator's users exactly the wanted ones. They may be interrupted anywhere.
-// Invariant: a user that somebody else has made is never changed.
+// Changes returns the calls that make the operator's users match the wanted ones. They can be interrupted at any point.
+// Invariant: a user that the operator did not create is never changed.
 func (s *Store) Changes(wanted []User) []Change {
 	var list []Change
 	passwords := s.passwordRoles()
@@ -63,7 +63,7 @@ func (s *Store) Changes(wanted []User) []Change {
 	return list
 }
 
-// Unwanted are the operator's users that nobody declares any more.
+// Unwanted returns the operator's users that are no longer declared.
 func (s *Store) Unwanted(wanted []User) []string {
 	stays := map[string]bool{}
 	for _, u := range wanted {

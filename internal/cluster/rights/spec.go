@@ -1,4 +1,5 @@
-// Package rights says what spec.access permits, and which changes bring etcd's users and roles there. It is pure.
+// Package rights computes the permissions that spec.access allows, and the changes to etcd's users and roles that apply
+// them. It is pure.
 package rights
 
 import (
@@ -14,8 +15,8 @@ import (
 // maxName is the longest common name that a certificate can have (RFC 5280, ub-common-name).
 const maxName = 64
 
-// Name is the user's name in etcd. Namespaces have no dot, so it is unique, and never the name of one of the operator's
-// own certificates.
+// Name returns the user's name in etcd. Namespaces contain no dots, so the name is unique and never matches one of the
+// operator's own certificates.
 func Name(u *v1alpha1.EtcdUser) string { return u.Namespace + "." + u.Name }
 
 func accessOf(c *v1alpha1.EtcdCluster) v1alpha1.AccessSpec {
@@ -30,23 +31,23 @@ func WantsAuthentication(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(accessOf(c).Authentication, "") == v1alpha1.AuthenticationEnabled
 }
 
-// HasAuthentication reports whether the status says that the operator keeps authentication on.
+// HasAuthentication reports whether the status says that the operator has enabled authentication.
 func HasAuthentication(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(c.Status.Authentication, "") == v1alpha1.AuthenticationEnabled
 }
 
-// ClientHasAllRights reports whether the Secret NAME-client-tls keeps its rights with authentication.
+// ClientHasAllRights reports whether the Secret NAME-client-tls keeps full access when authentication is enabled.
 func ClientHasAllRights(c *v1alpha1.EtcdCluster) bool {
 	return ptr.Deref(accessOf(c).ClientSecret, "") != v1alpha1.ClientSecretNoRights
 }
 
-// Allowance is the most that the EtcdUsers of a namespace may have.
+// Allowance is the maximum set of permissions for the EtcdUsers of a namespace.
 type Allowance struct {
 	all      bool
 	prefixes []v1alpha1.KeyPrefix
 }
 
-// AllowanceOf sums up the entries of spec.access.users that name the namespace. A nil cluster permits nothing.
+// AllowanceOf combines the entries of spec.access.users that name the namespace. A nil cluster allows nothing.
 func AllowanceOf(c *v1alpha1.EtcdCluster, namespace string) Allowance {
 	var a Allowance
 	for _, entry := range accessOf(c).Users {
@@ -58,7 +59,7 @@ func AllowanceOf(c *v1alpha1.EtcdCluster, namespace string) Allowance {
 	return a
 }
 
-// Empty reports whether the namespace may have nothing.
+// Empty reports whether the namespace is allowed nothing.
 func (a Allowance) Empty() bool { return !a.all && len(a.prefixes) == 0 }
 
 func (a Allowance) covers(r Range) bool {
@@ -66,7 +67,7 @@ func (a Allowance) covers(r Range) bool {
 		func(p v1alpha1.KeyPrefix) bool { return strings.HasPrefix(r.Key, string(p)) }))
 }
 
-// Limit takes from a user what the allowance does not cover.
+// Limit removes the permissions of a user that the allowance does not cover.
 func (a Allowance) Limit(u User) User {
 	u.All = u.All && a.all
 	u.Ranges = slices.DeleteFunc(slices.Clone(u.Ranges), func(r Range) bool { return !a.covers(r) })
@@ -81,7 +82,7 @@ func prefixEnd(prefix string) string {
 	return ""
 }
 
-// Asked is the user with the rights that its spec asks for.
+// Asked returns the user with the permissions that its spec requests.
 func Asked(u *v1alpha1.EtcdUser) User {
 	asked := User{Name: Name(u), All: ptr.Deref(u.Spec.AllRights, false)}
 	for _, p := range u.Spec.Permissions {
@@ -94,8 +95,8 @@ func Asked(u *v1alpha1.EtcdUser) User {
 // Refusal is the reason and the message of a condition.
 type Refusal struct{ Reason, Message string }
 
-// Refuse says why the user does not get what it asks for; nil when it does. A cluster that does not exist is nil. It
-// gets the same answer as a cluster that permits nothing, so nobody learns what there is in other namespaces.
+// Refuse returns why the user is denied what it requests, or nil. A nil cluster does not exist. It gets the same answer
+// as one that allows nothing, so that the answer reveals nothing about other namespaces.
 func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *Refusal {
 	asked, allowed := Asked(u), AllowanceOf(c, u.Namespace)
 	cluster := ptr.Deref(u.Spec.ClusterNamespace, u.Namespace) + "/" + u.Spec.ClusterName
@@ -103,17 +104,18 @@ func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *Refusal {
 	add := fmt.Sprintf("add {namespaces: [%s], %s} to spec.access.users of the EtcdCluster", u.Namespace, missing)
 	switch {
 	case len(asked.Name) > maxName:
-		return &Refusal{v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, and the common name of a "+
-			"certificate at most %d. Create an EtcdUser with a shorter name", asked.Name, len(asked.Name), maxName)}
+		return &Refusal{v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, but the common name of a "+
+			"certificate can have at most %d. Create an EtcdUser with a shorter name", asked.Name, len(asked.Name), maxName)}
 	case allowed.Empty():
 		return &Refusal{v1alpha1.ReasonNotPermitted,
-			"there is no EtcdCluster " + cluster + " that permits this user. Create it again for the right cluster, or " + add}
+			"there is no EtcdCluster " + cluster + " that permits this user. Recreate it for the correct cluster, or " + add}
 	case missing != "":
 		return &Refusal{v1alpha1.ReasonNotPermitted,
-			"EtcdCluster " + cluster + " permits less than this user asks for. Ask for less, or " + add}
+			"EtcdCluster " + cluster + " permits less than this user requests. Request fewer permissions, or " + add}
 	case !asked.All && !WantsAuthentication(c):
-		return &Refusal{v1alpha1.ReasonAuthenticationDisabled, "without authentication the certificate would open all " +
-			"keys. Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this EtcdUser"}
+		return &Refusal{v1alpha1.ReasonAuthenticationDisabled, "without authentication the certificate would grant " +
+			"access to all keys. Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this " +
+			"EtcdUser"}
 	default:
 		return nil
 	}

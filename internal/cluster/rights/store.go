@@ -9,17 +9,17 @@ import (
 
 // Names in etcd.
 const (
-	// Root is the user of the operator's certificate, and the role that has all rights.
+	// Root is the user of the operator's certificate, and the role with all permissions.
 	Root = "root"
 	// Client is the user of the Secret NAME-client-tls.
 	Client = "client"
-	// RolePrefix and the name of a user are the role that marks this user as the operator's, and holds its rights.
+	// RolePrefix followed by a user's name is the role that marks the user as managed and holds its permissions.
 	RolePrefix = "quorate:"
-	// PasswordPrefix begins an empty role that records which password a user has. etcd tells that to nobody.
+	// PasswordPrefix begins the name of an empty role that records which password a user has. etcd does not expose that.
 	PasswordPrefix = "quorate-password:"
 )
 
-// Range is a right on the keys from Key up to, but without, End.
+// Range is a permission on the keys from Key up to, but not including, End.
 type Range struct {
 	Key, End string
 	Access   v1alpha1.KeyAccess
@@ -27,44 +27,44 @@ type Range struct {
 
 func (r Range) sameKeys(other Range) bool { return r.Key == other.Key && r.End == other.End }
 
-// User is a user of the operator as it should be.
+// User is the desired state of a managed user.
 type User struct {
 	Name string
-	// All is the role root.
+	// All grants the root role.
 	All    bool
 	Ranges []Range
 	// Password is empty for a user that has only a certificate.
 	Password string
 }
 
-// HasRights reports whether the user can do anything.
+// HasRights reports whether the user has any permission.
 func (u User) HasRights() bool { return u.All || len(u.Ranges) > 0 }
 
 // Store is etcd's record of users and roles.
 type Store struct {
-	// ClusterID and Revision name this state. etcd raises the revision with each change.
+	// ClusterID and Revision identify this state. etcd increases the revision with each change.
 	ClusterID, Revision uint64
 	Enabled             bool
 	// Users has the roles of each user.
 	Users map[string][]string
-	// Roles has all roles, and the rights of those with RolePrefix.
+	// Roles has all roles, and the permissions of those with RolePrefix.
 	Roles map[string][]Range
 }
 
-// Owns reports whether the name is the operator's. Its role is made before the user and deleted after it, so no crash
-// leaves a user without this mark.
+// Owns reports whether the operator manages this user. Its role is created before the user and deleted after it, so a
+// crash never leaves a user without this marker.
 func (s *Store) Owns(name string) bool {
 	_, marked := s.Roles[RolePrefix+name]
 	return marked
 }
 
-// Foreign reports whether somebody else has made a user of this name.
+// Foreign reports whether a user of this name exists that the operator did not create.
 func (s *Store) Foreign(name string) bool {
 	_, exists := s.Users[name]
 	return exists && !s.Owns(name)
 }
 
-// User is a user with the rights that it has now.
+// User returns a user with its current permissions.
 func (s *Store) User(name string) User {
 	return User{Name: name, All: slices.Contains(s.Users[name], Root), Ranges: s.Roles[RolePrefix+name]}
 }
@@ -82,7 +82,7 @@ func (s *Store) passwordRoles() map[string][]string {
 	return roles
 }
 
-// Apply notes a change that etcd has made, so that a thousand users need not be read again (server/auth/store.go).
+// Apply records a change that etcd has made, so that not all users have to be read again (server/auth/store.go).
 func (s *Store) Apply(c Change) {
 	isRole := func(role string) bool { return role == c.Role }
 	switch c.Kind {

@@ -12,11 +12,11 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// CommitAll marks the whole log as committed. Only for the copy of a log that is the newest of all that are left: a
-// member with that log would win their election and commit all of it. Without this, etcd's --force-new-cluster drops
-// what the member had not been told to be committed yet, also when a client had been (server/etcdserver/bootstrap.go,
-// bootstrapWALFromSnapshot). One that is a learner at the end of its log is promoted there: etcd removes all others,
-// and raft ends when no voter is left.
+// CommitAll marks the whole log as committed. Use it only on a copy of the newest remaining log: a member with that log
+// would win an election and commit all of it. Otherwise --force-new-cluster drops entries that the member did not yet
+// know to be committed, even if they were acknowledged (server/etcdserver/bootstrap.go, bootstrapWALFromSnapshot). A
+// member that is a learner at the end of its log is promoted, because etcd removes all other members and raft panics
+// without a voter.
 func CommitAll(dir string) error {
 	path := filepath.Join(dir, walDir)
 	l, err := openLog(path, wal.Open)

@@ -11,8 +11,8 @@ import (
 	"syscall"
 )
 
-// Copy copies what etcd needs of a data directory that no etcd has open: its log, its snapshots and its database. The
-// target must not exist.
+// Copy copies the write-ahead log, the snapshots and the database of a data directory that no etcd has open. The target
+// must not exist.
 func Copy(from, to string) error {
 	if _, err := os.Lstat(to); err == nil {
 		return fmt.Errorf("copy to %s: it exists", to)
@@ -43,7 +43,7 @@ func wanted(e fs.DirEntry) bool {
 		(e.Name() == "db" || slices.Contains([]string{".wal", ".snap", ".db"}, filepath.Ext(e.Name())))
 }
 
-// Move puts a file in the place of another, also where that is on another file system.
+// Move replaces a file with another, even across file systems.
 func Move(from, to string) error {
 	// ext4 writes a file that takes the place of another to the disk at once: nobody needs that yet.
 	if err := os.Remove(to); err != nil && !errors.Is(err, fs.ErrNotExist) {

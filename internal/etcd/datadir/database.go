@@ -95,19 +95,20 @@ func nameMember(record []byte, names map[uint64]string) error {
 	return nil
 }
 
-// Sum sums up what lives in a database: the last record of each key, from the newest to the oldest. It finds damage, as
-// that by which etcd's members compare their data, which is half of it. Processors compute both halves while they read.
+// Sum is a checksum over the live keys of a database: the last record of each key, from newest to oldest. It detects
+// corruption. One half is the checksum with which etcd members compare their data. CPUs compute both halves as fast as
+// they read.
 type Sum struct {
 	digest     state.DataDigest
 	one, other hash.Hash
 }
 
-// NewSum is that of no keys.
+// NewSum returns the checksum of no keys.
 func NewSum() *Sum {
 	return &Sum{one: crc32.New(crc32.MakeTable(crc32.Castagnoli)), other: crc32.NewIEEE()}
 }
 
-// Add takes the next record, with its revision as the database has it.
+// Add adds the next record, with its revision in the database's encoding.
 func (s *Sum) Add(revision, record []byte) {
 	if s.digest.Keys++; s.digest.Keys == 1 {
 		s.digest.Revision = int64(binary.BigEndian.Uint64(revision)) //nolint:gosec // as etcd wrote it
@@ -118,15 +119,15 @@ func (s *Sum) Add(revision, record []byte) {
 	}
 }
 
-// Digest is what was summed up.
+// Digest returns the result.
 func (s *Sum) Digest() state.DataDigest {
 	d := s.digest
 	d.Hash = hex.EncodeToString(s.other.Sum(s.one.Sum(nil)))
 	return d
 }
 
-// Digest sums up the keys that a database holds at its newest revision. It reads backwards: of what a newer record
-// replaces only the key is needed.
+// Digest summarizes the keys of a database at its newest revision. It reads backward, so that only the key of a
+// superseded record is needed.
 func Digest(path string) (state.DataDigest, error) {
 	sum, seen := NewSum(), map[string]struct{}{}
 	err := ViewAll(path, func(tx *bolt.Tx) error {
@@ -172,20 +173,20 @@ func keyOf(record []byte) ([]byte, error) {
 	return key, nil
 }
 
-// View reads the database. Where pages are damaged bbolt panics, and where the file is too short the process would end.
+// View reads the database. It returns an error where bbolt would panic on a damaged page or crash on a short file.
 func View(path string, read func(*bolt.Tx) error) error { return view(path, 0, read) }
 
-// ViewAll is View for whoever reads all of the database.
+// ViewAll is View for callers that read the whole database.
 func ViewAll(path string, read func(*bolt.Tx) error) error { return view(path, ReadAhead, read) }
 
-// ReadAhead has bbolt bring a file into memory in its order, as etcd does: page by page it takes several times as long.
+// ReadAhead makes bbolt prefetch the file sequentially, as etcd does. Reading page by page is several times slower.
 const ReadAhead = syscall.MAP_POPULATE
 
 func view(path string, mapping int, read func(*bolt.Tx) error) error {
 	return open(path, bolt.Options{ReadOnly: true, MmapFlags: mapping}, func(db *bolt.DB) error { return db.View(read) })
 }
 
-// Change writes to a database, which nobody has to find after a crash yet: whoever needs that syncs the file.
+// Change writes to a database without syncing it. A caller that needs durability syncs the file.
 func Change(path string, write func(*bolt.Tx) error) error {
 	return open(path, bolt.Options{NoSync: true, NoGrowSync: true, FreelistType: bolt.FreelistMapType},
 		func(db *bolt.DB) error { return db.Update(write) })

@@ -1,5 +1,5 @@
-// Package datadir reads the data directory of an etcd that does not have to run: its write-ahead log and its database.
-// What it reads of a member's own data is never changed; only copies are.
+// Package datadir reads the write-ahead log and the database in an etcd data directory, without running etcd. It never
+// modifies a member's own data, only copies.
 package datadir
 
 import (
@@ -29,15 +29,15 @@ const (
 	database = snapDir + "/db"
 )
 
-// Database is where a data directory has its database.
+// Database returns the path of the database in a data directory.
 func Database(dir string) string { return filepath.Join(dir, database) }
 
-// Inspect reads who the data belongs to, how far its log goes, and who votes. It opens everything for reading, so it
-// may run beside an etcd that has the directory open: without a quorum that one appends nothing. An error means that
-// the directory could not be read at all; what is wrong with its content is told in the report.
+// Inspect reports which member the data belongs to, where its log ends, and who the voters are. It opens all files
+// read-only, so it can run next to an etcd that has no quorum and therefore appends nothing. An error means that the
+// directory could not be read at all. Damaged content is described in the report.
 func Inspect(dir string) (state.DataReport, error) { return inspect(dir, visit) }
 
-// InspectLog tells the same of data of which Digest reads the whole database.
+// InspectLog is like Inspect, for callers that read the whole database with Digest anyway.
 func InspectLog(dir string) (state.DataReport, error) {
 	return inspect(dir, func(*bolt.Tx) error { return nil })
 }
@@ -56,8 +56,8 @@ func inspect(dir string, visit func(*bolt.Tx) error) (state.DataReport, error) {
 		return state.DataReport{Problem: damage.Error()}, nil //nolint:nilerr // as above
 	case content.applied > report.LastIndex:
 		// etcd reads a log that was cut short without an error (server/storage/wal/wal.go, ReadAll).
-		return state.DataReport{Problem: fmt.Sprintf("its write-ahead log ends with entry %d, but its database holds "+
-			"what was written up to entry %d", report.LastIndex, content.applied)}, nil
+		return state.DataReport{Problem: fmt.Sprintf("its write-ahead log ends with entry %d, but its database has "+
+			"applied entries up to %d", report.LastIndex, content.applied)}, nil
 	}
 	maps.Copy(report.Names, content.names)
 	return report, nil
@@ -127,7 +127,7 @@ func (l *log) last() (term, index uint64) {
 func (l *log) report() (state.DataReport, error) {
 	var of etcdserverpb.Metadata
 	if err := proto.Unmarshal(l.metadata, &of); err != nil {
-		return state.DataReport{}, fmt.Errorf("read whose write-ahead log it is: %w", err)
+		return state.DataReport{}, fmt.Errorf("read the metadata of the write-ahead log: %w", err)
 	}
 	r := state.DataReport{
 		ClusterID: of.GetClusterID(), MemberID: of.GetNodeID(), Term: l.state.GetTerm(), Commit: l.state.GetCommit(),
@@ -135,7 +135,7 @@ func (l *log) report() (state.DataReport, error) {
 	}
 	r.LastTerm, r.LastIndex = l.last()
 	if l.snapshot.GetIndex() > 0 && l.snapshot.GetConfState() == nil {
-		return r, errors.New("its last snapshot does not tell who votes: an etcd before 3.5 wrote it")
+		return r, errors.New("its last snapshot does not list the voters: an etcd older than 3.5 wrote it")
 	}
 	voters, err := l.voters(r.Names)
 	r.Voters = voters
@@ -157,7 +157,7 @@ func (l *log) voters(names map[uint64]string) ([]uint64, error) {
 		}
 		var change raftpb.ConfChange
 		if err := proto.Unmarshal(e.Data, &change); err != nil {
-			return nil, fmt.Errorf("read the change of the membership in entry %d: %w", e.GetIndex(), err)
+			return nil, fmt.Errorf("read the membership change in entry %d: %w", e.GetIndex(), err)
 		}
 		if len(change.Context) > 0 {
 			if err := nameMember(change.Context, names); err != nil {

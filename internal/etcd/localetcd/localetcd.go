@@ -1,5 +1,4 @@
-// Package localetcd runs an etcd that takes itself for the whole cluster, on a data directory of its own. Nobody
-// outside of the Pod reaches it.
+// Package localetcd runs a single-member etcd on a private data directory. It is not reachable from outside the Pod.
 package localetcd
 
 import (
@@ -24,21 +23,21 @@ const (
 	quotaBytes = "17179869184"
 )
 
-// Server is what to run.
+// Server describes the etcd to run.
 type Server struct {
-	// Program is etcd's, and Dir the data directory.
+	// Program is the etcd binary, and Dir the data directory.
 	Program, Dir string
-	// FirstPort of three on the loopback interface, for etcd's clients, peers and metrics.
+	// FirstPort is the first of three loopback ports, for etcd's clients, peers and metrics.
 	FirstPort int
 	Flags     []string
 }
 
 func (s Server) url(port int) string { return fmt.Sprintf("http://127.0.0.1:%d", s.FirstPort+port) }
 
-// ClientURL is where it serves.
+// ClientURL returns the URL at which the server accepts clients.
 func (s Server) ClientURL() string { return s.url(0) }
 
-// Serve runs the server until the function returns, and ends it so that its database is closed.
+// Serve runs the server until the function returns, and then stops it cleanly so that its database is closed.
 func (s Server) Serve(ctx context.Context, use func(context.Context) error) error {
 	cmd := exec.Command(s.Program, append([]string{ //nolint:gosec // the program of the image that runs members
 		"--data-dir=" + s.Dir,
@@ -63,7 +62,7 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 // end lets etcd close its database.
 func end(cmd *exec.Cmd, ended <-chan error) error {
 	if err := cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		return fmt.Errorf("end etcd: %w", err)
+		return fmt.Errorf("stop etcd: %w", err)
 	}
 	select {
 	case err := <-ended:
@@ -73,12 +72,12 @@ func end(cmd *exec.Cmd, ended <-chan error) error {
 			return nil
 		}
 		if err != nil {
-			return fmt.Errorf("etcd ended badly: %w", err)
+			return fmt.Errorf("etcd exited with an error: %w", err)
 		}
 		return nil
 	case <-time.After(stopTime):
 		_ = cmd.Process.Kill() // it may have ended just now
-		return fmt.Errorf("etcd has not ended within %s", stopTime)
+		return fmt.Errorf("etcd did not stop within %s", stopTime)
 	}
 }
 
@@ -91,7 +90,7 @@ func ready(ctx context.Context, url string, ended <-chan error) error {
 		case <-ctx.Done():
 			return fmt.Errorf("wait for etcd: %w", ctx.Err())
 		case err := <-ended:
-			return errors.Join(errors.New("etcd ended before it had read its log"), err)
+			return errors.Join(errors.New("etcd exited before it had read its log"), err)
 		case <-tick.C:
 			if answers(ctx, url) {
 				return nil
@@ -113,7 +112,7 @@ func answers(ctx context.Context, url string) bool {
 	return resp.StatusCode == http.StatusOK
 }
 
-// Run runs another program to its end.
+// Run runs another program and waits for it to exit.
 func Run(ctx context.Context, program string, args ...string) error {
 	cmd := exec.CommandContext(ctx, program, args...) //nolint:gosec // the program of the image that runs members
 	cmd.Stdout, cmd.Stderr = os.Stderr, os.Stderr

@@ -23,13 +23,13 @@ const (
 	revisionKey = "authRevision"
 )
 
-// Authentication is what spec.access asks of a database before its first member starts.
+// Authentication is the state that spec.access requires in a database before its first member starts.
 type Authentication struct{ Enabled, ClientHasAllRights bool }
 
 // Flags defines the flags that set it.
 func (a *Authentication) Flags(fs *flag.FlagSet) {
-	fs.BoolVar(&a.Enabled, "authentication", false, "begin with etcd's authentication on")
-	fs.BoolVar(&a.ClientHasAllRights, "client-has-all-rights", false, "give the user client the role root")
+	fs.BoolVar(&a.Enabled, "authentication", false, "start with etcd authentication enabled")
+	fs.BoolVar(&a.ClientHasAllRights, "client-has-all-rights", false, "grant the root role to the user client")
 }
 
 // users are the buckets of a database that authentication uses.

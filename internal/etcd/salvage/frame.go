@@ -61,7 +61,7 @@ func removeFrame(tx *bolt.Tx) error {
 		}
 	}
 	if err != nil {
-		return fmt.Errorf("make room for what etcdutl wrote: %w", err)
+		return fmt.Errorf("free space for the output of etcdutl: %w", err)
 	}
 	return nil
 }

@@ -56,7 +56,7 @@ func TestARestoreIsThatOfEtcdutl(t *testing.T) {
 
 			digest.Keys++
 			job.Work, job.Target = filepath.Join(w.dir, "more"), filepath.Join(w.dir, "other")
-			if _, err := salvage.Run(w.ctx(), job); err == nil || !strings.Contains(err.Error(), "differs from what was found") {
+			if _, err := salvage.Run(w.ctx(), job); err == nil || !strings.Contains(err.Error(), "differs from the source") {
 				t.Errorf("a key is missing, and the error is %v", err)
 			}
 		})

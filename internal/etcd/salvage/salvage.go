@@ -1,6 +1,6 @@
-// Package salvage brings the data of the member that is left of a lost quorum into a data directory of a new cluster.
-// It works on a copy: the member's own directory is only read. It runs beside etcd and etcdutl of the version that
-// wrote the data, in a Pod of its own.
+// Package salvage turns the data of a member that survived a quorum loss into the data directory of a new cluster. It
+// works on a copy, and only reads the member's own directory. It runs in a separate Pod, with the etcd and etcdutl
+// version that wrote the data.
 package salvage
 
 import (
@@ -18,48 +18,47 @@ import (
 	"github.com/quorate/quorate/internal/etcd/localetcd"
 )
 
-// RevisionBump is how much the revision grows beyond the highest that is known of a former cluster. So no revision that
-// a client has seen, also of writes that are lost, is ever used again: etcd's own advice for a week at 1500 writes a
-// second.
+// RevisionBump is added to the highest known revision of the old cluster, so that no revision that a client has seen is
+// reused, even if its write was lost. It is etcd's recommendation, and covers a week at 1,500 writes per second.
 const RevisionBump = 1_000_000_000
 
-// Job is what to salvage, and as what.
+// Job describes the data to salvage and the identity of the new cluster.
 type Job struct {
-	// QuorumLossID of the consent. It is empty when a person salvages a copy by hand: then any data is taken as it is, and
-	// IDs, terms and indexes need not be given.
+	// QuorumLossID is the ID that the user agreed to. It is empty for a manual salvage, which accepts any data and needs
+	// no IDs, terms or indexes.
 	QuorumLossID string
 	// Source is the data directory of the survivor, Work an empty directory for the copy, and Target the new data
 	// directory.
 	Source, Work, Target string
-	// Fill writes another database, in place of that of Source. The directory is near the target, from where the database
-	// is moved and not copied.
+	// Fill provides a database instead of Source. The directory is on the target's file system, so the database can be
+	// moved instead of copied.
 	Fill func(ctx context.Context, near string) (Data, error)
-	// ClusterID, MemberID, LastTerm and LastIndex that the consent speaks of: another log is not touched.
+	// ClusterID, MemberID, LastTerm and LastIndex identify the log that the user agreed to. Any other log is rejected.
 	ClusterID, MemberID uint64
 	LastTerm, LastIndex uint64
-	// NewName, NewPeerURL, NewToken and NewMemberID of the only member of the new cluster.
+	// NewName, NewPeerURL, NewToken and NewMemberID identify the only member of the new cluster.
 	NewName, NewPeerURL, NewToken string
 	NewMemberID                   uint64
-	// Authentication that the new cluster begins with. A salvage by hand changes no user.
+	// Authentication is the initial state of the new cluster. A manual salvage changes no users.
 	Authentication Authentication
-	// Etcd and Etcdutl are the programs.
+	// Etcd and Etcdutl are the paths of the binaries.
 	Etcd, Etcdutl string
-	// FirstPort of three on the loopback interface, for etcd's clients, peers and metrics.
+	// FirstPort is the first of three loopback ports, for etcd's clients, peers and metrics.
 	FirstPort int
 }
 
-// Data is what a new cluster begins with.
+// Data is the initial data of a new cluster.
 type Data struct {
-	// Database is its path. It is used up.
+	// Database is the path of the database file. The job consumes the file.
 	Database string
-	// Bump is by how much its revision is to grow.
+	// Bump is the amount by which the revision is increased.
 	Bump int64
-	// Digest is of the keys that it was made of.
+	// Digest summarizes the keys that the database must contain.
 	Digest state.DataDigest
 }
 
-// Run does the job, and tells what it has found. It may be run again after it was stopped at any point: it begins anew
-// until it has finished, and then only repeats what it told.
+// Run carries out the job and returns its report. It can be interrupted at any point: it starts over until it has
+// finished once, and then returns the same report.
 func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 	report, done, err := job.finished()
 	if done || err != nil {
@@ -73,7 +72,7 @@ func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 	}
 	for _, dir := range []string{half, job.Target, job.near(), job.copied()} {
 		if err := os.RemoveAll(dir); err != nil {
-			return report, fmt.Errorf("clear what a former attempt has left: %w", err)
+			return report, fmt.Errorf("clean up after an earlier attempt: %w", err)
 		}
 	}
 	data, err := job.prepare(ctx)
@@ -106,7 +105,7 @@ func (j Job) byHand() bool { return j.QuorumLossID == "" }
 func (j Job) wouldOverwrite() error {
 	for _, dir := range []string{j.Target, j.copied()} {
 		if _, err := os.Lstat(dir); j.byHand() && err == nil {
-			return fmt.Errorf("%s exists: name another directory", dir)
+			return fmt.Errorf("%s exists: specify another directory", dir)
 		}
 	}
 	return nil
@@ -117,7 +116,7 @@ func (j Job) prepare(ctx context.Context) (Data, error) {
 	if j.Fill != nil {
 		for _, dir := range []string{j.near(), j.copied()} {
 			if err := os.MkdirAll(dir, 0o700); err != nil {
-				return Data{}, fmt.Errorf("make a directory for the database: %w", err)
+				return Data{}, fmt.Errorf("create a directory for the database: %w", err)
 			}
 		}
 		return j.Fill(ctx, j.near())
@@ -154,10 +153,10 @@ func (j Job) finished() (state.SalvageReport, bool, error) {
 		return report, false, nil
 	}
 	if err != nil {
-		return report, false, fmt.Errorf("read what was done before: %w", err)
+		return report, false, fmt.Errorf("read the result of an earlier attempt: %w", err)
 	}
 	if err := json.Unmarshal(content, &report); err != nil || report.QuorumLossID != j.QuorumLossID {
-		return report, false, fmt.Errorf("%s is of another recovery or restore", j.mark())
+		return report, false, fmt.Errorf("%s belongs to another recovery or restore", j.mark())
 	}
 	return report, true, nil
 }
@@ -173,10 +172,10 @@ func (j Job) check() error {
 	case j.byHand():
 		return nil
 	case r.ClusterID != j.ClusterID || r.MemberID != j.MemberID:
-		return fmt.Errorf("the data is of member %x of cluster %x, want %x of %x",
+		return fmt.Errorf("the data belongs to member %x of cluster %x, expected %x of %x",
 			r.MemberID, r.ClusterID, j.MemberID, j.ClusterID)
 	case r.LastTerm != j.LastTerm || r.LastIndex != j.LastIndex:
-		return fmt.Errorf("the log ends with term %d, index %d; agreed was to term %d, index %d",
+		return fmt.Errorf("the log ends with term %d, index %d, but the consent was for term %d, index %d",
 			r.LastTerm, r.LastIndex, j.LastTerm, j.LastIndex)
 	}
 	return nil
@@ -213,7 +212,7 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 		return err
 	}
 	if err := os.RemoveAll(j.near()); err != nil {
-		return fmt.Errorf("remove what is of no use any more: %w", err)
+		return fmt.Errorf("remove temporary files: %w", err)
 	}
 	return nil
 }
@@ -235,17 +234,17 @@ func (j Job) verify(dir string, found state.DataDigest) error {
 		return err
 	}
 	if restored.Keys != found.Keys || restored.Hash != found.Hash {
-		return fmt.Errorf("what was restored differs from what was found: %d keys (%s), want %d (%s)",
+		return fmt.Errorf("the restored data differs from the source: %d keys (%s), expected %d (%s)",
 			restored.Keys, restored.Hash, found.Keys, found.Hash)
 	}
 	if r.Problem != "" {
-		return fmt.Errorf("read what was restored: %s", r.Problem)
+		return fmt.Errorf("read the restored data: %s", r.Problem)
 	}
 	if j.byHand() {
 		return nil
 	}
 	if r.MemberID != j.NewMemberID || r.ClusterID == j.ClusterID || len(r.Voters) != 1 || r.Voters[0] != j.NewMemberID {
-		return fmt.Errorf("what was restored is member %x of %x in cluster %x, want only %x, in another cluster",
+		return fmt.Errorf("the restored data has member %x of %x in cluster %x, expected only %x in a new cluster",
 			r.MemberID, r.Voters, r.ClusterID, j.NewMemberID)
 	}
 	return nil
@@ -254,20 +253,20 @@ func (j Job) verify(dir string, found state.DataDigest) error {
 // finish renames the synced directory to the target, and writes the mark last.
 func (j Job) finish(half string, report state.SalvageReport) error {
 	if err := os.Rename(half, j.Target); err != nil {
-		return fmt.Errorf("put the data in place: %w", err)
+		return fmt.Errorf("move the data into place: %w", err)
 	}
 	content, err := json.Marshal(report)
 	if err != nil {
 		return fmt.Errorf("encode the report: %w", err)
 	}
 	if err := os.WriteFile(j.mark()+".half", content, 0o600); err != nil {
-		return fmt.Errorf("write the mark: %w", err)
+		return fmt.Errorf("write the completion marker: %w", err)
 	}
 	if err := syncFile(j.mark() + ".half"); err != nil {
 		return err
 	}
 	if err := os.Rename(j.mark()+".half", j.mark()); err != nil {
-		return fmt.Errorf("write the mark: %w", err)
+		return fmt.Errorf("write the completion marker: %w", err)
 	}
 	return syncFile(filepath.Dir(j.Target))
 }

@@ -11,8 +11,7 @@ import (
 // terminationLog is what the kubelet shows as the termination message of a container.
 const terminationLog = "/dev/termination-log"
 
-// Tell makes the report the termination message of the container, where the operator reads it. It also prints it, for
-// whoever reads the log.
+// Tell writes the report to the container's termination message, where the operator reads it, and to the log.
 func Tell(report any) error {
 	content, err := json.Marshal(report)
 	if err != nil {
@@ -23,7 +22,7 @@ func Tell(report any) error {
 		return nil // a person runs it
 	}
 	if err := os.WriteFile(terminationLog, content, 0o600); err != nil {
-		return fmt.Errorf("tell the kubelet: %w", err)
+		return fmt.Errorf("write the termination message: %w", err)
 	}
 	return nil
 }
