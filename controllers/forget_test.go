@@ -22,7 +22,7 @@ func memories(at string, v reflect.Value, into map[unsafe.Pointer]memoryAt) {
 	if v.Kind() != reflect.Struct || !strings.HasPrefix(v.Type().PkgPath(), module) {
 		return
 	}
-	if strings.HasPrefix(v.Type().Name(), "PerCluster[") {
+	if strings.HasPrefix(v.Type().Name(), "PerObject[") {
 		address := unsafe.Pointer(v.UnsafeAddr())
 		into[address] = memoryAt{at, reflect.NewAt(v.Type(), address)} // a field that is not exported allows no calls
 		return

@@ -38,6 +38,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
+	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
@@ -137,7 +138,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets,
 		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},
 	}
-	users := etcdarchive.Installed(mgr, "EtcdUser")
+	users := crd.Installed(mgr, "EtcdUser")
 	if users {
 		observer.Users = func(ctx context.Context, c *v1alpha1.EtcdCluster) ([]state.User, error) {
 			return etcduser.Of(ctx, cached, c)

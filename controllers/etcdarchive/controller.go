@@ -18,7 +18,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -30,6 +29,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
 
@@ -61,25 +61,18 @@ type Reconciler struct {
 	backups bool
 }
 
-// Installed reports whether the API server knows one of our kinds. An upgrade of the operator alone does not install
-// them.
-func Installed(mgr ctrl.Manager, kind string) bool {
-	version := v1alpha1.GroupVersion
-	_, err := mgr.GetRESTMapper().RESTMapping(version.WithKind(kind).GroupKind(), version.Version)
-	if meta.IsNoMatchError(err) {
-		mgr.GetLogger().Info("A definition is missing: install it, and start the operator anew", "kind", kind)
-		return false
-	}
-	return true
-}
+// Installed reports whether the API server knows one of the operator's kinds.
+//
+// Deprecated: It has nothing to do with archives, and is kept only for compatibility. Use the manager's RESTMapper.
+func Installed(mgr ctrl.Manager, kind string) bool { return crd.Installed(mgr, kind) }
 
 // SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
 // are watched. It does nothing if the EtcdArchive CRD is not installed.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
-	if !Installed(mgr, "EtcdArchive") {
+	if !crd.Installed(mgr, "EtcdArchive") {
 		return nil
 	}
-	r.backups = Installed(mgr, "EtcdBackup")
+	r.backups = crd.Installed(mgr, "EtcdBackup")
 	err := ctrl.NewControllerManagedBy(mgr).
 		For(&v1alpha1.EtcdArchive{}).
 		Owns(&appsv1.Deployment{}).

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
 )
 
@@ -46,7 +47,7 @@ type Reconciler struct {
 
 // SetupWithManager registers the reconciler with the manager.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler) error {
-	if !etcdarchive.Installed(mgr, "EtcdBackup") || !etcdarchive.Installed(mgr, "EtcdArchive") {
+	if !crd.Installed(mgr, "EtcdBackup") || !crd.Installed(mgr, "EtcdArchive") {
 		return nil
 	}
 	if err := ctrl.NewControllerManagedBy(mgr).For(&v1alpha1.EtcdBackup{}).Owns(&batchv1.Job{}).Complete(r); err != nil {

@@ -50,7 +50,7 @@ type Reconciler struct {
 
 	woken chan event.GenericEvent
 	// orders are kept by the key of the user.
-	orders memory.PerCluster[*order]
+	orders memory.PerObject[*order]
 }
 
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=get;list;watch

@@ -7,56 +7,60 @@ import (
 	"sync"
 )
 
-// PerCluster stores one value per cluster key ("namespace/name") until Forget is called. The zero value is ready to use
-// and safe for concurrent use. Replace stored maps instead of modifying them, because others may be reading them.
-type PerCluster[T any] struct {
+// PerCluster is a PerObject whose keys are those of EtcdClusters.
+type PerCluster[T any] = PerObject[T]
+
+// PerObject stores one value for each Kubernetes object, by its key ("namespace/name"), until it is forgotten. The zero
+// value is ready for concurrent use. Replace the maps in it instead of changing them, because others may read them.
+type PerObject[T any] struct {
 	mu     sync.Mutex
 	values map[string]T
 }
 
-// Of returns the cluster's value, or the zero value if there is none.
-func (p *PerCluster[T]) Of(cluster string) T {
+// Of is what is remembered of the object; the zero value when nothing is.
+func (p *PerObject[T]) Of(key string) T {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	return p.values[cluster]
+	return p.values[key]
 }
 
-// All returns the values of all clusters, by key.
-func (p *PerCluster[T]) All() map[string]T {
+// All is what is remembered of each object, by its key.
+func (p *PerObject[T]) All() map[string]T {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.values)
 }
 
-// Count returns the number of clusters that have a value.
-func (p *PerCluster[T]) Count() int {
+// Count is of how many objects something is remembered.
+func (p *PerObject[T]) Count() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.values)
 }
 
-// Keep stores the value, replacing the previous one.
-func (p *PerCluster[T]) Keep(cluster string, value T) {
+// Keep remembers the value in place of the former one.
+func (p *PerObject[T]) Keep(key string, value T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.values == nil {
 		p.values = map[string]T{}
 	}
-	p.values[cluster] = value
+	p.values[key] = value
 }
 
-// Change updates the cluster's value. It does nothing after Forget, because background work may finish later.
-func (p *PerCluster[T]) Change(cluster string, change func(T) T) {
+// Change replaces what is remembered of the object. It does nothing once the object is forgotten: what goes on in the
+// background may end after that.
+func (p *PerObject[T]) Change(key string, change func(T) T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if value, known := p.values[cluster]; known {
-		p.values[cluster] = change(value)
+	if value, known := p.values[key]; known {
+		p.values[key] = change(value)
 	}
 }
 
-// Forget drops the cluster's value.
-func (p *PerCluster[T]) Forget(cluster string) {
+// Forget drops what is remembered of the object.
+func (p *PerObject[T]) Forget(key string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	delete(p.values, cluster)
+	delete(p.values, key)
 }
