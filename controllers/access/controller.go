@@ -1,5 +1,5 @@
-// Package access brings etcd's users, roles and authentication to what spec.access and the EtcdUsers of a cluster ask
-// for. It is a client of the cluster: it touches no member, no volume and no key.
+// Package access reconciles etcd's users, roles and authentication with spec.access and the EtcdUsers of a cluster. It
+// is a client of the cluster: it changes no member, no volume and no key.
 package access
 
 import (
@@ -42,23 +42,23 @@ type Etcd interface {
 	Close()
 }
 
-// Reconciler looks after the users of EtcdClusters.
+// Reconciler reconciles the etcd users of EtcdClusters.
 type Reconciler struct {
-	// Client reads from the cache and writes. Live reads the API server itself.
+	// Client reads from the cache and writes. Live reads directly from the API server.
 	Client client.Client
 	Live   client.Reader
 	Dial   func(etcd.Target) (Etcd, error)
 	Ledger *Ledger
-	// Namespaces that the operator watches; empty: all.
+	// Namespaces are the namespaces that the operator watches. Empty means all.
 	Namespaces []string
-	// WakeCluster and WakeUser tell the other controllers that the ledger has news for them.
+	// WakeCluster and WakeUser notify the other controllers that their ledger entries have changed.
 	WakeCluster func(key string)
 	WakeUser    func(context.Context, client.ObjectKey)
 
 	stores memory.PerCluster[*rights.Store]
 }
 
-// Reconcile writes all changes of one cluster's users together, because an archive takes a full copy after them.
+// Reconcile applies all changes to one cluster's users together, because each batch makes an archive take a full copy.
 func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
 	if len(r.Namespaces) > 0 && !slices.Contains(r.Namespaces, req.Namespace) {
 		return ctrl.Result{}, nil // an EtcdUser may name any namespace
@@ -85,12 +85,12 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	case errors.Is(err, errChanged), apierrors.IsConflict(err), err == nil && d.more:
 		return ctrl.Result{RequeueAfter: next}, nil
 	case err != nil:
-		log.FromContext(ctx).Info("The users are not up to date; it is tried again", "cause", err.Error())
-		e.held, e.Failure, again = "its status says what fails", state.Lasting(err.Error()), retry
+		log.FromContext(ctx).Info("Cannot update the etcd users; retrying", "cause", err.Error())
+		e.held, e.Failure, again = "its status shows the error", state.Lasting(err.Error()), retry
 	default:
 		e.Standing, e.grants, e.held = standing(o.cluster, d.enabled, d.obstacle), o.grants(d), ""
 		if !d.enabled && d.obstacle.What != "" {
-			e.held = "its status says why authentication is not on yet"
+			e.held = "its status shows why authentication is not enabled yet"
 		}
 	}
 	r.report(ctx, o, e)

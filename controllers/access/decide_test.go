@@ -98,8 +98,8 @@ func TestAuthenticationEndsOnlyWhenNoCertificateOfATenantIsAccepted(t *testing.T
 		do   func()
 		want string
 	}{
-		{func() { o.cluster.Spec.Access.Authentication = nil }, "would get all rights: web.a"},
-		{func() { o.users, o.store.Users["ann"] = nil, nil }, "would get all rights: ann"},
+		{func() { o.cluster.Spec.Access.Authentication = nil }, "would otherwise get full access: web.a"},
+		{func() { o.users, o.store.Users["ann"] = nil, nil }, "would otherwise get full access: ann"},
 		{func() { delete(o.store.Users, "ann") }, "caRotation"},
 		{func() { o.store.Enabled = false }, "caRotation"}, // by hand
 		{func() { // the Secret is lost

@@ -11,29 +11,29 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
-// Grant says that etcd is ready for an EtcdUser, or that it cannot be.
+// Grant records that an EtcdUser has been set up in etcd, or that it cannot be.
 type Grant struct {
-	// UID and Generation of the EtcdUser that it is about.
+	// UID and Generation identify the EtcdUser.
 	UID        types.UID
 	Generation int64
-	// Taken reports whether somebody else has made a user of this name.
+	// Taken reports whether a user of this name exists that the operator did not create.
 	Taken bool
-	// Kept reports whether the user is refused, but keeps rights from before. Its Secrets are renewed.
+	// Kept reports whether the user is denied but keeps its earlier permissions. Its Secrets are still renewed.
 	Kept bool
 	// Password is empty if the user wants no password.
 	Password string
-	// Signer is the only CA that may sign for a user without all rights, because it is recorded as a CA of tenants.
+	// Signer is the only CA that may sign for a user with limited permissions, because it is recorded as a tenant CA.
 	Signer string
 }
 
-// Obstacle keeps authentication from matching the spec. Its Do is empty if it clears by itself.
+// Obstacle is what prevents authentication from matching the spec. Its Do is empty if it clears by itself.
 type Obstacle = reasons.Trouble
 
-// Standing is how the authentication of a cluster stands.
+// Standing is the authentication state of a cluster.
 type Standing struct {
-	// Enabled reports whether the operator keeps authentication on.
+	// Enabled reports whether the operator has enabled authentication.
 	Enabled bool
-	// ClusterID is that of the etcd whose users were written last. A restore or recovery makes another one.
+	// ClusterID identifies the etcd cluster whose users were last written. A restore or recovery changes it.
 	ClusterID string
 	Obstacle  Obstacle
 	// Failure is why the last attempt to read or change the users failed.
@@ -49,8 +49,8 @@ type entry struct {
 	held string
 }
 
-// Ledger tells the controllers of clusters and users what etcd has. It is only in memory: whoever creates an EtcdUser
-// may be able to write its status, too. The zero value is ready for use.
+// Ledger shares the state of etcd's users with the cluster and user controllers. It is kept only in memory, because
+// anyone who creates an EtcdUser may also be able to write its status. The zero value is ready for use.
 type Ledger struct{ entries memory.PerCluster[entry] }
 
 func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
@@ -68,10 +68,10 @@ func standing(c *v1alpha1.EtcdCluster, enabled bool, obstacle Obstacle) Standing
 	return s
 }
 
-// Standing is how the cluster stands. After a start of the operator that is what the status says.
+// Standing returns the cluster's authentication state. After the operator starts, it comes from the status.
 func (l *Ledger) Standing(c *v1alpha1.EtcdCluster) Standing { return l.entry(c).Standing }
 
-// Grant is the answer for this generation of the user. Without one, held says what the cluster is waiting for.
+// Grant returns the grant for this generation of the user. If there is none, held says what the cluster is waiting for.
 func (l *Ledger) Grant(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) (g *Grant, held string) {
 	e := l.entry(c)
 	if g, found := e.grants[client.ObjectKeyFromObject(u)]; found && g.UID == u.UID && g.Generation == u.Generation {

@@ -55,7 +55,7 @@ func (o observation) held() string {
 	case available == nil:
 		return "it has not started yet"
 	case available.Status != metav1.ConditionTrue:
-		return "it does not serve (" + available.Reason + ")"
+		return "it is unavailable (" + available.Reason + ")"
 	case !o.authority.Recorded:
 		return "the Secret of its client CA is missing or damaged"
 	default:
@@ -93,7 +93,8 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 	return o, o.readPods(ctx, reader)
 }
 
-// UsersOf are the EtcdUsers that name the cluster and are not being deleted. Never change them: they are cached.
+// UsersOf returns the EtcdUsers that name the cluster and are not being deleted. They are cached, so do not modify
+// them.
 func UsersOf(ctx context.Context, cached client.Reader, cluster client.ObjectKey) ([]v1alpha1.EtcdUser, error) {
 	var list v1alpha1.EtcdUserList
 	of := client.MatchingFields{ByCluster: cluster.String()}
@@ -103,7 +104,7 @@ func UsersOf(ctx context.Context, cached client.Reader, cluster client.ObjectKey
 	return slices.DeleteFunc(list.Items, func(u v1alpha1.EtcdUser) bool { return !u.DeletionTimestamp.IsZero() }), nil
 }
 
-// ClusterSecret is a Secret of the cluster; nil if it does not exist, or belongs to something else.
+// ClusterSecret returns a Secret of the cluster, or nil if it does not exist or has another owner.
 func ClusterSecret(
 	ctx context.Context, reader client.Reader, c *v1alpha1.EtcdCluster, name string,
 ) (*corev1.Secret, error) {
@@ -146,7 +147,7 @@ func (o *observation) readPods(ctx context.Context, reader client.Reader) error 
 // readEtcd reads the users from the first member that answers, and returns the connection to it.
 func (r *Reconciler) readEtcd(ctx context.Context, o *observation) (Etcd, error) {
 	key := client.ObjectKeyFromObject(o.cluster).String()
-	failure := errors.New("no voting member runs")
+	failure := errors.New("no voting member is running")
 	for _, pod := range o.pods {
 		member, err := r.Dial(observe.Target(o.cluster, pod))
 		if err != nil {

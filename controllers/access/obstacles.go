@@ -16,7 +16,7 @@ import (
 func (o observation) againstOn() Obstacle {
 	c := o.cluster
 	if o.store.Foreign(rights.Client) && !rights.ClientHasAllRights(c) {
-		return Obstacle{What: "the user client keeps its rights, because the operator has not made it",
+		return Obstacle{What: "the user client keeps its permissions, because the operator did not create it",
 			Do: "Run etcdctl user delete client"}
 	}
 	if o.store.Enabled {
@@ -24,8 +24,8 @@ func (o observation) againstOn() Obstacle {
 	}
 	for _, name := range o.withAllRights() {
 		if o.store.Foreign(name) && !o.store.User(name).All {
-			return Obstacle{What: "authentication stays off: user " + name + " was created by hand without all rights",
-				Do: fmt.Sprintf("Run etcdctl user delete %s, and the operator makes it again", name)}
+			return Obstacle{What: "authentication stays off: user " + name + " was created manually without the root role",
+				Do: fmt.Sprintf("Run etcdctl user delete %s, and the operator will recreate it", name)}
 		}
 	}
 	// A cluster that was created with authentication has had no clients without it.
@@ -54,18 +54,18 @@ func (o observation) againstOff(users []rights.User, record resources.RootUser) 
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
-		return Obstacle{What: stays + ", or these users would get all rights: " + few(tenants),
+		return Obstacle{What: stays + ", because these users would otherwise get full access: " + few(tenants),
 			Do: "Delete them, or set spec.access.authentication: Enabled"}
 	case !o.acceptsTenants(record):
 		return Obstacle{}
 	case !overlap(record.TenantCAs, ptr.Deref(o.authority.Next, o.authority.Signer).Certificates):
-		return Obstacle{What: stays + " until the rotation of the client CA is over"}
+		return Obstacle{What: stays + " until the rotation of the client CA has finished"}
 	}
-	do := "Rotate the CAs: set spec.tls.caRotation to a new text"
+	do := "Rotate the CAs: set spec.tls.caRotation to a new value"
 	if resources.HasSource(o.cluster) {
-		do = "Give the issuer of the clients a new CA"
+		do = "Give the client certificate issuer a new CA"
 	}
-	return Obstacle{What: stays + ", or the certificates of former users would open all keys", Do: do}
+	return Obstacle{What: stays + ", because the certificates of deleted users would otherwise grant full access", Do: do}
 }
 
 // tenants are the users without all rights: the operator's, and those of others.

@@ -20,13 +20,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// ByCluster is the index by which the cache finds the EtcdUsers of a cluster. ClusterKeys has its values.
+// ByCluster is the cache index of EtcdUsers by cluster. ClusterKeys returns its values.
 const ByCluster = "cluster"
 
 // workers is enough for a few clusters that do not answer.
 const workers = 8
 
-// SetupWithManager wires the reconciler to the manager. Cluster is the type with which EtcdClusters are watched.
+// SetupWithManager registers the reconciler with the manager. The argument cluster is the type with which EtcdClusters
+// are watched.
 func SetupWithManager(mgr ctrl.Manager, r *Reconciler, cluster client.Object) error {
 	err := mgr.GetFieldIndexer().IndexField(context.Background(), &v1alpha1.EtcdUser{}, ByCluster, ClusterKeys)
 	if err != nil {
@@ -63,7 +64,7 @@ func outline(obj client.Object) string {
 	return text + fmt.Sprint(status["clusterID"])
 }
 
-// ClusterKeys are the values of the index ByCluster.
+// ClusterKeys returns the values of the ByCluster index.
 func ClusterKeys(obj client.Object) []string {
 	u, is := obj.(*v1alpha1.EtcdUser)
 	if !is {

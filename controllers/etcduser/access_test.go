@@ -88,11 +88,11 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 		},
 		"a prefix while the quorum is lost": {
 			change: unavailable(v1alpha1.ReasonQuorumLost), user: user("web", "dns", onPrefix),
-			want: "False Starting: it does not serve (QuorumLost)",
+			want: "False Starting: it is unavailable (QuorumLost)",
 		},
 		"a prefix while data is restored": {
 			change: unavailable(v1alpha1.ReasonRestoring), user: user("web", "dns", onPrefix),
-			want: "False Starting: it does not serve (Restoring)",
+			want: "False Starting: it is unavailable (Restoring)",
 		},
 		"an issuer for all namespaces": {
 			mode: v1alpha1.TLSCertManager, want: "False NoCertificate: a dedicated Issuer",

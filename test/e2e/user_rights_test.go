@@ -152,7 +152,7 @@ func TestAuthenticationIsSwitchedOffOnlyWhenNoTenantGetsIn(t *testing.T) {
 	app.losesAccess("/other/")
 
 	c.edit(authentication(v1alpha1.AuthenticationDisabled))
-	c.tells("would get all rights: " + w.namespace + ".app")
+	c.tells("would otherwise get full access: " + w.namespace + ".app")
 	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonAuthChangeRefused)
 	app.isLimitedTo("/app/")
 	w.kubectl("delete", "etcduser", "app")
