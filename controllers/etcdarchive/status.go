@@ -97,7 +97,7 @@ func (o observation) waits(ready metav1.Condition, before []v1alpha1.Wait) ([]v1
 		return reasons.OfReady(o.now, ready, before)
 	}
 	waits := reasons.Waits(o.now, []reasons.Trouble{{
-		Cause: reasons.NotStored, What: ready.Message,
+		Cause: reasons.Of(ready.Reason), What: ready.Message,
 		Do: fmt.Sprintf("EtcdCluster %s is unavailable, so fix that first: kubectl -n %s describe etcdcluster %[1]s",
 			c.Name, c.Namespace),
 	}}, before)
