@@ -21,7 +21,7 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	s := &v1alpha1.QuorumLossStatus{
 		ID: loss.ID, Plan: plan.LossPlan(c, *loss), MayBeLost: state.Truncate(plan.MayBeLost(*loss), maxLossText),
 	}
-	if c.Underway() != nil {
+	if r := c.Underway(); r != nil && r.Restore == nil {
 		s.Recovering = ptr.To(true)
 	}
 	if loss.Rebound() {

@@ -23,7 +23,7 @@ func reboundVolumes(w *walk) {
 		if !c.Etcd.Listed {
 			w.wait(v1alpha1.ReasonReplacingMember, notice+". It will be replaced once the other members have a quorum")
 		}
-	case agreedTo(c, uninspectedLoss(c)):
+	case agreedTo(c, uninspectedLoss(c)) && !restorePending(c):
 		w.forbid(membership|cleanup|authority|leadership, v1alpha1.ReasonRecovering, "spec.recovery approves continuing "+
 			"from the newest log, so the members are being stopped to inspect their volumes")
 		w.stopRebound()
