@@ -152,7 +152,7 @@ func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
 	return l
 }
 
-// RecoveredMember returns the member whose volume receives the data.
+// RecoveredMember is the member whose volume the data is salvaged onto.
 func RecoveredMember(c *v1alpha1.EtcdCluster, r state.Recovery) state.Incarnation {
 	return LatchMembers(c, RecoveredLatch(c, r))[0]
 }
