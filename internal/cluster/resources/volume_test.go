@@ -89,7 +89,7 @@ func TestVolumeRoundTrip(t *testing.T) {
 		},
 		"being deleted": {
 			func(p *corev1.PersistentVolumeClaim) { p.DeletionTimestamp = &metav1.Time{Time: time.Unix(1, 0)} },
-			func(v *state.Volume) { v.Terminating = true },
+			func(v *state.Volume) { v.Terminating, v.Deleted = true, time.Unix(1, 0) },
 		},
 		"owner withdrawn": {
 			func(p *corev1.PersistentVolumeClaim) { SetOwner(p, cluster(), false) },
