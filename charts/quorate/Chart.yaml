@@ -43,3 +43,5 @@ annotations:
         name: demo
       spec:
         replicas: 3
+        etcd:
+          autoCompaction: {mode: Periodic, retention: 1h}
