@@ -141,7 +141,7 @@ func TestTheNodeOfAMemberDiesWhileThePageIsOpen(t *testing.T) {
 	run(ctx, t, look(1000, "light"), chromedp.Navigate(address+"shop/demo"), says("Nothing to do"),
 		chromedp.Focus(chromedp.CSS("#all")))
 	w.set(viewtest.In("node-away"))
-	run(ctx, t, says("node-b, which is not ready"))
+	run(ctx, t, says("node-b is not ready"))
 	keep(ctx, t, "live-node-away")
 	if at := ask(ctx, t, chromedp.Evaluate[string](focused)); at != "all" {
 		t.Errorf("after the change %q has the focus", at)

@@ -121,7 +121,7 @@ func TestAnOpenPageHearsOfChanges(t *testing.T) {
 	defer func() { _ = resp.Body.Close() }()
 	lines := bufio.NewScanner(resp.Body)
 	for _, step := range []struct{ next, want string }{
-		{"node-away", "Nothing to do"}, {"", "node-b, which is not ready"}, {"quorum-lost", "API server is away"},
+		{"node-away", "Nothing to do"}, {"", "node-b is not ready"}, {"quorum-lost", "API server is away"},
 		{"quorum-lost", "Action required"},
 	} {
 		for lines.Scan() && !strings.Contains(lines.Text(), step.want) {

@@ -11,7 +11,13 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-const away = "demo-1 runs on node-b, which is not ready"
+// The messages in these scenes are the operator's own. Update them when its wording changes.
+const (
+	silent   = "is running but not responding"
+	nodeDown = "demo-1 is down: its node node-b is not ready and still holds its volume. Unless it recovers, it will " +
+		"be replaced after 2026-12-21T02:04:00Z"
+	noImage = "image registry.k8s.io/etcd:v3.6.98-0 does not exist"
+)
 
 // Scene is a cluster in a particular state, with its expected exit code.
 type Scene struct {
@@ -24,7 +30,7 @@ type Scene struct {
 // Scenes are all states, by their names.
 var Scenes = map[string]Scene{
 	"serving": {State: view.Serving, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		defragmented := "defragment demo-0: 55 % of its database is unused"
+		defragmented := "defragment demo-0: much of its database file is unused"
 		happened(k, 3*time.Hour, "Normal", v1alpha1.ReasonDefragmenting, defragmented)
 		c.Status.Recent = []v1alpha1.Happening{
 			{Time: ago(3 * time.Hour), Reason: v1alpha1.ReasonDefragmenting, Message: defragmented},
@@ -32,37 +38,40 @@ var Scenes = map[string]Scene{
 		}
 	}},
 	"node-away": {State: view.Degraded, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		fail(k, away, 1)
+		fail(k, silent, 1)
 		k.Nodes[1].Status.Conditions[0].Status = "Unknown"
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy,
-			"demo-1 is down: its data is on node node-b, which is not ready. Unless it recovers, it will be replaced after 2026-12-21T02:04:00Z")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy, nodeDown)
 		c.Status.Waits = []v1alpha1.Wait{{
-			Reason: v1alpha1.ReasonMemberUnhealthy, Message: away, Since: ago(4 * time.Minute),
+			Reason: v1alpha1.ReasonMemberUnhealthy, Message: nodeDown, Since: ago(4 * time.Minute),
 			Deadline: new(metav1.NewTime(time.Date(2026, 12, 21, 2, 4, 0, 0, time.UTC))),
 		}}
-		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: "+away)
+		happened(k, 4*time.Minute, "Warning", "MemberUnhealthy", "Degraded is True: demo-1 "+silent)
 	}},
 	"upgrading": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
-		message := "change the image of demo-2 in its Pod: etcd 3.6.16 is wanted, it runs 3.6.14"
+		message := "demo-2 will be restarted because etcd 3.6.16 replaces 3.6.14"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
 	}},
 	"image-not-found": {State: view.Degraded, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		message := "waiting for demo-2"
-		fail(k, "is not running: ImagePullBackOff", 2)
+		message := "demo-2 is not running: " + noImage
+		fail(k, "is not running: "+noImage, 2)
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
 		call(c, v1alpha1.Wait{
-			Reason: "ImageNotFound", Message: "image registry.k8s.io/etcd:v3.6.98-0 does not exist",
-			Action: ptr.To("Correct spec.version or spec.image"), Members: []string{"demo-2"},
+			Reason: "ImageNotFound", Message: noImage, Members: []string{"demo-2"},
+			Action: ptr.To("Correct spec.version or spec.image, or revert your last change to them"),
 		}, v1alpha1.Wait{
-			Reason: "QuotaExceeded", Message: "ResourceQuota team-a is used up", Action: ptr.To("Raise the quota"),
+			Reason: "QuotaExceeded", Action: ptr.To("Raise the quota, or request less in the spec"),
+			Message: "ResourceQuota team-a is exceeded (limit: pods=3, used: pods=3, requested: pods=1)",
 		})
 	}},
 	"clients-must-reload": {State: view.Serving, Act: true, Health: 1, Change: func(
 		_ *view.Known, c *v1alpha1.EtcdCluster,
 	) {
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonRotatingCA, "the client CA is being rotated")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonRotatingCA,
+			"the client CA is being rotated: clients must reload Secret demo-client-tls. Restart those that read it once, "+
+				"such as kube-apiserver, then set the annotation quorate.dev/clients-loaded=5d41402abc, or wait until "+
+				Now.Add(24*time.Hour).UTC().Format(time.RFC3339))
 		call(c, v1alpha1.Wait{
 			Reason: "ClientsMustReload", Deadline: ago(-24 * time.Hour),
 			Message: "the client CA is being replaced, and clients that do not reload Secret demo-client-tls will lose access",
@@ -72,7 +81,9 @@ var Scenes = map[string]Scene{
 	}},
 	"recommendation": {State: view.Serving, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
 		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonAsSpecified,
-			"demo-0 and demo-1 share node node-a. Move one of them")
+			"demo-0 and demo-1 share node node-a, so its failure would break quorum. To move one, for example to node "+
+				"node-b, run kubectl -n shop annotate --overwrite etcdclusters.quorate.dev demo "+
+				"quorate.dev/replace-member=8e9e05c521646941")
 	}},
 	"leader-handover": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
 		for i := range k.Answers {
@@ -81,31 +92,36 @@ var Scenes = map[string]Scene{
 		k.Answers[2].Committed++
 	}},
 	"just-edited": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
-		message := "demo-2 waits for its image"
+		message := "demo-2 is not running: " + noImage
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
-		call(c, v1alpha1.Wait{Reason: "ImageNotFound", Message: "image registry.k8s.io/etcd:v3.6.98-0 does not exist"})
+		call(c, v1alpha1.Wait{Reason: "ImageNotFound", Message: noImage})
 		c.Generation++
 	}},
 	"waiting-for-a-person": {State: view.Degraded, Act: true, Health: 1, Change: func(
 		k *view.Known, c *v1alpha1.EtcdCluster,
 	) {
-		message := "demo-2 is lost: its PVC was deleted. spec.repair.mode is Manual: to replace it, run kubectl annotate --overwrite etcdcluster demo -n shop quorate.dev/replace-member=8e9e05c521646942; see https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/member-lost.md#memberlost"
-		fail(k, "its PVC was deleted", 2)
+		// An earlier operator wrote this status, so it has that operator's wording.
+		message := "demo-2 is lost: its volume is gone. spec.repair.mode is Manual: to have it replaced, run " +
+			"kubectl annotate --overwrite etcdcluster demo -n shop quorate.dev/replace-member=8e9e05c521646942; see " +
+			"https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/member-lost.md#memberlost"
+		fail(k, "is not running yet", 2)
 		c.Spec.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual)}
 		formerly(c)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberLost, message)
 		set(c, v1alpha1.ConditionDegraded, "True", v1alpha1.ReasonMemberLost, message)
 	}},
 	"all-members-restart": {State: view.Down, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		fail(k, "its Pod is not ready", 0, 1, 2)
+		const who = "demo-0 is not serving yet (demo-1, demo-2 too)"
+		fail(k, "is not serving yet", 0, 1, 2)
 		c.Status.Leader = nil
-		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost, "no majority serves, so clients cannot write")
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost,
+			"quorum is lost, so clients cannot write: "+who)
 		c.Status.Conditions[len(c.Status.Conditions)-1].LastTransitionTime = metav1.NewTime(Now.Add(-10 * time.Second))
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "waiting until demo-0, demo-1, demo-2 run")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+who)
 	}},
 	"quorum-lost": {State: view.Down, Act: true, Health: 2, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		fail(k, "its PVC was deleted", 1, 2)
+		fail(k, "is not running yet", 1, 2)
 		c.Status.Leader, c.Status.Members, k.Pods = nil, c.Status.Members[:2], k.Pods[:2]
 		c.Status.QuorumLoss = &v1alpha1.QuorumLossStatus{
 			ID: "bf3e4140961f62b0", Chosen: ptr.To("demo-0"),
@@ -114,32 +130,35 @@ var Scenes = map[string]Scene{
 				{Name: "demo-2", MemberID: "8e9e05c521646942", Node: ptr.To("node-c"), Reason: "its PVC was deleted"},
 			},
 		}
-		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost, "a majority of the members has lost its "+
-			"data for good: status.quorumLoss shows what is left and how to recover")
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "waiting for your consent")
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonQuorumLost, "a majority of the members has "+
+			"permanently lost its data: status.quorumLoss shows what is left and how to recover")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonQuorumLost, "a majority has permanently lost its "+
+			"data: demo-1, demo-2. Bring one of them back, or approve the plan in status.quorumLoss with "+
+			"spec.recovery.quorumLossID: bf3e4140961f62b0, and list in spec.recovery.confirmMissing the members that must "+
+			"never run again: demo-1, demo-2")
 		call(c, v1alpha1.Wait{
-			Reason: v1alpha1.ReasonQuorumLost, Message: "a majority has permanently lost its data: demo-1, demo-2",
-			Action: ptr.To("Bring one of them back, or see the plan: kubectl quorate recover demo -n shop"),
+			Reason:  v1alpha1.ReasonQuorumLost,
+			Message: "a majority of the members has permanently lost its data: demo-1, demo-2",
+			Action:  ptr.To("Bring one of them back, or see the plan: kubectl quorate recover demo -n shop"),
 		})
 	}},
 	"out-of-memory": {State: view.Degraded, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
-		fail(k, "was killed, because it needs more memory than its limit of 256Mi: raise spec.podTemplate.spec.resources."+
-			"limits.memory to about twice the size of the database; see https://github.com/quorate/quorate/blob/v0.2.0/docs/"+
-			"operate/change.md#memory", 1)
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberUnhealthy, "waiting until demo-1 runs")
+		const killed = "etcd was OOM-killed at its memory limit of 256Mi"
+		fail(k, "is not running: "+killed, 1)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonStartingMember, "demo-1 is not running: "+killed)
 		call(c, v1alpha1.Wait{
-			Reason: "OutOfMemory", Message: "etcd was killed at its memory limit of 256Mi",
+			Reason: "OutOfMemory", Message: killed,
 			Action: ptr.To("Set spec.podTemplate.spec.resources.limits.memory to 512Mi or more"), Members: []string{"demo-1"},
 		})
-		happened(k, 4*time.Minute, "Warning", "OutOfMemory", "ActionRequired is True: etcd was killed at its memory limit "+
-			"of 256Mi (demo-1 waits). Set spec.podTemplate.spec.resources.limits.memory to 512Mi or more; see "+
+		happened(k, 4*time.Minute, "Warning", "OutOfMemory", "ActionRequired is True: "+killed+
+			" (affects demo-1). Set spec.podTemplate.spec.resources.limits.memory to 512Mi or more; see "+
 			"https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/pod.md#outofmemory")
 	}},
 	"scaling-down": {State: view.Working, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		leaving := pod("demo-3", "node-a")
 		leaving.DeletionTimestamp = ago(time.Second)
 		k.Pods = append(k.Pods, leaving)
-		message := "waiting until the Pod of demo-3, which was removed, is gone"
+		message := "demo-3 is being removed"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonScalingDown, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonScalingDown, message)
 	}},
@@ -149,15 +168,16 @@ var Scenes = map[string]Scene{
 			c.Status.Members[i].Health, c.Status.Members[i].Node = v1alpha1.HealthUnhealthy, nil
 		}
 		voters(c, 0)
-		message := "spec.hibernated is set: the members are stopped, and their data is kept"
+		message := "no Pods are running, and the volumes are kept. Remove spec.hibernated to wake the cluster"
 		set(c, v1alpha1.ConditionReady, "True", v1alpha1.ReasonHibernated, message)
-		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonHibernated, message)
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonHibernated,
+			"spec.hibernated is set: the members are stopped, and their data is kept")
 		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonHibernated, message)
 	}},
 	"paused": {State: view.Paused, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
 		c.Spec.Paused = ptr.To(true)
 		c.Annotations = map[string]string{v1alpha1.AnnotationPreferredLeader: "demo-2"}
-		message := "spec.paused is set: only the status is kept"
+		message := "spec.paused is set: the operator changes nothing until it is removed"
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonPaused, message)
 		set(c, v1alpha1.ConditionProgressing, "False", v1alpha1.ReasonPaused, message)
 	}},
@@ -177,10 +197,11 @@ var Scenes = map[string]Scene{
 			c.Status.Members[i].Role, c.Status.Members[i].Health = v1alpha1.RoleStarting, v1alpha1.HealthUnhealthy
 		}
 		voters(c, 0)
-		const first = "the members are starting for the first time: no majority has served yet"
-		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonBootstrapping, first)
-		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonBootstrapping, first)
-		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonBootstrapping, "demo-1 pulls its image")
+		const first = "the members are starting for the first time: "
+		const waiting = first + "demo-1 is not running: ContainerCreating; demo-0 has just started (demo-2 too)"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonBootstrapping, waiting)
+		set(c, v1alpha1.ConditionAvailable, "False", v1alpha1.ReasonBootstrapping, first+"there is no quorum yet")
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonBootstrapping, waiting)
 	}},
 	"few-rights": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
 		k.Nodes, k.Claims, k.Answers, k.Operator = nil, nil, nil, nil
@@ -191,10 +212,10 @@ var Scenes = map[string]Scene{
 	}},
 	"archived": {State: view.Serving, Change: func(k *view.Known, _ *v1alpha1.EtcdCluster) {
 		good, bad := archive("demo"), archive("offsite")
-		const problem = "what is written to the cluster does not reach the store: the bucket backups does not exist"
+		const problem = "new writes are not being backed up: the bucket backups does not exist"
 		condition(&bad, v1alpha1.ConditionArchiving, "False", problem)
-		condition(&bad, v1alpha1.ConditionActionRequired, "True", problem+". Correct spec.destination or its Secret, or "+
-			"bring the store back")
+		condition(&bad, v1alpha1.ConditionActionRequired, "True", problem+". Correct spec.destination or its Secret, "+
+			"or make the object storage reachable")
 		k.Archives = []v1alpha1.EtcdArchive{good, bad}
 	}},
 	"other-scripts": {State: view.Waiting, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
@@ -207,7 +228,7 @@ var Scenes = map[string]Scene{
 	}},
 }
 
-// call has the status say that a person has to end these.
+// call reports these waits as requiring action.
 func call(c *v1alpha1.EtcdCluster, waits ...v1alpha1.Wait) {
 	for i := range waits {
 		waits[i].ActionRequired, waits[i].Since = ptr.To(true), ago(4*time.Minute)
@@ -216,7 +237,7 @@ func call(c *v1alpha1.EtcdCluster, waits ...v1alpha1.Wait) {
 	set(c, v1alpha1.ConditionActionRequired, "True", waits[0].Reason, waits[0].Message)
 }
 
-// formerly makes it the status of an operator that does not say who has to act.
+// formerly turns the status into that of an earlier operator, which has no ActionRequired condition.
 func formerly(c *v1alpha1.EtcdCluster) {
 	meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionActionRequired)
 }
@@ -228,7 +249,7 @@ func archive(name string) v1alpha1.EtcdArchive {
 		Status:     v1alpha1.EtcdArchiveStatus{RecoverableFrom: ptr.To(metav1.NewTime(Now.Add(-700 * time.Hour)))},
 	}
 	condition(&a, v1alpha1.ConditionArchiving, "True", "every revision is stored")
-	condition(&a, v1alpha1.ConditionProven, "True", "revision 8812345 came back in etcd 3.6.16")
+	condition(&a, v1alpha1.ConditionProven, "True", "revision 8812345 passed a restore test with etcd 3.6.16")
 	return a
 }
 

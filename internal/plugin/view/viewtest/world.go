@@ -114,8 +114,9 @@ func fail(k *view.Known, message string, members ...int) {
 		k.Answers[i] = view.Answer{}
 	}
 	voters(c, int32(3-len(members)))
-	set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMemberUnhealthy, message)
-	set(c, v1alpha1.ConditionDegraded, "True", v1alpha1.ReasonMemberUnhealthy, message)
+	summary := c.Status.Members[members[0]].Name + " " + message
+	set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMemberUnhealthy, summary)
+	set(c, v1alpha1.ConditionDegraded, "True", v1alpha1.ReasonMemberUnhealthy, summary)
 }
 
 func ago(d time.Duration) *metav1.Time { return ptr.To(metav1.NewTime(Now.Add(-d))) }
