@@ -63,7 +63,7 @@ func TestPatroniWithAPasswordKeepsItsLeader(t *testing.T) {
 	p := c.patroni(1)
 	p.keepsItsLeader("authentication is switched on, and Patroni is limited to its prefix", func() {
 		c.edit(authentication(v1alpha1.AuthenticationEnabled))
-		c.tells("the JSON gateway would refuse")
+		c.tells("the JSON gateway would reject")
 		p.openStack()
 		c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Access.GatewayClientsHavePasswords = new(true) })
 		c.ready()
