@@ -16,7 +16,8 @@ type EtcdOptions struct {
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
 
 	// autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
-	// grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction.
+	// grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction. Setting
+	// it, or shortening its retention, during a NOSPACE alarm compacts at once.
 	// +optional
 	AutoCompaction *AutoCompaction `json:"autoCompaction,omitempty"`
 

@@ -23,7 +23,8 @@ type MaintenanceSpec struct {
 	// +optional
 	CompactOnNoSpace *bool `json:"compactOnNoSpace,omitempty"`
 
-	// keepRevisions is the number of recent revisions that compactOnNoSpace keeps. Defaults to 1000.
+	// keepRevisions is the number of recent revisions that compactOnNoSpace keeps. Defaults to 1000. If set, it also
+	// applies to the compaction that a new etcd.autoCompaction triggers during a NOSPACE alarm.
 	// +optional
 	// +kubebuilder:validation:Minimum=1
 	KeepRevisions *int64 `json:"keepRevisions,omitempty"`

@@ -213,7 +213,8 @@ spec:
                   autoCompaction:
                     description: |-
                       autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
-                      grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction.
+                      grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction. Setting
+                      it, or shortening its retention, during a NOSPACE alarm compacts at once.
                     properties:
                       mode:
                         description: mode selects whether history is retained by age
@@ -511,8 +512,9 @@ spec:
                         type: integer
                     type: object
                   keepRevisions:
-                    description: keepRevisions is the number of recent revisions that
-                      compactOnNoSpace keeps. Defaults to 1000.
+                    description: |-
+                      keepRevisions is the number of recent revisions that compactOnNoSpace keeps. Defaults to 1000. If set, it also
+                      applies to the compaction that a new etcd.autoCompaction triggers during a NOSPACE alarm.
                     format: int64
                     minimum: 1
                     type: integer

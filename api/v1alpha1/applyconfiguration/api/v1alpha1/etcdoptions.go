@@ -16,7 +16,8 @@ type EtcdOptionsApplyConfiguration struct {
 	// "2Gi". Defaults to 40% of the volume, up to 8Gi.
 	QuotaBackendBytes *resource.Quantity `json:"quotaBackendBytes,omitempty"`
 	// autoCompaction discards old revisions periodically. It is off by default, and without compaction the database
-	// grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction.
+	// grows until it reaches its quota. Leave it off for a kube-apiserver, which runs its own compaction. Setting
+	// it, or shortening its retention, during a NOSPACE alarm compacts at once.
 	AutoCompaction *AutoCompactionApplyConfiguration `json:"autoCompaction,omitempty"`
 	// snapshotCount is the number of write-ahead log (WAL) entries after which etcd takes a Raft snapshot and can
 	// delete them. Defaults to the number of maximum-size requests that fit in a fifth of the volume, between 100 and

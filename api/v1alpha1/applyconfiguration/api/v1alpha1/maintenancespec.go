@@ -17,7 +17,8 @@ type MaintenanceSpecApplyConfiguration struct {
 	// expansion nor defragmentation frees enough space. Defaults to false, because compaction is irreversible: watches
 	// and reads at older revisions fail afterward.
 	CompactOnNoSpace *bool `json:"compactOnNoSpace,omitempty"`
-	// keepRevisions is the number of recent revisions that compactOnNoSpace keeps. Defaults to 1000.
+	// keepRevisions is the number of recent revisions that compactOnNoSpace keeps. Defaults to 1000. If set, it also
+	// applies to the compaction that a new etcd.autoCompaction triggers during a NOSPACE alarm.
 	KeepRevisions *int64 `json:"keepRevisions,omitempty"`
 }
 
