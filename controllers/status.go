@@ -295,7 +295,9 @@ func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits [
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
 		return cond
 	}
-	if c.Formed() && !c.AllVotersHealthy() && !planned {
+	// A member that failed soon after its start looks like one that is still restarting.
+	already := meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionDegraded)
+	if c.Formed() && !c.AllVotersHealthy() && (!planned || already) {
 		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
 		return cond
 	}

@@ -114,6 +114,9 @@ func helperTroubles(c *state.Cluster) []*reasons.Trouble {
 // unserved reports that clients cannot write, or that the operator cannot tell; nil if they can, or if the downtime is
 // intended.
 func unserved(c *state.Cluster) *reasons.Trouble {
+	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+		return nil
+	}
 	t := &reasons.Trouble{About: unhealthy(c)}
 	switch available(c).Reason {
 	case v1alpha1.ReasonQuorumLost:

@@ -20,6 +20,8 @@ type Liveness struct {
 	Hung bool
 	// Defragmenting and Snapshot mean that the process is alive, and busy with work that blocks its database.
 	Defragmenting, Snapshot bool
+	// Empty means that the process is alive and has never applied a raft entry.
+	Empty bool
 }
 
 // unpooled makes a new connection for each request. One from a pool would not show that the network still works.
@@ -56,7 +58,9 @@ func readActivity(ctx context.Context, address string) Liveness {
 		}
 		return false
 	}
+	const applied = "etcd_server_proposals_applied_total"
 	return Liveness{
+		Empty:         families[applied] != nil && !raised(applied),
 		Defragmenting: raised("etcd_disk_defrag_inflight"),
 		Snapshot: raised("etcd_network_snapshot_receive_inflights_total") ||
 			raised("etcd_server_snapshot_apply_in_progress_total"),

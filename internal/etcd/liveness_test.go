@@ -44,6 +44,8 @@ func TestALiveProcessShowsWhatItIsBusyWith(t *testing.T) {
 	t.Parallel()
 	for sample, want := range map[string]etcd.Liveness{
 		"etcd_disk_defrag_inflight 0":                    {},
+		"etcd_server_proposals_applied_total 0":          {Empty: true},
+		"etcd_server_proposals_applied_total 7":          {},
 		"etcd_disk_defrag_inflight 1":                    {Defragmenting: true},
 		"etcd_server_snapshot_apply_in_progress_total 1": {Snapshot: true},
 	} {

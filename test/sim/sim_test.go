@@ -283,14 +283,3 @@ func (w *world) masked(text string) string {
 		return known[name]
 	})
 }
-
-func describeStatus(c *v1alpha1.EtcdCluster) string {
-	var parts []string
-	for _, cond := range c.Status.Conditions {
-		parts = append(parts, fmt.Sprintf("%s=%s %s: %s", cond.Type, cond.Status, cond.Reason, cond.Message))
-	}
-	for _, w := range c.Status.Waits {
-		parts = append(parts, fmt.Sprintf("waits for %s: %s. %s", w.Reason, w.Message, ptr.Deref(w.Action, "")))
-	}
-	return strings.Join(parts, "\n")
-}

@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -97,4 +98,15 @@ func (w *world) checkNoFalseCalm(c *v1alpha1.EtcdCluster) {
 			w.fail("%s needs an administrator, but the cluster is not Degraded:\n%s", m.Name, describeStatus(c))
 		}
 	}
+}
+
+func describeStatus(c *v1alpha1.EtcdCluster) string {
+	var parts []string
+	for _, cond := range c.Status.Conditions {
+		parts = append(parts, fmt.Sprintf("%s=%s %s: %s", cond.Type, cond.Status, cond.Reason, cond.Message))
+	}
+	for _, w := range c.Status.Waits {
+		parts = append(parts, fmt.Sprintf("waits for %s: %s. %s", w.Reason, w.Message, ptr.Deref(w.Action, "")))
+	}
+	return strings.Join(parts, "\n")
 }

@@ -10,6 +10,8 @@ import (
 type Process struct {
 	// HungSince is since when it has accepted connections without replying to the liveness check; zero unless it does.
 	HungSince time.Time
+	// EmptySince is since when it has been idle without ever having received data; zero unless it is.
+	EmptySince time.Time
 	// Busy is the long operation that blocks it, such as "defragmenting its database"; empty when none is known.
 	Busy string
 }

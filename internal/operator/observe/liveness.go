@@ -21,8 +21,8 @@ type outage struct {
 	since     int64
 }
 
-// hangs are since when processes have failed every liveness check.
-type hangs map[outage]time.Time
+// hangs are the results of the last liveness checks.
+type hangs map[outage]state.Process
 
 // readLiveness tells hung processes from busy ones, among those that run and do not answer.
 func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
@@ -35,15 +35,22 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	}
 	wg.Wait()
 	for i := range c.Members {
-		if m := &c.Members[i]; m.Process.Hung() {
+		if m := &c.Members[i]; m.Process != (state.Process{}) {
 			key := outage{m.Pod.ContainerID, m.Pod.NotReadySince.UnixNano()}
-			if since, known := before[key]; known {
-				m.Process.HungSince = since
-			}
-			kept[key] = m.Process.HungSince
+			m.Process.HungSince = unbroken(before[key].HungSince, m.Process.HungSince)
+			m.Process.EmptySince = unbroken(before[key].EmptySince, m.Process.EmptySince)
+			kept[key] = m.Process
 		}
 	}
 	o.hangs.Keep(clusterKey(c), kept)
+}
+
+// unbroken is since when something holds, given the same from the last check and from this one.
+func unbroken(before, now time.Time) time.Time {
+	if before.IsZero() || now.IsZero() {
+		return now
+	}
+	return before
 }
 
 // suspect reports whether both the kubelet and the operator get no answer from an etcd that has finished starting.
@@ -64,6 +71,8 @@ func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod
 		return state.Process{Busy: "defragmenting its database"}
 	case l.Snapshot:
 		return state.Process{Busy: "receiving a snapshot"}
+	case l.Empty:
+		return state.Process{EmptySince: now}
 	default:
 		return state.Process{}
 	}

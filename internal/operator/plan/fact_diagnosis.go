@@ -118,9 +118,8 @@ func mayReplace(c *state.Cluster, m state.Member) bool {
 		quorum.Project(QuorumMembers(c), quorum.Change{Kind: quorum.Remove, Member: m.ID}).Allowed
 }
 
-// neverJoined reports whether the member is a learner that has not received the cluster's data. Restarting it may not
-// help. If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and
-// waits without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that.
+// neverJoined reports whether the member is a learner that has not received the cluster's data. Replacing it loses
+// nothing, and also resets the leader's connections to it, which a restart does not.
 func neverJoined(c *state.Cluster, m state.Member) bool {
 	return c.Etcd.Listed && m.Learner && !m.Started && !requested(c, m)
 }

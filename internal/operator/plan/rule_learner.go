@@ -52,10 +52,21 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	if requested(c, l) && !l.Started {
 		return "its replacement was requested, and it has not joined yet"
 	}
+	if starved(c, l) {
+		return "the leader's snapshot never reached it"
+	}
 	if needsNewPod(c, l) {
 		return "it is not running, and the spec has changed"
 	}
 	return lost(c, l)
+}
+
+// starved reports whether a learner that is connected to the leader has waited for its data longer than DNS can explain.
+// If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
+// without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that. It holds no data.
+func starved(c *state.Cluster, l state.Member) bool {
+	since := l.Process.EmptySince
+	return !l.Started && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress
 }
 
 // awaitLearner says what a new member is waiting for, and what an administrator can do about it.
