@@ -63,7 +63,7 @@ func TestWhatGCSRefusesIsExplained(t *testing.T) {
 		"another bucket": {at: v1alpha1.ArchiveDestination{GCS: &elsewhere}, want: "there is no bucket missing"},
 		"an account without rights": {
 			at:   v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{Bucket: "backups", Endpoint: &strict.URL}},
-			want: "the store refuses the credentials",
+			want: "the store rejected the credentials",
 		},
 		"no key of an account": {
 			at:          v1alpha1.ArchiveDestination{GCS: &d},

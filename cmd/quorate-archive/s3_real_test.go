@@ -51,7 +51,7 @@ func TestWhatS3RefusesIsExplained(t *testing.T) {
 		"a wrong secret": {
 			at:          v1alpha1.ArchiveDestination{S3: &d},
 			environment: map[string]string{"AWS_SECRET_ACCESS_KEY": "wrong"},
-			want:        "the store refuses the credentials",
+			want:        "the store rejected the credentials",
 		},
 	}.explained(t)
 }

@@ -53,7 +53,7 @@ func TestMomentsThatCannotBeRestoredAreTold(t *testing.T) {
 		"one that a former operator knew": {was: had(nil), holes: ended, archiving: "True Archived", ready: "True Archived: " + told},
 		"one that has not ended": {
 			was: had(before(48 * time.Hour)), holes: []archive.Hole{open}, noticed: before(48 * time.Hour), fresh: 1,
-			archiving: "True Archived: Moments since 2026-01-31T10:00:00Z (revisions 8 to 9) cannot be restored until the next full copy is stored",
+			archiving: "True Archived: Points in time since 2026-01-31T10:00:00Z (revisions 8 to 9) cannot be restored until the next full copy is stored",
 			ready:     "False RevisionsMissing: until the next full copy is stored",
 		},
 		"one in which nothing was written": {

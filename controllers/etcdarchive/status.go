@@ -79,29 +79,13 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(), o.newest()
 	}
 	ready := o.ready(archiving, proven, s.Gaps)
-	waits, action := o.waits(ready, s.Waits)
+	waits, action := reasons.OfReady(o.now, ready, s.Waits)
 	s.Waits = waits
 	for _, c := range []metav1.Condition{action, ready, archiving, proven} {
 		c.ObservedGeneration = a.Generation
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
 	return s
-}
-
-// waits returns status.waits and ActionRequired. While etcd is down nothing can be stored, whatever the state of the
-// destination, so the advice then points to the cluster.
-func (o observation) waits(ready metav1.Condition, before []v1alpha1.Wait) ([]v1alpha1.Wait, metav1.Condition) {
-	c := o.cluster
-	if ready.Reason != v1alpha1.ReasonNotStored || c == nil ||
-		!meta.IsStatusConditionFalse(c.Status.Conditions, v1alpha1.ConditionAvailable) {
-		return reasons.OfReady(o.now, ready, before)
-	}
-	waits := reasons.Waits(o.now, []reasons.Trouble{{
-		Cause: reasons.Of(ready.Reason), What: ready.Message,
-		Do: fmt.Sprintf("EtcdCluster %s is unavailable, so fix that first: kubectl -n %s describe etcdcluster %[1]s",
-			c.Name, c.Namespace),
-	}}, before)
-	return waits, reasons.ActionRequired(waits)
 }
 
 // ready sums up the other conditions, and adds what else a person must know.

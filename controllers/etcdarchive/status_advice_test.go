@@ -13,7 +13,7 @@ import (
 
 func TestTheAdviceBlamesTheDestinationOnlyWhileEtcdIsAvailable(t *testing.T) {
 	t.Parallel()
-	const destination, cluster = "spec.destination", "kubectl -n shop describe etcdcluster demo"
+	const destination, cluster = "spec.destination", "the cluster's status"
 	for available, tt := range map[metav1.ConditionStatus]struct{ want, not string }{
 		metav1.ConditionTrue:  {destination, cluster},
 		metav1.ConditionFalse: {cluster, destination},

@@ -96,7 +96,7 @@ func TestWhatACopyNeedsIsNamed(t *testing.T) {
 		want    string
 	}{
 		"no archive":                   {want: "False NoArchive: there is no EtcdArchive demo"},
-		"no cluster":                   {objects: []client.Object{begun()}, want: "False NoCluster: there is no EtcdCluster demo"},
+		"no cluster":                   {objects: []client.Object{begun()}, want: "False NoCluster: EtcdCluster demo does not exist"},
 		"a cluster without members":    {objects: []client.Object{begun(), asleep}, want: "False NoCluster: is hibernated"},
 		"an archive that cannot store": {objects: []client.Object{empty, serving()}, want: "False NoArchive: no bucket"},
 	} {
@@ -142,7 +142,7 @@ func ends(t *testing.T, c client.Client, pod string, code int32, message string,
 func TestACopyIsMadeOnce(t *testing.T) {
 	t.Parallel()
 	c := kubernetes(t, begun(), serving())
-	expect(t, ready(t, c), "False Storing: is being made")
+	expect(t, ready(t, c), "False Storing: is running")
 	ends(t, c, "first", 1, "no route to the store", "")
 	expect(t, ready(t, c), "False Retrying: no route to the store")
 

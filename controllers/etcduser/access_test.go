@@ -188,7 +188,7 @@ func TestAnIssuerOfTwoClustersSignsForNoUser(t *testing.T) {
 	if err := w.Create(t.Context(), w.tls.Authority(state.ClientSide)); err != nil {
 		t.Fatal(err)
 	}
-	w.expect("False NoCertificate: serves others, too")
+	w.expect("False NoCertificate: is shared")
 }
 
 func TestAPasswordChangesOnRequestOnly(t *testing.T) {

@@ -99,7 +99,7 @@ func TestASnapshotStandsForTheTimeUntilTheNextOne(t *testing.T) {
 		t.Errorf("a time between two snapshots brings back another state than that of the first: %s", diff)
 	}
 	p, err := Find(t.Context(), store, Target{Time: between})
-	if err != nil || !strings.Contains(p.String(), first.Time.Format(time.RFC3339)+", a snapshot") {
+	if err != nil || !strings.Contains(p.String(), first.Time.Format(time.RFC3339)+", the last snapshot") {
 		t.Errorf("the state that is found is told as %s (%v)", p, err)
 	}
 	if _, err := Find(t.Context(), store, Target{Time: first.Time.Add(-time.Second)}); err == nil {

@@ -226,7 +226,7 @@ func TestAPathCountsBelowThePrefix(t *testing.T) {
 	t.Parallel()
 	store := Within(stored(t, map[string][]byte{"backups/etcd/old.db": {1}}), "backups/etcd")
 	_, err := ReadSnapshot(t.Context(), store, "backups/etcd/old.db", filepath.Join(t.TempDir(), "db"))
-	if err == nil || !strings.Contains(err.Error(), "write old.db") {
+	if err == nil || !strings.Contains(err.Error(), "use old.db") {
 		t.Errorf("the error is %v, want the path that is right", err)
 	}
 }

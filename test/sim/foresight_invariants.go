@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 )
 
@@ -59,11 +60,11 @@ func (w *world) checkPatch(pod *corev1.Pod) {
 }
 
 // checkWanted: a voter that serves is removed only while there are more of them than the spec asks for, as it is now,
-// or when etcd calls its data corrupt.
+// when etcd calls its data corrupt, or when it runs on a copy that may have forgotten votes and writes.
 func (w *world) checkWanted(call etcdmodel.Call) {
 	c, t := w.cluster(), w.provable()
 	m, listed := t.find(call.ID)
-	if c == nil || !listed || !m.Voter || !m.Healthy || w.interrupted || w.calledCorrupt(m.ID) {
+	if c == nil || !listed || !m.Voter || !m.Healthy || w.interrupted || w.calledCorrupt(m.ID) || w.runsOnCopy(m.ID) {
 		return
 	}
 	if voters, _ := standing(t.members); voters <= wantedVoters(c) {
@@ -109,3 +110,14 @@ func older(a, b string) bool { return len(a) < len(b) || len(a) == len(b) && a <
 
 // wantedVoters is what the spec asks for now.
 func wantedVoters(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Replicas, 1)) }
+
+// runsOnCopy reports whether the member's PVC is bound to another PersistentVolume than it recorded.
+func (w *world) runsOnCopy(id uint64) bool {
+	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
+		recorded := claim.Annotations[resources.AnnotationVolumeName]
+		if memberOf(claim) == id && recorded != "" && recorded != claim.Spec.VolumeName {
+			return true
+		}
+	}
+	return false
+}

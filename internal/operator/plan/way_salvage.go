@@ -58,7 +58,7 @@ func (w *walk) salvage(r *state.Recovery) {
 func (w *walk) reportFailedRestore(s *state.Salvage) {
 	t := &reasons.Trouble{
 		Cause: reasons.RestoreFailed, About: s.Failure,
-		Do: fmt.Sprintf("%s; it is retried every few minutes, or at once after: kubectl -n %s delete pod %s",
+		Do: fmt.Sprintf("%s. It is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
 			reasons.RestoreFailed.Do, w.c.Object.Namespace, s.Pod),
 	}
 	w.forbidden |= everything

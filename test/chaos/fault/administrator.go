@@ -71,16 +71,18 @@ func adviceOf(obj *v1alpha1.EtcdCluster) []string {
 	return advice
 }
 
-// understand prefers a command to a description. It returns nil if the advice has neither.
+// understand returns the first thing in the advice that the administrator can do: an edit that it describes, or a
+// command. It returns nil if there is neither.
 func (s *scene) understand(advice string) *manualAction {
+	described, _, _ := strings.Cut(advice, "kubectl ")
+	if i := slices.IndexFunc(s.manual, func(a manualAction) bool { return a.words.MatchString(described) }); i >= 0 {
+		return &s.manual[i]
+	}
 	if args := firstChange(advice); args != nil {
 		return &manualAction{name: "kubectl " + framework.CommandLine(args), do: func(ctx context.Context) error {
 			_, err := s.Run(ctx, s.Kubectl(append(args, "--request-timeout=30s")...)...)
 			return err
 		}}
-	}
-	if i := slices.IndexFunc(s.manual, func(a manualAction) bool { return a.words.MatchString(advice) }); i >= 0 {
-		return &s.manual[i]
 	}
 	return nil
 }
