@@ -121,6 +121,7 @@ data:
         VersionRefused = true,
         VolumeFull = true,
         VolumeGrowthRefused = true,
+        VolumeRebound = true,
         VolumeWiped = true,
         WrongClusterID = true,
     }

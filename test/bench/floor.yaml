@@ -124,6 +124,12 @@ spec:
         periodSeconds: 1
         timeoutSeconds: 5
         failureThreshold: 1800
+      livenessProbe:
+        httpGet: {path: "/livez?exclude=serializable_read", port: metrics}
+        periodSeconds: 10
+        timeoutSeconds: 5
+        failureThreshold: 8
+        terminationGracePeriodSeconds: 2
       readinessProbe:
         httpGet: {path: "/readyz?exclude=data_corruption", port: metrics}
         periodSeconds: 2

@@ -119,7 +119,7 @@ func TestAnotherLogThanWasAgreedToIsNotTouched(t *testing.T) {
 		"ends with":                         func(j *salvage.Job) { j.LastIndex-- },
 		"is of member":                      func(j *salvage.Job) { j.MemberID++ },
 		"is of another recovery or restore": func(j *salvage.Job) { w.must(os.WriteFile(j.Target+".salvaged", []byte("{}"), 0o600)) },
-		"what was restored is member ":      func(j *salvage.Job) { j.NewMemberID++ },
+		"the restored data has member ":     func(j *salvage.Job) { j.NewMemberID++ },
 	}
 	for problem, change := range tests {
 		job := w.job("b")

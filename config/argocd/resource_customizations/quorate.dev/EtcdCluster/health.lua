@@ -20,6 +20,7 @@ local needsPerson = {
     VersionRefused = true,
     VolumeFull = true,
     VolumeGrowthRefused = true,
+    VolumeRebound = true,
     VolumeWiped = true,
     WrongClusterID = true,
 }
