@@ -7,8 +7,8 @@
 // -out also writes the summary to a file, and -sum adds up such files. The command fails if a test failed, if go test
 // itself failed, or if no test ran. Package patterns begin with a dot, as in ./..., and flags do not.
 //
-// A test whose only failure is marked as a timeout (package test/verdict) is retried once, alone, after everything else.
-// If it passes then, it counts as passed, and the closing lines list it as FLAKY with the beginning of its first output.
+// A test whose only failure is marked as a timeout (package test/verdict) is retried once, alone, after all others.
+// If it passes then, it counts as passed, and the closing lines list it as FLAKY with the start of its first output.
 // A test is retried with all its subtests, and only if every failed subtest timed out.
 //
 // Every other failure is final: a wrong result, a broken promise, a data race, a panic, the -timeout of go test, and a

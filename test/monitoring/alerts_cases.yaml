@@ -47,7 +47,7 @@ tests:
         alertname: QuorateClusterUnavailable
         exp_alerts:
           - exp_labels: {severity: critical, namespace: shop, name: demo}
-            exp_annotations: {summary: 'etcd shop/demo has no majority that serves'}
+            exp_annotations: {summary: 'etcd shop/demo has lost quorum'}
       - {eval_time: 25m, alertname: QuorateClusterNeedsYou, exp_alerts: []}
   - name: one of three members is away, and a single member is as it should be
     interval: 1m

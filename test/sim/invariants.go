@@ -58,6 +58,10 @@ func (w *world) checkInterruption(c operatorClient, verb string, obj client.Obje
 	case isConfigMap && verb == "update":
 		w.checkSwitch(cm)
 	case !isPod:
+	case verb == "delete" && w.stuckIn(pod) == defragmenting:
+		w.fail("Pod %s is deleted during a defragmentation", pod.Name)
+	case verb == "delete" && w.stuckIn(pod) == frozen && w.cluster().Spec.Storage.Ephemeral == nil:
+		// It serves no one, and keeps its data.
 	case verb == "delete":
 		w.checkStop(pod)
 	case verb == "patch" && bytes.Contains(c.patch, []byte(`"spec"`)):
@@ -109,12 +113,6 @@ func (w *world) checkStart(pod *corev1.Pod) {
 // have it load other CAs or another template. A single voter is stopped for that as well: there is no other way. One
 // that nobody can use any more may be stopped at any time.
 func (w *world) checkStop(pod *corev1.Pod) {
-	switch how := w.stuckIn(pod); {
-	case how == defragmenting:
-		w.fail("Pod %s is deleted during a defragmentation", pod.Name)
-	case how == frozen && w.cluster().Spec.Storage.Ephemeral == nil:
-		return // it serves no one, and keeps its data
-	}
 	state, known := w.etcd.State(string(pod.UID))
 	t := w.truth()
 	if !known || !state.Running || !t.quorate || w.formed == 0 || !t.lists(state.MemberID) {

@@ -32,9 +32,8 @@ func (w *world) agreedToCopies() bool {
 // awaitsAutoCompaction reports whether the spec sets etcd.autoCompaction and a member still runs without it.
 func (w *world) awaitsAutoCompaction() bool {
 	o := w.cluster().Spec.Etcd
-	return o != nil && o.AutoCompaction != nil && slices.ContainsFunc(view[*corev1.Pod](w.store), func(p *corev1.Pod) bool {
-		return !isHelper(p) && argument(p, "--auto-compaction-retention=") == ""
-	})
+	lacks := func(p *corev1.Pod) bool { return !isHelper(p) && argument(p, "--auto-compaction-retention=") == "" }
+	return o != nil && o.AutoCompaction != nil && slices.ContainsFunc(view[*corev1.Pod](w.store), lacks)
 }
 
 // restoreCopy replaces a member's PVC with one that is bound to the latest copy of its disk, and returns the Pod as a

@@ -1,5 +1,5 @@
-// Package verdict marks the failures of tests for hack/testcount, which retries a test only if its one failure is marked
-// as a timeout. Every other failure is final.
+// Package verdict marks the failures of tests for hack/testcount, which retries a test only if its one failure is
+// marked as a timeout. Every other failure is final.
 package verdict
 
 import (

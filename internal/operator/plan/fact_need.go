@@ -130,13 +130,19 @@ func templateNeed(c *state.Cluster, m state.Member) need {
 	case unresizable(c, m, d) && (m.Pod.Resize.Room || !nodeTooSmall(m, d)):
 		why = "its node cannot resize its CPU and memory in place"
 		return need{how: recreated, activity: activity, why: why}
-	case d.Image && imageRefused(c, m, version):
-		return need{how: recreated, activity: activity, why: why}
 	case d.Image:
-		return need{how: patched, activity: activity, why: why}
+		return need{how: imageTreatment(c, m, version), activity: activity, why: why}
 	default:
 		return need{}
 	}
+}
+
+// imageTreatment changes the image in place, unless admission only allows it in a new Pod.
+func imageTreatment(c *state.Cluster, m state.Member, version string) treatment {
+	if imageRefused(c, m, version) {
+		return recreated
+	}
+	return patched
 }
 
 // quotaNeed restarts members whose quota has grown with their volumes, because etcd reads it only on startup. It also

@@ -30,7 +30,7 @@ func restoredAndInspected() *statetest.Builder {
 }
 
 func TestReboundVolumesAreNeitherHealthyNorLost(t *testing.T) {
-	const notice, recover = "was restored to different PersistentVolumes", "kubectl quorate recover demo -n "
+	const notice, command = "was restored to different PersistentVolumes", "kubectl quorate recover demo -n "
 	wrong := []string{"is lost", "lost its data", replace, "delete"}
 	unbound := func(m *state.Member) { m.Volume.PersistentVolume = "" }
 	filling := func(m *state.Member) {
@@ -46,7 +46,7 @@ func TestReboundVolumesAreNeitherHealthyNorLost(t *testing.T) {
 		"not bound yet":            statetest.Formed(1).NoPod(0).Lose().Member(0, unbound),
 		"still being filled":       rebind(statetest.Formed(1), 0).Member(0, filling).Lose(),
 	} {
-		advices{name: {b, []string{notice, recover}, wrong}}.run(t)
+		advices{name: {b, []string{notice, command}, wrong}}.run(t)
 		c := b.Build()
 		d := plan.Next(c)
 		if d.Step != nil || d.Blocked[0].Reason != v1alpha1.ReasonVolumeRebound || c.AllVotersHealthy() {

@@ -61,7 +61,7 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	return lost(c, l)
 }
 
-// starved reports whether a learner that is connected to the leader has waited for its data longer than DNS can explain.
+// starved reports whether a learner, connected to the leader, has waited for its data longer than DNS can explain.
 // If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
 // without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that. It holds no data.
 func starved(c *state.Cluster, l state.Member) bool {

@@ -17,33 +17,39 @@ const unknown = "unknown"
 
 // Answer is the headline, which says whether action is required.
 func (p Page) Answer() string {
-	c := p.Cluster()
-	switch {
+	switch c := p.Cluster(); {
 	case !p.Read():
 		return "No data yet"
-	case c != nil && c.ActBefore != nil:
-		return strings.TrimSuffix("Act before "+p.Moment(*c.ActBefore)+": "+p.cause(c.Message), ": ")
-	case c != nil && c.Act:
-		return strings.TrimSuffix("Action required: "+p.cause(c.Message), ": ")
-	case c != nil && c.State == view.Unknown:
-		return "The operator cannot reach the members"
-	case c != nil && !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
-		return "Not serving clients"
-	case c != nil && c.State == view.Degraded:
-		return "Degraded, but serving clients"
-	case c != nil && c.ArchiveWaits():
-		return "Backups need attention"
-	case c != nil && c.State == view.Paused:
-		return "Paused: nothing is repaired"
-	case c != nil && c.Advice == view.NothingUrgent:
-		return "Nothing urgent"
 	case c != nil:
-		return "Nothing to do"
+		return p.clusterAnswer()
 	case p.Name != "":
 		return "Cluster not found"
 	default:
 		answer, _ := p.cutSummary()
 		return answer
+	}
+}
+
+func (p Page) clusterAnswer() string {
+	switch c := p.Cluster(); {
+	case c.ActBefore != nil:
+		return strings.TrimSuffix("Act before "+p.Moment(*c.ActBefore)+": "+p.cause(c.Message), ": ")
+	case c.Act:
+		return strings.TrimSuffix("Action required: "+p.cause(c.Message), ": ")
+	case c.State == view.Unknown:
+		return "The operator cannot reach the members"
+	case !c.State.Serves() && c.State != view.Hibernated && c.State != view.Deleting:
+		return "Not serving clients"
+	case c.State == view.Degraded:
+		return "Degraded, but serving clients"
+	case c.ArchiveWaits():
+		return "Backups need attention"
+	case c.State == view.Paused:
+		return "Paused: nothing is repaired"
+	case c.Advice == view.NothingUrgent:
+		return "Nothing urgent"
+	default:
+		return "Nothing to do"
 	}
 }
 
