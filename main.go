@@ -37,12 +37,12 @@ import (
 // defaultEtcdVersion is what a new cluster without spec.version gets. It is chosen once for each cluster.
 const defaultEtcdVersion = "3.6.17"
 
-// defaultWorkers is many: each may wait 5 s for a cluster that does not answer. With 8 of them, a hundred such clusters
-// held up the repair of all others for minutes.
+// defaultWorkers is high, because each worker may wait 5 s for an unresponsive cluster. With 8 workers, a hundred such
+// clusters delayed the repair of all others for minutes.
 const defaultWorkers = 32
 
-// garbage is how much there may be, in percent of what is in use, before it is collected. Go's own 100 would take a
-// third more memory: most of it is what Kubernetes tells of the clusters, which stays.
+// garbage is how much garbage may accumulate before a collection, as a percentage of the live heap. Go's default of 100
+// would take a third more memory, because most of the heap is long-lived Kubernetes data about the clusters.
 const garbage = 50
 
 // version is set at build time.
@@ -116,7 +116,7 @@ var (
 	taggedImage = regexp.MustCompile(`:[^/]*$`)
 )
 
-// setRepository refuses what no member could be started with.
+// setRepository rejects a repository that no member could be started with.
 func setRepository(into *string) func(string) error {
 	return func(name string) error {
 		if !imageName.MatchString(name) || taggedImage.MatchString(name) {
@@ -176,12 +176,12 @@ func run(ctx context.Context, args []string) error {
 	return nil
 }
 
-// apiRetry is how often the Kubernetes API is asked for while it is away.
+// apiRetry is how often the Kubernetes API is polled while it is unreachable.
 const apiRetry = 2 * time.Second
 
-// awaitAPI waits until the Kubernetes API answers. The operator ends when it loses its lease, as it does when the API
-// is away for long, and cannot be set up without it. Were it to end again each time, the kubelet would soon start it
-// only every 5 minutes, and all clusters would wait for that when the API is back.
+// awaitAPI waits until the Kubernetes API responds. The operator exits when it loses its lease, as happens in a long
+// API outage, and cannot start without the API. If it kept exiting, the kubelet would soon restart it only every 5
+// minutes, and all clusters would have to wait for that once the API is back.
 func awaitAPI(ctx context.Context, config *rest.Config) error {
 	api, err := discovery.NewDiscoveryClientForConfig(config)
 	if err != nil {
@@ -203,10 +203,9 @@ func awaitAPI(ctx context.Context, config *rest.Config) error {
 	return nil
 }
 
-// ownImage is the image of the container that this program runs in; empty when it does not run in a Pod, or may not
-// read it. The variables come from the Pod itself (config/manager). It is asked for once, so any other error ends the
-// program, which the kubelet starts again.
-// It also returns the image pull Secrets of the Pod.
+// ownImage returns the image of this program's container; empty if it does not run in a Pod, or may not read the Pod.
+// The variables come from the Pod itself (config/manager). The image is read only once, so on any other error the
+// program exits and the kubelet restarts it. It also returns the Pod's image pull Secrets.
 func ownImage(ctx context.Context, reader client.Reader) (image string, pullSecrets []string, err error) {
 	key := client.ObjectKey{Namespace: os.Getenv("POD_NAMESPACE"), Name: os.Getenv("POD_NAME")}
 	if key.Name == "" {
@@ -246,7 +245,7 @@ func choosesIDs(ctx context.Context, config *rest.Config) (bool, error) {
 	return err == nil, nil
 }
 
-// watched are the namespaces that a list with commas names.
+// watched returns the namespaces in a comma-separated list.
 func watched(list string) []string {
 	var namespaces []string
 	for ns := range strings.SplitSeq(list, ",") {

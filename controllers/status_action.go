@@ -111,8 +111,8 @@ func helperTroubles(c *state.Cluster) []*reasons.Trouble {
 	return all
 }
 
-// unserved reports that clients cannot write, or that the operator cannot tell; nil if they can, or if the downtime is
-// intended.
+// unserved reports that clients cannot write, or that the operator cannot determine whether they can. It returns nil if
+// they can, or if the downtime is intended.
 func unserved(c *state.Cluster) *reasons.Trouble {
 	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
 		return nil

@@ -150,7 +150,7 @@ func (a *access) writeCertificate() error {
 // close deletes the certificate.
 func (a *access) close() {
 	if a.dir != "" {
-		_ = os.RemoveAll(a.dir) // it lies in the directory for temporary files
+		_ = os.RemoveAll(a.dir) // it is in the temporary directory
 	}
 }
 

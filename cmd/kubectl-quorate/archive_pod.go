@@ -33,7 +33,7 @@ func (p *plugin) askInPod(
 	if err != nil {
 		return "", err
 	}
-	// An interruption can come while the Pod is being created: that goes on, so that the deletion finds it.
+	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
 	defer cancel()
 	err = p.source.Client.Create(last, pod)
@@ -114,7 +114,7 @@ func (p *plugin) awaitEnd(ctx context.Context, pod *corev1.Pod) (worked bool, er
 	}
 }
 
-// output is all that the Pod has printed.
+// output returns everything that the Pod has printed.
 func (p *plugin) output(ctx context.Context, pod *corev1.Pod) (string, error) {
 	core, err := p.source.Core()
 	if err != nil {
@@ -180,7 +180,7 @@ func credentialsOf(d v1alpha1.ArchiveDestination) []credentials {
 	}
 }
 
-// operatorImage is that of the operator's Deployment.
+// operatorImage returns the image of the operator's Deployment.
 func (p *plugin) operatorImage(ctx context.Context) (string, error) {
 	image, err := p.deployedImage(ctx)
 	if err != nil {
@@ -189,7 +189,7 @@ func (p *plugin) operatorImage(ctx context.Context) (string, error) {
 	return image, nil
 }
 
-// deployedImage looks for the operator's Deployment where its Lease is.
+// deployedImage looks for the operator's Deployment in the namespace of its Lease.
 func (p *plugin) deployedImage(ctx context.Context) (string, error) {
 	namespace := operatorNamespace
 	if operator, err := p.source.Operator(ctx); err == nil && operator != nil && operator.Namespace != "" {
@@ -209,7 +209,7 @@ func (p *plugin) deployedImage(ctx context.Context) (string, error) {
 	return "", errors.New("the operator is not installed in namespace " + namespace)
 }
 
-// operatorContainer is the operator's own among those that others may have put into its Pod (config/manager).
+// operatorContainer is the operator's own container, as opposed to injected ones (config/manager).
 const operatorContainer = "manager"
 
 // platformChoosesIDs reports whether this is OpenShift, which assigns user IDs to Pods.

@@ -38,7 +38,7 @@ func (o *changeOptions) addConfirmation(cmd *cobra.Command) {
 	cmd.Flags().BoolVarP(&o.yes, "yes", "y", false, "skip the confirmation prompt")
 }
 
-// cluster connects and reads the cluster that is to be changed.
+// cluster connects and reads the cluster that the command changes.
 func (p *plugin) cluster(ctx context.Context, name string) (*v1alpha1.EtcdCluster, error) {
 	if err := p.connect(); err != nil {
 		return nil, err

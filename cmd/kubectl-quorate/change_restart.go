@@ -91,7 +91,7 @@ func (p *plugin) keepsData(ctx context.Context, pod *corev1.Pod, cluster string)
 			return fmt.Errorf("the volume of %s is lost or is being deleted, so it could not start again. Nothing "+
 				"was changed. To replace it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)
 		}
-		return nil // whoever may not read claims may still restart members
+		return nil // a user who cannot read PVCs can still restart members
 	}
 	return fmt.Errorf("%s has ephemeral storage, so a restart would delete its data. Nothing was changed. To replace "+
 		"it, run kubectl quorate replace %s %s", pod.Name, cluster, pod.Name)

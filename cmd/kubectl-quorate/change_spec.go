@@ -24,11 +24,11 @@ type edit struct {
 	use, short, long string
 	field            string
 	value            func(p *plugin) any
-	// warning is asked about before; empty when nobody has to be asked.
+	// warning must be confirmed first; empty if no confirmation is needed.
 	warning string
-	// worksPaused tells that it is not the operator that has to act.
+	// worksPaused means that the change does not depend on the operator.
 	worksPaused bool
-	// done tells when it is; what is said then.
+	// done reports when the change is complete, and what to print then.
 	done   func(c *v1alpha1.EtcdCluster) bool
 	result string
 }

@@ -36,7 +36,7 @@ func (v verdict) String() string { return [...]string{"ok   ", "warn ", "warn ",
 // oldest is the minimum supported Kubernetes 1.x minor version.
 const oldest = 34
 
-// checkTime is how long check --wait waits unless told otherwise.
+// checkTime is the default timeout of check --wait.
 const checkTime = 5 * time.Minute
 
 func checkCommand(p *plugin) *cobra.Command {
@@ -77,7 +77,7 @@ func (p *plugin) check(ctx context.Context, limit time.Duration) error {
 	for {
 		lines, worst, open := p.checks(ctx)
 		if ctx.Err() != nil {
-			return exit(1) // Ctrl-C: what was looked at meanwhile tells nothing
+			return exit(1) // Ctrl-C: the interrupted check has no meaningful result
 		}
 		over := waiting.Err() != nil
 		if worst < awaited || over {
@@ -98,7 +98,7 @@ func (p *plugin) check(ctx context.Context, limit time.Duration) error {
 	}
 }
 
-// checks are a line for each condition, the worst verdict, and the first condition that has it.
+// checks returns a line for each condition, the worst verdict, and the first condition with that verdict.
 func (p *plugin) checks(ctx context.Context) (lines string, worst verdict, open string) {
 	for _, check := range []func(context.Context) (verdict, string){
 		p.checkVersion, p.checkStorage, p.checkNodes, p.checkKinds, p.checkOperator,

@@ -88,7 +88,7 @@ func envCommand(p *plugin) *cobra.Command {
 	return cmd
 }
 
-// printVariables prints them, and keeps them good until the context ends.
+// printVariables prints the variables, and keeps them valid until the context is canceled.
 func (p *plugin) printVariables(ctx context.Context, a *access) {
 	for _, variable := range a.variables() {
 		name, value, _ := strings.Cut(variable, "=")

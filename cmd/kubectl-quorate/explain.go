@@ -142,7 +142,7 @@ func pageNames() []string {
 
 func pageName(name string) string { return strings.ToLower(strings.TrimSuffix(path.Base(name), ".md")) }
 
-// allPages are those for users: runbooks first, because they tell what to do.
+// allPages are the pages for users. Runbooks come first, because they say what to do.
 func allPages() []string {
 	var list []string
 	for _, pattern := range []string{"runbooks/*.md", "operate/*.md", "reference/*.md", "*.md"} {

@@ -91,7 +91,7 @@ func (p manualPage) below(i int) string {
 	return text
 }
 
-// advice is what a runbook says to whoever was woken. Details have headings of their own, to which it links.
+// advice is a runbook's advice for the person on call. Details are under separate headings, which it links to.
 func (p manualPage) advice() string {
 	text := ""
 	for _, part := range p.parts {

@@ -23,7 +23,7 @@ const (
 	hesitation = 15 * time.Second
 )
 
-// oneByte reads no further than it is asked to, so that the next question finds its answer.
+// oneByte never reads ahead, so that the next prompt gets its own answer.
 type oneByte struct{ io.Reader }
 
 // Read implements io.Reader.
@@ -101,13 +101,13 @@ type progress struct {
 func (t *progress) tell(c view.Cluster, now time.Time, current bool) {
 	for i := len(c.Recent) - 1; i >= 0; i-- {
 		h := c.Recent[i]
-		// Event and status tell of it with times that differ a little.
+		// The event and the status report it with slightly different times.
 		if !h.Time.Before(t.since) && !strings.HasPrefix(h.Message, v1alpha1.ConditionDegraded+" is ") {
 			t.line(h.Time, now, h.Message)
 		}
 	}
 	if current && c.State != view.Serving && c.State != view.Hibernated && c.Message != "" {
-		// The first sentence tells what is done or waited for; the others are for whoever asks for the status.
+		// The first sentence says what the operator is doing or waiting for. The rest is left to the status command.
 		first, _, _ := strings.Cut(c.Message, ". ")
 		t.line(now, now, first)
 	}

@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// lastLines is how much of each member's log is shown when nobody says how much.
+// lastLines is how much of each member's log is shown by default.
 const lastLines = 100
 
 type logsOptions struct {
@@ -120,7 +120,7 @@ type logReader struct {
 	member  string // empty for all
 
 	mu sync.Mutex
-	// names replace the IDs of members, and width is that of the longest name.
+	// names replace member IDs, and width is the length of the longest name.
 	names *strings.Replacer
 	width int
 	// last is the time of the newest line of each member that was shown.
@@ -139,7 +139,7 @@ func (l *logReader) pods(ctx context.Context) ([]corev1.Pod, error) {
 	}), nil
 }
 
-// name learns how the members are called.
+// name looks up the members' names.
 func (l *logReader) name(c *v1alpha1.EtcdCluster, pods []corev1.Pod) {
 	var replace []string
 	for _, m := range c.Status.Members {
@@ -169,7 +169,7 @@ func (l *logReader) show(e logEntry) {
 	fmt.Fprint(l.out, e.readable(l.names, l.width, time.Local))
 }
 
-// past shows what is there already, in the order of time. Each log is read line by line: it may be long.
+// past shows the existing log lines in time order. Each log is read line by line, because it may be long.
 func (l *logReader) past(ctx context.Context, pods []corev1.Pod) error {
 	var logs []*memberLog
 	defer func() {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
-// goOn shows what the members log from now on. A log ends with its container: then the next one is looked for.
+// goOn follows the members' logs from now on. When a container exits, it looks for the next container's log.
 func (l *logReader) goOn(ctx context.Context) error {
 	var open sync.Map // members whose log is being read
 	var all sync.WaitGroup
@@ -40,10 +40,10 @@ func (l *logReader) goOn(ctx context.Context) error {
 		case <-time.After(refresh):
 		}
 	}
-	return nil // Ctrl-C is how --follow ends
+	return nil // Ctrl-C is the normal way to stop --follow
 }
 
-// sayOnce tells why a member's log cannot be read now: a container that does not run yet has none.
+// sayOnce reports why a member's log cannot be read now. A container that has not started yet has no log.
 func (l *logReader) sayOnce(ctx context.Context, said map[string]string, about string, err error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -78,7 +78,7 @@ func (l *logReader) followPod(ctx context.Context, pod *corev1.Pod) error {
 			l.show(e)
 		}
 		if err != nil {
-			return nil // the container has ended, or the connection: the log is opened again
+			return nil // the container exited or the connection closed, so reopen the log
 		}
 	}
 }

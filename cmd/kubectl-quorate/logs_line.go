@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	// logTime is short, and goes on over midnight.
+	// logTime is short, but still works across midnight.
 	logTime = "01-02 15:04:05.000"
 	// longestValue and mostDetails bound what a line shows of etcd's fields, in characters: some hold a whole request.
 	longestValue = 100
@@ -38,10 +38,10 @@ func parseEntry(member, line string) logEntry {
 	return logEntry{time: at, member: member, text: rest}
 }
 
-// unimportant are fields that say the same in each line, or where etcd's source has the message.
+// unimportant are fields that are the same on every line, or that give the message's location in etcd's source.
 var unimportant = []string{"level", "ts", "msg", "caller", "logger", "stacktrace", "local-member-id", "cluster-id"}
 
-// readable is the entry for people: time, member, level, message and fields. Names replace the IDs of members.
+// readable formats the entry for humans: time, member, level, message and fields. Names replace member IDs.
 func (e logEntry) readable(names *strings.Replacer, width int, zone *time.Location) string {
 	level, message, details := "", e.text, ""
 	if fields := fieldsOf(e.text); fields != nil {
@@ -59,7 +59,7 @@ func (e logEntry) readable(names *strings.Replacer, width int, zone *time.Locati
 	return fmt.Sprintf("%s  %-*s  %-5s  %s\n", e.time.In(zone).Format(logTime), width, e.member, view.Clean(level), text)
 }
 
-// raw is the entry as etcd wrote it, with the member's name as a first field. What is no JSON becomes a message.
+// raw is the entry as etcd wrote it, with the member's name as the first field. A non-JSON line becomes a message.
 func (e logEntry) raw() string {
 	member, _ := json.Marshal(e.member) // a text can always be written
 	if rest, isObject := strings.CutPrefix(e.text, "{"); isObject && json.Valid([]byte(e.text)) {
@@ -75,7 +75,7 @@ func (e logEntry) raw() string {
 // logField is a field of etcd's JSON.
 type logField struct{ name, value string }
 
-// fieldsOf reads them in their order; nil when the line is no JSON, as a panic is not.
+// fieldsOf reads the fields in order; nil if the line is not JSON, as in a panic.
 func fieldsOf(line string) []logField {
 	decoder := json.NewDecoder(strings.NewReader(line))
 	if start, err := decoder.Token(); err != nil || start != json.Delim('{') {
@@ -105,7 +105,7 @@ func textOf(value json.RawMessage) string {
 	return string(value)
 }
 
-// detailsOf are the fields that tell something, the error first.
+// detailsOf returns the informative fields, starting with the error.
 func detailsOf(fields []logField) string {
 	var details strings.Builder
 	isError := func(f logField) bool { return f.name == "error" }

@@ -21,7 +21,7 @@ import (
 // version is set when a release is built.
 var version string
 
-// versionOf is that of the release, or else the one that `go install` fetched.
+// versionOf returns the release version, or else the version that `go install` fetched.
 func versionOf() string {
 	build, known := debug.ReadBuildInfo()
 	if version == "" && known {
@@ -42,11 +42,11 @@ const failed = 3
 const completer = "kubectl_complete-quorate"
 
 func main() {
-	// A port that is forwarded to a Pod which ends is no error of this program.
+	// A port forward to a Pod that terminates is not an error of this program.
 	utilruntime.ErrorHandlers = nil //nolint:reassign // that is what the variable is for
 	ends := []os.Signal{os.Interrupt, syscall.SIGTERM}
 	if !signal.Ignored(syscall.SIGHUP) {
-		ends = append(ends, syscall.SIGHUP) // somebody closes the terminal: what was made for the command goes, too
+		ends = append(ends, syscall.SIGHUP) // the terminal was closed: also clean up what the command created
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), ends...)
 	cmd := root(streams{in: os.Stdin, out: os.Stdout, err: os.Stderr})

@@ -73,7 +73,7 @@ func title(heading string) string {
 	return strings.ToUpper(heading)
 }
 
-// standsAlone reports whether a line does not go on with the paragraph before it.
+// standsAlone reports whether a line does not continue the previous paragraph.
 func standsAlone(line string) bool {
 	return strings.TrimSpace(line) == "" || tableRow.MatchString(line) || level(line) > 0 || listMark.MatchString(line)
 }

@@ -52,7 +52,7 @@ func (p *plugin) connect() error {
 	return err
 }
 
-// key is that of a cluster in the chosen namespace.
+// key returns the key of a cluster in the selected namespace.
 func (p *plugin) key(name string) types.NamespacedName {
 	return types.NamespacedName{Namespace: p.namespace, Name: name}
 }

@@ -82,7 +82,7 @@ func (p *plugin) report(ctx context.Context, name, to string) error {
 	return nil
 }
 
-// operatorNamespace is where the operator is, unless its Lease tells otherwise.
+// operatorNamespace is the operator's namespace, unless its Lease shows otherwise.
 const operatorNamespace = "quorate-system"
 
 // reporter adds what belongs to one cluster.
@@ -95,7 +95,7 @@ type reporter struct {
 // maxLines of a log are taken, the last ones.
 const maxLines = 50_000
 
-// logs adds those of all containers, and of those that ran before them.
+// logs adds the logs of all containers, including their previous instances.
 func (r reporter) logs(ctx context.Context, pod *corev1.Pod) {
 	for _, list := range [][]corev1.ContainerStatus{pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses} {
 		for _, c := range list {

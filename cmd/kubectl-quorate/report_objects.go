@@ -72,7 +72,7 @@ func (r reporter) list(ctx context.Context, list client.ObjectList, options ...c
 	}
 }
 
-// secrets adds what can be told of Secrets without telling one.
+// secrets adds information about Secrets without revealing secret data.
 func (r reporter) secrets(ctx context.Context) {
 	var list corev1.SecretList
 	err := r.source.Client.List(ctx, &list, client.InNamespace(r.namespace),

@@ -84,7 +84,7 @@ func (p *plugin) restore(ctx context.Context, o restoreOptions, name string) err
 	})
 }
 
-// restored is the new cluster: as the archived one was, but for what belongs to that one alone.
+// restored is the new cluster: the same as the archived one, except for settings specific to that cluster.
 func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived string) (*v1alpha1.EtcdCluster, error) {
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: p.namespace, Name: name}}
 	model, err := p.source.Cluster(ctx, p.key(archived))
@@ -118,14 +118,14 @@ func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived 
 	return c, nil
 }
 
-// manifestOf is what a person would apply.
+// manifestOf returns the manifest as a user would apply it.
 func manifestOf(c *v1alpha1.EtcdCluster) (string, error) {
 	spec, err := runtime.DefaultUnstructuredConverter.ToUnstructured(&c.Spec)
 	if err != nil {
 		return "", fmt.Errorf("write the manifest: %w", err)
 	}
 	if storage, is := spec["storage"].(map[string]any); is && len(storage) == 0 {
-		delete(spec, "storage") // nobody would write that
+		delete(spec, "storage") // not part of a manifest
 	}
 	manifest, err := yaml.Marshal(map[string]any{
 		"apiVersion": v1alpha1.GroupVersion.String(), "kind": "EtcdCluster",

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// refresh is how often --watch looks again.
+// refresh is how often --watch updates.
 const refresh = 2 * time.Second
 
 type statusOptions struct {
@@ -63,7 +63,7 @@ func (p *plugin) status(ctx context.Context, o statusOptions, name string) error
 	for {
 		overview, err := p.look(ctx, &scope)
 		if ctx.Err() != nil {
-			return nil // Ctrl-C is how --watch ends
+			return nil // Ctrl-C is the normal way to stop --watch
 		}
 		if err != nil {
 			return err

@@ -17,7 +17,7 @@ func (p *plugin) terminal() *os.File {
 	return nil
 }
 
-// width is that of the terminal; 0 when there is none: whatever reads the text may want whole lines.
+// width is the terminal width. It is 0 without a terminal, because a program reading the output may need whole lines.
 func (p *plugin) width() int {
 	if file := p.terminal(); file != nil {
 		if width, _, err := term.GetSize(int(file.Fd())); err == nil { //nolint:gosec // a small number

@@ -99,7 +99,7 @@ func (p *plugin) lookForPage(ctx context.Context, at uipage.Place) (view.Overvie
 	return view.Look(known), nil
 }
 
-// contextName says which Kubernetes cluster the page shows: people have several.
+// contextName names the Kubernetes cluster that the page shows, because users often have several.
 func (p *plugin) contextName() string {
 	if p.overrides.CurrentContext != "" {
 		return p.overrides.CurrentContext

@@ -7,7 +7,7 @@ import (
 	"runtime"
 )
 
-// openBrowser reports whether a browser was told to open the address.
+// openBrowser reports whether a browser was asked to open the address.
 func openBrowser(ctx context.Context, address string) bool {
 	var command []string
 	switch runtime.GOOS {

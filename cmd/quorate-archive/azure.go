@@ -145,7 +145,7 @@ func (c *azureContainer) Delete(ctx context.Context, name string) error {
 	}
 }
 
-// explain says what a person can do about what the store refused.
+// explain says what the user can do about a request that the store rejected.
 func (c *azureContainer) explain(err error) error {
 	var answer *azcore.ResponseError
 	var noToken *azidentity.AuthenticationFailedError

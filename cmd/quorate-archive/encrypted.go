@@ -14,13 +14,13 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// What age has encrypted begins with ageMagic, and what zstd has compressed with zstdMagic.
+// Data encrypted by age begins with ageMagic, and data compressed by zstd begins with zstdMagic.
 const (
 	ageMagic  = "age-encryption.org/"
 	zstdMagic = "\x28\xb5\x2f\xfd"
 )
 
-// encrypted is a store whose data nobody can read without the identity. Names and descriptions are not encrypted.
+// encrypted is a store whose data cannot be read without the identity. Names and descriptions are not encrypted.
 type encrypted struct {
 	archive.Store
 	identities *current[[]age.Identity]
@@ -41,7 +41,7 @@ func encrypt(store archive.Store, path string) (archive.Store, error) {
 	return e, err
 }
 
-// parseIdentities takes what age-keygen prints, with whatever an editor has left at the ends of its lines.
+// parseIdentities parses the output of age-keygen, ignoring whatever an editor left at the ends of its lines.
 func parseIdentities(content string) ([]age.Identity, error) {
 	var lines []string
 	for line := range strings.Lines(content) {
@@ -54,8 +54,8 @@ func parseIdentities(content string) ([]age.Identity, error) {
 	return identities, nil
 }
 
-// recipients are those for whom an archive is written. age does not mix the kinds: where there are identities that
-// withstand quantum computers, those count, and the others are for reading only.
+// recipients are the keys that an archive is encrypted to. age does not mix key types: if there are post-quantum
+// identities, those are used, and the others are only for reading.
 func recipients(identities []age.Identity) []age.Recipient {
 	var hybrid, classic []age.Recipient
 	for _, identity := range identities {
@@ -105,7 +105,7 @@ func (e encrypted) Open(ctx context.Context, name string) (io.ReadCloser, error)
 	}
 	d := &decrypted{ReadCloser: object, name: name}
 	content := bufio.NewReader(source{d})
-	if begin, _ := content.Peek(len(zstdMagic)); string(begin) == zstdMagic { // who reads on is told the error
+	if begin, _ := content.Peek(len(zstdMagic)); string(begin) == zstdMagic { // the next read returns the error
 		d.content = content // the archive began without encryption
 		return d, nil
 	}
@@ -123,12 +123,12 @@ func (e encrypted) Open(ctx context.Context, name string) (io.ReadCloser, error)
 	return nil, errors.Join(err, object.Close())
 }
 
-// decrypted is the content of an object. It tells apart what the store did not bring and what is not as it was written.
+// decrypted is the content of an object. It distinguishes a failed download from data that was altered.
 type decrypted struct {
 	io.ReadCloser
 	name    string
 	content io.Reader
-	// broke is the error with which the store ended.
+	// broke is the error that reading from the store failed with.
 	broke error
 }
 
@@ -148,7 +148,7 @@ func (d *decrypted) explain(err error) error {
 	}
 }
 
-// source is what the store brings.
+// source is the data as read from the store.
 type source struct{ d *decrypted }
 
 func (s source) Read(b []byte) (int, error) {
@@ -168,7 +168,7 @@ func (u unencrypted) Open(ctx context.Context, name string) (io.ReadCloser, erro
 		return object, err
 	}
 	content := bufio.NewReader(object)
-	if begin, _ := content.Peek(len(ageMagic)); string(begin) == ageMagic { // who reads on is told the error
+	if begin, _ := content.Peek(len(ageMagic)); string(begin) == ageMagic { // the next read returns the error
 		return nil, errors.Join(errors.New("the archive is encrypted: set encryption.identitySecret, next to destination "+
 			"(without the operator: --identity=FILE)"), object.Close())
 	}

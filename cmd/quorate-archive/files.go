@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// files finds a file that somebody else has put into a store, whether its path counts below the prefix or from the top.
+// files finds a file that another tool put in a store, whether its path is relative to the prefix or to the root.
 type files struct {
 	archive.Store
 	prefix string

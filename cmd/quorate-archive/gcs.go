@@ -36,7 +36,7 @@ const googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
 func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 	b := &googleBucket{name: d.Bucket, client: &current[*storage.ObjectsService]{
 		read: func() map[string]string {
-			content, _ := os.ReadFile(os.Getenv(googleKey)) // googleClient tells what is wrong with it
+			content, _ := os.ReadFile(os.Getenv(googleKey)) // googleClient reports any problem with it
 			return map[string]string{googleKey: string(content)}
 		},
 		open: func(map[string]string) (*storage.ObjectsService, error) { return googleClient(d) },
@@ -45,7 +45,7 @@ func openGCS(d v1alpha1.GCSDestination) (*googleBucket, error) {
 	return b, err
 }
 
-// googleClient takes the key that the environment names. Without one Google tells the identity of the Pod.
+// googleClient uses the key that the environment specifies. Without a key, Google provides the Pod's identity.
 func googleClient(d v1alpha1.GCSDestination) (*storage.ObjectsService, error) {
 	identity, err := credentials.DetectDefault(&credentials.DetectOptions{
 		Scopes: []string{storage.DevstorageReadWriteScope}, UseSelfSignedJWT: true,
@@ -91,7 +91,7 @@ func (b *googleBucket) Open(ctx context.Context, name string) (io.ReadCloser, er
 		return err
 	})
 	if answers(err, http.StatusNotFound) {
-		// A bucket that is missing is told in the same way.
+		// A missing bucket is reported in the same way.
 		if _, listErr := objects.List(b.name).MaxResults(1).Context(ctx).Do(); answers(listErr, http.StatusNotFound) {
 			return nil, b.explain(listErr)
 		}
@@ -146,7 +146,7 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 	}
 }
 
-// again asks a few times, while the store says that it cannot answer now.
+// again retries a few times while the store reports that it is temporarily unavailable.
 func again(request func() error) error {
 	pauses := wait.Backoff{Duration: 500 * time.Millisecond, Factor: 2, Jitter: 0.5, Steps: 4}
 	return retry.OnError(pauses, func(err error) bool {
@@ -155,13 +155,13 @@ func again(request func() error) error {
 	}, request)
 }
 
-// answers reports whether the error is an answer with the status.
+// answers reports whether the error is a response with the status.
 func answers(err error, status int) bool {
 	var answer *googleapi.Error
 	return errors.As(err, &answer) && answer.Code == status
 }
 
-// explain says what a person can do about what the store refused.
+// explain says what the user can do about a request that the store rejected.
 func (b *googleBucket) explain(err error) error {
 	var noToken *auth.Error
 	switch {

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// keeper looks after an archive without touching the cluster.
+// keeper maintains an archive without contacting the cluster.
 type keeper struct {
 	work     string
 	window   time.Duration

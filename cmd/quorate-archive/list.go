@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
-// list tells what can be restored, and how.
+// list prints what can be restored, and how.
 func list(ctx context.Context, args []string) error {
 	var at place
 	fs := flag.NewFlagSet("quorate-archive list", flag.ContinueOnError)
@@ -61,12 +61,12 @@ func (p place) contents(ctx context.Context) (contents.Archive, error) {
 	return found, err
 }
 
-// nothingStored tells that a place has no archive, and where there is one.
+// nothingStored reports that a location has no archive, and where one exists.
 type nothingStored string
 
 func (n nothingStored) Error() string { return string(n) }
 
-// elsewhere tells which archives the store has, when there is none in the folder.
+// elsewhere lists the archives in the store when the folder contains none.
 func (p place) elsewhere(ctx context.Context) error {
 	asked := p.folder
 	p.folder = ""
@@ -94,7 +94,7 @@ func (p place) elsewhere(ctx context.Context) error {
 	}
 }
 
-// restoreCommand brings the newest state back without Kubernetes.
+// restoreCommand restores the newest state without Kubernetes.
 func (p place) restoreCommand(found contents.Archive) string {
 	destination, err := json.Marshal(p.destination)
 	if err != nil {

@@ -61,7 +61,7 @@ func restoreMember(ctx context.Context, args []string) error {
 	return salvage.Tell(report)
 }
 
-// fill writes the database that is wanted, and tells which state it is.
+// fill writes the requested database, and reports which state it contains.
 func fill(
 	ctx context.Context, at place, target archive.Target, near, work string, quota int64,
 ) (data salvage.Data, found string, err error) {
@@ -108,8 +108,8 @@ func fillFromSnapshot(
 	return data, file.String(), err
 }
 
-// firstSchema is the first minor that looks at what its data needs. The one before it starts on any, but could not be
-// upgraded then.
+// firstSchema is the first minor version that checks which version its data requires. The previous one starts on any
+// data, but could not be upgraded afterward.
 const firstSchema = "3.6"
 
 // starts refuses a database on which the release would crash, or the next minor after an upgrade.
@@ -130,7 +130,7 @@ func starts(database, version string) error {
 	return nil
 }
 
-// fits compares the database with what the member may have: etcd would accept no writes.
+// fits checks the database against the member's quota, above which etcd would accept no writes.
 func fits(database string, quota int64) error {
 	info, err := os.Stat(database)
 	if err != nil {

@@ -15,7 +15,7 @@ import (
 	"go.uber.org/zap"
 )
 
-// members are those of the cluster that is archived, and how they are reached.
+// members are the members of the archived cluster, and how to reach them.
 type members struct{ endpoints, certificates string }
 
 func (m *members) flags(fs *flag.FlagSet) {

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// place is where an archive is, which all commands have to be told.
+// place is the location of an archive, which every command requires.
 type place struct {
 	destination v1alpha1.ArchiveDestination
 	folder      string
@@ -33,7 +33,7 @@ func (p *place) flags(fs *flag.FlagSet) {
 		"(default: read them from environment variables)")
 }
 
-// volumePath is where the claim of a destination is mounted.
+// volumePath is where the PVC of a destination is mounted.
 const volumePath = "/archive"
 
 // open is the archive.
@@ -56,13 +56,13 @@ func (p *place) open() (archive.Store, error) {
 	return encrypt(store, p.identity)
 }
 
-// store is where a snapshot lies that somebody else has put there.
+// store holds a snapshot that another tool uploaded.
 func (p *place) store() (archive.Store, error) {
 	whole, prefix, err := p.whole()
 	return files{whole, prefix}, err
 }
 
-// whole is the bucket, container or volume, and the prefix of what is Quorate's in it.
+// whole returns the bucket, container or volume, and the prefix of Quorate's data in it.
 func (p *place) whole() (store archive.Store, prefix string, err error) {
 	secret := keys(p.credentials)
 	switch d := p.destination; {
@@ -84,7 +84,7 @@ func (p *place) whole() (store archive.Store, prefix string, err error) {
 }
 
 // spellings are the names that a folder below a prefix can have. The first has single slashes, however the prefix is
-// written. Former releases took it as it was: etcd/ led to etcd//shop/demo, which is still read and continued.
+// written. Earlier releases used the prefix as is: etcd/ led to etcd//shop/demo, which is still read and continued.
 func spellings(prefix, folder string) []string {
 	tidy := single(prefix)
 	names := []string{single(tidy + "/" + folder)}
@@ -96,7 +96,7 @@ func spellings(prefix, folder string) []string {
 	return names
 }
 
-// single is a path with one slash between its parts, and none at its ends.
+// single returns a path with one slash between its elements, and no leading or trailing slash.
 func single(path string) string {
 	return strings.Join(strings.FieldsFunc(path, func(r rune) bool { return r == '/' }), "/")
 }

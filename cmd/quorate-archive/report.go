@@ -13,17 +13,17 @@ import (
 )
 
 const (
-	// surveyInterval is how often the store is asked what it holds, and surveyTime how long it may take to answer.
+	// surveyInterval is how often the store is listed, and surveyTime is the timeout for a listing.
 	surveyInterval = 5 * time.Minute
 	surveyTime     = 15 * time.Minute
-	// surveyWait is how long an answer waits for that. The operator waits for 5 s.
+	// surveyWait is how long a response waits for the listing. The operator waits for 5 s.
 	surveyWait = 3 * time.Second
 )
 
-// reporter answers what the archiver does, and what the store holds.
+// reporter serves the archiver's progress and the contents of the store.
 type reporter struct {
 	state func() archive.State
-	// survey lists the lineage that is written. It tells whether to list that again soon.
+	// survey lists the current lineage. It reports whether to list it again soon.
 	survey func(context.Context) (found archive.Report, again bool, err error)
 
 	mu sync.Mutex
@@ -33,18 +33,18 @@ type reporter struct {
 	asked time.Time
 	// failed is why the last listing found nothing.
 	failed error
-	// listing is closed when the present one ends; nil when there is none.
+	// listing is closed when the current listing finishes; nil if none is running.
 	listing chan struct{}
 }
 
 func (r *reporter) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	w.Header().Set("Content-Type", "application/json")
-	// The answer tells what happened in the store before that time, unless the store is slow.
+	// The response covers what happened in the store before that time, unless the store is slow.
 	after, _ := time.Parse(time.RFC3339, request.URL.Query().Get("after"))
-	_ = json.NewEncoder(w).Encode(r.report(request.Context(), after)) // who asked is told, or asks again
+	_ = json.NewEncoder(w).Encode(r.report(request.Context(), after)) // the caller gets the response or retries
 }
 
-// report does not wait for a store with very many objects: what was known before is told, and the listing goes on.
+// report does not wait for a store with many objects. It returns the previous result while the listing continues.
 func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	state := r.state()
 	wait := time.NewTimer(surveyWait)
@@ -67,8 +67,8 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	return report
 }
 
-// look lists the lineage where what is known of it is old, one listing at a time. The channel is closed once nothing
-// newer comes.
+// look lists the lineage if the last result is stale, one listing at a time. The channel is closed once no newer result
+// is coming.
 func (r *reporter) look(ctx context.Context, lineage string, after time.Time) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -86,7 +86,7 @@ func (r *reporter) look(ctx context.Context, lineage string, after time.Time) <-
 	r.listing = done
 	go func() {
 		defer close(done)
-		r.list(context.WithoutCancel(ctx), lineage) // who asked may not wait so long
+		r.list(context.WithoutCancel(ctx), lineage) // the caller may not wait that long
 	}()
 	return done
 }

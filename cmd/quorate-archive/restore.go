@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// restore makes an ordinary snapshot, with which etcdutl goes on.
+// restore creates an ordinary snapshot, which etcdutl then restores.
 func restore(ctx context.Context, args []string) error {
 	var at place
 	var target archive.Target

@@ -17,12 +17,12 @@ import (
 )
 
 const (
-	// trustInterval is how often the files with the CAs are looked at.
+	// trustInterval is how often the CA files are checked.
 	trustInterval = 30 * time.Second
 	endTime       = 5 * time.Second
 )
 
-// run archives until the context ends, and tells about it over HTTP.
+// run archives until the context is canceled, and reports its progress over HTTP.
 func run(ctx context.Context, args []string) error {
 	var at place
 	o := archive.Options{Log: slog.New(slog.NewTextHandler(os.Stderr, nil))}
@@ -51,7 +51,7 @@ func run(ctx context.Context, args []string) error {
 	if o.Client, err = to.connect(); err != nil {
 		return err
 	}
-	defer func() { _ = o.Client.Close() }() // the process ends
+	defer func() { _ = o.Client.Close() }() // the process is exiting
 	o.Metrics = strings.Split(*metrics, ",")
 	a, err := archive.New(o)
 	if err != nil {
@@ -62,7 +62,7 @@ func run(ctx context.Context, args []string) error {
 	return errors.Join(a.Run(ctx), <-served)
 }
 
-// endWithTrust ends the process when other CAs are to be trusted. Its container starts again, and goes on where it was.
+// endWithTrust stops the process when the trusted CAs change. Its container restarts and resumes where it stopped.
 func endWithTrust(ctx context.Context, path string, stop func()) {
 	first, _ := os.ReadFile(path) // it was read just now
 	tick := time.NewTicker(trustInterval)
@@ -88,7 +88,7 @@ func serve(ctx context.Context, address string, r *reporter) error {
 		<-ctx.Done()
 		last, cancel := context.WithTimeout(context.WithoutCancel(ctx), endTime)
 		defer cancel()
-		_ = server.Shutdown(last) // the process ends
+		_ = server.Shutdown(last) // the process is exiting
 	}()
 	if err := server.ListenAndServe(); !errors.Is(err, http.ErrServerClosed) {
 		return fmt.Errorf("serve /report: %w", err)

@@ -40,7 +40,7 @@ type bucket struct {
 	name   string
 	// unused is the path of the endpoint. Former releases admitted one, and left it out as well.
 	unused string
-	// unconditional tells that the store refuses conditions for what it writes.
+	// unconditional means that the store rejects conditional writes.
 	unconditional atomic.Bool
 }
 
@@ -53,7 +53,7 @@ func openS3(d v1alpha1.S3Destination, secret keys) (*bucket, error) {
 		read: func() map[string]string {
 			values := secret.read("AWS_ACCESS_KEY_ID", "AWS_ACCESS_KEY", "AWS_SECRET_ACCESS_KEY", "AWS_SECRET_KEY",
 				"AWS_SESSION_TOKEN")
-			ca, _ := os.ReadFile(caPath) // trust tells what is wrong with it
+			ca, _ := os.ReadFile(caPath) // trust reports any problem with it
 			values[caPath] = string(ca)
 			return values
 		},
@@ -95,7 +95,7 @@ func s3Client(u *url.URL, region string, values map[string]string) (*minio.Clien
 	return client, nil
 }
 
-// trust adds the CA that the destination names to those of the image.
+// trust adds the destination's CA to the CAs of the image.
 func trust(transport *http.Transport) error {
 	pem, err := os.ReadFile(caPath)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -122,7 +122,7 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 		return err
 	}
 	var first bytes.Buffer
-	size := int64(-1) // of an upload in parts
+	size := int64(-1) // of a multipart upload
 	if _, err := io.CopyN(&first, content, partBytes); errors.Is(err, io.EOF) {
 		size = int64(first.Len())
 	} else if err != nil {
@@ -137,13 +137,13 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 			return nil // it is there
 		case answer.Code == minio.NotImplemented:
 			b.unconditional.Store(true)
-		case answer.Code == "ConditionalRequestConflict": // another writer was at it at the same time
+		case answer.Code == "ConditionalRequestConflict": // a concurrent writer was creating it
 		default:
 			return b.explain(err)
 		}
 	}
-	// Some stores know no conditions, and Amazon's takes none when an upload in parts begins. That does no harm: the name
-	// of an object tells its content.
+	// Some stores do not support conditions, and Amazon S3 accepts none at the start of a multipart upload. That is
+	// harmless, because an object's name determines its content.
 	if _, err := client.StatObject(ctx, b.name, name, minio.StatObjectOptions{}); err == nil {
 		return nil // it is there
 	}
@@ -151,7 +151,7 @@ func (b *bucket) Create(ctx context.Context, name string, content io.Reader) err
 	return b.explain(err)
 }
 
-// uploadOptions have a checksum that stores of all makes know, and that those which lock objects demand.
+// uploadOptions use a checksum that all stores support, and that stores with object locks require.
 func uploadOptions() minio.PutObjectOptions {
 	return minio.PutObjectOptions{SendContentMd5: true, PartSize: partBytes, ContentType: anyContent}
 }
@@ -166,7 +166,7 @@ func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	object, _, _, err := (minio.Core{Client: client}).GetObject(ctx, b.name, name, minio.GetObjectOptions{})
 	switch minio.ToErrorResponse(err).Code {
 	case minio.NoSuchKey:
-		// A bucket that is missing is told in the same way.
+		// A missing bucket is reported in the same way.
 		if there, bucketErr := client.BucketExists(ctx, b.name); bucketErr == nil && !there {
 			return nil, b.explain(minio.ErrorResponse{Code: minio.NoSuchBucket})
 		}
@@ -209,7 +209,7 @@ func (b *bucket) Delete(ctx context.Context, name string) error {
 	answer := minio.ToErrorResponse(err)
 	switch answer.StatusCode {
 	case http.StatusForbidden, http.StatusMethodNotAllowed, http.StatusConflict:
-		// Each store has codes of its own for a missing right, a lock and a retention.
+		// Each store has its own codes for a missing permission, a lock and a retention.
 		if !unknownKeys(answer.Code) {
 			return fmt.Errorf("delete %s: %w", name, archive.ErrKept)
 		}
@@ -226,7 +226,7 @@ func unknownKeys(code string) bool {
 	return false
 }
 
-// explain says what a person can do about what the store refused.
+// explain says what the user can do about a request that the store rejected.
 func (b *bucket) explain(err error) error {
 	if err == nil {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// snapshot stores a copy of a cluster, tries it in an etcd, names it where a name is given, and tells what it made.
+// snapshot stores a copy of a cluster, runs a restore test on it, names it if a name is given, and reports the result.
 func snapshot(ctx context.Context, args []string) error {
 	var at place
 	var to members
@@ -33,7 +33,7 @@ func snapshot(ctx context.Context, args []string) error {
 		return err
 	}
 	store, point.Owner = archive.Remember(store), k.owner
-	taken, err := archive.Recall(ctx, store, point) // a former attempt may not have told of it
+	taken, err := archive.Recall(ctx, store, point) // an earlier attempt may not have reported it
 	if err == nil && taken == nil {
 		taken, err = take(ctx, store, to, k, point, *schedule)
 	}
@@ -58,7 +58,7 @@ func take(
 	if err != nil {
 		return nil, err
 	}
-	defer func() { _ = client.Close() }() // the process ends
+	defer func() { _ = client.Close() }() // the process is exiting
 	taken, err := archive.Take(ctx, archive.Options{
 		Client: client, Store: store, Work: k.work, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	}, schedule)

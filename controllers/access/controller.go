@@ -24,7 +24,7 @@ import (
 )
 
 const (
-	// poll is how often one request asks etcd whether somebody has changed its users. No watch tells that.
+	// poll is how often a single request checks whether etcd's users were changed. No watch reports that.
 	poll = time.Minute
 	// retry is when to try again what failed.
 	retry = 2 * time.Second

@@ -58,7 +58,7 @@ func decide(o observation) decision {
 	return d
 }
 
-// unmanaged leaves etcd alone. Users get their passwords already, so that they have them when they need them.
+// unmanaged leaves etcd unchanged. Users get their passwords in advance, so that they have them when needed.
 func (o observation) unmanaged() decision {
 	for i := range o.users {
 		if u := &o.users[i]; u.Spec.Password != nil && rights.Refuse(o.cluster, u) == nil {
@@ -68,7 +68,7 @@ func (o observation) unmanaged() decision {
 	return decision{}
 }
 
-// switchOff ends authentication, then removes the operator's users, and last lets go of etcd.
+// switchOff disables authentication, then removes the operator's users, and finally stops managing etcd's users.
 func (o observation) switchOff(record resources.RootUser) decision {
 	changes := o.store.Changes(nil)
 	if o.store.Enabled {
@@ -93,8 +93,8 @@ func (o observation) wantedUsers() []rights.User {
 	return users
 }
 
-// wanted is an EtcdUser as etcd should have it. A refused user keeps what it has and may have, so that a mistake in an
-// edit stops no application. Invariant: no user has more than spec.access permits its namespace.
+// wanted is the desired state of an EtcdUser in etcd. A denied user keeps the existing permissions that are allowed, so
+// that a mistaken edit stops no application. Invariant: no user has more than spec.access permits its namespace.
 func (o observation) wanted(u *v1alpha1.EtcdUser) rights.User {
 	wanted := rights.Asked(u)
 	if rights.Refuse(o.cluster, u) != nil {
@@ -107,8 +107,8 @@ func (o observation) wanted(u *v1alpha1.EtcdUser) rights.User {
 	return wanted
 }
 
-// password is derived, so a deleted Secret of the user comes back with the same one. An EtcdUser that is made again
-// gets another password.
+// password is derived, so a user's deleted Secret is recreated with the same password. A recreated EtcdUser gets a new
+// password.
 func password(record resources.RootUser, u *v1alpha1.EtcdUser) string {
 	if u.Spec.Password == nil {
 		return ""
@@ -118,8 +118,9 @@ func password(record resources.RootUser, u *v1alpha1.EtcdUser) string {
 	return hex.EncodeToString(mac.Sum(nil)[:16])
 }
 
-// recordFor notes today's CAs while there are tenants, before any of them gets a certificate. It does so, too, when it
-// removes a user, and when it finds authentication on without a record: nobody knows who has got certificates.
+// recordFor records the current CAs while there are tenants, before any of them gets a certificate. It also does so
+// when it removes a user, and when it finds authentication enabled without a record, because it is then unknown who has
+// received certificates.
 func (o observation) recordFor(users []rights.User) resources.RootUser {
 	record := o.record
 	if o.store.Enabled && (!record.Managed || len(o.tenants(users))+len(o.store.Unwanted(users)) > 0) {
@@ -135,8 +136,9 @@ func (o observation) recordFor(users []rights.User) resources.RootUser {
 	return record
 }
 
-// grants answer the EtcdUsers once the decision is carried out.
-// Invariant: a user without all rights gets no grant, and so no certificate, before etcd checks its rights.
+// grants are the results for the EtcdUsers once the decision is applied.
+// Invariant: a user with limited permissions gets no grant, and therefore no certificate, before etcd enforces its
+// permissions.
 func (o observation) grants(d decision) map[types.NamespacedName]Grant {
 	grants := make(map[types.NamespacedName]Grant, len(o.users))
 	for i := range o.users {

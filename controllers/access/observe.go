@@ -40,12 +40,12 @@ type observation struct {
 	store        *rights.Store
 }
 
-// managed reports whether the operator looks after etcd's users. Otherwise it never asks etcd about them.
+// managed reports whether the operator manages etcd's users. Otherwise it never queries them.
 func (o observation) managed() bool {
 	return rights.WantsAuthentication(o.cluster) || rights.HasAuthentication(o.cluster) || o.record.Managed
 }
 
-// held says why nobody can change etcd's users now; empty when the operator can.
+// held says why etcd's users cannot be changed now; empty if the operator can change them.
 func (o observation) held() string {
 	c := o.cluster
 	available := meta.FindStatusCondition(c.Status.Conditions, v1alpha1.ConditionAvailable)

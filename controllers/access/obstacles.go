@@ -37,7 +37,7 @@ func (o observation) againstOn() Obstacle {
 	return Obstacle{}
 }
 
-// withAllRights are the users that have all rights without authentication, and should keep them.
+// withAllRights are the users that have full permissions without authentication, and should keep them.
 func (o observation) withAllRights() []string {
 	names := []string{rights.Root, rights.Client}
 	for i := range o.users {
@@ -48,8 +48,8 @@ func (o observation) withAllRights() []string {
 	return names
 }
 
-// againstOff says who would get all rights if authentication were switched off.
-// Invariant: authentication stays on while a member accepts a certificate of a user without all rights.
+// againstOff reports who would get full permissions if authentication were disabled.
+// Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
 func (o observation) againstOff(users []rights.User, record resources.RootUser) Obstacle {
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
@@ -68,7 +68,7 @@ func (o observation) againstOff(users []rights.User, record resources.RootUser) 
 	return Obstacle{What: stays + ", because the certificates of deleted users would otherwise grant full access", Do: do}
 }
 
-// tenants are the users without all rights: the operator's, and those of others.
+// tenants are the users with limited permissions, whether or not the operator created them.
 func (o observation) tenants(users []rights.User) []string {
 	var names []string
 	for _, u := range users {

@@ -34,7 +34,7 @@ import (
 )
 
 const (
-	// poll is how often the operator asks an archiver what it has stored.
+	// poll is how often the operator queries an archiver's progress.
 	poll       = 15 * time.Second
 	askTimeout = 5 * time.Second
 	// maxMessage bounds the messages of conditions, in bytes. Kubernetes takes 32768.
@@ -57,7 +57,7 @@ type Reconciler struct {
 	// Manual is the base URL of the documentation that messages link to.
 	Manual pages.URL
 
-	// backups reports whether the definition of EtcdBackups is installed.
+	// backups reports whether the EtcdBackup CRD is installed.
 	backups bool
 }
 
@@ -163,12 +163,12 @@ func (r *Reconciler) observe(ctx context.Context, a *v1alpha1.EtcdArchive, seen 
 	return r.ask(ctx, a, seen)
 }
 
-// run makes the archive's Pods: an archiver and its keeper, or only the keeper, which then takes snapshots.
+// run creates the archive's Pods: an archiver and its keeper, or only the keeper, which then takes snapshots.
 func (r *Reconciler) run(
 	ctx context.Context, a *v1alpha1.EtcdArchive, cluster *state.Cluster, seen *observation,
 ) error {
 	if seen.badSchedule != "" {
-		return nil // what there is goes on
+		return nil // what already exists keeps running
 	}
 	kept, err := r.kept(ctx, a)
 	if err != nil {
@@ -176,7 +176,7 @@ func (r *Reconciler) run(
 	}
 	keeper := resources.ArchiveKeeper(cluster, a, kept)
 	err = r.apply(ctx, a, keeper)
-	if a.Spec.Snapshots == nil { // what is wrong with one of them does not hold up the other
+	if a.Spec.Snapshots == nil { // a problem with one of them does not block the other
 		return errors.Join(r.apply(ctx, a, resources.Archiver(cluster, a)), err)
 	}
 	if err != nil {
@@ -215,7 +215,7 @@ func (r *Reconciler) endArchiver(ctx context.Context, a *v1alpha1.EtcdArchive) e
 	archiver := &appsv1.Deployment{}
 	key := client.ObjectKey{Namespace: a.Namespace, Name: resources.ArchiverName(a.Name)}
 	err := r.Client.Get(ctx, key, archiver)
-	// Invariant: it was made for this archive. Before it ends, it stores what it has not stored yet.
+	// Invariant: it was created for this archive. Before it exits, it uploads any remaining data.
 	ours := metav1.IsControlledBy(archiver, a) || Left(archiver, a.Name)
 	if err == nil && archiver.DeletionTimestamp.IsZero() && ours {
 		err = r.Client.Delete(ctx, archiver, client.Preconditions{UID: &archiver.UID})
@@ -277,7 +277,7 @@ func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 	return r.askOfRefusals(ctx, a, pods.Items, seen)
 }
 
-// direct asks a Pod directly, whatever proxy the environment names.
+// direct connects to a Pod directly, ignoring any proxy in the environment.
 var direct = &http.Client{Transport: &http.Transport{}, Timeout: askTimeout}
 
 // report asks an archiver. After is when the store last changed, as far as that is known.

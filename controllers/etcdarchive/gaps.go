@@ -16,14 +16,14 @@ import (
 const (
 	// maxGaps are the gaps that a status names.
 	maxGaps = 20
-	// newGap is how long a gap that has ended still counts as news. Nobody can close it.
+	// newGap is how long a past gap still counts as recent. It cannot be filled.
 	newGap = 24 * time.Hour
 )
 
 // gaps are the gaps that the archiver reports, each with the time when it was found.
 func (o observation) gaps(a *v1alpha1.EtcdArchive) []v1alpha1.ArchiveGap {
 	was := a.Status
-	// It is no failure if an archive goes on in a folder that has gaps, or that had only snapshots until now.
+	// It is not a failure if an archive continues in a folder that has gaps, or that held only snapshots until now.
 	begins := ptr.Deref(was.Lineage, "") != o.report.Lineage || was.RecoverableFrom == nil || was.NewestSnapshot != nil
 	var gaps []v1alpha1.ArchiveGap
 	for _, h := range o.report.Holes[max(0, len(o.report.Holes)-maxGaps):] {
@@ -60,7 +60,7 @@ func gap(h archive.Hole) v1alpha1.ArchiveGap {
 	return g
 }
 
-// unseen are the gaps with missing revisions that have not ended, or that are still news.
+// unseen are the gaps with missing revisions that are still open or recent.
 func unseen(gaps []v1alpha1.ArchiveGap, now time.Time) []v1alpha1.ArchiveGap {
 	return slices.DeleteFunc(slices.Clone(gaps), func(g v1alpha1.ArchiveGap) bool {
 		nothing := g.FirstRevision != nil && *g.LastRevision < *g.FirstRevision

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/window"
 )
 
-// patience is how long a due snapshot may take, with its rehearsal, before it counts as missing.
+// patience is how long a due snapshot may take, including its restore test, before it counts as missing.
 const patience = 30 * time.Minute
 
 // plan reads the schedule of the snapshots.

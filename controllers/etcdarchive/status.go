@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// late is how long nothing may reach the store before the archive counts as late. A store may be away for a moment.
+// late is how long nothing may reach the store before the archive counts as late. It allows for brief outages.
 const late = 2 * time.Minute
 
 // observation is what is known of an archive.
@@ -27,14 +27,14 @@ type observation struct {
 	// report is what the archiver reports, and waiting is why it does not.
 	report  *archive.Report
 	waiting string
-	// refused is why the present spec is not carried out.
+	// refused is why the current spec is not applied.
 	refused string
-	// failed is what the last rehearsal said when it failed, after anything that was proven.
+	// failed is the error of the last restore test, if it failed after the last successful verification.
 	failed   string
 	failedAt time.Time
-	// unrehearsed is why Kubernetes makes no Pod for the next rehearsal; empty when nothing is wrong.
+	// unrehearsed is why Kubernetes creates no Pod for the next restore test; empty if nothing is wrong.
 	unrehearsed string
-	// kept is when the last rehearsal ended.
+	// kept is when the last restore test finished.
 	kept time.Time
 	// schedule is when snapshots are due; nil for a continuous archive. badSchedule is what is wrong with it.
 	badSchedule string
@@ -45,7 +45,7 @@ type observation struct {
 	unkept string
 }
 
-// rehearsed notes the outcome of a Pod that tried a restore.
+// rehearsed records the outcome of a restore test Pod.
 func (o *observation) rehearsed(pod corev1.Pod) {
 	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		end := s.State.Terminated
@@ -61,7 +61,7 @@ func (o *observation) rehearsed(pod corev1.Pod) {
 	}
 }
 
-// status is what a person sees. It changes only when there is something new to tell.
+// status builds the user-visible status. It changes only when there is something new to report.
 func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 	s := *a.Status.DeepCopy()
 	s.ObservedGeneration = &a.Generation
@@ -88,7 +88,7 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 	return s
 }
 
-// ready sums up the other conditions, and adds what else a person must know.
+// ready summarizes the other conditions, and adds anything else that the user must know.
 func (o observation) ready(archiving, proven metav1.Condition, gaps []v1alpha1.ArchiveGap) metav1.Condition {
 	ready := archiving
 	switch {

@@ -25,7 +25,7 @@ import (
 )
 
 const (
-	// poll is how often the operator looks for what an EtcdBackup waits for.
+	// poll is how often the operator checks on what an EtcdBackup is waiting for.
 	poll = 10 * time.Second
 	// maxMessage bounds the message of a condition, in bytes.
 	maxMessage = 2400

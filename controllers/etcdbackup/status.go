@@ -23,9 +23,9 @@ import (
 type observation struct {
 	// reason and missing say what the copy needs but does not exist.
 	reason, missing string
-	// made is what the Job made; nil until it is done.
+	// made is the Job's result; nil until it is done.
 	made *archive.Made
-	// failed is what its last attempt said, and waiting what keeps its Pod.
+	// failed is the error of its last attempt, and waiting is why its Pod is not running.
 	failed, waiting string
 	failedAt        time.Time
 	// gaveUp reports whether there will be no other attempt. untold reports whether the Job succeeded but its Pod is gone.
@@ -53,7 +53,7 @@ func missing(
 	return "", ""
 }
 
-// read notes what the Pods of a Job say, and how the Job ended.
+// read records the results of a Job's Pods, and the outcome of the Job.
 func (o *observation) read(pods []corev1.Pod, job *batchv1.Job, now time.Time) {
 	for _, pod := range pods {
 		made, failed, at := etcdarchive.Outcome(&pod)
@@ -75,7 +75,7 @@ func (o *observation) read(pods []corev1.Pod, job *batchv1.Job, now time.Time) {
 	o.untold = o.made == nil && ended(batchv1.JobComplete)
 }
 
-// status is what a person sees.
+// status builds the user-visible status.
 func status(b *v1alpha1.EtcdBackup, o observation, now time.Time) v1alpha1.EtcdBackupStatus {
 	s := *b.Status.DeepCopy()
 	ready := o.ready(b)

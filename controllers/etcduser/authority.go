@@ -24,12 +24,12 @@ type authority struct {
 	signedBy pki.Bundle
 	// bundle is all that clients have to trust, more than one CA during a rotation.
 	bundle pki.Bundle
-	// shared reports whether its certificates are known to open more than this cluster, or others to get them.
+	// shared reports whether its certificates are known to grant access beyond this cluster, or to be issued to others.
 	shared bool
 }
 
-// authority reads the client CA; nil while the cluster has not published it. It follows what the cluster has published
-// for its own clients, so that a CA which somebody put in the place of the cluster's signs nothing.
+// authority reads the client CA; nil until the cluster has published it. It follows what the cluster published for its
+// own clients, so that a CA that was substituted for the cluster's CA signs nothing.
 func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*authority, error) {
 	recorded, err := access.ClusterSecret(ctx, r.Client, c, resources.AuthorityName(c.Name, state.ClientSide))
 	if err != nil || recorded == nil {
@@ -89,9 +89,9 @@ func (a *authority) id(p pki.Pair) string {
 	return resources.ClientsLoad(a.bundle.Hash(), issuer)
 }
 
-// values are what can be written into a Secret. Nobody gets the key of the CA.
+// values are the data that can be written to a Secret. They never include the CA's key.
 func (a *authority) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.UserValue][]byte {
-	// Programs such as Cluster API and Kamaji take the first CA for the one that signs.
+	// Programs such as Cluster API and Kamaji assume that the first CA is the signer.
 	trusted := a.signedBy.PEM()
 	for _, ca := range a.bundle.Certificates() {
 		if one := pki.NewBundle(ca); !a.signedBy.Contains(one) {

@@ -27,7 +27,7 @@ import (
 )
 
 const (
-	// retry is how often the operator tries what no event ends, such as a Secret of somebody else.
+	// retry is how often the operator retries when no event signals the fix, as for a Secret with another owner.
 	retry = time.Minute
 	// soon is when the cache shows what was just written, and when Kubernetes has deleted what a former EtcdUser left.
 	soon = time.Second

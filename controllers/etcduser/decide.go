@@ -45,11 +45,11 @@ type decision struct {
 	// certificate in the Secrets, and issuer as in the status.
 	certificate *x509.Certificate
 	issuer      string
-	// again is when to look at it again without an event; 0 for never.
+	// again is when to reconcile again without an event; 0 for never.
 	again time.Duration
 }
 
-// refusal leaves all Secrets as they are. Whoever uses them keeps access until the certificate expires.
+// refusal leaves all Secrets unchanged. Their clients keep access until the certificate expires.
 func refusal(reason, message string) decision {
 	return decision{
 		ready: metav1.Condition{Status: metav1.ConditionFalse, Reason: reason, Message: message}, again: retry,
@@ -89,7 +89,7 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	return d, nil
 }
 
-// refused says why the user gets nothing until somebody changes something.
+// refused says why the user gets nothing until an administrator makes a change.
 func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, r := seen.cluster, rights.Refuse(seen.cluster, u)
 	switch {
@@ -107,7 +107,7 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	}
 }
 
-// waiting says what has to happen first. An event ends each of these waits.
+// waiting says what has to happen first. Each of these waits is resolved by an event.
 func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, cluster := seen.cluster, "EtcdCluster "+resources.ClusterOfUser(u).String()
 	was := ptr.Deref(meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
@@ -127,7 +127,7 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	case seen.held == "":
 		return decision{}, true // the answer comes in a moment
 	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCertificate(u):
-		return decision{again: retry}, true // a former operator has given it
+		return decision{again: retry}, true // an earlier operator issued it
 	default:
 		ready.Message = "the user is waiting for " + cluster + ": " + seen.held
 	}

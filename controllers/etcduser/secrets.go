@@ -38,8 +38,8 @@ func (e *foreignError) Error() string {
 		"name in spec.secrets", e.name)
 }
 
-// write makes the wanted Secrets, and deletes others that were made for this EtcdUser. One that cannot be written does
-// not hold up the others.
+// write creates the desired Secrets, and deletes others that were created for this EtcdUser. A Secret that cannot be
+// written does not block the others.
 func (r *Reconciler) write(
 	ctx context.Context, u *v1alpha1.EtcdUser, wanted []*corev1.Secret, present map[string]*corev1.Secret,
 ) error {

@@ -17,14 +17,14 @@ import (
 const (
 	// retryWatch is how long after the end of a watch the next one begins.
 	retryWatch = 500 * time.Millisecond
-	// askInterval is how often the cluster is asked for its revision, and askTimeout bounds a question that a healthy one
-	// answers at once.
+	// askInterval is how often the cluster's revision is requested. askTimeout bounds that request, which a healthy
+	// cluster answers immediately.
 	askInterval = time.Second
 	askTimeout  = 10 * time.Second
-	// drainTime is how long the last revisions may take to reach the store when the archiver is told to end.
+	// drainTime is how long the last revisions may take to reach the store when the archiver shuts down.
 	drainTime = 20 * time.Second
-	// maxBehind is how many revisions are fetched by a watch at most: a member that sends more answers others late. A full
-	// copy holds them too.
+	// maxBehind is the most revisions that a watch fetches, because a member that sends more responds slowly to other
+	// clients. A full copy contains them too.
 	maxBehind = 15_000
 )
 
@@ -60,13 +60,13 @@ type Archiver struct {
 	Options
 	outbox  *outbox
 	lineage Lineage
-	// last is the last revision that was written down, with its events where they are known.
+	// last is the last recorded revision, with its events if they are known.
 	last Revision
 	// lastSegment is where it is.
 	lastSegment Segment
-	// gap tells why the log cannot go on where it ends, but only with a full copy; empty when it can.
+	// gap says why the log cannot continue without a new full copy; empty if it can.
 	gap string
-	// due tells why a full copy is wanted while the log goes on; empty when none is.
+	// due says why a full copy is needed while the log continues; empty if none is.
 	due  string
 	full Full // the newest
 	// version is the minor that the cluster ran when the members were asked last.
@@ -132,7 +132,7 @@ func (a *Archiver) Run(ctx context.Context) error {
 			sleep(ctx, retryWatch)
 		}
 	}
-	err := a.tellComplete(storing) // so that it is known from when on nobody watched
+	err := a.tellComplete(storing) // records when the watch stopped
 	stop()
 	group.Wait()
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTime)
@@ -141,7 +141,7 @@ func (a *Archiver) Run(ctx context.Context) error {
 	return errors.Join(err, drained)
 }
 
-// judge decides how to go on after a watch.
+// judge decides how to continue after a watch stops.
 func (a *Archiver) judge(err error) {
 	switch {
 	case err == nil:
@@ -154,7 +154,7 @@ func (a *Archiver) judge(err error) {
 	a.tell(func(s *State) { s.Problem = err.Error() })
 }
 
-// follow archives until something ends it: it goes on where the archive ends, or with a full copy.
+// follow archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.
 func (a *Archiver) follow(ctx context.Context) error {
 	if size := a.outbox.size(ctx); size > a.Buffer {
 		a.outbox.wake()
@@ -183,7 +183,7 @@ func (a *Archiver) follow(ctx context.Context) error {
 	return a.watch(ctx)
 }
 
-// resume finds where the archive ends: what a former process left here, and then what is in the store.
+// resume finds the end of the archive, first in the files that a previous process left here, and then in the store.
 func (a *Archiver) resume(ctx context.Context) error {
 	if _, err := a.outbox.empty(ctx); err != nil {
 		return err
@@ -246,7 +246,7 @@ func (a *Archiver) stored(name string) {
 	})
 }
 
-// database is where a copy of the database lies while it is taken.
+// database is the path of a database copy while it is being taken.
 func (a *Archiver) database() (path string, remove func()) {
 	path = filepath.Join(a.Work, "database")
 	return path, func() { _ = os.Remove(path) } // the next copy replaces it

@@ -9,10 +9,10 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// releaseTime is how long one member may take to tell its release, before the next one is asked.
+// releaseTime is how long one member may take to report its version before the next one is asked.
 const releaseTime = 3 * time.Second
 
-// releaseOf is the release of etcd that the first member tells which answers.
+// releaseOf returns the etcd version of the first member that responds.
 func releaseOf(ctx context.Context, client *clientv3.Client) (string, error) {
 	var failed error
 	for _, endpoint := range client.Endpoints() {

@@ -18,8 +18,8 @@ import (
 // retryCopy is how long after a full copy has failed the next one is taken.
 const retryCopy = 30 * time.Second
 
-// beginWithCopy stores a full copy, from which the log goes on. Where etcd has not compacted yet what came after the
-// last archived revision, the copy has all of it, and there is no gap.
+// beginWithCopy stores a full copy, from which the log continues. If etcd has not yet compacted the revisions after the
+// last archived one, the copy contains them all, and there is no gap.
 func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	path, remove := a.database()
 	defer remove()
@@ -53,8 +53,8 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	return nil
 }
 
-// copyTo takes a full copy of the history that is archived. The cluster was at the revision before: a member that has
-// less lags.
+// copyTo takes a full copy of the archived history. The cluster had already reached the revision, so a member with a
+// lower one is lagging.
 func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (Full, error) {
 	f, err := a.copyNow(ctx, path, revision, a.avoided)
 	if err != nil {
@@ -82,13 +82,13 @@ func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avo
 	return f, err
 }
 
-// copied is the outcome of a copy that was taken while the log went on.
+// copied is the outcome of a copy that was taken while the log continued.
 type copied struct {
 	full Full
 	err  error
 }
 
-// copyBeside takes a full copy when one is due. The log goes on meanwhile.
+// copyBeside takes a full copy when one is due. The log continues meanwhile.
 func (a *Archiver) copyBeside(ctx context.Context, w *watched) {
 	if a.due == "" || w.copying {
 		return
@@ -123,7 +123,7 @@ func (a *Archiver) copyWhile(ctx context.Context, last Revision, avoided []strin
 	return f, pushFull(ctx, Within(a.outbox.local, lineage), f, path)
 }
 
-// adopt goes on with a copy that was taken meanwhile, or leaves it due.
+// adopt continues with a copy that was taken meanwhile, or leaves the copy due.
 func (a *Archiver) adopt(c copied) error {
 	if errors.Is(c.err, errOther) {
 		return c.err
@@ -135,9 +135,9 @@ func (a *Archiver) adopt(c copied) error {
 	return nil
 }
 
-// compare finds out whether a copy goes on from what is archived: a cluster that was put back to a former state has the
-// same ID. What is left in it of the last segment has to be the same. Where etcd has compacted all of that, the copy
-// begins another stretch of the same lineage: a cluster that overwrites the same keys all the time leaves nothing.
+// compare checks whether a copy continues the archived history, because a cluster that was rolled back has the same ID.
+// Whatever the copy still contains of the last segment must match. If etcd has compacted all of it, the copy starts
+// another stretch of the same lineage, since nothing remains in a cluster that keeps overwriting the same keys.
 func (a *Archiver) compare(ctx context.Context, path string, f Full) error {
 	if a.lastSegment.Last == 0 {
 		return nil
@@ -165,7 +165,7 @@ func (a *Archiver) compare(ctx context.Context, path string, f Full) error {
 	return nil
 }
 
-// readLast reads the last segment, from the store or from what it does not have yet.
+// readLast reads the last segment, from the store or from the files that are not uploaded yet.
 func (a *Archiver) readLast(ctx context.Context, each func(Revision) error) error {
 	v := visitor{revision: each}
 	err := readSegment(ctx, Within(a.outbox.local, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
@@ -175,7 +175,7 @@ func (a *Archiver) readLast(ctx context.Context, each func(Revision) error) erro
 	return err
 }
 
-// extract writes down what a copy has after the last archived revision.
+// extract records the revisions in a copy that follow the last archived revision.
 func (a *Archiver) extract(ctx context.Context, path string) error {
 	return revisionsAfter(path, a.last.Number, func(r Revision) error { return a.write(ctx, a.dated(r)) })
 }

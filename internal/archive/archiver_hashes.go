@@ -13,16 +13,17 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 )
 
-// hashTimeout bounds the question for a hash that a member remembers.
+// hashTimeout bounds the request for a member's cached hash.
 const hashTimeout = 10 * time.Second
 
-// compactions follows those of one member. It remembers the hash of a compaction that ended before the next began.
-// Invariant: it is asked for no other. It would read its whole database then, and no write would end meanwhile (etcd
-// server/storage/mvcc/hash.go, HashByRev).
+// compactions tracks the compactions of one member. The member remembers the hash of a compaction that finished before
+// the next one began.
+// Invariant: it is never asked for any other hash. It would then read its whole database, and no write would complete
+// meanwhile (etcd server/storage/mvcc/hash.go, HashByRev).
 type compactions struct{ last, resting compaction }
 
-// remembers is the revision whose hash the member has in its memory since just now; 0 when there is none. A member
-// rests when two looks at it tell the same.
+// remembers returns the revision whose hash the member has just cached, or 0 if there is none. A member is idle when
+// two consecutive readings are equal.
 func (c *compactions) remembers(now compaction) int64 {
 	before, rests := c.resting, now == c.last
 	if c.last = now; !rests {
@@ -35,14 +36,14 @@ func (c *compactions) remembers(now compaction) int64 {
 	return now.revision
 }
 
-// hashes collects what members say of their data when they compact it.
+// hashes collects the data hashes that members compute when they compact.
 type hashes struct {
 	members map[string]*compactions // by the URL of their metrics
 	votes   map[Hash]int
 }
 
-// look reads the metrics of all members at once, and asks those for a hash that have a new one. Agreed is one that a
-// majority has.
+// look reads the metrics of all members concurrently, and requests the hash from those that have a new one. A hash is
+// agreed if a majority has it.
 func (h *hashes) look(ctx context.Context, client *clientv3.Client, metrics []string) (seen []marks, agreed *Hash) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
@@ -54,7 +55,7 @@ func (h *hashes) look(ctx context.Context, client *clientv3.Client, metrics []st
 		group.Go(func() {
 			m, err := readMarks(ctx, address)
 			if err != nil {
-				return // it is away
+				return // it is unreachable
 			}
 			hash, has := hashOf(ctx, client, address, member.remembers(m.compaction))
 			mu.Lock()
@@ -75,7 +76,7 @@ func (h *hashes) look(ctx context.Context, client *clientv3.Client, metrics []st
 	return seen, nil
 }
 
-// vote counts a hash. Those of former compactions do not matter any more.
+// vote counts a hash. Hashes of earlier compactions no longer matter.
 func (h *hashes) vote(hash Hash) {
 	for other := range h.votes {
 		if other.Revision < hash.Revision {
@@ -85,7 +86,7 @@ func (h *hashes) vote(hash Hash) {
 	h.votes[hash]++
 }
 
-// hashOf is what the member with these metrics remembers of a compaction.
+// hashOf returns the cached compaction hash of the member with these metrics.
 func hashOf(ctx context.Context, client *clientv3.Client, metrics string, revision int64) (Hash, bool) {
 	endpoint := endpointOf(metrics, client.Endpoints())
 	if revision == 0 || endpoint == "" {

@@ -17,8 +17,8 @@ type leases struct {
 	known  map[int64]int64
 }
 
-// granted is for how long a lease was granted; 0 when it has ended already. A revision that etcd sent is written down
-// in any case.
+// granted returns the TTL that a lease was granted with, or 0 if it has already expired. A revision that etcd sent is
+// recorded either way.
 func (l *leases) granted(ctx context.Context, lease int64) int64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()

@@ -70,7 +70,7 @@ func Lineages(ctx context.Context, store Store) ([]Lineage, error) {
 	}), nil
 }
 
-// lineageTime is how the name of a lineage tells when it began.
+// lineageTime is the format of the start time in a lineage's name.
 const lineageTime = "20060102-150405"
 
 func createdOf(id string) (time.Time, bool) {
@@ -81,8 +81,8 @@ func createdOf(id string) (time.Time, bool) {
 	return created, err == nil
 }
 
-// meet asks for the cluster's revision, and makes sure that the lineage is of the cluster that answers. Where there is
-// none yet it begins.
+// meet requests the cluster's revision, and verifies that the lineage belongs to the responding cluster. It starts a
+// lineage if there is none yet.
 func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
 	now, err := a.ask(ctx)
 	if err != nil {
@@ -106,7 +106,7 @@ func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
 	return now.revision, nil
 }
 
-// ask is which cluster answers, and with which revision, as a majority knows it.
+// ask returns the ID of the responding cluster and its revision, as known to a majority.
 func (a *Archiver) ask(ctx context.Context) (reading, error) {
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
@@ -118,7 +118,7 @@ func (a *Archiver) ask(ctx context.Context) (reading, error) {
 	return reading{cluster: r.Header.ClusterId, revision: r.Header.Revision, began: began, ended: time.Now()}, nil
 }
 
-// askAlways asks every second, also while an answer is missing: the next member may have it.
+// askAlways sends a request every second, even while one is pending, because the next member may respond.
 func (a *Archiver) askAlways(ctx context.Context) {
 	var group sync.WaitGroup
 	defer group.Wait()
@@ -135,11 +135,11 @@ func (a *Archiver) askAlways(ctx context.Context) {
 		case places <- struct{}{}:
 			group.Go(func() {
 				defer func() { <-places }()
-				if now, err := a.ask(ctx); err == nil { // who meets the cluster tells why it does not answer
+				if now, err := a.ask(ctx); err == nil { // connecting to the cluster reports why it does not respond
 					a.witness.heard(now)
 				}
 			})
-		default: // nobody has answered for long
+		default: // no member has responded for a long time
 		}
 	}
 }
@@ -151,7 +151,7 @@ func (a *Archiver) begin(ctx context.Context, cluster uint64) error {
 	return a.describe(ctx, a.lineage)
 }
 
-// describe stores what a lineage is of, unless that is there.
+// describe stores the description of a lineage, unless it exists.
 func (a *Archiver) describe(ctx context.Context, l Lineage) error {
 	if err := writeJSON(ctx, a.outbox.local, l.ID+"/"+lineageName, l); err != nil {
 		return err
@@ -160,7 +160,7 @@ func (a *Archiver) describe(ctx context.Context, l Lineage) error {
 	return nil
 }
 
-// leave ends the lineage: the next one names it.
+// leave closes the lineage. The next one names it as its parent.
 func (a *Archiver) leave() {
 	a.lineage = Lineage{Parent: a.lineage.ID, ParentRevision: a.last.Number}
 	a.full, a.last, a.lastSegment, a.avoided, a.gap, a.due = Full{}, Revision{}, Segment{}, nil, "", ""

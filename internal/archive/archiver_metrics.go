@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
-// Metrics of etcd that tell what no watch does, without a request that goes through raft.
+// etcd metrics that provide what no watch reports, without a request that goes through raft.
 const (
 	startMetric          = "process_start_time_seconds"
 	versionMetric        = "etcd_cluster_version"
@@ -20,7 +20,7 @@ const (
 	metricsTimeout       = 5 * time.Second
 )
 
-// marks are what a member tells in its metrics.
+// marks are the values that a member reports in its metrics.
 type marks struct {
 	authentication uint64
 	version        string // of the cluster, as in 3.6
@@ -29,8 +29,8 @@ type marks struct {
 
 // compaction is how far a member has got with its compactions.
 type compaction struct {
-	process float64 // when it started: with it ends what it remembers
-	// revision is that of the last one that was asked for.
+	process float64 // start time: a restart clears its cached hashes
+	// revision is the revision of the last hash that was requested.
 	revision int64
 	// finished counts whole compactions, and batches their parts.
 	finished, batches uint64

@@ -17,15 +17,15 @@ const (
 type outbox struct {
 	local *Directory
 	store Store
-	// added is told when there is something to store.
+	// added is signaled when there is something to upload.
 	added chan struct{}
-	// stored is called with the name of each object that the store has got, and failed with what it refused.
+	// stored is called with the name of each uploaded object, and failed with each error from the store.
 	stored func(name string)
 	failed func(error)
 }
 
-// run stores what there is, in the order of names, until the context ends. In a lineage a full copy comes before its
-// description, and both before the log.
+// run uploads pending files in name order until the context is canceled. Within a lineage, a full copy comes before its
+// description, and both come before the log.
 func (o *outbox) run(ctx context.Context) {
 	wait := retryStore
 	for ctx.Err() == nil {
@@ -71,7 +71,7 @@ func (o *outbox) empty(ctx context.Context) (bool, error) {
 }
 
 func (o *outbox) size(ctx context.Context) int64 {
-	objects, _ := o.local.List(ctx, "") // what cannot be listed cannot be written to either, which is told then
+	objects, _ := o.local.List(ctx, "") // if listing fails, writing fails too and reports the error
 	total := int64(0)
 	for _, object := range objects {
 		total += object.Size
@@ -86,7 +86,7 @@ func (o *outbox) wake() {
 	}
 }
 
-// sleep waits, but no longer than the context lasts.
+// sleep waits, but returns early if the context is canceled.
 func sleep(ctx context.Context, d time.Duration) {
 	t := time.NewTimer(d)
 	defer t.Stop()

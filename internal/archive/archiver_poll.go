@@ -12,15 +12,15 @@ import (
 // lookInterval is how often the members' metrics are read.
 const lookInterval = 15 * time.Second
 
-// facts are what no watch tells: users and roles have changed, the cluster runs another minor, and etcd has compacted,
-// of which its members remember a hash.
+// facts are what no watch reports: changes to users and roles, a new minor version of the cluster, and compactions,
+// whose hash the members remember.
 type facts struct {
 	authentication uint64
 	version        string
 	hash           *Hash
 }
 
-// lookAlways reads the members' metrics. Members that are away hold up nobody else.
+// lookAlways reads the members' metrics. Unreachable members do not delay the others.
 func (a *Archiver) lookAlways(ctx context.Context, out chan<- facts) {
 	tick := time.NewTicker(a.lookInterval)
 	defer tick.Stop()
@@ -53,7 +53,7 @@ func (a *Archiver) learn(f facts) {
 	if a.full.Revision == 0 || a.due != "" {
 		return
 	}
-	// Etcd tells its minor only once all members run it. What came from a newer one cannot be read by this one.
+	// etcd reports its minor version only once all members run it. This version cannot read data from a newer one.
 	older := f.version != "" && f.version != a.version && state.Older(state.Minor(f.version), state.Minor(a.full.Etcd))
 	a.version = f.version
 	switch {

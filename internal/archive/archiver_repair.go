@@ -8,14 +8,14 @@ import (
 	"time"
 )
 
-// repairTime bounds one attempt to get revisions again that the store has lost.
+// repairTime bounds one attempt to refetch revisions that the store has lost.
 const repairTime = 2 * time.Minute
 
-// repairPause is how long after a repair the next one begins. A store can list late what it got: until then each
-// listing would ask for another full copy.
+// repairPause is the delay between repairs. A store's listings can lag behind its writes, and until they catch up each
+// listing would request another full copy.
 const repairPause = 5 * time.Minute
 
-// repairs pass on what the store has lost from who lists it to who archives.
+// repairs pass what the store has lost from the listing code to the archiving code.
 type repairs struct {
 	former Report // what the listing before said
 	wanted chan Report
@@ -29,7 +29,7 @@ type repairs struct {
 // dueCopy is a full copy that a repair needs.
 type dueCopy struct {
 	because string
-	// avoided are names that it must not have: those of damaged objects, which no other replaces.
+	// avoided are the names that it must not use: the names of damaged objects, which are never overwritten.
 	avoided []string
 }
 
@@ -57,7 +57,7 @@ func (a *Archiver) Survey(ctx context.Context) (r Report, again bool, err error)
 	if len(r.lost) > 0 || r.undescribed || open {
 		select {
 		case a.repairs.wanted <- r:
-		default: // it is at work
+		default: // a repair is in progress
 		}
 	}
 	return r, open || len(r.Holes)+len(r.lost) < found, nil
@@ -67,11 +67,11 @@ func inBoth(now, before []Hole) []Hole {
 	return slices.DeleteFunc(slices.Clone(now), func(h Hole) bool { return !slices.ContainsFunc(before, h.same) })
 }
 
-// same reports whether two listings tell of the same hole: one that is open grows.
+// same reports whether two listings show the same hole. An open hole grows between listings.
 func (h Hole) same(other Hole) bool { return h.First == other.First && h.Open == other.Open }
 
-// repairAlways archives again what the store has lost, as far as etcd still has it. Only when the newest state cannot
-// be restored otherwise does it ask for a full copy.
+// repairAlways archives again what the store has lost, as far as etcd still has it. It requests a full copy only if the
+// newest state cannot be restored otherwise.
 func (a *Archiver) repairAlways(ctx context.Context, lineage Lineage) {
 	for {
 		var r Report
@@ -121,7 +121,7 @@ func (a *Archiver) fillAll(ctx context.Context, lineage Lineage, lost []Hole) (c
 	return closed
 }
 
-// fill watches a stretch once more, and stores it. When it was written is known from the revisions next to it.
+// fill watches a range of revisions again, and stores it. Its write times are bounded by the adjacent revisions.
 func (a *Archiver) fill(ctx context.Context, lineage Lineage, h Hole) error {
 	if h.Last-h.First > maxBehind {
 		return fmt.Errorf("%w: too many revisions to fetch with a watch", errGap)

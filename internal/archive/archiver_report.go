@@ -22,7 +22,7 @@ type Report struct {
 	lost []Hole
 	// marked are names of objects that a reader found damaged.
 	marked []string
-	// undescribed tells that the lineage's own description is missing.
+	// undescribed means that the lineage's own description is missing.
 	undescribed bool
 }
 
@@ -46,7 +46,7 @@ type Made struct {
 // maxProblem leaves room for the rest in the termination message of a container.
 const maxProblem = 2000
 
-// Tell describes the copy. The argument failed is an error that occurred after it was stored.
+// Tell builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
 func (t Taken) Tell(ctx context.Context, store Store, failed error) (Made, error) {
 	store = Within(store, t.Lineage.ID)
 	survey, err := Survey(ctx, store)
@@ -70,7 +70,7 @@ func (t Taken) Tell(ctx context.Context, store Store, failed error) (Made, error
 // Survey reports the contents of a lineage.
 func Survey(ctx context.Context, store Store) (Report, error) { return survey(ctx, store, State{}) }
 
-// survey looks for all that an archiver knows to have stored.
+// survey checks for everything that an archiver knows it has stored.
 func survey(ctx context.Context, store Store, stored State) (Report, error) {
 	c, err := ReadCatalogue(ctx, store)
 	if err != nil {

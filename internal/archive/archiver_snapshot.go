@@ -41,7 +41,7 @@ func (a *Archiver) takeOne(ctx context.Context, schedule bool) (Taken, error) {
 	if err != nil {
 		return Taken{}, err
 	}
-	// The lineage is told first: without it nobody finds the copy.
+	// The lineage is recorded first, because the copy cannot be found without it.
 	if _, err := a.outbox.empty(ctx); err != nil {
 		return Taken{}, err
 	}

@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	// progressInterval is how often etcd is asked whether it has sent all.
+	// progressInterval is how often etcd is asked whether it has sent everything.
 	progressInterval = time.Second
-	// headInterval is how often the store is told that nothing has changed.
+	// headInterval is how often the archiver records in the store that nothing has changed.
 	headInterval = time.Minute
 	// clockStep is how far the clock can go back without a trace: nodes differ by that, and are corrected by it.
 	clockStep = time.Minute
 )
 
-// watched is what happens beside a watch. All of it ends with the watch.
+// watched is the work that runs alongside a watch. All of it stops with the watch.
 type watched struct {
 	answers chan *etcdserverpb.WatchResponse
 	ended   chan error
@@ -32,7 +32,7 @@ type watched struct {
 	group   sync.WaitGroup
 }
 
-// watch writes down what etcd sends. Nothing else is done here that could wait for a member.
+// watch records what etcd sends. It does nothing else that could block on a member.
 func (a *Archiver) watch(ctx context.Context) error {
 	w := &watched{
 		answers: make(chan *etcdserverpb.WatchResponse), ended: make(chan error, 1), facts: make(chan facts),
@@ -51,7 +51,7 @@ func (a *Archiver) watch(ctx context.Context) error {
 	beat := time.NewTicker(progressInterval)
 	defer beat.Stop()
 	f := &follower{cluster: a.lineage.Cluster, last: a.last}
-	var told time.Time // so the store is told at once that the archive is complete
+	var told time.Time // so that the store immediately shows the archive as complete
 	for {
 		a.copyBeside(ctx, w)
 		select {
@@ -81,10 +81,10 @@ func (a *Archiver) watch(ctx context.Context) error {
 	}
 }
 
-// watchFrom asks for all that follows from a revision on. It uses the protocol itself: the client's own watcher begins
-// again by itself, at a revision where etcd does not tell that some of it is gone.
+// watchFrom requests all changes from a revision on. It uses the protocol directly, because the client's watcher
+// resumes automatically, at a revision where etcd does not report that some changes are gone.
 func watchFrom(ctx context.Context, client *clientv3.Client, revision int64) (etcdserverpb.Watch_WatchClient, error) {
-	// etcd splits an answer only above its own limit for requests, which people raise.
+	// etcd splits a response only above its own request size limit, which users may raise.
 	whole := grpc.MaxCallRecvMsgSize(math.MaxInt32)
 	stream, err := etcdserverpb.NewWatchClient(client.ActiveConnection()).Watch(ctx, whole)
 	if err != nil {
@@ -119,7 +119,7 @@ func receive(
 	}
 }
 
-// take writes down the revisions of an answer. Now and then it tells the store that nothing has changed since.
+// take records the revisions in a response. It periodically records in the store that nothing has changed since.
 func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, told *time.Time) error {
 	revisions, err := f.take(r)
 	for _, revision := range revisions {
@@ -135,14 +135,15 @@ func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchR
 	return a.tellComplete(ctx)
 }
 
-// dated is the next revision, which came just now, with the times between which it was written.
+// dated returns the revision that just arrived, with the bounds on when it was written.
 func (a *Archiver) dated(r Revision) Revision {
 	r.After, r.Time = a.witness.written(r.Number, time.Now())
 	r.Time = steady(r.Time, a.last.Time)
 	return r
 }
 
-// steady is the time, or that of the last revision when the clock has gone back a little: times in the log are to grow.
+// steady returns the time, or the last revision's time if the clock has moved back slightly, because times in the log
+// must increase.
 func steady(now, last time.Time) time.Time {
 	if behind := last.Sub(now); behind > 0 && behind < clockStep {
 		return last
@@ -150,7 +151,7 @@ func steady(now, last time.Time) time.Time {
 	return now
 }
 
-// tellComplete tells the store until when there was no newer revision than the last one.
+// tellComplete records in the store the time up to which the last revision was the newest.
 func (a *Archiver) tellComplete(ctx context.Context) error {
 	until := a.witness.complete()
 	if a.lineage.ID == "" || a.last.Number == 0 || !until.After(a.last.Time) {

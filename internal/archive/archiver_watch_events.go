@@ -10,16 +10,16 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 )
 
-// errGap is the end of a watch after which etcd cannot tell any more what came next.
+// errGap stops a watch after which etcd can no longer provide the next revisions.
 var errGap = errors.New("the log has a gap")
 
-// errOther tells that another history answers than the one that was archived: that of another cluster, or of one that
-// was put back to a former state.
+// errOther means that the responding history is not the archived one. It belongs to another cluster, or to a cluster
+// that was rolled back.
 var errOther = errors.New("the cluster's history differs from the archived one")
 
-// follower turns what a watch of all keys sends into whole revisions, and sees when one is missing. The watch begins
-// with the last archived revision, not behind it: so a compaction that reached the next one is noticed, which etcd does
-// not tell otherwise, and it shows that the history is still the same.
+// follower assembles the events of a watch on all keys into whole revisions, and detects missing ones. The watch starts
+// at the last archived revision, not after it. This detects a compaction that reached the next revision, which etcd
+// does not report otherwise, and it proves that the history is still the same.
 type follower struct {
 	cluster uint64
 	last    Revision // without events when they are not known
@@ -48,7 +48,7 @@ func (f *follower) take(r *etcdserverpb.WatchResponse) ([]Revision, error) {
 	return f.revisions()
 }
 
-// revisions groups the pending events. Those of one revision come together and in their order.
+// revisions groups the pending events. The events of one revision arrive together and in order.
 func (f *follower) revisions() ([]Revision, error) {
 	var done []Revision
 	for len(f.pending) > 0 {

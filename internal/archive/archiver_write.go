@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// segmentBytes is the size, before compression, at which a segment ends early.
+// segmentBytes is the uncompressed size at which a segment is closed early.
 const segmentBytes = 8 << 20
 
 // write adds a revision to the open segment.
@@ -33,7 +33,7 @@ func (a *Archiver) write(ctx context.Context, r Revision) (err error) {
 	return nil
 }
 
-// write adds a revision to a segment, behind the leases that it uses.
+// write adds a revision to a segment, after the leases that it uses.
 func (l *leases) write(ctx context.Context, w *segmentWriter, r Revision) error {
 	for _, e := range r.Events {
 		if lease := leaseOf(e.Record); lease != 0 {
@@ -45,7 +45,7 @@ func (l *leases) write(ctx context.Context, w *segmentWriter, r Revision) error 
 	return w.revision(r)
 }
 
-// seal ends the open segment, if there is one, and hands it over to be stored.
+// seal closes the open segment, if there is one, and queues it for upload.
 func (a *Archiver) seal(ctx context.Context) error {
 	if a.open == nil {
 		return nil
@@ -59,7 +59,7 @@ func (a *Archiver) seal(ctx context.Context) error {
 	return err
 }
 
-// handOver has a segment stored.
+// handOver queues a segment for upload.
 func (a *Archiver) handOver(ctx context.Context, lineage string, w *segmentWriter) (Segment, error) {
 	segment, content, err := w.seal()
 	if err != nil {

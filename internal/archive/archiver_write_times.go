@@ -5,24 +5,25 @@ import (
 	"time"
 )
 
-// reading is what a majority of the cluster said of its revision, and when it was asked.
+// reading is the revision that a majority of the cluster reported, and when it was requested.
 type reading struct {
 	cluster      uint64
 	revision     int64
 	began, ended time.Time
 }
 
-// witness bounds the times at which revisions were written: etcd records none, and a watch can bring them late. What
-// was acknowledged before a question began is at most the answer, and what lies above the answer came after that.
+// witness bounds the times at which revisions were written, because etcd records none and a watch can deliver them
+// late. A revision that was acknowledged before a request began is at most the response, and any higher revision was
+// written after that.
 type witness struct {
 	mu      sync.Mutex
 	cluster uint64
-	last    int64     // the last revision that was written down
+	last    int64     // the last recorded revision
 	since   time.Time // the cluster had nothing newer then
-	above   []reading // that tell of newer revisions
+	above   []reading // that refer to newer revisions
 }
 
-// begin goes on behind a revision. Since is a time at which it was the newest, as far as that is known.
+// begin continues after a revision. Since is a time at which that revision was the newest, as far as is known.
 func (w *witness) begin(cluster uint64, last int64, since time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -35,7 +36,7 @@ func (w *witness) begin(cluster uint64, last int64, since time.Time) {
 	w.reach(last)
 }
 
-// skip goes on behind a later revision of the same history.
+// skip continues after a later revision of the same history.
 func (w *witness) skip(last int64) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -51,7 +52,7 @@ func (w *witness) heard(a reading) {
 	}
 }
 
-// reach drops what tells nothing of revisions after this one, but the latest time.
+// reach drops the entries that say nothing about later revisions, except for the latest time.
 func (w *witness) reach(last int64) {
 	w.last = last
 	left := w.above[:0]
@@ -66,7 +67,7 @@ func (w *witness) reach(last int64) {
 	w.above = left
 }
 
-// written takes the next revision, which came just now, and tells between which times it was written.
+// written takes the revision that just arrived, and returns the bounds on when it was written.
 func (w *witness) written(revision int64, came time.Time) (after, by time.Time) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -80,7 +81,7 @@ func (w *witness) written(revision int64, came time.Time) (after, by time.Time) 
 	return after, by
 }
 
-// complete is the latest time up to which all that was written is known.
+// complete is the latest time up to which all writes are known.
 func (w *witness) complete() time.Time {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -50,7 +50,7 @@ type Catalogue struct {
 	heads []string
 	// marked are the names of objects that a reader found damaged.
 	marked []string
-	// undescribed tells that the lineage's own description is missing.
+	// undescribed means that the lineage's own description is missing.
 	undescribed bool
 }
 
@@ -63,7 +63,7 @@ func ReadCatalogue(ctx context.Context, store Store) (Catalogue, error) {
 	}
 	for _, o := range objects {
 		if c.Bytes += o.Size; o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
-			c.marked = append(c.marked, o.Name) // its name still tells what was there
+			c.marked = append(c.marked, o.Name) // its name still shows what it contained
 		}
 		var d *Damaged
 		if err := c.add(ctx, store, o); errors.As(err, &d) {
@@ -118,8 +118,8 @@ func (c *Catalogue) add(ctx context.Context, store Store, o Object) error {
 	return nil
 }
 
-// nameUndescribed drops descriptions whose copy is gone, and takes in copies whose description is: a copy says itself
-// what it holds, and its name tells which one it is.
+// nameUndescribed drops descriptions whose copy is missing, and adds copies whose description is missing. A copy is
+// self-describing, and its name identifies it.
 func (c *Catalogue) nameUndescribed(objects []Object) {
 	var copies []Full
 	for _, o := range objects {
@@ -137,7 +137,7 @@ func (c *Catalogue) nameUndescribed(objects []Object) {
 	c.Fulls = copies
 }
 
-// sort brings all into the order that the fields tell.
+// sort puts everything in the order documented on the fields.
 func (c *Catalogue) sort() {
 	slices.SortStableFunc(c.Points, func(a, b Named) int { return a.Time.Compare(b.Time) })
 	slices.SortFunc(c.Moments, func(a, b Moment) int { return a.Time.Compare(b.Time) })
@@ -160,14 +160,15 @@ func (c *Catalogue) reached(revision int64, at time.Time) {
 	}
 }
 
-// without is the catalogue as if an object were not there.
+// without returns the catalog as if an object did not exist.
 func (c Catalogue) without(object string) Catalogue {
 	c.Fulls = slices.DeleteFunc(slices.Clone(c.Fulls), func(f Full) bool { return f.Name() == object })
 	c.Segments = slices.DeleteFunc(slices.Clone(c.Segments), func(s Segment) bool { return s.Name() == object })
 	return c
 }
 
-// sound is the catalogue without what a reader found damaged. A restore tries that, too: it may have been put back.
+// sound returns the catalog without the objects that a reader found damaged. A restore still tries those objects,
+// because they may have been replaced.
 func (c Catalogue) sound() Catalogue {
 	for _, name := range c.marked {
 		c = c.without(name)
@@ -175,7 +176,7 @@ func (c Catalogue) sound() Catalogue {
 	return c
 }
 
-// newest is the last revision that any name tells of, and the latest time at which something was known.
+// newest returns the last revision in any object name, and the latest time at which anything was known.
 func (c Catalogue) newest() (revision int64, at time.Time) {
 	revision, at = c.HeadRevision, c.Head
 	note := func(r int64, t time.Time) {

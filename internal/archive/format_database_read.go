@@ -48,8 +48,8 @@ func revisionOf(key []byte) int64 {
 	return int64(binary.BigEndian.Uint64(key)) //nolint:gosec // as etcd wrote it
 }
 
-// describe reads what a database holds. It is what etcd itself would take for its revision, whatever somebody else
-// says.
+// describe reads the contents of a database. The revision is the one that etcd itself would use, regardless of any
+// other source.
 func describe(path string) (Full, error) {
 	var f Full
 	err := datadir.View(path, func(tx *bolt.Tx) error {
@@ -71,8 +71,8 @@ func describe(path string) (Full, error) {
 	return f, err
 }
 
-// revisionsAfter hands over what a database holds of the revisions after one, in their order. Those that etcd had
-// compacted may lack events.
+// revisionsAfter yields, in order, the revisions in a database that follow the given one. Compacted revisions may lack
+// events.
 func revisionsAfter(path string, after int64, each func(Revision) error) error {
 	return datadir.View(path, func(tx *bolt.Tx) error {
 		var r Revision
@@ -96,7 +96,7 @@ func revisionsAfter(path string, after int64, each func(Revision) error) error {
 	})
 }
 
-// errStop ends a walk early.
+// errStop stops a walk early.
 var errStop = errors.New("stop")
 
 // revisionIn is a single revision of a database, as far as that is left; without events when nothing is.

@@ -17,7 +17,7 @@ import (
 // batchBytes is how much is written in one transaction of the database.
 const batchBytes = 8 << 20
 
-// database is one that is written, in the order of its keys where that can be.
+// database is a database that is being written, in key order where possible.
 type database struct {
 	path    string
 	file    *bolt.DB
@@ -43,8 +43,8 @@ func openDatabase(path string) (*database, error) {
 	return d, d.begin()
 }
 
-// openSnapshot is a database that a snapshot becomes: without its sum, which would be another. Where pages are damaged
-// bbolt panics.
+// openSnapshot opens a snapshot as a database, without its checksum, which would no longer match. bbolt panics on
+// damaged pages.
 func openSnapshot(path string) (d *database, err error) {
 	defer func() {
 		if problem := recover(); problem != nil {
@@ -57,7 +57,7 @@ func openSnapshot(path string) (d *database, err error) {
 	return openDatabase(path)
 }
 
-// removeSum leaves of a snapshot its database.
+// removeSum strips the checksum from a snapshot, leaving its database.
 func removeSum(path string) error {
 	info, err := os.Stat(path)
 	if err == nil {
@@ -93,7 +93,7 @@ func (d *database) put(bucket string, key, value []byte) error {
 		}
 	}
 	b.FillPercent = 0.9 // nothing is put between later
-	// The value is used until the transaction ends, which can be after that from which it was read.
+	// The value is used until this transaction finishes, which can be after the transaction that it was read from.
 	if err := b.Put(key, slices.Clone(value)); err != nil {
 		return fmt.Errorf("write a database: %w", err)
 	}
@@ -115,12 +115,12 @@ func (d *database) clear(bucket string) error {
 	return d.bucket(bucket)
 }
 
-// free is how many bytes of it have no use.
+// free returns the number of unused bytes.
 func (d *database) free() int64 {
 	return int64(d.file.Stats().FreePageN) * int64(d.file.Info().PageSize)
 }
 
-// changed ends the transaction when it has become large.
+// changed commits the transaction when it has grown large.
 func (d *database) changed(bytes int) error {
 	if d.pending += bytes; d.pending < batchBytes {
 		return nil
@@ -131,8 +131,8 @@ func (d *database) changed(bytes int) error {
 	return d.begin()
 }
 
-// finish makes it a snapshot: its sum comes last, by which everybody checks it who reads it. So it is not synced: what
-// follows writes another file.
+// finish turns it into a snapshot by appending the checksum, which every reader verifies. It is therefore not synced:
+// the next step writes another file.
 func (d *database) finish() error {
 	if err := d.close(); err != nil {
 		return err
@@ -149,7 +149,7 @@ func (d *database) close() error {
 	return nil
 }
 
-// discard ends the writing, unless it is finished.
+// discard aborts the write, unless it has finished.
 func (d *database) discard() {
 	if d.file != nil {
 		_ = d.tx.Rollback() // the file is of no use
@@ -173,7 +173,7 @@ func appendSum(path string) error {
 	return nil
 }
 
-// renew gives a snapshot another sum, and so another name, without a change of what it holds: the object with its name
+// renew gives a snapshot a new checksum, and so a new name, without changing its contents. The object with the old name
 // is damaged, and no object is ever replaced.
 func renew(path string) (string, error) {
 	d, err := openSnapshot(path)

@@ -49,7 +49,7 @@ func (f *fields) bytes() []byte {
 	return b
 }
 
-// skip goes on behind what was read; nothing was when it is not positive.
+// skip advances past what was read. A count that is not positive means that nothing was read.
 func (f *fields) skip(used int) {
 	if used <= 0 {
 		f.rest, f.err = nil, errTorn

@@ -34,7 +34,7 @@ func takeFull(ctx context.Context, client *clientv3.Client, path string) (Full, 
 		return f, err
 	}
 	f.Taken, f.Etcd = time.Now().UTC().Truncate(time.Millisecond), snapshot.Version
-	if f.Etcd == "" { // etcd 3.5 does not tell
+	if f.Etcd == "" { // etcd 3.5 does not record it
 		f.Etcd, err = releaseOf(ctx, client)
 	}
 	return f, err
@@ -49,7 +49,7 @@ func save(from io.ReadCloser, path string) error {
 	return errors.Join(err, from.Close(), f.Close())
 }
 
-// create makes a file as etcd makes its own: nobody else may read the keys.
+// create creates a file with the same mode as etcd's files, so that no other user can read the keys.
 func create(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_RDWR|os.O_CREATE|os.O_TRUNC, 0o600) //nolint:wrapcheck // it tells the path
 }
@@ -82,7 +82,7 @@ func checkSum(path string) (string, error) {
 	return hex.EncodeToString(end[:sha256.Size/2]), nil
 }
 
-// pushFull stores a full copy, and then its description, without which nobody takes it for one.
+// pushFull stores a full copy, and then its description, without which the copy is not recognized.
 func pushFull(ctx context.Context, store Store, f Full, path string) error {
 	in, err := os.Open(path)
 	if err != nil {
@@ -105,8 +105,8 @@ func pushFull(ctx context.Context, store Store, f Full, path string) error {
 	return writeJSON(ctx, store, f.description(), f)
 }
 
-// fetchFull brings a full copy to a file and checks it. The error is Damaged when the copy is of no use. A file that is
-// going to be synced is written to the disk early.
+// fetchFull downloads a full copy to a file and verifies it. The error is Damaged if the copy is unusable. A file that
+// will be synced is flushed to disk early.
 func fetchFull(ctx context.Context, store Store, f Full, path string, early bool) error {
 	object, err := store.Open(ctx, f.Name())
 	if err != nil {
@@ -172,7 +172,7 @@ func unpackFull(from io.Reader, path string, early bool) (string, error) {
 	return out.check()
 }
 
-// compare finds out whether the database is what its description says: a restore is chosen by that.
+// compare checks that the database matches its description, because a restore is selected by the description.
 func (f Full) compare(path string) error {
 	has, err := describe(path)
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// settled is how long a named point is spared whatever is said of it: who says it may not have heard of the point yet.
+// settled is how long a named point is always kept, because the caller may not know about it yet.
 const settled = 24 * time.Hour
 
 // Named is a named copy. Retention keeps the copy as long as this object is in the store.

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Names of objects below those of their lineage. Numbers have leading zeros, so that a listing is in their order.
+// Object names, relative to their lineage. Numbers have leading zeros, so that a listing is in numeric order.
 const (
 	lineageName = "lineage.json"
 	fullDir     = "full/"
@@ -15,7 +15,7 @@ const (
 	proofDir    = "proof/"
 	momentDir   = "moment/"
 	pointDir    = "point/"
-	// damagedDir has, for each object that a reader found damaged, an object with the name of that behind it.
+	// damagedDir contains a marker for each object that a reader found damaged, named after that object.
 	damagedDir = "damaged/"
 
 	packedSuffix   = ".zst"
@@ -48,8 +48,8 @@ func (f Full) Name() string {
 
 func (f Full) description() string { return strings.TrimSuffix(f.Name(), fullSuffix) + describeSuffix }
 
-// markOf names a fact: at a time the cluster had no newer revision than this one, and the store had it. As a head it
-// tells that the log is complete until then, as a moment that a snapshot was taken by schedule.
+// markOf names a fact: at a given time, this revision was the cluster's newest and was in the store. As a head it means
+// that the log is complete until then. As a moment it means that a scheduled snapshot was taken.
 func markOf(dir string, revision int64, at time.Time) string {
 	return fmt.Sprintf("%s%016d-%013d", dir, revision, at.UnixMilli())
 }
@@ -61,7 +61,7 @@ func parseMark(dir, name string) (revision int64, at time.Time, ok bool) {
 	return revision, at, err == nil && n == 2 && markOf(dir, revision, at) == name
 }
 
-// parseFull reads what the name of a copy tells of it; false for another one.
+// parseFull parses the name of a full copy. It returns false for any other name.
 func parseFull(name string) (Full, bool) {
 	var f Full
 	text, isFull := strings.CutPrefix(name, fullDir)

@@ -41,7 +41,7 @@ func leaseOf(record []byte) int64 {
 	return int64(lease) //nolint:gosec // leases are signed, and encoded like this
 }
 
-// field looks a field up without decoding the others, of which the value can be large.
+// field looks up a field without decoding the others, because the value can be large.
 func field(record []byte, wanted protowire.Number) ([]byte, uint64) {
 	for len(record) > 0 {
 		number, kind, n := protowire.ConsumeTag(record)

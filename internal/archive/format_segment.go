@@ -50,8 +50,8 @@ type Segment struct {
 const (
 	segmentMagic = "quorate log 1\n"
 
-	// recordLease has the ID of a lease and the time in seconds that it was granted for. It comes before the first
-	// revision that uses the lease, in each segment anew.
+	// recordLease holds the ID of a lease and its granted TTL in seconds. It precedes the first revision that uses the
+	// lease, and is repeated in each segment.
 	recordLease = 'L'
 	// recordRevision has the revision, its time in milliseconds, and of each event a 1 for a deletion or a 0, the length
 	// of the record, and the record.
@@ -62,7 +62,7 @@ const (
 	recordEnd = 'E'
 )
 
-// segmentWriter makes a segment in memory.
+// segmentWriter builds a segment in memory.
 type segmentWriter struct {
 	segment   Segment
 	content   bytes.Buffer
@@ -135,7 +135,7 @@ func (w *segmentWriter) revision(r Revision) error {
 	return w.record(recordRevision, b)
 }
 
-// seal ends the segment. Its content is that of the object.
+// seal closes the segment. Its content becomes the content of the object.
 func (w *segmentWriter) seal() (Segment, []byte, error) {
 	if err := w.record(recordEnd, binary.AppendVarint(nil, int64(w.revisions))); err != nil {
 		return Segment{}, nil, err

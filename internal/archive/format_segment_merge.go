@@ -29,7 +29,7 @@ func mergeAll(ctx context.Context, store Store, before time.Time) (merged int, e
 	}
 	for _, group := range c.sound().mergeable(before) {
 		if err := merge(ctx, store, group); errors.Is(err, ErrKept) {
-			return merged, nil // the small ones stay, so large ones beside them gain nothing
+			return merged, nil // the small ones cannot be deleted, so merging gains nothing
 		} else if err != nil {
 			return merged, err
 		}

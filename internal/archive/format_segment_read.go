@@ -15,7 +15,7 @@ import (
 // maxSegment bounds what is read into memory of an object that claims to be a segment. Segments end long before.
 const maxSegment = 1 << 30
 
-// visitor is told what a segment holds, in its order. What it has no function for is left out.
+// visitor receives the contents of a segment in order. Records that it has no function for are skipped.
 type visitor struct {
 	revision func(Revision) error
 	lease    func(id, seconds int64)

@@ -66,7 +66,7 @@ func (c Catalogue) holes(spans []Span) []Hole {
 	return holes
 }
 
-// lost are the revisions that no segment has, though the log goes on behind them. It begins with the first span.
+// lost returns the revisions that are in no segment although the log continues after them, from the first span on.
 func (c Catalogue) lost(spans []Span) []Hole {
 	newest, at := c.newest()
 	last := Segment{Last: newest}

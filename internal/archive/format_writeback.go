@@ -5,7 +5,7 @@ import (
 	"syscall"
 )
 
-// writtenOut is a file that the disk writes while it grows. So whoever syncs it at last waits only for the rest.
+// writtenOut is a file that is flushed to disk as it grows, so that the final sync waits only for the remainder.
 type writtenOut struct {
 	*os.File
 	pending int

@@ -66,7 +66,7 @@ func (c Catalogue) history() contents.History {
 	}
 	for _, s := range spans {
 		if c.single(s) {
-			continue // it is told as what it is: a snapshot, or a backup
+			continue // it is reported as a snapshot or a backup instead
 		}
 		next := contents.Stretch{
 			From: contents.State{Time: firstSecond(s.From), Revision: s.First},
@@ -83,8 +83,8 @@ func (c Catalogue) history() contents.History {
 	return h
 }
 
-// tryNewest begins to read the newest full copy, and says what is in the way of it; empty when nothing is. Somebody who
-// lacks the identity of an encrypted archive learns it here, and not from a restore.
+// tryNewest starts reading the newest full copy, and says what prevents that; empty if nothing does. A user who lacks
+// the identity of an encrypted archive finds out here, and not during a restore.
 func (c Catalogue) tryNewest(ctx context.Context, store Store) string {
 	if len(c.Fulls) == 0 {
 		return ""
@@ -135,7 +135,7 @@ func (c Catalogue) behind(spans []Span) *contents.State {
 	return &contents.State{Time: at.UTC().Truncate(time.Second), Revision: newest}
 }
 
-// firstSecond is the first whole second at which a state was there.
+// firstSecond is the first whole second at which a state existed.
 func firstSecond(t time.Time) time.Time {
 	t = t.UTC()
 	if whole := t.Truncate(time.Second); whole.Equal(t) {
@@ -144,7 +144,7 @@ func firstSecond(t time.Time) time.Time {
 	return t.Truncate(time.Second).Add(time.Second)
 }
 
-// lastSecond is the last whole second of a span. One that has no whole second ends with its first.
+// lastSecond returns the last whole second of a span, or its first second if it contains no whole second.
 func lastSecond(s Span) time.Time {
 	if last := s.Until.UTC().Truncate(time.Second); !last.Before(s.From) {
 		return last

@@ -20,16 +20,16 @@ import (
 )
 
 const (
-	// headBytes are enough to know a file by: both first pages of a database tell what it is.
+	// headBytes is enough to identify a file: a database is recognized by its first two pages.
 	headBytes = 8 << 10
-	// maxLayers are those of a file that was packed twice, and one more.
+	// maxLayers allows for a file that was packed twice, plus one more layer.
 	maxLayers = 3
 )
 
-// ageMagic begins what age has encrypted (age-encryption.org/v1).
+// ageMagic is the prefix of data encrypted by age (age-encryption.org/v1).
 const ageMagic = "age-encryption.org/"
 
-// format is what a file can be, by what it has at an offset.
+// format is a file type, recognized by the bytes at an offset.
 type format struct {
 	magic  string
 	offset int
@@ -68,7 +68,7 @@ var (
 	errOpen  = errors.New("it is not an etcd snapshot. Specify a file written by etcdctl snapshot save")
 )
 
-// unpack writes the database in an object to a path. The content tells how it is packed, not its name.
+// unpack writes the database in an object to a path. The format is detected from the content, not the name.
 func unpack(object io.ReadCloser, path string) error {
 	defer func() { _ = object.Close() }() // what was read is checked later
 	var content io.Reader = object
@@ -103,7 +103,7 @@ func unpack(object io.ReadCloser, path string) error {
 	return errOpen
 }
 
-// cutOr is the error of reading, in the words for a file that ends too early where that is the cause.
+// cutOr returns the read error, described as a truncated file if that is the cause.
 func cutOr(err error) error {
 	if errors.Is(err, io.ErrUnexpectedEOF) {
 		return errCut
@@ -167,7 +167,7 @@ func (z *zipped) Close() error {
 	return errors.Join(err, z.packed.Close(), os.Remove(z.path))
 }
 
-// refuseTar says what to take out of it. A backup of Velero has no database in it.
+// refuseTar says what to extract from the file. A Velero backup contains no database.
 func refuseTar(content io.Reader, _ string) (io.ReadCloser, error) {
 	first, err := tar.NewReader(content).Next()
 	if err == nil && slices.Contains([]string{"resources", "metadata"}, strings.Split(path.Clean(first.Name), "/")[0]) {
@@ -184,7 +184,8 @@ func isMissing(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, errEmpty) || errors.As(err, &at) && at.Op == "read"
 }
 
-// whereElse says what a person may have meant by a name that is no file; the error as it is when nothing tells.
+// whereElse suggests what the user may have meant by a name that is not a file. Without a suggestion, it returns the
+// error unchanged.
 func whereElse(ctx context.Context, store Store, name string, err error) error {
 	below, listErr := store.List(ctx, name+"/")
 	if listErr != nil {

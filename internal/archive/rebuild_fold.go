@@ -14,13 +14,13 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// lostLease is how long keys live whose lease had ended before anybody could ask for how long it was granted.
+// lostLease is the TTL for keys whose lease expired before its granted TTL could be queried.
 const lostLease = 60
 
-// folding makes a database that is exact at one revision: of each key that lives then its last record. It reads the
-// newest first, so that each record is known to be the last of its key, or not, once it is met. What the log has to
-// give is written down at once. The full copy comes last: what lives of it is added to that, or the other way round,
-// whichever is less. The revision can also be one that the full copy itself has: its later records are left out then.
+// folding builds a database that is exact at one revision: it has the last record of each key that exists then. It
+// reads from newest to oldest, so it knows immediately whether a record is the last of its key. Records from the log
+// are written right away. The full copy comes last: its live records are added to the log's, or the other way around,
+// whichever is less work. The revision can also be within the full copy, whose later records are then omitted.
 type folding struct {
 	store  Store
 	way    Way
@@ -28,10 +28,10 @@ type folding struct {
 	chosen selection
 	leases map[int64]int64 // how long each was granted for, as the log says
 	out    *database
-	// sum is of what is chosen, for a member's own database, which has no sum at its end: that costs another look at all
-	// of it. It is nil for a snapshot.
+	// sum is the checksum of the selected records, for a member's own database, which has no trailing checksum because
+	// that would cost another pass over all of it. It is nil for a snapshot.
 	sum *datadir.Sum
-	// expected is the hash that members gave, and hasher computes it.
+	// expected is the hash that the members reported, and hasher computes it.
 	expected *Hash
 	hasher   *hasher
 	// amounts of the records, in bytes: of the log those that are chosen, and of the full copy both.
@@ -48,15 +48,14 @@ type Folded struct {
 	Digest state.DataDigest
 }
 
-// fold writes the state of a way to a new file, as a snapshot. Where a hash is given, it is that of this revision. The
-// full copy's file is used up: it can become the new one.
+// fold writes the state of a way to a new snapshot file. If a hash is given, it is the hash at this revision. The full
+// copy's file is consumed, because it can become the new file.
 func fold(ctx context.Context, store Store, way Way, base, out string, expected *Hash) (Folded, error) {
 	f := &folding{store: store, way: way, base: base, expected: expected}
 	return f.run(ctx, out, func(context.Context) error { return nil })
 }
 
-// rebuild does the same with a full copy that it brings from the store meanwhile. With a sum, the database is for a
-// member.
+// rebuild does the same with a full copy that it downloads concurrently. With a sum, the database is for a member.
 func rebuild(ctx context.Context, store Store, way Way, base, out string, sum *datadir.Sum) (Folded, error) {
 	f := &folding{store: store, way: way, base: base, sum: sum}
 	return f.run(ctx, out, func(ctx context.Context) error {
@@ -96,7 +95,7 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 	return folded, nil
 }
 
-// readAll reads the log while the full copy comes, and then that.
+// readAll reads the log while the full copy downloads, and then reads the copy.
 func (f *folding) readAll(ctx context.Context, fetch func(context.Context) error) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
@@ -111,7 +110,7 @@ func (f *folding) readAll(ctx context.Context, fetch func(context.Context) error
 		cancel(err)
 	}
 	<-fetched
-	if err := context.Cause(ctx); err != nil { // the first one: the other only tells that it was stopped
+	if err := context.Cause(ctx); err != nil { // the first error: the other only reports being stopped
 		return err
 	}
 	return f.choose(ctx)
@@ -169,7 +168,7 @@ func (f *folding) takeLast(events []loggedEvent) error {
 	return nil
 }
 
-// chooses reports whether a record lives, once it has seen all newer ones.
+// chooses reports whether a record is live, once it has seen all newer ones.
 func (f *folding) chooses(key, record []byte) bool {
 	if !f.chosen.note(keyOf(record), len(key) == tombstoneBytes) {
 		return false
@@ -183,7 +182,7 @@ func (f *folding) chooses(key, record []byte) bool {
 	return true
 }
 
-// choose marks what lives of the full copy: the last record of each key that the log does not change.
+// choose marks the live records of the full copy: the last record of each key that the log does not change.
 func (f *folding) choose(context.Context) error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
 		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
@@ -213,7 +212,7 @@ func (f *folding) within(i int, each func(Revision) error) func(Revision) error 
 	}
 }
 
-// join puts together what lives of the full copy and what the log gave.
+// join combines the live records of the full copy with the records from the log.
 func (f *folding) join(ctx context.Context) error {
 	if err := f.writeLeases(); err != nil {
 		return err
@@ -239,7 +238,7 @@ func (f *folding) join(ctx context.Context) error {
 	return f.out.finish()
 }
 
-// addBase takes over what lives of the full copy. What is not about keys stays as it is, but for alarms, which were
+// addBase copies the live records of the full copy. Data other than keys is kept as is, except for alarms, which were
 // about the members' disks.
 func (f *folding) addBase() error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
@@ -279,7 +278,7 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 	return nil
 }
 
-// hashLog sums up all records of the log, also those that do not live.
+// hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
 	for i, s := range f.way.Segments {
 		err := readSegment(ctx, f.store, s.Name(), s, visitor{revision: f.within(i, func(r Revision) error {
@@ -295,7 +294,7 @@ func (f *folding) hashLog(ctx context.Context) error {
 	return nil
 }
 
-// writeLeases names the leases of all keys: without its lease a key would stay for ever.
+// writeLeases records the leases of all keys. Without its lease, a key would never expire.
 func (f *folding) writeLeases() error {
 	return datadir.View(f.base, func(tx *bolt.Tx) error {
 		for id := range f.chosen.leases {

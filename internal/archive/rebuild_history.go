@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// restoreBump is half of what a restore adds to the highest revision that was ever seen. No cluster that begins empty
-// gets there while anybody still looks for the one before it.
+// restoreBump is half of what a restore adds to the highest revision ever seen. A cluster that starts empty does not
+// reach it while its predecessor is still of interest.
 const restoreBump = salvage.RevisionBump / 2
 
 // history is a lineage with what it holds.
@@ -38,8 +38,8 @@ func histories(ctx context.Context, store Store) ([]history, error) {
 	return all, nil
 }
 
-// choose finds the history that a target means. The error lists them where several could be meant: an archive cannot
-// know which one a person wants back.
+// choose finds the history that a target refers to. If several match, the error lists them, because an archive cannot
+// know which one the user wants.
 func choose(all []history, t Target) (history, error) {
 	var could []history
 	switch {
@@ -65,9 +65,9 @@ func choose(all []history, t Target) (history, error) {
 	return could[0], nil
 }
 
-// goingOn are the histories whose newest state can be meant by "the newest". One that began with a restore takes the
-// place of all before it: its revisions begin far above theirs. One that began empty does not, as that of a cluster
-// which was made again after a disaster.
+// goingOn returns the histories that "the newest" can refer to. A history that began with a restore supersedes all
+// earlier ones, because its revisions start far above theirs. One that began empty, as when a cluster is recreated
+// after a disaster, does not.
 func goingOn(all []history) []history {
 	var left []history
 	for i, h := range all {

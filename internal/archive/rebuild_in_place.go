@@ -38,7 +38,7 @@ func (f *folding) amend() (done bool, err error) {
 	if err := whole.add(path); err != nil {
 		return false, err
 	}
-	// A file that takes the place of another is written to the disk at once by ext4: nobody needs that yet.
+	// ext4 immediately flushes a file that replaces another, which is not needed yet.
 	if err := errors.Join(os.Remove(path), os.Rename(half, path)); err != nil {
 		return false, fmt.Errorf("write a database: %w", err)
 	}

@@ -148,7 +148,7 @@ func (c Catalogue) states() []Revisions {
 	return joined
 }
 
-// timeOf is when a revision was written, as far as names tell; zero when they do not.
+// timeOf returns when a revision was written, according to the object names; zero if they do not show it.
 func (c Catalogue) timeOf(revision int64) time.Time {
 	for _, s := range c.Segments {
 		switch revision {

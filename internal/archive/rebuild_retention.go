@@ -37,7 +37,7 @@ func (c Catalogue) expired(proofs []Proof, begin time.Time) []string {
 	var names []string
 	for _, f := range c.Fulls {
 		if f.Revision < first.Revision && !slices.Contains(kept, f.Name()) {
-			names = append(names, f.description(), f.Name()) // without a description nobody takes it for a copy
+			names = append(names, f.description(), f.Name()) // without a description it is not recognized as a copy
 		}
 	}
 	for _, s := range c.Segments {

@@ -105,8 +105,8 @@ func checkSnapshot(path string) (revision int64, copied bool, err error) {
 	return f.Revision, copied, err
 }
 
-// readAll reads every record of a database. A file that was copied while etcd wrote to it has pages of several moments:
-// keys out of order, or records of other revisions than their keys say.
+// readAll reads every record of a database. A file that was copied while etcd was writing to it mixes pages from
+// different times: keys are out of order, or records have different revisions than their keys.
 func readAll(tx *bolt.Tx) error {
 	return tx.ForEach(func(bucket []byte, b *bolt.Bucket) error {
 		var last []byte

@@ -117,7 +117,7 @@ func BuildDatabase(ctx context.Context, store Store, p Point, work, out string) 
 	return p.build(ctx, store, work, out, datadir.NewSum)
 }
 
-// build looks for another way where an object turns out to be damaged. The state is the same by every way.
+// build tries another way if an object turns out to be damaged. Every way produces the same state.
 func (p Point) build(
 	ctx context.Context, store Store, work, out string, sum func() *datadir.Sum,
 ) (Folded, error) {

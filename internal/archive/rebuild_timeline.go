@@ -25,7 +25,7 @@ func (h history) at(ctx context.Context, t time.Time) (Point, error) {
 // timeline looks for a time in a lineage.
 type timeline struct {
 	Catalogue
-	// named are all segments, also damaged ones: their names still tell what was written by when.
+	// named are all segments, including damaged ones, whose names still show what was written by when.
 	named []Segment
 	store Store
 	t     time.Time
@@ -102,11 +102,11 @@ func (l timeline) newestBy(ctx context.Context) (Moment, error) {
 	return newest, err
 }
 
-// errNotInLog tells that the log does not have the revision after one, so that nobody knows when that came.
+// errNotInLog means that the log lacks the following revision, so its time is unknown.
 var errNotInLog = errors.New("the next revision is not in the log")
 
-// isNewest makes sure that a revision was the newest at the time: the next one was written later, or there was none.
-// Came tells that the time of the next one is that at which it came.
+// isNewest verifies that a revision was the newest at the time: the next one was written later, or there was none. Came
+// means that the time of the next revision is its arrival time.
 func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err error) {
 	i := slices.IndexFunc(l.Segments, func(s Segment) bool { return s.First <= revision+1 && revision+1 <= s.Last })
 	if i < 0 {
@@ -142,8 +142,8 @@ func (l timeline) completeAt(revision int64) bool {
 		slices.ContainsFunc(l.Segments, func(s Segment) bool { return has(s.Last, s.Until) })
 }
 
-// snapshotStands reports whether a snapshot by schedule stands for the time: the last thing that was stored by then. It
-// does not where an archiver ran before the next copy, whose log would know better.
+// snapshotStands reports whether a scheduled snapshot represents the time, as the last thing stored by then. It does
+// not if an archiver ran before the next copy, because its log would be more accurate.
 func (l timeline) snapshotStands(revision int64) bool {
 	taken := func(revision int64) bool {
 		return slices.ContainsFunc(l.Moments, func(m Moment) bool { return m.Revision == revision })
@@ -152,7 +152,7 @@ func (l timeline) snapshotStands(revision int64) bool {
 	return taken(revision) && (next < 0 || taken(l.Fulls[next].Revision))
 }
 
-// unsure is the refusal of a time at which nobody can say how much had been written.
+// unsure is the error for a time at which it is unknown how much had been written.
 func (l timeline) unsure(revision int64, in Stretch) error {
 	return &Unavailable{
 		What: "the state at " + timeText(l.t),
@@ -162,7 +162,7 @@ func (l timeline) unsure(revision int64, in Stretch) error {
 	}
 }
 
-// outside is the refusal of a time before the archive, after it, or in a hole.
+// outside is the error for a time before the archive, after it, or in a hole.
 func (l timeline) outside() error {
 	u := &Unavailable{What: "the state at " + timeText(l.t)}
 	spans := l.Spans()

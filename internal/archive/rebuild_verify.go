@@ -45,7 +45,7 @@ func (p Programs) Rehearse(work string) Rehearsal {
 	}
 }
 
-// admitAll turns authentication off in a database that only a rehearsal uses: nobody here has a password or
+// admitAll disables authentication in a database that only a restore test uses, because the test has no password or
 // certificate.
 func admitAll(path string) error {
 	db, err := bolt.Open(path, 0o600, nil)

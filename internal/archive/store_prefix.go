@@ -31,7 +31,7 @@ func (p part) List(ctx context.Context, prefix string) ([]Object, error) {
 	objects, err := p.store.List(ctx, p.prefix+prefix)
 	var found []Object
 	for _, o := range objects {
-		// An object whose name ends with a slash is how consoles of stores make a folder.
+		// Storage consoles represent a folder as an object whose name ends with a slash.
 		if name, below := strings.CutPrefix(o.Name, p.prefix); below && !strings.HasSuffix(name, "/") && name != "" {
 			found = append(found, Object{Name: name, Size: o.Size})
 		}

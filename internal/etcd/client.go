@@ -67,7 +67,7 @@ type Status struct {
 	Learner        bool
 	DBSize         int64 // bytes
 	DBSizeInUse    int64 // bytes
-	DBSizeQuota    int64 // bytes; 0 before etcd 3.6, which does not tell it
+	DBSizeQuota    int64 // bytes; 0 before etcd 3.6, which does not report it
 	Errors         []string
 	StorageVersion string
 	// DowngradeTarget is the minor version of an enabled downgrade, such as "3.6", or empty.
@@ -89,7 +89,7 @@ const (
 	AlarmCorrupt AlarmType = "CORRUPT"
 )
 
-// Alarm is raised by a member; MemberID 0 means that etcd could not tell which member is corrupt.
+// Alarm is an alarm raised by a member. MemberID 0 means that etcd could not determine which member is corrupt.
 type Alarm struct {
 	MemberID uint64
 	Type     AlarmType
@@ -98,31 +98,31 @@ type Alarm struct {
 // Client talks to one member. Every call has its own deadline, within the context's. Membership changes are never
 // retried. After an error that this package does not define, the outcome is unknown.
 type Client interface {
-	// Status asks the member about itself. It is the only call that a learner answers.
+	// Status returns the member's own status. It is the only call that a learner serves.
 	Status(ctx context.Context) (Status, error)
 	// Members lists the members linearizably: it needs a quorum and fails on a learner.
 	Members(ctx context.Context) (MemberList, error)
 	// Read does one linearizable read: a success proves that a majority serves.
 	Read(ctx context.Context) error
-	// MayChange asks whether the operator may change the membership: it may not when Forbidden says so of the error. With
-	// etcd's authentication on, the calls above succeed for whoever shows the certificate of any name. A learner refuses.
+	// MayChange checks whether the operator may change the membership. It may not if Forbidden is true for the error. With
+	// etcd's authentication enabled, the calls above succeed with a certificate of any name. A learner rejects the call.
 	MayChange(ctx context.Context) error
-	// Alarms lists the alarms that are raised. It needs a quorum, and every call is an entry in etcd's log: ask only when
-	// Status.Errors mentions an alarm.
+	// Alarms lists the active alarms. It requires a quorum, and every call adds an entry to etcd's log, so call it only
+	// when Status.Errors mentions an alarm.
 	Alarms(ctx context.Context) ([]Alarm, error)
 	// HashKV hashes the member's own data up to a revision that it has (Status.Revision is its latest). It costs a full
 	// read of the database.
 	HashKV(ctx context.Context, revision int64) (Hash, error)
-	// Disarm ends an alarm. It needs a quorum; an alarm that is not raised is no error.
+	// Disarm clears an alarm. It requires a quorum. Clearing an alarm that is not raised is not an error.
 	Disarm(ctx context.Context, a Alarm) error
 	// AddLearner adds a learner with this peer URL and returns its ID. ErrExists, ErrTooManyLearners, ErrLater.
 	AddLearner(ctx context.Context, peerURL string) (uint64, error)
 	// Promote makes a learner a voter. ErrNotLearner, ErrNotFound, ErrLater.
 	Promote(ctx context.Context, id uint64) error
-	// Remove removes a member for ever: raft never lets its ID vote again. ErrNotFound, ErrLater.
+	// Remove removes a member permanently: raft never lets its ID vote again. ErrNotFound, ErrLater.
 	Remove(ctx context.Context, id uint64) error
-	// MoveLeader hands the leadership to another voter, and returns when that one leads. It returns ErrNotLeader unless
-	// this member leads. After any other error it is unknown who leads.
+	// MoveLeader transfers leadership to another voter, and returns once that voter is the leader. It returns ErrNotLeader
+	// unless this member is the leader. After any other error the leader is unknown.
 	MoveLeader(ctx context.Context, to uint64) error
 	Maintenance
 	Versions

@@ -24,26 +24,26 @@ const (
 	tcpIdle     = 10 * time.Second
 	tcpInterval = 5 * time.Second
 	tcpProbes   = 3
-	// An unreachable member is dialled again after 0.2 s at first, then less often, and every 3 s in the end: its return
-	// is noticed soon, and a refused connection costs next to nothing.
+	// An unreachable member is redialed after 0.2 s at first, backing off to every 3 s. Its return is noticed quickly, and
+	// a refused connection costs almost nothing.
 	backoffBase = 200 * time.Millisecond
 	backoffMax  = 3 * time.Second
 	// connectTimeout leaves room for two lost SYN packets (repeated after 1 s and 3 s).
 	connectTimeout = 4 * time.Second
 	// A server that accepts connections only to close them is not dialled more often than this.
 	reconnectInterval = time.Second
-	// readBuffer holds any answer of a member at rest. With TLS each connection keeps its buffer (grpc
-	// internal/transport/http_util.go, bufferedReader), and gRPC's own has 32 KiB.
+	// readBuffer fits any response of an idle member. With TLS each connection keeps its buffer (grpc
+	// internal/transport/http_util.go, bufferedReader), and gRPC's default is 32 KiB.
 	readBuffer = 4 << 10
-	// maxAnswer is far more bytes than members answer to what an operator asks. The image is the user's: without a limit
-	// a small compressed answer could take all memory.
+	// maxAnswer is far larger than any response to the operator's requests. The user controls the image, and without a
+	// limit a small compressed response could exhaust memory.
 	maxAnswer = 4 << 20
 )
 
 // connector makes a connection, as a net.Dialer does.
 type connector func(ctx context.Context, network, address string) (net.Conn, error)
 
-// overTCP also finds a dead node while no call waits.
+// overTCP detects a dead node even while no call is pending.
 func overTCP() connector {
 	tcp := net.Dialer{KeepAliveConfig: net.KeepAliveConfig{
 		Enable: true, Idle: tcpIdle, Interval: tcpInterval, Count: tcpProbes,
@@ -109,8 +109,8 @@ func (d *dialer) dial(ctx context.Context, address string) (net.Conn, error) {
 	return conn, err
 }
 
-// tellWhyNotConnected keeps the reason (connection refused, an untrusted certificate) of a call that ended while it
-// waited for a connection: clientv3 would reduce it to "context deadline exceeded".
+// tellWhyNotConnected keeps the cause (connection refused, an untrusted certificate) of a call that timed out while
+// waiting for a connection. clientv3 would reduce it to "context deadline exceeded".
 func tellWhyNotConnected(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 	invoke grpc.UnaryInvoker, options ...grpc.CallOption,
 ) error {
@@ -121,8 +121,8 @@ func tellWhyNotConnected(ctx context.Context, method string, request, reply any,
 	return err
 }
 
-// watch reports every change between connected and not connected, and keeps the connection up, until ctx ends. That the
-// first attempt succeeds is no change, unless somebody has missed the connection by then.
+// watch reports every change between connected and disconnected, and keeps the connection up, until ctx is canceled. A
+// successful first attempt is not a change, unless a caller has already found the connection missing.
 func watch(ctx context.Context, conn *grpc.ClientConn, missed func() bool, changed func()) {
 	conn.Connect()
 	connected, first := false, true
@@ -143,7 +143,7 @@ func watch(ctx context.Context, conn *grpc.ClientConn, missed func() bool, chang
 	}
 }
 
-// wait returns false when ctx ends first.
+// wait returns false if ctx is canceled first.
 func wait(ctx context.Context, d time.Duration) bool {
 	if d <= 0 {
 		return ctx.Err() == nil

@@ -14,10 +14,10 @@ import (
 // member of either minor version finds the cluster version incompatible (etcd server/etcdserver/cluster_util.go,
 // allowedVersionRange).
 type Downgrader interface {
-	// EnableDowngrade lowers the cluster version to the minor, such as "3.6", and has all members convert their data;
-	// Status tells when each has. ErrLater when one is enabled already.
+	// EnableDowngrade lowers the cluster version to the minor version, such as "3.6", and makes all members convert their
+	// data. Status reports when each has finished. It returns ErrLater if a downgrade is already enabled.
 	EnableDowngrade(ctx context.Context, minor string) error
-	// CancelDowngrade ends that. A success proves nothing: only a Status that shows none enabled does.
+	// CancelDowngrade cancels the downgrade. Success proves nothing: only a Status without an enabled downgrade does.
 	CancelDowngrade(ctx context.Context) error
 }
 
@@ -45,7 +45,8 @@ func (c *memberClient) CancelDowngrade(ctx context.Context) error {
 	return nil
 }
 
-// downgradeTarget is the minor to which a downgrade is enabled; empty when none is. Servers before 3.6 do not tell.
+// downgradeTarget is the minor version to which a downgrade is enabled; empty if none is. Servers before 3.6 do not
+// report it.
 func downgradeTarget(r *etcdserverpb.StatusResponse) string {
 	if !r.GetDowngradeInfo().GetEnabled() {
 		return ""

@@ -22,13 +22,13 @@ const (
 
 // Maintenance holds the Client calls that manage the size of the database.
 type Maintenance interface {
-	// Compacted reports whether nothing older than the revision can be read any more.
+	// Compacted reports whether everything older than the revision has been compacted.
 	Compacted(ctx context.Context, revision int64) (bool, error)
-	// Compact drops, on all members and for ever, what was overwritten or deleted before the revision, and returns when
-	// the asked member has freed the space. It may take minutes. A revision that was compacted before is no error.
+	// Compact permanently drops, on all members, what was overwritten or deleted before the revision, and returns once
+	// this member has freed the space. It can take minutes. An already compacted revision is not an error.
 	Compact(ctx context.Context, revision int64) error
-	// Defragment rewrites the asked member's database, of dbSize bytes, without its unused space. It may take minutes, in
-	// which the member answers nothing. When the context ends first, the member goes on.
+	// Defragment rewrites the member's database, of dbSize bytes, without its unused space. It can take minutes, during
+	// which the member does not respond. If the context is canceled first, the member continues.
 	Defragment(ctx context.Context, dbSize int64) error
 }
 

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	// statusTimeout bounds a question that a healthy member answers from memory: a member that started without a quorum
-	// accepts the connection and never answers.
+	// statusTimeout bounds a request that a healthy member answers from memory. A member that started without a quorum
+	// accepts the connection and never responds.
 	statusTimeout = 2 * time.Second
-	// absentTimeout bounds the question to a member without a connection. The first such question waits for statusTimeout.
-	// Later observations need not wait that long, because an event says when the member can be connected to again (watch).
+	// absentTimeout bounds a request to a member without a connection. The first such request waits for statusTimeout.
+	// Later observations need not wait that long, because an event signals when the member is reachable again (watch).
 	absentTimeout = 100 * time.Millisecond
-	// readTimeout bounds a linearizable read: an election (1 s by default) may go on meanwhile, and a repetition.
+	// readTimeout bounds a linearizable read. It allows for an election (1 s by default) and a retry.
 	readTimeout = 5 * time.Second
 	// membershipTimeout is longer than the 7 s after which a server gives up a proposal (5 s + two elections,
 	// server/config ServerConfig.ReqTimeout), so that the server's own answer arrives. With an election timeout above
@@ -45,7 +45,7 @@ type memberClient struct {
 	http        *http.Client
 	url         string
 	cancel      context.CancelFunc
-	watched     chan struct{} // closed when the watch has ended
+	watched     chan struct{} // closed when the watch has stopped
 	// absent reports whether there was no connection at the end of the last Status.
 	absent atomic.Bool
 }
@@ -80,11 +80,11 @@ func newMemberClient(t Target, credentials *tls.Config, connect connector, chang
 func (c *memberClient) close() {
 	c.cancel()
 	<-c.watched
-	_ = c.etcd.Close() // always reports that its own context has ended
+	_ = c.etcd.Close() // always reports that its own context was canceled
 }
 
-// begin bounds a call, and has a broken connection dialled at once instead of after the back-off: whoever asks now
-// wants to know now.
+// begin sets a timeout for a call, and redials a broken connection immediately instead of after the backoff, because
+// the caller needs a current answer.
 func (c *memberClient) begin(ctx context.Context, timeout time.Duration) (context.Context, context.CancelFunc) {
 	if conn := c.etcd.ActiveConnection(); conn.GetState() == connectivity.TransientFailure {
 		conn.ResetConnectBackoff()
@@ -103,7 +103,7 @@ func (c *memberClient) connected() bool {
 	return c.etcd.ActiveConnection().GetState() == connectivity.Ready
 }
 
-// patience is how long the answer to a Status is waited for.
+// patience is how long to wait for a Status response.
 func (c *memberClient) patience() time.Duration {
 	if c.absent.Load() && !c.connected() {
 		return absentTimeout
@@ -115,9 +115,9 @@ func (c *memberClient) patience() time.Duration {
 func (c *memberClient) Status(ctx context.Context) (Status, error) {
 	bounded, cancel := c.begin(ctx, c.patience())
 	defer cancel()
-	// A member whose process has ended refuses the connection: that is an answer, not to be waited out.
+	// A member whose process has exited refuses the connection. That is a definite result, so do not wait.
 	r, err := c.status.Status(bounded, &etcdserverpb.StatusRequest{}, grpc.WaitForReady(false))
-	if ctx.Err() == nil { // a question that the caller gave up tells nothing
+	if ctx.Err() == nil { // a request that the caller canceled proves nothing
 		c.absent.Store(err != nil && !c.connected())
 	}
 	if err != nil {

@@ -23,9 +23,9 @@ const (
 	leaderChangesMetric = "etcd_server_leader_changes_seen_total"
 	// processMetric is when the process was started, in seconds since 1970.
 	processMetric = "process_start_time_seconds"
-	// activePeersMetric is above 0 for each peer that the member holds for connected (etcd
-	// server/etcdserver/api/rafthttp/peer_status.go). It lacks those that it never heard from since it started. It may
-	// stay above 0 for a dead peer: a member that joined counts those that helped it a second time, for ever
+	// activePeersMetric is above 0 for each peer that the member considers connected (etcd
+	// server/etcdserver/api/rafthttp/peer_status.go). It omits peers that the member has not heard from since it started.
+	// It may stay above 0 for a dead peer: a member that joined permanently counts the peers that helped it twice
 	// (rafthttp/remote.go; seen with 3.7.3).
 	activePeersMetric = "etcd_network_active_peers"
 	// receivedMetric counts the bytes that came from a peer: it grows with each heartbeat that a follower answers.

@@ -15,11 +15,10 @@ import (
 
 // Versions holds the Client calls that an upgrade needs.
 type Versions interface {
-	// ClusterVersion is the minor at which the members work together, such as "3.6"; empty while etcd has not decided
-	// it. etcd raises it when every member, also one that does not vote, reports a later minor, and never lowers it but
-	// in a downgrade.
+	// ClusterVersion returns the cluster's minor version, such as "3.6"; empty until etcd has decided it. etcd raises it
+	// when every member, including learners, reports a later minor version, and lowers it only in a downgrade.
 	ClusterVersion(ctx context.Context) (string, error)
-	// OwnMembers lists the members as this one has them, without asking the others. A learner refuses.
+	// OwnMembers returns this member's local member list, without consulting the others. A learner rejects the call.
 	OwnMembers(ctx context.Context) (MemberList, error)
 }
 

@@ -20,11 +20,11 @@ import (
 
 // Habits are the quirks of S3-compatible stores. The zero value behaves as Amazon documents.
 type Habits struct {
-	// RefusesConditions is the status with which If-None-Match is refused, whatever the request: 501 by Backblaze B2
-	// (github.com/sathinduga/obsidian-s3-sync-and-backup/issues/78), 400 by Alibaba OSS
+	// RefusesConditions is the HTTP status that rejects If-None-Match on any request: 501 at Backblaze B2
+	// (github.com/sathinduga/obsidian-s3-sync-and-backup/issues/78), 400 at Alibaba OSS
 	// (github.com/poco-ai/Agentero/issues/362).
 	RefusesConditions int
-	// RefusesDeletion is the code with which a deletion is refused: AccessDenied where the credentials lack the right, by
+	// RefusesDeletion is the error code that rejects a deletion: AccessDenied if the credentials lack the permission, at
 	// Backblaze B2 with the message "not entitled" (github.com/nixys/nxs-backup/issues/98).
 	RefusesDeletion string
 	// RefusesEmptyFolders rejects names that contain //, as MinIO does (IsValidObjectPrefix in cmd/object-api-utils.go).
@@ -38,7 +38,7 @@ type Habits struct {
 	// Late hides objects created after this time from listings, although they can be read. NetApp StorageGRID does this
 	// (github.com/it-at-m/digiwf-core/issues/1408).
 	Late time.Time
-	// Cold are endings of names whose content was moved to a class such as S3 Glacier: they are listed, but not read
+	// Cold are name suffixes of objects that were moved to a class such as S3 Glacier. They are listed, but cannot be read
 	// (API_GetObject, InvalidObjectState).
 	Cold string
 	// Breaks closes the connection after this many bytes of an object. 0 means never.
@@ -100,7 +100,7 @@ func (s *S3) Content(name string) []byte {
 	return s.objects[name].content
 }
 
-// Requests are the methods and names of all requests until now.
+// Requests returns the methods and object names of all requests so far.
 func (s *S3) Requests() []string {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -187,7 +187,7 @@ func (s *S3) read(w http.ResponseWriter, r *http.Request, name string) {
 		w.Header().Set("Last-Modified", o.written.UTC().Format(http.TimeFormat))
 		w.Header().Set("Content-Length", strconv.Itoa(len(o.content)))
 		if n := s.habits.Breaks; n > 0 && n < len(o.content) {
-			o.content = o.content[:n] // the server then ends the connection
+			o.content = o.content[:n] // the server then closes the connection
 		}
 		_, _ = w.Write(o.content) // the client has gone
 	}

@@ -124,7 +124,7 @@ func (b Bundle) Verify(chainPEM []byte, usage x509.ExtKeyUsage, now time.Time) e
 		return err
 	}
 	if now.IsZero() {
-		return errors.New("the current time is not set") // crypto/x509 would take that of the machine
+		return errors.New("the current time is not set") // crypto/x509 would use the system's
 	}
 	_, err = chain[0].Verify(x509.VerifyOptions{
 		Roots:         b.Pool(),
@@ -139,14 +139,14 @@ func (b Bundle) Verify(chainPEM []byte, usage x509.ExtKeyUsage, now time.Time) e
 	return nil
 }
 
-// refusal is an error of crypto/x509 in words that stay the same as time goes by, and that fit into a condition.
+// refusal rewords a crypto/x509 error so that it does not change over time and fits in a condition.
 type refusal struct {
 	err error
 	at  time.Time
 }
 
 func (r refusal) Error() string {
-	// crypto/x509 tells the present time, with which a status would change at every look.
+	// The error from crypto/x509 includes the current time, which would change the status on every reconcile.
 	invalid := x509.CertificateInvalidError{}
 	if !errors.As(r.err, &invalid) || invalid.Reason != x509.Expired {
 		return cut(r.err.Error(), maxError)

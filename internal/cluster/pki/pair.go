@@ -88,8 +88,8 @@ func belongs(key crypto.Signer, c *x509.Certificate) bool {
 	return ok && public.Equal(c.PublicKey)
 }
 
-// parseKey reads the only private key of the data. Errors do not wrap those of the parsers, to be sure that they show
-// nothing of the key.
+// parseKey reads the only private key in the data. Errors do not wrap the parsers' errors, so that they cannot reveal
+// any part of the key.
 func parseKey(data []byte) (crypto.Signer, error) {
 	blocks, err := decode(data)
 	if err != nil {

@@ -80,7 +80,7 @@ func (r Request) wanted() (identity, error) {
 	return w.sorted(), nil
 }
 
-// identityOf is that of a certificate as it is: its names need not be valid.
+// identityOf returns the identity of a certificate as is. Its names need not be valid.
 func identityOf(c *x509.Certificate) identity {
 	var has identity
 	for _, name := range c.DNSNames {

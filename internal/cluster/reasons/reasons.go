@@ -44,7 +44,7 @@ const (
 	applied = 2 * time.Minute
 	// scaled allows an autoscaler to add a node.
 	scaled = 5 * time.Minute
-	// unknown is for problems that are often temporary, and whose cause the operator cannot tell.
+	// unknown is for problems that are often temporary, and whose cause the operator cannot determine.
 	unknown = 10 * time.Minute
 	// never is for waits that the operator resolves itself.
 	never = 100 * 365 * 24 * time.Hour

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// appliedSpec is the part of the spec that shapes a member Pod, as the user wrote it. The operator's own defaults are
-// not part of it, so that an upgrade of the operator alone restarts no member. The metadata is that of all sources.
+// appliedSpec is the part of the spec that shapes a member Pod, as the user wrote it. It excludes the operator's own
+// defaults, so that upgrading the operator alone restarts no member. The metadata is merged from all sources.
 type appliedSpec struct {
 	Version     string                     `json:"version"`
 	Image       *v1alpha1.ImageSpec        `json:"image,omitempty"`

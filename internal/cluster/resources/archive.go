@@ -88,8 +88,8 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 		"--metrics="+strings.Join(metrics, ","), fmt.Sprintf("--listen=:%d", ArchiverPort))
 	command = append(command, flags...)
 	pod := archivePod(observed, a, ComponentArchiver, observed.OperatorImage, command, volumes, mounts)
-	// It goes on elsewhere where it was. What keeps the nodes of members is not meant for it, and the cluster-autoscaler
-	// would keep its node for ever, because of what it stores there.
+	// It can resume on another node. The settings that protect the members' nodes are not meant for it, and the
+	// cluster-autoscaler would otherwise keep its node forever because of its local storage.
 	pod.Spec.Tolerations = leavingDeadNodes(pod.Spec.Tolerations)
 	delete(pod.Annotations, doNotDisrupt)
 	pod.Annotations = merged(pod.Annotations, map[string]string{safeToEvict: "true"})
@@ -114,7 +114,7 @@ func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployme
 // (config/manager/deployment.yaml). Kubernetes' own 300 s are more than the history that a kube-apiserver leaves.
 const deadNodeSeconds = 30
 
-// leavingDeadNodes adds to the user's tolerations what they do not say about nodes that are not ready or not reachable.
+// leavingDeadNodes adds tolerations for nodes that are not ready or unreachable, unless the user's cover them.
 func leavingDeadNodes(user []corev1.Toleration) []corev1.Toleration {
 	all := slices.Clone(user)
 	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
@@ -202,8 +202,8 @@ func archivePod(
 	}
 }
 
-// archiveResources are those of other helpers with smaller requests: an archiver runs all the time. Of their node's
-// disk its Pods may take as much as members: copies of the database lie there.
+// archiveResources are the resources of other helpers with smaller requests, because an archiver runs all the time. Its
+// Pods may use as much of the node's disk as members, because they keep copies of the database there.
 func archiveResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
 	r := helperResources(c)
 	for name, enough := range map[corev1.ResourceName]resource.Quantity{
@@ -226,7 +226,8 @@ func diskOf(list corev1.ResourceList) corev1.ResourceList {
 	return nil
 }
 
-// besideArchive brings the Pods of an archive to one node where that is possible: most volumes can be used on one only.
+// besideArchive schedules the Pods of an archive on the same node if possible, because most volumes can be attached to
+// only one node.
 func besideArchive(a *v1alpha1.EtcdArchive) *corev1.Affinity {
 	return &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
@@ -249,7 +250,7 @@ func SameDesired(a, b metav1.Object) bool {
 	return a.GetAnnotations()[AnnotationDesired] == b.GetAnnotations()[AnnotationDesired]
 }
 
-// slowStart is how long a node may take to bring a Pod's volumes and images before people are told where to look.
+// slowStart is how long a node may take to provide a Pod's volumes and images before the status says what to check.
 const slowStart = time.Minute
 
 // PodWaiting returns why an archive's Pod is not running, or "" if no reason is known.

@@ -14,12 +14,12 @@ import (
 )
 
 const (
-	// keeperTime ends a Job of an archive that hangs. What it was told of named points is then at most that old, and
-	// retention spares new ones for longer.
+	// keeperTime is the deadline for an archive Job that hangs. The Job's list of named points is then at most that old,
+	// and retention spares new ones for longer.
 	keeperTime = 12 * time.Hour
 	// firstSnapshotKept is how long the Job of the first snapshot stays. If that has failed, another one follows.
 	firstSnapshotKept = time.Hour
-	// backupAttempts are made within half an hour. After that the moment is another one than was meant.
+	// backupAttempts are made within half an hour. A later backup would no longer capture the intended point in time.
 	backupAttempts = 7
 
 	// LabelBackup holds the EtcdBackup's UID on its Pods.

@@ -15,7 +15,7 @@ const (
 	ComponentArchiveList = "archive-list"
 	// ArchiveContainer is the main container in an archive's Pods.
 	ArchiveContainer = helperContainer
-	// archiveListSeconds end the Pod when whoever has started it cannot delete it any more.
+	// archiveListSeconds is the deadline that stops the Pod if its creator can no longer delete it.
 	archiveListSeconds = 600
 )
 
@@ -24,8 +24,8 @@ const (
 func ArchiveList(observed *state.Cluster, name string, at v1alpha1.ArchiveLocation, flags ...string) *corev1.Pod {
 	c := observed.Object
 	pod := helperPod(observed, name, ComponentArchiveList, "")
-	pod.OwnerReferences = nil        // whoever asks deletes it
-	delete(pod.Labels, LabelCluster) // it is no object of a cluster
+	pod.OwnerReferences = nil        // the caller deletes it
+	delete(pod.Labels, LabelCluster) // it does not belong to a cluster
 	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
 	pod.Spec.ActiveDeadlineSeconds = new(int64(archiveListSeconds))
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(0)) // it only reads

@@ -22,7 +22,7 @@ const (
 	azureIdentity = "azure.workload.identity/use"
 )
 
-// archivePlace are the flags that tell the program where the archive is.
+// archivePlace returns the flags that specify the location of the archive.
 func archivePlace(d v1alpha1.ArchiveDestination, folder string) []string {
 	destination, err := json.Marshal(d)
 	if err != nil {

@@ -24,8 +24,8 @@ const (
 	defaultClientGrace         = 24 * time.Hour
 )
 
-// serverSlots are the slots whose names every server certificate is valid for: those of seven members, and of one more
-// while a member is moved.
+// serverSlots are the slots whose names every server certificate covers: seven members, and one more while a member is
+// being moved.
 const serverSlots = 8
 
 // Common names. With certificate authentication, etcd uses a client's common name as its user name.
@@ -102,8 +102,8 @@ func CertificateRequest(
 	return r
 }
 
-// serverHosts are the names by which clients and the members themselves reach a member. cluster.local is what nearly
-// every Kubernetes calls itself; extraSANs are for others.
+// serverHosts are the names by which clients and the members themselves reach a member. Nearly every Kubernetes cluster
+// uses the domain cluster.local; extraSANs cover the others.
 func serverHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	hosts := []string{"localhost", "*." + PeerServiceName(c.Name) + "." + c.Namespace + ".svc"}
 	services := []string{ClientServiceName(c.Name)}
@@ -117,8 +117,8 @@ func serverHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	return hosts
 }
 
-// neededHosts are the names without which the cluster does not work, or status.endpoints would not. Others are up to
-// whoever brings the certificate.
+// neededHosts are the names that the cluster or status.endpoints needs in order to work. Any others are up to the
+// provider of the certificate.
 func neededHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	hosts := []string{"localhost", "*." + PeerServiceName(c.Name) + "." + c.Namespace + ".svc"}
 	for slot := range max((&state.Cluster{Object: c}).Replicas(), highestSlot+1) {

@@ -211,7 +211,7 @@ func (s *appliedSpec) template() *v1alpha1.PodTemplate {
 	return s.PodTemplate
 }
 
-// blend changes a part of the record to what is wanted. A record that cannot be read stays: its Pod is made anew.
+// blend updates a part of the record to the desired value. An unreadable record is kept, and its Pod is recreated.
 func blend(applied, desired string, part func(s *appliedSpec, from appliedSpec)) string {
 	a, errA := decode(applied)
 	b, errB := decode(desired)

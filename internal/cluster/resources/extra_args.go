@@ -108,12 +108,12 @@ const (
 	anyPings    = "1ms"
 )
 
-// ownPings is how often the operator pings a member while a call waits. etcd ends connections that ping more often than
-// it allows (go.etcd.io/etcd/server/v3/embed, Config.GRPCKeepAliveMinTime).
+// ownPings is how often the operator pings a member while a call is pending. etcd closes connections that ping more
+// often than it allows (go.etcd.io/etcd/server/v3/embed, Config.GRPCKeepAliveMinTime).
 const ownPings = 10 * time.Second
 
-// pings tells of a limit on pings that the operator's own calls of several seconds do not keep. Members that speak TLS
-// have none.
+// pings reports a ping limit that the operator's own calls of several seconds would exceed. Members that use TLS have
+// no such limit.
 func (f *findings) pings(args []v1alpha1.ExtraArg) {
 	for _, arg := range args {
 		if d, err := time.ParseDuration(arg.Value); arg.Name == flagMinTime && err == nil && d > ownPings {

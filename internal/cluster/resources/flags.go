@@ -43,9 +43,9 @@ func minorOf(version string) (minor, bool) {
 	return 0, false
 }
 
-// names is how a flag is called in each minor; empty where the minor lacks it. All of them were read in the servers of
-// 3.5.35 (etcdmain/config.go), 3.6.16 and 3.7.3 (embed/config.go, AddFlags; etcdmain/config.go): an unknown flag ends
-// etcd with exit code 2.
+// names holds a flag's name in each minor version; empty if the version lacks it. All were checked against the servers
+// of 3.5.35 (etcdmain/config.go), 3.6.16 and 3.7.3 (embed/config.go, AddFlags; etcdmain/config.go), because an unknown
+// flag makes etcd exit with code 2.
 type names [minors]string
 
 func always(name string) names  { return names{name, name, name} }
@@ -117,7 +117,7 @@ func serverFlags() []memberFlag {
 		{always("election-timeout"), func(r rendering) string { return milliseconds(r.etcd().ElectionTimeout) }},
 		{always("auto-compaction-mode"), func(r rendering) string { return strings.ToLower(string(r.compaction().Mode)) }},
 		{always("auto-compaction-retention"), func(r rendering) string { return r.compaction().Retention }},
-		// Every member checks it while it applies a change, so it must be the same on all of them for ever.
+		// Every member checks it when it applies a change, so it must always be the same on all members.
 		{since36("max-learners"), fixed("1")},
 		{only35("experimental-initial-corrupt-check"), func(r rendering) string {
 			if r.start.Uncompared {

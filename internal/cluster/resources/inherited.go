@@ -12,8 +12,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// inheritedMetadata is spec.inheritedMetadata without what Kubernetes refuses, and without the labels by which other
-// tools prune. ValidateBeside and the API tell of it; no volume and no certificate is to fail for a label.
+// inheritedMetadata is spec.inheritedMetadata without what Kubernetes rejects, and without the labels that other tools
+// prune by. ValidateBeside and the API report those entries. A label must never make a volume or a certificate fail.
 func inheritedMetadata(c *v1alpha1.EtcdCluster) v1alpha1.InheritedMetadata {
 	m := c.Spec.InheritedMetadata
 	if m == nil {

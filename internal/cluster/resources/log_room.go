@@ -17,8 +17,9 @@ const (
 	SmallestVolume = 2 << 30
 	// logSegment is the size of a file of the log (etcd server/storage/wal/wal.go, SegmentSizeBytes).
 	logSegment = 64_000_000
-	// sideSegments may be there beside the present one and the entries since the last snapshot: the one in which these
-	// begin, the next, which is made in advance (server/storage/wal/file_pipeline.go), and such a one that a crash left.
+	// sideSegments can exist in addition to the current segment and the entries since the last snapshot: the segment in
+	// which those entries begin, the preallocated next one (server/storage/wal/file_pipeline.go), and a preallocated one
+	// left by a crash.
 	sideSegments = 3
 	// unlimitedStorage is what ephemeral storage without a limit counts as: the quota that follows is etcd's default.
 	unlimitedStorage = 5 << 30
@@ -51,20 +52,20 @@ func StorageBytes(c *v1alpha1.EtcdCluster, volumeSize int64) int64 {
 	}
 }
 
-// logBounds are the flags that bound the log. etcd deletes no entry before the member has taken a snapshot after it,
-// which it does every count entries; and it looks for files to delete every 30 s only.
+// logBounds are the flags that bound the log. etcd deletes an entry only after the member has taken a later snapshot,
+// which it does every count entries, and it checks for files to delete only every 30 s.
 type logBounds struct {
-	// count is snapshot-count, request max-request-bytes, and files max-wals: so many stay, needed or not.
+	// count is snapshot-count, request is max-request-bytes, and files is max-wals, the number of files always kept.
 	count, request, files int64
 }
 
-// etcdLogBounds are etcd's defaults, but for count: 3.5 has another one, and every release of the operator gives it.
+// etcdLogBounds are etcd's defaults, except for count: 3.5 has a different one, and every operator release sets it.
 var etcdLogBounds = logBounds{request: 3 << 19, files: 5}
 
-// limit is what the log may take, in bytes, when every request is as large as any, apart from what is written in 30 s.
+// limit is the most that the log can use, in bytes, if every request has the maximum size, excluding 30 s of writes.
 func (b logBounds) limit() int64 { return b.count*b.request + (b.files+sideSegments)*logSegment }
 
-// logBounds are those of the spec. Where it is silent, the log keeps within its room.
+// logBounds returns the bounds from the spec. The defaults keep the log within its reserved space.
 func (r rendering) logBounds() logBounds {
 	b := etcdLogBounds
 	b.count = maxSnapshotCount
@@ -118,7 +119,7 @@ func LogLimitOf(flags []string) int64 {
 	return b.limit()
 }
 
-// boundsOf an etcd that has these flags; the count is 0 when they do not tell.
+// boundsOf returns the bounds of an etcd with these flags. The count is 0 if the flags do not set it.
 func boundsOf(flags []string) logBounds {
 	b := etcdLogBounds
 	for _, flag := range flags {

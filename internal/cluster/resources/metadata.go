@@ -136,7 +136,7 @@ func objectLabels(cluster, component string) map[string]string {
 	}
 }
 
-// replaceableLabels are for what the operator makes anew at any time.
+// replaceableLabels are for objects that the operator can recreate at any time.
 func replaceableLabels(cluster, component string) map[string]string {
 	return merged(objectLabels(cluster, component), map[string]string{InstanceLabel: cluster})
 }

@@ -71,8 +71,8 @@ func MemberServiceName(cluster string, slot int) string { return MemberName(clus
 // DisruptionBudgetName is the name of the PodDisruptionBudget.
 func DisruptionBudgetName(cluster string) string { return cluster }
 
-// PeerHost is the DNS name of a member among its peers. It carries no cluster domain: the resolver's search path adds
-// it, so the name holds in every Kubernetes cluster.
+// PeerHost is the DNS name by which peers reach a member. It omits the cluster domain, which the resolver's search path
+// adds, so the name is valid in every Kubernetes cluster.
 func PeerHost(namespace, cluster string, slot int) string {
 	return MemberName(cluster, slot) + "." + PeerServiceName(cluster) + "." + namespace + ".svc"
 }

@@ -11,11 +11,11 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Charts render what nobody has set as {}, and people write defaults out. Neither asks for anything: such a field means
-// the same as none.
+// Charts render unset values as {}, and users spell out defaults. Neither requests anything, so such a field is
+// equivalent to an absent one.
 
-// normal is what a Pod was rendered from, or is to be, without fields that ask for nothing. It is for comparisons: a
-// record keeps what the user wrote, since another release of the operator may have other defaults.
+// normal returns what a Pod was or will be rendered from, without fields that have no effect. It is only for
+// comparisons. A record keeps what the user wrote, since another operator release may have other defaults.
 func (s appliedSpec) normal() appliedSpec {
 	if s.Image != nil {
 		image := *s.Image
@@ -89,7 +89,7 @@ func normalSecurityContext(s *corev1.PodSecurityContext) *corev1.PodSecurityCont
 	return orNil(&out)
 }
 
-// unset takes a default out that is written out.
+// unset removes a value that spells out the default.
 func unset[T comparable](field **T, byDefault T) {
 	if *field != nil && **field == byDefault {
 		*field = nil

@@ -63,9 +63,9 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 	return pod
 }
 
-// ownName lets a new member resolve its own peer URL, which etcd does with all of them before it joins. DNS has the
-// name only after the Pod has started. etcd would try again after a second, and a DNS server may remember for longer
-// that there was none. Nobody connects to the address: it only has to differ from those of the others.
+// ownName lets a new member resolve its own peer URL. etcd resolves all peer URLs before it joins, but DNS has the name
+// only after the Pod has started. etcd would retry after a second, and a DNS server may cache the negative answer for
+// longer. Nothing connects to the address: it only has to differ from the other members' addresses.
 func ownName(c *v1alpha1.EtcdCluster, slot int) []corev1.HostAlias {
 	return []corev1.HostAlias{{IP: "127.0.0.1", Hostnames: []string{PeerHost(c.Namespace, c.Name, slot)}}}
 }
@@ -107,8 +107,9 @@ func podMetadata(c *v1alpha1.EtcdCluster, i state.Incarnation) metav1.ObjectMeta
 func ownDefaults(c *v1alpha1.EtcdCluster) map[string]string {
 	// Where kubectl exec and logs go when no container is named, wherever an injector puts its own.
 	annotations := map[string]string{"kubectl.kubernetes.io/default-container": EtcdContainer}
-	// The cluster-autoscaler keeps a node for ever that has Pods of a controller it does not know. It respects the
-	// PodDisruptionBudget, which a single member does not have. The data of ephemeral members would go with their Pods.
+	// The cluster-autoscaler never removes a node that has Pods of a controller it does not know. It respects the
+	// PodDisruptionBudget, which a single member does not have. The data of ephemeral members would be deleted with their
+	// Pods.
 	if ptr.Deref(c.Spec.Replicas, 0) != 1 && c.Spec.Storage.Ephemeral == nil {
 		annotations[safeToEvict] = "true"
 	}

@@ -21,7 +21,8 @@ const (
 	gatesNotReady = "ReadinessGatesNotReady"
 )
 
-// initializing says for which init container etcd waits, and why; as if there were none when it is yet to be created.
+// initializing says which init container etcd is waiting for, and why. One that has not been created yet is reported as
+// if there were none.
 func initializing(pod *corev1.Pod) string {
 	for _, c := range pod.Spec.InitContainers {
 		s := statusOf(pod.Status.InitContainerStatuses, c.Name)
@@ -38,8 +39,8 @@ func initializing(pod *corev1.Pod) string {
 	return containerCreating
 }
 
-// beside says what keeps the Pod from being ready, other than etcd: containers, or else readiness gates. Empty when
-// nothing does.
+// beside says what, other than etcd, keeps the Pod from being ready: containers, or else readiness gates. It is empty
+// if nothing does.
 func beside(pod *corev1.Pod) string {
 	statuses := slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses)
 	ends := func(c corev1.Container) bool { return !sidecar(c) }
@@ -58,7 +59,7 @@ func beside(pod *corev1.Pod) string {
 	return strings.Join(waiting, ", ")
 }
 
-// describe names a container that does not do what it shall, and tells why in the words of Kubernetes.
+// describe names a failing container, and gives the reason that Kubernetes reports.
 func describe(s corev1.ContainerStatus) string {
 	switch {
 	case s.State.Waiting != nil:
@@ -70,7 +71,7 @@ func describe(s corev1.ContainerStatus) string {
 	}
 }
 
-// sidecar reports whether an init container is to run as long as its Pod.
+// sidecar reports whether an init container runs for the whole life of its Pod.
 func sidecar(c corev1.Container) bool {
 	return ptr.Deref(c.RestartPolicy, "") == corev1.ContainerRestartPolicyAlways
 }

@@ -89,9 +89,9 @@ func ChangeImage(pod *corev1.Pod, c *state.Cluster, version string) {
 	}
 }
 
-// patchedContainer is the container that a change of the image ends. None is ended when the image that it runs was
-// wanted again before the kubelet had seen another one, which it tells by the generation of its status. Where another
-// container runs by then, the kubelet had: that one has the image in between, and is ended.
+// patchedContainer is the container that an image change terminates. None is terminated if the image was changed back
+// before the kubelet saw the other one, which the generation of its status shows. If another container is running by
+// then, the kubelet did see it: that container has the intermediate image, and is terminated.
 func patchedContainer(pod *corev1.Pod) string {
 	id, image, _ := strings.Cut(pod.Annotations[AnnotationPatchedContainer], " ")
 	container, status := etcdContainer(pod), etcdStatus(pod)

@@ -47,8 +47,8 @@ func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) 
 		Env:       append(environment(), etcdctlEnvironment(start.Trust)...),
 		Ports:     containerPorts(),
 		Resources: containerResources(podTemplateSpec(c).Resources),
-		// etcd writes nothing elsewhere: temporary files of snapshots and defragmentation lie beside the database
-		// (etcd server/etcdserver/api/snap/db.go, server/storage/backend/backend.go).
+		// etcd writes nowhere else: temporary files for snapshots and defragmentation are next to the database (etcd
+		// server/etcdserver/api/snap/db.go, server/storage/backend/backend.go).
 		VolumeMounts:             mounts(start.Trust),
 		StartupProbe:             startupProbe(),
 		LivenessProbe:            livenessProbe(),
@@ -63,7 +63,7 @@ func Image(c *state.Cluster, version string) string {
 	return imageOf(c.Object, c.ImageRepository, version)
 }
 
-// imageOf takes the repository in the spec before the operator's own, and that before the official one.
+// imageOf prefers the repository in the spec, then the operator's default, and then the official one.
 func imageOf(c *v1alpha1.EtcdCluster, operators, version string) string {
 	repository, digest := cmp.Or(operators, DefaultImageRepository), ""
 	if spec := c.Spec.Image; spec != nil {
@@ -79,8 +79,8 @@ func imageOf(c *v1alpha1.EtcdCluster, operators, version string) string {
 	return image
 }
 
-// pinsAnother reports whether the digest in the spec is that of another version's image. Who edits both means both: an
-// upgrade that is refused, or that waits, must not reach a member by the digest alone.
+// pinsAnother reports whether the digest in the spec belongs to another version's image. Editing both is one change: an
+// upgrade that is rejected or waiting must not reach a member through the digest alone.
 func pinsAnother(c *v1alpha1.EtcdCluster, version string) bool {
 	pinned := c.Spec.Image != nil && c.Spec.Image.Digest != nil
 	wanted := ptr.Deref(c.Spec.Version, "")
@@ -119,11 +119,10 @@ func containerPorts() []corev1.ContainerPort {
 	}
 }
 
-// containerResources completes the user's: cpu or memory that is not mentioned keeps its default request, and a limit
-// alone is also the request, as in Kubernetes itself (pkg/apis/core/v1/defaults.go, SetDefaults_Pod). Without a request
-// for cpu, a member would starve on a busy node. The default requests are those of a small cluster: when a node runs
-// short of memory, its kubelet evicts first what uses more than it asked for (pkg/kubelet/eviction/helpers.go,
-// rankMemoryPressure).
+// containerResources completes the user's resources. Unspecified CPU or memory keeps its default request, and a limit
+// alone is also the request, as in Kubernetes itself (pkg/apis/core/v1/defaults.go, SetDefaults_Pod). Without a CPU
+// request, a member would starve on a busy node. The default requests suit a small cluster: under memory pressure, the
+// kubelet first evicts Pods that use more than they requested (pkg/kubelet/eviction/helpers.go, rankMemoryPressure).
 func containerResources(user *corev1.ResourceRequirements) corev1.ResourceRequirements {
 	r := ptr.Deref(user, corev1.ResourceRequirements{})
 	requests := corev1.ResourceList{

@@ -90,8 +90,7 @@ func readContainer(pod *corev1.Pod, p *state.Pod) {
 		return
 	}
 	p.Running = status.State.Running != nil
-	// A terminal phase that somebody other than the kubelet wrote (the garbage collector of Pods) may come before the
-	// end of the container.
+	// A terminal phase that was set by the Pod garbage collector instead of the kubelet can precede the container's exit.
 	p.Finished = ended(pod) && !p.Running
 	p.Restarts = int(status.RestartCount)
 	p.LastExit = lastExit(status)
@@ -119,8 +118,8 @@ func etcdStatus(pod *corev1.Pod) *corev1.ContainerStatus {
 	return statusOf(pod.Status.ContainerStatuses, EtcdContainer)
 }
 
-// podWaiting tells why no container was started yet: the Pod's own reason (such as Evicted), else the scheduler's. One
-// that a user named may not exist; the default one is only ever a moment late.
+// podWaiting says why no container has started yet: the Pod's own reason (such as Evicted), or else the scheduler's. A
+// scheduler that the user named may not exist, while the default scheduler is only ever briefly late.
 func podWaiting(pod *corev1.Pod) string {
 	if pod.Status.Reason != "" {
 		return reasonAndMessage(pod.Status.Reason, pod.Status.Message)

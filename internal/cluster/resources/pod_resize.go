@@ -24,9 +24,9 @@ func ChangeResources(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	container.Resources.Limits = inWholeUnits(mergedQuantities(container.Resources.Limits, wanted.Limits))
 }
 
-// inWholeUnits rounds cpu and memory up to what a kubelet reckons with. It changes a running container to a fraction as
-// well, such as 1.2Gi of memory, but calls that in progress for ever: it compares what it was asked for with what it
-// has recorded in whole units (pkg/kubelet/kuberuntime, updatePodContainerResources and IsPodResizeInProgress).
+// inWholeUnits rounds CPU and memory up to the units that a kubelet uses. The kubelet can resize a running container to
+// a fraction, such as 1.2Gi of memory, but reports that as in progress forever, because it compares the request with
+// what it recorded in whole units (pkg/kubelet/kuberuntime, updatePodContainerResources and IsPodResizeInProgress).
 func inWholeUnits(list corev1.ResourceList) corev1.ResourceList {
 	out := maps.Clone(list)
 	for name, quantity := range out {
@@ -101,8 +101,8 @@ func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 	}
 }
 
-// neverEnds reports whether a kubelet calls a change to these resources in progress for ever; see inWholeUnits. Former
-// releases asked for such, and others may.
+// neverEnds reports whether a kubelet would report a resize to these resources as in progress forever; see
+// inWholeUnits. Earlier releases requested such values, and other clients may.
 func neverEnds(container *corev1.Container) bool {
 	whole := func(list corev1.ResourceList) bool { return equality.Semantic.DeepEqual(list, inWholeUnits(list)) }
 	return !whole(container.Resources.Requests) || !whole(container.Resources.Limits)

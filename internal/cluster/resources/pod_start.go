@@ -59,7 +59,7 @@ func SetVoter(pod *corev1.Pod) {
 	pod.SetLabels(merged(pod.GetLabels(), map[string]string{LabelRole: RoleVoter}))
 }
 
-// MarkUnused records that no etcd ran on the Pod's volume before it.
+// MarkUnused records that etcd never ran on the Pod's volume before this Pod.
 func MarkUnused(pod *corev1.Pod) { setFlag(pod, AnnotationUnused, true) }
 
 // RecordPodStarted records that an ephemeral member was seen started; the record lives as long as its data.

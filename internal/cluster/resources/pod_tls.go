@@ -18,7 +18,7 @@ const (
 	serverPath = "/etc/etcd/tls/server"
 )
 
-// readableByGroup lets the Pod's fsGroup read the files, and nobody else.
+// readableByGroup lets only the Pod's fsGroup read the files.
 const readableByGroup int32 = 0o440
 
 // tlsFlags are empty, and so left out, in mode Disabled.
@@ -40,8 +40,8 @@ func tlsFlags() []memberFlag {
 		{always("peer-key-file"), withTLS(peerPath + "/" + corev1.TLSPrivateKeyKey)},
 		{always("peer-trusted-ca-file"), withTLS(trustPath + "/" + keyPeerTrust)},
 		{always("peer-client-cert-auth"), withTLS("true")},
-		// The check looks the peer's address up in DNS, and fails when DNS does, or when an address has two names. The
-		// peers' CA and common name take its place (etcd client/pkg/transport/listener_tls.go, checkCertSAN).
+		// The check looks up the peer's address in DNS, and fails if DNS fails or if an address has two names. The peer CA
+		// and common name replace it (etcd client/pkg/transport/listener_tls.go, checkCertSAN).
 		{graduated("peer-skip-client-san-verification"), withTLS("true")},
 		{always(flagPeerName), func(r rendering) string {
 			return demandedName(r.cluster, r.start.AnyPeerName)
@@ -68,7 +68,7 @@ func mounts(trust string) []corev1.VolumeMount {
 	if trust == "" {
 		return list
 	}
-	// Whole directories: a file that is mounted by itself (subPath) is never brought up to date.
+	// Mount whole directories, because a file that is mounted with subPath is never updated.
 	return append(list,
 		corev1.VolumeMount{Name: trustVolume, MountPath: trustPath, ReadOnly: true},
 		corev1.VolumeMount{Name: peerVolume, MountPath: peerPath, ReadOnly: true},

@@ -28,9 +28,9 @@ const (
 	toolsPath       = "/tools"
 	workPath        = "/work"
 
-	// annotationVolumeUID on an inspection is the UID of the claim that it reads.
+	// annotationVolumeUID on an inspection is the UID of the PVC that it reads.
 	annotationVolumeUID = "quorate.dev/volume-uid"
-	// annotationConfirms on an inspection is the token of the cluster that takes the place of the one that was lost.
+	// annotationConfirms on an inspection is the token of the cluster that replaces the lost one.
 	annotationConfirms = "quorate.dev/confirms"
 )
 
@@ -45,7 +45,7 @@ func SalvageName(cluster, lossID string) string { return RecoveryName(cluster, l
 func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) *corev1.Pod {
 	pod := helperPod(c, InspectionName(volume), ComponentInspection, node)
 	setAnnotation(pod, annotationVolumeUID, string(uid))
-	// It only reads: where its node is off, nobody waits for its end.
+	// It only reads, so there is no need to wait for it to terminate if its node is down.
 	pod.Spec.TerminationGracePeriodSeconds = new(int64(0))
 	pod.Spec.Volumes = []corev1.Volume{claimVolume(sourceVolume, volume)}
 	pod.Spec.Containers = []corev1.Container{helper(c.Object, helperContainer, c.OperatorImage,
@@ -127,7 +127,7 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	salvage.Command = append(salvage.Command, authenticationFlags(c)...)
 	salvage.ImagePullPolicy = pullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{salvage}
-	DemandLikeMember(pod, c) // no member runs beside it
+	DemandLikeMember(pod, c) // no member runs alongside it
 	recordSpec(pod)
 	return pod
 }
@@ -157,10 +157,11 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 // failedPrefix introduces the error with which a helper's program exited.
 const failedPrefix = "it failed: "
 
-// killed is the exit code after SIGKILL, which is how the kernel ends what exceeds its memory limit.
+// killed is the exit code after SIGKILL, which the kernel sends to a process that exceeds its memory limit.
 const killed = 137
 
-// result is what the container of a helper Pod said when it ended well, and when; else why it did not, or not yet.
+// result returns the message and exit time of a helper Pod's container if it succeeded, or else why it failed or has
+// not finished.
 func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting string) {
 	for i, status := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		switch w := status.State.Waiting; {
@@ -191,8 +192,8 @@ func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting string) {
 	return nil, waiting
 }
 
-// recordSpec records what the Pod was made from, after all else is in it. The API server fills in defaults, so the spec
-// itself tells nothing.
+// recordSpec records what the Pod was built from, once the Pod is otherwise complete. The API server fills in defaults,
+// so the spec itself cannot be compared.
 func recordSpec(pod *corev1.Pod) {
 	made, err := json.Marshal([]any{pod.Spec, pod.Labels, pod.Annotations})
 	if err != nil {
@@ -205,13 +206,13 @@ func recordSpec(pod *corev1.Pod) {
 // one, the image or the placement may have been fixed since.
 func HelperSpec(pod *corev1.Pod) string { return pod.Annotations[AnnotationApplied] }
 
-// helperPod is a Pod beside the members': on no Service of the operator's, under the same security, and with the user's
-// labels and annotations, which policies and injectors of the namespace may go by.
+// helperPod is an auxiliary Pod. No Service of the operator selects it. It has the members' security settings and the
+// user's labels and annotations, which policies and injectors in the namespace may depend on.
 func helperPod(observed *state.Cluster, name, component, node string) *corev1.Pod {
 	c := observed.Object
 	template, user := podTemplateSpec(c), userMetadata(c)
 	annotations := maps.Clone(user.Annotations)
-	maps.DeleteFunc(annotations, func(key, _ string) bool { // they name a container, which this Pod has not
+	maps.DeleteFunc(annotations, func(key, _ string) bool { // they name a container that this Pod does not have
 		return strings.HasPrefix(key, corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix)
 	})
 	pod := &corev1.Pod{
@@ -233,8 +234,8 @@ func helperPod(observed *state.Cluster, name, component, node string) *corev1.Po
 	if node == "" {
 		pod.Spec.NodeSelector = nodeSelector(template)
 	}
-	// Not left to the scheduler, which knows but one place for it, and refuses that where members keep others away. Nor
-	// does it matter which nodes members go to by now.
+	// This bypasses the scheduler, which has only one possible node for the Pod and rejects it if members repel other
+	// Pods. The members' current node constraints do not matter either.
 	pod.Spec.NodeName = node
 	SetOwner(pod, c, true)
 	return pod
@@ -260,8 +261,8 @@ func DemandLikeMember(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	}
 }
 
-// helperResources have the members' limits, which a quota of the namespace may demand and a person can raise, but small
-// requests: a helper runs beside a member.
+// helperResources have the members' limits, which a namespace quota may require and an administrator can raise, but
+// small requests, because a helper runs alongside a member.
 func helperResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
 	r := containerResources(nil)
 	members := podTemplateSpec(c).Resources

@@ -41,7 +41,7 @@ func HeartbeatInterval(c *v1alpha1.EtcdCluster) time.Duration {
 func GivenHeartbeat(flags []string) time.Duration {
 	for _, flag := range flags {
 		if ms, given := strings.CutPrefix(flag, "--heartbeat-interval="); given {
-			n, _ := strconv.ParseInt(ms, 10, 64) // 0 when somebody else wrote something else
+			n, _ := strconv.ParseInt(ms, 10, 64) // 0 if it was overwritten with something else
 			return time.Duration(n) * time.Millisecond
 		}
 	}

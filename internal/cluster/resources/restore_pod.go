@@ -51,7 +51,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	container.ImagePullPolicy = pullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{container}
 	reachStore(pod.Labels, &pod.Spec, restore.Archive)
-	DemandLikeMember(pod, c) // no member runs beside it
+	DemandLikeMember(pod, c) // no member runs alongside it
 	recordSpec(pod)
 	return pod
 }

@@ -62,8 +62,8 @@ func HasGateway(c *v1alpha1.EtcdCluster) bool {
 	})
 }
 
-// authenticationFlags tell a restore or a salvage how the new cluster begins. Authentication that could not be switched
-// off yet stays on.
+// authenticationFlags set the initial authentication of the new cluster for a restore or a salvage. Authentication that
+// could not be disabled yet stays enabled.
 func authenticationFlags(c *v1alpha1.EtcdCluster) []string {
 	if !rights.WantsAuthentication(c) && !rights.HasAuthentication(c) {
 		return nil

@@ -50,7 +50,7 @@ func ParseSource(
 		out.IssuersEnd = pki.FirstToEnd(way[1:]).NotAfter
 	}
 	if certificate != state.PeerCertificate {
-		want.CommonName = "" // nobody but a peer demands one
+		want.CommonName = "" // only peers require one
 	}
 	if lacks := pki.Lacks(cert, want); lacks != "" {
 		out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": the certificate " + lacks

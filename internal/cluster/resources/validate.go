@@ -91,7 +91,7 @@ func (f *findings) compaction(a *v1alpha1.AutoCompaction) {
 	}
 }
 
-// compactionProblem tells what is wrong with a retention that the API server admits.
+// compactionProblem says what is wrong with a retention that the API server accepts.
 func compactionProblem(a v1alpha1.AutoCompaction) string {
 	if a.Mode == v1alpha1.AutoCompactionPeriodic {
 		if d, err := time.ParseDuration(a.Retention); err != nil || d <= 0 {

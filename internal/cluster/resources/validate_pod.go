@@ -11,8 +11,8 @@ import (
 const (
 	podField = "spec.podTemplate.spec."
 
-	// leastMemory in bytes is less than any container starts with. Who gives less has mistaken the unit, as in 512m: a
-	// running member would be killed for it.
+	// leastMemory, in bytes, is less than any container needs to start. A lower value is a mistake in the unit, as in
+	// 512m, and would get a running member killed.
 	leastMemory = 1 << 20
 )
 

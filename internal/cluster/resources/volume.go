@@ -123,7 +123,7 @@ func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volum
 	return v, nil
 }
 
-// volumeSlot is the slot of a claim, whose name, label and records must agree on it.
+// volumeSlot returns the slot of a PVC, whose name, label and records must agree on it.
 func volumeSlot(cluster string, pvc *corev1.PersistentVolumeClaim, v state.Volume) (int, error) {
 	member := pvc.Labels[LabelMember]
 	slot, ok := ParseSlot(cluster, member)

@@ -36,7 +36,7 @@ func sizeInSpec(c *v1alpha1.EtcdCluster, i state.Incarnation) int64 {
 	return new(StorageSize(c)).Value()
 }
 
-// RecordSizeInSpec records the size in the spec, in bytes, that a volume was to have.
+// RecordSizeInSpec records the size, in bytes, that the spec requested for a volume.
 func RecordSizeInSpec(pvc *corev1.PersistentVolumeClaim, size int64) {
 	setAnnotation(pvc, AnnotationStorageSize, strconv.FormatInt(size, 10))
 }
@@ -53,14 +53,14 @@ func Grow(pvc *corev1.PersistentVolumeClaim, size resource.Quantity, full bool, 
 	}
 }
 
-// readSize fills in what the claim asks for, what its volume has, and how its expansion stands.
+// readSize fills in the PVC's requested size, the capacity of its volume, and the state of its expansion.
 func readSize(pvc *corev1.PersistentVolumeClaim, v *state.Volume) {
 	v.Request = pvc.Spec.Resources.Requests.Storage().Value()
 	v.Capacity = pvc.Status.Capacity.Storage().Value()
 	status := string(pvc.Status.AllocatedResourceStatuses[corev1.ResourceStorage])
 	for _, cond := range pvc.Status.Conditions {
-		// What went wrong at the provider stays in the claim until the whole expansion is done (kubernetes-csi
-		// external-resizer, pkg/controller/resize_status.go).
+		// A provider's error stays on the PVC until the whole expansion is done (kubernetes-csi external-resizer,
+		// pkg/controller/resize_status.go).
 		over := cond.Type == corev1.PersistentVolumeClaimControllerResizeError && strings.HasPrefix(status, "NodeResize")
 		if cond.Status == corev1.ConditionTrue && !v.Growth.Failed && !over {
 			readGrowth(cond, &v.Growth)
@@ -75,9 +75,9 @@ func readSize(pvc *corev1.PersistentVolumeClaim, v *state.Volume) {
 	}
 }
 
-// readGrowth reads what a condition of the claim says about the expansion. Providers tell their errors apart by words
-// and codes only: FailedPrecondition means that the volume is in use (CSI specification, ControllerExpandVolume), and
-// the other one that Amazon wants hours between two changes of a volume. Its message is different each time.
+// readGrowth reads the state of the expansion from a PVC condition. Provider errors can be distinguished only by their
+// text and codes: FailedPrecondition means that the volume is in use (CSI specification, ControllerExpandVolume), and
+// the other error means that Amazon requires hours between two changes of a volume. Its message is different each time.
 func readGrowth(cond corev1.PersistentVolumeClaimCondition, g *state.Growth) {
 	g.Waiting = reasonAndMessage(string(cond.Type), cond.Message)
 	atProvider := cond.Type == corev1.PersistentVolumeClaimControllerResizeError

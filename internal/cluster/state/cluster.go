@@ -31,7 +31,7 @@ type Cluster struct {
 	// Leftovers are Pods and volumes that belong to no member: they are retired, from an earlier generation, or have
 	// another owner.
 	Leftovers Leftovers
-	// Etcd is what etcd said about the cluster as a whole.
+	// Etcd is what etcd reported about the cluster as a whole.
 	Etcd Etcd
 	// Nodes are the Kubernetes nodes on which members run or could run, by name. A node that is missing here does not
 	// exist. It is nil if the operator has no permission to read nodes.
@@ -73,7 +73,7 @@ type Cluster struct {
 	Findings map[any]any `json:"-"`
 }
 
-// Etcd is what etcd said about the cluster as a whole.
+// Etcd is what etcd reported about the cluster as a whole.
 type Etcd struct {
 	// Listed reports whether Members come from a linearizable list of a member whose cluster ID was verified.
 	Listed bool

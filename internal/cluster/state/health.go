@@ -16,8 +16,8 @@ const maxLag = 1000
 // membership, and the list contains only itself (server/etcdserver/bootstrap.go, bootstrapExistingClusterNoWAL).
 var wipedMarks = []string{"cannot fetch cluster info from peer urls"}
 
-// DiffersFromPeers is what etcd logs when it refuses to start because a peer has other data at the same revision,
-// whichever of them is right (server/etcdserver/corrupt.go, InitialCheck).
+// DiffersFromPeers is what etcd logs when it refuses to start because a peer has different data at the same revision,
+// regardless of which is correct (server/etcdserver/corrupt.go, InitialCheck).
 const DiffersFromPeers = "found data inconsistency with peers"
 
 // wipedExit is longer than a sealed member takes to find out that its volume is empty.

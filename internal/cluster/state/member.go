@@ -212,8 +212,8 @@ type Pod struct {
 	// Tolerations are those that the Pod was given, by the spec and by admission.
 	Tolerations []corev1.Toleration
 	Ready       bool
-	// Beside is what keeps the Pod from being ready other than etcd, such as an injected sidecar, as Kubernetes reports
-	// it; empty if nothing does.
+	// Beside is what, other than etcd, keeps the Pod from being ready, such as an injected sidecar, as Kubernetes reports
+	// it. It is empty if nothing does.
 	Beside string
 	// NotReadySince is when the Pod stopped being ready, or when this operator first saw that, whichever is later. It is
 	// zero if the Pod is ready or the time is unknown.
@@ -336,7 +336,7 @@ func (p *Pod) HeldUp() string {
 	return " (" + p.Beside + ")"
 }
 
-// AwaitedSince is since when the Pod is expected to run, by the operator's clock where that is known.
+// AwaitedSince returns the time since which the Pod has been expected to run, by the operator's clock if known.
 func (p *Pod) AwaitedSince() time.Time {
 	if p.Seen.IsZero() {
 		return p.Created

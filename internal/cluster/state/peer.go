@@ -54,7 +54,7 @@ func (c *Cluster) HoldsSame(m Member) bool {
 	return m.Hash != nil && *m.Hash == shared && voters >= quorum.Majority(len(c.Voters()))
 }
 
-// HoldsOther reports whether the member holds other data than a majority of the voters, at the same revision.
+// HoldsOther reports whether the member's data differs from the data of a majority of the voters at the same revision.
 func (c *Cluster) HoldsOther(m Member) bool {
 	shared, voters := c.largestGroup()
 	return m.Hash != nil && m.Hash.Value != shared.Value && m.Hash.Revision == shared.Revision &&

@@ -8,9 +8,9 @@ import (
 
 // Process is what the operator found out about a running etcd that does not answer on its client port.
 type Process struct {
-	// HungSince is since when it has accepted connections without replying to the liveness check; zero unless it does.
+	// HungSince is when it began accepting connections without replying to the liveness check; zero if it is not hung.
 	HungSince time.Time
-	// EmptySince is since when it has been idle without ever having received data; zero unless it is.
+	// EmptySince is when it became idle without ever having received data; zero otherwise.
 	EmptySince time.Time
 	// Busy is the long operation that blocks it, such as "defragmenting its database"; empty when none is known.
 	Busy string

@@ -73,7 +73,7 @@ func (r *Recovery) Words() Words {
 	return RecoveryWords
 }
 
-// GiveUp tells the user how to cancel r.
+// GiveUp returns the instructions for canceling r.
 func (r *Recovery) GiveUp() string {
 	if r.Restore != nil {
 		return "Correct spec.restore, or remove it to cancel the restore"

@@ -32,7 +32,7 @@ const (
 	OperatorCertificate CertificateName = "operator"
 )
 
-// CertificateNames are all of them.
+// CertificateNames lists all certificate names.
 func CertificateNames() []CertificateName {
 	return []CertificateName{PeerCertificate, ServerCertificate, ClientCertificate, OperatorCertificate}
 }
@@ -242,7 +242,7 @@ func (c *Cluster) CanIssue(name CertificateName) bool {
 	return signer.Key && c.Now.Before(signer.NotAfter)
 }
 
-// Pods are all Pods of the cluster: those of members, and those left over.
+// Pods are all Pods of the cluster, including leftover Pods that belong to no member.
 func (c *Cluster) Pods() []Pod {
 	pods := slices.Clone(c.Leftovers.Pods)
 	for _, m := range c.Members {

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/version"
 )
 
-// Minor of a version: "3.6" of "3.6.16".
+// Minor returns the minor version, such as "3.6" for "3.6.16".
 func Minor(v string) string {
 	parts := strings.SplitN(v, ".", 3)
 	if len(parts) < 2 {

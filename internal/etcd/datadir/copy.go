@@ -37,7 +37,7 @@ func Copy(from, to string) error {
 	return nil
 }
 
-// wanted leaves out files that etcd was making when it ended (".tmp"), and those that it put aside (".broken").
+// wanted excludes files that etcd was writing when it exited (".tmp"), and files that it set aside (".broken").
 func wanted(e fs.DirEntry) bool {
 	return e.Type().IsRegular() &&
 		(e.Name() == "db" || slices.Contains([]string{".wal", ".snap", ".db"}, filepath.Ext(e.Name())))
@@ -45,7 +45,7 @@ func wanted(e fs.DirEntry) bool {
 
 // Move replaces a file with another, even across file systems.
 func Move(from, to string) error {
-	// ext4 writes a file that takes the place of another to the disk at once: nobody needs that yet.
+	// ext4 immediately flushes a file that replaces another, which is not needed yet.
 	if err := os.Remove(to); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return fmt.Errorf("move %s: %w", from, err)
 	}

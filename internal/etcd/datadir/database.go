@@ -35,7 +35,7 @@ const (
 	lockWait           = time.Second
 )
 
-// databaseContent is what the database tells of the log beside it.
+// databaseContent is what the database records about its log.
 type databaseContent struct {
 	// applied is the last entry of the log whose effect the database holds; 0 when that is not known.
 	applied uint64
@@ -43,8 +43,8 @@ type databaseContent struct {
 	names map[uint64]string
 }
 
-// readDatabase reads what is of interest beside the log. It is empty when an etcd has the database open, or there is
-// none. An error means that the database is damaged.
+// readDatabase reads the information that complements the log. The result is empty if etcd has the database open, or
+// there is no database. An error means that the database is damaged.
 func readDatabase(path string, visit func(*bolt.Tx) error) (databaseContent, error) {
 	content := databaseContent{names: map[uint64]string{}}
 	err := View(path, func(tx *bolt.Tx) error {
@@ -70,8 +70,8 @@ func readDatabase(path string, visit func(*bolt.Tx) error) (databaseContent, err
 	return content, err
 }
 
-// visit reads all pages, so that one that is damaged is found: etcd does the same before it starts. An etcd that starts
-// meanwhile waits for the lock.
+// visit reads all pages to detect damaged ones, as etcd does before it starts. An etcd that starts meanwhile waits for
+// the lock.
 func visit(tx *bolt.Tx) error {
 	return tx.ForEach(func(_ []byte, bucket *bolt.Bucket) error {
 		return bucket.ForEach(func(_, _ []byte) error { return nil })

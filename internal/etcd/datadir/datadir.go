@@ -43,7 +43,7 @@ func InspectLog(dir string) (state.DataReport, error) {
 }
 
 func inspect(dir string, visit func(*bolt.Tx) error) (state.DataReport, error) {
-	content, damage := readDatabase(Database(dir), visit) // before the log, which an etcd may go on writing
+	content, damage := readDatabase(Database(dir), visit) // before the log, which etcd may still be writing
 	report, err := readLog(filepath.Join(dir, walDir))
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -139,13 +139,13 @@ func (l *log) report() (state.DataReport, error) {
 	}
 	voters, err := l.voters(r.Names)
 	r.Voters = voters
-	// The kubelet keeps 4096 bytes of what a Pod tells: too few for the names of all that ever joined.
+	// The kubelet keeps 4096 bytes of a termination message: too few for the names of all members that ever joined.
 	maps.DeleteFunc(r.Names, func(id uint64, _ string) bool { return !slices.Contains(voters, id) })
 	return r, err
 }
 
-// voters are those of the snapshot, changed by every entry since, whether it is known to be committed or not: a member
-// that is left decides alone, and it takes all of its log for committed. The changes name their members.
+// voters are the snapshot's voters, updated by every later entry, whether or not it is known to be committed. A
+// surviving member decides alone, and treats its whole log as committed. The changes name their members.
 func (l *log) voters(names map[uint64]string) ([]uint64, error) {
 	votes := map[uint64]bool{}
 	for _, id := range l.snapshot.GetConfState().GetVoters() {

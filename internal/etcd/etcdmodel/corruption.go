@@ -40,8 +40,8 @@ func (m *Model) FindCorrupt(podUID string) {
 	}
 }
 
-// differs reports whether a peer that answers has other data than a member that is about to start: it does not start
-// then, whoever of them is right (server/etcdserver/corrupt.go, InitialCheck).
+// differs reports whether a responding peer has different data than a member that is about to start. The member then
+// does not start, regardless of which data is correct (server/etcdserver/corrupt.go, InitialCheck).
 func (m *Model) differs(p *process) bool {
 	return slices.ContainsFunc(p.disk.view.members, func(member listed) bool {
 		peer := m.at(member.peerURL, p.cfg.PodUID)
@@ -49,8 +49,8 @@ func (m *Model) differs(p *process) bool {
 	})
 }
 
-// raised reports whether an alarm of the type stands, whoever it names. While one about corrupt data does, etcd writes
-// and compacts nothing (server/etcdserver/apply/corrupt.go).
+// raised reports whether an alarm of the type is active for any member. While a corruption alarm is active, etcd
+// neither writes nor compacts (server/etcdserver/apply/corrupt.go).
 func (m *Model) raised(clusterID uint64, alarm etcd.AlarmType) bool {
 	return slices.ContainsFunc(m.alarms[clusterID], func(a etcd.Alarm) bool { return a.Type == alarm })
 }

@@ -48,9 +48,9 @@ func (c modelClient) CancelDowngrade(ctx context.Context) error {
 
 func minorName(minor int) string { return "3." + strconv.Itoa(minor) }
 
-// decideVersion does what the leader's monitor does: it raises the cluster version to the lowest version of the members
-// when all of them answer, lowers it when a downgrade is enabled, and ends the downgrade when all members are down
-// (etcd server/etcdserver/version/monitor.go).
+// decideVersion does what the leader's monitor does. It raises the cluster version to the lowest member version when
+// all members respond, lowers it when a downgrade is enabled, and completes the downgrade when all members are
+// downgraded (etcd server/etcdserver/version/monitor.go).
 func (m *Model) decideVersion(leader *process) {
 	lowest, highest := leader.minor, leader.minor
 	for _, member := range leader.disk.view.members {

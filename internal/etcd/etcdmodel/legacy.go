@@ -25,9 +25,9 @@ func (d *disk) unreadable(minor, from, to int) bool {
 		slices.ContainsFunc(d.log[from:to], func(e *entry) bool { return e.legacy })
 }
 
-// snapshotFrom has a member whose log ends before what the leader holds in memory begins take a snapshot of the leader.
-// The leader's memory begins where its own snapshot ended when it started: a snapshot that it saved since drops nothing
-// (server etcdserver/server.go, compactRaftLog keeps 5,000 entries).
+// snapshotFrom gives a member the leader's snapshot if its log stops before the leader's in-memory log begins. That log
+// begins after the snapshot that the leader started with: a snapshot saved since then drops nothing (server
+// etcdserver/server.go, compactRaftLog keeps 5,000 entries).
 func (p *process) snapshotFrom(leader *process) {
 	if len(p.disk.log) < leader.first {
 		p.disk.snapshot, p.first = leader.disk.commit, leader.disk.commit

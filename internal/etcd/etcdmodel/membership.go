@@ -56,8 +56,8 @@ func (v *view) validate(e *entry, maxLearners int) error {
 	return nil
 }
 
-// configure proposes a membership change through a member. raft lets one change be in flight; it replaces another by an
-// empty entry, so that nobody answers.
+// configure proposes a membership change through a member. raft allows one change in flight. It replaces any other with
+// an empty entry, so that the request gets no response.
 func (m *Model) configure(p *process, e *entry) error {
 	leader := m.leaderFor(p)
 	if leader == nil {

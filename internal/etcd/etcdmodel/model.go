@@ -42,7 +42,8 @@ type Model struct {
 type ModelOptions struct {
 	// Now is the clock: for IDs of added members, and for the time that members are connected.
 	Now func() time.Time
-	// ElectionTicks without a leader (or, for a leader, without a quorum) end a leadership and allow an election. 1 if 0.
+	// ElectionTicks is the number of ticks without a leader (or, for a leader, without a quorum) after which a leadership
+	// expires and an election can take place. The default is 1.
 	ElectionTicks int
 	// SyncTicks are needed to bring a member with an empty log up to date. 1 if 0.
 	SyncTicks int
@@ -92,7 +93,7 @@ const (
 	TwoLeaders ViolationKind = "TwoLeaders"
 )
 
-// Violation is something that must never happen, and happened.
+// Violation is an occurrence of something that must never happen.
 type Violation struct {
 	Kind      ViolationKind
 	At        time.Time

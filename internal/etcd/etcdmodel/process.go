@@ -30,10 +30,10 @@ type ProcessConfig struct {
 type ProcessState struct {
 	Running  bool
 	ExitCode int    // when not running
-	Message  string // its last words, when not running
+	Message  string // its exit message, when not running
 	// Ready reports whether it serves clients: it has published itself to the cluster since it started.
 	Ready     bool
-	MemberID  uint64 // 0 when it never came to have one
+	MemberID  uint64 // 0 if it never had one
 	ClusterID uint64
 	Leader    uint64 // as the process knows it; 0 for none
 	Learner   bool
@@ -128,7 +128,7 @@ func (p *process) exit(code int, message string) {
 	m.reconnect()
 }
 
-// recordStart looks for what etcd cannot see: a member that starts without what it had stored.
+// recordStart detects what etcd cannot: a member that starts without the data that it had stored.
 func (m *Model) recordStart(p *process) {
 	id := p.disk.id()
 	if m.removed[id] {
@@ -140,9 +140,9 @@ func (m *Model) recordStart(p *process) {
 			m.violate(DuplicateMember, id, "Pod %s runs as a member that Pod %s runs as", p.cfg.PodUID, r.cfg.PodUID)
 		}
 	}
-	// Nobody counts on what a removed member remembers.
+	// Nothing depends on the state of a removed member.
 	if before := m.ran[id]; before != nil && before != p.disk && !m.removed[id] {
-		// One that joined, stored nothing and never voted, has only heard of a term: nobody counts on that.
+		// A member that joined but never stored anything or voted has only heard of a term. Nothing depends on that.
 		kept := len(before.log) > 0 || before.voted
 		if kept && before.term > p.disk.term || len(before.log) > len(p.disk.log) {
 			kind := Amnesia
@@ -158,7 +158,7 @@ func (m *Model) recordStart(p *process) {
 	m.ran[id] = p.disk
 }
 
-// mayVote reports whether a member takes the ID for a voter's, or that none knows it, as before the cluster has formed.
+// mayVote reports whether any member considers the ID a voter, or none knows it, as before the cluster has formed.
 func (m *Model) mayVote(id identity) bool {
 	known := false
 	for ran, d := range m.ran {
@@ -173,8 +173,8 @@ func (m *Model) mayVote(id identity) bool {
 	return !known
 }
 
-// boot does what etcd does before it serves: code and message tell of an exit, the message is empty when it runs.
-// The order and the wording are those of etcd server/etcdserver/bootstrap.go.
+// boot does what etcd does before it serves. The code and message describe an exit, and the message is empty if it
+// runs. The order and the wording follow etcd server/etcdserver/bootstrap.go.
 func (m *Model) boot(p *process) (code int, message string) {
 	dir := p.cfg.DataDir
 	if dir.owner != nil {
@@ -244,7 +244,7 @@ func (m *Model) bootstrap(p *process, initial []listed) (*disk, error) {
 }
 
 // join starts a member of a running cluster under the ID that is listed for its peer URL, whether or not that ID ran
-// before: etcd does not look.
+// before. etcd does not check.
 func (m *Model) join(p *process, initial []listed) (*disk, error) {
 	remote := m.firstToAnswer(p, initial)
 	if remote == nil {
@@ -293,7 +293,7 @@ func (p *process) maxLearners() int { return max(p.cfg.MaxLearners, 1) }
 
 // patchOf returns 16 for 3.6.16.
 func patchOf(version string) int {
-	patch, _ := strconv.Atoi(version[strings.LastIndex(version, ".")+1:]) // minorOf has looked at the rest
+	patch, _ := strconv.Atoi(version[strings.LastIndex(version, ".")+1:]) // minorOf has checked the rest
 	return patch
 }
 

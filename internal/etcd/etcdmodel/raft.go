@@ -27,7 +27,7 @@ func (m *Model) Tick() {
 	}
 }
 
-// exitRemoved ends the processes that learn of their removal: from their own log, or from a peer that answers 410.
+// exitRemoved stops the processes that learn of their removal, from their own log or from a peer that responds 410.
 func (m *Model) exitRemoved() {
 	for _, p := range slices.Clone(m.running) {
 		told := p.disk.view.hasRemoved(p.disk.member)
@@ -55,7 +55,7 @@ func (m *Model) leaders() []*process {
 	return leaders
 }
 
-// demote ends the leadership of leaders without a quorum (CheckQuorum) and of those that meet a later one.
+// demote deposes leaders that have no quorum (CheckQuorum) or that encounter a later leader.
 func (m *Model) demote() {
 	leaders := m.leaders()
 	for _, p := range leaders {
@@ -102,7 +102,7 @@ func (m *Model) follow() {
 				p.lead = 0
 			}
 		case leader.disk.term < p.disk.term:
-			// A message of a later term ends a leadership; the next election goes beyond that term.
+			// A message with a later term deposes a leader, and the next election uses a higher term.
 			leader.disk.term = p.disk.term
 			leader.stepDown()
 		default:
@@ -269,7 +269,7 @@ func (m *Model) apply(p *process, commit int) {
 	}
 }
 
-// serve publishes the members that have not done so since they started: only then they serve clients.
+// serve publishes the members that have not published themselves since they started. Only then do they serve clients.
 func (m *Model) serve(leader *process) {
 	for _, member := range leader.disk.view.members {
 		p := m.member(leader, member.id)

@@ -2,8 +2,8 @@ package etcdmodel
 
 import "github.com/quorate/quorate/internal/etcd"
 
-// Delete deletes the key that Overwrite writes, through the member in the Pod: what it held stays as history until a
-// compaction. Deletions are accepted also while the quota is reached.
+// Delete deletes the key that Overwrite writes, through the member in the Pod. Its value stays as history until a
+// compaction. Deletions are accepted even when the quota is reached.
 func (m *Model) Delete(podUID string) error {
 	p, err := m.serving(podUID)
 	if err != nil {

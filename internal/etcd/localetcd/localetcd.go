@@ -52,7 +52,7 @@ func (s Server) Serve(ctx context.Context, use func(context.Context) error) erro
 	ended := make(chan error, 1)
 	go func() { ended <- cmd.Wait() }()
 	if err := ready(ctx, s.url(2)+readyPath, ended); err != nil {
-		_ = cmd.Process.Kill() // it may have ended before
+		_ = cmd.Process.Kill() // it may have exited already
 		return err
 	}
 	used := use(ctx)
@@ -76,12 +76,12 @@ func end(cmd *exec.Cmd, ended <-chan error) error {
 		}
 		return nil
 	case <-time.After(stopTime):
-		_ = cmd.Process.Kill() // it may have ended just now
+		_ = cmd.Process.Kill() // it may have just exited
 		return fmt.Errorf("etcd did not stop within %s", stopTime)
 	}
 }
 
-// ready waits until etcd serves, or has ended.
+// ready waits until etcd serves or has exited.
 func ready(ctx context.Context, url string, ended <-chan error) error {
 	tick := time.NewTicker(readyPoll)
 	defer tick.Stop()

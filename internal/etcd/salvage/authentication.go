@@ -76,8 +76,8 @@ func (db users) removeOwn() error {
 	return err
 }
 
-// add makes a user with all rights, and without a password that works. Somebody else's user of this name stays. Only a
-// root without the role root is replaced: nobody could ever change a user again.
+// add creates a user with full permissions and no usable password. An existing user of this name is kept. Only a root
+// user without the root role is replaced, because no user could ever be changed again otherwise.
 func (db users) add(name string) error {
 	if record := db.users.Get([]byte(name)); record != nil {
 		var user authpb.User

@@ -66,7 +66,7 @@ func removeFrame(tx *bolt.Tx) error {
 	return nil
 }
 
-// copyBucket adds the records of a bucket to that of the same name.
+// copyBucket adds the records of a bucket to the bucket of the same name.
 func copyBucket(name []byte, from *bolt.Bucket, to *bolt.Tx) error {
 	bucket, err := to.CreateBucketIfNotExists(name)
 	if err == nil {

@@ -65,8 +65,8 @@ func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 		return report, err
 	}
 	half := job.Target + ".half"
-	// Invariant: the target's volume was made for this salvage, and its member starts only after the mark was written. A
-	// person may have named a directory that holds something else.
+	// Invariant: the target's volume was created for this salvage, and its member starts only after the mark was written.
+	// A user may have specified a directory that holds something else.
 	if err := job.wouldOverwrite(); err != nil {
 		return report, err
 	}
@@ -92,7 +92,7 @@ func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 	return report, job.finish(half, report)
 }
 
-// together does two things at the same time.
+// together runs two functions concurrently.
 func together(one, other func() error) error {
 	ended := make(chan error, 1)
 	go func() { ended <- other() }()
@@ -101,7 +101,7 @@ func together(one, other func() error) error {
 
 func (j Job) byHand() bool { return j.QuorumLossID == "" }
 
-// wouldOverwrite refuses directories of a person's that exist.
+// wouldOverwrite rejects existing directories that a user specified.
 func (j Job) wouldOverwrite() error {
 	for _, dir := range []string{j.Target, j.copied()} {
 		if _, err := os.Lstat(dir); j.byHand() && err == nil {
@@ -143,7 +143,7 @@ func (j Job) copied() string { return filepath.Join(j.Work, "data") }
 // near is a directory on the file system of the target.
 func (j Job) near() string { return j.Target + ".half.new" }
 
-// mark is the file beside the target that tells that it is complete.
+// mark is the file next to the target that marks it as complete.
 func (j Job) mark() string { return j.Target + ".salvaged" }
 
 func (j Job) finished() (state.SalvageReport, bool, error) {
@@ -161,7 +161,7 @@ func (j Job) finished() (state.SalvageReport, bool, error) {
 	return report, true, nil
 }
 
-// check reads the source once more: it must be what the user has agreed to.
+// check reads the source again to verify that it is what the user approved.
 func (j Job) check() error {
 	r, err := datadir.Inspect(j.Source)
 	switch {
@@ -181,8 +181,8 @@ func (j Job) check() error {
 	return nil
 }
 
-// restore writes the data directory of the new cluster: another cluster ID, another member ID, nobody else in it.
-// etcdutl would copy the database, and go through it again and again. So it gets only what it changes.
+// restore writes the data directory of the new cluster, with a new cluster ID, a new member ID and no other members.
+// etcdutl would copy the database and scan it repeatedly, so it is given only the parts that it changes.
 func (j Job) restore(ctx context.Context, data Data, to string) error {
 	frame, restored := filepath.Join(j.copied(), "frame.db"), datadir.Database(to)
 	if err := writeFrame(data.Database, frame); err != nil {
@@ -217,7 +217,7 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 	return nil
 }
 
-// verify compares what was restored with what was found, and with the identity that it is to have.
+// verify compares the restored data with the source data, and with the identity that it must have.
 func (j Job) verify(dir string, found state.DataDigest) error {
 	var restored state.DataDigest
 	var r state.DataReport

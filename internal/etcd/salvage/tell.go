@@ -11,7 +11,7 @@ import (
 // terminationLog is what the kubelet shows as the termination message of a container.
 const terminationLog = "/dev/termination-log"
 
-// Tell writes the report to the container's termination message, where the operator reads it, and to the log.
+// Tell writes the report to the log and to the container's termination message, where the operator reads it.
 func Tell(report any) error {
 	content, err := json.Marshal(report)
 	if err != nil {
@@ -19,7 +19,7 @@ func Tell(report any) error {
 	}
 	fmt.Println(string(content))
 	if _, err := os.Stat(terminationLog); errors.Is(err, fs.ErrNotExist) {
-		return nil // a person runs it
+		return nil // it is being run by hand
 	}
 	if err := os.WriteFile(terminationLog, content, 0o600); err != nil {
 		return fmt.Errorf("write the termination message: %w", err)

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// disarm ends an alarm.
+// disarm clears an alarm.
 func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s plan.DisarmAlarm) error {
 	asked, err := e.asked(c, s)
 	if err != nil {

@@ -27,10 +27,10 @@ type answer struct {
 	err    error
 }
 
-// reader answers the questions of one observation, live. It is for one goroutine.
+// reader serves the live requests of one observation. It is not safe for concurrent use.
 type reader struct {
 	client.Reader
-	// early are answers to questions that are not asked yet, by their texts.
+	// early are prefetched responses, by the text of their requests.
 	early map[string]<-chan answer
 	asked []question
 }
@@ -49,7 +49,7 @@ func (a *Anticipation) reader(ctx context.Context, cluster string, live client.R
 	return r
 }
 
-// learn ends an observation: what it asked will be asked again.
+// learn concludes an observation, so that its requests are made again next time.
 func (a *Anticipation) learn(cluster string, r *reader) {
 	if a != nil {
 		a.questions.Keep(cluster, r.asked)
@@ -88,7 +88,7 @@ func (r *reader) List(ctx context.Context, into client.ObjectList, options ...cl
 	})
 }
 
-// answer takes the early answer when there is one, once: whoever asks again wants to know what is true by now.
+// answer returns the early answer, if there is one, only once. A caller that asks again needs the current state.
 func (r *reader) answer(ctx context.Context, into runtime.Object, q question) error {
 	r.asked = append(r.asked, q)
 	early, found := r.early[q.text]
@@ -98,7 +98,7 @@ func (r *reader) answer(ctx context.Context, into runtime.Object, q question) er
 		return a.err
 	}
 	delete(r.early, q.text)
-	a := <-early // it ends with the context at the latest
+	a := <-early // it returns when the context is canceled, at the latest
 	copyInto(into, a.object)
 	return a.err
 }

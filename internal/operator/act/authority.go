@@ -55,8 +55,8 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAu
 	return w.putSecret(ctx, seen, desired)
 }
 
-// created is the first authority. Invariant: no certificate of another one is published. Whoever relies on such a
-// certificate would be cut off.
+// created is the first authority. Invariant: no certificate from another authority is published. Anything that relies
+// on such a certificate would be cut off.
 func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
 	for _, name := range state.CertificateNames() {
 		if name.Side() != side {
@@ -65,7 +65,7 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 		published, err := w.ownSecret(ctx, resources.CertificateSecretName(w.cluster.Name, name))
 		switch {
 		case published == nil && (err == nil || errors.Is(err, ErrConflict)):
-			continue // none, or somebody else's, which publishing the certificate will report
+			continue // none, or not ours, which publishing the certificate reports
 		case err != nil:
 			return resources.Authority{}, err
 		}
@@ -77,8 +77,8 @@ func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) 
 	return resources.Authority{Signer: signer, Rotation: resources.CARotation(w.cluster)}, err
 }
 
-// replaced is an authority made from scratch. Invariant: a recovery is under way, and its rule has seen that no Pod is
-// left that trusts the former authority.
+// replaced returns an authority created from scratch. Invariant: a recovery is in progress, and its rule has verified
+// that no remaining Pod trusts the previous authority.
 func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
 	r := c.Underway()
 	if r == nil {
@@ -199,8 +199,8 @@ func rotated(
 	return now, nil
 }
 
-// restored makes the record of a lost authority again, from what the Pods trust and what is published. The former CA
-// stays the one that signs, although its key is lost, and a new one is next.
+// restored recreates the record of a lost authority from what the Pods trust and what is published. The previous CA
+// remains the signer, although its key is lost, and a new CA is next.
 func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
 	var now resources.Authority
 	trusted, err := trustedNow(ctx, w, c, side)
@@ -272,7 +272,7 @@ func trustedNow(ctx context.Context, w *writer, c *state.Cluster, side state.Sid
 		if err != nil {
 			return trusted, fmt.Errorf("the %s certificate: %s: %w", name, err.Error(), errChanged)
 		}
-		if byPods.Empty() || byPods.IssuerOf(pair.Cert) != nil { // else somebody else put it there
+		if byPods.Empty() || byPods.IssuerOf(pair.Cert) != nil { // otherwise the operator did not put it there
 			trusted = trusted.With(bundle)
 		}
 	}

@@ -27,11 +27,11 @@ const issuedFor = "cert-manager.io/certificate-name"
 
 const errNoCertManager = conflictError("cert-manager is not installed: install it, or choose another tls.mode")
 
-// requestsHold is after how long it is looked again whether somebody has changed the Certificate objects. The operator
-// does not watch them, and with many clusters each look would ask the API server for four of them.
+// requestsHold is the interval between checks for changes to the Certificate objects. The operator does not watch them,
+// and each check reads four of them from the API server, which adds up with many clusters.
 const requestsHold = 5 * time.Minute
 
-// certificateRequests are what the Certificate objects of a cluster followed from when they were last as desired.
+// certificateRequests are the inputs of a cluster's Certificate objects when they last matched the desired state.
 type certificateRequests struct {
 	at         time.Time
 	generation int64

@@ -81,7 +81,7 @@ func readAuthority(ctx context.Context, w *writer, side state.Side) (resources.A
 	return a, bundle, err
 }
 
-// renewed is a new certificate. One from a source must be of the CA that everybody trusts.
+// renewed returns a new certificate. One from a source must be issued by the CA that all parties trust.
 func renewed(
 	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a resources.Authority,
 ) (pki.Pair, error) {
@@ -138,7 +138,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.Publi
 	if damage == nil && seen.Labels[resources.ComponentLabel] == resources.ComponentTrust {
 		return err // another operator published it since it was observed
 	}
-	// Its content or label is not what the name says. It is immutable, so it cannot be mended in place.
+	// Its content or label does not match its name. It is immutable, so it cannot be repaired in place.
 	return w.remove(ctx, seen)
 }
 

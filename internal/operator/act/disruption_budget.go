@@ -60,10 +60,10 @@ func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int
 	return max(planned, quorum.Majority(evictable)), nil
 }
 
-// mayVote reports whether the Pod belongs to a voter, to a former one, or to a learner that may be promoted. A learner
-// that was labelled for its promotion and then stays down is not counted, or it would block node drains for ever. That
-// is safe: the disruption controller allows as many evictions as Pods are ready beyond the minimum, and a learner is
-// never ready.
+// mayVote reports whether the Pod belongs to a voter, a former voter, or a learner that may be promoted. A learner that
+// was labeled for promotion and then stays down is not counted, or it would block node drains forever. That is safe:
+// the disruption controller allows as many evictions as there are ready Pods above the minimum, and a learner is never
+// ready.
 func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
 	p, err := resources.ParsePod(c.Object.Name, pod)
 	if err != nil || !c.Etcd.Listed {

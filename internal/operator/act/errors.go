@@ -19,7 +19,7 @@ import (
 // ErrConflict means that an object whose name the cluster needs belongs to something else.
 var ErrConflict = errors.New("ownership conflict")
 
-// conflictError is an ErrConflict that says nothing but its own message, which people read.
+// conflictError is an ErrConflict that prints only its own user-facing message.
 type conflictError string
 
 func (e conflictError) Error() string { return string(e) }
@@ -33,7 +33,7 @@ func belongsToOther(object string) error {
 // errChanged means that something is no longer as the plan saw it: observe again.
 var errChanged = errors.New("changed since it was observed")
 
-// errNoExecutor means that nobody wrote the code that does a step. Such a step must not count as done.
+// errNoExecutor means that a step has no implementation. Such a step must not count as done.
 var errNoExecutor = errors.New("no executor for the step")
 
 func noExecutor(s plan.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s) }
@@ -60,8 +60,8 @@ func (e *RefusedError) Error() string {
 	return fmt.Sprintf("cannot %s now: %s", e.Step, e.Blocked[0].Message)
 }
 
-// awaitEnd is the error about an object that is being deleted. Finalizers may keep it for long. Its end brings an
-// event.
+// awaitEnd returns the error for an object that is being deleted. Finalizers may keep it for a long time. Its removal
+// triggers an event.
 func awaitEnd(obj client.Object) error {
 	return &RefusedError{Blocked: []plan.Blocked{{
 		Reason: v1alpha1.ReasonWaiting, Message: describe(obj) + " " + resources.BeingDeleted,

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// maintain defragments a member or compacts the history of all. That takes minutes, so it goes on in the background,
-// where it holds up no other cluster. Its end wakes the reconciler.
+// maintain defragments a member or compacts the history of all members. That takes minutes, so it runs in the
+// background, where it blocks no other cluster. Its completion wakes the reconciler.
 func (e *Executor) maintain(ctx context.Context, c *state.Cluster, step plan.Step) error {
 	switch s := step.(type) {
 	case plan.Defragment:
@@ -34,8 +34,8 @@ func (e *Executor) maintain(ctx context.Context, c *state.Cluster, step plan.Ste
 	}
 }
 
-// recordCopy records the copy of its database that the member is about to make, where nothing deletes it if the member
-// is killed meanwhile. The record is taken back when the defragmentation has ended.
+// recordCopy records the database copy that the member is about to create, in a location where nothing deletes it if
+// the member is killed meanwhile. The record is removed when the defragmentation has finished.
 func recordCopy(ctx context.Context, w *writer, m *state.Member) error {
 	if m == nil || m.Volume == nil || m.Pod == nil || !state.LeavesCopies(m.Probe.Version) {
 		return nil
@@ -59,7 +59,7 @@ func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s plan.Defr
 	return nil
 }
 
-// inBackground begins a call unless it is going on already, and logs how it ended.
+// inBackground starts a call unless it is already running, and logs its result.
 func (e *Executor) inBackground(
 	ctx context.Context, c *state.Cluster, key string, step plan.Step, call func(context.Context) error,
 ) {

@@ -45,8 +45,8 @@ func firsts(launches []plan.Launch) []uint64 {
 	return ids
 }
 
-// startEach starts one member after the other. It returns those first ones for which certainly nothing was created. A
-// failure does not hold up the others, unless it took long: they would wait for the same silent webhook.
+// startEach starts the members in sequence. It returns the first-time launches for which certainly nothing was created.
+// A failure does not block the others, unless it was slow: they would wait for the same unresponsive webhook.
 func startEach(ctx context.Context, w *writer, launches []plan.Launch) (nothing []uint64, err error) {
 	var errs []error
 	silent := false
@@ -151,10 +151,10 @@ func launchedPod(c *v1alpha1.EtcdCluster, l plan.Launch) *corev1.Pod {
 	return pod
 }
 
-// usable returns an error unless a member may start on the claim. It is read live: the cache may be from before its
-// member was removed, and a retired volume is never started. (If it is retired right after this, raft still turns the
-// member away.) The claim must belong to the cluster of the latch, too: after a recovery, members of the lost cluster
-// must not start beside the new one, and their claims are retired only a moment later.
+// usable returns an error unless a member may start on the PVC. The PVC is read live, because the cache may predate the
+// removal of its member, and a retired volume is never started. (If it is retired right after this, raft still rejects
+// the member.) The PVC must also belong to the cluster of the latch: after a recovery, members of the lost cluster must
+// not start alongside the new one, and their PVCs are retired only a moment later.
 func usable(ctx context.Context, w *writer, l plan.Launch) error {
 	claim, latch, err := claimAndLatch(ctx, w, l.Volume)
 	if err != nil {

@@ -106,12 +106,13 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Cli
 	return e.PromoteAs(ctx, follower, rights.Root, resources.ReadRootUser(&secret).Password, s.ID)
 }
 
-// addLearner asks the other voters too when the first one refuses. Each judges by its own connections, and can take one
-// for lost that is back: a request to the member's former Pod that fails late counts against the new connection, until
-// that ends (server/etcdserver/api/rafthttp, peerStatus). After a member was killed, leaders refused for minutes.
+// addLearner also asks the other voters if the first one refuses. Each judges by its own connections, and can consider
+// a member lost that is back: a request to the member's previous Pod that fails late counts against the new connection
+// until that connection closes (server/etcdserver/api/rafthttp, peerStatus). After a member was killed, leaders refused
+// for minutes.
 //
-// Invariant: a learner does not vote, so it costs no majority whoever lets it in. A removal could: the leader's refusal
-// of one stands.
+// Invariant: a learner does not vote, so it costs no majority regardless of which member admits it. A removal could, so
+// the leader's refusal of a removal is final.
 func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, asked etcd.Client, s plan.AddLearner) error {
 	_, err := asked.AddLearner(ctx, s.PeerURL)
 	for _, m := range healthyFollowers(c) {

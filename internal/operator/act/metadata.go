@@ -13,8 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// applyMetadata brings what volumes, Secrets and ConfigMaps have from spec.inheritedMetadata up to date. A failure does
-// not hold up the others.
+// applyMetadata updates spec.inheritedMetadata on volumes, Secrets and ConfigMaps. A failure does not block the others.
 func applyMetadata(ctx context.Context, w *writer) error {
 	var errs []error
 	for _, list := range []client.ObjectList{

@@ -68,7 +68,7 @@ func (c uncachedClient) Get(
 	return c.live.Get(ctx, key, into, o...) //nolint:wrapcheck // it stands for the client
 }
 
-// setOwners changes one object after the other. A failure does not hold up the others.
+// setOwners changes the objects in sequence. A failure does not block the others.
 func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) error {
 	volumes := slices.Clone(c.Leftovers.Volumes)
 	for _, m := range c.Members {

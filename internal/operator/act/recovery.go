@@ -61,7 +61,7 @@ func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluste
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
-	// A later generation, as after any bootstrap that is begun anew.
+	// A later generation, as after any restarted bootstrap.
 	generation := c.Latch.Generation + 1
 	record, err := resources.RecoveryRecord(w.cluster, state.Recovery{
 		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
@@ -91,8 +91,8 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s plan.Salvage) e
 	return w.create(ctx, resources.SalvagePod(c, *r))
 }
 
-// switchCluster replaces the latch of the lost cluster with that of the new one, at the resource version that was
-// observed live. When the new cluster is empty, clients are cut off first.
+// switchCluster replaces the lost cluster's latch with the new cluster's, at the resource version that was observed
+// live. If the new cluster is empty, clients are cut off first.
 func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 	r := c.Underway()
 	if r == nil {
@@ -111,8 +111,8 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 }
 
 // closeClientServices makes the client Services select no Pod, and keeps their addresses. An empty cluster whose
-// bootstrap fails is bootstrapped again, so nobody may write to it before it has formed. Then applyServices opens the
-// Services again.
+// bootstrap fails is bootstrapped again, so no client may write to it before it has formed. Then applyServices opens
+// the Services again.
 func closeClientServices(ctx context.Context, w *writer) error {
 	var list corev1.ServiceList
 	if err := w.live.List(ctx, &list, client.InNamespace(w.cluster.Namespace),

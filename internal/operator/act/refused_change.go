@@ -16,11 +16,11 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// toldAfter is how long etcd has to refuse a change before people are told. A few seconds are normal: until members are
-// connected for 5 s, or a learner is in sync.
+// toldAfter is how long etcd must keep rejecting a change before that is reported. A few seconds are normal, until
+// members have been connected for 5 s or a learner is in sync.
 const toldAfter = 30 * time.Second
 
-// refusedChanges remember which change of the membership etcd refuses, and since when.
+// refusedChanges record which membership change etcd rejects, and when that began.
 type refusedChanges struct {
 	memory.PerCluster[refusedChange]
 }
@@ -30,8 +30,8 @@ type refusedChange struct {
 	first, last time.Time
 }
 
-// lasts notes a refusal, and reports whether the step has been refused for toldAfter. After a pause of that length the
-// count begins anew.
+// lasts records a refusal, and reports whether the step has been refused for toldAfter. The count restarts after a
+// pause of that length.
 func (r *refusedChanges) lasts(cluster, step string, now time.Time) bool {
 	change := r.Of(cluster)
 	if change.step != step || now.Sub(change.last) >= toldAfter {
@@ -47,7 +47,7 @@ func refusedForNow(err error) bool {
 	return errors.Is(err, etcd.ErrLater) || errors.Is(err, etcd.ErrTooManyLearners)
 }
 
-// tellRefusal turns the error into one that shows in the status, if etcd has refused the step for long.
+// tellRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long time.
 func (e *Executor) tellRefusal(c *state.Cluster, step plan.Step, err error) error {
 	cluster := client.ObjectKeyFromObject(c.Object).String()
 	if !refusedForNow(err) || !e.refusedChanges.lasts(cluster, step.String(), c.Now) {

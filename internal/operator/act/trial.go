@@ -31,11 +31,11 @@ func successor(c *state.Cluster, step plan.Step) *corev1.Pod {
 	return launchedPod(c.Object, l)
 }
 
-// try asks the API server in a dry run whether it would accept the Pod. Invariant: a running member is not stopped for
-// a Pod that Kubernetes is known to refuse. The Pod that still runs has the same name, so AlreadyExists is the best
-// answer: it comes after defaults, admission and validation (k8s.io/apiserver pkg/registry/generic/registry,
-// Store.create and DryRunnableStorage.Create). An answer that is not about the Pod, such as that of a webhook without
-// dry runs, holds up nothing. When there is no answer, the step fails: the Pod may have been refused a moment ago.
+// try checks with a dry run whether the API server would accept the Pod. Invariant: a running member is not stopped for
+// a Pod that Kubernetes is known to reject. The running Pod has the same name, so AlreadyExists is the best result: it
+// comes after defaulting, admission and validation (k8s.io/apiserver pkg/registry/generic/registry, Store.create and
+// DryRunnableStorage.Create). An error that is not about the Pod, such as from a webhook that does not support dry
+// runs, blocks nothing. If there is no response, the step fails, because the Pod may have been rejected a moment ago.
 func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step plan.Step) error {
 	if pod == nil {
 		return nil
@@ -65,7 +65,7 @@ func judge(err error, pod *corev1.Pod, step plan.Step) error {
 	}
 }
 
-// passing reports whether the API server, or a webhook that it depends on, fails or has no time at the moment.
+// passing reports whether the API server, or a webhook that it depends on, is temporarily failing or overloaded.
 func passing(err error) bool {
 	return apierrors.IsInternalError(err) || apierrors.IsServiceUnavailable(err) || apierrors.IsTimeout(err) ||
 		apierrors.IsServerTimeout(err) || apierrors.IsTooManyRequests(err)
@@ -78,7 +78,7 @@ func refusesPod(err error) bool {
 	switch {
 	case apierrors.IsInvalid(err), apierrors.IsRequestEntityTooLargeError(err), apierrors.IsUnauthorized(err),
 		strings.Contains(err.Error(), "denied the request"), strings.Contains(err.Error(), "denied request"):
-		return true // admission chooses the code, also that of its denials
+		return true // admission chooses the code, even for denials
 	case apierrors.IsBadRequest(err):
 		return !strings.Contains(err.Error(), "does not support dry run")
 	case apierrors.IsForbidden(err):
@@ -88,8 +88,8 @@ func refusesPod(err error) bool {
 	}
 }
 
-// answerOf is what the API server says, with the faults of an invalid object sorted by field. The faults of a map come
-// in random order, and the status would be written each time.
+// answerOf returns the API server's message, with the errors of an invalid object sorted by field. Errors for a map
+// come in random order, which would cause a status write each time.
 func answerOf(s metav1.Status) string {
 	if s.Details == nil || len(s.Details.Causes) < 2 {
 		return s.Message

@@ -18,8 +18,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// refusedRetry is after how long a refused size is asked for again. The operator has no right to see StorageClasses and
-// quotas, so no event says when one has changed.
+// refusedRetry is the delay before a rejected size is requested again. The operator has no permission to see
+// StorageClasses and quotas, so no event signals when one has changed.
 const refusedRetry = 5 * time.Minute
 
 // refusal is a volume size that Kubernetes refused. It is remembered, so that the operator does not ask again in every
@@ -30,7 +30,7 @@ type refusal struct {
 	err   error
 }
 
-// resizeVolumes makes the claims ask for another size. A refusal does not hold up the others.
+// resizeVolumes changes the requested size of the PVCs. One rejection does not block the others.
 func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizeVolumes) error {
 	cluster, now := w.key().String(), e.Expect.now()
 	if last := e.refusals.Of(cluster); last.size == s.Size && now.Before(last.until) {
@@ -52,15 +52,15 @@ func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluste
 		}
 	}
 	if len(refused) > 0 {
-		// One refusal says it all: the claims have the same class and ask for the same size.
+		// One rejection is enough to report: the PVCs have the same class and request the same size.
 		e.refusals.Keep(cluster, refusal{size: s.Size, until: now.Add(refusedRetry), err: refused[0]})
 		errs = append(errs, refused[0])
 	}
 	return errors.Join(errs...)
 }
 
-// lastExit is when the container on the claim's volume last ended, or now if that is later. The clock of its kubelet
-// may be ahead: if the container seemed to end after the volume had grown, the volume would grow again and again.
+// lastExit is when the container on the PVC's volume last exited, or now if that is later. Its kubelet's clock may be
+// ahead. If the container appeared to exit after the volume had grown, the volume would keep growing.
 func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
 	for _, m := range c.Members {
 		if on := m.Volume != nil && m.Volume.Name == claim && m.Pod != nil; on && m.Pod.LastExit != nil &&
@@ -71,7 +71,7 @@ func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
 	return now
 }
 
-// growthRefused says what Kubernetes refused, and what a person can do.
+// growthRefused says what Kubernetes rejected, and what an administrator can do.
 func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Claim, cause error) error {
 	was, wanted := resource.NewQuantity(claim.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
 	field := "storage.size"

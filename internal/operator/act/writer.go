@@ -49,9 +49,8 @@ func (w *writer) create(ctx context.Context, obj client.Object) error {
 	return nil
 }
 
-// change reads the object from the cache, lets mutate change it, and patches the difference. The patch carries the
-// resource version that was read, so a change by somebody else in between is a conflict. Nothing is written when
-// nothing changed.
+// change reads the object from the cache, lets mutate change it, and patches the difference. The patch includes the
+// resource version that was read, so a concurrent change is a conflict. Nothing is written if nothing changed.
 func (w *writer) change(ctx context.Context, obj client.Object, uid types.UID, mutate func()) error {
 	key := client.ObjectKeyFromObject(obj)
 	err := w.Get(ctx, key, obj)
@@ -112,9 +111,9 @@ type kept struct {
 	mend func()
 }
 
-// apply keeps an object as desired. When the desired state has changed, it uses server-side apply. When somebody else
-// has changed the object, it patches that back: server-side apply would merge lists, such as the ports of a Service,
-// with what somebody else put there.
+// apply keeps an object in its desired state. If the desired state has changed, it uses server-side apply. If another
+// client has changed the object, it reverts that with a patch, because server-side apply would merge lists, such as the
+// ports of a Service, with the other client's entries.
 func (w *writer) apply(ctx context.Context, k kept) error {
 	desired, seen := k.desired, k.seen
 	hash, err := hashOf(desired)
@@ -125,7 +124,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 	key := client.ObjectKeyFromObject(desired)
 	err = w.Get(ctx, key, seen)
 	if apierrors.IsNotFound(err) {
-		// The cache selects by label, so it does not show somebody else's object of this name.
+		// The cache selects by label, so it does not contain a foreign object of this name.
 		err = w.live.Get(ctx, key, seen)
 		if err == nil && w.cached(seen) {
 			return fmt.Errorf("%s is not in the cache yet: %w", describe(desired), errChanged)
@@ -159,7 +158,7 @@ func (w *writer) cached(o client.Object) bool {
 	return o.GetLabels()[resources.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
 }
 
-// mend patches what somebody changed.
+// mend reverts external changes with a patch.
 func (w *writer) mend(ctx context.Context, k kept) error {
 	if k.same() && equality.Semantic.DeepDerivative(k.desired.GetLabels(), k.seen.GetLabels()) &&
 		equality.Semantic.DeepDerivative(k.desired.GetAnnotations(), k.seen.GetAnnotations()) {
@@ -190,7 +189,7 @@ func (w *writer) applyNow(ctx context.Context, desired client.Object) error {
 	return nil
 }
 
-// merged is over laid over base; both stay as they are.
+// merged returns base overlaid with over, and modifies neither.
 func merged(base, over map[string]string) map[string]string {
 	out := maps.Clone(base)
 	if out == nil {

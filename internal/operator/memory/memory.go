@@ -7,7 +7,7 @@ import (
 	"sync"
 )
 
-// PerCluster is a PerObject whose keys are those of EtcdClusters.
+// PerCluster is a PerObject that is keyed by EtcdCluster.
 type PerCluster[T any] = PerObject[T]
 
 // PerObject stores one value for each Kubernetes object, by its key ("namespace/name"), until it is forgotten. The zero
@@ -17,28 +17,28 @@ type PerObject[T any] struct {
 	values map[string]T
 }
 
-// Of is what is remembered of the object; the zero value when nothing is.
+// Of returns the stored value for the object, or the zero value if there is none.
 func (p *PerObject[T]) Of(key string) T {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.values[key]
 }
 
-// All is what is remembered of each object, by its key.
+// All returns the stored values of all objects, by key.
 func (p *PerObject[T]) All() map[string]T {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return maps.Clone(p.values)
 }
 
-// Count is of how many objects something is remembered.
+// Count returns the number of objects that have a stored value.
 func (p *PerObject[T]) Count() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.values)
 }
 
-// Keep remembers the value in place of the former one.
+// Keep stores the value, replacing the previous one.
 func (p *PerObject[T]) Keep(key string, value T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -48,8 +48,8 @@ func (p *PerObject[T]) Keep(key string, value T) {
 	p.values[key] = value
 }
 
-// Change replaces what is remembered of the object. It does nothing once the object is forgotten: what goes on in the
-// background may end after that.
+// Change replaces the stored state of the object. It does nothing once the object is forgotten, because background work
+// may finish after that.
 func (p *PerObject[T]) Change(key string, change func(T) T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -58,7 +58,7 @@ func (p *PerObject[T]) Change(key string, change func(T) T) {
 	}
 }
 
-// Forget drops what is remembered of the object.
+// Forget deletes the stored value for the object.
 func (p *PerObject[T]) Forget(key string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

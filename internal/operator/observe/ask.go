@@ -38,8 +38,8 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	}
 }
 
-// ask probes all members at once, each call with a deadline of its own, and asks one of them about the cluster. It does
-// not wait for the process of a member that etcd does not list: that one is about to end, and answers slowly.
+// ask probes all members concurrently, each call with its own deadline, and queries one of them about the cluster. It
+// does not wait for the process of a member that etcd does not list, which is about to exit and responds slowly.
 func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) answers {
 	a := answers{probes: map[types.UID]state.Probe{}}
 	if c.Latch != nil {
@@ -48,7 +48,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	clients := o.clients(c, pods)
 	probing, stop := context.WithCancel(ctx)
 	probes := probeAll(probing, clients)
-	// No question goes on in the background. The next observation asks again.
+	// No request continues in the background. The next observation asks again.
 	defer func() { stop(); a.drain(probes, len(clients)) }()
 	a.collect(probes, len(clients), func() bool { return a.leads(pods) })
 	speaker := choose(pods, a)
@@ -103,7 +103,7 @@ func (a *answers) collect(results <-chan answer, total int, enough func() bool) 
 	}
 }
 
-// drain waits until the questions that were given up have ended.
+// drain waits until the abandoned requests have finished.
 func (a *answers) drain(results <-chan answer, total int) {
 	for n := len(a.probes); n < total; n++ {
 		<-results
@@ -211,7 +211,7 @@ func (a *answers) askCluster(ctx context.Context, client etcd.Client) {
 	a.etcd = e
 }
 
-// askAlarms lists the alarms. If that fails, the alarms that the members' errors speak of count as raised.
+// askAlarms lists the alarms. If that fails, the alarms mentioned in the members' errors count as raised.
 func (a *answers) askAlarms(ctx context.Context, client etcd.Client) {
 	found, err := client.Alarms(ctx)
 	if err != nil {
@@ -238,7 +238,7 @@ func (a answers) calls(alarm state.Alarm) string {
 	return alarm.Type
 }
 
-// reportedAlarms are the alarms that the members' errors speak of, in a stable order.
+// reportedAlarms are the alarms mentioned in the members' errors, in a stable order.
 func (a answers) reportedAlarms() []state.Alarm {
 	var list []state.Alarm
 	for _, p := range a.probes {

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// minorsDiffer reports whether a member runs another minor than the wanted one. Then an upgrade or downgrade is asked
-// for or under way, or was completed and is not recorded yet.
+// minorsDiffer reports whether a member runs a minor version other than the desired one. An upgrade or downgrade is
+// then requested, in progress, or complete but not recorded yet.
 func (a *answers) minorsDiffer(c *state.Cluster) bool {
 	if c.Latch != nil && state.Minor(c.Latch.Version) != state.Minor(c.Version()) {
 		return true
@@ -38,7 +38,7 @@ func (a *answers) askVersions(
 		client := clients[p.UID]
 		learner := func(m etcd.Member) bool { return m.ID == a.probes[p.UID].MemberID && m.Learner }
 		if client == nil || !a.probes[p.UID].Answered || slices.ContainsFunc(a.list, learner) {
-			continue // a learner does not tell its list; one that only takes itself for a learner is to be noticed
+			continue // a learner does not return its member list; this detects a member that only believes it is a learner
 		}
 		wg.Go(func() {
 			own, err := client.OwnMembers(ctx)

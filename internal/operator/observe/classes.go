@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readClasses finds out whether the StorageClasses exist for whose volumes Pods wait. It is only for what people are
-// told: an operator that may not read them, as one with the rights of a former release, goes on without.
+// readClasses checks whether the StorageClasses of the volumes that Pods wait for exist. This is only for messages, so
+// an operator that cannot read them, such as one with the permissions of an earlier release, continues without them.
 func (o *Observer) readClasses(ctx context.Context, c *state.Cluster) {
 	missing := map[string]bool{}
 	for _, m := range c.Members {

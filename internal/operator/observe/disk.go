@@ -52,8 +52,8 @@ func onMissingNode(c *state.Cluster, m *state.Member) bool {
 	return !exists
 }
 
-// readDisk reads a PersistentVolume; nil when it is gone, or is another one of the same name. One that seems to be gone
-// is read again live, because the cache may show that a claim is bound before it shows the PersistentVolume.
+// readDisk reads a PersistentVolume; nil if it was deleted or replaced by another of the same name. One that appears to
+// be missing is read again live, because the cache may show a bound PVC before it shows the PersistentVolume.
 func (o *Observer) readDisk(
 	ctx context.Context, reader client.Reader, v *state.Volume,
 ) (*corev1.PersistentVolume, error) {
@@ -68,7 +68,7 @@ func (o *Observer) readDisk(
 	return pv, nil
 }
 
-// boundDisk is the claim's PersistentVolume; nil when there is none.
+// boundDisk returns the PVC's PersistentVolume; nil if there is none.
 func boundDisk(ctx context.Context, reader client.Reader, v *state.Volume) (*corev1.PersistentVolume, error) {
 	var pv corev1.PersistentVolume
 	err := reader.Get(ctx, client.ObjectKey{Name: v.PersistentVolume}, &pv)
@@ -92,7 +92,7 @@ func (o *Observer) listNodes(ctx context.Context, reader client.Reader, c *state
 	var nodes []corev1.Node
 	tolerated := tolerations(c)
 	opts := client.ListOptions{}
-	live := reader == o.Live // a cache has all at once, and knows no pages
+	live := reader == o.Live // a cache returns everything at once, without pagination
 	if live {
 		opts.Limit = nodePage
 	}

@@ -20,8 +20,8 @@ func limitsNodes(c *v1alpha1.EtcdCluster) bool {
 		(len(t.Spec.NodeSelector) > 0 || t.Spec.Affinity != nil && t.Spec.Affinity.NodeAffinity != nil)
 }
 
-// tolerations are those of members. Admission may add some, for a RuntimeClass or a namespace, so those of the existing
-// Pods count as well.
+// tolerations returns the members' tolerations. Admission may add some, for a RuntimeClass or a namespace, so the
+// tolerations of the existing Pods count as well.
 func tolerations(c *state.Cluster) []corev1.Toleration {
 	var list []corev1.Toleration
 	if t := c.Object.Spec.PodTemplate; t != nil && t.Spec != nil {

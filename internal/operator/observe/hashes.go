@@ -16,8 +16,8 @@ import (
 // hashRetry is how long to wait after a failure before asking for a hash again.
 const hashRetry = 10 * time.Second
 
-// hashOf is what was hashed: the data of one process, up to a revision. Only an alarm tells that the data of a process
-// has changed, so those that stood belong to it: after another one, all hash anew.
+// hashOf identifies what was hashed: the data of one process, up to a revision. Only an alarm shows that the data of a
+// process has changed, so the active alarms are included. After a new alarm, all processes hash again.
 type hashOf struct {
 	pod       types.UID
 	container string
@@ -33,8 +33,8 @@ func (h hashOf) key() string {
 // the same. To hash a large database takes minutes, longer than a reconcile.
 type hashes map[hashOf]etcd.Hash
 
-// askHashes has every process hash its data, up to the revision that all of them have, when an alarm says that data is
-// corrupt. That goes on in the background, and its end wakes the reconciler.
+// askHashes makes every process hash its data, up to the revision that all of them have, when an alarm reports corrupt
+// data. That runs in the background, and its completion wakes the reconciler.
 func (o *Observer) askHashes(
 	cluster string, a *answers, pods []state.Pod, clients map[types.UID]etcd.Client,
 ) {
@@ -52,7 +52,7 @@ func (o *Observer) askHashes(
 	if o.hashes.Of(cluster) == nil {
 		o.hashes.Keep(cluster, hashes{}) // from now on hashes are taken in
 	}
-	o.hashes.Change(cluster, func(known hashes) hashes { // those of former processes and revisions are dropped
+	o.hashes.Change(cluster, func(known hashes) hashes { // hashes of earlier processes and revisions are dropped
 		known = maps.Clone(known)
 		maps.DeleteFunc(known, func(of hashOf, _ etcd.Hash) bool { return !slices.Contains(asked, of) })
 		return known
@@ -67,7 +67,7 @@ func (o *Observer) askHashes(
 	}
 }
 
-// beginHash has a process hash its data, unless the hash is known, is being made, or has just failed.
+// beginHash makes a process hash its data, unless the hash is known, is being computed, or has just failed.
 func (o *Observer) beginHash(cluster string, of hashOf, client etcd.Client) {
 	last := o.Operations.Of(cluster, of.key())
 	if _, done := o.hashes.Of(cluster)[of]; done || last.Err != nil && o.Now().Sub(last.Ended) < hashRetry {
@@ -82,7 +82,7 @@ func (o *Observer) beginHash(cluster string, of hashOf, client etcd.Client) {
 	})
 }
 
-// commonRevision is the latest revision that all members have that answered, apart from those called corrupt.
+// commonRevision is the latest revision that all responding members have, excluding those reported as corrupt.
 func (a *answers) commonRevision() int64 {
 	called := state.Cluster{Etcd: a.etcd}
 	common := int64(0)
@@ -94,7 +94,7 @@ func (a *answers) commonRevision() int64 {
 	return common
 }
 
-// corruptAlarms are the alarms about corrupt data that the members speak of: also while the alarms cannot be listed.
+// corruptAlarms are the corruption alarms that the members report, even while the alarms cannot be listed.
 func (a *answers) corruptAlarms() string {
 	others := func(said state.Alarm) bool { return !said.Means().DataDiffers }
 	return fmt.Sprint(slices.DeleteFunc(a.reportedAlarms(), others))

@@ -48,7 +48,7 @@ func join(c *state.Cluster, o objects, a answers) {
 	})
 }
 
-// judgeAnswer drops answers of somebody else. When a node is gone, the address of its Pod may have been given to
+// judgeAnswer drops responses from the wrong member. When a node is gone, its Pod's address may have been reassigned to
 // another Pod, of this cluster or of another one.
 func judgeAnswer(c *state.Cluster, m *state.Member) {
 	foreign := c.Etcd.ClusterID != 0 && m.Probe.ClusterID != c.Etcd.ClusterID
@@ -120,7 +120,7 @@ func membersOfData(c *state.Cluster, o objects, counts generations) {
 }
 
 // newestGenerations has the newest generation of each lineage. Generations of different lineages are not compared: a
-// later one may be left over from a recovery that was given up, and only a person can decide.
+// later one may be left over from an abandoned recovery, and only an administrator can decide.
 func newestGenerations(o objects) generations {
 	newest := generations{}
 	see := func(token string, generation int64) {
@@ -190,8 +190,8 @@ func attach(c *state.Cluster, o objects) {
 	}
 }
 
-// listedElsewhere reports whether etcd lists the ID at a peer URL that is not the slot's, because somebody moved the
-// member. Its Pod and volume are no leftovers.
+// listedElsewhere reports whether etcd lists the ID at a peer URL other than the slot's, because the member was moved.
+// Its Pod and volume are not leftovers.
 func listedElsewhere(c *state.Cluster, id uint64) bool {
 	elsewhere := func(f state.UnmanagedMember) bool { return f.ID == id }
 	return c.MemberByID(id) != nil || slices.ContainsFunc(c.Etcd.Unmanaged, elsewhere)

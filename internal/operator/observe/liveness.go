@@ -24,7 +24,7 @@ type outage struct {
 // hangs are the results of the last liveness checks.
 type hangs map[outage]state.Process
 
-// readLiveness tells hung processes from busy ones, among those that run and do not answer.
+// readLiveness distinguishes hung processes from busy ones, among those that are running but do not respond.
 func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	before, kept := o.hangs.Of(clusterKey(c)), hangs{}
 	var wg sync.WaitGroup
@@ -45,7 +45,7 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	o.hangs.Keep(clusterKey(c), kept)
 }
 
-// unbroken is since when something holds, given the same from the last check and from this one.
+// unbroken returns when a condition became true, given its start times from the last check and from this one.
 func unbroken(before, now time.Time) time.Time {
 	if before.IsZero() || now.IsZero() {
 		return now

@@ -135,8 +135,8 @@ type objects struct {
 	salvages map[string]state.Salvage
 }
 
-// removed reports whether the Pod is ending because its member was removed. Its etcd must not be asked for its status:
-// it would panic (server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner).
+// removed reports whether the Pod is terminating because its member was removed. Its etcd must not be asked for its
+// status, because it would panic (server/etcdserver/api/membership/cluster.go, IsLocalMemberLearner).
 func (o objects) removed(p state.Pod) bool {
 	return p.Terminating && (p.Retiring || slices.ContainsFunc(o.volumes, func(v state.Volume) bool {
 		return v.Name == p.Volume && v.Retired
@@ -262,7 +262,7 @@ func readDisruptionBudget(ctx context.Context, reader client.Reader, c *state.Cl
 		return fmt.Errorf("read the PodDisruptionBudget: %w", err)
 	}
 	if pdb.Labels[resources.LabelCluster] != c.Object.Name {
-		return nil // somebody else's; applying ours reports it
+		return nil // not ours; applying ours reports it
 	}
 	b := &state.DisruptionBudget{}
 	if pdb.Spec.MinAvailable != nil {
@@ -278,8 +278,8 @@ func BudgetObserved(pdb *policyv1.PodDisruptionBudget) bool {
 	return pdb.Status.ObservedGeneration >= pdb.Generation && len(pdb.Status.DisruptedPods) == 0
 }
 
-// lookForHidden looks for objects that seem to be gone by their names. An object that lost the label by which all are
-// listed is not lost data.
+// lookForHidden looks up seemingly missing objects by name. An object that lost the label used for listing is not lost
+// data.
 func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
 	for _, m := range c.Members {
 		if !m.Launched || c.Ephemeral() && m.Pod != nil || !c.Ephemeral() && m.Volume != nil {
@@ -304,8 +304,8 @@ func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
 	return nil
 }
 
-// lookForUnlisted looks for the claims of members that only the latch knows of, while etcd's list is not known. A claim
-// that lost its label is not found as a member's, but is no lost data either.
+// lookForUnlisted looks up the PVCs of members that only the latch records, while etcd's member list is unknown. A PVC
+// that lost its label is not found as a member's PVC, but it is not lost data either.
 func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error {
 	if c.Ephemeral() || !c.Formed() || c.Etcd.Listed {
 		return nil

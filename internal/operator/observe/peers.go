@@ -106,7 +106,7 @@ type reading struct {
 	window       time.Duration
 }
 
-// hearing is how much a leader had received from a peer, and since when that has not grown.
+// hearing is how much a leader had received from a peer, and when that last increased.
 type hearing struct {
 	leadership etcd.Leadership
 	connected  bool
@@ -150,9 +150,10 @@ type verdict struct {
 	stuck time.Duration
 }
 
-// judgeSilence decides which peers the leader hears. When the leader says that a connection is lost, it is. When the
-// leader says that there is one, the peer is silent only if nothing has come from it for the window up to this reading,
-// within one leadership (peers answer nobody but a leader). A peer that is not proven to be silent counts as active.
+// judgeSilence decides which peers the leader hears from. If the leader reports a connection as lost, it is. If the
+// leader reports a connection, the peer is silent only if nothing has arrived from it during the window up to this
+// reading, within one leadership (peers respond only to a leader). A peer that is not proven to be silent counts as
+// active.
 func judgeSilence(last heard, suspects []uint64, now reading) (verdicts map[uint64]verdict, kept heard) {
 	verdicts, kept = map[uint64]verdict{}, heard{}
 	for _, id := range suspects {

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// published are the certificates that were last seen in their Secrets. When all Secrets are deleted at once, the key of
-// the CA is lost together with the certificates that it signed. Members go on with their copies, but a member that
+// published are the certificates that were last seen in their Secrets. If all Secrets are deleted at once, the CA's key
+// is lost together with the certificates that it signed. Members keep running with their copies, but a member that
 // stops could not start again. So the operator publishes the certificates that it remembers, until a new CA has taken
 // over.
 type published map[state.CertificateName]pki.Pair

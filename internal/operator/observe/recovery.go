@@ -40,7 +40,7 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 	return true
 }
 
-// readRecoveries reads the records of recoveries that a person agreed to.
+// readRecoveries reads the records of recoveries that an administrator approved.
 func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
 	var records corev1.ConfigMapList
 	in = append(slices.Clone(in), client.MatchingLabels{

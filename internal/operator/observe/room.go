@@ -46,7 +46,7 @@ func asksForMore(c *state.Cluster, p *state.Pod) bool {
 func admitting(
 	ctx context.Context, reader client.Reader, c *state.Cluster, m *state.Member, nodes []corev1.Node,
 ) ([]corev1.Node, error) {
-	// A claim that is not bound yet follows the Pod to any node.
+	// A PVC that is not bound yet follows the Pod to any node.
 	var hosts []string
 	bound := m.Volume != nil && m.Volume.PersistentVolume != ""
 	if bound {

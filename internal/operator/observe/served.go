@@ -17,8 +17,8 @@ import (
 // handshakeTimeout bounds the handshake that shows which certificate a process serves.
 const handshakeTimeout = time.Second
 
-// served is what each process was last seen to serve, by the UID of its Pod. Only a process that serves something else
-// than what is published is asked again: at rest nobody is.
+// served is what each process was last seen to serve, by Pod UID. Only a process that serves something other than what
+// is published is queried again, so none is in the steady state.
 type served map[types.UID]state.Serves
 
 // readServed finds out which certificates the members serve. Only a new connection proves that a renewal has arrived.

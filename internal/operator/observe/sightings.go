@@ -22,9 +22,9 @@ type sight struct {
 // Kubernetes have none.
 type sightings map[sight]time.Time
 
-// apply replaces the times of Kubernetes at which Pods and nodes ceased to be ready by those at which this was first
-// seen. It also fills in since when Pods are known and nodes are gone. It returns the sightings that matter from now
-// on.
+// apply replaces the Kubernetes timestamps at which Pods and nodes became unready with the times at which the operator
+// first saw that. It also fills in when Pods were first seen and when nodes disappeared. It returns the sightings that
+// still matter.
 func (s sightings) apply(c *state.Cluster) sightings {
 	kept := sightings{}
 	seen := func(u sight) time.Time {

@@ -54,7 +54,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 	return nil
 }
 
-// setTrust decides what members are to trust and to demand of one another, which depends on what they do now.
+// setTrust decides what members must trust and require of each other, which depends on their current settings.
 func setTrust(c *state.Cluster) {
 	if t := c.TLS; t != nil {
 		t.AnyPeerName = resources.AcceptsAnyPeerName(c)
@@ -132,8 +132,8 @@ func authority(c *state.Cluster, secrets secretsByName, side state.Side) state.A
 	return a
 }
 
-// unreliable says why the object cannot be relied on: another object controls it, or it is being deleted; empty when it
-// can. An object that nobody controls was left by a predecessor, and is fine.
+// unreliable says why the object cannot be relied on: another object controls it, or it is being deleted. It is empty
+// otherwise. An object without a controller was left by a predecessor, and is fine.
 func unreliable(c *state.Cluster, obj client.Object) string {
 	switch owner := metav1.GetControllerOf(obj); {
 	case owner != nil && owner.UID != c.Object.UID:
@@ -217,8 +217,8 @@ func highestSlot(found objects) int {
 	return highest
 }
 
-// useCertificates gives the etcd clients the operator's certificate, and the CAs that members' certificates must come
-// from. Damaged ones are reported elsewhere, and the clients go on with the former ones.
+// useCertificates gives the etcd clients the operator's certificate, and the CAs that must have issued the members'
+// certificates. Damaged ones are reported elsewhere, and the clients keep using the previous ones.
 func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
 	cluster := clusterKey(c)
 	read := func(name state.CertificateName) (tls.Certificate, pki.Bundle, bool) {
@@ -233,8 +233,7 @@ func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
 		certificate, err := tls.X509KeyPair(pair.Cert, pair.Key)
 		return certificate, bundle, err == nil
 	}
-	// While the key of the CA is lost, nobody can replace a damaged certificate. Then another one of the same side serves
-	// as well.
+	// While the CA's key is lost, a damaged certificate cannot be replaced. Another one of the same side works too.
 	for _, name := range []state.CertificateName{
 		state.OperatorCertificate, state.ServerCertificate, state.ClientCertificate,
 	} {

@@ -43,8 +43,8 @@ func Recreated(c *state.Cluster, member, version string) (Launch, bool) {
 var cannotCreate = []string{"ErrImage", "ImagePullBackOff", "ImageInspectError", "InvalidImageName", "CreateContainer"}
 
 // stuckAfterPatch reports whether the container cannot be created since its image was changed in place, and a new Pod
-// could take the place of this one. The new Pod was never patched, so an image that is really missing causes no loop.
-// Invariant: the data is on a volume, and the member is down already.
+// could replace this one. The new Pod was never patched, so an image that is really missing causes no loop.
+// Invariant: the data is on a volume, and the member is already down.
 func stuckAfterPatch(c *state.Cluster, m state.Member) bool {
 	waits := func(reason string) bool { return strings.HasPrefix(m.Pod.Waiting, reason) }
 	return !c.Ephemeral() && m.Pod.PatchedContainer != "" && slices.ContainsFunc(cannotCreate, waits) &&

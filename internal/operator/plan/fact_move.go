@@ -63,8 +63,8 @@ func surplus(c *state.Cluster, voters []state.Member) state.Member {
 const arrival = time.Minute
 
 // arriving is how much longer to wait for an unhealthy voter to become healthy; 0 means not at all. It is loading its
-// data or has not failed yet, and removing it from a slot that stays would force another member to move there. A clock
-// that is far from that of Kubernetes causes no wait.
+// data or has not failed yet, and removing it from a slot that stays would force another member to move there. A large
+// clock skew relative to Kubernetes causes no wait.
 func arriving(c *state.Cluster, m state.Member) time.Duration {
 	p := m.Pod
 	if m.Slot >= c.Replicas() || m.Retiring() || m.Health != state.Unhealthy || p == nil || p.Terminating || p.Finished ||

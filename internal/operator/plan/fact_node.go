@@ -92,7 +92,7 @@ const admissionPause = 30 * time.Second
 
 // admissionRetryIn is the rest of that pause; 0 for a Pod that ran or may run. A kubelet rejects a Pod immediately
 // (such as OutOfcpu, NodeAffinity, UnexpectedAdmissionError), and the scheduler may well send it the next one too. A
-// clock that is far from that of Kubernetes causes no pause.
+// large clock skew relative to Kubernetes causes no pause.
 func admissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 	age := c.Now.Sub(p.Created)
 	if !p.Finished || p.LastExit != nil || p.Restarts > 0 || age.Abs() >= admissionPause {

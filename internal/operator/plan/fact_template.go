@@ -180,8 +180,8 @@ func found[K comparable, T any](c *state.Cluster, key K, find func() T) T {
 	return result
 }
 
-// differenceTo is the key of a Pod's difference to a version and the spec, and editOf that of its difference to the
-// spec.
+// differenceTo is the key of a Pod's difference from a version and the spec. editOf is the key of its difference from
+// the spec.
 type (
 	differenceTo struct {
 		pod     *state.Pod

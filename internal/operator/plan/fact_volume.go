@@ -41,8 +41,8 @@ func livingVolumes(c *state.Cluster) []state.Volume {
 	})
 }
 
-// quotaSize is the volume size from which the default quota of all members follows, in bytes: that of the smallest
-// volume, as it is there. A quota that runs ahead of an expansion would let the database fill the volume.
+// quotaSize is the volume size in bytes that determines the default quota of all members: the actual size of the
+// smallest volume. A quota that runs ahead of an expansion would let the database fill the volume.
 func quotaSize(c *state.Cluster) int64 {
 	smallest := int64(0)
 	for _, m := range c.Members {
@@ -69,8 +69,8 @@ func maxSize(c *state.Cluster) int64 {
 	return 0
 }
 
-// presentSize is the size that all volumes should have, not counting growth that is due now: the spec's, or that of the
-// largest volume. With automatic growth a PVC's request counts too, because it is the record of the growth.
+// presentSize is the size that all volumes should have, not counting growth that is due now: the size in the spec, or
+// the size of the largest volume. With automatic growth a PVC's request counts too, because it records the growth.
 func presentSize(c *state.Cluster) int64 {
 	wanted := specSize(c)
 	for _, v := range livingVolumes(c) {
@@ -156,7 +156,7 @@ func stoppedByFullVolume(m state.Member) bool {
 		(since.IsZero() || m.Pod.LastExit.At.After(since.Add(fullAgain)))
 }
 
-// growing reports whether volumes are smaller than they are to be: the quota follows once they are not.
+// growing reports whether volumes are smaller than desired. The quota is raised once they have grown.
 func growing(c *state.Cluster) bool {
 	return slices.ContainsFunc(livingVolumes(c), state.Volume.Growing)
 }
@@ -171,8 +171,9 @@ func expanding(c *state.Cluster) bool {
 // much for what a defragmentation or a snapshot writes.
 func roomBesideLog(volumeSize int64) int64 { return volumeSize - 2*resources.LogRoom(volumeSize) }
 
-// spacious reports whether volumes of the size have room for a database file of so many bytes. The log counts for more
-// on small ones, but not while members run that a former release started: its upgrade would restart them.
+// spacious reports whether volumes of the size have room for a database file of the given size. The log counts for more
+// on small volumes, but not while members that an earlier release started are running, because an operator upgrade
+// would then restart them.
 func spacious(c *state.Cluster, file, volumeSize int64) bool {
 	if volumeSize < resources.SmallestVolume && slices.ContainsFunc(c.Members, logOutgrows(c)) {
 		return file < volumeSize/5*3
@@ -197,7 +198,7 @@ func logOutgrows(c *state.Cluster) func(state.Member) bool {
 	}
 }
 
-// storageBytes is what the data of each member may take in all.
+// storageBytes is the total space for each member's data.
 func storageBytes(c *state.Cluster) int64 { return resources.StorageBytes(c.Object, quotaSize(c)) }
 
 func unretired(volumes []state.Volume) []state.Volume {

@@ -96,7 +96,7 @@ var rules = []rule{
 	{"spread", spread},                    // a hint
 	{"growing history", growingHistory},   // a warning long before writes stop
 	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
-	{"log room", logRoom},                 // a warning that holds up nothing
+	{"log room", logRoom},                 // a warning that blocks nothing
 }
 
 // rule examines the cluster and adds to the decision.

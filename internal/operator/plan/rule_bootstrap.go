@@ -183,8 +183,8 @@ func misplaced(c *state.Cluster, v *state.Volume) bool {
 		(wanted == "" || v.ActualStorageClass != wanted)
 }
 
-// clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only beside a
-// latch of a later one, which replaced it while no quorum had ever been seen.
+// clearEarlierGenerations deletes what a failed bootstrap left. Invariant: an earlier generation exists only together
+// with the latch of a later one, which replaced it while no quorum had ever been seen.
 func clearEarlierGenerations(w *walk) {
 	for _, p := range w.c.Leftovers.Pods {
 		if p.Generation < w.c.Latch.Generation && !p.Terminating {

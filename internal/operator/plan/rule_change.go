@@ -40,7 +40,7 @@ func changeMembers(w *walk) {
 	w.wait(n.activity, changesLeft(c, m, changing))
 }
 
-// changesLeft says what is done to the member and why, and who comes after it.
+// changesLeft says what is done to the member and why, and which members follow.
 func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) string {
 	n, fate := nextNeed(c, m), "will be restarted"
 	if n.how == moved {

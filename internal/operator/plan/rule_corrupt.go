@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// alarms stops changes of the membership while etcd raises an alarm, other than that of a full quota.
+// alarms blocks membership changes while etcd has an alarm other than a full quota.
 func alarms(w *walk) {
 	for _, a := range w.c.Etcd.Alarms {
 		switch means := a.Means(); {
@@ -21,9 +21,9 @@ func alarms(w *walk) {
 	}
 }
 
-// unknownAlarm answers an alarm that is newer than this operator. What it says may be about the data of any member, so
-// no volume is deleted, and no member is removed, moved or restarted that is not lost. Members that are lost or missing
-// are replaced all the same: that takes no data away.
+// unknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no volume
+// is deleted, and no member is removed, moved or restarted unless it is lost. Lost or missing members are still
+// replaced, because that destroys no data.
 func (w *walk) unknownAlarm(a state.Alarm) {
 	c, forbidden := w.c, membership|cleanup
 	if c.Learner() != nil || len(c.Voters()) < c.Replicas() ||

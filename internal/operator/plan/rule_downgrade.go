@@ -47,7 +47,7 @@ func mayDowngrade(c *state.Cluster) bool {
 		nextMinor(c.Version()) == c.Etcd.ClusterVersion && refuseDowngrade(c) == nil && joining(c) == ""
 }
 
-// joining says why a member is to be added, or is on its way; empty when none is.
+// joining says why a member must be added or is being added; empty if none is.
 func joining(c *state.Cluster) string {
 	if l := c.Learner(); l != nil {
 		return l.Name + " is a learner"

@@ -44,7 +44,7 @@ func noMemberMoves(c *state.Cluster) bool {
 	return c.Formed() && c.Etcd.Listed && len(c.Voters()) >= c.Replicas() && !moving
 }
 
-// serviceSlots are the slots that clients reach by a name of their own: those of the voters.
+// serviceSlots are the slots that clients reach by an individual name, which are the voters' slots.
 func serviceSlots(c *state.Cluster) []int {
 	if !c.Formed() {
 		return nil

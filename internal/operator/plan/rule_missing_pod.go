@@ -101,8 +101,8 @@ func (w *walk) removable(m state.Member) bool {
 	return w.c.Etcd.Listed && replaceable(w.c, m) && w.project(quorum.Remove, m.ID).Allowed
 }
 
-// dismisses reports whether scaling down is about to remove a voter that has no Pod: the start of one, which may be
-// refused for long, because of a quota for example, does not hold that up.
+// dismisses reports whether scaling down is about to remove a voter that has no Pod. Creating its Pod may be rejected
+// for a long time, for example by a quota, and must not block the removal.
 func (w *walk) dismisses() bool {
 	voters := w.c.Voters()
 	if !w.c.Etcd.Listed || len(voters) <= goal(w.c) || w.forbidden&membership != 0 {

@@ -149,7 +149,7 @@ func unconfirmedAdvice(loss state.QuorumLoss, confirmed []string) string {
 		strings.Join(names, ", ")
 }
 
-// LossPlan is what the recovery does, in sentences.
+// LossPlan describes what the recovery does, in full sentences.
 func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 	plan := []string{"All member Pods are stopped. No volume is deleted or changed: all PVCs are kept."}
 	if len(loss.Survivors) > 0 {

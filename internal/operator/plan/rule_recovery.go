@@ -20,7 +20,7 @@ func recovery(w *walk) {
 		return
 	}
 	for _, s := range c.GivenUp {
-		if !s.Terminating { // Invariant: it holds no data, and what it writes to no cluster starts from.
+		if !s.Terminating { // Invariant: it holds no data, and no cluster starts from what it writes to.
 			w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
 		}
 	}
@@ -210,7 +210,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 // reports whether there is still something to do.
 func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	t := w.c.TLS
-	if t == nil || !t.Managed || r.Restore != nil { // who trusted the former cluster may go on with this one
+	if t == nil || !t.Managed || r.Restore != nil { // clients that trusted the previous cluster can keep using this one
 		return false
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
@@ -229,8 +229,8 @@ func superseded(c *state.Cluster, r *state.Recovery) bool {
 	return !r.Switched(c.Latch) && r != c.Underway() && slices.ContainsFunc(c.Recoveries, follows)
 }
 
-// concludeRecovery tidies up after the switch. Former volumes can turn up after it has finished: they count as those of
-// a superseded recovery until that has finished, too.
+// concludeRecovery cleans up after the switch. Old volumes can appear after it has finished. They count as volumes of a
+// superseded recovery until that has finished too.
 func (w *walk) concludeRecovery(r *state.Recovery) {
 	var keep []string
 	for _, v := range r.Former {

@@ -41,7 +41,7 @@ func addBeforeMove(w *walk) {
 const podFollows = 10 * time.Second
 
 // podMayFollowIn is how much longer to wait for that. Without its Pod the member is replaced in its own slot, which
-// copies the data once; a move copies it twice. A clock that is far from that of Kubernetes causes no wait.
+// copies the data once; a move copies it twice. A large clock skew relative to Kubernetes causes no wait.
 func podMayFollowIn(c *state.Cluster, m state.Member) time.Duration {
 	if m.Volume == nil || !m.Volume.Terminating || len(c.Voters()) == 1 {
 		return 0
@@ -61,7 +61,7 @@ func slotInPlaceOf(c *state.Cluster, m state.Member) int {
 	return c.FreeSlot()
 }
 
-// scaleDown removes voters that are too many, one at a time.
+// scaleDown removes excess voters, one at a time.
 func scaleDown(w *walk) {
 	c := w.c
 	if !c.Etcd.Listed {
@@ -110,8 +110,8 @@ func (w *walk) mayLinger(m state.Member) bool {
 	return without.Allowed && without.FailureTolerance() <= w.project(quorum.None, 0).FailureTolerance()
 }
 
-// removeMover removes the voter that is to be moved, now that there is one more than wanted. Invariant: all others are
-// proven healthy, ready and there to stay.
+// removeMover removes the voter that is being moved, now that there is one more than desired. Invariant: all others are
+// proven healthy and ready, and none of them is leaving.
 func (w *walk) removeMover(m state.Member) {
 	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) {
 		w.remove(m, n.activity, n.why)

@@ -37,8 +37,8 @@ func untrusting(w *walk) {
 	}
 }
 
-// renewing reports whether a member that is ready serves another certificate than the one that is published. The
-// kubelet brings that, within two minutes at the latest.
+// renewing reports whether a ready member serves a certificate other than the published one. The kubelet delivers the
+// new one within two minutes.
 func renewing(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Pod != nil && m.Pod.Ready && !m.Pod.Terminating && !c.TLS.Served(m)

@@ -56,7 +56,7 @@ func (w *walk) minAvailable() int {
 	case teachesLearner(w.c):
 		return 1
 	case voters > 1 && w.c.DataDiffers():
-		return voters // one that is evicted may not start again beside other data, and cannot be compared anymore
+		return voters // an evicted member may not restart alongside different data, and could no longer be compared
 	default:
 		return protectedMajority(voters)
 	}
@@ -113,7 +113,7 @@ func teachesLearner(c *state.Cluster) bool {
 // promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
 const budgetLead = 15 * time.Second
 
-// justBegan reports whether the learner in the Pod runs for the first time, and not for long.
+// justBegan reports whether the learner in the Pod recently started for the first time.
 func justBegan(p *state.Pod) bool {
 	return p != nil && p.Running && p.Restarts == 0 && p.RunningFor < budgetLead
 }

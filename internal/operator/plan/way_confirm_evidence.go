@@ -48,8 +48,8 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	return true
 }
 
-// confirmation is the inspection of the survivor's volume after all Pods of the lost cluster had ended; nil when there
-// is none.
+// confirmation is the inspection of the survivor's volume after all Pods of the lost cluster had terminated; nil if
+// there is none.
 func confirmation(c *state.Cluster, r *state.Recovery, s state.Survivor) *state.Inspection {
 	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool {
 		return i.Confirms == r.To && i.Volume == s.Volume && i.VolumeUID == s.VolumeUID

@@ -132,7 +132,7 @@ func (s *Source) forget(uid types.UID) {
 	}
 }
 
-// Metrics reads what a member measures.
+// Metrics reads a member's metrics.
 func (s *Source) Metrics(ctx context.Context, pod *corev1.Pod) (map[string]*dto.MetricFamily, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
@@ -149,10 +149,10 @@ func (s *Source) Metrics(ctx context.Context, pod *corev1.Pod) (map[string]*dto.
 	return metrics.Parse(body)
 }
 
-// value is that of a metric without labels; 0 when there is none.
+// value returns the value of a metric without labels, or 0 if there is none.
 func value(families map[string]*dto.MetricFamily, name string) float64 { return Sum(families[name]) }
 
-// Sum adds up what a metric has for all its labels.
+// Sum adds up a metric's values across all labels.
 func Sum(family *dto.MetricFamily) float64 {
 	sum := 0.0
 	for _, m := range family.GetMetric() {

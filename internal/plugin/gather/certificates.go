@@ -31,7 +31,7 @@ type endOfCertificate struct {
 // Credentials are a client's TLS files, as in the Secret NAME-client-tls.
 type Credentials struct {
 	CA, Certificate, Key []byte
-	// User and Password are those of an EtcdUser with a password.
+	// User and Password are the credentials of an EtcdUser that has a password.
 	User, Password string
 }
 

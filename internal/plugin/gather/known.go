@@ -23,9 +23,9 @@ import (
 )
 
 const (
-	// patience bounds each question.
+	// patience is the timeout of each request.
 	patience = 10 * time.Second
-	// operatorNamespace is where the operator is, unless somebody has chosen another one.
+	// operatorNamespace is the operator's default namespace.
 	operatorNamespace = "quorate-system"
 )
 
@@ -69,7 +69,7 @@ func (s *Source) clusters(ctx context.Context, scope Scope) ([]v1alpha1.EtcdClus
 	return list.Items, nil
 }
 
-// reading collects what several questions find out at the same time.
+// reading collects the results of several concurrent requests.
 type reading struct {
 	source *Source
 	scope  Scope
@@ -116,7 +116,7 @@ func Why(err error) string {
 	}
 }
 
-// of selects what belongs to the clusters that are looked at.
+// of selects the objects of the clusters being viewed.
 func (r *reading) of() []client.ListOption {
 	options := []client.ListOption{client.InNamespace(r.scope.Namespace)}
 	if r.scope.Name != "" {
@@ -153,7 +153,7 @@ func (r *reading) archives(ctx context.Context) {
 	r.known.Archives = list.Items
 }
 
-// users are read in the namespaces that the one cluster permits. So nobody needs a right in all namespaces.
+// users are read in the namespaces that the cluster permits, so no cluster-wide permission is needed.
 func (r *reading) users(ctx context.Context) {
 	if r.scope.Name == "" || r.known.Clusters[0].Spec.Access == nil {
 		return

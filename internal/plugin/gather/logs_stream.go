@@ -9,7 +9,7 @@ import (
 	"k8s.io/client-go/kubernetes/scheme"
 )
 
-// LogStream reads a container's log as it comes. With Follow it ends with the container, or with the context.
+// LogStream streams a container's log. With Follow, it stops when the container exits or the context is canceled.
 func (s *Source) LogStream(ctx context.Context, pod *corev1.Pod, options *corev1.PodLogOptions) (io.ReadCloser, error) {
 	core, err := s.Core()
 	if err != nil {

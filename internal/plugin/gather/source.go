@@ -38,7 +38,7 @@ func NewSource(config *rest.Config) (*Source, error) {
 		Config: rest.CopyConfig(config), open: map[types.UID]*Forward{},
 		certificates: map[types.UID]endOfCertificate{},
 	}
-	// A view asks for ten things at once.
+	// A view sends ten requests at once.
 	s.Config.QPS, s.Config.Burst = 50, 100
 	s.Config.Wrap(func(next http.RoundTripper) http.RoundTripper { return clock{source: s, next: next} })
 	scheme := runtime.NewScheme()
@@ -54,7 +54,7 @@ func NewSource(config *rest.Config) (*Source, error) {
 	return s, nil
 }
 
-// mapper knows where the kinds are, so that nobody has to be asked for it.
+// mapper has a static mapping of the kinds, so that no API discovery is needed.
 func mapper(scheme *runtime.Scheme) meta.RESTMapper {
 	m := meta.NewDefaultRESTMapper(scheme.PrioritizedVersionsAllGroups())
 	for kind := range scheme.AllKnownTypes() {
@@ -87,7 +87,7 @@ type clock struct {
 	next   http.RoundTripper
 }
 
-// tolerated is a difference that comes from the seconds in which the API server tells its time, and from the way.
+// tolerated is the difference caused by the one-second resolution of the API server's time, and by network latency.
 const tolerated = 3 * time.Second
 
 // RoundTrip implements http.RoundTripper.

@@ -78,7 +78,7 @@ func (s *Server) isOnce(path string) bool {
 	return once != nil && subtle.ConstantTimeCompare([]byte(path), []byte(*once)) == 1 && s.once.CompareAndSwap(once, nil)
 }
 
-// loopback reports whether the Host header names this machine. The port may be another one: that of an SSH tunnel.
+// loopback reports whether the Host header names this machine. The port may differ, as with an SSH tunnel.
 func loopback(host string) bool {
 	if name, _, err := net.SplitHostPort(host); err == nil {
 		host = name
@@ -91,7 +91,7 @@ func loopback(host string) bool {
 	}
 }
 
-// protect has the browser run, load and show nothing but what comes from here, and tell nobody the address.
+// protect makes the browser run, load and show only content from this server, and never reveal the address.
 func protect(h http.Header) {
 	h.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; connect-src 'self'; "+
 		"img-src data:; base-uri 'none'; form-action 'none'; frame-ancestors 'none'")
@@ -108,7 +108,7 @@ func file(kind string, content []byte) http.HandlerFunc {
 	}
 }
 
-// look reads a page anew. What was read last stays when nothing can be read, and the page says so.
+// look refreshes a page. If nothing can be read, the previous content stays, and the page says so.
 func (s *Server) look(ctx context.Context, was page.Page) page.Page {
 	overview, err := s.Look(ctx, was.Place)
 	switch {

@@ -16,7 +16,7 @@ const (
 	nothingToDo = "nothing to do"
 	// NothingUrgent is the advice next to a remark from the operator, which may recommend something.
 	NothingUrgent = "nothing urgent"
-	// AsTold is the advice when the message has it.
+	// AsTold is the advice to show when the message already contains the instructions.
 	AsTold = "follow the instructions in the message"
 	// patience is how long quorum may be lost before action is required. Restarting members are back by then.
 	patience = time.Minute
@@ -53,10 +53,10 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	}
 }
 
-// tell takes over what a condition says.
+// tell copies the details of a condition.
 func (c *Cluster) tell(cond metav1.Condition) { c.Reason, c.Message = cond.Reason, cond.Message }
 
-// explains reports whether what the operator does or waits for says more than that nobody is served.
+// explains reports whether the operator's current action or wait says more than that no client is served.
 func explains(progressing, available metav1.Condition) bool {
 	return progressing.Status == metav1.ConditionTrue && progressing.Message != "" &&
 		available.Reason != v1alpha1.ReasonHibernated

@@ -83,7 +83,7 @@ func (d Database) String() string {
 	return size + " of " + quota
 }
 
-// members are those of the status, those of which only a Pod is known, and those that are lost.
+// members are the members in the status, those known only by their Pod, and those that are lost.
 func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 	list := []Member{}
 	_, silent := silentSince(k, obj)
@@ -151,8 +151,8 @@ func claimOf(pod *corev1.Pod) string {
 // mostEndpoints is how many the status has at most.
 const mostEndpoints = 16
 
-// lost are the members of which nothing is left, while too few are there for etcd to list them. The plan of a recovery
-// names them, or clients still have their endpoints.
+// lost are the members of which nothing remains, while too few are running for etcd to list them. They are named by a
+// recovery plan, or by the endpoints that clients still have.
 func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 	var list []Member
 	add := func(m Member) {
@@ -205,7 +205,7 @@ func podReady(pod *corev1.Pod) bool {
 	})
 }
 
-// with adds what Pod, node, volume and the member itself tell.
+// with adds the information from the Pod, the node, the volume and the member itself.
 func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member {
 	if pod != nil {
 		m.Node = cmp.Or(pod.Spec.NodeName, m.Node)
@@ -250,7 +250,7 @@ func answerOf(k Known, obj *v1alpha1.EtcdCluster, member string) *Answer {
 	return nil
 }
 
-// listen takes over what the member said of itself.
+// listen copies what the member reported about itself.
 func (m *Member) listen(a *Answer, pod *corev1.Pod) {
 	m.Version = cmp.Or(a.Version, m.Version)
 	if a.Size > 0 {
@@ -269,7 +269,7 @@ func quotaOf(pod *corev1.Pod) int64 {
 	for _, container := range pod.Spec.Containers {
 		for _, arg := range container.Args {
 			if value, found := strings.CutPrefix(arg, "--quota-backend-bytes="); found {
-				quota, _ := resource.ParseQuantity(value) // 0 when somebody else wrote something else
+				quota, _ := resource.ParseQuantity(value) // 0 if it was overwritten with something else
 				return quota.Value()
 			}
 		}
@@ -297,7 +297,7 @@ func setLeader(k Known, obj *v1alpha1.EtcdCluster, list []Member) {
 	}
 }
 
-// setLag compares what members have applied with the highest entry of which one of them knows that a majority has it.
+// setLag compares what members have applied with the highest entry that any of them knows to be committed.
 func setLag(k Known, obj *v1alpha1.EtcdCluster, list []Member) {
 	committed := int64(0)
 	for _, a := range k.Answers {

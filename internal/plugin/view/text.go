@@ -9,7 +9,7 @@ import (
 	"unicode/utf8"
 )
 
-// shownRecent is how many happenings the text has: it is to fit on a screen.
+// shownRecent is how many events the text shows, so that it fits on a screen.
 const shownRecent = 5
 
 // unknown stands for what could not be found out.
@@ -37,7 +37,7 @@ func (c Cluster) Text(now time.Time, width int) string {
 	return b.String()
 }
 
-// writeAnswer tells what happens, and whether a person has to act.
+// writeAnswer writes what is happening, and whether an administrator must act.
 func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	lead := "  " + c.when(now)
 	if c.Act {
@@ -64,7 +64,7 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	}
 }
 
-// when tells since when, and until when.
+// when describes the start and end times.
 func (c Cluster) when(now time.Time) string {
 	switch {
 	case c.Since == nil:
@@ -128,7 +128,7 @@ func (m Member) row(now time.Time) []string {
 	}
 }
 
-// writePast tells what can be restored and what happened lately.
+// writePast writes what can be restored and what happened recently.
 func (c Cluster) writePast(b *strings.Builder, now time.Time, width int) {
 	if len(c.Archives)+len(c.Recent) > 0 {
 		b.WriteString("\n")

@@ -28,7 +28,7 @@ type Known struct {
 	Events []corev1.Event
 	// Answers are the members' own metrics.
 	Answers []Answer
-	// Operator is nil if the user cannot tell whether the operator is running.
+	// Operator is nil if the user cannot determine whether the operator is running.
 	Operator *Operator
 	Unread   []Gap
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-// Root is a CA of somebody else that signs CAs below it, unlike those that pki.NewCA makes.
+// Root is a third-party CA that can sign intermediate CAs, unlike the CAs that pki.NewCA creates.
 func Root(t testing.TB, name string, now time.Time, lifetime time.Duration) pki.Pair {
 	t.Helper()
 	return Sign(t, pki.Pair{}, authority(name, now, lifetime))
@@ -34,8 +34,8 @@ func authority(name string, now time.Time, lifetime time.Duration) *x509.Certifi
 	}
 }
 
-// Sign has the CA sign what it is asked, as others do: pki.Issue never lets a certificate outlive its CA. Without a CA
-// the certificate signs itself.
+// Sign makes the CA sign exactly what is requested, as third-party CAs do, whereas pki.Issue never lets a certificate
+// outlive its CA. Without a CA the certificate is self-signed.
 func Sign(t testing.TB, ca pki.Pair, template *x509.Certificate) pki.Pair {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)

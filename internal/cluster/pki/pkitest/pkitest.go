@@ -1,4 +1,4 @@
-// Package pkitest makes certificates for tests, and looks for private keys in texts that must not hold any.
+// Package pkitest creates certificates for tests, and detects private keys in text that must not contain any.
 package pkitest
 
 import (
@@ -19,7 +19,7 @@ import (
 
 const caLifetime = 10 * 365 * 24 * time.Hour
 
-// CA is a new certificate authority that lives for ten years.
+// CA returns a new certificate authority that is valid for ten years.
 func CA(t testing.TB, name string, now time.Time) pki.Pair {
 	t.Helper()
 	ca, err := pki.NewCA(name, now, caLifetime)
@@ -29,7 +29,7 @@ func CA(t testing.TB, name string, now time.Time) pki.Pair {
 	return ca
 }
 
-// Issue issues the certificate that is requested.
+// Issue issues the requested certificate.
 func Issue(t testing.TB, ca pki.Pair, r pki.Request, now time.Time) pki.Pair {
 	t.Helper()
 	pair, err := pki.Issue(ca, r, now)
@@ -39,7 +39,7 @@ func Issue(t testing.TB, ca pki.Pair, r pki.Request, now time.Time) pki.Pair {
 	return pair
 }
 
-// Leaf is a certificate for servers and clients at the names, valid for a day.
+// Leaf returns a server and client certificate for the names, valid for a day.
 func Leaf(t testing.TB, ca pki.Pair, now time.Time, names ...string) pki.Pair {
 	t.Helper()
 	return Issue(t, ca, pki.Request{
@@ -57,7 +57,7 @@ func Certificate(t testing.TB, p pki.Pair) *x509.Certificate {
 	return cert
 }
 
-// Bundle is what somebody trusts who trusts the CAs.
+// Bundle returns the trust bundle of the CAs.
 func Bundle(t testing.TB, cas ...pki.Pair) pki.Bundle {
 	t.Helper()
 	var bundle pki.Bundle
@@ -67,8 +67,8 @@ func Bundle(t testing.TB, cas ...pki.Pair) pki.Bundle {
 	return bundle
 }
 
-// Leak is how the text shows the private key, which is an ECDSA key of PKCS #8 as PEM; empty when it does not.
-// It knows the key as text, as bytes in each notation of fmt, and as JSON.
+// Leak describes how the text reveals the private key, a PEM-encoded ECDSA key in PKCS #8; empty if it does not. It
+// recognizes the key as text, as bytes in every fmt notation, and as JSON.
 func Leak(text string, keyPEM []byte) string {
 	block, _ := pem.Decode(keyPEM)
 	if block == nil {

@@ -40,7 +40,7 @@ type Builder struct {
 	serial      int
 }
 
-// Fresh is an EtcdCluster that was just created: Kubernetes holds nothing of it yet.
+// Fresh returns an EtcdCluster that was just created and has no Kubernetes objects yet.
 func Fresh() *Builder {
 	return &Builder{c: &state.Cluster{
 		Now:            Now,
@@ -69,7 +69,8 @@ func Bootstrap(size int) *Builder {
 	return b
 }
 
-// Formed is a cluster at rest: all voters are healthy and sealed, demo-0 leads, and the budget is observed.
+// Formed returns a cluster in a steady state: all voters are healthy and sealed, demo-0 is the leader, and the budget
+// is observed.
 func Formed(voters int) *Builder {
 	b := Bootstrap(voters)
 	for slot := range voters {
@@ -107,7 +108,7 @@ func (b *Builder) MakeEphemeral() *Builder {
 	return b
 }
 
-// Build assesses the health of the members and hands the observation out.
+// Build assesses the health of the members and returns the observation.
 func (b *Builder) Build() *state.Cluster {
 	slices.SortStableFunc(b.c.Members, func(a, b state.Member) int { return cmp.Compare(a.Slot, b.Slot) })
 	b.c.Assess()
@@ -144,7 +145,7 @@ func (b *Builder) ClusterVersion(minor string) *Builder {
 	return b
 }
 
-// Leader makes all members that answer name this one as the leader.
+// Leader makes all responding members report this member as the leader.
 func (b *Builder) Leader(slot int) *Builder {
 	id := b.ID(slot)
 	for i := range b.c.Members {
@@ -155,8 +156,8 @@ func (b *Builder) Leader(slot int) *Builder {
 	return b
 }
 
-// Unlisted makes etcd silent about the whole: no majority serves. The members are then those whose data is there, and
-// what the list would tell of them is not known; those that run know no leader.
+// Unlisted makes etcd's member list unavailable, as when no majority serves. The members are then derived from the
+// existing data, their details from the list are unknown, and running members have no leader.
 func (b *Builder) Unlisted() *Builder {
 	b.c.Etcd = state.Etcd{ClusterID: b.c.Etcd.ClusterID, Err: "no voter answers"}
 	b.c.Members = slices.DeleteFunc(b.c.Members, func(m state.Member) bool {
@@ -169,13 +170,13 @@ func (b *Builder) Unlisted() *Builder {
 	return b
 }
 
-// NotServing makes the linearizable read fail, right after the list succeeded: the majority is just being lost.
+// NotServing makes the linearizable read fail right after the list succeeded, as when quorum has just been lost.
 func (b *Builder) NotServing() *Builder {
 	b.c.Etcd.Serving, b.c.Etcd.Err = false, "context deadline exceeded"
 	return b
 }
 
-// LatchLost removes the latch: the members are then those whose data is there, and no list is trusted.
+// LatchLost removes the latch. The members are then derived from the existing data, and no list is trusted.
 func (b *Builder) LatchLost() *Builder {
 	listed := b.c.Etcd
 	b.Unlisted()
@@ -187,12 +188,12 @@ func (b *Builder) LatchLost() *Builder {
 	return b
 }
 
-// Leftover adds the Pod and volume of a member that etcd listed once: retired is what its volume records.
+// Leftover adds the Pod and volume of a former member. The argument retired is what its volume records.
 func (b *Builder) Leftover(slot int, retired bool) *Builder {
 	return b.LeftoverPod(slot).LeftoverVolume(slot, retired)
 }
 
-// LeftoverPod adds the Pod of a member that etcd listed as a voter once.
+// LeftoverPod adds the Pod of a former voter.
 func (b *Builder) LeftoverPod(slot int) *Builder {
 	m := state.Member{Slot: slot, Name: resources.MemberName(Name, slot), ID: formerID(slot)}
 	p := b.pod(m)
@@ -202,7 +203,7 @@ func (b *Builder) LeftoverPod(slot int) *Builder {
 	return b
 }
 
-// LeftoverVolume adds the volume of a member that etcd listed as a voter once.
+// LeftoverVolume adds the volume of a former voter.
 func (b *Builder) LeftoverVolume(slot int, retired bool) *Builder {
 	v := b.volume(state.Member{Slot: slot, Name: resources.MemberName(Name, slot), ID: formerID(slot)})
 	v.Started, v.Retiring, v.Retired = true, !retired, retired

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// WipedLog is how etcd's log ends when a sealed member finds its volume empty.
+// WipedLog is the end of etcd's log when a sealed member finds its volume empty.
 const WipedLog = "bootstrap failed: cannot fetch cluster info from peer urls: could not retrieve cluster information"
 
 // Learner adds a member that etcd lists as a learner; it has no volume and no Pod yet.
@@ -52,7 +52,7 @@ func (b *Builder) Run(slots ...int) *Builder {
 	})
 }
 
-// Serving makes etcd answer linearizably: it lists all members, and those that run as started.
+// Serving makes etcd serve linearizable requests. It lists all members, and reports the running ones as started.
 func (b *Builder) Serving() *Builder {
 	b.c.Etcd.Listed, b.c.Etcd.Serving, b.c.Etcd.Err = true, true, ""
 	for i := range b.c.Members {
@@ -75,12 +75,12 @@ func (b *Builder) Seal(slots ...int) *Builder {
 	})
 }
 
-// NoPod takes the members' Pods away.
+// NoPod removes the members' Pods.
 func (b *Builder) NoPod(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) { m.Pod, m.Probe, m.Serves = nil, state.Probe{}, state.Serves{} })
 }
 
-// NoVolume takes the members' volumes away.
+// NoVolume removes the members' volumes.
 func (b *Builder) NoVolume(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) { m.Volume = nil })
 }
@@ -99,29 +99,29 @@ func (b *Builder) Wipe(slots ...int) *Builder {
 	return b.Crash(slots...).each(slots, func(m *state.Member) { m.Pod.LastExit.Message = WipedLog })
 }
 
-// Unreachable makes the members' Pods ready, but not answer the operator.
+// Unreachable makes the members' Pods ready but unreachable for the operator.
 func (b *Builder) Unreachable(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
 		m.Pod.Running, m.Pod.Ready, m.Probe = true, true, state.Probe{Err: "context deadline exceeded"}
 	})
 }
 
-// Terminate has the members' Pods deleted; their containers still run.
+// Terminate marks the members' Pods as being deleted. Their containers are still running.
 func (b *Builder) Terminate(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) { m.Pod.Terminating = true })
 }
 
-// Finish ends the members' Pods for good: evicted by the kubelet, for example.
+// Finish terminates the members' Pods permanently, as an eviction by the kubelet does.
 func (b *Builder) Finish(slots ...int) *Builder {
 	return b.Crash(slots...).each(slots, func(m *state.Member) { m.Pod.Finished, m.Pod.Waiting = true, "Evicted" })
 }
 
-// Outdate makes the members' Pods those of an older template, from before the user asked for a restart.
+// Outdate gives the members' Pods an older template, from before the user requested a restart.
 func (b *Builder) Outdate(slots ...int) *Builder {
 	return b.Template(func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = new("earlier") }, slots...)
 }
 
-// Template makes the members' Pods those of a template that differs from the present one like this.
+// Template gives the members' Pods a template with the given differences from the current one.
 func (b *Builder) Template(differs func(*v1alpha1.EtcdClusterSpec), slots ...int) *Builder {
 	c := b.c.Object.DeepCopy()
 	differs(&c.Spec)
@@ -158,10 +158,10 @@ func (b *Builder) Member(slot int, change func(*state.Member)) *Builder {
 	return b.each([]int{slot}, change)
 }
 
-// PeerURL is the peer URL of a slot of a built cluster that speaks plain text.
+// PeerURL returns the peer URL of a slot in a built cluster without TLS.
 func PeerURL(slot int) string { return resources.PeerURL(Fresh().c.Object, slot) }
 
-// List is etcd's --initial-cluster of these slots of a built cluster that speaks plain text.
+// List returns etcd's --initial-cluster for these slots in a built cluster without TLS.
 func List(slots ...int) string { return Fresh().List(slots...) }
 
 // List is etcd's --initial-cluster of these slots.
@@ -242,7 +242,7 @@ func (b *Builder) args(
 	}, state.Start{AnyPeerName: b.c.TLS != nil && b.c.TLS.AnyPeerName})
 }
 
-// list that a member starts with before it is sealed: the bootstrap's, or for a learner that of all members.
+// list returns the members that a member starts with before it is sealed: the bootstrap's, or all for a learner.
 func (b *Builder) list(m state.Member) string {
 	if !m.Learner && b.c.Latch != nil {
 		return b.c.Latch.InitialCluster

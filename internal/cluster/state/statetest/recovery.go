@@ -10,13 +10,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// OperatorImage is the image of the operator that looks after a built cluster, once Lose was called.
+// OperatorImage is the operator image of a built cluster after Lose was called.
 const OperatorImage = "quorate.dev/quorate:test"
 
-// NewToken is the token of the cluster that takes a lost one's place.
+// NewToken is the token of the cluster that replaces a lost one.
 const NewToken = "new-2"
 
-// Lose takes the volumes and Pods of members away for ever, so that no majority serves. The others run for long.
+// Lose permanently removes the members' volumes and Pods, so that quorum is lost. The other members have been running
+// for a long time.
 func (b *Builder) Lose(slots ...int) *Builder {
 	b.NoPod(slots...).NoVolume(slots...).Unlisted()
 	b.c.OperatorImage = OperatorImage
@@ -28,7 +29,7 @@ func (b *Builder) Lose(slots ...int) *Builder {
 	return b
 }
 
-// Inspect has the volumes of members read just now: the log of each ends with this term and index, and names the voters
+// Inspect adds a fresh inspection of the members' volumes. Each log has this last term and index, and lists the voters
 // of the bootstrap.
 func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 	m := b.member(slot)
@@ -50,19 +51,19 @@ func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 	return b
 }
 
-// Report changes what the last inspection told.
+// Report changes the result of the last inspection.
 func (b *Builder) Report(change func(*state.Inspection)) *Builder {
 	change(&b.c.Inspections[len(b.c.Inspections)-1])
 	return b
 }
 
-// Consent agrees to a quorum loss.
+// Consent approves the recovery from a quorum loss.
 func (b *Builder) Consent(lossID string, confirm ...string) *Builder {
 	b.c.Object.Spec.Recovery = &v1alpha1.RecoverySpec{QuorumLossID: lossID, ConfirmMissing: confirm}
 	return b
 }
 
-// Recover records the recovery from a loss that was agreed to.
+// Recover records the recovery from an approved loss.
 func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 	size := 1
 	if loss.Chosen == 0 {
@@ -83,13 +84,13 @@ func (b *Builder) Restoring(restore *state.Restore) *Builder {
 	})
 }
 
-// Recovery changes the record that was made last.
+// Recovery changes the most recent recovery record.
 func (b *Builder) Recovery(change func(*state.Recovery)) *Builder {
 	change(b.c.Recoveries[len(b.c.Recoveries)-1])
 	return b
 }
 
-// Salvaged puts the data of the lost cluster onto the new one's volume, as its record tells.
+// Salvaged records that the lost cluster's data was copied to the new cluster's volume.
 func (b *Builder) Salvaged() *Builder {
 	return b.Recovery(func(r *state.Recovery) {
 		in := resources.RecoveredMember(b.c.Object, *r)

@@ -32,14 +32,14 @@ func (b *Builder) FormerLog(slots ...int) *Builder {
 	})
 }
 
-// MaxSize lets the volumes grow by themselves.
+// MaxSize enables automatic volume growth.
 func (b *Builder) MaxSize(size string) *Builder {
 	q := resource.MustParse(size)
 	b.c.Object.Spec.Storage.MaxSize = &q
 	return b
 }
 
-// Request makes the members' claims ask for a size that their volumes do not have yet.
+// Request makes the members' PVCs request a size that their volumes do not have yet.
 func (b *Builder) Request(size string, slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) { m.Volume.Request = bytes(size) })
 }
@@ -49,12 +49,12 @@ func (b *Builder) Grown(size string, slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) { m.Volume.Request, m.Volume.Capacity = bytes(size), bytes(size) })
 }
 
-// Database gives the members' databases a size, of which so much holds data.
+// Database sets the total size and the used size of the members' databases.
 func (b *Builder) Database(size, inUse string, slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) { m.Probe.DBSize, m.Probe.DBSizeInUse = bytes(size), bytes(inUse) })
 }
 
-// NoSpace has the members raise the alarm that their quota is reached.
+// NoSpace makes the members raise the NOSPACE alarm.
 func (b *Builder) NoSpace(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
 		b.c.Etcd.Alarms = append(b.c.Etcd.Alarms, state.Alarm{Type: "NOSPACE", Member: m.Name, ID: m.ID})

@@ -14,14 +14,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// TLS turns what was built so far into a cluster that speaks TLS, in mode Managed: every URL is https, every
-// certificate is new and valid, and all Pods trust and serve what is published. Where Kubernetes holds nothing of the
-// cluster yet, it holds no certificates either.
+// TLS converts the cluster built so far to TLS in mode Managed. Every URL is https, every certificate is new and valid,
+// and all Pods trust and serve what is published. A cluster that has no Kubernetes objects yet gets no certificates
+// either.
 func (b *Builder) TLS() *Builder {
 	return b.TLSFor(v1alpha1.TLSSpec{Mode: ptr.To(v1alpha1.TLSManaged)})
 }
 
-// TLSFor is TLS with what the user wrote about it.
+// TLSFor is like TLS, with the given TLS settings in the spec.
 func (b *Builder) TLSFor(spec v1alpha1.TLSSpec) *Builder {
 	c := b.c
 	c.Object.Spec.TLS = &spec
@@ -52,10 +52,10 @@ func (b *Builder) TLSFor(spec v1alpha1.TLSSpec) *Builder {
 	return b
 }
 
-// Sides are both sides of the traffic.
+// Sides are the peer side and the client side.
 func Sides() []state.Side { return []state.Side{state.PeerSide, state.ClientSide} }
 
-// CA is a new authority whose key the operator holds. Equal names make equal ones.
+// CA returns a new authority whose key the operator holds. Equal names produce equal authorities.
 func (b *Builder) CA(name string) state.CA {
 	ca := CAs(fingerprint("CA", name))
 	ca.Key = true
@@ -66,15 +66,15 @@ func (b *Builder) CA(name string) state.CA {
 
 func twoThirds(from, to time.Time) time.Time { return from.Add(to.Sub(from) / 3 * 2) }
 
-// CAs are certificates of authorities, by fingerprint, that are given together.
+// CAs returns CA certificates, by fingerprint, that are provided as one bundle.
 func CAs(certificates ...string) state.CA {
 	slices.Sort(certificates)
 	certificates = slices.Compact(certificates)
 	return state.CA{ID: fingerprint("bundle", certificates...)[:16], Certificates: certificates}
 }
 
-// Record changes the record of a side's authority, and what follows from it: what is wanted to be trusted, and which of
-// its CAs issued the certificates that are published.
+// Record changes the record of a side's authority, and what is derived from it: the desired trust bundle, and which of
+// its CAs issued the published certificates.
 func (b *Builder) Record(side state.Side, change func(*state.Authority)) *Builder {
 	t := b.c.TLS
 	a := &t.Peer
@@ -106,14 +106,14 @@ func (b *Builder) want() {
 	}
 }
 
-// AnyPeerName has members that start from now on demand no common name, or again the one of the mode.
+// AnyPeerName sets whether members that start from now on accept any common name or require the mode's.
 func (b *Builder) AnyPeerName(accepted bool) *Builder {
 	b.c.TLS.AnyPeerName = accepted
 	b.want()
 	return b
 }
 
-// Trusted are the fingerprints of all CAs of a side that are to be trusted.
+// Trusted returns the fingerprints of all CAs of a side that must be trusted.
 func Trusted(a state.Authority) []string {
 	list := slices.Clone(a.Signer.Certificates)
 	for _, ca := range []*state.CA{a.Next, a.Previous} {
@@ -125,7 +125,7 @@ func Trusted(a state.Authority) []string {
 	return slices.Compact(list)
 }
 
-// BeginRotation records that a CA is to take the signer's place.
+// BeginRotation records the CA that will replace the signer.
 func (b *Builder) BeginRotation(side state.Side, next state.CA) *Builder {
 	return b.Record(side, func(a *state.Authority) {
 		a.Next, a.Since, a.Rotation = &next, b.c.Now, resources.CARotation(b.c.Object)
@@ -144,12 +144,12 @@ func (b *Builder) SwitchAuthority(side state.Side) *Builder {
 	})
 }
 
-// FinishRotation ends the trust in the previous CA.
+// FinishRotation removes the previous CA from the trusted CAs.
 func (b *Builder) FinishRotation(side state.Side) *Builder {
 	return b.Record(side, func(a *state.Authority) { a.Previous, a.Since = nil, b.c.Now })
 }
 
-// Issue publishes new certificates of the CAs that sign now.
+// Issue publishes new certificates from the current signing CAs.
 func (b *Builder) Issue(names ...state.CertificateName) *Builder {
 	for _, name := range names {
 		b.serial++
@@ -159,7 +159,7 @@ func (b *Builder) Issue(names ...state.CertificateName) *Builder {
 	return b.Bundle(names...)
 }
 
-// Publish publishes a certificate that was published before.
+// Publish republishes an earlier certificate.
 func (b *Builder) Publish(name state.CertificateName, former state.Certificate) *Builder {
 	former.Since = b.c.Now
 	b.c.TLS.Certificates[name] = former
@@ -199,21 +199,21 @@ func (b *Builder) Bundle(names ...state.CertificateName) *Builder {
 	})
 }
 
-// PublishTrust publishes what is wanted to be trusted.
+// PublishTrust publishes the desired trust bundle.
 func (b *Builder) PublishTrust() *Builder {
 	t := b.c.TLS
 	t.Trusts[t.Trust] = state.Trust{Peer: Trusted(t.Peer), Client: Trusted(t.Client), ResourceVersion: "1"}
 	return b
 }
 
-// Load has the members' processes trust what is wanted now.
+// Load makes the members' processes trust the desired trust bundle.
 func (b *Builder) Load(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
 		m.Pod.Trust, m.Pod.Args = b.c.TLS.Trust, b.Args(m.Slot, m.ID, m.Pod.Version)
 	})
 }
 
-// Serve brings the published certificates to the members, and has those that run be seen to serve them.
+// Serve delivers the published certificates to the members, and records that the running members serve them.
 func (b *Builder) Serve(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
 		m.Pod.Certificates, m.Serves = b.c.TLS.Revision(), state.Serves{}
@@ -236,7 +236,7 @@ func (b *Builder) served() state.Serves {
 // Issuer is the fingerprint of the CA that issued a certificate.
 func (b *Builder) Issuer(certificate string) string { return b.issued[certificate] }
 
-// CommonName is that of a certificate, by its fingerprint.
+// CommonName returns the common name of the certificate with the given fingerprint.
 func (b *Builder) CommonName(certificate string) string { return b.commonNames[certificate] }
 
 // issuer is the ID of the CA, or of those given together, among which the one with the fingerprint is.

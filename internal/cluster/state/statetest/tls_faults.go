@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Later lets time pass.
+// Later advances time.
 func (b *Builder) Later(d time.Duration) *Builder {
 	b.c.Now = b.c.Now.Add(d)
 	return b
@@ -23,7 +23,7 @@ func (b *Builder) TLSSpec(change func(*v1alpha1.TLSSpec)) *Builder {
 	return b
 }
 
-// LoseKey takes the private key away with which the side's authority signs.
+// LoseKey removes the private signing key of the side's authority.
 func (b *Builder) LoseKey(side state.Side) *Builder {
 	return b.Record(side, func(a *state.Authority) { a.Signer.Key = false })
 }
@@ -36,7 +36,7 @@ func (b *Builder) LoseAuthority(sides ...state.Side) *Builder {
 	return b
 }
 
-// DamageAuthority makes the Secret of a side's authority one that cannot be read.
+// DamageAuthority makes the Secret of a side's authority unreadable.
 func (b *Builder) DamageAuthority(side state.Side, problem string) *Builder {
 	return b.Record(side, func(a *state.Authority) { *a = state.Authority{Exists: true, Problem: problem} })
 }
@@ -48,26 +48,26 @@ func (b *Builder) LoseCertificates(names ...state.CertificateName) *Builder {
 	})
 }
 
-// DamageCertificate makes a certificate's Secret one that cannot be used.
+// DamageCertificate makes a certificate's Secret unusable.
 func (b *Builder) DamageCertificate(name state.CertificateName, problem string) *Builder {
 	return b.LoseCertificates(name).certificates([]state.CertificateName{name},
 		func(_ state.CertificateName, cert *state.Certificate) { cert.Problem = problem })
 }
 
-// Differ makes a certificate another than the one that is wanted.
+// Differ makes a certificate differ from the desired one.
 func (b *Builder) Differ(name state.CertificateName, how string) *Builder {
 	return b.certificates([]state.CertificateName{name},
 		func(_ state.CertificateName, cert *state.Certificate) { cert.Differs = how })
 }
 
-// LoseTrusts deletes the ConfigMaps with what is trusted.
+// LoseTrusts deletes the trust bundle ConfigMaps.
 func (b *Builder) LoseTrusts() *Builder {
 	clear(b.c.TLS.Trusts)
 	return b
 }
 
-// From has all certificates come from sources in this mode, and always to have come from there: from Secrets with a
-// certificate of the CA that signs now.
+// From makes all certificates come from sources in this mode, as if they always had. The sources are Secrets with a
+// certificate from the current signing CA.
 func (b *Builder) From(mode v1alpha1.TLSMode) *Builder {
 	former := b.c.TLS.Trust
 	b.TakeFrom(mode, false)
@@ -100,8 +100,8 @@ func (b *Builder) From(mode v1alpha1.TLSMode) *Builder {
 // theirName is the common name of peers in certificates that are given in Secrets.
 const theirName = "etcd.example.com"
 
-// TakeFrom is an edit of the mode: the sources have the certificates that are published, or other ones, of the CAs that
-// sign now.
+// TakeFrom changes the mode. The sources hold either the published certificates or other ones from the current signing
+// CAs.
 func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 	b.c.TLS.Managed = false
 	b.TLSSpec(func(s *v1alpha1.TLSSpec) {
@@ -137,7 +137,7 @@ func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 	return b
 }
 
-// SourceCA has the sources of a side bring the certificates that were published, if they are of this CA, or new ones.
+// SourceCA makes the sources of a side provide the published certificates if this CA issued them, or else new ones.
 func (b *Builder) SourceCA(side state.Side, ca state.CA) *Builder {
 	for _, name := range state.CertificateNames() {
 		if name.Side() == side {
@@ -147,7 +147,7 @@ func (b *Builder) SourceCA(side state.Side, ca state.CA) *Builder {
 	return b
 }
 
-// Renew has one source bring a certificate of the CA: a new one, unless what it has is of that CA.
+// Renew makes one source provide a certificate from the CA. It is a new one, unless that CA issued the current one.
 func (b *Builder) Renew(name state.CertificateName, ca state.CA) *Builder {
 	ca.Key = false
 	return b.certificates([]state.CertificateName{name}, func(name state.CertificateName, cert *state.Certificate) {
@@ -161,14 +161,14 @@ func (b *Builder) Renew(name state.CertificateName, ca state.CA) *Builder {
 	})
 }
 
-// Take publishes the certificate of its source.
+// Take publishes the certificate that its source provides.
 func (b *Builder) Take(name state.CertificateName) *Builder {
 	source := b.c.TLS.Certificates[name].Source
 	b.put(name, source.Fingerprint, source.CommonName, source.CA)
 	return b.Bundle(name)
 }
 
-// SourceProblem makes a source one that cannot be used.
+// SourceProblem makes a source unusable.
 func (b *Builder) SourceProblem(name state.CertificateName, problem string) *Builder {
 	return b.certificates([]state.CertificateName{name}, func(_ state.CertificateName, cert *state.Certificate) {
 		cert.Source = &state.CertificateSource{Secret: cert.Source.Secret, Problem: problem}

@@ -53,7 +53,7 @@ type Zone struct {
 	Members []view.Member
 }
 
-// Title of the zone. Many names begin with the word.
+// Title is the heading of the zone. Many zone names already begin with the word "zone".
 func (z Zone) Title() string {
 	switch {
 	case z.Name == "":

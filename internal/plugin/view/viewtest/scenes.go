@@ -237,7 +237,7 @@ func call(c *v1alpha1.EtcdCluster, waits ...v1alpha1.Wait) {
 	set(c, v1alpha1.ConditionActionRequired, "True", waits[0].Reason, waits[0].Message)
 }
 
-// formerly turns the status into that of an earlier operator, which has no ActionRequired condition.
+// formerly converts the status to the status of an earlier operator, which has no ActionRequired condition.
 func formerly(c *v1alpha1.EtcdCluster) {
 	meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionActionRequired)
 }
