@@ -24,8 +24,7 @@ func withAccess(c *state.Cluster, d plan.Decision, s access.Standing) plan.Decis
 	switch wanted := rights.WantsAuthentication(c.Object); {
 	case s.Obstacle.Do != "":
 		wait.Reason, wait.Message = v1alpha1.ReasonAuthChangeRefused, s.Obstacle.What+". "+s.Obstacle.Do
-		s.Obstacle.Cause = reasons.AuthChangeRefused
-		wait.Trouble = &s.Obstacle
+		wait.Trouble = &reasons.Trouble{Cause: reasons.AuthChangeRefused, What: s.Obstacle.What, Do: s.Obstacle.Do}
 		d.Troubles = append(d.Troubles, *wait.Trouble)
 	case s.Obstacle.What != "":
 	case c.Etcd.ClientsLockedOut:

@@ -6,7 +6,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/operator/memory"
 )
@@ -26,8 +25,12 @@ type Grant struct {
 	Signer string
 }
 
-// Obstacle is what prevents authentication from matching the spec. Its Do is empty if it clears by itself.
-type Obstacle = reasons.Trouble
+// Obstacle is what prevents authentication from matching the spec.
+type Obstacle struct {
+	What string
+	// Do is the advice. It is empty if the obstacle clears by itself.
+	Do string
+}
 
 // Standing is the authentication state of a cluster.
 type Standing struct {

@@ -5,9 +5,11 @@ import "time"
 const (
 	// NoProgressAfter is how long a cluster that is not as specified may go without progress before it requires action.
 	NoProgressAfter = 5 * time.Minute
-	// NoProgressAfterSlowWork applies instead while a database is loaded, defragmented or copied, and while a known cause
-	// is in its grace time. It is longer than any grace time, so that the known cause is reported first.
+	// NoProgressAfterSlowWork applies instead while a database is loaded or defragmented, while a volume grows, and
+	// while a known cause is in its grace time. It is longer than any grace time, so that cause is reported first.
 	NoProgressAfterSlowWork = unknown + NoProgressAfter
+	// NoProgressAfterCopy applies while a restore or a recovery copies the database, possibly over a slow link.
+	NoProgressAfterCopy = time.Hour
 )
 
 // Waits without a known cause.

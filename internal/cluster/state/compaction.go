@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
@@ -30,18 +32,21 @@ func (c *Cluster) AutoCompaction() *v1alpha1.AutoCompaction {
 }
 
 // AutoCompactionPending reports whether etcd.autoCompaction was set, or its retention shortened, and that has not
-// reached every member. No rollout runs during a NOSPACE alarm, so the edit counts as consent to compact. Invariant:
-// a retention that the members already run with is no consent to keep less.
+// reached any member. No rollout runs during a NOSPACE alarm, so the edit counts as consent to compact. Invariant: a
+// retention that a member already runs with is no consent to keep less. Nor is a retention of 0, which turns compaction
+// off, and an explicit maintenance.compactOnNoSpace: false always wins.
 func (c *Cluster) AutoCompactionPending() bool {
 	wanted := c.AutoCompaction()
-	return wanted != nil && slices.ContainsFunc(c.Members, func(m Member) bool {
-		if m.Pod == nil {
-			return false
-		}
-		mode, retention := flagValue(m.Pod.Args, "auto-compaction-mode"), flagValue(m.Pod.Args, "auto-compaction-retention")
+	if wanted == nil || retentionOf(wanted.Retention) == 0 || !ptr.Deref(c.Maintenance().CompactOnNoSpace, true) {
+		return false
+	}
+	keepsMore := func(p *Pod) bool {
+		mode, retention := flagValue(p.Args, "auto-compaction-mode"), flagValue(p.Args, "auto-compaction-retention")
 		return retention == "" ||
 			strings.EqualFold(mode, string(wanted.Mode)) && retentionOf(wanted.Retention) < retentionOf(retention)
-	})
+	}
+	return slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil }) &&
+		!slices.ContainsFunc(c.Members, func(m Member) bool { return m.Pod != nil && !keepsMore(m.Pod) })
 }
 
 // retainedRevisions is how many revisions such a compaction leaves. etcd does not record when a revision was written,

@@ -23,7 +23,7 @@ func (c *Cluster) MayCompact() bool {
 
 // KeepRevisions is the number of latest revisions that such a compaction leaves.
 func (c *Cluster) KeepRevisions() int64 {
-	if c.AutoCompactionPending() && c.Maintenance().KeepRevisions == nil {
+	if m := c.Maintenance(); c.AutoCompactionPending() && m.KeepRevisions == nil && m.CompactOnNoSpace == nil {
 		return c.retainedRevisions()
 	}
 	return ptr.Deref(c.Maintenance().KeepRevisions, defaultKeepRevisions)

@@ -28,7 +28,8 @@ type progress struct {
 // the fix has the full time to take effect.
 func (p progress) after(c *state.Cluster) progress {
 	status := c.Object.Status
-	if meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) {
+	resting := ptr.Deref(c.Object.Spec.Paused, false) && c.Etcd.Serving && c.AllVotersHealthy() // but never Ready
+	if resting || meta.IsStatusConditionTrue(status.Conditions, v1alpha1.ConditionReady) {
 		ready := progress{at: c.Now}
 		for _, w := range status.Waits {
 			ready.background = append(ready.background, w.Reason)

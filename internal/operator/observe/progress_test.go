@@ -25,6 +25,7 @@ func lastProgress(history ...*statetest.Builder) int {
 
 func TestProgressIsAStateThatWasNotReachedBefore(t *testing.T) {
 	crashed := func() *statetest.Builder { return statetest.Formed(3).Crash(1) }
+	pause := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
 	behind := func(entries uint64) *statetest.Builder {
 		return statetest.Formed(3).Member(1, func(m *state.Member) { m.Probe.Committed, m.Probe.Applied = 1<<20, 1<<20-entries })
 	}
@@ -49,6 +50,9 @@ func TestProgressIsAStateThatWasNotReachedBefore(t *testing.T) {
 		"but not one that was there while it was Ready": {[]*statetest.Builder{
 			reported(statetest.Formed(3), "Warning", "True"), reported(crashed(), "Warning", "False"), reported(crashed(), "Warning", "False"),
 		}, 1},
+		"a pause in good health stops the clock": {[]*statetest.Builder{
+			crashed().Spec(pause), statetest.Formed(3).Spec(pause), statetest.Formed(3).Spec(pause), crashed().Spec(pause),
+		}, 3},
 		"a restart of the operator is none": {[]*statetest.Builder{reported(crashed(), "NoProgress", "False"), crashed()}, -60},
 	} {
 		if got := lastProgress(row.history...); got != row.minute {

@@ -111,13 +111,18 @@ func TestALearnerThatNeverReceivesItsSnapshotIsAddedAgain(t *testing.T) {
 	for name, row := range map[string]struct {
 		process func(time.Time) state.Process
 		removed bool
+		failed  int
 	}{
-		"empty for long":   {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-75 * time.Second)} }, true},
-		"DNS may be stale": {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Minute)} }, false},
-		"a long transfer":  {alive("receiving a snapshot"), false},
+		"three attempts have failed": {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Hour)} }, false, 3},
+		"empty for long":             {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-75 * time.Second)} }, true, 2},
+		"DNS may be stale":           {func(now time.Time) state.Process { return state.Process{EmptySince: now.Add(-time.Minute)} }, false, 0},
+		"a long transfer":            {alive("receiving a snapshot"), false, 0},
 	} {
 		b := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), row.process, 2)
 		c := b.Member(2, func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }).Build()
+		for range row.failed {
+			c.Leftovers.Volumes = append(c.Leftovers.Volumes, state.Volume{Slot: 2, Retired: true})
+		}
 		if step, removes := plan.Next(c).Step.(plan.RemoveMember); removes != row.removed || removes && step.Name != member(2) {
 			t.Errorf("%s: removes %q, want a removal: %t", name, step.Name, row.removed)
 		}

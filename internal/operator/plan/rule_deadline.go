@@ -61,6 +61,8 @@ func (w *walk) due() time.Time {
 	switch waits := c.Object.Status.Waits; {
 	case slices.ContainsFunc(waits, stalled):
 		return c.Progressed.Add(patience)
+	case copying(c):
+		patience = reasons.NoProgressAfterCopy
 	case slices.ContainsFunc(waits, inGrace), slowWork(c):
 		patience = reasons.NoProgressAfterSlowWork
 	}
@@ -71,8 +73,12 @@ func (w *walk) due() time.Time {
 // slowWork reports whether something runs that takes long on a large database, and shows no progress until it is done.
 func slowWork(c *state.Cluster) bool {
 	inspects := func(i state.Inspection) bool { return !i.Finished }
-	copies := func(r *state.Recovery) bool { return r.Salvage != nil && !r.Salvage.Finished }
 	return slices.ContainsFunc(c.Members, func(m state.Member) bool { return busy(c, m) }) ||
-		c.Etcd.Compaction.Running || slices.ContainsFunc(c.Inspections, inspects) ||
-		slices.ContainsFunc(c.Recoveries, copies)
+		c.Etcd.Compaction.Running || slices.ContainsFunc(c.Inspections, inspects) || growing(c)
+}
+
+// copying reports whether a restore or a recovery is filling its new volume. Its failures have their own causes.
+func copying(c *state.Cluster) bool {
+	r := c.Underway()
+	return r != nil && r.Salvage != nil && !r.Salvage.Finished && (c.AllVotersHealthy() || !restorePending(c))
 }

@@ -65,8 +65,15 @@ func learnerUnwanted(c *state.Cluster, l state.Member) string {
 // If its predecessor's node died, the leader can send the snapshot over an idle connection to that node, and waits
 // without a timeout (etcd rafthttp/snapshot_sender.go). Only removing the learner cancels that. It holds no data.
 func starved(c *state.Cluster, l state.Member) bool {
+	// Each attempt leaves a PVC behind until the cluster is whole. If the cause is a firewall, retrying never helps.
+	const attempts = 3
+	failed := 0
+	for _, v := range c.Leftovers.Volumes {
+		failed += rank(v.Slot == l.Slot && !v.Started)
+	}
 	since := l.Process.EmptySince
-	return !l.Started && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress
+	return !l.Started && l.Peer == state.PeerActive && !since.IsZero() && c.Now.Sub(since) >= staleAddress &&
+		failed < attempts
 }
 
 // awaitLearner says what a new member is waiting for, and what an administrator can do about it.

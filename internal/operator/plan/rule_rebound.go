@@ -41,7 +41,7 @@ func reboundVolumes(w *walk) {
 func (w *walk) stopRebound() {
 	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range membersThat(w.c, state.Member.Rebound) {
-		if m.Pod != nil && !m.Pod.Terminating && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
+		if m.Pod != nil && !m.Pod.Terminating && !beingFilled(m) && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
 			w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
 		}
 	}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -81,6 +82,9 @@ func (w *walk) tellGrowth() {
 			one += " (" + state.Truncate(v.Growth.Waiting, maxHeard) + ")"
 		}
 		behind = behind || v.Capacity < specSize(c)
+		if v.Growth.TooSoon && c.AllVotersHealthy() {
+			w.waitUntil(c.Now.Add(time.Minute)) // the provider's cooldown takes hours, and no one can shorten it
+		}
 		switch g := v.Growth; {
 		case !g.Failed, g.TooSoon, g.InUse && c.Hibernated():
 			waiting = append(waiting, one)

@@ -57,18 +57,26 @@ func TestSettingAutoCompactionDuringAnAlarmIsConsentToCompact(t *testing.T) {
 		return statetest.Formed(1).Volumes("8Gi").Database("3276Mi", "3Gi", 0).NoSpace(0).With(history(false)).
 			Member(0, func(m *state.Member) { m.Pod.Args = append(m.Pod.Args, running...) })
 	}
+	onNoSpace := func(allowed bool) func(*v1alpha1.EtcdClusterSpec) {
+		return func(s *v1alpha1.EtcdClusterSpec) {
+			s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: &allowed}
+		}
+	}
 	hour := []string{"--auto-compaction-mode=periodic", "--auto-compaction-retention=1h"}
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		step    plan.Step
 	}{
-		"not set":                      {full(), nil},
-		"a period":                     {full().Spec(autoCompacted("Periodic", "1h")), plan.Compact{Keep: 1}},
-		"a number of revisions":        {full().Spec(autoCompacted("Revision", "200")), plan.Compact{Keep: 200}},
-		"keepRevisions wins":           {full().Spec(autoCompacted("Periodic", "1h")).Spec(compactable), plan.Compact{Keep: 500}},
-		"what the member already runs": {full(hour...).Spec(autoCompacted("Periodic", "60m")), nil},
-		"a longer retention":           {full(hour...).Spec(autoCompacted("Periodic", "2h")), nil},
-		"a shorter retention":          {full(hour...).Spec(autoCompacted("Periodic", "5m")), plan.Compact{Keep: 1}},
+		"not set":                           {full(), nil},
+		"a period":                          {full().Spec(autoCompacted("Periodic", "1h")), plan.Compact{Keep: 1}},
+		"a number of revisions":             {full().Spec(autoCompacted("Revision", "200")), plan.Compact{Keep: 200}},
+		"keepRevisions wins":                {full().Spec(autoCompacted("Periodic", "1h")).Spec(compactable), plan.Compact{Keep: 500}},
+		"what the member already runs":      {full(hour...).Spec(autoCompacted("Periodic", "60m")), nil},
+		"a longer retention":                {full(hour...).Spec(autoCompacted("Periodic", "2h")), nil},
+		"a retention of 0":                  {full(hour...).Spec(autoCompacted("Periodic", "0s")), nil},
+		"an explicit no":                    {full().Spec(autoCompacted("Periodic", "1h")).Spec(onNoSpace(false)), nil},
+		"an explicit yes keeps its default": {full().Spec(autoCompacted("Periodic", "1h")).Spec(onNoSpace(true)), plan.Compact{Keep: 1000}},
+		"a shorter retention":               {full(hour...).Spec(autoCompacted("Periodic", "5m")), plan.Compact{Keep: 1}},
 	} {
 		d := plan.Next(row.cluster.Build())
 		if d.Step != row.step || row.step == nil && !strings.Contains(everythingTold(d), "etcd.autoCompaction") {
