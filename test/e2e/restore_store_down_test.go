@@ -71,6 +71,7 @@ func TestAClusterIsRepairedWhileARestoreWaitsForItsStore(t *testing.T) {
 		t.Fatalf("the advice has no command to retry: %s", advice)
 	}
 	w.kubectl("patch", "service", server.name, "-p", `{"spec":{"selector":{"app":"`+server.name+`"}}}`)
+	pod, _, _ = strings.Cut(pod, ";") // the link to the runbook follows
 	w.kubectl("delete", "pod", pod, "--ignore-not-found")
 	c.await("waiting until the restored cluster has replaced it", func(obj *v1alpha1.EtcdCluster) string {
 		if ptr.Equal(obj.Status.ClusterID, former) {
