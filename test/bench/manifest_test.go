@@ -33,7 +33,7 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 	for i := range c.Ports {
 		c.Ports[i].Protocol = ""
 	}
-	for _, p := range []*corev1.Probe{c.StartupProbe, c.ReadinessProbe} {
+	for _, p := range []*corev1.Probe{c.StartupProbe, c.LivenessProbe, c.ReadinessProbe} {
 		p.HTTPGet.Scheme = ""
 	}
 	c.Env = nil

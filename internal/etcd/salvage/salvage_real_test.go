@@ -116,10 +116,10 @@ func TestAnotherLogThanWasAgreedToIsNotTouched(t *testing.T) {
 	w.write("a", 10)
 	w.kill("a", "b", "c")
 	tests := map[string]func(*salvage.Job){
-		"ends with":                         func(j *salvage.Job) { j.LastIndex-- },
-		"is of member":                      func(j *salvage.Job) { j.MemberID++ },
-		"is of another recovery or restore": func(j *salvage.Job) { w.must(os.WriteFile(j.Target+".salvaged", []byte("{}"), 0o600)) },
-		"the restored data has member ":     func(j *salvage.Job) { j.NewMemberID++ },
+		"ends with":                              func(j *salvage.Job) { j.LastIndex-- },
+		"belongs to member":                      func(j *salvage.Job) { j.MemberID++ },
+		"belongs to another recovery or restore": func(j *salvage.Job) { w.must(os.WriteFile(j.Target+".salvaged", []byte("{}"), 0o600)) },
+		"the restored data has member ":          func(j *salvage.Job) { j.NewMemberID++ },
 	}
 	for problem, change := range tests {
 		job := w.job("b")
