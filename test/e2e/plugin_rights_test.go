@@ -32,7 +32,9 @@ const changing = "move-leader"
 var pluginCommands = map[string][]string{
 	"status":  {"status", "demo"},
 	"ctl":     {"env", "demo", "--", "true"},
+	"logs":    {"logs", "demo"},
 	"top":     {"top", "demo"},
+	"restart": {"restart", "demo", "demo-1"},
 	changing:  {"restart", "demo"},
 	"restore": {"restore", "demo2", "--archive", "demo", "--no-wait"},
 	"check":   {"check"},
@@ -74,7 +76,7 @@ func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
 			return ""
 		}))
 		for i, right := range row {
-			if name == changing && !right.needed {
+			if (name == changing || name == "restart") && !right.needed {
 				continue // less is told of the progress then, and nobody complains
 			}
 			user := pluginUser{world: w, name: fmt.Sprintf("%s-%d", name, i)}
