@@ -32,7 +32,8 @@ func TestToolsRestoredVolumesContinueAfterOneConsent(t *testing.T) {
 				c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonVolumeRebound)
 				if withPods {
 					c.await("waiting until the restored members serve", func(obj *v1alpha1.EtcdCluster) string {
-						return framework.Mentions(obj, v1alpha1.ConditionAvailable, "the cluster has quorum")
+						reason := map[int32]string{1: v1alpha1.ReasonSingleMember, 3: v1alpha1.ReasonQuorate}[replicas]
+						return framework.HasCondition(obj, v1alpha1.ConditionAvailable, metav1.ConditionTrue, reason)
 					})
 					c.eventually("waiting until their Pods are ready", settle, c.notReady)
 				}
