@@ -133,16 +133,21 @@ func (w *world) checkStop(pod *corev1.Pod) {
 		w.checkSleep(live)
 		return
 	}
-	if !w.outdated(live) && !w.edited(live) && !w.outgrown(live) {
+	w.checkRestart(live, t, state.MemberID)
+}
+
+// checkRestart: a member is restarted only for a reason, if it can come back, and if the quorum holds without it.
+func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
+	if !w.outdated(pod) && !w.edited(pod) && !w.outgrown(pod) {
 		w.fail("Pod %s is deleted, although its member is listed, runs as the spec wants and trusts what it shall", pod.Name)
 	}
-	if w.useless(live) {
+	if w.useless(pod) {
 		return
 	}
-	if claimOf(live) != "" && w.admission.refuses(live) == againstRule {
+	if claimOf(pod) != "" && w.admission.refuses(pod) == againstRule {
 		w.fail("Pod %s is deleted, although a policy denies the one that would follow", pod.Name)
 	}
-	after := t.stopped(state.MemberID)
+	after := t.stopped(member)
 	if voters, healthy := standing(after); !quorate(after) && voters > 1 {
 		w.fail("deleting Pod %s breaks the quorum: %d of %d voters would be healthy", pod.Name, healthy, voters)
 	}
