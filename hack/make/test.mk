@@ -14,7 +14,7 @@ unit: ## Run the tests that need neither root nor Kubernetes
 	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module test/chaos -- -short $(ARGS) ./...
 
 .PHONY: test
-test: kube-build $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMTOOL) ## Run the unit and integration tests of all modules, against a real kube-apiserver
+test: kube-build $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMTOOL) $(ETCD_34) ## Run the unit and integration tests of all modules, against a real kube-apiserver
 	@# These tests mostly wait for servers, so run more at once than there are CPUs.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
 		$(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
