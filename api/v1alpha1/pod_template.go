@@ -118,4 +118,15 @@ type ClientServiceSpec struct {
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=253
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
+
+	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
+	// previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
+	// that is free, and never changes a Service that it did not create.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=8
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=63
+	// +kubebuilder:validation:XValidation:rule="self.all(s, s.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$'))",message="aliases must be Service names without a namespace: lower-case letters, digits and '-', starting with a letter"
+	Aliases []string `json:"aliases,omitempty"`
 }

@@ -27,9 +27,16 @@ const (
 // +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'Disabled' || (!has(self.extraSANs) && !has(self.caLifetime) && !has(self.certificateLifetime) && !has(self.clientGrace) && !has(self.caRotation))",message="mode Disabled uses no certificates: remove the other fields of tls"
 // +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'CertManager' || !has(self.certificateLifetime) || !self.certificateLifetime.matches('^([0-9]+(ms|[hms]))+$') || duration(self.certificateLifetime) >= duration('1h')",fieldPath=".certificateLifetime",message="certificateLifetime must be at least 1h in mode CertManager: cert-manager rejects shorter lifetimes"
 type TLSSpec struct {
-	// mode selects who issues the certificates. Defaults to Managed. It cannot be changed from or to Disabled.
+	// mode selects who issues the certificates. Defaults to Managed. A running cluster can be changed from Disabled to
+	// any other mode, but not back. Set plainClients in the same edit to keep serving its existing clients.
 	// +optional
 	Mode *TLSMode `json:"mode,omitempty"`
+
+	// plainClients makes the client port accept http in addition to https, for clients that have no certificate yet.
+	// Their traffic is not encrypted, and unless etcd's authentication is on, they can read and write all data. Changing
+	// it restarts the members one at a time. It has no effect in mode Disabled.
+	// +optional
+	PlainClients *bool `json:"plainClients,omitempty"`
 
 	// extraSANs adds DNS names and IP addresses to the server certificates, for example the address of a proxy.
 	// +optional

@@ -31,6 +31,7 @@ spec:
         value: "1572864"
   tls: # mutual TLS is on by default
     mode: Managed # or CertManager, Secrets, Disabled
+    plainClients: false # true also accepts http, for clients that have no certificate yet
     extraSANs: # additional names and addresses that clients use
       - etcd.example.com
     certificateLifetime: 8760h # renewed after two thirds, without a restart
@@ -96,6 +97,8 @@ spec:
   #   ifEmpty: Start
   clientService:
     type: ClusterIP
+    aliases: # more Service names, such as the name of a previous etcd
+      - old-etcd
     annotations:
       example.com/purpose: application-state
   repair:

@@ -13,7 +13,7 @@ const (
 	wantCertificate   = "certificateLifetime must be a duration such as 8760h or 1h30m, from 2m to 876000h"
 	wantCA            = "caLifetime must be a duration such as 87600h or 1h30m, from 5m to 876000h"
 	wantGrace         = "clientGrace must be a duration such as 24h, 1h30m or 0s"
-	wantSameTransport = "tls.mode cannot be changed from or to Disabled"
+	wantSameTransport = "tls.mode cannot be changed to Disabled"
 )
 
 const (
@@ -43,6 +43,7 @@ func refusedTLS() []specCase {
 		{"Secrets for plain text", `{tls: {mode: Disabled, ` + sources + `}}`, wantSecrets},
 		{"one Secret less", `{tls: {mode: Secrets, secrets: {peer: x, server: x}}}`, "secrets.client: Required value"},
 		{"a Secret with an empty name", `{tls: {mode: Secrets, secrets: {peer: "", server: x, client: x}}}`, "secrets.peer"},
+		{"an alias with a namespace", `{clientService: {aliases: [etcd.shop]}}`, "aliases must be Service names"},
 		{"names for plain text", `{tls: {mode: Disabled, extraSANs: [a.example]}}`, wantNoOtherFields},
 		{"a CA for plain text", `{tls: {mode: Disabled, caLifetime: 1h}}`, wantNoOtherFields},
 		{"certificates for plain text", `{tls: {mode: Disabled, certificateLifetime: 1h}}`, wantNoOtherFields},
@@ -99,6 +100,7 @@ func acceptedTLS() []specCase {
 		{name: "one's own Secrets", spec: `{tls: {mode: Secrets, ` + sources + `}}`},
 		{name: "one's own Secrets with further names",
 			spec: `{tls: {mode: Secrets, ` + sources + `, extraSANs: [etcd.example.com]}}`},
+		{name: "plain clients under an old name", spec: `{tls: {plainClients: true}, clientService: {aliases: [old-etcd]}}`},
 		{name: "plain text by explicit choice", spec: `{tls: {mode: Disabled}}`},
 		{name: "further names and addresses", spec: `{tls: {extraSANs: [etcd.example.com, "*.etcd.example.com", localhost,
 			192.0.2.1, "2001:db8::1", "::1", xn--bcher-kva.example, 1.example, ` + strings.Repeat("a", 63) + `.example]}}`},
@@ -119,17 +121,17 @@ func refusedTLSChanges() []changeCase {
 		{"from cert-manager to plain text",
 			`{tls: {mode: CertManager, ` + issuers + `}}`, `{tls: {mode: Disabled}}`, wantSameTransport},
 		{"from Secrets to plain text", `{tls: {mode: Secrets, ` + sources + `}}`, `{tls: {mode: Disabled}}`, wantSameTransport},
-		{"from plain text to the default", `{tls: {mode: Disabled}}`, `{}`, wantSameTransport},
-		{"from plain text to empty tls", `{tls: {mode: Disabled}}`, `{tls: {}}`, wantSameTransport},
-		{"from plain text to managed certificates", `{tls: {mode: Disabled}}`, `{tls: {mode: Managed}}`, wantSameTransport},
-		{"from plain text to cert-manager",
-			`{tls: {mode: Disabled}}`, `{tls: {mode: CertManager, ` + issuers + `}}`, wantSameTransport},
-		{"from plain text to Secrets", `{tls: {mode: Disabled}}`, `{tls: {mode: Secrets, ` + sources + `}}`, wantSameTransport},
 	}
 }
 
 func acceptedTLSChanges() []changeCase {
 	return []changeCase{
+		{name: "from plain text to the default", from: `{tls: {mode: Disabled}}`, to: `{}`},
+		{name: "from plain text to both", from: `{tls: {mode: Disabled}}`, to: `{tls: {mode: Managed, plainClients: true}}`},
+		{name: "from plain text to cert-manager",
+			from: `{tls: {mode: Disabled}}`, to: `{tls: {mode: CertManager, ` + issuers + `}}`},
+		{name: "from plain text to Secrets", from: `{tls: {mode: Disabled}}`, to: `{tls: {mode: Secrets, ` + sources + `}}`},
+		{name: "no more plain clients", from: `{tls: {plainClients: true}}`, to: `{}`},
 		{name: "the default mode by its name", from: `{}`, to: `{tls: {mode: Managed}}`},
 		{name: "the default mode without its name", from: `{tls: {mode: Managed}}`, to: `{}`},
 		{name: "from managed certificates to cert-manager", from: `{}`, to: `{tls: {mode: CertManager, ` + issuers + `}}`},

@@ -166,6 +166,22 @@ spec:
                 description: clientService configures the Service NAME-client, which
                   clients connect to.
                 properties:
+                  aliases:
+                    description: |-
+                      aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
+                      previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
+                      that is free, and never changes a Service that it did not create.
+                    items:
+                      maxLength: 63
+                      minLength: 1
+                      type: string
+                    maxItems: 8
+                    type: array
+                    x-kubernetes-list-type: set
+                    x-kubernetes-validations:
+                    - message: 'aliases must be Service names without a namespace:
+                        lower-case letters, digits and ''-'', starting with a letter'
+                      rule: self.all(s, s.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$'))
                   annotations:
                     additionalProperties:
                       type: string
@@ -3252,8 +3268,9 @@ spec:
                         be '*'
                       rule: self.all(s, isIP(s) || s.matches('^([*][.])?[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$'))
                   mode:
-                    description: mode selects who issues the certificates. Defaults
-                      to Managed. It cannot be changed from or to Disabled.
+                    description: |-
+                      mode selects who issues the certificates. Defaults to Managed. A running cluster can be changed from Disabled to
+                      any other mode, but not back. Set plainClients in the same edit to keep serving its existing clients.
                     enum:
                     - Managed
                     - CertManager
@@ -3261,6 +3278,12 @@ spec:
                     - Disabled
                     - ""
                     type: string
+                  plainClients:
+                    description: |-
+                      plainClients makes the client port accept http in addition to https, for clients that have no certificate yet.
+                      Their traffic is not encrypted, and unless etcd's authentication is on, they can read and write all data. Changing
+                      it restarts the members one at a time. It has no effect in mode Disabled.
+                    type: boolean
                   secrets:
                     description: |-
                       secrets references the Secrets for mode Secrets. Members accept any certificate that chains to their ca.crt. To
@@ -3370,12 +3393,13 @@ spec:
                 || !isQuantity(string(self.storage.ephemeral.sizeLimit)) || quantity(string(self.etcd.quotaBackendBytes)).compareTo(quantity(string(self.storage.ephemeral.sizeLimit)))
                 <= 0'
             - fieldPath: .tls.mode
-              message: 'tls.mode cannot be changed from or to Disabled, because TLS
-                and plaintext members cannot communicate: create a new cluster and
-                copy the data: https://github.com/quorate/quorate/blob/main/docs/operate/copy-data.md'
-              rule: (has(self.tls) && (has(self.tls.mode) && self.tls.mode != '')
-                && self.tls.mode == 'Disabled') == (has(oldSelf.tls) && (has(oldSelf.tls.mode)
-                && oldSelf.tls.mode != '') && oldSelf.tls.mode == 'Disabled')
+              message: 'tls.mode cannot be changed to Disabled, because members that
+                use TLS cannot go back to plain text: to serve clients without certificates,
+                set tls.plainClients: true, or else create a new cluster and copy
+                the data: https://github.com/quorate/quorate/blob/main/docs/operate/copy-data.md'
+              rule: '!(has(self.tls) && (has(self.tls.mode) && self.tls.mode != '''')
+                && self.tls.mode == ''Disabled'') || (has(oldSelf.tls) && (has(oldSelf.tls.mode)
+                && oldSelf.tls.mode != '''') && oldSelf.tls.mode == ''Disabled'')'
             - fieldPath: .version
               message: 'version cannot be removed while image.digest pins an image
                 of it: remove image.digest as well, or keep both'

@@ -25,6 +25,8 @@ type Cause struct {
 	Asked bool
 	// Works means that the operator is changing the cluster.
 	Works bool
+	// Standing means that the user may accept the problem for a long time, so it must not hide any other.
+	Standing bool
 
 	// Passes is the grace time: how long the problem may clear by itself before ActionRequired becomes True.
 	Passes time.Duration

@@ -70,15 +70,18 @@ func Waits(now time.Time, all []Trouble, before []v1alpha1.Wait) []v1alpha1.Wait
 	return list[:min(len(list), maxWaits)]
 }
 
-// rank puts what has to be done now before what has to be done by a deadline, and both before the rest.
+// rank puts what has to be done now before what has to be done by a deadline, then standing warnings, then
+// the rest.
 func rank(w v1alpha1.Wait) int {
 	switch {
 	case !Due(w):
 		return 0
-	case w.Deadline != nil:
+	case Of(w.Reason).Standing:
 		return 1
-	default:
+	case w.Deadline != nil:
 		return 2
+	default:
+		return 3
 	}
 }
 

@@ -181,6 +181,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.quorate.quorate.api.v1alpha1.ClientServiceSpec
   map:
     fields:
+    - name: aliases
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: annotations
       type:
         map:
@@ -1164,6 +1170,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: mode
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.TLSMode
+    - name: plainClients
+      type:
+        scalar: boolean
     - name: secrets
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.SecretsTLS

@@ -19,6 +19,10 @@ type ClientServiceSpecApplyConfiguration struct {
 	Annotations map[string]string `json:"annotations,omitempty"`
 	// loadBalancerClass selects the load balancer implementation. It requires type LoadBalancer.
 	LoadBalancerClass *string `json:"loadBalancerClass,omitempty"`
+	// aliases are additional Service names for the cluster in its namespace, such as the name that clients used for a
+	// previous etcd. They are added to the server certificates. The operator creates a ClusterIP Service for each name
+	// that is free, and never changes a Service that it did not create.
+	Aliases []string `json:"aliases,omitempty"`
 }
 
 // ClientServiceSpecApplyConfiguration constructs a declarative configuration of the ClientServiceSpec type for use with
@@ -68,5 +72,15 @@ func (b *ClientServiceSpecApplyConfiguration) WithAnnotations(entries map[string
 // If called multiple times, the LoadBalancerClass field is set to the value of the last call.
 func (b *ClientServiceSpecApplyConfiguration) WithLoadBalancerClass(value string) *ClientServiceSpecApplyConfiguration {
 	b.LoadBalancerClass = &value
+	return b
+}
+
+// WithAliases adds the given value to the Aliases field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Aliases field.
+func (b *ClientServiceSpecApplyConfiguration) WithAliases(values ...string) *ClientServiceSpecApplyConfiguration {
+	for i := range values {
+		b.Aliases = append(b.Aliases, values[i])
+	}
 	return b
 }

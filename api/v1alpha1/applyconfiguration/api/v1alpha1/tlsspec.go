@@ -13,8 +13,13 @@ import (
 // TLSSpec configures mutual TLS for peer and client traffic. Peers and clients use separate certificate authorities
 // (CAs), so a client certificate cannot be used to join the cluster.
 type TLSSpecApplyConfiguration struct {
-	// mode selects who issues the certificates. Defaults to Managed. It cannot be changed from or to Disabled.
+	// mode selects who issues the certificates. Defaults to Managed. A running cluster can be changed from Disabled to
+	// any other mode, but not back. Set plainClients in the same edit to keep serving its existing clients.
 	Mode *apiv1alpha1.TLSMode `json:"mode,omitempty"`
+	// plainClients makes the client port accept http in addition to https, for clients that have no certificate yet.
+	// Their traffic is not encrypted, and unless etcd's authentication is on, they can read and write all data. Changing
+	// it restarts the members one at a time. It has no effect in mode Disabled.
+	PlainClients *bool `json:"plainClients,omitempty"`
 	// extraSANs adds DNS names and IP addresses to the server certificates, for example the address of a proxy.
 	ExtraSANs []string `json:"extraSANs,omitempty"`
 	// certificateLifetime is the lifetime of member and client certificates, from 2m to 876000h. Defaults to 8760h (one
@@ -51,6 +56,14 @@ func TLSSpec() *TLSSpecApplyConfiguration {
 // If called multiple times, the Mode field is set to the value of the last call.
 func (b *TLSSpecApplyConfiguration) WithMode(value apiv1alpha1.TLSMode) *TLSSpecApplyConfiguration {
 	b.Mode = &value
+	return b
+}
+
+// WithPlainClients sets the PlainClients field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PlainClients field is set to the value of the last call.
+func (b *TLSSpecApplyConfiguration) WithPlainClients(value bool) *TLSSpecApplyConfiguration {
+	b.PlainClients = &value
 	return b
 }
 

@@ -1,0 +1,21 @@
+package reasons
+
+import "github.com/quorate/quorate/api/v1alpha1"
+
+// How clients reach the cluster. None of these blocks the operator.
+var (
+	_ = row(Cause{Reason: v1alpha1.ReasonEnablingTLS, Works: true})
+
+	PlainTextOpen = row(Cause{
+		Reason: v1alpha1.ReasonPlainTextOpen, Standing: true, Runbook: "authentication",
+		Says: "spec.tls.plainClients is set and etcd's authentication is off, so anyone who can connect over http can " +
+			"read and write all keys",
+		Do: "Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable authentication",
+	})
+	AliasNotSwitched = row(Cause{
+		Reason: v1alpha1.ReasonAliasNotSwitched, Standing: true, Passes: applied, Runbook: "stuck-change",
+		Says: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +
+			"lead to this cluster, so its clients do not see this cluster's data",
+		Do: "Point the Service at the members, delete it so that the operator recreates it, or remove the alias",
+	})
+)
