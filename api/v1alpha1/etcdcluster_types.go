@@ -63,6 +63,8 @@ type EtcdClusterList struct {
 // +kubebuilder:validation:XValidation:rule="!has(oldSelf.version) || has(self.version) || !has(self.image) || !has(self.image.digest)",fieldPath=".version",message="version cannot be removed while image.digest pins an image of it: remove image.digest as well, or keep both"
 // +kubebuilder:validation:XValidation:rule="!has(self.hibernated) || !self.hibernated || !has(self.storage.ephemeral)",fieldPath=".hibernated",message="a cluster with ephemeral storage cannot be hibernated, because its data would be deleted with its Pods: keep it running, or copy the data into a cluster with volumes"
 // +kubebuilder:validation:XValidation:rule="!has(self.restore) || !has(self.storage.ephemeral)",fieldPath=".restore",message="a cluster with ephemeral storage cannot be restored: use persistent volumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.adopt) || !has(self.storage.ephemeral)",fieldPath=".adopt",message="a cluster with ephemeral storage cannot take over another one: use persistent volumes"
+// +kubebuilder:validation:XValidation:rule="!has(self.adopt) || !has(self.restore)",fieldPath=".adopt",message="adopt and restore both provide the cluster's data, so set only one of them: once the move has finished, remove adopt"
 // +kubebuilder:validation:XValidation:rule="!has(self.access) || !has(self.access.authentication) || self.access.authentication != 'Enabled' || !has(self.tls) || !has(self.tls.mode) || self.tls.mode == 'Managed' || (self.tls.mode == 'CertManager' && !(has(self.tls.certManager) && has(self.tls.certManager.clientIssuer.kind) && self.tls.certManager.clientIssuer.kind.endsWith('ClusterIssuer')))",fieldPath=".access.authentication",message="authentication needs a CA that serves this cluster alone, because anyone who can get a certificate from it can become root: use tls.mode Managed, or CertManager with a dedicated Issuer"
 type EtcdClusterSpec struct {
 	// replicas is the number of voting members: 1, 3, 5 or 7. Defaults to 3. A new cluster bootstraps at this size;
@@ -147,6 +149,11 @@ type EtcdClusterSpec struct {
 	// and restores the latest state whenever the cluster is recreated without its data.
 	// +optional
 	Restore *RestoreSpec `json:"restore,omitempty"`
+
+	// adopt takes over the data of a running etcd cluster, with a short pause of writes. Until you set adopt.takeOver, it
+	// only makes a trial copy. It runs once, and never changes a cluster that has data. It excludes restore.
+	// +optional
+	Adopt *AdoptSpec `json:"adopt,omitempty"`
 
 	// paused stops the operator from changing or repairing the cluster. etcd keeps running, and the status is still
 	// updated.

@@ -57,6 +57,10 @@ type EtcdClusterStatus struct {
 	// +optional
 	QuorumLoss *QuorumLossStatus `json:"quorumLoss,omitempty"`
 
+	// takeOver describes the source of spec.adopt and the progress of the move. It is set after the trial copy.
+	// +optional
+	TakeOver *TakeOverStatus `json:"takeOver,omitempty"`
+
 	// tls reports the client Secret and certificate expiry. Unset when TLS is disabled.
 	// +optional
 	TLS *TLSStatus `json:"tls,omitempty"`

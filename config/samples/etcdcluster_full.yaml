@@ -90,6 +90,12 @@ spec:
       # On GKE the namespace needs a ResourceQuota for it, such as config/manager/priority_quota.yaml.
       priorityClassName: system-cluster-critical
       terminationGracePeriodSeconds: 60
+  # To take over a running etcd instead of starting empty. It excludes restore:
+  # adopt:
+  #   endpoints: ["http://etcd.shop.svc:2379"]
+  #   clientSecret: {name: etcd, passwordKey: etcd-root-password}
+  #   takeOver: 3f9a2c71d5e80b46
+  #   maxPause: 90s
   # With an EtcdArchive of this name, start empty on the first day and restore the latest backup after a disaster:
   # restore:
   #   from:

@@ -18,6 +18,10 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 	// Group=quorate.dev, Version=v1alpha1
 	case v1alpha1.SchemeGroupVersion.WithKind("AccessSpec"):
 		return &apiv1alpha1.AccessSpecApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("AdoptSecret"):
+		return &apiv1alpha1.AdoptSecretApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("AdoptSpec"):
+		return &apiv1alpha1.AdoptSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchiveDestination"):
 		return &apiv1alpha1.ArchiveDestinationApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("ArchivedState"):
@@ -130,6 +134,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1alpha1.StorageSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("SurvivorStatus"):
 		return &apiv1alpha1.SurvivorStatusApplyConfiguration{}
+	case v1alpha1.SchemeGroupVersion.WithKind("TakeOverStatus"):
+		return &apiv1alpha1.TakeOverStatusApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TLSSpec"):
 		return &apiv1alpha1.TLSSpecApplyConfiguration{}
 	case v1alpha1.SchemeGroupVersion.WithKind("TLSStatus"):

@@ -162,6 +162,86 @@ spec:
                   rule: '!(has(self.clientSecret) && self.clientSecret != '''') ||
                     self.clientSecret == ''AllRights'' || ((has(self.authentication)
                     && self.authentication != '''') && self.authentication == ''Enabled'')'
+              adopt:
+                description: |-
+                  adopt takes over the data of a running etcd cluster, with a short pause of writes. Until you set adopt.takeOver, it
+                  only makes a trial copy. It runs once, and never changes a cluster that has data. It excludes restore.
+                properties:
+                  clientSecret:
+                    description: |-
+                      clientSecret holds the credentials for the source. If the source has authentication enabled, they must belong to
+                      a user with the root role.
+                    properties:
+                      name:
+                        description: name is the name of a Secret in the same namespace.
+                        maxLength: 253
+                        minLength: 1
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'must be the name of a Secret in this namespace:
+                            lower-case letters, digits, ''-'' and ''.'''
+                          rule: self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')
+                      passwordKey:
+                        description: passwordKey is the key that holds the password,
+                          such as etcd-root-password. Defaults to password.
+                        maxLength: 253
+                        type: string
+                        x-kubernetes-validations:
+                        - message: 'passwordKey must be a key of the Secret: letters,
+                            digits, ''-'', ''_'' and ''.'''
+                          rule: self == '' || (self.matches('^[-_a-zA-Z0-9][-._a-zA-Z0-9]*$'))
+                    required:
+                    - name
+                    type: object
+                  endpoints:
+                    description: |-
+                      endpoints are client URLs of the source, such as http://etcd.shop.svc:2379. One is enough: the other members are
+                      found through it. The operator and Pods in this namespace must be able to reach every member.
+                    items:
+                      maxLength: 280
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: an endpoint must be a URL with a port and no path,
+                          such as http://etcd.shop.svc:2379
+                        rule: self.matches(r'^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9.])?|\[[0-9A-Fa-f:.]+\]):[0-9]{1,5}$')
+                    maxItems: 9
+                    minItems: 1
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  maxPause:
+                    description: |-
+                      maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
+                      canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
+                    maxLength: 24
+                    type: string
+                    x-kubernetes-validations:
+                    - message: maxPause must be a duration of at least 5s, such as
+                        90s or 5m
+                      rule: self == '' || (self.matches('^([0-9]{1,4}h)?([0-9]{1,5}m)?([0-9]{1,6}s)?$')
+                        && self != '' && duration(self) >= duration('5s'))
+                  takeOver:
+                    description: |-
+                      takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
+                      While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the move.
+                    maxLength: 16
+                    type: string
+                    x-kubernetes-validations:
+                    - message: 'takeOver must be copied from status.takeOver.sourceID:
+                        lower-case hexadecimal digits'
+                      rule: self == '' || (self.matches('^[0-9a-f]+$'))
+                required:
+                - endpoints
+                type: object
+                x-kubernetes-validations:
+                - fieldPath: .endpoints
+                  message: endpoints must all use http or all use https
+                  rule: self.endpoints.all(e, e.startsWith('https:')) || self.endpoints.all(e,
+                    !e.startsWith('https:'))
+                - fieldPath: .clientSecret
+                  message: https endpoints need a clientSecret with the key ca.crt,
+                    and usually tls.crt and tls.key
+                  rule: has(self.clientSecret) || self.endpoints.all(e, !e.startsWith('https:'))
               clientService:
                 description: clientService configures the Service NAME-client, which
                   clients connect to.
@@ -3415,6 +3495,14 @@ spec:
               message: 'a cluster with ephemeral storage cannot be restored: use persistent
                 volumes'
               rule: '!has(self.restore) || !has(self.storage.ephemeral)'
+            - fieldPath: .adopt
+              message: 'a cluster with ephemeral storage cannot take over another
+                one: use persistent volumes'
+              rule: '!has(self.adopt) || !has(self.storage.ephemeral)'
+            - fieldPath: .adopt
+              message: 'adopt and restore both provide the cluster''s data, so set
+                only one of them: once the move has finished, remove adopt'
+              rule: '!has(self.adopt) || !has(self.restore)'
             - fieldPath: .access.authentication
               message: 'authentication needs a CA that serves this cluster alone,
                 because anyone who can get a certificate from it can become root:
@@ -3799,6 +3887,82 @@ spec:
                 description: selector is the label selector of the member Pods, for
                   the scale subresource.
                 type: string
+              takeOver:
+                description: takeOver describes the source of spec.adopt and the progress
+                  of the move. It is set after the trial copy.
+                properties:
+                  copiedRevision:
+                    description: |-
+                      copiedRevision is the source's last revision. It is set once the final copy is complete. If deadline is set too,
+                      stop the source now.
+                    format: int64
+                    type: integer
+                  deadline:
+                    description: deadline is when the move is canceled unless the
+                      source has stopped. It is only set during the pause.
+                    format: date-time
+                    type: string
+                  expectedPause:
+                    description: expectedPause estimates how long clients cannot write,
+                      if the source is stopped as soon as the status asks.
+                    type: string
+                  fenceID:
+                    description: |-
+                      fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the move has
+                      your consent.
+                    type: string
+                  fenceTime:
+                    description: fenceTime is when the source stopped accepting writes.
+                    format: date-time
+                    type: string
+                  keys:
+                    description: keys is the number of keys in the trial copy.
+                    format: int64
+                    type: integer
+                  members:
+                    description: members are the names of the source's members. All
+                      of them must stop before the new cluster starts.
+                    items:
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  nextCommand:
+                    description: nextCommand is the command that continues the move.
+                      Unset while you have nothing to do.
+                    type: string
+                  result:
+                    description: result is how the move ended. Unset until then.
+                    enum:
+                    - Switched
+                    - Canceling
+                    - Canceled
+                    type: string
+                  shortestLease:
+                    description: |-
+                      shortestLease is the shortest TTL among the source's leases. A client gives up its lease if it reaches no member
+                      for that long. Unset if there are no leases.
+                    type: string
+                  size:
+                    description: size is the size of the source's database in bytes.
+                    format: int64
+                    type: integer
+                  sourceID:
+                    description: sourceID is the source's cluster ID in hexadecimal.
+                      Copy it to spec.adopt.takeOver to start the move.
+                    maxLength: 16
+                    minLength: 1
+                    type: string
+                  sourceVersion:
+                    description: sourceVersion is the source's etcd version.
+                    type: string
+                  trialTime:
+                    description: trialTime is when the trial copy finished.
+                    format: date-time
+                    type: string
+                required:
+                - sourceID
+                type: object
               tls:
                 description: tls reports the client Secret and certificate expiry.
                   Unset when TLS is disabled.

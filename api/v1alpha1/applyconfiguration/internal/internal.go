@@ -41,6 +41,33 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.quorate.quorate.api.v1alpha1.UserAccess
           elementRelationship: atomic
+- name: com.github.quorate.quorate.api.v1alpha1.AdoptSecret
+  map:
+    fields:
+    - name: name
+      type:
+        scalar: string
+    - name: passwordKey
+      type:
+        scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.AdoptSpec
+  map:
+    fields:
+    - name: clientSecret
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.AdoptSecret
+    - name: endpoints
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: maxPause
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: takeOver
+      type:
+        scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.ArchiveDestination
   map:
     fields:
@@ -398,6 +425,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: access
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.AccessSpec
+    - name: adopt
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.AdoptSpec
     - name: clientService
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.ClientServiceSpec
@@ -512,6 +542,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: selector
       type:
         scalar: string
+    - name: takeOver
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TakeOverStatus
     - name: tls
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.TLSStatus
@@ -1191,6 +1224,56 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clientsMustLoad
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.TakeOverResult
+  scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.TakeOverStatus
+  map:
+    fields:
+    - name: copiedRevision
+      type:
+        scalar: numeric
+    - name: deadline
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: expectedPause
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: fenceID
+      type:
+        scalar: string
+    - name: fenceTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: keys
+      type:
+        scalar: numeric
+    - name: members
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: nextCommand
+      type:
+        scalar: string
+    - name: result
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TakeOverResult
+    - name: shortestLease
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: size
+      type:
+        scalar: numeric
+    - name: sourceID
+      type:
+        scalar: string
+    - name: sourceVersion
+      type:
+        scalar: string
+    - name: trialTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: com.github.quorate.quorate.api.v1alpha1.UserAccess
   map:
     fields:

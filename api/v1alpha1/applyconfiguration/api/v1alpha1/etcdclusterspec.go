@@ -47,6 +47,9 @@ type EtcdClusterSpecApplyConfiguration struct {
 	// restore loads the cluster's data from a backup. With ifEmpty: Start, it is meant to stay in the manifest,
 	// and restores the latest state whenever the cluster is recreated without its data.
 	Restore *RestoreSpecApplyConfiguration `json:"restore,omitempty"`
+	// adopt takes over the data of a running etcd cluster, with a short pause of writes. Until you set adopt.takeOver, it
+	// only makes a trial copy. It runs once, and never changes a cluster that has data. It excludes restore.
+	Adopt *AdoptSpecApplyConfiguration `json:"adopt,omitempty"`
 	// paused stops the operator from changing or repairing the cluster. etcd keeps running, and the status is still
 	// updated.
 	Paused *bool `json:"paused,omitempty"`
@@ -189,6 +192,14 @@ func (b *EtcdClusterSpecApplyConfiguration) WithRecovery(value *RecoverySpecAppl
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *EtcdClusterSpecApplyConfiguration) WithRestore(value *RestoreSpecApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithAdopt sets the Adopt field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Adopt field is set to the value of the last call.
+func (b *EtcdClusterSpecApplyConfiguration) WithAdopt(value *AdoptSpecApplyConfiguration) *EtcdClusterSpecApplyConfiguration {
+	b.Adopt = value
 	return b
 }
 

@@ -34,6 +34,8 @@ type EtcdClusterStatusApplyConfiguration struct {
 	Quorum *QuorumStatusApplyConfiguration `json:"quorum,omitempty"`
 	// quorumLoss is set when a majority of voters have permanently lost their data. It shows the recovery plan.
 	QuorumLoss *QuorumLossStatusApplyConfiguration `json:"quorumLoss,omitempty"`
+	// takeOver describes the source of spec.adopt and the progress of the move. It is set after the trial copy.
+	TakeOver *TakeOverStatusApplyConfiguration `json:"takeOver,omitempty"`
 	// tls reports the client Secret and certificate expiry. Unset when TLS is disabled.
 	TLS *TLSStatusApplyConfiguration `json:"tls,omitempty"`
 	// authentication is Enabled while the operator manages etcd authentication, and unset otherwise.
@@ -147,6 +149,14 @@ func (b *EtcdClusterStatusApplyConfiguration) WithQuorum(value *QuorumStatusAppl
 // If called multiple times, the QuorumLoss field is set to the value of the last call.
 func (b *EtcdClusterStatusApplyConfiguration) WithQuorumLoss(value *QuorumLossStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
 	b.QuorumLoss = value
+	return b
+}
+
+// WithTakeOver sets the TakeOver field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TakeOver field is set to the value of the last call.
+func (b *EtcdClusterStatusApplyConfiguration) WithTakeOver(value *TakeOverStatusApplyConfiguration) *EtcdClusterStatusApplyConfiguration {
+	b.TakeOver = value
 	return b
 }
 

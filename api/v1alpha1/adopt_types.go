@@ -1,0 +1,162 @@
+package v1alpha1
+
+import (
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+)
+
+// AdoptSpec takes over the data of a running etcd cluster, the source. It runs once, on a cluster that has no data.
+//
+// +kubebuilder:validation:XValidation:rule="self.endpoints.all(e, e.startsWith('https:')) || self.endpoints.all(e, !e.startsWith('https:'))",fieldPath=".endpoints",message="endpoints must all use http or all use https"
+// +kubebuilder:validation:XValidation:rule="has(self.clientSecret) || self.endpoints.all(e, !e.startsWith('https:'))",fieldPath=".clientSecret",message="https endpoints need a clientSecret with the key ca.crt, and usually tls.crt and tls.key"
+type AdoptSpec struct {
+	// endpoints are client URLs of the source, such as http://etcd.shop.svc:2379. One is enough: the other members are
+	// found through it. The operator and Pods in this namespace must be able to reach every member.
+	// +required
+	// +listType=atomic
+	// +kubebuilder:validation:MinItems=1
+	// +kubebuilder:validation:MaxItems=9
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=280
+	// +kubebuilder:validation:items:XValidation:rule="self.matches(r'^https?://([A-Za-z0-9]([-A-Za-z0-9.]*[A-Za-z0-9.])?|\\[[0-9A-Fa-f:.]+\\]):[0-9]{1,5}$')",message="an endpoint must be a URL with a port and no path, such as http://etcd.shop.svc:2379"
+	Endpoints []string `json:"endpoints,omitempty"`
+
+	// clientSecret holds the credentials for the source. If the source has authentication enabled, they must belong to
+	// a user with the root role.
+	// +optional
+	ClientSecret *AdoptSecret `json:"clientSecret,omitempty"`
+
+	// takeOver is your consent to stop all writes to the source and move its data. Set it to status.takeOver.sourceID.
+	// While it is unset, the source is only read, for a trial copy. Removing it before the switch cancels the move.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=16
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[0-9a-f]+$')",message="takeOver must be copied from status.takeOver.sourceID: lower-case hexadecimal digits"
+	TakeOver *string `json:"takeOver,omitempty"`
+
+	// maxPause is how long the source may reject writes. If it has not been copied and stopped by then, the move is
+	// canceled, and the source accepts writes again. Defaults to 90s. You can increase it during a move.
+	// +optional
+	// +kubebuilder:validation:MaxLength=24
+	// +kubebuilder:validation:Type=string
+	// +kubebuilder:validation:XValidation:rule="self.matches('^([0-9]{1,4}h)?([0-9]{1,5}m)?([0-9]{1,6}s)?$') && self != '' && duration(self) >= duration('5s')",message="maxPause must be a duration of at least 5s, such as 90s or 5m"
+	MaxPause *metav1.Duration `json:"maxPause,omitempty"`
+}
+
+// AdoptSecret references a Secret with credentials for the source. All of its keys are optional: password, username
+// (defaults to root), ca.crt, tls.crt and tls.key.
+type AdoptSecret struct {
+	// name is the name of a Secret in the same namespace.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$')",message="must be the name of a Secret in this namespace: lower-case letters, digits, '-' and '.'"
+	Name string `json:"name,omitempty"`
+
+	// passwordKey is the key that holds the password, such as etcd-root-password. Defaults to password.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=253
+	// +kubebuilder:validation:XValidation:rule="self.matches('^[-_a-zA-Z0-9][-._a-zA-Z0-9]*$')",message="passwordKey must be a key of the Secret: letters, digits, '-', '_' and '.'"
+	PasswordKey *string `json:"passwordKey,omitempty"`
+}
+
+// TakeOverStatus describes the source of spec.adopt and how far the move has come.
+type TakeOverStatus struct {
+	// sourceID is the source's cluster ID in hexadecimal. Copy it to spec.adopt.takeOver to start the move.
+	// +required
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=16
+	SourceID string `json:"sourceID,omitempty"`
+
+	// sourceVersion is the source's etcd version.
+	// +optional
+	SourceVersion *string `json:"sourceVersion,omitempty"`
+
+	// size is the size of the source's database in bytes.
+	// +optional
+	Size *int64 `json:"size,omitempty"`
+
+	// keys is the number of keys in the trial copy.
+	// +optional
+	Keys *int64 `json:"keys,omitempty"`
+
+	// members are the names of the source's members. All of them must stop before the new cluster starts.
+	// +optional
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=16
+	Members []string `json:"members,omitempty"`
+
+	// trialTime is when the trial copy finished.
+	// +optional
+	TrialTime *metav1.Time `json:"trialTime,omitempty"`
+
+	// expectedPause estimates how long clients cannot write, if the source is stopped as soon as the status asks.
+	// +optional
+	ExpectedPause *metav1.Duration `json:"expectedPause,omitempty"`
+
+	// shortestLease is the shortest TTL among the source's leases. A client gives up its lease if it reaches no member
+	// for that long. Unset if there are no leases.
+	// +optional
+	ShortestLease *metav1.Duration `json:"shortestLease,omitempty"`
+
+	// fenceID is the member ID that the fence, a CORRUPT alarm, names, in hexadecimal. It is set once the move has
+	// your consent.
+	// +optional
+	FenceID *string `json:"fenceID,omitempty"`
+
+	// fenceTime is when the source stopped accepting writes.
+	// +optional
+	FenceTime *metav1.Time `json:"fenceTime,omitempty"`
+
+	// deadline is when the move is canceled unless the source has stopped. It is only set during the pause.
+	// +optional
+	Deadline *metav1.Time `json:"deadline,omitempty"`
+
+	// copiedRevision is the source's last revision. It is set once the final copy is complete. If deadline is set too,
+	// stop the source now.
+	// +optional
+	CopiedRevision *int64 `json:"copiedRevision,omitempty"`
+
+	// result is how the move ended. Unset until then.
+	// +optional
+	Result *TakeOverResult `json:"result,omitempty"`
+
+	// nextCommand is the command that continues the move. Unset while you have nothing to do.
+	// +optional
+	NextCommand *string `json:"nextCommand,omitempty"`
+}
+
+// TakeOverResult is how a move ended.
+// +kubebuilder:validation:Enum=Switched;Canceling;Canceled
+type TakeOverResult string
+
+const (
+	// TakeOverSwitched means that this cluster has replaced the source.
+	TakeOverSwitched TakeOverResult = "Switched"
+	// TakeOverCanceling means that the copy will never start, and that the source may still be fenced.
+	TakeOverCanceling TakeOverResult = "Canceling"
+	// TakeOverCanceled means that the source accepts writes again.
+	TakeOverCanceled TakeOverResult = "Canceled"
+)
+
+// Reasons of the conditions while a cluster takes over a source.
+const (
+	// ReasonTrialCopy means that the source is being read to find out whether the move can work.
+	ReasonTrialCopy = "TrialCopy"
+	// ReasonTakeOverReady means that the trial copy succeeded, and the move waits for spec.adopt.takeOver.
+	ReasonTakeOverReady = "TakeOverReady"
+	// ReasonTakingOver means that the source is being fenced and copied, or that the move is being canceled.
+	ReasonTakingOver = "TakingOver"
+	// ReasonStopSource means that the copy is complete, and the source must be stopped before the deadline.
+	ReasonStopSource = "StopSource"
+	// ReasonTakeOverRefused means that the move cannot continue until an administrator acts.
+	ReasonTakeOverRefused = "TakeOverRefused"
+	// ReasonTakeOverCanceled means that the move was canceled, and the source accepts writes again.
+	ReasonTakeOverCanceled = "TakeOverCanceled"
+	// ReasonSourceStillFenced means that the move was canceled, but the operator cannot lift the fence.
+	ReasonSourceStillFenced = "SourceStillFenced"
+	// ReasonSourceRunning means that the source responds again after the move, with outdated data.
+	ReasonSourceRunning = "SourceRunning"
+	// ReasonFenced means that this cluster is the source of another cluster's move, and rejects writes.
+	ReasonFenced = "Fenced"
+)

@@ -1,0 +1,49 @@
+package reasons
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// What happens while a cluster takes over a running etcd, its source.
+var (
+	_ = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Asked: true, Works: true})
+	_ = row(Cause{Reason: v1alpha1.ReasonTakingOver, Asked: true, Works: true})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonTakeOverReady, NeedsPerson: true, Runbook: "take-over",
+		Do: "Set spec.adopt.takeOver to status.takeOver.sourceID, and be ready to stop the source",
+	})
+	StopSource = row(Cause{
+		Reason: v1alpha1.ReasonStopSource, NeedsPerson: true, Runbook: "take-over",
+		Do: "Stop all members of the source, and point its Service at this cluster",
+	})
+	TakeOverRefused = row(Cause{
+		Reason: v1alpha1.ReasonTakeOverRefused, NeedsPerson: true, OwnAdvice: true, Runbook: "take-over",
+		Do: "Correct spec.adopt. If you remove it, a new cluster starts empty",
+	})
+	// SourceUnreachable is TakeOverRefused for an error that the next attempt may not have.
+	SourceUnreachable = TakeOverRefused.after(time.Minute)
+	_                 = row(Cause{
+		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsPerson: true, Runbook: "take-over",
+		Do: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",
+	})
+	_ = row(Cause{
+		Reason: v1alpha1.ReasonSourceStillFenced, NeedsPerson: true, Runbook: "take-over",
+		Do: "Start the source again, so that the operator can lift the fence",
+	})
+	SourceRunning = row(Cause{
+		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
+		Says: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
+			"outdated data",
+		Do: "Stop it, remove it from Helm or Git, and check that its Service selects this cluster. Do not disarm its " +
+			"alarm: writes to it would be lost",
+	})
+	Fenced = row(Cause{
+		Reason: v1alpha1.ReasonFenced, NeedsPerson: true, Degrades: true, Runbook: "take-over",
+		Says: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +
+			"alarm CORRUPT for the ID %s. No data is corrupt",
+		Do: "Finish or cancel the move at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
+			"alarm disarm only if that cluster never started and no longer exists",
+	})
+)
