@@ -13,8 +13,6 @@ import (
 type DataReport struct {
 	// Empty reports whether there is no write-ahead log, which means that the data was wiped.
 	Empty bool `json:"empty,omitempty"`
-	// Source describes the running etcd that the data was copied from, if any.
-	Source *SourceReport `json:"source,omitempty"`
 	// Problem says why the log cannot be read. Then the other fields mean nothing.
 	Problem string `json:"problem,omitempty"`
 	// ClusterID and MemberID of the member that wrote the log.
@@ -50,6 +48,8 @@ type SalvageReport struct {
 	State string `json:"state,omitempty"`
 	// Empty reports whether the archive held no backup, so that the database is new.
 	Empty bool `json:"empty,omitempty"`
+	// Source describes the running etcd that the data was copied from, if any.
+	Source *SourceReport `json:"source,omitempty"`
 }
 
 // ExitRefused is the exit code of a restore that cannot succeed until an administrator acts.

@@ -31,5 +31,14 @@ type SourceMember struct {
 	URL string `json:"url,omitempty"`
 }
 
-// FenceID is the ID in whose name a source is fenced: the ID of the new cluster with the given first member.
-func FenceID(newMemberID uint64) uint64 { return BootstrapClusterID([]uint64{newMemberID}) }
+// fenceMark is the upper half of every fence's ID. It tells a fence from the alarm of a member that was removed.
+const fenceMark = 0xfe9ce000
+
+// FenceID is the ID in whose name a source is fenced. Its lower half is that of the new cluster's ID, which follows
+// from the first member.
+func FenceID(newMemberID uint64) uint64 {
+	return fenceMark<<32 | BootstrapClusterID([]uint64{newMemberID})&(1<<32-1)
+}
+
+// IsFence reports whether an alarm with this member ID is the fence of a takeover.
+func IsFence(id uint64) bool { return id>>32 == fenceMark }
