@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -20,10 +21,12 @@ import (
 func restoreMember(ctx context.Context, args []string) error {
 	var at place
 	var o fillOptions
+	var source adopt.Job
 	job := salvage.Job{Etcd: "etcd", Etcdutl: "etcdutl", FirstPort: 2379}
 	fs := flag.NewFlagSet("quorate-archive restore-member", flag.ContinueOnError)
 	at.flags(fs)
 	o.flags(fs)
+	sourceFlags(fs, &source)
 	job.Authentication.Flags(fs)
 	fs.StringVar(&job.QuorumLossID, "id", "", "the operator's ID for this restore")
 	fs.StringVar(&job.Work, "work", "", "working directory with space for two copies of the database")
@@ -41,7 +44,11 @@ func restoreMember(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	found := ""
+	run, found := salvage.Run, ""
+	if len(source.Access.URLs) > 0 {
+		source.Move.Version, source.Move.Quota = *version, *quota
+		run = source.Run // it brings its own Fill
+	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {
 		if *snapshot != "" {
 			data, found, err = fillFromSnapshot(ctx, at, *snapshot, job.Work)
@@ -57,7 +64,7 @@ func restoreMember(ctx context.Context, args []string) error {
 		}
 		return data, errors.Join(starts(data.Database, *version), fits(data.Database, *quota))
 	}
-	report, err := salvage.Run(ctx, job)
+	report, err := run(ctx, job)
 	if err != nil {
 		return err
 	}

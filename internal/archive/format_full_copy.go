@@ -2,6 +2,7 @@ package archive
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
@@ -154,6 +155,25 @@ func unpackFull(from io.Reader, path string, early bool) (string, error) {
 		return "", fmt.Errorf("unpack: %w", err)
 	}
 	defer zip.Close()
+	return saveSummed(path, early, func(to io.Writer) error {
+		_, err := io.Copy(to, zip)
+		return err
+	})
+}
+
+// SaveDatabase saves the database of the snapshot that write produces. It verifies the checksum and flushes the file
+// while the snapshot arrives, so that little is left to do afterward.
+func SaveDatabase(path string, write func(io.Writer) error) error {
+	if _, err := saveSummed(path, true, write); err != nil {
+		return err
+	}
+	return removeSum(path)
+}
+
+// DescribeDatabase returns the revisions and the size of a database.
+func DescribeDatabase(path string) (Full, error) { return describe(path) }
+
+func saveSummed(path string, early bool, write func(io.Writer) error) (string, error) {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // it can have a second name
 		return "", err //nolint:wrapcheck // it tells the path
 	}
@@ -165,8 +185,7 @@ func unpackFull(from io.Reader, path string, early bool) (string, error) {
 	if early {
 		out.out = &writtenOut{File: file}
 	}
-	_, err = io.Copy(out, zip)
-	if err = errors.Join(err, file.Close()); err != nil {
+	if err = cmp.Or(write(out), file.Close()); err != nil {
 		return "", err
 	}
 	return out.check()

@@ -41,6 +41,13 @@ func (a *Authentication) Flags(fs *flag.FlagSet) {
 	fs.BoolVar(&a.Unset, "authentication-unset", false, "refuse data whose authentication would be disabled")
 }
 
+// ReadAuthentication reports whether a database has authentication enabled, and whether the operator manages it.
+func ReadAuthentication(tx *bolt.Tx) (enabled, managed bool) {
+	auth, roles := tx.Bucket([]byte(authBucket)), tx.Bucket([]byte(roleBucket))
+	return auth != nil && slices.Equal(auth.Get([]byte(enabledKey)), []byte{1}),
+		roles != nil && roles.Get([]byte(rights.RolePrefix+rights.Root)) != nil
+}
+
 // users are the buckets of a database that authentication uses.
 type users struct{ auth, users, roles *bolt.Bucket }
 

@@ -9,8 +9,11 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// keyBucket has the keys of a database, by revision (etcd server/storage/schema).
-const keyBucket = "key"
+// keyBucket has the keys of a database, by revision, and alarmBucket its alarms (etcd server/storage/schema).
+const (
+	keyBucket   = "key"
+	alarmBucket = "alarm"
+)
 
 // writeFrame copies a database without its keys, but for the last record: etcdutl needs the newest revision. So what it
 // copies, and reads several times, is small.
@@ -32,6 +35,18 @@ func writeFrame(database, frame string) error {
 			})
 		})
 	})
+}
+
+// dropAlarms removes all alarms from a database.
+func dropAlarms(tx *bolt.Tx) error {
+	err := tx.DeleteBucket([]byte(alarmBucket))
+	if err == nil {
+		_, err = tx.CreateBucket([]byte(alarmBucket))
+	}
+	if err != nil {
+		return fmt.Errorf("remove the alarms: %w", err)
+	}
+	return nil
 }
 
 // takeFrame brings a database to what etcdutl has made of its frame.

@@ -15,6 +15,9 @@ func (e refusedError) Unwrap() error { return e.error }
 // Refuse marks an error as one that only an administrator can fix.
 func Refuse(err error) error { return refusedError{err} }
 
+// Refused reports whether Refuse marked the error.
+func Refused(err error) bool { return errors.As(err, &refusedError{}) }
+
 // Fail makes the error the container's termination message, and returns the exit code for it. Otherwise the kubelet
 // would report the end of the log, which mixes the error with the output of etcd and etcdutl.
 func Fail(err error) int {
@@ -22,7 +25,7 @@ func Fail(err error) int {
 		_, _ = f.WriteString(err.Error()) // the log has the error too
 		_ = f.Close()
 	}
-	if errors.As(err, &refusedError{}) {
+	if Refused(err) {
 		return state.ExitRefused
 	}
 	return 1

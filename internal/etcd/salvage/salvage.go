@@ -60,6 +60,9 @@ type Data struct {
 	Origin Origin
 	// Empty reports whether the database is new, because there was nothing to restore.
 	Empty bool
+	// Source describes the running etcd that the database was copied from, if any. The job drops its fence. A copy
+	// without a fence is a trial: the job restores it and then deletes it.
+	Source *state.SourceReport
 }
 
 // Run carries out the job and returns its report. It can be interrupted at any point: it starts over until it has
@@ -93,7 +96,12 @@ func Run(ctx context.Context, job Job) (state.SalvageReport, error) {
 	); err != nil {
 		return report, err
 	}
-	report = state.SalvageReport{QuorumLossID: job.QuorumLossID, Digest: data.Digest, Empty: data.Empty}
+	report = state.SalvageReport{
+		QuorumLossID: job.QuorumLossID, Digest: data.Digest, Empty: data.Empty, Source: data.Source,
+	}
+	if data.Source != nil && !data.Source.Fenced {
+		return report, os.RemoveAll(half)
+	}
 	return report, job.finish(half, report)
 }
 
@@ -195,6 +203,11 @@ func (j Job) restore(ctx context.Context, data Data, to string) error {
 	}
 	if err := j.recordOrigin(frame, data.Origin); err != nil {
 		return err
+	}
+	if data.Source != nil {
+		if err := datadir.Change(frame, dropAlarms); err != nil {
+			return err
+		}
 	}
 	if err := j.restoreFrame(ctx, frame, data.Bump, to); err != nil {
 		return err

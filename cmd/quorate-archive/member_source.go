@@ -1,0 +1,50 @@
+package main
+
+import (
+	"errors"
+	"flag"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"strconv"
+
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/adopt"
+)
+
+// sourceFlags defines the flags that make a running etcd the source of a restore.
+func sourceFlags(flags *flag.FlagSet, job *adopt.Job) {
+	flags.Func("source", "client URL of a running etcd, to copy instead of an archive; can be repeated",
+		func(url string) error {
+			job.Access.URLs = append(job.Access.URLs, url)
+			return nil
+		})
+	flags.Func("source-secret", "directory with the keys of spec.adopt.clientSecret, one per file",
+		func(dir string) (err error) {
+			job.Access.Secret, err = readSourceSecret(dir)
+			return err
+		})
+	flags.Func("take-over", "cluster ID of the source in hexadecimal, as consent to fence it (default: a trial copy)",
+		func(id string) (err error) {
+			job.Move.Consent, err = strconv.ParseUint(id, 16, 64)
+			return err
+		})
+	flags.BoolVar(&job.Move.Tried, "tried", false, "a trial copy of this source has passed")
+	flags.BoolVar(&job.Move.WithoutTLS, "without-tls", false, "refuse a source that has authentication enabled")
+	flags.Int64Var(&job.Move.Room, "volume-size", 0, "size of the member's volume in bytes")
+	flags.StringVar(&job.Self.Pod, "pod", "", "NAMESPACE/NAME of this Pod; a source that stores it is refused")
+	flags.StringVar(&job.Self.Owner, "owner-uid", "", "UID of the EtcdCluster that owns this Pod")
+}
+
+func readSourceSecret(dir string) (map[string][]byte, error) {
+	secret := map[string][]byte{}
+	for _, key := range []string{
+		etcd.SourceUsername, etcd.SourcePassword, etcd.SourceCA, etcd.SourceCertificate, etcd.SourceKey,
+	} {
+		var err error
+		if secret[key], err = os.ReadFile(filepath.Join(dir, key)); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return nil, err
+		}
+	}
+	return secret, nil
+}

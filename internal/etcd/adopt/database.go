@@ -1,0 +1,93 @@
+package adopt
+
+import (
+	"bytes"
+	"fmt"
+
+	bolt "go.etcd.io/bbolt"
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	"go.etcd.io/etcd/server/v3/lease/leasepb"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// Buckets of the database (etcd server/storage/schema; the same from 3.4 to 3.7).
+const (
+	keyBucket   = "key"
+	leaseBucket = "lease"
+	alarmBucket = "alarm"
+)
+
+// encryptedPrefix begins a value that kube-apiserver encrypts at rest.
+const encryptedPrefix = "k8s:enc:"
+
+// Self identifies the Pod that makes the copy.
+type Self struct {
+	// Pod is NAMESPACE/NAME. The name contains the ID of the restore, so no other Kubernetes cluster has it.
+	Pod string
+	// Owner is the UID of the EtcdCluster, which the Pod's owner reference contains.
+	Owner string
+}
+
+// inspect describes a database. Searching for the Pod reads all of its keys, so it is skipped for the zero Self.
+func inspect(path string, self Self) (Copy, error) {
+	full, err := archive.DescribeDatabase(path)
+	if err != nil {
+		return Copy{}, fmt.Errorf("read the copy: %w", err)
+	}
+	c := Copy{Revision: full.Revision, AuthRevision: full.Authentication, Size: full.Size}
+	err = datadir.View(path, func(tx *bolt.Tx) error {
+		c.Authentication, c.Managed = salvage.ReadAuthentication(tx)
+		if err := each(tx, alarmBucket, c.addAlarm); err != nil {
+			return err
+		}
+		if err := each(tx, leaseBucket, c.addLease); err != nil || self.Pod == "" {
+			return err
+		}
+		suffix := []byte("/pods/" + self.Pod)
+		return each(tx, keyBucket, func(_, record []byte) error {
+			c.OwnKubernetes = c.OwnKubernetes || storesPod(record, suffix, self.Owner)
+			return nil
+		})
+	})
+	if err != nil {
+		return c, fmt.Errorf("read the copy: %w", err)
+	}
+	return c, nil
+}
+
+func each(tx *bolt.Tx, name string, visit func(key, value []byte) error) error {
+	if bucket := tx.Bucket([]byte(name)); bucket != nil {
+		return bucket.ForEach(visit)
+	}
+	return nil
+}
+
+func (c *Copy) addAlarm(key, _ []byte) error {
+	var a etcdserverpb.AlarmMember
+	err := proto.Unmarshal(key, &a)
+	c.Alarms = append(c.Alarms, etcd.Alarm{MemberID: a.MemberID, Type: etcd.AlarmType(a.Alarm.String())})
+	return err
+}
+
+func (c *Copy) addLease(_, value []byte) error {
+	var l leasepb.Lease
+	err := proto.Unmarshal(value, &l)
+	if c.ShortestLease == 0 || l.TTL < c.ShortestLease {
+		c.ShortestLease = l.TTL
+	}
+	return err
+}
+
+// storesPod reports whether kube-apiserver wrote the record for the Pod. Its --etcd-prefix can be anything, and it
+// encrypts only values, never keys.
+func storesPod(record, suffix []byte, owner string) bool {
+	var kv mvccpb.KeyValue
+	return bytes.Contains(record, suffix) && proto.Unmarshal(record, &kv) == nil && bytes.HasSuffix(kv.Key, suffix) &&
+		(bytes.HasPrefix(kv.Value, []byte(encryptedPrefix)) || bytes.Contains(kv.Value, []byte(owner)))
+}

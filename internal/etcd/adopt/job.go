@@ -1,0 +1,148 @@
+package adopt
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"time"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/datadir"
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// Job is a Move with a real source and a real volume.
+type Job struct {
+	// Move lacks Fence and AuthenticationUnset, which follow from the restore. Its Room is the size of the volume.
+	Move   Move
+	Access etcd.SourceAccess
+	Self   Self
+}
+
+// Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
+func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport, error) {
+	j.Move.Fence, j.Move.AuthenticationUnset = state.FenceID(restore.NewMemberID), restore.Authentication.Unset
+	source := &member{self: j.Self, tried: j.Move.Tried}
+	restore.Fill = func(ctx context.Context, near string) (salvage.Data, error) {
+		source.path = filepath.Join(near, "new.db")
+		data, err := j.fill(ctx, source)
+		if err != nil {
+			_ = os.Remove(source.path) // a refused copy is not needed, and the next attempt removes it too
+		}
+		return data, explain(err)
+	}
+	report, err := salvage.Run(ctx, restore)
+	if err == nil && !source.began.IsZero() {
+		report.Source.Took = time.Since(source.began)
+	}
+	return report, err
+}
+
+func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
+	members, err := source.open(ctx, j.Access, j.Move.Consent)
+	if err != nil {
+		return salvage.Data{}, err
+	}
+	defer source.conn.Close()
+	if err := source.conn.MaySnapshot(ctx); err != nil {
+		return salvage.Data{}, err
+	}
+	if j.Move.Room, err = room(filepath.Dir(source.path), j.Move.Room); err != nil {
+		return salvage.Data{}, err
+	}
+	c, answer, err := j.Move.Run(ctx, source)
+	if err != nil {
+		return salvage.Data{}, err
+	}
+	data := salvage.Data{
+		Database: source.path, Origin: salvage.Origin{Replaces: answer.ClusterID},
+		Source: &state.SourceReport{
+			ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
+			AuthRevision: c.AuthRevision, Authentication: c.Authentication, ShortestLease: c.ShortestLease,
+			Members: members, Took: time.Since(source.began), Fenced: j.Move.Exact(c), FencedAt: source.fenced,
+		},
+	}
+	if !data.Source.Fenced {
+		data.Bump = salvage.RevisionBump
+	}
+	data.Digest, err = datadir.Digest(source.path)
+	return data, err
+}
+
+// room returns the free space in a directory, but at most the size of the volume, which some storage does not enforce.
+func room(dir string, volume int64) (int64, error) {
+	var fs syscall.Statfs_t
+	if err := syscall.Statfs(dir, &fs); err != nil {
+		return 0, fmt.Errorf("read the free space of %s: %w", dir, err)
+	}
+	free := max(1, int64(fs.Bavail*uint64(fs.Bsize))) //nolint:gosec // no size is negative; 0 would mean no limit
+	if volume > 0 {
+		return min(free, volume), nil
+	}
+	return free, nil
+}
+
+// member implements Source with a connection and a file.
+type member struct {
+	conn *etcd.SourceConn
+	path string
+	self Self
+	// tried reports whether a copy was searched for the Pod already. The search must not prolong the pause.
+	tried bool
+	// fenced is when the fence was first set, and began when the last download began.
+	fenced, began time.Time
+}
+
+// open connects to a member, at its own URL if possible: a fenced member drops out of its Service. It returns the
+// voters. A learner accepts no watches and renews no leases.
+func (m *member) open(ctx context.Context, a etcd.SourceAccess, id uint64) ([]state.SourceMember, error) {
+	conn, answer, err := etcd.OpenSource(ctx, a, id)
+	if err != nil {
+		return nil, fmt.Errorf("connect to the source: %w", err)
+	}
+	m.conn = conn
+	answer.Members = slices.DeleteFunc(answer.Members, func(m etcd.Member) bool { return m.Learner })
+	a.URLs = etcd.OwnURLs(ctx, a, answer)
+	var members []state.SourceMember
+	for i, voter := range answer.Members {
+		members = append(members, state.SourceMember{Name: voter.Name, URL: a.URLs[i]})
+	}
+	if !slices.Contains(a.URLs, conn.URL()) {
+		if own, _, err := etcd.OpenSource(ctx, a, answer.ClusterID); err == nil {
+			conn.Close()
+			m.conn = own
+		}
+	}
+	return members, nil
+}
+
+// Ask implements Source.
+func (m *member) Ask(ctx context.Context) (etcd.SourceAnswer, error) { return m.conn.Ask(ctx) }
+
+// Fence implements Source.
+func (m *member) Fence(ctx context.Context, fence uint64) error {
+	if m.fenced.IsZero() {
+		m.fenced = time.Now().UTC()
+	}
+	return m.conn.Fence(ctx, fence)
+}
+
+// Copy implements Source.
+func (m *member) Copy(ctx context.Context) (Copy, error) {
+	m.began = time.Now()
+	if err := archive.SaveDatabase(m.path, func(to io.Writer) error { return m.conn.Snapshot(ctx, to) }); err != nil {
+		return Copy{}, fmt.Errorf("copy the source: %w", err)
+	}
+	self := m.self
+	if m.tried {
+		self = Self{}
+	}
+	m.tried = true
+	return inspect(m.path, self)
+}

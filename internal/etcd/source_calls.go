@@ -1,0 +1,224 @@
+package etcd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"math"
+	"net/http"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/metadata"
+	"google.golang.org/grpc/status"
+
+	"github.com/quorate/quorate/internal/etcd/metrics"
+)
+
+// SourceDenies reports whether a source rejected the credentials, or requires some that were not given.
+func SourceDenies(err error) bool { return Forbidden(err) || errors.Is(err, rpctypes.ErrAuthFailed) }
+
+// OpenSource connects to a member of the source that has a quorum, and returns its answer. With id 0 any cluster may
+// answer. The caller closes the connection.
+func OpenSource(ctx context.Context, a SourceAccess, id uint64) (*SourceConn, SourceAnswer, error) {
+	var answer SourceAnswer
+	c, err := trySource(ctx, a, id, func(c *SourceConn) (err error) {
+		answer, err = c.Ask(ctx)
+		return err
+	})
+	return c, answer, err
+}
+
+// trySource dials all URLs at once, and uses the connections in the order of their responses until one succeeds.
+func trySource(ctx context.Context, a SourceAccess, id uint64, use func(*SourceConn) error) (*SourceConn, error) {
+	type dialed struct {
+		at   int
+		conn *SourceConn
+		err  error
+	}
+	dialing, cancel := context.WithCancel(ctx)
+	defer cancel()
+	results := make(chan dialed)
+	for i, address := range a.URLs {
+		go func() {
+			conn, err := dialSource(dialing, a, address, id, connectTimeout)
+			select {
+			case results <- dialed{i, conn, err}:
+			case <-dialing.Done():
+				if err == nil {
+					conn.Close()
+				}
+			}
+		}()
+	}
+	var failed, other error
+	unreached := make([]error, len(a.URLs))
+	for range a.URLs {
+		var d dialed
+		select {
+		case d = <-results:
+		case <-ctx.Done():
+			return nil, cmp.Or(failed, ctx.Err())
+		}
+		if unreached[d.at] = d.err; errors.Is(d.err, ErrOtherCluster) {
+			other = d.err
+		}
+		if d.err != nil {
+			continue
+		}
+		if failed = use(d.conn); failed == nil {
+			return d.conn, nil
+		}
+		if d.conn.Close(); SourceDenies(failed) {
+			break
+		}
+	}
+	return nil, cmp.Or(failed, other, cmp.Or(unreached...), errors.New("the source has no URL"))
+}
+
+// call makes a request. If it is denied, it signs in and repeats it: the token may be missing, or have expired.
+func (c *SourceConn) call(ctx context.Context, what string, request func(context.Context) error) error {
+	attempt := func() error {
+		if c.token == "" {
+			return rpctypes.Error(request(ctx))
+		}
+		return rpctypes.Error(request(metadata.AppendToOutgoingContext(ctx, rpctypes.TokenFieldNameGRPC, c.token)))
+	}
+	err := attempt()
+	if (Forbidden(err) || errors.Is(err, rpctypes.ErrAuthOldRevision)) && len(c.access.Secret[SourcePassword]) > 0 {
+		if err = c.signIn(ctx); err == nil {
+			err = attempt()
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("%s at %s: %w", what, c.url, err)
+	}
+	return nil
+}
+
+func (c *SourceConn) signIn(ctx context.Context) error {
+	r, err := etcdserverpb.NewAuthClient(c.conn).Authenticate(ctx, &etcdserverpb.AuthenticateRequest{
+		Name:     cmp.Or(string(c.access.Secret[SourceUsername]), "root"),
+		Password: string(c.access.Secret[SourcePassword]),
+	})
+	c.token = r.GetToken()
+	return rpctypes.Error(err)
+}
+
+// Ask returns the state of the source. The list of alarms goes through raft, so what is read after it is current.
+func (c *SourceConn) Ask(ctx context.Context) (SourceAnswer, error) {
+	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	defer cancel()
+	var a SourceAnswer
+	err := c.call(ctx, "read the state of etcd", func(ctx context.Context) error {
+		maintenance := etcdserverpb.NewMaintenanceClient(c.conn)
+		alarms, err := maintenance.Alarm(ctx, &etcdserverpb.AlarmRequest{Action: etcdserverpb.AlarmRequest_GET})
+		if err != nil {
+			return err
+		}
+		s, err := maintenance.Status(ctx, &etcdserverpb.StatusRequest{})
+		if err != nil {
+			return err
+		}
+		a = SourceAnswer{
+			ClusterID: s.Header.GetClusterId(), Version: s.Version, Revision: s.Header.GetRevision(), Size: s.DbSize,
+		}
+		for _, alarm := range alarms.Alarms {
+			a.Alarms = append(a.Alarms, Alarm{MemberID: alarm.MemberID, Type: AlarmType(alarm.Alarm.String())})
+		}
+		if a.Members, err = c.members(ctx); err != nil {
+			return err
+		}
+		a.AuthRevision, err = c.authRevision(ctx)
+		return err
+	})
+	return a, err
+}
+
+func (c *SourceConn) members(ctx context.Context) ([]Member, error) {
+	list, err := etcdserverpb.NewClusterClient(c.conn).MemberList(ctx, &etcdserverpb.MemberListRequest{})
+	var members []Member
+	for _, m := range list.GetMembers() {
+		members = append(members, Member{
+			ID: m.ID, Name: m.Name, PeerURLs: m.PeerURLs, ClientURLs: m.ClientURLs, Learner: m.IsLearner,
+		})
+	}
+	return members, err
+}
+
+func (c *SourceConn) authRevision(ctx context.Context) (uint64, error) {
+	r, err := etcdserverpb.NewAuthClient(c.conn).AuthStatus(ctx, &etcdserverpb.AuthStatusRequest{})
+	if status.Code(err) != codes.Unimplemented {
+		return r.GetAuthRevision(), err
+	}
+	// etcd 3.4 has it only as a metric.
+	client := &http.Client{Transport: &http.Transport{
+		DialContext: c.access.dial, TLSClientConfig: c.tls, DisableKeepAlives: true,
+	}}
+	body, err := metrics.Open(ctx, client, c.url.JoinPath("metrics").String())
+	if err != nil {
+		return 0, err
+	}
+	defer func() { _ = body.Close() }() // it was only read
+	families, err := metrics.Parse(body)
+	if found := families["etcd_debugging_auth_revision"].GetMetric(); len(found) > 0 {
+		return uint64(found[0].GetGauge().GetValue()), nil
+	}
+	return 0, cmp.Or(err, errors.New("it does not report the revision of its users: upgrade it to the latest 3.4 release"))
+}
+
+// MaySnapshot checks the permission to take a snapshot, in the same way as Client.MayChange. Older releases let any
+// client set the fence, so setting it proves nothing.
+func (c *SourceConn) MaySnapshot(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	defer cancel()
+	err := c.call(ctx, "check the permissions", func(ctx context.Context) error {
+		_, err := etcdserverpb.NewMaintenanceClient(c.conn).HashKV(ctx, &etcdserverpb.HashKVRequest{Revision: math.MaxInt64})
+		return err
+	})
+	if errors.Is(err, rpctypes.ErrFutureRev) {
+		return nil
+	}
+	return err
+}
+
+// Fence raises the alarm that stops all writes of keys. Raising it again changes nothing.
+func (c *SourceConn) Fence(ctx context.Context, fence uint64) error {
+	return c.changeFence(ctx, "set the fence", etcdserverpb.AlarmRequest_ACTIVATE, fence)
+}
+
+func (c *SourceConn) changeFence(
+	ctx context.Context, what string, action etcdserverpb.AlarmRequest_AlarmAction, fence uint64,
+) error {
+	ctx, cancel := context.WithTimeout(ctx, membershipTimeout)
+	defer cancel()
+	return c.call(ctx, what, func(ctx context.Context) error {
+		_, err := etcdserverpb.NewMaintenanceClient(c.conn).Alarm(ctx, &etcdserverpb.AlarmRequest{
+			Action: action, MemberID: fence, Alarm: etcdserverpb.AlarmType_CORRUPT,
+		})
+		return err
+	})
+}
+
+// Snapshot writes the member's database, followed by its SHA-256 checksum.
+func (c *SourceConn) Snapshot(ctx context.Context, to io.Writer) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	// etcd checks permissions before it sends anything, so a repeated request writes nothing twice.
+	return c.call(ctx, "take a snapshot", func(ctx context.Context) error {
+		stream, err := etcdserverpb.NewMaintenanceClient(c.conn).Snapshot(ctx, &etcdserverpb.SnapshotRequest{})
+		for err == nil {
+			var part *etcdserverpb.SnapshotResponse
+			if part, err = stream.Recv(); err == nil {
+				_, err = to.Write(part.Blob)
+			}
+		}
+		if errors.Is(err, io.EOF) {
+			return nil
+		}
+		return err
+	})
+}

@@ -1,0 +1,177 @@
+package etcd
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/etcdserverpb"
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/credentials"
+	"google.golang.org/grpc/credentials/insecure"
+	"google.golang.org/grpc/keepalive"
+	"google.golang.org/grpc/status"
+)
+
+// errUnidentified marks a server that accepts connections and may be etcd, but does not say which cluster it is.
+var errUnidentified = errors.New("the server cannot be identified")
+
+// SourceConn is one connection to one member of a source. It never redials, so all calls reach the process that
+// identified itself, even if the URL leads elsewhere by then. It is not safe for concurrent use.
+type SourceConn struct {
+	access SourceAccess
+	url    *url.URL
+	tls    *tls.Config
+	conn   *grpc.ClientConn
+	// dialed is set by the only attempt to connect, and accepted by its success.
+	dialed, accepted atomic.Bool
+	stream           etcdserverpb.Watch_WatchClient
+	endStream        context.CancelFunc
+	// first is the header of the first response.
+	first *etcdserverpb.ResponseHeader
+	token string
+}
+
+// dialSource connects to a URL, and checks the cluster ID unless id is 0. No password is sent. patience bounds the TCP
+// connect.
+func dialSource(
+	ctx context.Context, a SourceAccess, address string, id uint64, patience time.Duration,
+) (*SourceConn, error) {
+	c, err := newSourceConn(a, address, patience)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", address, err)
+	}
+	err = c.identify(ctx, patience+statusTimeout)
+	if found := c.first.GetClusterId(); err == nil && id != 0 && found != id {
+		err = fmt.Errorf("%w: its ID is %x, not %x", ErrOtherCluster, found, id)
+	}
+	if err != nil {
+		c.Close()
+		return nil, fmt.Errorf("%s: %w", address, err)
+	}
+	return c, nil
+}
+
+func newSourceConn(a SourceAccess, address string, patience time.Duration) (*SourceConn, error) {
+	u, err := url.Parse(address)
+	if err != nil || u.Port() == "" || (u.Scheme != "http" && u.Scheme != "https") {
+		return nil, errors.New("not an http or https URL with a port")
+	}
+	c, transport := &SourceConn{access: a, url: u}, insecure.NewCredentials()
+	if u.Scheme == "https" {
+		if c.tls, err = a.tlsConfig(); err != nil {
+			return nil, err
+		}
+		transport = credentials.NewTLS(c.tls)
+	}
+	c.conn, err = grpc.NewClient("passthrough:///"+u.Host, grpc.WithTransportCredentials(transport),
+		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveTime, Timeout: keepaliveTimeout}),
+		grpc.WithContextDialer(func(ctx context.Context, _ string) (net.Conn, error) {
+			if c.dialed.Swap(true) {
+				return nil, errors.New("the connection was lost")
+			}
+			ctx, cancel := context.WithTimeout(ctx, patience)
+			defer cancel()
+			conn, err := a.dial(ctx, "tcp", u.Host)
+			c.accepted.Store(err == nil)
+			return conn, err
+		}))
+	return c, err
+}
+
+func (a SourceAccess) tlsConfig() (*tls.Config, error) {
+	config := &tls.Config{MinVersion: tls.VersionTLS12}
+	if ca := a.Secret[SourceCA]; len(ca) > 0 {
+		if config.RootCAs = x509.NewCertPool(); !config.RootCAs.AppendCertsFromPEM(ca) {
+			return nil, fmt.Errorf("%s in the Secret holds no PEM certificate", SourceCA)
+		}
+	}
+	if len(a.Secret[SourceCertificate]) > 0 {
+		pair, err := tls.X509KeyPair(a.Secret[SourceCertificate], a.Secret[SourceKey])
+		if err != nil {
+			return nil, fmt.Errorf("%s and %s in the Secret: %w", SourceCertificate, SourceKey, err)
+		}
+		config.Certificates = []tls.Certificate{pair}
+	}
+	return config, nil
+}
+
+// dial resolves the host as a Pod in the source's namespace would.
+func (a SourceAccess) dial(ctx context.Context, network, address string) (conn net.Conn, err error) {
+	host, port, err := net.SplitHostPort(address)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range qualified(host, a.Namespace) {
+		if conn, err = overTCP()(ctx, network, net.JoinHostPort(name, port)); !errors.As(err, new(*net.DNSError)) {
+			break
+		}
+	}
+	return conn, err
+}
+
+// qualified returns the names to try for a host, which can be SERVICE, POD.SERVICE or SERVICE.NAMESPACE.
+func qualified(host, namespace string) []string {
+	switch dots := strings.Count(host, "."); {
+	case namespace == "" || dots > 1 || host == "localhost" || net.ParseIP(host) != nil:
+		return []string{host}
+	case dots == 0:
+		return []string{host + "." + namespace + ".svc"}
+	default:
+		return []string{host + "." + namespace + ".svc", host}
+	}
+}
+
+// identify opens the watch stream, and reads its first response.
+func (c *SourceConn) identify(ctx context.Context, timeout time.Duration) error {
+	held, end := context.WithCancel(context.WithoutCancel(ctx))
+	c.endStream = end
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	keep := context.AfterFunc(ctx, end)
+	var response *etcdserverpb.WatchResponse
+	var err error
+	if c.stream, err = etcdserverpb.NewWatchClient(c.conn).Watch(held); err == nil {
+		c.requestHeader()
+		response, err = c.stream.Recv()
+	}
+	c.first = response.GetHeader()
+	switch inTime, text := keep(), status.Convert(err).Message(); {
+	case !inTime && c.accepted.Load():
+		return fmt.Errorf("%w: it accepts connections, but does not respond", errUnidentified)
+	case !inTime:
+		return errors.New("the connection timed out")
+	case err == nil:
+		return nil
+	case strings.Contains(text, "tls: ") || strings.Contains(text, "etcdserver: "):
+		return fmt.Errorf("%w: %s", errUnidentified, text)
+	default:
+		return errors.New(text)
+	}
+}
+
+// requestHeader makes the member send its cluster ID, member ID and revision. It does so even if it rejects the watch,
+// as a duplicate or for lack of permission, and it needs no quorum (etcd server/etcdserver/api/v3rpc/watch.go).
+func (c *SourceConn) requestHeader() {
+	_ = c.stream.Send(&etcdserverpb.WatchRequest{ // Recv returns the cause of a failure
+		RequestUnion: &etcdserverpb.WatchRequest_CreateRequest{
+			CreateRequest: &etcdserverpb.WatchCreateRequest{Key: []byte("\x00quorate"), WatchId: 1},
+		},
+	})
+}
+
+// URL returns the URL that was dialed.
+func (c *SourceConn) URL() string { return c.url.String() }
+
+// Close closes the connection.
+func (c *SourceConn) Close() {
+	c.endStream()
+	_ = c.conn.Close() // it fails only if it is closed already
+}

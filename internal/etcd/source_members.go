@@ -1,0 +1,56 @@
+package etcd
+
+import (
+	"context"
+	"net"
+	"net/url"
+	"slices"
+	"sync"
+)
+
+// OwnURLs returns, for each member in the answer, a URL at which that member and no other responds, or "".
+func OwnURLs(ctx context.Context, a SourceAccess, answer SourceAnswer) []string {
+	own := make([]string, len(answer.Members))
+	var all sync.WaitGroup
+	for i, m := range answer.Members {
+		all.Go(func() {
+			for _, address := range candidateURLs(m, answer.Members, a.URLs) {
+				c, err := dialSource(ctx, a, address, answer.ClusterID, connectTimeout)
+				if err != nil {
+					continue
+				}
+				if c.Close(); c.first.GetMemberId() == m.ID {
+					own[i] = address
+					return
+				}
+			}
+		})
+	}
+	all.Wait()
+	return own
+}
+
+// candidateURLs returns the URLs that may be a member's own, best first. Members also advertise the Service that they
+// share, or localhost. The host of a peer URL is always their own, but their certificate may not be valid for it.
+func candidateURLs(m Member, members []Member, endpoints []string) []string {
+	var urls []string
+	for _, peer := range m.PeerURLs {
+		for _, client := range m.ClientURLs {
+			p, badPeer := url.Parse(peer)
+			c, badClient := url.Parse(client)
+			if badPeer == nil && badClient == nil {
+				urls = append(urls, c.Scheme+"://"+net.JoinHostPort(p.Hostname(), c.Port()))
+			}
+		}
+	}
+	var candidates []string
+	for _, address := range slices.Concat(urls, m.ClientURLs, endpoints) {
+		shared := slices.ContainsFunc(members, func(other Member) bool {
+			return other.ID != m.ID && slices.Contains(other.ClientURLs, address)
+		})
+		if !shared && !slices.Contains(candidates, address) {
+			candidates = append(candidates, address)
+		}
+	}
+	return candidates
+}
