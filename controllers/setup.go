@@ -135,7 +135,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Credentials: credentials, Handshake: etcd.Served, ReadPeers: etcd.ReadPeers, OperatorImage: opts.OperatorImage,
 		PlatformIDs: opts.PlatformIDs, ImageRepository: opts.ImageRepository,
 		Liveness: etcd.ReadLiveness, LastWarning: observe.LastWarning(live), ReadLinks: etcd.ReadLinks,
-		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets,
+		ReadLockout: pool.ReadLockout, OperatorPullSecrets: opts.OperatorPullSecrets, Sources: etcd.NewSources(pool.Wake),
 		Operations: &etcd.Operations{Now: time.Now, Go: func(f func()) { go f() }, Ended: pool.Wake},
 	}
 	if crd.Installed(mgr, "EtcdArchive") {
@@ -153,7 +153,7 @@ func SetupWithManager(mgr ctrl.Manager, pool *etcd.Pool, credentials *etcd.Crede
 		Executor: &act.Executor{
 			PromoteAs: pool.PromoteAs,
 			Client:    cached, Live: live, Anticipation: &act.Anticipation{}, Etcd: pool, Observer: observer, Expect: expect,
-			Operations: observer.Operations, NewToken: uuid.NewString,
+			Operations: observer.Operations, NewToken: uuid.NewString, Sources: observer.Sources,
 		},
 		Events:    mgr.GetEventRecorder("quorate"),
 		Metrics:   NewMetrics(metrics.Registry),

@@ -48,6 +48,7 @@ func status(c *state.Cluster, d plan.Decision, o outcome) v1alpha1.EtcdClusterSt
 	quorumStatus(&s, c)
 	s.QuorumLoss = quorumLossStatus(c)
 	blocked := whileWaking(c, append(append([]plan.Blocked{}, o.blocked...), d.Blocked...))
+	s.TakeOver = takeOverStatus(c, blocked)
 	s.Waits = reasons.Waits(c.Now, troubles(c, d, blocked), c.Object.Status.Waits)
 	isReady, progress := ready(c, d, blocked), withPending(progressing(d, blocked), d.Pending)
 	if o.resting && isReady.Reason == v1alpha1.ReasonPaused {
@@ -195,7 +196,7 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Message = "ConfigMap " + resources.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
 	case !c.Formed():
-		cond.Reason, cond.Message = v1alpha1.ReasonBootstrapping, firstStart
+		cond.Reason, cond.Message = beforeQuorum(c)
 	case hibernates(c):
 		cond.Reason = v1alpha1.ReasonHibernated
 		cond.Message = "spec.hibernated is set: the members are stopped, and their data is kept"
@@ -309,7 +310,7 @@ func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits [
 	cond.Message = "all voting members are healthy"
 	switch {
 	case !c.Formed():
-		cond.Reason, cond.Message = v1alpha1.ReasonBootstrapping, firstStart
+		cond.Reason, cond.Message = beforeQuorum(c)
 	case !c.AllVotersHealthy():
 		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
 	}

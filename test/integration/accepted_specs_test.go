@@ -8,6 +8,9 @@ import (
 func acceptedSpecs() []specCase {
 	cases := []specCase{
 		{name: "nothing at all", spec: `{}`},
+		{name: "a trial copy", spec: `{adopt: {endpoints: ["http://etcd.shop.svc:2379", "http://[fd00::1]:2379"]}}`},
+		{name: "a move", spec: `{adopt: {endpoints: ["https://10.0.0.1:2379"], takeOver: 3f9a2c71d5e80b46, maxPause: 5m,
+			clientSecret: {name: etcd, passwordKey: etcd-root-password}}}`},
 		{name: "one member", spec: `{replicas: 1}`},
 		{name: "three members", spec: `{replicas: 3}`},
 		{name: "five members", spec: `{replicas: 5}`},

@@ -28,10 +28,13 @@ var (
 		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsPerson: true, Runbook: "take-over",
 		Do: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",
 	})
-	_ = row(Cause{
+	SourceStillFenced = row(Cause{
 		Reason: v1alpha1.ReasonSourceStillFenced, NeedsPerson: true, Runbook: "take-over",
 		Do: "Start the source again, so that the operator can lift the fence",
 	})
+	// CopyStillRunning is SourceStillFenced while the Pod that could set the fence again is terminating.
+	CopyStillRunning = SourceStillFenced.after(30*time.Second).variant(
+		"the move was canceled, and the fence is lifted once Pod %s has terminated", "Check the Pod's node")
 	SourceRunning = row(Cause{
 		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
 		Says: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +

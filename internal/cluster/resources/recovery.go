@@ -132,6 +132,10 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 	if r.err != nil {
 		return nil, fmt.Errorf("recovery ConfigMap %s/%s: %w", cm.Namespace, cm.Name, r.err)
 	}
+	var err error
+	if out.TakeOver, err = ParseTakeOver(cm); err != nil {
+		return nil, err
+	}
 	return out, nil
 }
 

@@ -140,6 +140,7 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	s := state.Salvage{
 		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: podWaiting(pod),
 		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: ended(pod), Trouble: reasons.OfPod(pod),
+		Node: pod.Spec.NodeName,
 	}
 	for _, container := range pod.Spec.Containers {
 		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))
@@ -147,7 +148,7 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	var report state.SalvageReport
 	at, waiting := result(pod, &report)
 	if at != nil {
-		s.Report = &report
+		s.Report, s.Ended = &report, at.Time
 	} else if waiting != "" {
 		s.Waiting = waiting
 	}

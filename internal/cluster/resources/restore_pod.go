@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// restorePod brings a state of an archive onto the volume of the new cluster's first member, as SalvagePod does with
-// the data of a survivor.
+// restorePod brings a backup, or the data of a running etcd, onto the volume of the new cluster's first member, as
+// SalvagePod does with the data of a survivor.
 func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	c := observed.Object
 	restore, member := r.Restore, RecoveredMember(c, r)
@@ -29,12 +29,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
 		[]string{OperatorProgram, "install", program, ArchiveProgram},
 		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
-	command := append([]string{program, "restore-member"},
-		archivePlace(restore.Archive.Destination, restore.Archive.Folder)...)
-	if s := restore.Asked.From.Snapshot; s != nil {
-		command = append(command, "--snapshot="+s.Path)
-	}
-	command = append(command, restoreTarget(*restore)...)
+	command := append([]string{program, "restore-member"}, originFlags(c, r, pod.Name)...)
 	command = append(command,
 		"--id="+r.ID(),
 		"--work="+workPath,
@@ -53,12 +48,28 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
 	container.ImagePullPolicy = pullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{container}
-	reachStore(pod.Labels, &pod.Spec, restore.Archive)
-	joinArchive(pod, c, restore.Archive)
+	if r.Adopts() {
+		reachSource(&pod.Spec, restore.Adopt)
+	} else {
+		reachStore(pod.Labels, &pod.Spec, restore.Archive)
+		joinArchive(pod, c, restore.Archive)
+	}
 	placeLikeMember(&pod.Spec, c)
 	DemandLikeMember(pod, c) // no member runs alongside it
 	recordSpec(pod)
 	return pod
+}
+
+// originFlags returns the flags that say where the data comes from.
+func originFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
+	if r.Adopts() {
+		return sourceFlags(c, r, pod)
+	}
+	flags := archivePlace(r.Restore.Archive.Destination, r.Restore.Archive.Folder)
+	if s := r.Restore.Asked.From.Snapshot; s != nil {
+		flags = append(flags, "--snapshot="+s.Path)
+	}
+	return append(flags, restoreTarget(*r.Restore)...)
 }
 
 // restorePolicy returns the flags that say what to do with an empty archive, and with the data's authentication.

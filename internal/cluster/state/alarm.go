@@ -23,6 +23,8 @@ type AlarmMeaning struct {
 	QuotaReached bool
 	// DataDiffers means that the member's data differs from the other members'. etcd rejects writes.
 	DataDiffers bool
+	// Fence means that another cluster is taking over this one. etcd rejects writes, but no data is corrupt.
+	Fence bool
 }
 
 // alarms lists every etcd alarm that this operator recognizes.
@@ -32,7 +34,12 @@ var alarms = map[string]AlarmMeaning{
 }
 
 // Means returns the meaning of the alarm.
-func (a Alarm) Means() AlarmMeaning { return alarms[a.Type] }
+func (a Alarm) Means() AlarmMeaning {
+	if alarms[a.Type].DataDiffers && IsFence(a.ID) {
+		return AlarmMeaning{Fence: true}
+	}
+	return alarms[a.Type]
+}
 
 // Known reports whether this operator knows what the alarm means.
 func (a Alarm) Known() bool { return a.Means() != AlarmMeaning{} }

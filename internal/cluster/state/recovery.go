@@ -181,6 +181,8 @@ type Recovery struct {
 	Version    string
 	// Finished reports whether the new cluster serves.
 	Finished bool
+	// TakeOver is the progress of a restore that takes over a running etcd.
+	TakeOver TakeOver
 
 	// Volume of the new cluster, onto which the data is salvaged; nil when there is none yet.
 	Volume *Volume
@@ -207,6 +209,9 @@ type Salvage struct {
 	Authentication string
 	// Report is what it has done; nil until it has succeeded.
 	Report *SalvageReport
+	// Ended is when it succeeded, and Node where it runs.
+	Ended time.Time
+	Node  string
 	// Waiting is why it has not succeeded yet, as Kubernetes or the last attempt reports it.
 	Waiting string
 	// Failure is the error of the last attempt. It stays set while the next attempt runs.

@@ -21,6 +21,8 @@ type Restore struct {
 	Archive v1alpha1.ArchiveLocation `json:"archive"`
 	// Lineage is the history that holds the EtcdBackup's copy. Only earlier releases set it.
 	Lineage string `json:"lineage,omitempty"`
+	// Adopt is set if the data comes from a running etcd instead of a backup. Then the fields above are empty.
+	Adopt *Adoption `json:"adopt,omitempty"`
 }
 
 // NeverLaunched reports whether no member of the latch's cluster can have run.
@@ -68,6 +70,8 @@ type Words struct {
 	Name, Begin, Fill string
 	// Asked says who requested it, Stop why a Pod is deleted, and Filled that the data is ready.
 	Asked, Stop, Filled string
+	// Edited says which changes cancel it.
+	Edited string
 }
 
 var (
@@ -82,19 +86,32 @@ var (
 		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
 		Fill: "restore the data", Filled: "the restored data is ready",
 		Asked: "spec.restore asks for it", Stop: "the restore replaces its data, and its volume is kept",
+		Edited: "spec.restore, its EtcdArchive, spec.access or spec.version has changed",
 	}
 )
 
 // Words returns the wording that fits r.
 func (r *Recovery) Words() Words {
-	if r.Restore != nil {
+	switch {
+	case r.Adopts() && r.TakeOver.Trial == nil:
+		return TrialWords
+	case r.Adopts():
+		return TakeOverWords
+	case r.Restore != nil:
 		return RestoreWords
+	default:
+		return RecoveryWords
 	}
-	return RecoveryWords
 }
 
 // GiveUp returns the instructions for canceling r.
 func (r *Recovery) GiveUp() string {
+	if r.Adopts() && r.TakeOver.Trial != nil {
+		return "To cancel the move, remove spec.adopt.takeOver"
+	}
+	if r.Adopts() {
+		return "Correct spec.adopt. If you remove it, the cluster starts empty"
+	}
 	if r.Restore != nil {
 		return "Correct spec.restore, or remove it to cancel the restore"
 	}

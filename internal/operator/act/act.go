@@ -32,6 +32,8 @@ type Executor struct {
 	Etcd etcd.Dialer
 	// PromoteAs promotes a learner as a user with a password; see etcd.Pool.PromoteAs.
 	PromoteAs func(ctx context.Context, t etcd.Target, user, password string, learner uint64) error
+	// Sources lifts the fence of a canceled move.
+	Sources etcd.Sources
 	// Observer makes the live observation before an irreversible step.
 	Observer *observe.Observer
 	// Expect remembers the operator's own writes until the cache shows them.
@@ -98,6 +100,8 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step
 	case plan.InspectVolume, plan.DeleteHelper, plan.BeginRecovery, plan.Salvage, plan.RecordSalvaged, plan.SwitchCluster,
 		plan.KeepFormerVolumes, plan.GiveUpRestore, plan.FinishRecovery:
 		return e.recovery(ctx, w, c, step)
+	case plan.BeginTakeOver, plan.RecordFence, plan.RecordFinalCopy, plan.CancelTakeOver, plan.LiftFence:
+		return e.takeOver(ctx, w, c, step)
 	case plan.StartMembers:
 		return startMembers(ctx, w, c, s)
 	case plan.ApplyPodMetadata, plan.PatchPod, plan.ResizePod:

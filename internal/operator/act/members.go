@@ -249,6 +249,9 @@ func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s plan.Delet
 	if r := c.Underway(); r != nil && r.Restore != nil && r.Volume != nil {
 		candidates = append(candidates, *r.Volume) // it was made for a restore that was taken back
 	}
+	if r := c.Adoption(); c.Canceled(r) && r.Volume != nil {
+		candidates = append(candidates, *r.Volume)
+	}
 	for _, v := range candidates {
 		if v.UID == s.UID {
 			claim := &corev1.PersistentVolumeClaim{}

@@ -39,7 +39,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			resources.RecordStarted(v, s.ClusterID)
 			resources.RecordAuthentication(v, s.Authentication)
-			resources.RecordPlacement(v, v.Spec.VolumeName, "")
+			resources.RecordPlacement(v, v.Spec.VolumeName, s.Node)
 		})
 	case plan.SwitchCluster:
 		return switchCluster(ctx, w, c)
@@ -48,6 +48,9 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 	case plan.GiveUpRestore:
 		record := &corev1.ConfigMap{}
 		record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
+		if r := c.Adoption(); r != nil && r.UID == s.UID {
+			record.ResourceVersion = r.ResourceVersion // the consent may have been recorded since
+		}
 		return w.remove(ctx, record)
 	case plan.FinishRecovery:
 		return finishRecovery(ctx, w, s)

@@ -64,6 +64,8 @@ type Observer struct {
 	Authentication func(*v1alpha1.EtcdCluster) state.Authentication
 	// Archives reads EtcdArchives from the cache. It is nil if that CRD is not installed.
 	Archives client.Reader
+	// Sources reaches the etcd clusters that spec.adopt names.
+	Sources etcd.Sources
 	// Operations track the long-running background calls.
 	Operations *etcd.Operations
 
@@ -75,6 +77,7 @@ type Observer struct {
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
 	lockouts  memory.PerCluster[lockout]
+	sources   memory.PerCluster[sourceMemory]
 	zones     zoneCount
 }
 
@@ -123,6 +126,9 @@ func (o *Observer) Observe(
 	o.readProgress(ctx, c)
 	o.readAuthentication(ctx, c)
 	o.readIssuance(ctx, c)
+	if err := o.readSource(ctx, c); err != nil {
+		return nil, err
+	}
 	if o.Nodes {
 		if err := o.readPlaces(ctx, reader, c); err != nil {
 			return nil, err

@@ -76,5 +76,6 @@ func (o *Observer) Forget(cluster string) {
 	o.hangs.Forget(cluster)
 	o.progress.Forget(cluster)
 	o.lockouts.Forget(cluster)
+	o.forgetSource(cluster)
 	o.Credentials.Forget(cluster)
 }

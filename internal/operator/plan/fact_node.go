@@ -4,6 +4,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -45,7 +46,7 @@ func pin(c *state.Cluster, m state.Member) string {
 	if n, known := c.Nodes[m.Volume.Node]; known && !n.Ready && !n.OutOfService {
 		return m.Volume.Node
 	}
-	return ""
+	return firstNode(c, m)
 }
 
 func onNode(c *state.Cluster, node string) string {
@@ -99,4 +100,21 @@ func admissionRetryIn(c *state.Cluster, p state.Pod) time.Duration {
 		return 0
 	}
 	return admissionPause - age
+}
+
+// firstNodeTime is how long the first member of a move insists on the node of the restore Pod.
+const firstNodeTime = 10 * time.Second
+
+// firstNode returns the node of the restore Pod for the first member of a move, because the image and the volume are
+// already there. It is empty for any other member, and if the member could not be scheduled there in time.
+func firstNode(c *state.Cluster, m state.Member) string {
+	r := c.Adoption()
+	if r == nil || !r.Switched(c.Latch) || r.Finished || m.Volume == nil || c.Now.Sub(c.Latch.Since) >= firstNodeTime ||
+		m.ID != resources.RecoveredMember(c.Object, *r).MemberID {
+		return ""
+	}
+	if n, known := c.Nodes[m.Volume.Node]; c.Nodes != nil && (!known || !n.Ready || n.Unschedulable) {
+		return ""
+	}
+	return m.Volume.Node
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -13,12 +14,22 @@ import (
 func alarms(w *walk) {
 	for _, a := range w.c.Etcd.Alarms {
 		switch means := a.Means(); {
+		case means.Fence:
+			// Invariant: a fence is never disarmed here. The cluster that set it may already serve this data.
+			w.fenced(a)
 		case means.DataDiffers:
 			w.corruption(a)
 		case !means.QuotaReached:
 			w.unknownAlarm(a)
 		}
 	}
+}
+
+// fenced handles the alarm with which another cluster takes over this one. Members that are down are still restarted.
+func (w *walk) fenced(a state.Alarm) {
+	t := &reasons.Trouble{Cause: reasons.Fenced, About: resources.FormatID(a.ID)}
+	w.forbid(membership|cleanup, v1alpha1.ReasonFenced, t.Text())
+	w.d.Blocked[len(w.d.Blocked)-1].Trouble = t
 }
 
 // unknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no volume

@@ -15,6 +15,7 @@ import (
 // recovery carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
 // new volume; the old CAs are replaced; the latch names the new cluster. A restore fetches its data first and keeps the
 // CAs. The old cluster's data does not change before the latch does, so deleting the record goes back to it.
+// A restore that takes over a running etcd has no old members of its own, and stops the source instead.
 func recovery(w *walk) {
 	c := w.c
 	if c.Latch == nil {
@@ -32,8 +33,17 @@ func recovery(w *walk) {
 			w.concludeRecovery(r)
 		}
 	}
-	if r := c.Underway(); r != nil {
+	switch r, move := c.Underway(), c.Adoption(); {
+	case c.Canceled(move):
+		w.undoTakeOver(move)
+		w.end()
+	case r.Adopts():
+		w.takeOver(r)
+		w.end()
+	case r != nil:
 		w.replaceCluster(func(w *walk) { w.advance(r) })
+	default:
+		w.holdFirstMember(move)
 	}
 }
 
@@ -79,23 +89,6 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 	}
 	moved := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
 	return !salvaged(r) && (r.Version != c.Version() || moved)
-}
-
-// giveUpRestore rolls back a restore that the spec no longer asks for. Invariant: the latch still belongs to the old
-// cluster, and the volume was created for this restore, so it only holds a copy of the backup.
-func (w *walk) giveUpRestore(r *state.Recovery) {
-	const why = "spec.restore, its EtcdArchive, spec.access or spec.version has changed"
-	if r.Salvage != nil && !r.Salvage.Terminating {
-		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
-	}
-	switch {
-	case r.Volume != nil && !r.Volume.Terminating:
-		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, v1alpha1.ReasonRestoring, why)
-	case r.Volume != nil, r.Salvage != nil:
-		w.forbid(everything, v1alpha1.ReasonRestoring, "the restore is being canceled because "+why)
-	default:
-		w.propose(creation, GiveUpRestore{Record: r.Object, UID: r.UID}, v1alpha1.ReasonRestoring, why)
-	}
 }
 
 // endStrays deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the new

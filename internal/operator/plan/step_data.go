@@ -139,6 +139,8 @@ type (
 	RecordSalvaged struct {
 		Volume, Authentication string
 		ClusterID              uint64
+		// Node is where the first member should start; empty if that does not matter.
+		Node string
 	}
 	// SwitchCluster replaces the lost cluster with the new one by switching the latch.
 	SwitchCluster struct {

@@ -33,6 +33,9 @@ func (w *walk) salvage(r *state.Recovery) {
 		}, words.Activity, words.Asked)
 	case s.Report != nil && s.Report.QuorumLossID == r.ID():
 		record := RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}
+		if r.Adopts() {
+			record.Node = s.Node
+		}
 		w.propose(creation, record, words.Activity, filledWith(s.Report))
 	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
 		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
@@ -42,6 +45,8 @@ func (w *walk) salvage(r *state.Recovery) {
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
 		w.salvageAgain(r, "the spec has changed")
+	case s.Failure != "" && r.Adopts():
+		w.reportFailedCopy(r)
 	case s.Refused:
 		w.reportRefusedRestore(s)
 	case s.Failure != "" && r.Restore != nil:
@@ -80,6 +85,28 @@ func (w *walk) reportFailedRestore(s *state.Salvage) {
 	})
 }
 
+// reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
+func (w *walk) reportFailedCopy(r *state.Recovery) {
+	s := r.Salvage
+	failure, retry := strings.TrimRight(s.Failure, ". "), "To retry at once, run "+repeatTrial(w.c, r)
+	switch {
+	case r.TakeOver.Trial != nil:
+		w.forbid(everything, v1alpha1.ReasonTakingOver, "the copy failed, and is retried until spec.adopt.maxPause is "+
+			"over: "+failure+". "+r.GiveUp())
+	case s.Refused:
+		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Trouble{
+			Cause: reasons.TakeOverRefused,
+			What:  "the source is unchanged, and the move cannot begin: " + failure + ". " + retry,
+		})
+	default:
+		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Trouble{
+			Cause: reasons.SourceUnreachable, What: "the source is unchanged, and the trial copy failed: " + failure,
+			Do: "Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry + ". If the " +
+				"move finished long ago and this cluster was recreated, replace spec.adopt with spec.restore",
+		})
+	}
+}
+
 // awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
 func (w *walk) awaitSalvage(r *state.Recovery) {
 	w.forbidden |= everything
@@ -111,4 +138,21 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
 	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why)
+}
+
+// giveUpRestore rolls back a restore that the spec no longer asks for. Invariant: the latch still belongs to the old
+// cluster, and the volume was created for this restore, so it only holds a copy of the backup.
+func (w *walk) giveUpRestore(r *state.Recovery) {
+	activity, why := r.Words().Activity, r.Words().Edited
+	if r.Salvage != nil && !r.Salvage.Terminating {
+		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+	}
+	switch {
+	case r.Volume != nil && !r.Volume.Terminating:
+		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+	case r.Volume != nil, r.Salvage != nil:
+		w.forbid(everything, activity, "the "+r.Words().Name+" is being canceled because "+why)
+	default:
+		w.propose(creation, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
+	}
 }

@@ -1,0 +1,88 @@
+package controllers
+
+import (
+	"slices"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// maxSourceMembers is the CRD's limit for status.takeOver.members.
+const maxSourceMembers = 16
+
+// takeOverStatus describes the move from its trial copy on, for as long as the spec names it or it needs cleaning up.
+func takeOverStatus(c *state.Cluster, blocked []plan.Blocked) *v1alpha1.TakeOverStatus {
+	r := c.Adoption()
+	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() {
+		return nil
+	}
+	s, t := trialStatus(r.Trial()), r.TakeOver
+	if t.Trial != nil {
+		s.FenceID, s.FenceTime = new(resources.FormatID(resources.FenceOf(c.Object, *r))), inSeconds(t.FencedAt)
+	}
+	if t.Copy != nil && (r != c.Underway() || plan.AwaitsStop(c, r)) {
+		s.CopiedRevision = &t.Copy.Revision
+	}
+	switch {
+	case c.Canceled(r) && t.Lifted:
+		s.Result = new(v1alpha1.TakeOverCanceled)
+	case c.Canceled(r):
+		s.Result = new(v1alpha1.TakeOverCanceling)
+	case r == c.Underway():
+		s.Deadline = inSeconds(c.PauseDeadline(r))
+	default:
+		s.Result = new(v1alpha1.TakeOverSwitched)
+	}
+	s.NextCommand = nilWhenEmpty(nextCommand(c, blocked))
+	return s
+}
+
+func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
+	s := &v1alpha1.TakeOverStatus{
+		SourceID: resources.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
+		Keys: new(int64(t.Keys)), TrialTime: inSeconds(t.At),
+		ExpectedPause: &metav1.Duration{Duration: plan.ExpectedPause(t)},
+	}
+	for _, m := range t.Members[:min(len(t.Members), maxSourceMembers)] {
+		s.Members = append(s.Members, m.Name)
+	}
+	if t.ShortestLease > 0 {
+		s.ShortestLease = &metav1.Duration{Duration: time.Duration(t.ShortestLease) * time.Second}
+	}
+	return s
+}
+
+func nextCommand(c *state.Cluster, blocked []plan.Blocked) string {
+	waitsFor := func(reason string) bool {
+		return slices.ContainsFunc(blocked, func(b plan.Blocked) bool { return b.Reason == reason })
+	}
+	switch {
+	case waitsFor(v1alpha1.ReasonTakeOverReady), waitsFor(v1alpha1.ReasonStopSource):
+		return plan.AdoptCommand(c)
+	case waitsFor(v1alpha1.ReasonTakeOverCanceled):
+		return plan.RetryCommand(c)
+	default:
+		return ""
+	}
+}
+
+// inSeconds returns the time as the status stores it; nil if it is zero.
+func inSeconds(t time.Time) *metav1.Time {
+	if t.IsZero() {
+		return nil
+	}
+	return new(metav1.NewTime(t.Truncate(time.Second)))
+}
+
+// beforeQuorum describes a cluster that has never had a quorum.
+func beforeQuorum(c *state.Cluster) (reason, message string) {
+	if r := c.Adoption(); r != nil {
+		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
+	}
+	return v1alpha1.ReasonBootstrapping, firstStart
+}

@@ -1,0 +1,53 @@
+package resources
+
+import (
+	"os"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+)
+
+func storedTakeOver(t *testing.T) *corev1.ConfigMap {
+	t.Helper()
+	text, err := os.ReadFile("testdata/record-of-take-over.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cm corev1.ConfigMap
+	if err := yaml.UnmarshalStrict(text, &cm); err != nil {
+		t.Fatal(err)
+	}
+	return &cm
+}
+
+func TestTheRecordOfAMoveIsReadAndWrittenUnchanged(t *testing.T) {
+	stored := storedTakeOver(t)
+	r, err := ParseRecovery("demo", stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	written, err := RecoveryRecord(cluster(), *r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	RecordTakeOver(written, r.TakeOver)
+	if diff := cmp.Diff(stored.Data, written.Data) + cmp.Diff(stored.Annotations, written.Annotations); diff != "" {
+		t.Errorf("the record (-stored +written):\n%s", diff)
+	}
+	if !r.Adopts() || r.Empty() || r.TakeOver.Copy.Revision != 40 {
+		t.Errorf("the record is read as %+v", r)
+	}
+}
+
+// Such a record would look like one whose source has never been fenced.
+func TestADamagedRecordOfAMoveIsNotTakenForATrial(t *testing.T) {
+	for _, damaged := range []string{"", "{}", `{"trial":`} {
+		cm := storedTakeOver(t)
+		cm.Annotations[annotationTakeOver] = damaged
+		if _, err := ParseRecovery("demo", cm); err == nil {
+			t.Errorf("%q is accepted", damaged)
+		}
+	}
+}

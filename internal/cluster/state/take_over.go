@@ -1,0 +1,185 @@
+package state
+
+import (
+	"slices"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// DefaultMaxPause is the default of spec.adopt.maxPause. It is below the 120 s after which the liveness probe of
+// Bitnami's chart can restart a fenced Pod.
+const DefaultMaxPause = 90 * time.Second
+
+// Adoption names the running etcd that a restore takes over. Its JSON is part of a stored format.
+type Adoption struct {
+	Endpoints    []string              `json:"endpoints"`
+	ClientSecret *v1alpha1.AdoptSecret `json:"clientSecret,omitempty"`
+}
+
+// TakeOver is what has happened to the source so far. Its JSON is part of a stored format. Each field is set once.
+type TakeOver struct {
+	// Trial is the trial copy that the user's consent is for. Invariant: it is recorded before a Pod can set the fence,
+	// so while it is nil, the source has only been read.
+	Trial *Trial `json:"trial,omitempty"`
+	// FencedAt is when the pause began.
+	FencedAt time.Time `json:"fencedAt,omitzero"`
+	// Copy is the copy that was taken behind the fence.
+	Copy *SourceReport `json:"copy,omitempty"`
+	// Canceled says why the move was canceled, and Lifted whether the fence has been lifted since.
+	Canceled string `json:"canceled,omitempty"`
+	Lifted   bool   `json:"lifted,omitempty"`
+}
+
+// Trial is the result of a trial copy.
+type Trial struct {
+	SourceReport
+	Keys int       `json:"keys"`
+	At   time.Time `json:"at"`
+}
+
+// Source is what the operator itself has found out about the source.
+type Source struct {
+	// Problem says why the credentials cannot be read.
+	Problem string
+	// Conflicts are objects of others, such as the source's, with names that the cluster needs. They are only looked up
+	// before the consent.
+	Conflicts []string
+	// Answering are the URLs at which the source may still serve clients.
+	Answering []string
+	// Unproven are the members' URLs at which the source has not identified itself since this operator started. The
+	// operator has not seen their streams end, and does not know their last answers.
+	Unproven []string
+	// SilentSince is when this operator first found that no URL answers; zero while one does.
+	SilentSince time.Time
+	// Revision is the highest revision that the source has shown.
+	Revision int64
+	// Answer is the source's state as its quorum confirmed it; nil if it was not asked, or if that failed with Err. Once
+	// there is a final copy, it is the last answer since then.
+	Answer *SourceAnswer
+	Err    string
+	// Returned reports whether the source responds again after the switch.
+	Returned bool
+}
+
+// SourceAnswer is the state of a source.
+type SourceAnswer struct {
+	// Fenced reports whether it has the fence of this move. Alarms are its other alarms.
+	Fenced       bool
+	Alarms       []Alarm
+	Revision     int64
+	AuthRevision uint64
+}
+
+// Adopts reports whether r takes over a running etcd.
+func (r *Recovery) Adopts() bool { return r != nil && r.Restore != nil && r.Restore.Adopt != nil }
+
+// Trial returns the trial copy that the consent is for or, before the consent, the one that has just finished. It is
+// nil if there is none.
+func (r *Recovery) Trial() *Trial {
+	if r.TakeOver.Trial != nil {
+		return r.TakeOver.Trial
+	}
+	s := r.Salvage
+	if s == nil || s.Terminating || s.Report == nil || s.Report.Source == nil {
+		return nil
+	}
+	return &Trial{SourceReport: *s.Report.Source, Keys: s.Report.Digest.Keys, At: s.Ended.UTC()}
+}
+
+// SourceMembers returns the members' own URLs, from the final copy or else from the trial.
+func (r *Recovery) SourceMembers() []string {
+	report := r.TakeOver.Copy
+	if trial := r.Trial(); report == nil && trial != nil {
+		report = &trial.SourceReport
+	}
+	return report.urls()
+}
+
+// SourceURLs returns all known URLs of the source. A fenced member can fail its readiness probe, and so drop out of the
+// Service that the endpoints name.
+func (r *Recovery) SourceURLs() []string {
+	urls := slices.Clone(r.Restore.Adopt.Endpoints)
+	known := r.SourceMembers()
+	if trial := r.Trial(); trial != nil {
+		known = append(trial.urls(), known...)
+	}
+	for _, url := range known {
+		if !slices.Contains(urls, url) {
+			urls = append(urls, url)
+		}
+	}
+	return urls
+}
+
+func (s *SourceReport) urls() []string {
+	if s == nil {
+		return nil
+	}
+	var urls []string
+	for _, m := range s.Members {
+		if m.URL != "" {
+			urls = append(urls, m.URL)
+		}
+	}
+	return urls
+}
+
+// Canceled reports whether r is a move whose copy can never start, because the latch has left r.From without switching.
+func (c *Cluster) Canceled(r *Recovery) bool {
+	return r.Adopts() && c.Latch != nil && r.From != c.Latch.Token &&
+		(Lineage(r.From) == Lineage(c.Latch.Token) || r.TakeOver.Lifted)
+}
+
+// Adoption returns the record of the move that is canceled or under way, or that gave the cluster its data; nil if
+// there is none. A record that a deleted predecessor left behind does not count for a new cluster.
+func (c *Cluster) Adoption() *Recovery {
+	if i := slices.IndexFunc(c.Recoveries, c.Canceled); i >= 0 {
+		return c.Recoveries[i]
+	}
+	if r := c.Underway(); r.Adopts() {
+		return r
+	}
+	var last *Recovery
+	for _, r := range c.Recoveries {
+		if r.Adopts() && r.TakeOver.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
+			last = r
+		}
+	}
+	return last
+}
+
+// AwaitsFirstMember reports whether the latch has switched to the copy of r, but no Pod has been created for it yet.
+func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
+	return r.Adopts() && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
+}
+
+// MaxPause is how long the source may stay fenced.
+func (c *Cluster) MaxPause() time.Duration {
+	if a := c.Object.Spec.Adopt; a != nil && a.MaxPause != nil && a.MaxPause.Duration > 0 {
+		return a.MaxPause.Duration
+	}
+	return DefaultMaxPause
+}
+
+// PauseDeadline is when the move is canceled unless the source has stopped; zero before the fence.
+func (c *Cluster) PauseDeadline(r *Recovery) time.Time {
+	if r.TakeOver.FencedAt.IsZero() {
+		return time.Time{}
+	}
+	return r.TakeOver.FencedAt.Add(c.MaxPause())
+}
+
+var (
+	// TrialWords describe a move before the consent.
+	TrialWords = Words{
+		Activity: v1alpha1.ReasonTrialCopy, Name: "trial copy", Begin: "begin the trial copy",
+		Fill: "make a trial copy of the source", Asked: "spec.adopt asks for a trial copy, which only reads the source",
+		Edited: "spec.adopt, spec.storage or spec.version has changed",
+	}
+	// TakeOverWords describe a move after the consent.
+	TakeOverWords = Words{
+		Activity: v1alpha1.ReasonTakingOver, Name: "move", Fill: "fence and copy the source",
+		Asked: "spec.adopt.takeOver approves it", Filled: "the source is copied, and none of its members responds",
+	}
+)

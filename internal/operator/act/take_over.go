@@ -1,0 +1,96 @@
+package act
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/observe"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// liftTimeout bounds the call that lifts a fence.
+const liftTimeout = 10 * time.Second
+
+// takeOver does the steps of a move. Only LiftFence changes the source.
+func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+	r := c.Adoption()
+	if r == nil {
+		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
+	}
+	t := r.TakeOver
+	switch s := step.(type) {
+	case plan.BeginTakeOver:
+		t.Trial = &s.Trial
+	case plan.RecordFence:
+		t.FencedAt = s.At.UTC()
+	case plan.RecordFinalCopy:
+		t.Copy, t.FencedAt = &s.Copy, pauseStart(c, r, s.Copy)
+	case plan.CancelTakeOver:
+		t.Canceled = s.Why
+		if err := recordTakeOver(ctx, w, r, t); err != nil {
+			return err
+		}
+		return e.latch(ctx, w, c, plan.RestartBootstrap{
+			Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version(),
+		})
+	case plan.LiftFence:
+		if err := e.lift(ctx, c, r); err != nil {
+			return err
+		}
+		t.Lifted = true
+	default:
+		return noExecutor(step)
+	}
+	return recordTakeOver(ctx, w, r, t)
+}
+
+// pauseStart is the earliest known time of the fence. The Pod's own time comes from its node's clock, so it only counts
+// if it is plausible.
+func pauseStart(c *state.Cluster, r *state.Recovery, copied state.SourceReport) time.Time {
+	start := r.TakeOver.FencedAt
+	if start.IsZero() {
+		start = c.Now
+	}
+	byPod := copied.FencedAt
+	if s := r.Salvage; s != nil && byPod.Before(s.Created) {
+		byPod = s.Created
+	}
+	if byPod.Before(start) {
+		start = byPod
+	}
+	return start.UTC()
+}
+
+func (e *Executor) lift(ctx context.Context, c *state.Cluster, r *state.Recovery) error {
+	access, _, err := observe.SourceAccess(ctx, e.Live, c, r)
+	if err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, liftTimeout)
+	defer cancel()
+	if err := e.Sources.Lift(ctx, access, r.TakeOver.Trial.ClusterID, resources.FenceOf(c.Object, *r)); err != nil {
+		return fmt.Errorf("lift the fence of the source: %w", err)
+	}
+	return nil
+}
+
+// recordTakeOver changes the record only if it is still as it was observed.
+func recordTakeOver(ctx context.Context, w *writer, r *state.Recovery, t state.TakeOver) error {
+	record := &corev1.ConfigMap{}
+	record.Namespace, record.Name = w.cluster.Namespace, r.Object
+	current := false
+	err := w.uncached().change(ctx, record, r.UID, func() {
+		if current = record.ResourceVersion == r.ResourceVersion; current {
+			resources.RecordTakeOver(record, t)
+		}
+	})
+	if err == nil && !current {
+		return fmt.Errorf("the recovery ConfigMap was changed: %w", errChanged)
+	}
+	return err
+}

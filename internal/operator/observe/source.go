@@ -1,0 +1,239 @@
+package observe
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+)
+
+const (
+	// askTimeout bounds a question to the source. askInPause applies while clients wait: a source that is being stopped
+	// has no quorum, and does not respond.
+	askTimeout = 5 * time.Second
+	askInPause = time.Second
+	// returnInterval is the shortest time between two checks whether a source that was replaced runs again.
+	returnInterval = 30 * time.Second
+)
+
+// sourceMemory is what the operator remembers of the source of one record.
+type sourceMemory struct {
+	record types.UID
+	// watching reports whether watches may be open.
+	watching    bool
+	silentSince time.Time
+	// last is the last answer since the final copy.
+	last *state.SourceAnswer
+	// returned reports whether the source answered when it was last checked after the switch.
+	returned bool
+	checked  time.Time
+}
+
+// sourceReader makes one observation of a source.
+type sourceReader struct {
+	sources etcd.Sources
+	live    client.Reader
+	c       *state.Cluster
+	r       *state.Recovery
+	access  etcd.SourceAccess
+	known   *sourceMemory
+}
+
+// readSource fills in c.Source. The operator contacts a source only after a Pod in the cluster's namespace has made a
+// trial copy of it, so spec.adopt cannot make it connect to anything that such a Pod could not reach.
+func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
+	r, key := c.Adoption(), clusterKey(c)
+	if r == nil || o.Sources == nil {
+		o.forgetSource(key)
+		return nil
+	}
+	watches := r.Trial() != nil && (r == c.Underway() || c.AwaitsFirstMember(r))
+	if known := o.sources.Of(key); known.record != r.UID || known.watching && !watches {
+		o.forgetSource(key)
+	}
+	known := o.sources.Of(key)
+	known.record, known.watching = r.UID, watches
+	defer func() { o.sources.Keep(key, known) }()
+	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: &known}
+	if r != c.Underway() && !c.Canceled(r) && !watches {
+		return s.checkReturn(ctx)
+	}
+	if err := s.readCredentials(ctx); err != nil {
+		return err
+	}
+	if watches {
+		s.watch(ctx)
+	}
+	return s.readForNextStep(ctx)
+}
+
+func (o *Observer) forgetSource(cluster string) {
+	if o.sources.Of(cluster).watching {
+		o.Sources.Forget(cluster)
+	}
+	o.sources.Forget(cluster)
+}
+
+// readForNextStep adds what the next decision about the move depends on.
+func (s *sourceReader) readForNextStep(ctx context.Context) error {
+	switch t, spec := s.r.TakeOver, s.c.Object.Spec.Adopt; {
+	case s.c.Canceled(s.r):
+		if t.Trial != nil && s.r.Salvage == nil {
+			s.ask(ctx, askTimeout)
+		}
+	case t.Trial == nil:
+		if s.r.Trial() != nil && spec != nil && spec.TakeOver != nil {
+			s.ask(ctx, askTimeout)
+		}
+		return s.readConflicts(ctx)
+	case t.Copy != nil && s.r == s.c.Underway():
+		s.askBehindFence(ctx)
+	case t.FencedAt.IsZero() && s.r.Salvage != nil && s.r.Salvage.Report == nil:
+		s.ask(ctx, askInPause)
+	}
+	return nil
+}
+
+// SourceAccess returns how to reach the source of r, and a problem with its Secret, if there is one.
+func SourceAccess(
+	ctx context.Context, live client.Reader, c *state.Cluster, r *state.Recovery,
+) (a etcd.SourceAccess, problem string, err error) {
+	a = etcd.SourceAccess{URLs: r.SourceURLs(), Namespace: c.Object.Namespace}
+	ref := r.Restore.Adopt.ClientSecret
+	if ref == nil {
+		return a, "", nil
+	}
+	var secret corev1.Secret
+	switch err := get(ctx, live, c, ref.Name, &secret); {
+	case apierrors.IsNotFound(err):
+		return a, "Secret " + ref.Name + " does not exist", nil
+	case err != nil:
+		return a, "", fmt.Errorf("read the Secret of spec.adopt: %w", err)
+	}
+	a.Secret = maps.Clone(secret.Data)
+	if key := ref.PasswordKey; key != nil {
+		password, found := secret.Data[*key]
+		if !found {
+			return a, "Secret " + ref.Name + " has no key " + *key, nil
+		}
+		a.Secret[resources.SourcePasswordKey] = password
+	}
+	return a, "", nil
+}
+
+func (s *sourceReader) readCredentials(ctx context.Context) (err error) {
+	s.c.Source = &state.Source{}
+	s.access, s.c.Source.Problem, err = SourceAccess(ctx, s.live, s.c, s.r)
+	return err
+}
+
+// watch holds a watch on every URL of the source, and reports which are still open.
+func (s *sourceReader) watch(ctx context.Context) {
+	found, members := s.c.Source, s.r.SourceMembers()
+	for _, p := range s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID) {
+		if p.Answers {
+			found.Answering = append(found.Answering, p.URL)
+		}
+		if !p.Proven && slices.Contains(members, p.URL) {
+			found.Unproven = append(found.Unproven, p.URL)
+		}
+		found.Revision = max(found.Revision, p.Revision)
+	}
+	if len(found.Answering) > 0 {
+		s.known.silentSince = time.Time{}
+	} else if s.known.silentSince.IsZero() {
+		s.known.silentSince = s.c.Now
+	}
+	found.SilentSince = s.known.silentSince
+}
+
+func (s *sourceReader) ask(ctx context.Context, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	answer, err := s.sources.Ask(ctx, s.access, s.r.Trial().ClusterID)
+	if err != nil {
+		s.c.Source.Err = state.Lasting(err.Error())
+		return
+	}
+	fence := resources.FenceOf(s.c.Object, *s.r)
+	found := &state.SourceAnswer{
+		Fenced: answer.Fenced(fence), Revision: answer.Revision, AuthRevision: answer.AuthRevision,
+	}
+	for _, a := range answer.Alarms {
+		if a != etcd.Fence(fence) {
+			found.Alarms = append(found.Alarms, state.Alarm{Type: string(a.Type), ID: a.MemberID})
+		}
+	}
+	s.c.Source.Answer = found
+}
+
+// askBehindFence keeps the last answer since the copy, which decides once the source has stopped. It does not wait for
+// a source that cannot have a quorum.
+func (s *sourceReader) askBehindFence(ctx context.Context) {
+	found, members := s.c.Source, s.r.SourceMembers()
+	running := slices.DeleteFunc(slices.Clone(members), func(url string) bool {
+		return !slices.Contains(found.Answering, url)
+	})
+	if len(running) >= quorum.Majority(len(members)) {
+		s.ask(ctx, askInPause)
+	}
+	if found.Answer != nil {
+		s.known.last = found.Answer
+	}
+	found.Answer = s.known.last
+}
+
+// checkReturn finds out whether the source runs again after the switch, for as long as the spec names it.
+func (s *sourceReader) checkReturn(ctx context.Context) error {
+	if s.c.Object.Spec.Adopt == nil {
+		return nil
+	}
+	if s.r.Finished && s.c.Etcd.Serving && s.c.AllVotersHealthy() && s.c.Now.Sub(s.known.checked) >= returnInterval {
+		if err := s.readCredentials(ctx); err != nil {
+			return err
+		}
+		presences := s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID)
+		s.sources.Forget(clusterKey(s.c))
+		s.known.checked = s.c.Now
+		s.known.returned = slices.ContainsFunc(presences, func(p etcd.Presence) bool { return p.Answers && p.Proven })
+	}
+	s.c.Source = &state.Source{Returned: s.known.returned}
+	return nil
+}
+
+// readConflicts looks for objects of others with the names of the cluster's Pods, Services and PodDisruptionBudget. The
+// cache does not have them.
+func (s *sourceReader) readConflicts(ctx context.Context) error {
+	name := s.c.Object.Name
+	var failed error
+	check := func(kind, object string, into client.Object) {
+		switch err := get(ctx, s.live, s.c, object, into); {
+		case apierrors.IsNotFound(err):
+		case err != nil:
+			failed = errors.Join(failed, fmt.Errorf("check for %s %s: %w", kind, object, err))
+		case into.GetLabels()[resources.LabelCluster] != name:
+			s.c.Source.Conflicts = append(s.c.Source.Conflicts, kind+" "+object)
+		}
+	}
+	for slot := range s.c.Replicas() {
+		check("Pod", resources.MemberName(name, slot), &corev1.Pod{})
+		check("Service", resources.MemberServiceName(name, slot), &corev1.Service{})
+	}
+	check("Service", resources.ClientServiceName(name), &corev1.Service{})
+	check("Service", resources.PeerServiceName(name), &corev1.Service{})
+	check("PodDisruptionBudget", resources.DisruptionBudgetName(name), &policyv1.PodDisruptionBudget{})
+	return failed
+}

@@ -1,0 +1,195 @@
+package plan
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"k8s.io/apimachinery/pkg/api/equality"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// sourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is silent.
+func sourceOf(c *state.Cluster) state.Source { return ptr.Deref(c.Source, state.Source{}) }
+
+// adoptionOf is the part of spec.adopt that selects the source.
+func adoptionOf(spec *v1alpha1.AdoptSpec) *state.Adoption {
+	if spec == nil {
+		return nil
+	}
+	return &state.Adoption{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
+}
+
+// consentsTo reports whether spec.adopt.takeOver names the cluster of the trial copy.
+func consentsTo(c *state.Cluster, trial *state.Trial) bool {
+	spec := c.Object.Spec.Adopt
+	if spec == nil || trial == nil {
+		return false
+	}
+	id, err := resources.ParseID(ptr.Deref(spec.TakeOver, ""))
+	return err == nil && id == trial.ClusterID
+}
+
+// trialOutdated reports whether the trial needs another record or another volume.
+func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
+	v := r.Volume
+	return !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
+		v != nil && (v.Request != specSize(c) && v.SizeInSpec != specSize(c) ||
+			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
+}
+
+// unfit says why a source cannot become this cluster, and what to do. Both are empty if it can.
+// Invariant: a move neither opens a source that has authentication, nor locks out the clients of one that has none.
+func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
+	unset := c.Object.Spec.Access == nil || c.Object.Spec.Access.Authentication == nil
+	var hidden []string
+	for _, m := range source.Members {
+		if m.URL == "" {
+			hidden = append(hidden, m.Name)
+		}
+	}
+	switch {
+	case len(hidden) > 0:
+		return "these members of the source do not respond at a client URL of their own, so the operator could not " +
+				"tell when they have stopped: " + few(hidden),
+			"Start or remove them, or add their URLs to spec.adopt.endpoints"
+	case source.Authentication && unset && resources.TLSMode(c.Object) != v1alpha1.TLSSecrets:
+		return "the source has authentication enabled, but spec.access.authentication is not set",
+			"Set it to Enabled. The source's users, roles and passwords are kept"
+	case !source.Authentication && rights.WantsAuthentication(c.Object):
+		return "the source has no authentication, so spec.access.authentication: Enabled would lock out its clients",
+			"Remove it, and set it again after the move"
+	}
+	return "", ""
+}
+
+// notReadyToFence says what would make the move fail after the fence, although the trial copy succeeded.
+func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
+	source := sourceOf(c)
+	unreached := slices.DeleteFunc(r.SourceMembers(), func(url string) bool {
+		return slices.Contains(source.Answering, url) && !slices.Contains(source.Unproven, url)
+	})
+	switch {
+	case len(unreached) > 0:
+		return "the operator cannot reach the source at " + few(unreached) + ", so it could not tell when the source " +
+				"has stopped",
+			"Check that these members run, and that NetworkPolicies let the operator connect. If the source's members " +
+				"have changed, run " + repeatTrial(c, r)
+	case source.Err != "":
+		return "the operator cannot query the source, so it could not lift a fence: " + source.Err,
+			"Check the source's quorum, and the credentials in spec.adopt.clientSecret"
+	case source.Answer != nil && len(source.Answer.Alarms) > 0:
+		return "the source has the alarm " + source.Answer.Alarms[0].Type, "Resolve it at the source first"
+	}
+	return "", ""
+}
+
+func repeatTrial(c *state.Cluster, r *state.Recovery) string {
+	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, resources.SalvageName(c.Object.Name, r.ID()))
+}
+
+// AdoptCommand is the command that consents to a move and stops its source.
+func AdoptCommand(c *state.Cluster) string {
+	return fmt.Sprintf("kubectl quorate adopt %s -n %s", c.Object.Name, c.Object.Namespace)
+}
+
+// patchAdopt is the command that sets a field of spec.adopt to a JSON value.
+func patchAdopt(c *state.Cluster, field, value string) string {
+	return fmt.Sprintf(`kubectl -n %s patch etcdclusters.quorate.dev %s --type=merge -p '{"spec":{"adopt":{"%s":%s}}}'`,
+		c.Object.Namespace, c.Object.Name, field, value)
+}
+
+// RetryCommand withdraws the consent of a canceled move, after which a new trial copy is made.
+func RetryCommand(c *state.Cluster) string { return patchAdopt(c, "takeOver", "null") }
+
+// switchTime is roughly what a move takes besides the copy: to stop the source, and to start the first member.
+const switchTime = 8 * time.Second
+
+// ExpectedPause estimates how long clients cannot write.
+func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
+
+// cancelReason says why a move that has the consent must not finish; empty if it may.
+func cancelReason(c *state.Cluster, r *state.Recovery) string {
+	switch t, s := r.TakeOver, r.Salvage; {
+	case t.Canceled != "":
+		return t.Canceled
+	case !consentsTo(c, t.Trial):
+		return "spec.adopt.takeOver was removed or changed"
+	case specChanged(c, r):
+		return "spec.adopt, spec.access or spec.version has changed"
+	case t.Copy != nil:
+		return copyOutdated(c, r)
+	case s != nil && s.Refused && s.Report == nil:
+		return "the copy was refused: " + strings.TrimRight(s.Failure, ". ")
+	case s != nil && s.Report != nil:
+		return "" // the report is recorded first
+	case overdue(c, r):
+		return fmt.Sprintf("the copy did not finish within spec.adopt.maxPause (%s)", c.MaxPause()) + lastFailure(s)
+	}
+	return ""
+}
+
+// specChanged reports whether the spec no longer fits the move.
+// Invariant: the copy starts with today's authentication.
+func specChanged(c *state.Cluster, r *state.Recovery) bool {
+	why, _ := unfit(c, r.TakeOver.Trial.SourceReport)
+	return why != "" || !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) ||
+		!salvaged(r) && r.Version != c.Version() ||
+		salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c)
+}
+
+// overdue reports whether maxPause is over. If the operator has not seen the fence, a Pod that fails may still have set
+// it, so the time then counts from the Pod's creation.
+func overdue(c *state.Cluster, r *state.Recovery) bool {
+	deadline := c.PauseDeadline(r)
+	if s := r.Salvage; deadline.IsZero() && s != nil && s.Failure != "" {
+		deadline = s.Created.Add(c.MaxPause())
+	}
+	return !deadline.IsZero() && !c.Now.Before(deadline)
+}
+
+func lastFailure(s *state.Salvage) string {
+	if s == nil || s.Failure == "" {
+		return ""
+	}
+	return ": " + strings.TrimRight(s.Failure, ". ")
+}
+
+// copyOutdated says why the final copy must not start; empty if it may.
+func copyOutdated(c *state.Cluster, r *state.Recovery) string {
+	unusable, _ := unfit(c, *r.TakeOver.Copy)
+	// Invariant: the last answer of the source showed the fence and the copy's revisions.
+	changed := changedSinceCopy(sourceOf(c), r.TakeOver.Copy)
+	switch {
+	case changed != "":
+		return changed
+	case unusable != "":
+		return unusable
+	case r.Volume == nil || r.Volume.Terminating:
+		return "the PVC with the copy was deleted"
+	case len(sourceOf(c).Answering) > 0 && overdue(c, r):
+		return fmt.Sprintf("the source was not stopped within spec.adopt.maxPause (%s)", c.MaxPause())
+	}
+	return ""
+}
+
+func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
+	switch a := source.Answer; {
+	case source.Revision > copied.Revision, a != nil && (!a.Fenced || a.Revision != copied.Revision):
+		return "someone else lifted the fence, so the copy may lack writes"
+	case a != nil && a.AuthRevision != copied.AuthRevision:
+		return "the source's users or roles changed after the copy"
+	}
+	return ""
+}
+
+// AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
+func AwaitsStop(c *state.Cluster, r *state.Recovery) bool {
+	return r == c.Underway() && r.TakeOver.Copy != nil && salvaged(r) && cancelReason(c, r) == ""
+}

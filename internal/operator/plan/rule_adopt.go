@@ -1,0 +1,30 @@
+package plan
+
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// adopt begins the move that spec.adopt asks for, once. The recovery rule carries it out.
+// Invariant: a new cluster with spec.adopt never bootstraps, and a cluster that may have data is never changed.
+func adopt(w *walk) {
+	c := w.c
+	switch {
+	case c.Object.Spec.Adopt == nil || c.Latch == nil:
+	case c.IsNew():
+		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: adoptionOf(c.Object.Spec.Adopt)}
+		begun.ID = resources.RestoreID(begun)
+		w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonTrialCopy,
+			state.TrialWords.Asked)
+		w.end()
+	case c.Adoption() == nil:
+		w.call(reasons.TakeOverRefused, "spec.adopt is ignored, because this cluster already has data",
+			"Remove spec.adopt. To take over the source, create an EtcdCluster with another name")
+		w.spoke()
+	case sourceOf(c).Returned:
+		w.call(reasons.SourceRunning, resources.FormatID(c.Adoption().TakeOver.Copy.ClusterID), "")
+		w.spoke()
+	}
+}

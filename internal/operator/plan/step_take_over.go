@@ -1,0 +1,43 @@
+package plan
+
+import (
+	"time"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Ensures and steps that take over a running etcd. Record names the recovery ConfigMap.
+type (
+	// BeginTakeOver records the consent. From then on the restore Pod may fence the source.
+	BeginTakeOver struct {
+		Record string
+		Trial  state.Trial
+	}
+	// RecordFence records when the pause began; an ensure.
+	RecordFence struct {
+		Record string
+		At     time.Time
+	}
+	// RecordFinalCopy records the copy that was taken behind the fence.
+	RecordFinalCopy struct {
+		Record string
+		Copy   state.SourceReport
+	}
+	// CancelTakeOver advances the latch to its next generation, so that the copy can never start. SwitchCluster is a
+	// conditional write to the same object, so only one of the two can succeed.
+	CancelTakeOver struct{ Record, Why string }
+	// LiftFence lets the source of a canceled move accept writes again.
+	LiftFence struct{ Record string }
+)
+
+func (BeginTakeOver) String() string   { return "stop all writes to the source and copy it" }
+func (RecordFence) String() string     { return "record that the source is fenced" }
+func (RecordFinalCopy) String() string { return "record that the source is copied" }
+func (CancelTakeOver) String() string  { return "cancel the move" }
+func (LiftFence) String() string       { return "lift the fence of the source" }
+
+func (BeginTakeOver) live() bool   { return true }
+func (RecordFence) live() bool     { return false }
+func (RecordFinalCopy) live() bool { return true }
+func (CancelTakeOver) live() bool  { return true }
+func (LiftFence) live() bool       { return true }

@@ -1,0 +1,369 @@
+package plan_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+const (
+	oldService = "http://old:2379"
+	oldMember  = "http://old-0.old:2379"
+)
+
+// move is a new cluster that takes over a source, at some point of the way.
+type move struct{ *statetest.Builder }
+
+func (m move) and(change func(*state.Cluster, *state.Recovery)) move {
+	m.With(func(c *state.Cluster) { change(c, c.Recoveries[0]) })
+	return m
+}
+
+func (m move) record() *state.Recovery { return m.Build().Recoveries[0] }
+
+func (m move) after(d time.Duration) move {
+	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Now = c.Now.Add(d) })
+}
+
+func adopting(b *statetest.Builder) *statetest.Builder {
+	return b.With(func(c *state.Cluster) {
+		c.Object.Spec.Adopt, c.OperatorImage = &v1alpha1.AdoptSpec{Endpoints: []string{oldService}}, statetest.OperatorImage
+	})
+}
+
+func adoption() *state.Restore {
+	r := &state.Restore{
+		ClusterID: statetest.Bootstrap(3).Build().Latch.ClusterID, Adopt: &state.Adoption{Endpoints: []string{oldService}},
+	}
+	r.ID = resources.RestoreID(*r)
+	return r
+}
+
+func sourceReport(fenced bool) *state.SourceReport {
+	return &state.SourceReport{
+		ClusterID: 0xabc, Version: "3.5.9", Size: 100 << 20, Revision: 40, AuthRevision: 7, Took: 2 * time.Second,
+		Members: []state.SourceMember{{Name: "old-0", URL: oldMember}}, Fenced: fenced,
+	}
+}
+
+// running has a restore Pod that was created from the current spec.
+func (m move) running() move {
+	return m.and(func(c *state.Cluster, r *state.Recovery) {
+		pod := resources.SalvagePod(c, *r)
+		r.Salvage = &state.Salvage{Pod: pod.Name, UID: "uid-pod", Spec: resources.HelperSpec(pod), Created: c.Now, Node: "node-7"}
+	})
+}
+
+func (m move) reports(source *state.SourceReport) move {
+	return m.running().and(func(_ *state.Cluster, r *state.Recovery) {
+		r.Salvage.Finished, r.Salvage.Report = true, &state.SalvageReport{QuorumLossID: r.ID(), Source: source}
+	})
+}
+
+func (m move) fails(refused bool, message string) move {
+	return m.running().and(func(_ *state.Cluster, r *state.Recovery) { r.Salvage.Refused, r.Salvage.Failure = refused, message })
+}
+
+func (m move) consent(id *string) move {
+	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.TakeOver = id })
+}
+
+func (m move) source(change func(*state.Source)) move {
+	return m.and(func(c *state.Cluster, _ *state.Recovery) { change(c.Source) })
+}
+
+// silent means that the operator has just seen the last watch end.
+func (m move) silent() move {
+	return m.and(func(c *state.Cluster, _ *state.Recovery) { c.Source.Answering, c.Source.SilentSince = nil, c.Now })
+}
+
+func (m move) unwitnessed() move {
+	return m.silent().source(func(s *state.Source) { s.Unproven, s.Answer, s.Revision = []string{oldMember}, nil, 0 })
+}
+
+func trying(b *statetest.Builder) move {
+	return move{adopting(b).Restoring(adoption()).Salvaged()}.and(func(c *state.Cluster, r *state.Recovery) {
+		r.Volume.Started, r.Volume.Request = false, new(resources.StorageSize(c.Object)).Value()
+		c.Source = &state.Source{Answering: []string{oldService, oldMember}, Answer: &state.SourceAnswer{}}
+	})
+}
+
+func tried() move { return trying(statetest.Bootstrap(3)).reports(sourceReport(false)) }
+
+func consented() move {
+	return tried().consent(new("abc")).and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Trial = r.Trial() })
+}
+
+func fenced() move {
+	return consented().running().and(func(c *state.Cluster, r *state.Recovery) {
+		r.TakeOver.FencedAt = c.Now
+		c.Source.Revision, c.Source.Answer = 40, &state.SourceAnswer{Fenced: true, Revision: 40, AuthRevision: 7}
+	})
+}
+
+func copied() move {
+	return fenced().reports(sourceReport(true)).and(func(_ *state.Cluster, r *state.Recovery) {
+		r.TakeOver.Copy, r.Volume.Started = sourceReport(true), true
+	})
+}
+
+func canceled() move {
+	return copied().and(func(c *state.Cluster, r *state.Recovery) {
+		r.TakeOver.Canceled, r.Salvage = "it took too long", nil
+		c.Latch.Token = state.Token(state.Lineage(c.Latch.Token), 2)
+	})
+}
+
+func lifted() move {
+	return canceled().and(func(c *state.Cluster, r *state.Recovery) { r.TakeOver.Lifted, c.Source.Answer.Fenced = true, false })
+}
+
+func switchedOver() move {
+	return copied().silent().and(func(c *state.Cluster, r *state.Recovery) {
+		latch, member := resources.RecoveredLatch(c.Object, *r), resources.RecoveredMember(c.Object, *r)
+		latch.Since, r.Volume.Node, r.Volume.Version = c.Now, "node-7", statetest.Version
+		c.Latch, c.Nodes["node-7"] = &latch, state.Node{Ready: true}
+		c.Members = []state.Member{{Name: "demo-0", ID: member.MemberID, Volume: r.Volume, Launched: true}}
+		r.Volume, r.Salvage = nil, nil
+	})
+}
+
+// movedIn is a cluster that serves the data of its source.
+func movedIn() move {
+	done := copied().record()
+	return move{adopting(statetest.Formed(3)).Restoring(adoption())}.consent(new("abc")).
+		and(func(c *state.Cluster, r *state.Recovery) {
+			r.From, r.To, r.Finished, r.TakeOver = "former-1", c.Latch.Token, true, done.TakeOver
+		})
+}
+
+func TestATrialCopyComesFirst(t *testing.T) {
+	r := tried().record()
+	scenarios{
+		"a new cluster does not bootstrap": {
+			cluster: adopting(statetest.Bootstrap(3)),
+			step:    plan.BeginRecovery{Restore: adoption(), Size: 1, Version: statetest.Version},
+		},
+		"also with consent from the start": {
+			cluster: trying(statetest.Bootstrap(3)).consent(new("abc")).Builder,
+			step:    plan.Salvage{LossID: r.ID(), Volume: r.Volume.Name},
+		},
+		"its report is no data, but a question": {
+			cluster: tried().Builder,
+			blocked: []string{"TakeOverReady: cluster abc succeeded (etcd 3.5.9, 1 member, 100Mi), and the source is unchanged"},
+		},
+		"a larger volume needs another trial": {
+			cluster: tried().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Request /= 2 }).Builder,
+			step:    plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
+		},
+		"and so do other endpoints": {
+			cluster: tried().and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.Endpoints = []string{oldMember} }).Builder,
+			step:    plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
+		},
+		"the consent begins the move": {
+			cluster: tried().consent(new("0abc")).Builder, step: plan.BeginTakeOver{Record: r.Object, Trial: *r.Trial()},
+		},
+	}.run(t)
+}
+
+func TestARefusedMoveDoesNotTouchTheSource(t *testing.T) {
+	ready := func() move { return tried().consent(new("abc")) }
+	secured := func(authentication *v1alpha1.Authentication, source bool) move {
+		report := sourceReport(false)
+		report.Authentication = source
+		b := statetest.Bootstrap(3).TLS().Spec(func(s *v1alpha1.EtcdClusterSpec) {
+			s.Access = &v1alpha1.AccessSpec{Authentication: authentication}
+		})
+		b.With(func(c *state.Cluster) { c.Latch.InitialCluster = b.List(0, 1, 2) })
+		return trying(b).consent(new("abc")).reports(report)
+	}
+	rows := scenarios{}
+	for want, m := range map[string]move{
+		"takeOver is abd, but the cluster at spec.adopt.endpoints has the ID abc": tried().consent(new("abd")),
+		"the password is wrong":                   ready().fails(true, "the password is wrong"),
+		"failed: no such host":                    ready().fails(false, "no such host"),
+		"already in use: Pod demo-0":              ready().source(func(s *state.Source) { s.Conflicts = []string{"Pod demo-0"} }),
+		"Secret old does not exist":               ready().source(func(s *state.Source) { s.Problem = "Secret old does not exist" }),
+		"has the alarm NOSPACE":                   ready().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
+		"could not lift a fence":                  ready().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }),
+		"cannot reach the source at " + oldMember: ready().source(func(s *state.Source) { s.Answering = []string{oldService} }),
+		"when they have stopped: old-0": ready().and(func(_ *state.Cluster, r *state.Recovery) {
+			r.Salvage.Report.Source.Members[0].URL = ""
+		}),
+		"spec.access.authentication is not set": secured(nil, true),
+		"would lock out its clients":            secured(new(v1alpha1.AuthenticationEnabled), false),
+	} {
+		rows[want] = scenario{cluster: m.Builder, blocked: []string{"TakeOverRefused: " + want}}
+	}
+	rows.run(t)
+}
+
+func TestTheRestorePodGetsTheConsentOnlyOnceItIsOnRecord(t *testing.T) {
+	fences := func(m move) bool {
+		return slices.Contains(resources.SalvagePod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
+	}
+	if fences(tried().consent(new("abc"))) || !fences(consented()) {
+		t.Error("--take-over does not follow the record")
+	}
+}
+
+func TestAMoveFencesCopiesAndSwitches(t *testing.T) {
+	r := copied().record()
+	member, switchTo := resources.RecoveredMember(copied().Build().Object, *r), plan.SwitchCluster{LossID: r.ID()}
+	scenarios{
+		"the trial is never taken for the data": {
+			cluster: consented().Builder, ensures: []plan.Step{plan.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
+			blocked: []string{"TakingOver: replaced by the final copy"},
+		},
+		"the pause begins when the fence is seen": {
+			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.FencedAt = time.Time{} }).Builder,
+			ensures: []plan.Step{plan.RecordFence{Record: r.Object, At: statetest.Now}},
+			blocked: []string{"TakingOver: fence and copy the source"}, wake: time.Second,
+		},
+		"the final copy is recorded": {
+			cluster: fenced().reports(sourceReport(true)).Builder,
+			step:    plan.RecordFinalCopy{Record: r.Object, Copy: *sourceReport(true)},
+		},
+		"and so are its volume and node": {
+			cluster: copied().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Started = false }).Builder,
+			step:    plan.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
+		},
+		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource: is copied"}},
+		"or while nothing is known about it": {
+			cluster: copied().With(func(c *state.Cluster) { c.Source = nil }), blocked: []string{"StopSource: is copied"},
+		},
+		"the switch follows the end of the last watch": {cluster: copied().silent().Builder, step: switchTo},
+		"even if the deadline has passed since":        {cluster: copied().silent().after(time.Hour).Builder, step: switchTo},
+		"a restarted operator lets open streams end": {
+			cluster: copied().unwitnessed().after(9 * time.Second).Builder, blocked: []string{"TakingOver: may serve open ones"},
+		},
+		"and then switches": {cluster: copied().unwitnessed().after(10 * time.Second).Builder, step: switchTo},
+		"unless it came back after the deadline": {
+			cluster: copied().after(time.Hour).unwitnessed().after(time.Minute).Builder,
+			blocked: []string{"TakeOverRefused: did not see it stop before the deadline"},
+		},
+		"which a longer maxPause confirms": {
+			cluster: copied().after(time.Hour).unwitnessed().after(time.Minute).Spec(func(s *v1alpha1.EtcdClusterSpec) {
+				s.Adopt.MaxPause = &metav1.Duration{Duration: 2 * time.Hour}
+			}),
+			step: switchTo,
+		},
+		"a source that is back holds the first member": {
+			cluster: switchedOver().source(func(s *state.Source) { s.Answering = []string{oldMember} }).Builder,
+			blocked: []string{"StopSource: has come back"},
+		},
+	}.run(t)
+}
+
+func TestTheFirstMemberPrefersTheNodeOfTheCopy(t *testing.T) {
+	for want, m := range map[string]move{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
+		step, _ := plan.Next(m.Build()).Step.(plan.StartMembers)
+		if len(step.Members) != 1 || step.Members[0].Start.Node != want || !step.Members[0].Start.Sealed {
+			t.Errorf("want one sealed member on %q, got %+v", want, step)
+		}
+	}
+}
+
+func TestAMoveIsCanceled(t *testing.T) {
+	for want, m := range map[string]move{
+		"the copy did not finish within spec.adopt.maxPause (1m30s)": fenced().after(90 * time.Second),
+		"(1m30s): no such host":               consented().fails(false, "no such host").after(90 * time.Second),
+		"the source was not stopped within":   copied().after(90 * time.Second),
+		"the copy was refused: it is too big": fenced().fails(true, "it is too big"),
+		"takeOver was removed":                copied().silent().consent(nil),
+		"someone else lifted the fence":       copied().silent().source(func(s *state.Source) { s.Answer.Fenced = false }),
+		"the copy may lack writes":            copied().silent().source(func(s *state.Source) { s.Revision++ }),
+		"users or roles changed":              copied().silent().source(func(s *state.Source) { s.Answer.AuthRevision++ }),
+		"the PVC with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+			r.Volume.Terminating = true
+		}),
+		"spec.access or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+			r.Volume.Authentication = "AllRights"
+		}),
+		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+			r.TakeOver.Canceled = "for an earlier reason"
+		}),
+	} {
+		d := plan.Next(m.Build())
+		if step, _ := d.Step.(plan.CancelTakeOver); !strings.Contains(step.Why, want) {
+			t.Errorf("want it canceled with %q, got %#v and %q", want, d.Step, heard(d.Blocked))
+		}
+	}
+}
+
+func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
+	r := copied().record()
+	discarded := func() move { return lifted().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume = nil }) }
+	scenarios{
+		"the Pod is deleted first": {
+			cluster: canceled().running().Builder, blocked: []string{"TakingOver: the fence is lifted once Pod"},
+			ensures: []plan.Step{plan.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
+		},
+		"then the fence is lifted": {cluster: canceled().Builder, step: plan.LiftFence{Record: r.Object}},
+		"the copy is kept while the source is down": {
+			cluster: canceled().source(func(s *state.Source) { s.Answer, s.Err = nil, "no route" }).Builder,
+			blocked: []string{"SourceStillFenced: cannot reach it: no route"},
+		},
+		"and no empty cluster starts meanwhile": {
+			cluster: canceled().source(func(s *state.Source) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
+			blocked: []string{"SourceStillFenced: may still reject writes"},
+		},
+		"then the copy is deleted": {cluster: lifted().Builder, step: plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
+		"the same consent does not fence again": {
+			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled: accepts writes again: it took too long"},
+		},
+		"a fence that reappears is lifted again": {
+			cluster: discarded().source(func(s *state.Source) { s.Answer.Fenced = true }).Builder,
+			step:    plan.LiftFence{Record: r.Object},
+		},
+		"removing the consent starts over": {
+			cluster: discarded().consent(nil).Builder, step: plan.GiveUpRestore{Record: r.Object, UID: r.UID},
+		},
+	}.run(t)
+}
+
+func TestSpecAdoptNeverChangesAClusterWithData(t *testing.T) {
+	for want, b := range map[string]*statetest.Builder{
+		"":                movedIn().Builder,
+		"SourceRunning":   movedIn().With(func(c *state.Cluster) { c.Source = &state.Source{Returned: true} }),
+		"TakeOverRefused": adopting(statetest.Formed(3)),
+	} {
+		d, got := plan.Next(b.Build()), ""
+		for _, trouble := range d.Troubles {
+			got += trouble.Cause.Reason
+		}
+		if d.Step != nil || len(d.Blocked) > 0 || got != want {
+			t.Errorf("want only the problem %q, got %q, %v and %q", want, got, d.Step, heard(d.Blocked))
+		}
+	}
+}
+
+func TestASourceLeavesItsFenceAlone(t *testing.T) {
+	alarmed := func(id uint64) *statetest.Builder {
+		return statetest.Formed(3).With(func(c *state.Cluster) {
+			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: id, Member: resources.FormatID(id)}}
+			for i := range c.Members {
+				c.Members[i].Hash = &state.Hash{}
+			}
+		})
+	}
+	if _, disarms := plan.Next(alarmed(0xf0).Build()).Step.(plan.DisarmAlarm); !disarms {
+		t.Fatal("the alarm of a removed member is not disarmed, so this test proves nothing")
+	}
+	scenarios{
+		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced: No data is corrupt"}},
+	}.run(t)
+	sleeps := alarmed(state.FenceID(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
+	if _, stops := plan.Next(sleeps.Build()).Step.(plan.DeletePod); !stops {
+		t.Error("a fenced cluster cannot be hibernated")
+	}
+}

@@ -1,0 +1,230 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// sourcePoll is how often the source is asked during a move. No event signals the fence or a change of users.
+	sourcePoll = time.Second
+	// drainTime is how long a stopping etcd may serve its open streams after it has begun to refuse connections: 7 s
+	// (etcd server/embed/etcd.go, Close), and a margin.
+	drainTime = 10 * time.Second
+	// anyway is the class of steps that end a pause. No earlier rule can forbid them.
+	anyway class = 0
+)
+
+// takeOver plans the next step of a move: trial copy, consent, fence and copy, and the switch once the source is
+// silent.
+func (w *walk) takeOver(r *state.Recovery) {
+	c, t := w.c, r.TakeOver
+	if t.Trial == nil {
+		w.tryCopy(r)
+		return
+	}
+	if why := cancelReason(c, r); why != "" {
+		w.propose(anyway, CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
+		return
+	}
+	w.wakeAfter(sourcePoll)
+	if t.Copy == nil || !salvaged(r) {
+		w.copyBehindFence(r)
+		return
+	}
+	// Invariant: no new member starts while an old one answers.
+	if w.awaitSilence(r) {
+		return
+	}
+	w.propose(creation, SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, r.Words().Filled)
+}
+
+// tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
+func (w *walk) tryCopy(r *state.Recovery) {
+	c, source, s := w.c, sourceOf(w.c), r.Salvage
+	switch {
+	case trialOutdated(c, r):
+		w.giveUpRestore(r)
+	case len(source.Conflicts) > 0:
+		w.refuse(reasons.TakeOverRefused, "this cluster needs names that are already in use: "+few(source.Conflicts),
+			"Delete this EtcdCluster, and create it with a name other than the source's")
+	case source.Problem != "":
+		w.refuse(reasons.SourceUnreachable, source.Problem, "Correct that, or spec.adopt.clientSecret")
+	case s == nil || s.Report == nil || r.Volume == nil || r.Volume.Terminating:
+		w.salvage(r)
+	case r.Trial() == nil || s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
+		w.salvageAgain(r, "the spec has changed")
+	default:
+		w.awaitConsent(r, r.Trial())
+	}
+}
+
+// awaitConsent begins the move once everything that can be checked without a fence is in order.
+func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
+	c, id := w.c, resources.FormatID(trial.ClusterID)
+	if why, do := unfit(c, trial.SourceReport); why != "" {
+		w.refuse(reasons.TakeOverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
+		return
+	}
+	why, do := notReadyToFence(c, r)
+	switch consent := c.Object.Spec.Adopt.TakeOver; {
+	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
+	case consent != nil && !consentsTo(c, trial):
+		w.refuse(reasons.TakeOverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at spec.adopt.endpoints "+
+			"has the ID %s", *consent, id), "Check that the endpoints lead to the right cluster, and correct one of the two")
+	case why != "":
+		w.refuse(reasons.SourceUnreachable, why, do)
+	case consent == nil:
+		w.askForConsent(trial)
+	case c.PeerService == nil || c.TLS != nil && !c.TLS.Usable():
+		w.forbid(everything, v1alpha1.ReasonTakingOver, "the move begins once the certificates and the peer Service exist")
+	default:
+		w.propose(creation, BeginTakeOver{Record: r.Object, Trial: *trial}, v1alpha1.ReasonTakingOver,
+			"spec.adopt.takeOver approves it. If this EtcdCluster is deleted before the switch, the source stays fenced "+
+				"until you run etcdctl alarm disarm against it")
+	}
+}
+
+// askForConsent reports the trial copy, and what may go wrong in a pause of that length.
+func (w *walk) askForConsent(t *state.Trial) {
+	c, pause := w.c, ExpectedPause(t)
+	do := fmt.Sprintf("To move in, run %s. Or set spec.adopt.takeOver to %x, and stop the source when the status asks",
+		AdoptCommand(c), t.ClusterID)
+	if lease := time.Duration(t.ShortestLease) * time.Second; lease > 0 && lease <= pause {
+		do = fmt.Sprintf("The shortest lease lasts only %s, so its holder may give it up. %s", lease, do)
+	}
+	if pause >= c.MaxPause() {
+		do = fmt.Sprintf("Increase spec.adopt.maxPause (%s) first. %s", c.MaxPause(), do)
+	}
+	w.blockWith(reasons.Trouble{
+		Cause: reasons.Of(v1alpha1.ReasonTakeOverReady), Do: do,
+		What: fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and the source is unchanged. The "+
+			"move will pause writes for about %s", t.ClusterID, t.Version, count(len(t.Members), "member"), size(t.Size),
+			pause),
+	})
+}
+
+// refuse reports why the move cannot begin.
+func (w *walk) refuse(cause *reasons.Cause, why, do string) {
+	w.blockWith(reasons.Trouble{Cause: cause, What: "the source is unchanged, and the move cannot begin: " + why, Do: do})
+}
+
+// blockWith forbids all steps, and reports a problem under the reason of its cause.
+func (w *walk) blockWith(t reasons.Trouble) { w.block(t.Cause.Reason, &t) }
+
+// copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
+func (w *walk) copyBehindFence(r *state.Recovery) {
+	c, s := w.c, r.Salvage
+	if a := sourceOf(c).Answer; r.TakeOver.FencedAt.IsZero() && a != nil && a.Fenced {
+		w.ensure(RecordFence{Record: r.Object, At: c.Now})
+	}
+	switch {
+	case s == nil || s.Report == nil || r.Volume == nil || r.Volume.Terminating:
+		w.salvage(r)
+	// Invariant: only a copy that was taken behind the fence becomes the cluster's data, never a trial.
+	case s.Report.Source == nil || !s.Report.Source.Fenced:
+		w.salvageAgain(r, "the trial copy is replaced by the final copy")
+	case r.TakeOver.Copy == nil:
+		w.propose(anyway, RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
+			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
+	default:
+		w.salvage(r)
+	}
+}
+
+// awaitSilence reports whether a member of the source may still serve clients, and says what is being waited for.
+func (w *walk) awaitSilence(r *state.Recovery) bool {
+	c, source := w.c, sourceOf(w.c)
+	switch silent := source.SilentSince; {
+	case silent.IsZero():
+		w.askToStop(c.PauseDeadline(r), "If it still responds at the deadline, the move is canceled")
+	case len(source.Unproven) == 0:
+		return false // this operator has held a watch on every member, and has seen each of them end
+	case silent.After(c.PauseDeadline(r)):
+		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
+		longer := (silent.Sub(r.TakeOver.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
+		w.blockWith(reasons.Trouble{
+			Cause: reasons.TakeOverRefused,
+			What: "the source does not respond, but the operator did not see it stop before the deadline. If the fence " +
+				"was lifted by hand meanwhile, the copy lacks writes",
+			Do: "If it was, or if you are not sure, start the source again, which cancels the move. Otherwise finish " +
+				"the move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())),
+		})
+	case c.Now.Before(silent.Add(drainTime)):
+		w.forbid(everything, v1alpha1.ReasonTakingOver, fmt.Sprintf("the source refuses connections, but may serve open "+
+			"ones for up to %s. The operator has restarted, and cannot watch them end", drainTime))
+	default:
+		return false
+	}
+	return true
+}
+
+// askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
+func (w *walk) askToStop(deadline time.Time, otherwise string) {
+	w.blockWith(reasons.Trouble{
+		Cause: reasons.StopSource, Deadline: deadline,
+		What: "the source is copied, and clients cannot write until all of its members have stopped. " + otherwise,
+		Do: fmt.Sprintf("Run %s. Or stop the source yourself, and set the selector of its Service to %s",
+			AdoptCommand(w.c), resources.VoterSelector(w.c.Object.Name)),
+	})
+}
+
+// holdFirstMember keeps the first member from starting if the source has come back since the switch.
+// Invariant: no new member starts while an old one answers.
+func (w *walk) holdFirstMember(r *state.Recovery) {
+	if w.c.AwaitsFirstMember(r) && len(sourceOf(w.c).Answering) > 0 {
+		w.askToStop(time.Time{}, "It has come back after the switch, so the move can no longer be canceled")
+		w.end()
+	}
+}
+
+// undoTakeOver cleans up after a canceled move: the Pod, the fence, the copy, and the record once the consent is gone.
+// Until then the record keeps the same consent from fencing the source again.
+func (w *walk) undoTakeOver(r *state.Recovery) {
+	c, t, source := w.c, r.TakeOver, sourceOf(w.c)
+	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
+	switch {
+	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
+	case r.Salvage != nil:
+		w.stopCopy(r.Salvage)
+	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
+		w.propose(anyway, LiftFence{Record: r.Object}, activity, why)
+	case t.Trial != nil && !t.Lifted:
+		w.wakeAfter(2 * sourcePoll)
+		w.blockWith(reasons.Trouble{
+			Cause: reasons.SourceStillFenced, Do: reasons.SourceStillFenced.Do,
+			What: fmt.Sprintf("%s (%s), but the source may still reject writes, because the operator cannot reach it: %s",
+				why, t.Canceled, cmp.Or(source.Problem, source.Err)),
+		})
+	case r.Volume != nil && !r.Volume.Terminating:
+		// Invariant: the source has answered since the move was canceled, so this is not the only copy of its data.
+		w.propose(anyway, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+	case r.Volume != nil:
+		w.forbid(everything, activity, why+", and PVC "+r.Volume.Name+" is being deleted")
+	case !consentsTo(c, t.Trial):
+		w.propose(anyway, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
+	default:
+		w.blockWith(reasons.Trouble{
+			Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
+			What:  why + ", and the source accepts writes again: " + t.Canceled,
+			Do:    "If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again",
+		})
+	}
+}
+
+// stopCopy deletes the Pod of a canceled move.
+func (w *walk) stopCopy(s *state.Salvage) {
+	if !s.Terminating {
+		w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
+	}
+	w.block(v1alpha1.ReasonTakingOver, &reasons.Trouble{
+		Cause: reasons.CopyStillRunning, About: s.Pod,
+		Do: fmt.Sprintf("If its node is down, run kubectl -n %s delete pod %s --force", w.c.Object.Namespace, s.Pod),
+	})
+}
