@@ -16,7 +16,8 @@ COSIGN := $(call tool,cosign-$(call pinned,cosign,github.com/sigstore/cosign/v3)
 # Debian's Prometheus, of whatever release this machine has.
 PROMETHEUS := $(QUORATE_CACHE)/tools/prometheus-debian/usr/bin/prometheus
 PROMTOOL := $(dir $(PROMETHEUS))promtool
-# The oldest etcd that spec.adopt takes over, as Debian 12 packages it. etcdctl is in the same directory.
+# The oldest etcd that spec.adopt takes over, as Debian 12 packages it. etcdctl is in the same directory. Later Debian
+# releases have a newer etcd, and skip the tests of 3.4.
 ETCD_34 := $(QUORATE_CACHE)/tools/etcd-3.4-debian/usr/bin/etcd
 TRAEFIK_VERSION := 3.7.1
 TRAEFIK := $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION)/bin/traefik
@@ -53,7 +54,7 @@ $(ETCD_34):
 	rm -rf $(QUORATE_CACHE)/tools/etcd-3.4-debian && mkdir -p $(QUORATE_CACHE)/tools/etcd-3.4-debian
 	cd $(QUORATE_CACHE)/tools/etcd-3.4-debian && \
 		{ apt-get download etcd-server etcd-client || { apt-get update && apt-get download etcd-server etcd-client; }; } && \
-		dpkg -x etcd-client_3.4.*.deb . && dpkg -x etcd-server_3.4.*.deb . && rm etcd-*.deb
+		dpkg -x etcd-client_*.deb . && dpkg -x etcd-server_*.deb . && rm etcd-*.deb
 
 $(GCS_SERVER):
 	go -C hack/tools/fake-gcs-server build -ldflags "-s -w" -o $@ github.com/fsouza/fake-gcs-server

@@ -1,0 +1,213 @@
+//go:build integration
+
+package adopt_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/adopt"
+	"github.com/quorate/quorate/internal/etcd/salvage"
+)
+
+// writeUntilFenced writes until the fence stops it, and then sends the revisions that were acknowledged.
+func (s *source) writeUntilFenced() <-chan []int64 {
+	done, ctx := make(chan []int64, 1), patiently(s.t)
+	go func() {
+		var acknowledged []int64
+		for i := 0; ctx.Err() == nil; i++ {
+			r, err := s.root.Put(ctx, "app/counter", strconv.Itoa(i))
+			if errors.Is(err, rpctypes.ErrCorrupt) {
+				break
+			}
+			if err == nil {
+				acknowledged = append(acknowledged, r.Header.Revision)
+			}
+			time.Sleep(5 * time.Millisecond)
+		}
+		done <- acknowledged
+	}()
+	return done
+}
+
+func (s *source) untouched(restore salvage.Job, alarms int) {
+	s.t.Helper()
+	if got := s.ask().Alarms; len(got) != alarms {
+		s.t.Errorf("the source has the alarms %v", got)
+	}
+	must(s.t, filepath.WalkDir(filepath.Dir(restore.Target), func(path string, d os.DirEntry, err error) error {
+		if err == nil && !d.IsDir() {
+			s.t.Errorf("%s was left on the volume", path)
+		}
+		return err
+	}))
+}
+
+func TestATakeoverKeepsKeysHistoryLeasesAndUsers(t *testing.T) {
+	for _, tt := range []struct {
+		from, to string
+		size     int
+	}{{"3.4", "3.5", 1}, {"3.4", "3.6", 1}, {"3.4", "3.7", 1}, {"3.5", "3.6", 3}, {"3.6", "3.6", 1}, {"3.7", "3.7", 1}} {
+		t.Run(tt.from+" to "+tt.to, func(t *testing.T) {
+			t.Parallel()
+			s := newSource(t, tt.from, tt.size, nil)
+			s.protect()
+			lease, err := s.root.Grant(patiently(t), 900)
+			must(t, err)
+			_, err = s.root.Grant(patiently(t), 600)
+			must(t, err)
+			s.put("app/lock", "held", clientv3.WithLease(lease.ID))
+			first := s.put("app/counter", "first")
+			job, restore := s.move(tt.to)
+			restore.Authentication = salvage.Authentication{Enabled: true}
+
+			trial := job
+			trial.Move.Consent, trial.Move.Tried = 0, false
+			report, err := trial.Run(patiently(t), restore)
+			must(t, err)
+			var members []state.SourceMember
+			for i, m := range s.members {
+				members = append(members, state.SourceMember{Name: fmt.Sprintf("old-%d", i), URL: m.url})
+			}
+			r := report.Source
+			slices.SortFunc(r.Members, func(a, b state.SourceMember) int { return strings.Compare(a.Name, b.Name) })
+			if r.Fenced || r.ClusterID != s.id || state.Minor(r.Version) != tt.from || r.Size == 0 || r.Took == 0 ||
+				!r.Authentication || r.ShortestLease != 600 || !slices.Equal(r.Members, members) {
+				t.Errorf("the trial reports %+v", r)
+			}
+			s.untouched(restore, 0)
+
+			written := s.writeUntilFenced()
+			report, err = job.Run(patiently(t), restore)
+			must(t, err)
+			acknowledged := append([]int64{first}, <-written...)
+			if a, r := s.ask(), report.Source; !r.Fenced || !a.Fenced(state.FenceID(restore.NewMemberID)) ||
+				r.Revision != a.Revision || r.AuthRevision != a.AuthRevision {
+				t.Fatalf("the copy reports %+v, and the source %+v", r, a)
+			}
+			for _, m := range s.members {
+				m.kill()
+			}
+			again, err := job.Run(patiently(t), restore)
+			if err != nil || again.Source.Revision != report.Source.Revision || !again.Source.Fenced {
+				t.Errorf("a restarted Pod reports %+v (%v)", again.Source, err)
+			}
+			checkNewCluster(t, tt.to, restore, acknowledged, report.Source.Revision, lease.ID)
+		})
+	}
+}
+
+// checkNewCluster starts the new member with http for password clients, and https for the operator.
+func checkNewCluster(t *testing.T, minor string, restore salvage.Job, acknowledged []int64, last int64, lease clientv3.LeaseID) {
+	ca, plain, secure := newAuthority(t), freeURL("http"), freeURL("https")
+	newProcess(t, minor, restore.Target, plain+","+secure, restore.NewPeerURL, append(ca.flags, "--name=new")...)
+	operator, ctx := connect(t, clientv3.Config{Endpoints: []string{secure}, TLS: ca.root}), patiently(t)
+	eventually(t, "root signs in by certificate", func(ctx context.Context) error {
+		_, err := operator.UserList(ctx)
+		return err
+	})
+	if alarms, err := operator.AlarmList(ctx); err != nil || len(alarms.Alarms) > 0 {
+		t.Errorf("the new cluster has the alarms %v (%v)", alarms, err)
+	}
+	connect(t, clientv3.Config{Endpoints: []string{plain}, Username: "root", Password: rootPassword})
+	app := connect(t, clientv3.Config{Endpoints: []string{plain}, Username: "app", Password: "apple"})
+	if _, err := app.Put(ctx, "other", "value"); !errors.Is(err, rpctypes.ErrPermissionDenied) {
+		t.Errorf("a put outside the user's prefix gives %v", err)
+	}
+	next, err := app.Put(ctx, "app/counter", "next")
+	must(t, err)
+	if next.Header.Revision != last+1 {
+		t.Errorf("the first write has revision %d, want %d", next.Header.Revision, last+1)
+	}
+	missing := append(acknowledged, last+1)
+	for events := app.Watch(ctx, "app/counter", clientv3.WithRev(missing[0])); len(missing) > 0; {
+		r, open := <-events
+		if !open || r.Err() != nil {
+			t.Fatalf("the watch ended (%v) without the revisions %v", r.Err(), missing)
+		}
+		for _, e := range r.Events {
+			missing = slices.DeleteFunc(missing, func(revision int64) bool { return revision == e.Kv.ModRevision })
+		}
+	}
+	if alive, err := app.KeepAliveOnce(ctx, lease); err != nil || alive.TTL != 900 {
+		t.Errorf("renewing the lease gives %v (%v)", alive, err)
+	}
+	if held, err := app.TimeToLive(ctx, lease, clientv3.WithAttachedKeys()); err != nil || len(held.Keys) != 1 {
+		t.Errorf("the lease has %v (%v), want its key", held, err)
+	}
+}
+
+func TestACopyBehindMutualTLSIsRepeatedAfterAnInterruption(t *testing.T) {
+	for _, minor := range []string{"3.4", "3.6"} {
+		t.Run(minor, func(t *testing.T) {
+			t.Parallel()
+			s := newSource(t, minor, 1, newAuthority(t))
+			revision := s.put("/registry/pods/shop/demo-1a2b-salvage", "the Pod of another Kubernetes cluster")
+			job, restore := s.move("3.6")
+			job.Move.Tried = false
+			interrupted := restore
+			interrupted.Etcdutl = "false"
+			if _, err := job.Run(patiently(t), interrupted); err == nil || salvage.Refused(err) || len(s.ask().Alarms) != 1 {
+				t.Fatalf("the first attempt gives %v", err)
+			}
+			report, err := job.Run(patiently(t), restore)
+			if err != nil || !report.Source.Fenced || report.Source.Revision != revision || report.Source.Authentication {
+				t.Errorf("the second attempt reports %+v (%v)", report.Source, err)
+			}
+		})
+	}
+}
+
+func TestARefusalLeavesTheSourceUntouched(t *testing.T) {
+	eachMinor(t, func(t *testing.T, minor string) {
+		s := newSource(t, minor, 1, nil, "--quota-backend-bytes=1000000")
+		s.protect()
+		refuses := func(want string, alarms int, change func(*adopt.Job)) {
+			t.Helper()
+			job, restore := s.move("3.7")
+			change(&job)
+			if _, err := job.Run(patiently(t), restore); !salvage.Refused(err) || !strings.Contains(err.Error(), want) {
+				t.Errorf("the error is %v, want a refusal with %q", err, want)
+			}
+			s.untouched(restore, alarms)
+		}
+		signIn := func(user, password string) func(*adopt.Job) {
+			return func(j *adopt.Job) {
+				j.Access.Secret = map[string][]byte{etcd.SourceUsername: []byte(user), etcd.SourcePassword: []byte(password)}
+			}
+		}
+		refuses("invalid user ID or password", 0, signIn("root", "wrong"))
+		refuses("spec.adopt.clientSecret", 0, signIn("", ""))
+		refuses("permission denied", 0, signIn("app", "apple"))
+		refuses(fmt.Sprintf("its ID is %x, not %x", s.id, s.id+1), 0, func(j *adopt.Job) { j.Move.Consent++ })
+		refuses("the volume has room for 100 MiB", 0, func(j *adopt.Job) { j.Move.Room = 100 << 20 })
+		refuses("spec.etcd.quotaBackendBytes", 0, func(j *adopt.Job) { j.Move.Quota = 4096 })
+		refuses("spec.tls.plainClients", 0, func(j *adopt.Job) { j.Move.WithoutTLS, j.Move.Tried = true, false })
+		if minor != "3.4" {
+			refuses("set spec.version to a release of "+minor, 0, func(j *adopt.Job) { j.Move.Version = "3.4.0" })
+		}
+		for name, value := range map[string]string{"plain": "k8s\x00 owner 0f8e-uid", "encrypted": "k8s:enc:aescbc:v1:key:..."} {
+			s.put("/custom/prefix/pods/shop/"+name, value)
+			refuses("the Kubernetes cluster that this Pod runs in", 0, func(j *adopt.Job) {
+				j.Self.Pod, j.Move.Tried = "shop/"+name, false
+			})
+		}
+		if _, err := s.root.Put(patiently(t), "large", strings.Repeat("x", 1_000_000)); !errors.Is(err, rpctypes.ErrNoSpace) {
+			t.Fatalf("a put above the quota gives %v", err)
+		}
+		refuses("the alarm NOSPACE", 1, func(*adopt.Job) {})
+	})
+}
