@@ -48,6 +48,7 @@ linters:
             - "**/internal/cluster/reasons/**"
             - "**/internal/cluster/rights/**"
             - "**/internal/plugin/view/**"
+            - "**/internal/plugin/adoption/**"
           deny:
             - {pkg: sigs.k8s.io/controller-runtime, desc: "decisions are pure: no client; take what you need from state.Cluster"}
             - {pkg: k8s.io/client-go, desc: "decisions are pure: no client; take what you need from state.Cluster"}
@@ -154,10 +155,10 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/view)/
+      - path-except: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/
         linters: [forbidigo]
       # Tests may read golden files.
-      - path: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/view)/.*_test\.go$
+      - path: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/.*_test\.go$
         linters: [depguard, forbidigo]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.

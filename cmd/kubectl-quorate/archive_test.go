@@ -29,7 +29,7 @@ import (
 
 // node runs each Pod as soon as it is created.
 type node struct {
-	client.Client
+	client.WithWatch
 	// ends is the exit status; while it is nil the Pod runs on.
 	ends *int32
 	// ran are the Pods that were created.
@@ -39,7 +39,7 @@ type node struct {
 }
 
 func (n *node) Create(ctx context.Context, obj client.Object, opts ...client.CreateOption) error {
-	if err := n.Client.Create(ctx, obj, opts...); err != nil {
+	if err := n.WithWatch.Create(ctx, obj, opts...); err != nil {
 		return err
 	}
 	if pod, is := obj.(*corev1.Pod); is {
@@ -137,7 +137,7 @@ func emptied(t *testing.T, printed string, objects ...client.Object) (*plugin, *
 				}},
 			}},
 		})
-	n := &node{Client: kubetest.New(t, objects...), ends: new(int32(0))}
+	n := &node{WithWatch: kubetest.New(t, objects...), ends: new(int32(0))}
 	source.Client = n
 	said := &bytes.Buffer{}
 	return &plugin{streams: streams{out: said, err: said}, source: source, namespace: "shop"}, n, said

@@ -92,7 +92,7 @@ func root(s streams) *cobra.Command {
 		statusCommand, uiCommand, ctlCommand, envCommand, moveLeaderCommand, replaceCommand, restartCommand, pauseCommand,
 		resumeCommand, hibernateCommand, wakeCommand, recoverCommand, backupCommand, reportCommand,
 		explainCommand, restoreCommand, checkCommand, topCommand, archiveCommand, logsCommand, versionCommand,
-		certificatesCommand,
+		certificatesCommand, importCommand, adoptCommand,
 	} {
 		cmd.AddCommand(command(p))
 	}

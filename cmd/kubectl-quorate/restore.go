@@ -95,6 +95,10 @@ func (p *plugin) restored(ctx context.Context, o restoreOptions, name, archived 
 		c.Spec = model.Spec
 		c.Spec.Recovery, c.Spec.Hibernated, c.Spec.Paused, c.Spec.RestartedAt = nil, nil, nil, nil
 		c.Spec.DeletionProtection = nil // the copy is often a drill
+		c.Spec.Adopt = nil
+		if c.Spec.ClientService != nil {
+			c.Spec.ClientService.Aliases = nil // they are the original's names
+		}
 	}
 	c.Spec.Restore = &v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: &o.archive}}
 	var to v1alpha1.RestoreTarget

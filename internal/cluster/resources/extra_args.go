@@ -61,6 +61,12 @@ func extraFlagNamed(name string) (extraFlag, bool) {
 	return flags[i], true
 }
 
+// IsExtraArg reports whether spec.etcd.extraArgs may set the flag.
+func IsExtraArg(name string) bool {
+	_, allowed := extraFlagNamed(name)
+	return allowed
+}
+
 // extraValues are the user's flags under the names of one minor.
 type extraValues struct {
 	order  []string

@@ -22,7 +22,7 @@ import (
 
 // Source reads from a Kubernetes cluster as one user.
 type Source struct {
-	Client client.Client
+	Client client.WithWatch
 	Config *rest.Config
 
 	offset atomic.Int64 // of the clock of Kubernetes, in nanoseconds
@@ -40,6 +40,8 @@ func NewSource(config *rest.Config) (*Source, error) {
 	}
 	// A view sends ten requests at once.
 	s.Config.QPS, s.Config.Burst = 50, 100
+	// By default, API warnings go to controller-runtime's logger, which prints a stack trace if it is not set.
+	s.Config.WarningHandlerWithContext = rest.NoWarnings{}
 	s.Config.Wrap(func(next http.RoundTripper) http.RoundTripper { return clock{source: s, next: next} })
 	scheme := runtime.NewScheme()
 	for _, add := range []func(*runtime.Scheme) error{clientgoscheme.AddToScheme, v1alpha1.AddToScheme} {
@@ -48,7 +50,7 @@ func NewSource(config *rest.Config) (*Source, error) {
 		}
 	}
 	var err error
-	if s.Client, err = client.New(s.Config, client.Options{Scheme: scheme, Mapper: mapper(scheme)}); err != nil {
+	if s.Client, err = client.NewWithWatch(s.Config, client.Options{Scheme: scheme, Mapper: mapper(scheme)}); err != nil {
 		return nil, fmt.Errorf("connect to Kubernetes: %w", err)
 	}
 	return s, nil

@@ -1,0 +1,318 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/watch"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+type adoptOptions struct {
+	changeOptions
+	statefulSet string
+}
+
+func adoptCommand(p *plugin) *cobra.Command {
+	var o adoptOptions
+	cmd := &cobra.Command{
+		Use:   "adopt CLUSTER",
+		Short: "Move a running etcd into a cluster that has spec.adopt",
+		Long: "Wait for the trial copy, show the expected pause, and ask for your consent. Once the data is copied,\n" +
+			"stop the source's StatefulSet and point its Services at the new cluster, with your own permissions.\n" +
+			"If the move is canceled, undo both. You can interrupt this command and run it again at any time.",
+		Example:           "  kubectl quorate adopt etcd-quorate -n shop",
+		Args:              cobra.ExactArgs(1),
+		ValidArgsFunction: p.completeClusters,
+		RunE:              func(cmd *cobra.Command, args []string) error { return p.adopt(cmd.Context(), o, args[0]) },
+	}
+	o.addConfirmation(cmd)
+	cmd.Flags().StringVar(&o.statefulSet, "statefulset", "",
+		"StatefulSet to stop; defaults to the one that spec.adopt.endpoints lead to")
+	return cmd
+}
+
+// stopMargin is how long before the deadline the source must be told to stop. The kubelet takes two seconds to kill
+// it, and the local clock may be three seconds off.
+const stopMargin = 5 * time.Second
+
+// adopter follows one move. The EtcdCluster and the annotations on the source say how far it is, so the fields only
+// keep a run from repeating itself.
+type adopter struct {
+	*plugin
+	options adoptOptions
+	// cluster is the latest version that was read.
+	cluster *v1alpha1.EtcdCluster
+	old     oldCluster
+	told    progress
+	// moving is whether this run has seen the move under way. It then never starts another.
+	moving bool
+	// stopping is whether this run has begun to stop the source, and stopped whether it has finished.
+	stopping, stopped bool
+	// redirected and undone are whether the Services were switched, and whether all changes were undone.
+	redirected, undone bool
+	// blockedSince is when ActionRequired turned True.
+	blockedSince time.Time
+	// unobserved is the last generation that the status did not describe, since unobservedSince.
+	unobserved      int64
+	unobservedSince time.Time
+	// gone is whether the EtcdCluster was deleted.
+	gone bool
+}
+
+func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
+	c, err := p.cluster(ctx, name)
+	if err != nil {
+		return err
+	}
+	if c.Spec.Adopt == nil {
+		return fmt.Errorf("EtcdCluster %s has no spec.adopt. To create one that has: kubectl quorate import "+
+			"STATEFULSET -n %s", name, c.Namespace)
+	}
+	a := &adopter{plugin: p, options: o, cluster: c, told: progress{out: p.err, seen: map[string]bool{}}}
+	if a.old, err = p.findOld(ctx, c, o.statefulSet); err != nil {
+		return err
+	}
+	if stageOf(c) == "" {
+		if err := a.check(ctx); err != nil {
+			return err
+		}
+	}
+	err = a.run(ctx)
+	if ctx.Err() != nil {
+		fmt.Fprint(p.err, a.interrupted())
+		return exit(1)
+	}
+	return err
+}
+
+// run acts on each version of the EtcdCluster. A watch wakes it, because the pause lasts until it has acted.
+func (a *adopter) run(ctx context.Context) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	changed := make(chan struct{}, 1)
+	go a.wakeOnChange(ctx, client.ObjectKeyFromObject(a.cluster), changed)
+	for ctx.Err() == nil {
+		c, err := a.source.Cluster(ctx, a.key(a.cluster.Name))
+		switch {
+		case apierrors.IsNotFound(err), err == nil && (c.UID != a.cluster.UID || c.DeletionTimestamp != nil):
+			return a.deleted()
+		case err != nil:
+			a.retrying(ctx, err)
+		case ptr.Deref(c.Status.ObservedGeneration, -1) >= c.Generation:
+			a.cluster = c
+			if done, err := a.advance(ctx); done || err != nil {
+				return err
+			}
+		default:
+			a.awaitOperator(c)
+		}
+		select {
+		case <-ctx.Done():
+		case <-changed:
+		case <-time.After(step):
+		}
+	}
+	return nil
+}
+
+func (p *plugin) watchCluster(ctx context.Context, key client.ObjectKey) (watch.Interface, error) {
+	w, err := p.source.Client.Watch(ctx, &v1alpha1.EtcdClusterList{}, client.InNamespace(key.Namespace),
+		client.MatchingFields{metav1.ObjectNameField: key.Name})
+	if err != nil {
+		return nil, fmt.Errorf("watch EtcdCluster %s: %w", key.Name, err)
+	}
+	return w, nil
+}
+
+func (p *plugin) wakeOnChange(ctx context.Context, key client.ObjectKey, changed chan<- struct{}) {
+	for ctx.Err() == nil {
+		if w, err := p.watchCluster(ctx, key); err == nil {
+			release := context.AfterFunc(ctx, w.Stop)
+			for range w.ResultChan() {
+				select {
+				case changed <- struct{}{}:
+				default:
+				}
+			}
+			release()
+		}
+		select {
+		case <-ctx.Done():
+		case <-time.After(step):
+		}
+	}
+}
+
+// stageOf returns the result of the move, which is empty until it has one.
+func stageOf(c *v1alpha1.EtcdCluster) v1alpha1.TakeOverResult {
+	return ptr.Deref(ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{}).Result, "")
+}
+
+func consented(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Adopt != nil && c.Spec.Adopt.TakeOver != nil
+}
+
+func hasReason(c *v1alpha1.EtcdCluster, reason string) bool {
+	return slices.ContainsFunc(c.Status.Conditions, func(cond metav1.Condition) bool { return cond.Reason == reason })
+}
+
+// advance does what the status asks for, and reports whether the move is complete.
+func (a *adopter) advance(ctx context.Context) (bool, error) {
+	c := a.cluster
+	t := ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})
+	switch stage := stageOf(c); {
+	case stage == v1alpha1.TakeOverSwitched:
+		return a.finish(ctx)
+	case stage == v1alpha1.TakeOverCanceling:
+		a.moving = true
+		a.tellProgress()
+		a.retrying(ctx, a.undo(ctx))
+		return false, nil
+	case stage == v1alpha1.TakeOverCanceled, a.moving && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
+		return false, a.canceled(ctx)
+	case t.FenceID != nil:
+		a.moving = true
+		a.pause(ctx, t)
+		return false, nil
+	case c.Spec.Adopt == nil:
+		return false, errors.New("spec.adopt was removed, so there is no move to follow. " + a.wayBack())
+	case !consented(c) && t.SourceID != "" && hasReason(c, v1alpha1.ReasonTakeOverReady):
+		return false, a.consent(ctx, t)
+	default:
+		a.tellProgress()
+		return false, a.blocked()
+	}
+}
+
+// mayStop reports whether the source can be stopped now. The status must describe the current spec.
+//
+// Invariant: a source is only stopped behind a complete copy, and not when the operator may be about to lift the fence.
+func mayStop(c *v1alpha1.EtcdCluster, now time.Time) bool {
+	t := c.Status.TakeOver
+	return t != nil && t.Result == nil && t.CopiedRevision != nil && t.Deadline != nil &&
+		t.Deadline.Sub(now) > stopMargin && consented(c) && !ptr.Deref(c.Spec.Paused, false)
+}
+
+// pause acts while the source is fenced. It never ends the command, which may yet have to undo its changes.
+func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
+	switch {
+	case a.stopped, t.CopiedRevision == nil, t.Deadline == nil:
+		a.tellProgress()
+	case !mayStop(a.cluster, a.source.Now()):
+		a.say("Leaving the source running, because the move may be canceled before it has stopped")
+		a.tellProgress()
+	case a.old.set == nil:
+		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
+			t.Deadline.In(time.Local).Format(time.TimeOnly), stopByHand(t)))
+	default:
+		a.say(fmt.Sprintf("Copied up to revision %d. Stopping the source", *t.CopiedRevision))
+		a.retrying(ctx, a.stop(ctx))
+	}
+}
+
+// consent asks the user, and starts the move.
+func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error {
+	// An earlier move may have been canceled while no one ran this command.
+	if err := a.undo(ctx); err != nil {
+		return err
+	}
+	if err := fitsPause(a.cluster, t); err != nil {
+		return err
+	}
+	fmt.Fprint(a.err, a.summary(t))
+	if !a.options.yes {
+		if err := a.confirm("Clients cannot write during the pause.", a.cluster.Name); err != nil {
+			return err
+		}
+	}
+	a.moving, a.undone = true, false
+	return a.setTakeOver(ctx, t.SourceID)
+}
+
+func (a *adopter) setTakeOver(ctx context.Context, id any) error {
+	return a.carryOut(ctx, changeOptions{noWait: true},
+		change{cluster: a.cluster, spec: map[string]any{"adopt": map[string]any{"takeOver": id}}})
+}
+
+// canceled ends a run whose move was canceled. A run that finds a canceled move starts over.
+func (a *adopter) canceled(ctx context.Context) error {
+	if err := a.undo(ctx); err != nil {
+		return err
+	}
+	switch {
+	case a.moving:
+		why := "the move was canceled"
+		if hasReason(a.cluster, v1alpha1.ReasonTakeOverCanceled) {
+			why = a.headline().Message
+		}
+		return fmt.Errorf("%s\nThe source is as it was before. To try again: %s", sentence(why), a.again())
+	case consented(a.cluster):
+		a.say("The last move was canceled. Starting over with a new trial copy")
+		if err := a.check(ctx); err != nil {
+			return err
+		}
+		return a.setTakeOver(ctx, nil)
+	default:
+		a.tellProgress()
+		return a.blocked()
+	}
+}
+
+// finish waits for the new cluster after the switch.
+func (a *adopter) finish(ctx context.Context) (bool, error) {
+	var err error
+	switch {
+	case a.stopping && !a.stopped:
+		err = a.stop(ctx)
+	case !a.redirected:
+		// Someone may have returned to the source and lifted the fence, so it is not stopped again.
+		if err := a.stillStopped(ctx); err != nil {
+			return false, err
+		}
+		err = a.redirect(ctx)
+	}
+	if err != nil {
+		return false, fmt.Errorf("%w\nThe data has moved, but clients may not reach it. To continue: %s", err, a.again())
+	}
+	a.tellPause()
+	if meta.IsStatusConditionTrue(a.cluster.Status.Conditions, v1alpha1.ConditionReady) {
+		fmt.Fprint(a.err, a.farewell())
+		return true, nil
+	}
+	a.tellProgress()
+	return false, a.blocked()
+}
+
+// blocked returns the manual action that the move waits for, once it is clear that it does not pass.
+func (a *adopter) blocked() error {
+	seen := a.headline()
+	switch {
+	case !seen.Act, seen.ActBefore != nil, slices.Contains([]string{
+		v1alpha1.ReasonTakeOverReady, v1alpha1.ReasonPlainTextOpen, v1alpha1.ReasonAliasNotSwitched,
+	}, seen.Reason):
+		a.blockedSince = time.Time{}
+	case seen.Reason == v1alpha1.ReasonTakeOverRefused:
+		return stuck(seen)
+	case a.blockedSince.IsZero():
+		a.blockedSince = a.source.Now()
+	case a.source.Now().Sub(a.blockedSince) > hesitation:
+		return stuck(seen)
+	}
+	return nil
+}
+
+func (a *adopter) headline() view.Cluster {
+	return view.Look(view.Known{Time: a.source.Now(), Clusters: []v1alpha1.EtcdCluster{*a.cluster}}).Clusters[0]
+}

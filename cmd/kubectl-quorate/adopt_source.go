@@ -1,0 +1,267 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/equality"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/adoption"
+)
+
+// oldCluster is the source of a move, as far as it is in the new cluster's namespace.
+type oldCluster struct {
+	// set is nil if the user has to stop the source.
+	set    *appsv1.StatefulSet
+	source adoption.Source
+	// services are those to switch, each with the source's client port.
+	services []oldService
+}
+
+type oldService struct {
+	*corev1.Service
+	port adoption.Port
+}
+
+// findOld finds the objects of the source. named is the StatefulSet that the user chose, if any.
+func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named string) (oldCluster, error) {
+	var old oldCluster
+	services, err := p.services(ctx)
+	if err != nil {
+		return old, err
+	}
+	if named != "" {
+		old.set, err = p.statefulSet(ctx, named)
+	} else {
+		old.set, err = p.setBehind(ctx, c.Spec.Adopt.Endpoints, services)
+	}
+	if err != nil {
+		return old, err
+	}
+	if old.set != nil {
+		old.source = p.withConfigMaps(ctx, adoption.Source{StatefulSet: old.set, Services: services})
+		for _, svc := range old.source.ClientServices() {
+			old.services = append(old.services, oldService{&svc, old.source.ClientPort()})
+		}
+		return old, nil
+	}
+	aliases := ptr.Deref(c.Spec.ClientService, v1alpha1.ClientServiceSpec{}).Aliases
+	for _, svc := range services {
+		// Without a selector, its endpoints are someone else's to change. With our label, it is the operator's.
+		if slices.Contains(aliases, svc.Name) && len(svc.Spec.Selector) > 0 && svc.Labels[resources.LabelCluster] == "" {
+			old.services = append(old.services, oldService{&svc, adoption.GuessPort(&svc)})
+		}
+	}
+	return old, nil
+}
+
+// setBehind returns the StatefulSet that the endpoints lead to, or nil if there is none in this namespace.
+func (p *plugin) setBehind(
+	ctx context.Context, endpoints []string, services []corev1.Service,
+) (*appsv1.StatefulSet, error) {
+	var list appsv1.StatefulSetList
+	if err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace)); err != nil {
+		return nil, fmt.Errorf("list StatefulSets: %w", err)
+	}
+	sets := slices.DeleteFunc(list.Items, func(s appsv1.StatefulSet) bool {
+		return !adoption.Behind(endpoints, services, &s)
+	})
+	switch len(sets) {
+	case 0:
+		return nil, nil
+	case 1:
+		return &sets[0], nil
+	default:
+		return nil, fmt.Errorf("spec.adopt.endpoints lead to StatefulSets %s and %s: choose one with --statefulset",
+			sets[0].Name, sets[1].Name)
+	}
+}
+
+// check tries every change of the move as a dry run, so that neither RBAC nor admission stops it during the pause.
+func (a *adopter) check(ctx context.Context) error {
+	if a.old.set != nil {
+		if err := a.old.source.Refusal(); err != nil {
+			return err
+		}
+	}
+	w, err := a.watchCluster(ctx, client.ObjectKeyFromObject(a.cluster))
+	if err == nil {
+		w.Stop()
+	}
+	dry := client.NewDryRunClient(a.source.Client)
+	problems := []error{err, patchTo(ctx, dry, a.cluster, a.cluster.DeepCopy())}
+	if set := a.old.set; set != nil {
+		problems = append(problems, a.deletePods(ctx, dry), patchTo(ctx, dry, set, adoption.Stopped(set, a.cluster.Name)))
+	}
+	for _, svc := range a.old.services {
+		problems = append(problems, patchTo(ctx, dry, svc.Service, adoption.Switched(svc.Service, svc.port, a.cluster.Name)))
+	}
+	if err := errors.Join(problems...); err != nil {
+		return fmt.Errorf("nothing was changed, because you could not complete the move:\n%w", err)
+	}
+	return nil
+}
+
+func patchTo(ctx context.Context, c client.Client, from, to client.Object) error {
+	if err := c.Patch(ctx, to, client.MergeFrom(from)); err != nil {
+		return fmt.Errorf("change %s: %w", from.GetName(), err)
+	}
+	return nil
+}
+
+// changeTime bounds a group of changes that an interruption must not split.
+const changeTime = 10 * time.Second
+
+// stop stops the source and switches its Services.
+func (a *adopter) stop(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
+	defer cancel()
+	a.stopping, a.undone = true, false
+	// The Pods come first: the StatefulSet would delete them one at a time with their full grace period, and the
+	// kubelet does not shorten one that has begun. It cannot recreate a Pod until that is gone.
+	if err := a.deletePods(ctx, a.source.Client); err != nil {
+		return err
+	}
+	if err := a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
+		return adoption.Stopped(s, a.cluster.Name)
+	}); err != nil {
+		return err
+	}
+	err := a.redirect(ctx)
+	a.stopped = err == nil
+	return err
+}
+
+// deletePods gives the source's Pods a second to stop. That is safe behind the fence, and only their end makes clients
+// reconnect: etcd would keep their streams open for seven more seconds.
+func (a *adopter) deletePods(ctx context.Context, c client.Client) error {
+	selector, err := metav1.LabelSelectorAsSelector(a.old.set.Spec.Selector)
+	if err != nil {
+		return fmt.Errorf("read the selector of StatefulSet %s: %w", a.old.set.Name, err)
+	}
+	var pods corev1.PodList
+	err = c.List(ctx, &pods, client.InNamespace(a.namespace), client.MatchingLabelsSelector{Selector: selector})
+	if err != nil {
+		return fmt.Errorf("list the Pods of StatefulSet %s: %w", a.old.set.Name, err)
+	}
+	for i := range pods.Items {
+		if pod := &pods.Items[i]; metav1.IsControlledBy(pod, a.old.set) {
+			if err := c.Delete(ctx, pod, client.GracePeriodSeconds(1)); client.IgnoreNotFound(err) != nil {
+				return fmt.Errorf("delete Pod %s: %w", pod.Name, err)
+			}
+		}
+	}
+	return nil
+}
+
+// changeSet applies an edit to the current StatefulSet.
+func (a *adopter) changeSet(ctx context.Context, edit func(*appsv1.StatefulSet) *appsv1.StatefulSet) error {
+	set, err := a.statefulSet(ctx, a.old.set.Name)
+	if err != nil {
+		return err
+	}
+	edited := edit(set)
+	if equality.Semantic.DeepEqual(set, edited) {
+		return nil
+	}
+	if err := patchTo(ctx, a.source.Client, set, edited); err != nil {
+		return err
+	}
+	a.old.set = edited
+	a.sayAgain(fmt.Sprintf("Scaled StatefulSet %s to %d", set.Name, *edited.Spec.Replicas))
+	return nil
+}
+
+// changeServices applies an edit to each of the current Services. One that was deleted is left to the operator.
+func (a *adopter) changeServices(ctx context.Context, report string, edit func(oldService) *corev1.Service) error {
+	var problems []error
+	for i, svc := range a.old.services {
+		svc.Service = &corev1.Service{}
+		err := a.source.Client.Get(ctx, client.ObjectKeyFromObject(a.old.services[i].Service), svc.Service)
+		if err != nil {
+			problems = append(problems, client.IgnoreNotFound(err))
+			continue
+		}
+		edited := edit(svc)
+		if equality.Semantic.DeepEqual(svc.Service, edited) {
+			continue
+		}
+		if err := patchTo(ctx, a.source.Client, svc.Service, edited); err != nil {
+			problems = append(problems, err)
+			continue
+		}
+		a.old.services[i].Service = edited
+		a.sayAgain(fmt.Sprintf("Service %s %s", svc.Name, report))
+	}
+	return errors.Join(problems...)
+}
+
+// redirect points the source's Services at the new members.
+func (a *adopter) redirect(ctx context.Context) error {
+	name := a.cluster.Name
+	err := a.changeServices(ctx, "now leads to "+name, func(svc oldService) *corev1.Service {
+		if adoption.LeadsTo(svc.Service, name) {
+			return svc.Service
+		}
+		return adoption.Switched(svc.Service, svc.port, name)
+	})
+	a.redirected = err == nil
+	return err
+}
+
+// undo puts back what any run changed for this cluster. The caller knows that the copy will never start.
+func (a *adopter) undo(ctx context.Context) error {
+	if a.undone {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
+	defer cancel()
+	name := a.cluster.Name
+	// The Services come first, because the members find each other through one of them.
+	err := a.changeServices(ctx, "leads to the source again", func(svc oldService) *corev1.Service {
+		if !adoption.ChangedFor(svc, name) {
+			return svc.Service
+		}
+		return adoption.Original(svc.Service)
+	})
+	if a.old.set != nil {
+		err = errors.Join(err, a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
+			if !adoption.ChangedFor(s, name) {
+				return s
+			}
+			return adoption.Restarted(s)
+		}))
+	}
+	a.undone, a.stopping, a.stopped, a.redirected = err == nil, false, false, false
+	return err
+}
+
+// stillStopped returns an error if the source runs although the new cluster has replaced it.
+func (a *adopter) stillStopped(ctx context.Context) error {
+	if a.old.set == nil {
+		if hasReason(a.cluster, v1alpha1.ReasonSourceRunning) {
+			return stuck(a.headline())
+		}
+		return nil
+	}
+	set, err := a.statefulSet(ctx, a.old.set.Name)
+	if err != nil || ptr.Deref(set.Spec.Replicas, 1) == 0 {
+		return err
+	}
+	return errors.New(strings.Join([]string{
+		fmt.Sprintf("the data has moved to %s, but StatefulSet %s is running, so its clients may read outdated data. "+
+			"Unless you have returned to it on purpose, stop it and switch its Services again:", a.cluster.Name, set.Name),
+		"  " + scaleCommand(set, 0), "  " + a.again(),
+	}, "\n"))
+}

@@ -1,0 +1,342 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/apimachinery/pkg/watch"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/test/kubetest"
+)
+
+// moveTest is a StatefulSet "old" with its Pod and Service, and the EtcdCluster that adopts it.
+type moveTest struct {
+	*testing.T
+	api *kubetest.API
+}
+
+const oldID = "3f9a2c71d5e80b46"
+
+func newMove(t *testing.T, endpoint string) moveTest {
+	t.Helper()
+	app := map[string]string{"app": "old"}
+	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "shop", Name: "old", UID: "set", Annotations: map[string]string{helmRelease: "legacy"},
+	}}
+	set.Spec.Replicas, set.Spec.Selector = new(int32(1)), &metav1.LabelSelector{MatchLabels: app}
+	set.Spec.Template.Labels = app
+	set.Spec.Template.Spec.Containers = []corev1.Container{{
+		Name: "etcd", Image: "etcd:v3.5.9", Ports: []corev1.ContainerPort{{Name: "grpc", ContainerPort: 2379}},
+	}}
+	set.Spec.VolumeClaimTemplates = []corev1.PersistentVolumeClaim{*claimOf("data")}
+	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+		Namespace: "shop", Name: "old-0", Labels: app,
+		OwnerReferences: []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))},
+	}}
+	bystander := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "snapshotter", Labels: app}}
+	svc := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "old"}, Spec: corev1.ServiceSpec{
+		Selector: app, Ports: []corev1.ServicePort{{Port: 2379, TargetPort: intstr.FromString("grpc")}},
+	}}
+	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
+	c.Spec.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{endpoint}}
+	c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Aliases: []string{"old"}}
+	return moveTest{T: t, api: kubetest.New(t, c, set, pod, bystander, svc)}
+}
+
+// scene is a state of the EtcdCluster that the operator reports.
+type scene func(*v1alpha1.EtcdCluster)
+
+func report(c *v1alpha1.EtcdCluster, reason string, act bool) {
+	is := map[bool]metav1.ConditionStatus{true: metav1.ConditionTrue, false: metav1.ConditionFalse}
+	ready := reason == v1alpha1.ReasonAsSpecified
+	c.Status.ObservedGeneration, c.Status.Conditions = &c.Generation, nil
+	for name, status := range map[string]bool{
+		v1alpha1.ConditionReady: ready, v1alpha1.ConditionAvailable: ready, v1alpha1.ConditionProgressing: !ready,
+		v1alpha1.ConditionActionRequired: act,
+	} {
+		c.Status.Conditions = append(c.Status.Conditions, metav1.Condition{
+			Type: name, Status: is[status], Reason: reason, Message: "the operator reports " + reason,
+		})
+	}
+}
+
+func tried(c *v1alpha1.EtcdCluster) {
+	c.Status.TakeOver = &v1alpha1.TakeOverStatus{
+		SourceID: oldID, SourceVersion: new("3.5.9"), Members: []string{"old-0"},
+		ExpectedPause: &metav1.Duration{Duration: 6 * time.Second}, ShortestLease: &metav1.Duration{Duration: 5 * time.Second},
+	}
+	report(c, v1alpha1.ReasonTakeOverReady, true)
+}
+
+func fenced(c *v1alpha1.EtcdCluster) {
+	tried(c)
+	c.Spec.Adopt.TakeOver, c.Status.TakeOver.FenceID = new(oldID), new("fe9ce00000000001")
+	c.Status.TakeOver.Deadline = &metav1.Time{Time: time.Now().Add(time.Minute)}
+	report(c, v1alpha1.ReasonTakingOver, false)
+}
+
+func copied(c *v1alpha1.EtcdCluster) {
+	fenced(c)
+	c.Status.TakeOver.CopiedRevision = new(int64(42))
+	report(c, v1alpha1.ReasonStopSource, true)
+}
+
+func ended(result v1alpha1.TakeOverResult, reason string) scene {
+	return func(c *v1alpha1.EtcdCluster) {
+		copied(c)
+		c.Status.TakeOver.Result, c.Status.TakeOver.Deadline = &result, nil
+		report(c, reason, result != v1alpha1.TakeOverSwitched)
+	}
+}
+
+var (
+	switched  = ended(v1alpha1.TakeOverSwitched, v1alpha1.ReasonAsSpecified)
+	canceling = ended(v1alpha1.TakeOverCanceling, v1alpha1.ReasonSourceStillFenced)
+	gaveUp    = ended(v1alpha1.TakeOverCanceled, v1alpha1.ReasonTakeOverCanceled)
+)
+
+// run runs the command, which sees each scene once and is interrupted after the last.
+func (m moveTest) run(answers string, scenes ...scene) (*bytes.Buffer, error) {
+	m.Helper()
+	p, said := at(m.T, demo(), answers)
+	ctx, interrupt := context.WithCancel(m.Context())
+	defer interrupt()
+	scenes = slices.Insert(scenes, 0, scenes[0]) // it reads the cluster once before it follows it
+	p.source.Client = interceptor.NewClient(m.api, interceptor.Funcs{
+		Get: func(ctx context.Context, api client.WithWatch, key client.ObjectKey, obj client.Object, _ ...client.GetOption) error {
+			c, is := obj.(*v1alpha1.EtcdCluster)
+			if err := api.Get(ctx, key, obj); err != nil || !is {
+				return err
+			}
+			if len(scenes) == 0 {
+				interrupt()
+				return context.Canceled
+			}
+			scenes[0](c)
+			scenes = scenes[1:]
+			return nil
+		},
+		Watch: restless,
+		Delete: func(ctx context.Context, api client.WithWatch, obj client.Object, opts ...client.DeleteOption) error {
+			o := (&client.DeleteOptions{}).ApplyOptions(opts)
+			if o.GracePeriodSeconds == nil || *o.GracePeriodSeconds != 1 {
+				m.Errorf("%s is deleted with its full grace period", obj.GetName())
+			}
+			if len(o.DryRun) > 0 {
+				return nil
+			}
+			return api.Delete(ctx, obj, opts...)
+		},
+	})
+	return said, p.adopt(ctx, adoptOptions{}, "demo")
+}
+
+// restless is a watch that reports changes all the time, so that no test waits for the next poll.
+func restless(ctx context.Context, _ client.WithWatch, _ client.ObjectList, _ ...client.ListOption) (watch.Interface, error) {
+	events := make(chan watch.Event)
+	w := watch.NewProxyWatcher(events)
+	go func() {
+		defer close(events)
+		for {
+			select {
+			case events <- watch.Event{Type: watch.Modified}:
+			case <-w.StopChan():
+				return
+			case <-ctx.Done():
+				return
+			}
+		}
+	}()
+	return w, nil
+}
+
+// expect checks the source's objects.
+func (m moveTest) expect(when string, replicas int32, redirected bool) {
+	m.Helper()
+	var set appsv1.StatefulSet
+	var svc corev1.Service
+	key := client.ObjectKey{Namespace: "shop", Name: "old"}
+	if err := errors.Join(m.api.Get(m.Context(), key, &set), m.api.Get(m.Context(), key, &svc)); err != nil {
+		m.Fatal(err)
+	}
+	target := map[bool]string{true: "client", false: "grpc"}[redirected]
+	if *set.Spec.Replicas != replicas || adoption.LeadsTo(&svc, "demo") != redirected ||
+		(svc.Spec.Selector["app"] == "") != redirected || svc.Spec.Ports[0].TargetPort.StrVal != target {
+		m.Errorf("%s: %d replicas and the Service %+v", when, *set.Spec.Replicas, svc.Spec)
+	}
+}
+
+func (m moveTest) expectText(text string, wants ...string) {
+	m.Helper()
+	for _, want := range wants {
+		if !strings.Contains(text, want) {
+			m.Errorf("want %q in:\n%s", want, text)
+		}
+	}
+}
+
+const oldEndpoint = "http://old.shop.svc:2379"
+
+func TestAMoveStopsTheSourceAndSwitchesItsService(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	said, err := m.run("demo\n", tried, fenced, copied, copied, switched)
+	if err != nil {
+		t.Fatalf("%v; said:\n%s", err, said)
+	}
+	want := []string{"patch EtcdCluster demo", "delete Pod old-0", "patch StatefulSet old", "patch Service old"}
+	if !slices.Equal(m.api.Writes, want) {
+		t.Errorf("wrote %q, want %q", m.api.Writes, want)
+	}
+	m.expect("after the move", 0, true)
+	m.expectText(said.String(), oldID, "about 6 s", "TTL of 5 s", `"takeOver":"`+oldID, "Helm release legacy",
+		"scale statefulset old --replicas=1", `"app":"old"`, `"targetPort":"grpc"`, "etcdctl alarm disarm")
+}
+
+func TestNothingChangesWithoutConsentOrPermissions(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	if _, err := m.run("no\n", tried); !errors.Is(err, errNotConfirmed) {
+		t.Errorf("without consent: %v", err)
+	}
+	_, err := m.run("demo\n", func(c *v1alpha1.EtcdCluster) {
+		tried(c)
+		c.Spec.Adopt.MaxPause = &metav1.Duration{Duration: 6 * time.Second}
+	})
+	if err == nil || !strings.Contains(err.Error(), `"maxPause":"22s"`) {
+		t.Errorf("with a pause that is too long: %v", err)
+	}
+	m.api.Before = func(_ context.Context, _ client.WithWatch, _ string, obj client.Object) error {
+		if _, is := obj.(*corev1.Service); is {
+			return errors.New("services is forbidden")
+		}
+		return nil
+	}
+	if _, err := m.run("demo\n", tried); err == nil || !strings.Contains(err.Error(), "services is forbidden") {
+		t.Errorf("without permissions: %v", err)
+	}
+	if len(m.api.Writes) > 0 {
+		t.Errorf("wrote %q", m.api.Writes)
+	}
+}
+
+func TestASourceIsNotStoppedWhileItsFenceMayBeLifted(t *testing.T) {
+	t.Parallel()
+	for name, edit := range map[string]scene{
+		"the copy is not complete": fenced,
+		"the deadline is near":     func(c *v1alpha1.EtcdCluster) { c.Status.TakeOver.Deadline.Time = time.Now().Add(time.Second) },
+		"the consent is withdrawn": func(c *v1alpha1.EtcdCluster) { c.Spec.Adopt.TakeOver = nil },
+		"the status is outdated":   func(c *v1alpha1.EtcdCluster) { c.Status.ObservedGeneration = new(c.Generation - 1) },
+		"the cluster is paused":    func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = new(true) },
+		"the cluster is deleted":   func(c *v1alpha1.EtcdCluster) { c.DeletionTimestamp = new(metav1.Now()) },
+		"the move is canceled":     canceling,
+		"the user has gone back":   switched,
+	} {
+		m := newMove(t, oldEndpoint)
+		if _, err := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); edit(c) }); err == nil || len(m.api.Writes) > 0 {
+			t.Errorf("%s: %v, and wrote %q", name, err, m.api.Writes)
+		}
+	}
+}
+
+func TestAnotherRunContinuesOrUndoesTheMove(t *testing.T) {
+	t.Parallel()
+	for name, rest := range map[string][]scene{"continues": {copied, switched}, "undoes": {canceling, gaveUp}} {
+		m := newMove(t, oldEndpoint)
+		said, err := m.run("", copied)
+		if !errors.Is(err, exit(1)) {
+			t.Fatalf("interrupted: %v", err)
+		}
+		m.expectText(said.String(), "To continue: kubectl quorate adopt demo -n shop")
+		m.expect("interrupted", 0, true)
+		if _, err = m.run("", rest...); (err == nil) != (name == "continues") {
+			t.Fatalf("%s: %v", name, err)
+		}
+		if err == nil {
+			m.expect(name, 0, true)
+			continue
+		}
+		m.expect(name, 1, false)
+		m.expectText(err.Error(), v1alpha1.ReasonTakeOverCanceled, "To try again")
+	}
+}
+
+func TestAStopThatFailsHalfwayIsRepeated(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	failures := 1
+	m.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
+		if _, is := obj.(*appsv1.StatefulSet); is && verb == "patch" && failures > 0 {
+			failures--
+			return errors.New("the API server is busy")
+		}
+		return nil
+	}
+	if said, err := m.run("", copied, switched); err != nil || failures > 0 {
+		t.Errorf("%v; said:\n%s", err, said)
+	}
+	m.expect("after the move", 0, true)
+}
+
+func TestOnlyANewRunStartsACanceledMoveAgain(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	// Someone else removes the consent, and the operator has made a new trial copy by the next read.
+	if _, err := m.run("demo\n", copied, tried); err == nil || !strings.Contains(err.Error(), "canceled") {
+		t.Errorf("the consent was withdrawn: %v", err)
+	}
+	m.expect("canceled", 1, false)
+	said, err := m.run("demo\n", gaveUp, tried, copied, switched)
+	if err != nil {
+		t.Errorf("a new run: %v", err)
+	}
+	m.expectText(said.String(), `"takeOver":null`, `"takeOver":"`+oldID)
+}
+
+func TestASourceElsewhereIsStoppedByTheUser(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, "http://192.0.2.10:2379")
+	said, _ := m.run("demo\n", tried, copied)
+	m.expectText(said.String(), "Stop the source now", "every member (old-0)", "/etc/kubernetes/manifests")
+	m.expect("while the source runs", 1, false)
+	if said, err := m.run("", switched); err != nil {
+		t.Errorf("%v; said:\n%s", err, said)
+	}
+	m.expect("after the move", 1, true)
+}
+
+func TestARefusedTrialEndsTheCommand(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	_, err := m.run("", func(c *v1alpha1.EtcdCluster) { report(c, v1alpha1.ReasonTakeOverRefused, true) })
+	if err == nil || !strings.Contains(err.Error(), "the operator reports TakeOverRefused") {
+		t.Errorf("refused: %v", err)
+	}
+}
+
+func TestImportPrintsAManifestAndChangesNothing(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	p, said := at(t, demo(), "")
+	p.source.Client = m.api
+	if err := p.importSet(t.Context(), "sts/old", ""); err != nil || len(m.api.Writes) > 0 {
+		t.Errorf("%v, and wrote %q", err, m.api.Writes)
+	}
+	m.expectText(said.String(), "name: old-quorate", oldEndpoint)
+	if err := p.importSet(t.Context(), "old", "demo"); err == nil {
+		t.Error("it took the name of an existing EtcdCluster")
+	}
+}

@@ -1,0 +1,253 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+// say prints a progress message, once.
+func (a *adopter) say(message string) {
+	now := a.source.Now()
+	a.told.line(now, now, message)
+}
+
+// sayAgain prints a progress message even if it was printed before.
+func (a *adopter) sayAgain(message string) {
+	delete(a.told.seen, message)
+	a.say(message)
+}
+
+// retrying reports an error that the next round may not have.
+func (a *adopter) retrying(ctx context.Context, err error) {
+	if err != nil && ctx.Err() == nil {
+		a.say("Retrying: " + err.Error())
+	}
+}
+
+// tellProgress prints what the operator is doing, except for requests that this command fulfills.
+func (a *adopter) tellProgress() {
+	seen := a.headline()
+	switch {
+	case seen.Message == "", seen.State == view.Serving, slices.Contains([]string{
+		v1alpha1.ReasonTakeOverReady, v1alpha1.ReasonStopSource, v1alpha1.ReasonPlainTextOpen,
+	}, seen.Reason):
+	case seen.Act && seen.Advice != view.AsTold && a.moving:
+		a.say(seen.Message + ". " + seen.Advice)
+	default:
+		first, _, _ := strings.Cut(seen.Message, ". ")
+		a.say(first)
+	}
+}
+
+// awaitOperator speaks up if the status stays behind the spec.
+func (a *adopter) awaitOperator(c *v1alpha1.EtcdCluster) {
+	if c.Generation != a.unobserved {
+		a.unobserved, a.unobservedSince = c.Generation, a.source.Now()
+	} else if a.source.Now().Sub(a.unobservedSince) > hesitation {
+		a.say("Waiting for the operator. To check that it is running: kubectl quorate check")
+	}
+}
+
+// tellPause says how long the pause was, once it is over.
+func (a *adopter) tellPause() {
+	available := meta.FindStatusCondition(a.cluster.Status.Conditions, v1alpha1.ConditionAvailable)
+	fenced := a.cluster.Status.TakeOver.FenceTime
+	if a.moving && fenced != nil && available != nil && available.Status == metav1.ConditionTrue {
+		a.say(fmt.Sprintf("%s accepts writes, about %s after the source stopped accepting them", a.cluster.Name,
+			view.Age(available.LastTransitionTime.Sub(fenced.Time))))
+		a.moving = false
+	}
+}
+
+func (a *adopter) again() string {
+	command := fmt.Sprintf("kubectl quorate adopt %s -n %s", a.cluster.Name, a.cluster.Namespace)
+	if a.options.statefulSet != "" {
+		command += " --statefulset " + a.old.set.Name
+	}
+	return command
+}
+
+// fitsPause returns an error if the move would most likely be canceled.
+func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus) error {
+	expected, most := ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration, adoption.MaxPause(c.Spec.Adopt)
+	if expected < most && most > stopMargin {
+		return nil
+	}
+	longer := change{cluster: c, spec: map[string]any{
+		"adopt": map[string]any{"maxPause": (2*expected + 2*stopMargin).Round(time.Second).String()},
+	}}
+	return fmt.Errorf("nothing was changed, because the pause would take about %s, and spec.adopt.maxPause is %s. To "+
+		"allow more: %s", view.Age(expected), view.Age(most), longer.command())
+}
+
+// summary describes the move that the user is about to approve.
+func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
+	var b strings.Builder
+	fmt.Fprintf(&b, "\nThe trial copy succeeded.\n  Source:    %s\n", view.Source(&t))
+	fmt.Fprintf(&b, "  Pause:     about %s. The move is canceled if the source still runs after %s\n",
+		view.Age(ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration), view.Age(adoption.MaxPause(a.cluster.Spec.Adopt)))
+	if set := a.old.set; set != nil {
+		fmt.Fprintf(&b, "  Stops:     StatefulSet %s, by deleting its Pods and scaling it from %d to 0\n", set.Name,
+			adoption.Replicas(set))
+	} else {
+		fmt.Fprintf(&b, "  Stops:     nothing. When this command tells you to, stop %s\n", stopByHand(t))
+	}
+	for _, svc := range a.old.services {
+		fmt.Fprintf(&b, "  Switches:  Service %s\n", svc.Name)
+	}
+	for _, warning := range a.warnings(t) {
+		fmt.Fprintf(&b, "  ! %s\n", warning)
+	}
+	return b.String() + "\n"
+}
+
+func stopByHand(t v1alpha1.TakeOverStatus) string {
+	return fmt.Sprintf("every member (%s). On a kubeadm host, move etcd.yaml out of /etc/kubernetes/manifests",
+		view.Clean(strings.Join(t.Members, ", ")))
+}
+
+func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
+	c, set := a.cluster, a.old.set
+	var list []string
+	warn := func(applies bool, format string, args ...any) {
+		if applies {
+			list = append(list, fmt.Sprintf(format, args...))
+		}
+	}
+	if lease, pause := t.ShortestLease, t.ExpectedPause; lease != nil && pause != nil {
+		warn(lease.Duration < 2*pause.Duration, "The shortest lease has a TTL of %s. Its holder may give it up during "+
+			"the pause.", view.Age(lease.Duration))
+	}
+	tls := strings.HasPrefix(c.Spec.Adopt.Endpoints[0], "https:")
+	warn(!tls && resources.SpeaksTLS(c) && !ptr.Deref(ptr.Deref(c.Spec.TLS, v1alpha1.TLSSpec{}).PlainClients, false),
+		"The source's clients use http, which %s rejects unless you set tls.plainClients.", c.Name)
+	warn(tls && resources.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
+		"files in Secret %s.", c.Name, resources.ClientSecretName(c.Name))
+	warn(len(a.old.services) == 0, "No Service is switched, so you must point the clients at %s yourself.", c.Name)
+	if set == nil {
+		return list
+	}
+	warn(!a.old.source.KeepsData(), "%s", adoption.NoWayBack)
+	warn(a.old.source.PodNamesWarning() != "", "%s", a.old.source.PodNamesWarning())
+	warn(len(t.Members) > int(adoption.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
+		"You must stop the others.", len(t.Members), adoption.Replicas(set))
+	tool := managerOf(set)
+	warn(tool != "" && tool != helm, "%s manages the StatefulSet, and would start it again. Suspend that first.", tool)
+	return list
+}
+
+const helm = "Helm"
+
+// managerOf returns the tool that would revert changes to the StatefulSet, if any.
+func managerOf(set *appsv1.StatefulSet) string {
+	has := func(key string) bool { return set.Labels[key] != "" || set.Annotations[key] != "" }
+	switch owner := metav1.GetControllerOf(set); {
+	case owner != nil:
+		return "The operator of " + owner.Kind + " " + owner.Name
+	case has("argocd.argoproj.io/tracking-id"), has("argocd.argoproj.io/instance"):
+		return "Argo CD"
+	case has("kustomize.toolkit.fluxcd.io/name"), has("helm.toolkit.fluxcd.io/name"):
+		return "Flux"
+	case has(helmRelease):
+		return helm
+	default:
+		return ""
+	}
+}
+
+const helmRelease = "meta.helm.sh/release-name"
+
+// farewell says what is left to do after the move.
+func (a *adopter) farewell() string {
+	c, set := a.cluster, a.old.set
+	text := fmt.Sprintf("\n%s has taken over from cluster %s.\n", c.Name, c.Status.TakeOver.SourceID)
+	if seen := a.headline(); seen.Act {
+		text += "  ! " + sentence(seen.Message) + "\n"
+	}
+	text += "\n" + a.wayBack() + "\n\n"
+	switch {
+	case set == nil:
+		text += fmt.Sprintf("Keep the old members stopped, and point all clients at the new cluster:\n  kubectl -n %s "+
+			"get etcdclusters.quorate.dev %s -o jsonpath='{.status.endpoints}'\n", c.Namespace, c.Name)
+	case managerOf(set) == helm:
+		text += fmt.Sprintf("Do not upgrade or roll back Helm release %s: that starts the source again, and takes its "+
+			"Services back.\nOnce you no longer need the way back, uninstall the release, or disable etcd in it if it "+
+			"holds more.\n", view.Clean(set.Annotations[helmRelease]))
+	default:
+		text += fmt.Sprintf("Remove StatefulSet %s and its Services from Git, Helm or Argo CD: applying them again "+
+			"starts the source, and takes\nits Services back. Delete them once you no longer need the way back.\n", set.Name)
+	}
+	if len(a.old.services) > 0 {
+		text += "The operator recreates the Services in clientService.aliases when they are deleted, with new addresses.\n"
+	}
+	return text + "Finally, remove spec.adopt, delete the old volumes, and set up backups: " +
+		"kubectl quorate explain backup\n"
+}
+
+// wayBack lists the commands that return clients to the source.
+func (a *adopter) wayBack() string {
+	c, set := a.cluster, a.old.set
+	if set != nil && !a.old.source.KeepsData() {
+		return "There is no way back, because the source kept its data in its Pods."
+	}
+	lines := []string{"The way back, which loses any writes that the new cluster has accepted:"}
+	if stageOf(c) == v1alpha1.TakeOverSwitched && !a.gone {
+		lines = append(lines, fmt.Sprintf("kubectl quorate hibernate %s -n %s", c.Name, c.Namespace))
+	}
+	for _, svc := range a.old.services {
+		patch, err := client.MergeFrom(svc.Service).Data(adoption.Original(svc.Service))
+		if err == nil && adoption.ChangedFor(svc, c.Name) {
+			lines = append(lines, fmt.Sprintf("kubectl -n %s patch service %s --type=merge -p '%s'", c.Namespace, svc.Name,
+				patch))
+		}
+	}
+	if set != nil && adoption.Replicas(set) > 0 {
+		lines = append(lines, scaleCommand(set, adoption.Replicas(set)))
+	} else {
+		lines = append(lines, "# start the old members")
+	}
+	return strings.Join(append(lines, "etcdctl alarm disarm   # at the source, as root"), "\n  ")
+}
+
+func scaleCommand(set *appsv1.StatefulSet, replicas int32) string {
+	return fmt.Sprintf("kubectl -n %s scale statefulset %s --replicas=%d", set.Namespace, set.Name, replicas)
+}
+
+// deleted is the error for an EtcdCluster that was deleted during the move.
+func (a *adopter) deleted() error {
+	a.gone = true
+	message := fmt.Sprintf("EtcdCluster %s was deleted", a.cluster.Name)
+	if consented(a.cluster) || a.moving {
+		message += ", so no one lifts the fence, and the source may reject writes. " + a.wayBack()
+	}
+	return errors.New(message)
+}
+
+// interrupted says what happens without this command.
+func (a *adopter) interrupted() string {
+	state := "The source has not been changed."
+	switch stage := stageOf(a.cluster); {
+	case stage == v1alpha1.TakeOverCanceling:
+		state = "The operator lifts the fence as soon as the source runs."
+	case stage == v1alpha1.TakeOverSwitched, a.stopped:
+		state = "The operator continues in the background."
+	case a.moving, stage == "" && consented(a.cluster):
+		state = "The source rejects writes until the move continues, or is canceled after spec.adopt.maxPause."
+	}
+	return fmt.Sprintf("\n%s To continue: %s\n", state, a.again())
+}

@@ -1,0 +1,133 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
+	policyv1 "k8s.io/api/policy/v1"
+	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/apimachinery/pkg/runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/internal/plugin/view"
+)
+
+func importCommand(p *plugin) *cobra.Command {
+	var name string
+	cmd := &cobra.Command{
+		Use:   "import STATEFULSET",
+		Short: "Print the EtcdCluster that adopts an etcd StatefulSet",
+		Long: "Read a StatefulSet that runs etcd, and print an EtcdCluster that can take over its data. Comments\n" +
+			"list the settings that were not translated. This command changes nothing and prints no credentials.\n" +
+			"Apply the manifest, and then run kubectl quorate adopt.",
+		Example: "  kubectl quorate import etcd -n shop > etcd.yaml",
+		Args:    cobra.ExactArgs(1),
+		RunE:    func(cmd *cobra.Command, args []string) error { return p.importSet(cmd.Context(), args[0], name) },
+	}
+	cmd.Flags().StringVar(&name, "name", "", "name of the EtcdCluster; defaults to STATEFULSET-quorate")
+	return cmd
+}
+
+func (p *plugin) importSet(ctx context.Context, setName, name string) error {
+	if err := p.connect(); err != nil {
+		return err
+	}
+	set, err := p.statefulSet(ctx, setName)
+	if err != nil {
+		return err
+	}
+	services, err := p.services(ctx)
+	if err != nil {
+		return err
+	}
+	source := p.withConfigMaps(ctx, adoption.Source{StatefulSet: set, Services: services})
+	p.readAround(ctx, &source)
+	result, err := source.Translate(name)
+	if err != nil {
+		return err
+	}
+	fmt.Fprint(p.out, result.Manifest)
+	if p.terminal() == nil { // otherwise they are on the screen already
+		for _, warning := range result.Warnings {
+			fmt.Fprintln(p.err, "warning: "+view.Clean(warning))
+		}
+	}
+	return nil
+}
+
+// statefulSet reads a StatefulSet by its name, which may be given as kubectl prints it.
+func (p *plugin) statefulSet(ctx context.Context, name string) (*appsv1.StatefulSet, error) {
+	for _, kind := range []string{"statefulset.apps/", "statefulsets/", "statefulset/", "sts/"} {
+		name = strings.TrimPrefix(name, kind)
+	}
+	var set appsv1.StatefulSet
+	if err := p.source.Client.Get(ctx, p.key(name), &set); err != nil {
+		return nil, fmt.Errorf("read StatefulSet %s: %w", p.key(name), err)
+	}
+	return &set, nil
+}
+
+func (p *plugin) services(ctx context.Context) ([]corev1.Service, error) {
+	var list corev1.ServiceList
+	if err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace)); err != nil {
+		return nil, fmt.Errorf("list Services: %w", err)
+	}
+	return list.Items, nil
+}
+
+// optional reports whether a read that the command can do without succeeded, and tells the user if it did not.
+func (p *plugin) optional(err error) bool {
+	if err != nil && !apierrors.IsNotFound(err) {
+		fmt.Fprintf(p.err, "warning: not checked: %v\n", err)
+	}
+	return err == nil
+}
+
+// withConfigMaps adds the ConfigMaps that may hold the source's settings and scripts.
+func (p *plugin) withConfigMaps(ctx context.Context, s adoption.Source) adoption.Source {
+	s.ConfigMaps = map[string]map[string]string{}
+	names, _ := adoption.References(s.StatefulSet)
+	for _, name := range names {
+		var m corev1.ConfigMap
+		if p.optional(p.source.Client.Get(ctx, p.key(name), &m)) {
+			s.ConfigMaps[name] = m.Data
+		}
+	}
+	return s
+}
+
+// readAround adds the other objects that a translation takes into account.
+func (p *plugin) readAround(ctx context.Context, s *adoption.Source) {
+	s.SecretKeys = map[string][]string{}
+	_, names := adoption.References(s.StatefulSet)
+	for _, name := range names {
+		var secret corev1.Secret
+		if p.optional(p.source.Client.Get(ctx, p.key(name), &secret)) {
+			s.SecretKeys[name] = slices.Sorted(maps.Keys(secret.Data))
+		}
+	}
+	var claims corev1.PersistentVolumeClaimList
+	var policies networkingv1.NetworkPolicyList
+	p.optional(p.source.Client.List(ctx, &claims, client.InNamespace(p.namespace)))
+	s.Claims = claims.Items
+	for _, list := range []client.ObjectList{
+		&policies, &corev1.PodList{}, &policyv1.PodDisruptionBudgetList{}, &v1alpha1.EtcdClusterList{},
+	} {
+		p.optional(p.source.Client.List(ctx, list, client.InNamespace(p.namespace)))
+		p.optional(meta.EachListItem(list, func(item runtime.Object) error {
+			s.Taken = append(s.Taken, item.(client.Object).GetName()) //nolint:errcheck // the items of these lists are
+			return nil
+		}))
+	}
+	s.Policies = policies.Items
+}

@@ -1,0 +1,246 @@
+package adoption
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+)
+
+// governing returns the headless Service that gives the Pods their DNS names, if it exists.
+func (s Source) governing() *corev1.Service {
+	for i, svc := range s.Services {
+		if svc.Name == s.StatefulSet.Spec.ServiceName && headless(&svc) && Selects(&svc, s.StatefulSet) {
+			return &s.Services[i]
+		}
+	}
+	return nil
+}
+
+// exposed returns the port on which clients connect to the Service's address, or 0 if they connect to the Pods.
+func (s Source) exposed(svc *corev1.Service) int32 {
+	if i := slices.IndexFunc(svc.Spec.Ports, s.ClientPort().targetOf); i >= 0 && !headless(svc) {
+		return svc.Spec.Ports[i].Port
+	}
+	return 0
+}
+
+// PodNamesWarning says which of the source's names stop working. It is empty if the Pods have no DNS names.
+func (s Source) PodNamesWarning() string {
+	svc := s.governing()
+	if svc == nil {
+		return ""
+	}
+	return fmt.Sprintf("Names of single Pods, such as %s.%s, stop resolving with the move. Change clients that use "+
+		"them to the name of a Service first.", podNames(s.StatefulSet)[0], svc.Name)
+}
+
+// maxAliases is the most that the API takes.
+const maxAliases = 8
+
+func (t *translation) aliases() {
+	var names []string
+	for _, svc := range t.ClientServices() {
+		if len(names) == maxAliases {
+			t.skip("Service %s: a cluster has at most %d aliases. Keep this Service yourself.", svc.Name, maxAliases)
+			continue
+		}
+		names = append(names, svc.Name)
+		switch port := t.exposed(&svc); {
+		case headless(&svc) && t.ClientPort().Number != resources.ClientPort:
+			t.warn("Clients of the headless Service %s must change to port %d.", svc.Name, resources.ClientPort)
+		case port != 0 && port != resources.ClientPort, svc.Spec.Type == corev1.ServiceTypeLoadBalancer,
+			svc.Spec.Type == corev1.ServiceTypeNodePort:
+			t.skip("The type and port of Service %s: it keeps them in the move, but if you delete it, the operator "+
+				"replaces it with a ClusterIP Service on port %d.", svc.Name, resources.ClientPort)
+		}
+	}
+	if len(names) > 0 {
+		t.cluster.Spec.ClientService = &v1alpha1.ClientServiceSpec{Aliases: names}
+	}
+	if warning := t.PodNamesWarning(); warning != "" {
+		t.warn("%s", warning)
+	}
+}
+
+// defaultMaxPause is the default of spec.adopt.maxPause.
+const defaultMaxPause = 90 * time.Second
+
+// MaxPause returns how long the source may reject writes.
+func MaxPause(a *v1alpha1.AdoptSpec) time.Duration {
+	return cmp.Or(a.MaxPause, &metav1.Duration{Duration: defaultMaxPause}).Duration
+}
+
+// probes warns of what Kubernetes does to a source whose health checks fail, as they do while it is fenced.
+func (t *translation) probes() {
+	etcd := container(t.StatefulSet)
+	if svc := t.governing(); svc != nil && !svc.Spec.PublishNotReadyAddresses && failsWhenFenced(etcd.ReadinessProbe) {
+		t.warn("The Pods become unready during the move, and then lose their DNS names, which the operator needs to "+
+			"cancel it. Keep them: kubectl -n %s patch service %s -p '{\"spec\":{\"publishNotReadyAddresses\":true}}'",
+			svc.Namespace, svc.Name)
+	}
+	if p := etcd.LivenessProbe; failsWhenFenced(p) {
+		after := time.Duration((cmp.Or(p.FailureThreshold, 3)-1)*cmp.Or(p.PeriodSeconds, 10)) * time.Second
+		if after < defaultMaxPause {
+			t.warn("The liveness probe may restart the source's members %s into the pause. That loses no data, but "+
+				"can make the move fail. If the expected pause is longer, relax the probe first.", after)
+		}
+	}
+}
+
+func failsWhenFenced(p *corev1.Probe) bool {
+	return p != nil && (p.Exec != nil || p.HTTPGet != nil &&
+		hasPrefix(p.HTTPGet.Path, "/health", "/readyz") && !strings.Contains(p.HTTPGet.Path, "CORRUPT"))
+}
+
+// security translates TLS and authentication, and finds the credentials for the source.
+func (t *translation) security() error {
+	spec, l := &t.cluster.Spec, t.config.listener()
+	// etcd demands a certificate as soon as it has a CA (client/pkg/transport/listener.go, ServerConfig).
+	mutual := l.tls && (t.config.enabled("client-cert-auth") || t.config.text("trusted-ca-file") != "")
+	switch {
+	case !l.tls:
+		spec.TLS = &v1alpha1.TLSSpec{PlainClients: new(true)}
+		t.comment("spec.tls", "The members accept http next to https. Remove plainClients once all clients use TLS.")
+	case t.config.text("cert-file") == "" && t.config.enabled("auto-tls"):
+		return errors.New("the source uses auto-tls, so there is no CA to verify it with: give it a certificate " +
+			"from a CA first, or restore a snapshot instead (kubectl quorate explain restore)")
+	case mutual:
+		t.mutualTLS(l)
+	default:
+		if l.plain {
+			spec.TLS = &v1alpha1.TLSSpec{PlainClients: new(true)}
+		}
+		t.warn("The source uses TLS without client certificates, which has no counterpart: over https, Quorate always "+
+			"requires one. After the move, these clients fail until they use the files in Secret %s, or http with "+
+			"tls.plainClients.", resources.ClientSecretName(t.cluster.Name))
+	}
+	t.credentials(l.tls, mutual)
+	_, hasPassword := t.password()
+	switch {
+	case mutual:
+	case hasPassword:
+		spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
+		t.comment("spec.access", "The source's users, roles and passwords are copied.")
+	default:
+		t.comment("spec.adopt", "No root password was found. If the source has authentication enabled, put it in "+
+			"the key password of clientSecret, and set access.authentication: Enabled.")
+	}
+	return nil
+}
+
+// mutualTLS keeps the clients' certificates valid, which takes new server certificates from their CA.
+func (t *translation) mutualTLS(l listener) {
+	name, namespace := t.cluster.Name, t.cluster.Namespace
+	secrets := v1alpha1.SecretsTLS{Peer: name + "-own-peer", Server: name + "-own-server", Client: name + "-own-client"}
+	t.cluster.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSSecrets), Secrets: &secrets}
+	if l.plain {
+		t.cluster.Spec.TLS.PlainClients = new(true)
+	}
+	t.warn("Clients keep their certificates only if the new members use the same CA. Create the three Secrets in "+
+		"tls.secrets, each with ca.crt, tls.crt and tls.key. Issue the server and client certificates from the "+
+		"source's client CA, the client's with the common name root. The server's must cover the names that clients "+
+		"use, %[1]s.%[2]s.svc, %[3]s-N.%[2]s.svc for each member, *.%[4]s.%[2]s.svc, localhost and 127.0.0.1. If "+
+		"cert-manager has that CA, use tls.mode CertManager instead.",
+		resources.ClientServiceName(name), namespace, name, resources.PeerServiceName(name))
+}
+
+// password returns where Bitnami's scripts get the root password. The reference is empty if that is not a key.
+func (t *translation) password() (reference, bool) {
+	if file := t.config.text("root-password-file"); file != "" {
+		ref, _ := t.file(file)
+		return ref, true
+	}
+	s, set := t.config.flags["root-password"]
+	return *cmp.Or(s.from, &reference{}), set
+}
+
+// credentials sets spec.adopt.clientSecret: to the source's own Secret if its keys fit, and otherwise to a copy.
+func (t *translation) credentials(tls, mutual bool) {
+	keys := map[string]reference{}
+	if ref, has := t.password(); has {
+		keys["password"] = ref
+	}
+	if tls {
+		keys["ca.crt"] = t.authority()
+	}
+	if mutual {
+		keys["tls.crt"], _ = t.file(t.config.text("cert-file"))
+		keys["tls.key"], _ = t.file(t.config.text("key-file"))
+		t.comment("spec.adopt.clientSecret", "This is the source's server certificate. If it is not valid for client "+
+			"authentication, or its common name is not a user with the root role, use a client's instead.")
+	}
+	if len(keys) == 0 {
+		return
+	}
+	secret := &v1alpha1.AdoptSecret{Name: t.cluster.Name + "-source"}
+	t.cluster.Spec.Adopt.ClientSecret = secret
+	if name, fits := t.oneSecret(keys); fits {
+		secret.Name = name
+		if key := keys["password"].key; key != "password" {
+			secret.PasswordKey = unlessEmpty(key)
+		}
+		return
+	}
+	t.command = fmt.Sprintf("kubectl -n %s create secret generic %s", t.cluster.Namespace, secret.Name)
+	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if read := t.reading(key, keys[key]); read != "" {
+			t.command += fmt.Sprintf(` --from-literal=%s="$(kubectl -n %s get %s)"`, key, t.cluster.Namespace, read)
+		} else {
+			t.warn("The source's %s is not in a Secret. Add it to Secret %s under that key.", key, secret.Name)
+		}
+	}
+}
+
+// authority returns the CA that most likely signed the server certificate.
+func (t *translation) authority() reference {
+	if ref, found := t.file(t.config.text("trusted-ca-file")); found {
+		return ref
+	}
+	ref, _ := t.file(t.config.text("cert-file"))
+	if slices.Contains(t.SecretKeys[ref.name], "ca.crt") {
+		ref.key = "ca.crt"
+	}
+	return ref // or else the certificate itself, which Go accepts as its own root
+}
+
+// oneSecret returns the Secret that has all the keys under their expected names, and no others that would be used.
+func (t *translation) oneSecret(keys map[string]reference) (name string, fits bool) {
+	for key, ref := range keys {
+		if !ref.secret || name != "" && name != ref.name || key != "password" && key != ref.key {
+			return "", false
+		}
+		name = ref.name
+	}
+	return name, !slices.ContainsFunc([]string{"username", "password", "tls.crt"}, func(key string) bool {
+		_, wanted := keys[key]
+		return !wanted && slices.Contains(t.SecretKeys[name], key)
+	})
+}
+
+// reading returns the arguments of kubectl get that print a credential, or nothing if no command can.
+func (t *translation) reading(key string, ref reference) string {
+	field := "'{.data." + strings.ReplaceAll(ref.key, ".", `\.`) + "}'"
+	switch {
+	case ref.secret:
+		return fmt.Sprintf("secret %s -o jsonpath=%s | base64 -d", ref.name, field)
+	case ref.name != "":
+		return fmt.Sprintf("configmap %s -o jsonpath=%s", ref.name, field)
+	case key == "password" && slices.ContainsFunc(container(t.StatefulSet).Env, func(e corev1.EnvVar) bool {
+		return e.Name == "ETCD_ROOT_PASSWORD" && e.Value != "" && !kubernetesVariable.MatchString(e.Value)
+	}):
+		return fmt.Sprintf(`statefulset %s -o jsonpath='{.spec.template.spec.containers[?(@.name=="%s")]`+
+			`.env[?(@.name=="ETCD_ROOT_PASSWORD")].value}'`, t.StatefulSet.Name, container(t.StatefulSet).Name)
+	default:
+		return ""
+	}
+}

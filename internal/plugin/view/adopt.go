@@ -1,0 +1,53 @@
+package view
+
+import (
+	"fmt"
+	"strings"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
+
+// Source describes the source of a move in a phrase.
+func Source(t *v1alpha1.TakeOverStatus) string {
+	facts := []string{"etcd " + ptr.Deref(t.SourceVersion, unknown)}
+	if t.Size != nil {
+		facts = append(facts, Bytes(*t.Size))
+	}
+	if t.Keys != nil {
+		facts = append(facts, fmt.Sprintf("%d keys", *t.Keys))
+	}
+	if len(t.Members) > 0 {
+		facts = append(facts, "members "+strings.Join(t.Members, ", "))
+	}
+	return Clean(fmt.Sprintf("cluster %s (%s)", t.SourceID, strings.Join(facts, "; ")))
+}
+
+// moveNotes says how far the move of spec.adopt has come.
+func moveNotes(obj *v1alpha1.EtcdCluster) []string {
+	t := obj.Status.TakeOver
+	if obj.Spec.Adopt == nil || t == nil {
+		return nil
+	}
+	resume := fmt.Sprintf("kubectl quorate adopt %s -n %s", obj.Name, obj.Namespace)
+	var stage string
+	switch result := ptr.Deref(t.Result, ""); {
+	case result == v1alpha1.TakeOverSwitched:
+		return []string{"moved in from " + Source(t) + ": remove spec.adopt once the source is deleted"}
+	case result == v1alpha1.TakeOverCanceled:
+		stage = "canceled, and the source accepts writes. To try again: " + resume
+	case result == v1alpha1.TakeOverCanceling:
+		stage = "being canceled, and the source may still reject writes. If it was stopped: " + resume
+	case t.CopiedRevision != nil:
+		stage = fmt.Sprintf("WRITES ARE PAUSED. Copied up to revision %d, and waiting for the source to stop: %s",
+			*t.CopiedRevision, resume)
+	case t.FenceID != nil:
+		stage = "WRITES ARE PAUSED, or about to be, for the final copy. To finish the move: " + resume
+	case t.ExpectedPause != nil:
+		stage = fmt.Sprintf("not started. Writes will pause for about %s: %s", Age(t.ExpectedPause.Duration), resume)
+	default:
+		stage = "not started"
+	}
+	return []string{"move from " + Source(t) + ": " + stage}
+}

@@ -1,0 +1,32 @@
+package view_test
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/plugin/view"
+	"github.com/quorate/quorate/internal/plugin/view/viewtest"
+)
+
+func TestTheStatusShowsHowFarAMoveIs(t *testing.T) {
+	for want, status := range map[string]v1alpha1.TakeOverStatus{
+		"pause for about 6 s: kubectl quorate adopt": {ExpectedPause: &metav1.Duration{Duration: 6 * time.Second}},
+		"for the final copy":                         {FenceID: new("f")},
+		"Copied up to revision 42":                   {FenceID: new("f"), CopiedRevision: new(int64(42))},
+		"may still reject writes":                    {FenceID: new("f"), Result: new(v1alpha1.TakeOverCanceling)},
+		"the source accepts writes":                  {FenceID: new("f"), Result: new(v1alpha1.TakeOverCanceled)},
+		"remove spec.adopt":                          {FenceID: new("f"), Result: new(v1alpha1.TakeOverSwitched)},
+	} {
+		status.SourceID, status.SourceVersion, status.Size = "3f9a", new("3.5.9"), new(int64(5<<20))
+		k := viewtest.In("serving")
+		k.Clusters[0].Spec.Adopt, k.Clusters[0].Status.TakeOver = &v1alpha1.AdoptSpec{}, &status
+		text := view.Look(*k).Clusters[0].Text(viewtest.Now, 0)
+		if !strings.Contains(text, want) || !strings.Contains(text, "from cluster 3f9a (etcd 3.5.9; 5.0 MiB)") {
+			t.Errorf("want %q in:\n%s", want, text)
+		}
+	}
+}
