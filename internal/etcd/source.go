@@ -27,6 +27,9 @@ type SourceAccess struct {
 	Namespace string
 	// Secret holds the credentials.
 	Secret map[string][]byte
+
+	// tokens are shared between connections, or nil.
+	tokens *sourceTokens
 }
 
 // SourceAnswer is the state of a source, as a quorum has confirmed it.

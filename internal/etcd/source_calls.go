@@ -105,7 +105,11 @@ func (c *SourceConn) signIn(ctx context.Context) error {
 		Password: string(c.access.Secret[SourcePassword]),
 	})
 	c.token = r.GetToken()
-	return rpctypes.Error(err)
+	c.access.tokens.keep(c)
+	if err = rpctypes.Error(err); errors.Is(err, rpctypes.ErrAuthNotEnabled) {
+		return nil // it was disabled since the last token was issued
+	}
+	return err
 }
 
 // Ask returns the state of the source. The list of alarms goes through raft, so what is read after it is current.

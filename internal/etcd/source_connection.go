@@ -56,6 +56,7 @@ func dialSource(
 		c.Close()
 		return nil, fmt.Errorf("%s: %w", address, err)
 	}
+	c.token = a.tokens.of(c)
 	return c, nil
 }
 

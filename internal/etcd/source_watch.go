@@ -23,7 +23,8 @@ const (
 
 // sources implements Sources. Only its watches keep a connection.
 type sources struct {
-	wake func(cluster string)
+	wake   func(cluster string)
+	tokens sourceTokens
 
 	mu      sync.Mutex
 	watches map[sourceKey]*sourceWatch
@@ -49,7 +50,8 @@ func NewSources(wake func(cluster string)) Sources {
 }
 
 // Ask implements Sources.
-func (*sources) Ask(ctx context.Context, a SourceAccess, id uint64) (SourceAnswer, error) {
+func (s *sources) Ask(ctx context.Context, a SourceAccess, id uint64) (SourceAnswer, error) {
+	a.tokens = &s.tokens
 	c, answer, err := OpenSource(ctx, a, id)
 	if err != nil {
 		return SourceAnswer{}, err

@@ -28,7 +28,7 @@ const encryptedPrefix = "k8s:enc:"
 
 // Self identifies the Pod that makes the copy.
 type Self struct {
-	// Pod is NAMESPACE/NAME. The name contains the ID of the restore, so no other Kubernetes cluster has it.
+	// Pod is NAMESPACE/NAME. Another Kubernetes cluster has this name only while it attempts the same move.
 	Pod string
 	// Owner is the UID of the EtcdCluster, which the Pod's owner reference contains.
 	Owner string
@@ -51,7 +51,9 @@ func inspect(path string, self Self) (Copy, error) {
 		}
 		suffix := []byte("/pods/" + self.Pod)
 		return each(tx, keyBucket, func(_, record []byte) error {
-			c.OwnKubernetes = c.OwnKubernetes || storesPod(record, suffix, self.Owner)
+			if value, found := valueOf(record, suffix); found { // the last record decides, and a deletion has no value
+				c.OwnKubernetes = bytes.HasPrefix(value, []byte(encryptedPrefix)) || bytes.Contains(value, []byte(self.Owner))
+			}
 			return nil
 		})
 	})
@@ -84,10 +86,13 @@ func (c *Copy) addLease(_, value []byte) error {
 	return err
 }
 
-// storesPod reports whether kube-apiserver wrote the record for the Pod. Its --etcd-prefix can be anything, and it
-// encrypts only values, never keys.
-func storesPod(record, suffix []byte, owner string) bool {
+// valueOf returns the value in a record if its key has the suffix. kube-apiserver's --etcd-prefix can be anything, and
+// it encrypts only values, never keys.
+func valueOf(record, suffix []byte) ([]byte, bool) {
+	if !bytes.Contains(record, suffix) {
+		return nil, false
+	}
 	var kv mvccpb.KeyValue
-	return bytes.Contains(record, suffix) && proto.Unmarshal(record, &kv) == nil && bytes.HasSuffix(kv.Key, suffix) &&
-		(bytes.HasPrefix(kv.Value, []byte(encryptedPrefix)) || bytes.Contains(kv.Value, []byte(owner)))
+	err := proto.Unmarshal(record, &kv)
+	return kv.Value, err == nil && bytes.HasSuffix(kv.Key, suffix)
 }

@@ -53,6 +53,12 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 	if err := source.conn.MaySnapshot(ctx); err != nil {
 		return salvage.Data{}, err
 	}
+	// The operator could not tell when such a member stops, and would cancel the move after the pause.
+	for _, m := range members {
+		if m.URL == "" && j.Move.Consent != 0 {
+			return salvage.Data{}, fmt.Errorf("member %s of the source does not respond at a URL of its own", m.Name)
+		}
+	}
 	if j.Move.Room, err = room(filepath.Dir(source.path), j.Move.Room); err != nil {
 		return salvage.Data{}, err
 	}

@@ -155,6 +155,7 @@ func TestACopyBehindMutualTLSIsRepeatedAfterAnInterruption(t *testing.T) {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
 			s := newSource(t, minor, 1, newAuthority(t))
+			s.put("/registry/pods/shop/demo-1a2b-salvage", "k8s:enc:aescbc:v1:key: an earlier attempt")
 			revision := s.put("/registry/pods/shop/demo-1a2b-salvage", "the Pod of another Kubernetes cluster")
 			job, restore := s.move("3.6")
 			job.Move.Tried = false
@@ -209,5 +210,46 @@ func TestARefusalLeavesTheSourceUntouched(t *testing.T) {
 			t.Fatalf("a put above the quota gives %v", err)
 		}
 		refuses("the alarm NOSPACE", 1, func(*adopt.Job) {})
+	})
+}
+
+func TestNothingIsFencedWhileAMemberCannotBeReached(t *testing.T) {
+	t.Parallel()
+	s := newSource(t, "3.6", 3, nil)
+	s.members[1].kill()
+	s.ask()
+	job, restore := s.move("3.6")
+	if _, err := job.Run(patiently(t), restore); err == nil || !strings.Contains(err.Error(), "member old-1") {
+		t.Errorf("the error is %v", err)
+	}
+	s.untouched(restore, 0)
+}
+
+func TestTheOperatorSignsInAgainOnlyWhenItsTokenIsRejected(t *testing.T) {
+	eachMinor(t, func(t *testing.T, minor string) {
+		s, sources := newSource(t, minor, 1, nil), etcd.NewSources(nil)
+		s.protect()
+		entries := func() uint64 { // each sign-in adds one to the raft log
+			t.Helper()
+			before, err := s.root.Status(patiently(t), s.members[0].url)
+			must(t, err)
+			_, err = sources.Ask(patiently(t), s.access, s.id)
+			must(t, err)
+			after, err := s.root.Status(patiently(t), s.members[0].url)
+			must(t, err)
+			return after.RaftIndex - before.RaftIndex
+		}
+		if first, second := entries(), entries(); second >= first && minor != "3.4" { // 3.4 answers anyone
+			t.Errorf("the first question added %d entries, and the second %d", first, second)
+		}
+		s.members[0].kill()
+		s.members[0].start()
+		s.ask()
+		_, err := sources.Ask(patiently(t), s.access, s.id)
+		must(t, err)
+		_, err = s.root.AuthDisable(patiently(t))
+		must(t, err)
+		_, err = sources.Ask(patiently(t), s.access, s.id)
+		must(t, err)
 	})
 }
