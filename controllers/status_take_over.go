@@ -23,9 +23,9 @@ func takeOverStatus(c *state.Cluster, blocked []plan.Blocked) *v1alpha1.TakeOver
 	}
 	s, t := trialStatus(r.Trial()), r.TakeOver
 	if t.Trial != nil {
-		s.FenceID, s.FenceTime = new(resources.FormatID(resources.FenceOf(c.Object, *r))), inSeconds(t.FencedAt)
+		s.FenceID, s.FenceTime = new(resources.FormatID(t.Fence)), inSeconds(t.FencedAt)
 	}
-	if t.Copy != nil && (r != c.Underway() || plan.AwaitsStop(c, r)) {
+	if t.Copy != nil && showsCopy(c, r) {
 		s.CopiedRevision = &t.Copy.Revision
 	}
 	switch {
@@ -40,6 +40,15 @@ func takeOverStatus(c *state.Cluster, blocked []plan.Blocked) *v1alpha1.TakeOver
 	}
 	s.NextCommand = nilWhenEmpty(nextCommand(c, blocked))
 	return s
+}
+
+// showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled move
+// shows it only while the source is down, when it may be all that is left.
+func showsCopy(c *state.Cluster, r *state.Recovery) bool {
+	if c.Canceled(r) {
+		return !r.TakeOver.Lifted && c.Source != nil && c.Source.Err != ""
+	}
+	return r != c.Underway() || plan.AwaitsStop(c, r)
 }
 
 func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
@@ -79,10 +88,23 @@ func inSeconds(t time.Time) *metav1.Time {
 	return new(metav1.NewTime(t.Truncate(time.Second)))
 }
 
+// firstStartTime is how long the first member of a move may take to start before the cluster counts as down.
+const firstStartTime = time.Minute
+
+// movingIn reports whether the latch has just switched to the copy of a source, whose first member is starting.
+func movingIn(c *state.Cluster) bool {
+	r := c.Adoption()
+	return r != nil && r.Switched(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < firstStartTime
+}
+
 // beforeQuorum describes a cluster that has never had a quorum.
 func beforeQuorum(c *state.Cluster) (reason, message string) {
-	if r := c.Adoption(); r != nil {
+	switch r := c.Adoption(); {
+	case r == nil:
+		return v1alpha1.ReasonBootstrapping, firstStart
+	case c.Formed():
+		return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
+	default:
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}
-	return v1alpha1.ReasonBootstrapping, firstStart
 }

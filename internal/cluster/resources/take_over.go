@@ -21,7 +21,7 @@ const (
 	SourcePasswordKey = "password"
 )
 
-// FenceOf returns the ID of the alarm with which the move fences its source.
+// FenceOf returns the ID of the alarm with which a restore Pod of the current spec fences its source.
 func FenceOf(c *v1alpha1.EtcdCluster, r state.Recovery) uint64 {
 	return state.FenceID(RecoveredMember(c, r).MemberID)
 }
@@ -32,7 +32,7 @@ func ParseTakeOver(cm *corev1.ConfigMap) (t state.TakeOver, err error) {
 	if !found {
 		return t, nil
 	}
-	if err := json.Unmarshal([]byte(stored), &t); err != nil || t.Trial == nil {
+	if err := json.Unmarshal([]byte(stored), &t); err != nil || t.Trial == nil || t.Fence == 0 {
 		return t, fmt.Errorf("recovery ConfigMap %s/%s: %s cannot be parsed", cm.Namespace, cm.Name, annotationTakeOver)
 	}
 	return t, nil

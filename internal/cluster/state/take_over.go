@@ -22,6 +22,8 @@ type TakeOver struct {
 	// Trial is the trial copy that the user's consent is for. Invariant: it is recorded before a Pod can set the fence,
 	// so while it is nil, the source has only been read.
 	Trial *Trial `json:"trial,omitempty"`
+	// Fence is the member ID of the alarm. It is recorded with Trial, because the spec that it follows from can change.
+	Fence uint64 `json:"fence,omitempty"`
 	// FencedAt is when the pause began.
 	FencedAt time.Time `json:"fencedAt,omitzero"`
 	// Copy is the copy that was taken behind the fence.

@@ -25,7 +25,7 @@ func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, st
 	t := r.TakeOver
 	switch s := step.(type) {
 	case plan.BeginTakeOver:
-		t.Trial = &s.Trial
+		t.Trial, t.Fence = &s.Trial, resources.FenceOf(c.Object, *r)
 	case plan.RecordFence:
 		t.FencedAt = s.At.UTC()
 	case plan.RecordFinalCopy:
@@ -73,7 +73,7 @@ func (e *Executor) lift(ctx context.Context, c *state.Cluster, r *state.Recovery
 	}
 	ctx, cancel := context.WithTimeout(ctx, liftTimeout)
 	defer cancel()
-	if err := e.Sources.Lift(ctx, access, r.TakeOver.Trial.ClusterID, resources.FenceOf(c.Object, *r)); err != nil {
+	if err := e.Sources.Lift(ctx, access, r.TakeOver.Trial.ClusterID, r.TakeOver.Fence); err != nil {
 		return fmt.Errorf("lift the fence of the source: %w", err)
 	}
 	return nil

@@ -99,7 +99,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 			s.ask(ctx, askTimeout)
 		}
 		return s.readConflicts(ctx)
-	case t.Copy != nil && s.r == s.c.Underway():
+	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
 		s.askBehindFence(ctx)
 	case t.FencedAt.IsZero() && s.r.Salvage != nil && s.r.Salvage.Report == nil:
 		s.ask(ctx, askInPause)
@@ -168,12 +168,12 @@ func (s *sourceReader) ask(ctx context.Context, timeout time.Duration) {
 		s.c.Source.Err = state.Lasting(err.Error())
 		return
 	}
-	fence := resources.FenceOf(s.c.Object, *s.r)
+	fence := s.r.TakeOver.Fence
 	found := &state.SourceAnswer{
-		Fenced: answer.Fenced(fence), Revision: answer.Revision, AuthRevision: answer.AuthRevision,
+		Fenced: fence != 0 && answer.Fenced(fence), Revision: answer.Revision, AuthRevision: answer.AuthRevision,
 	}
 	for _, a := range answer.Alarms {
-		if a != etcd.Fence(fence) {
+		if fence == 0 || a != etcd.Fence(fence) {
 			found.Alarms = append(found.Alarms, state.Alarm{Type: string(a.Type), ID: a.MemberID})
 		}
 	}

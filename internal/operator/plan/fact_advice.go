@@ -215,6 +215,9 @@ func withoutAnything(c *state.Cluster) string {
 	if c.Object.Spec.Restore != nil {
 		outcome = "run spec.restore"
 	}
+	if c.Object.Spec.Adopt != nil {
+		outcome = "run spec.adopt again"
+	}
 	return fmt.Sprintf("Restore the members' PVCs or their label %s=%s, or delete and recreate the EtcdCluster to %s",
 		resources.LabelCluster, c.Object.Name, outcome)
 }

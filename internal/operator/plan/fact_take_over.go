@@ -41,6 +41,7 @@ func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
 	v := r.Volume
 	return !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
 		v != nil && (v.Request != specSize(c) && v.SizeInSpec != specSize(c) ||
+			v.MemberID != resources.RecoveredMember(c.Object, *r).MemberID ||
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
 }
 
@@ -122,7 +123,7 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 	case !consentsTo(c, t.Trial):
 		return "spec.adopt.takeOver was removed or changed"
 	case specChanged(c, r):
-		return "spec.adopt, spec.access or spec.version has changed"
+		return "spec.adopt, spec.access, spec.tls or spec.version has changed"
 	case t.Copy != nil:
 		return copyOutdated(c, r)
 	case s != nil && s.Refused && s.Report == nil:
@@ -140,7 +141,7 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 func specChanged(c *state.Cluster, r *state.Recovery) bool {
 	why, _ := unfit(c, r.TakeOver.Trial.SourceReport)
 	return why != "" || !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) ||
-		!salvaged(r) && r.Version != c.Version() ||
+		r.TakeOver.Fence != resources.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
 		salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c)
 }
 

@@ -176,7 +176,9 @@ func (s SwitchCluster) String() string {
 func (s KeepFormerVolumes) String() string {
 	return "keep " + strings.Join(s.Volumes, ", ") + " of the old cluster"
 }
-func (s GiveUpRestore) String() string  { return "cancel the restore that " + s.Record + " records" }
+func (s GiveUpRestore) String() string {
+	return "cancel the restore or move that " + s.Record + " records"
+}
 func (s FinishRecovery) String() string { return "record that the recovery is finished" }
 
 func (InspectVolume) live() bool     { return false }

@@ -100,7 +100,9 @@ func trying(b *statetest.Builder) move {
 func tried() move { return trying(statetest.Bootstrap(3)).reports(sourceReport(false)) }
 
 func consented() move {
-	return tried().consent(new("abc")).and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Trial = r.Trial() })
+	return tried().consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
+		r.TakeOver.Trial, r.TakeOver.Fence = r.Trial(), resources.FenceOf(c.Object, *r)
+	})
 }
 
 func fenced() move {
@@ -286,9 +288,10 @@ func TestAMoveIsCanceled(t *testing.T) {
 		"the PVC with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Terminating = true
 		}),
-		"spec.access or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Authentication = "AllRights"
 		}),
+		"spec.tls or": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Fence++ }),
 		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.TakeOver.Canceled = "for an earlier reason"
 		}),

@@ -170,7 +170,8 @@ func (w *walk) askToStop(deadline time.Time, otherwise string) {
 	w.blockWith(reasons.Trouble{
 		Cause: reasons.StopSource, Deadline: deadline,
 		What: "the source is copied, and clients cannot write until all of its members have stopped. " + otherwise,
-		Do: fmt.Sprintf("Run %s. Or stop the source yourself, and set the selector of its Service to %s",
+		Do: fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
+			"it to 0, which saves 7 s), and set the selector of its Service to %s",
 			AdoptCommand(w.c), resources.VoterSelector(w.c.Object.Name)),
 	})
 }

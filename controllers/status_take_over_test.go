@@ -1,0 +1,24 @@
+package controllers
+
+import (
+	"testing"
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+)
+
+func TestTheStartAfterAMoveIsNoLostQuorumUnlessItTakesTooLong(t *testing.T) {
+	for since, want := range map[time.Duration]string{
+		time.Second: v1alpha1.ReasonTakingOver, time.Minute: v1alpha1.ReasonQuorumLost,
+	} {
+		c := statetest.Formed(1).NoPod(0).Unlisted().Restoring(&state.Restore{Adopt: &state.Adoption{}}).Build()
+		r := c.Recoveries[0]
+		r.From, r.To, r.TakeOver.Copy = "former-1", c.Latch.Token, &state.SourceReport{}
+		c.Latch.Since = c.Now.Add(-since)
+		if got := available(c); got.Reason != want {
+			t.Errorf("%s after the switch, Available is %s (%s), want %s", since, got.Reason, got.Message, want)
+		}
+	}
+}
