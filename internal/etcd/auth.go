@@ -11,6 +11,8 @@ import (
 
 // Lockout is the result of checking whether authentication locks a user out.
 type Lockout struct {
+	// Off reports whether authentication is disabled.
+	Off bool
 	// Locked reports whether authentication is enabled and the user does not exist.
 	Locked bool
 	// Entries is the number of entries that the check added to the raft log. Even reads of the auth store go through
@@ -31,7 +33,7 @@ func (p *Pool) ReadLockout(ctx context.Context, t Target, user string) (Lockout,
 		return Lockout{}, c.failed("auth status", err)
 	}
 	if !status.Enabled {
-		return Lockout{Entries: 1}, nil
+		return Lockout{Off: true, Entries: 1}, nil
 	}
 	_, err = c.etcd.UserGet(ctx, user)
 	if err != nil && !errors.Is(err, rpctypes.ErrUserNotFound) {

@@ -22,6 +22,8 @@ type appliedSpec struct {
 	// VolumeSize, in bytes, determines the quota if the spec does not set one.
 	VolumeSize  int64   `json:"volumeSize,omitempty"`
 	RestartedAt *string `json:"restartedAt,omitempty"`
+	// PlainClients is false in mode Disabled, where the field has no effect.
+	PlainClients bool `json:"plainClients,omitempty"`
 }
 
 // Applied renders the part of the spec that shapes a member Pod of the version as canonical JSON. Equivalent specs give
@@ -113,6 +115,8 @@ func applied(c *v1alpha1.EtcdCluster, version string, volumeSize int64) string {
 		Ephemeral:   spec.Storage.Ephemeral,
 		VolumeSize:  volumeSize,
 		RestartedAt: spec.RestartedAt,
+
+		PlainClients: AcceptsPlainClients(c),
 	})
 }
 

@@ -106,7 +106,7 @@ func CertificateRequest(
 // uses the domain cluster.local; extraSANs cover the others.
 func serverHosts(c *v1alpha1.EtcdCluster, highestSlot int) []string {
 	hosts := []string{"localhost", "*." + PeerServiceName(c.Name) + "." + c.Namespace + ".svc"}
-	services := []string{ClientServiceName(c.Name)}
+	services := append(Aliases(c), ClientServiceName(c.Name))
 	for slot := range max(serverSlots, highestSlot+1) {
 		services = append(services, MemberServiceName(c.Name, slot))
 	}

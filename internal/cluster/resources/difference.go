@@ -59,6 +59,7 @@ func Compare(applied, desired string) Difference {
 		"podTemplate.spec.resources":       resources && !d.Resources,
 		"storage.ephemeral":                !equality.Semantic.DeepEqual(a.Ephemeral, b.Ephemeral),
 		"restartedAt":                      restart,
+		"tls.plainClients":                 a.PlainClients != b.PlainClients,
 		"storage.size":                     b.VolumeSize != 0 && a.VolumeSize != b.VolumeSize,
 	} {
 		if differs {

@@ -88,7 +88,7 @@ func identityFlags() []memberFlag {
 		{always("name"), func(r rendering) string { return MemberName(r.cluster.Name, r.incarnation.Slot) }},
 		{always("data-dir"), fixed(dataDir)},
 		{always("listen-peer-urls"), func(r rendering) string { return url(scheme(r.cluster), r.wildcard, PeerPort) }},
-		{always("listen-client-urls"), func(r rendering) string { return url(scheme(r.cluster), r.wildcard, ClientPort) }},
+		{always("listen-client-urls"), rendering.clientListeners},
 		{always("listen-metrics-urls"), func(r rendering) string { return url(plainScheme, r.wildcard, MetricsPort) }},
 		{always("initial-advertise-peer-urls"), func(r rendering) string { return r.incarnation.PeerURL }},
 		{always("advertise-client-urls"), func(r rendering) string {
@@ -98,6 +98,16 @@ func identityFlags() []memberFlag {
 		{always("initial-cluster"), fixed("$(" + envInitialCluster + ")")},
 		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},
 	}
+}
+
+// clientListeners has two URLs for plainClients. etcd serves both on one port, and tells them apart by the first bytes
+// of a connection (server/embed/etcd.go, configureClientListeners).
+func (r rendering) clientListeners() string {
+	own := url(scheme(r.cluster), r.wildcard, ClientPort)
+	if AcceptsPlainClients(r.cluster) {
+		return url(plainScheme, r.wildcard, ClientPort) + "," + own
+	}
+	return own
 }
 
 func serverFlags() []memberFlag {

@@ -43,6 +43,7 @@ const (
 	ComponentLatch            = "latch"
 	ComponentPeerService      = "peer-service"
 	ComponentClientService    = "client-service"
+	ComponentAliasService     = "alias-service"
 	ComponentMemberService    = "member-service"
 	ComponentDisruptionBudget = "disruption-budget"
 	ComponentAuthority        = "certificate-authority"

@@ -80,6 +80,11 @@ func PeerHost(namespace, cluster string, slot int) string {
 // SpeaksTLS reports whether the cluster uses TLS, which it does in every mode except Disabled.
 func SpeaksTLS(c *v1alpha1.EtcdCluster) bool { return TLSMode(c) != v1alpha1.TLSDisabled }
 
+// AcceptsPlainClients reports whether the members of a cluster with TLS also accept http on their client port.
+func AcceptsPlainClients(c *v1alpha1.EtcdCluster) bool {
+	return SpeaksTLS(c) && ptr.Deref(tlsSpec(c).PlainClients, false)
+}
+
 // TLSMode is the mode that the spec asks for, or its default.
 func TLSMode(c *v1alpha1.EtcdCluster) v1alpha1.TLSMode {
 	if c.Spec.TLS == nil {

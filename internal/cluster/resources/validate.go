@@ -66,6 +66,7 @@ func ValidateBeside(c *v1alpha1.EtcdCluster) []string {
 	}
 	if s := c.Spec.ClientService; s != nil {
 		f.clientService(s)
+		f.aliases(c.Name, s.Aliases)
 	}
 	if m := c.Spec.Maintenance; m != nil {
 		// Any time does, to find schedules that name no time at all.

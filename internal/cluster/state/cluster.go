@@ -44,6 +44,8 @@ type Cluster struct {
 	Zones int
 	// MemberServices are the slots that have a member Service, so clients may know their names.
 	MemberServices []int
+	// Aliases are the names in spec.clientService.aliases. They are only read once the cluster has formed.
+	Aliases []Alias
 	// PeerService is the headless peer Service; nil until it exists.
 	PeerService *PeerService
 	// Inspections are the Pods that read what remains on the members' volumes after a quorum loss.
@@ -92,6 +94,9 @@ type Etcd struct {
 	Forbidden bool
 	// ClientsLockedOut reports whether authentication was enabled by hand, without the user that NAME-client-tls names.
 	ClientsLockedOut bool
+	// AuthenticationOff reports whether etcd said that its authentication is off. It is not asked while the operator
+	// manages authentication.
+	AuthenticationOff bool
 	// Leader is the member ID that the voters agree on; 0 when there is none.
 	Leader uint64
 	// Alarms are the active alarms.

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// applyServices keeps the desired Services, and deletes Services of members that are no longer desired.
+// applyServices keeps the desired Services, and deletes Services of members and aliases that are no longer desired.
 func applyServices(ctx context.Context, w *writer, s plan.ApplyServices) error {
 	desired := []*corev1.Service{resources.PeerService(w.cluster)}
 	if s.Clients {
@@ -26,9 +26,34 @@ func applyServices(ctx context.Context, w *writer, s plan.ApplyServices) error {
 	for _, slot := range s.Slots {
 		desired = append(desired, resources.MemberService(w.cluster, slot))
 	}
-	if err := applyEach(ctx, w, desired); err != nil || !s.Prune {
+	err := applyEach(ctx, w, desired)
+	for _, name := range s.Aliases {
+		alias := resources.AliasService(w.cluster, name)
+		desired, err = append(desired, alias), errors.Join(err, applyAlias(ctx, w, alias))
+	}
+	if err != nil || !s.Prune {
 		return err
 	}
+	return pruneServices(ctx, w, desired)
+}
+
+// applyAlias creates a missing alias exclusively. Server-side apply would take over a Service that someone else, such
+// as Helm, has created since the observation.
+func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
+	var seen corev1.Service
+	switch err := w.Get(ctx, client.ObjectKeyFromObject(alias), &seen); {
+	case apierrors.IsNotFound(err):
+		return client.IgnoreAlreadyExists(w.create(ctx, alias))
+	case err != nil:
+		return fmt.Errorf("read %s: %w", describe(alias), err)
+	case !resources.IsAliasOf(w.cluster, &seen):
+		return nil
+	default:
+		return w.apply(ctx, keptService(alias))
+	}
+}
+
+func pruneServices(ctx context.Context, w *writer, desired []*corev1.Service) error {
 	var list corev1.ServiceList
 	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabels{resources.LabelCluster: w.cluster.Name}); err != nil {
@@ -40,7 +65,8 @@ func applyServices(ctx context.Context, w *writer, s plan.ApplyServices) error {
 		if wanted || !metav1.IsControlledBy(svc, w.cluster) || svc.DeletionTimestamp != nil {
 			continue
 		}
-		if svc.Labels[resources.ComponentLabel] != resources.ComponentMemberService {
+		kind := svc.Labels[resources.ComponentLabel]
+		if kind != resources.ComponentMemberService && kind != resources.ComponentAliasService {
 			continue
 		}
 		if err := w.remove(ctx, svc); err != nil {

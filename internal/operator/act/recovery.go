@@ -145,7 +145,8 @@ func (w *writer) keepsForClients(svc *corev1.Service) bool {
 	case metav1.GetControllerOf(svc) != nil:
 		return metav1.IsControlledBy(svc, w.cluster)
 	default:
-		return svc.Name == resources.ClientServiceName(w.cluster.Name) || svc.Name == svc.Labels[resources.LabelMember]
+		return svc.Name == resources.ClientServiceName(w.cluster.Name) || svc.Name == svc.Labels[resources.LabelMember] ||
+			resources.IsAliasOf(w.cluster, svc)
 	}
 }
 

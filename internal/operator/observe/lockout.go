@@ -17,8 +17,8 @@ const lockoutInterval = 30 * time.Second
 
 // lockout is the result of the last check.
 type lockout struct {
-	locked bool
-	at     time.Time
+	locked, off bool
+	at          time.Time
 	// cluster and index are etcd's cluster ID, and the raft index that it has if nothing was written after the check.
 	cluster, index uint64
 }
@@ -33,11 +33,12 @@ func (o *Observer) readAuthentication(ctx context.Context, c *state.Cluster) {
 
 // readLockout finds out whether someone enabled authentication by hand, which locks out the clients of
 // NAME-client-tls. The check is a raft entry, and so is every change to authentication. So an idle cluster is not
-// checked again.
+// checked again. The same check shows whether spec.tls.plainClients leaves the keys open.
 func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
 	mode := resources.TLSMode(c.Object)
-	if o.ReadLockout == nil || mode != v1alpha1.TLSManaged && mode != v1alpha1.TLSCertManager ||
+	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
+	if o.ReadLockout == nil || !issues && !resources.AcceptsPlainClients(c.Object) ||
 		rights.WantsAuthentication(c.Object) || rights.HasAuthentication(c.Object) {
 		o.lockouts.Forget(clusterKey(c))
 		return
@@ -53,9 +54,9 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 		if found, err := o.ReadLockout(ctx, Target(c.Object, *leader.Pod), rights.Client); err != nil {
 			log.FromContext(ctx).V(1).Info("Cannot check whether authentication is enabled", "cause", err.Error())
 		} else {
-			last.locked, last.index = found.Locked, leader.Probe.Committed+found.Entries
+			last.locked, last.off, last.index = found.Locked, found.Off, leader.Probe.Committed+found.Entries
 		}
 		o.lockouts.Keep(clusterKey(c), last)
 	}
-	c.Etcd.ClientsLockedOut = last.locked
+	c.Etcd.ClientsLockedOut, c.Etcd.AuthenticationOff = last.locked && issues, last.off
 }

@@ -101,6 +101,9 @@ func (o *Observer) Observe(
 	if err := errors.Join(o.readRestore(ctx, c), o.readArchives(ctx, c)); err != nil {
 		return nil, err
 	}
+	if err := o.readAliases(ctx, reader, c); err != nil {
+		return nil, err
+	}
 	answers := o.ask(ctx, c, slices.DeleteFunc(slices.Clone(objects.pods), objects.removed))
 	join(c, objects, answers)
 	o.recallOperations(c)

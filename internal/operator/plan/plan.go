@@ -98,6 +98,8 @@ var rules = []rule{
 	{"growing history", growingHistory},   // a warning long before writes stop
 	{"pull secrets", pullSecrets},         // a warning for the day of a recovery
 	{"log room", logRoom},                 // a warning that blocks nothing
+	{"foreign aliases", foreignAliases},   // only their owner changes them
+	{"plain clients", plainClients},       // a warning that the keys are open
 }
 
 // rule examines the cluster and adds to the decision.

@@ -10,7 +10,7 @@ import (
 func keep(w *walk) {
 	c := w.c
 	if c.Latch != nil || len(c.Members) == 0 {
-		w.ensure(ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Prune: noMemberMoves(c)})
+		w.ensure(ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c), Prune: noMemberMoves(c)})
 	}
 	w.ensure(ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
 	w.ensure(ApplyMetadata{})
@@ -55,6 +55,17 @@ func serviceSlots(c *state.Cluster) []int {
 	}
 	slices.Sort(slots)
 	return slots
+}
+
+// ownAliases are the aliases for which no one else has created a Service.
+func ownAliases(c *state.Cluster) []string {
+	var names []string
+	for _, a := range c.Aliases {
+		if !a.Foreign {
+			names = append(names, a.Name)
+		}
+	}
+	return names
 }
 
 // mayBeSealed reports whether the member is proven to run with its data: etcd lists its client URLs and it answers as

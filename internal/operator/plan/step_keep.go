@@ -10,10 +10,11 @@ import (
 
 type (
 	// ApplyServices reconciles the Services: always the peer Service, and with Clients also the client Service and one for
-	// each slot. With Prune, the Services of other slots are deleted.
+	// each slot and alias. With Prune, the Services of other slots and aliases are deleted.
 	ApplyServices struct {
 		Clients bool
 		Slots   []int
+		Aliases []string
 		Prune   bool
 	}
 	// ApplyDisruptionBudget reconciles the PodDisruptionBudget. MinAvailable 0 removes it.
