@@ -76,7 +76,7 @@ func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 			listed++
 		}
 		if c.Formed() {
-			s.Endpoints = append(s.Endpoints, resources.ClientURL(c.Object, m.Slot))
+			s.Endpoints = append(s.Endpoints, resources.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
 		}
 	}
 	s.Replicas = &listed

@@ -40,6 +40,14 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision, bl
 	meta.SetStatusCondition(&s.Conditions, cond)
 }
 
+// servesTLS reports whether the endpoints use https. A client uses one scheme for all of them, so they stay http as
+// long as a member serves without certificates.
+func servesTLS(c *state.Cluster) bool {
+	return resources.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		return m.Pod != nil && !m.Pod.Terminating && !m.Pod.HasCertificates()
+	})
+}
+
 // firstExpiry is when the first certificate, or the first CA that signs, expires; zero without certificates.
 func firstExpiry(t *state.TLS) time.Time {
 	var first time.Time
@@ -139,9 +147,10 @@ func withRenewals(cond metav1.Condition, pending []plan.Blocked) metav1.Conditio
 
 // inRotation returns the side whose CA is being replaced, until no member trusts the old CA; empty without a rotation.
 func inRotation(c *state.Cluster) state.Side {
+	outdated := func(p state.Pod) bool { return p.HasCertificates() && c.TLS.Outdated(p) }
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		a := c.TLS.Authority(side)
-		if a.Next != nil || a.Previous != nil || slices.ContainsFunc(c.Pods(), c.TLS.Outdated) {
+		if a.Next != nil || a.Previous != nil || slices.ContainsFunc(c.Pods(), outdated) {
 			return side
 		}
 	}

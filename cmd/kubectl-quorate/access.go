@@ -77,7 +77,7 @@ func (p *plugin) open(
 		return nil, err
 	}
 	a := &access{cluster: cluster}
-	if resources.SpeaksTLS(cluster) {
+	if resources.ServesTLS(cluster) {
 		if a.credentials, err = credentials(); err != nil {
 			return nil, err
 		}
@@ -93,7 +93,7 @@ func (p *plugin) open(
 		}
 		a.members = append(a.members, reached{pod: &pods[i], address: address})
 	}
-	if resources.SpeaksTLS(cluster) {
+	if resources.ServesTLS(cluster) {
 		err = a.writeCertificate()
 	}
 	return a, err

@@ -56,6 +56,9 @@ func (o observation) held() string {
 		return "it has not started yet"
 	case available.Status != metav1.ConditionTrue:
 		return "it is unavailable (" + available.Reason + ")"
+	case !resources.ServesTLS(c) || slices.ContainsFunc(o.pods, func(p state.Pod) bool { return !p.HasCertificates() }):
+		// Invariant: authentication is not enabled while a member has no certificates. It would lock the operator out.
+		return "not all members use TLS yet"
 	case !o.authority.Recorded:
 		return "the Secret of its client CA is missing or damaged"
 	default:

@@ -121,6 +121,8 @@ type Client interface {
 	Promote(ctx context.Context, id uint64) error
 	// Remove removes a member permanently: raft never lets its ID vote again. ErrNotFound, ErrLater.
 	Remove(ctx context.Context, id uint64) error
+	// UpdatePeerURL changes the URL at which the other members dial a member. Its ID stays. ErrNotFound.
+	UpdatePeerURL(ctx context.Context, id uint64, peerURL string) error
 	// MoveLeader transfers leadership to another voter, and returns once that voter is the leader. It returns ErrNotLeader
 	// unless this member is the leader. After any other error the leader is unknown.
 	MoveLeader(ctx context.Context, to uint64) error

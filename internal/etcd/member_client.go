@@ -214,6 +214,16 @@ func (c *memberClient) Remove(ctx context.Context, id uint64) error {
 	return nil
 }
 
+// UpdatePeerURL implements Client.
+func (c *memberClient) UpdatePeerURL(ctx context.Context, id uint64, peerURL string) error {
+	ctx, cancel := c.begin(ctx, membershipTimeout)
+	defer cancel()
+	if _, err := c.etcd.MemberUpdate(ctx, id, []string{peerURL}); err != nil {
+		return c.failed(fmt.Sprintf("update member %x", id), classify(err))
+	}
+	return nil
+}
+
 // MoveLeader implements Client.
 func (c *memberClient) MoveLeader(ctx context.Context, to uint64) error {
 	ctx, cancel := c.begin(ctx, moveLeaderTimeout)

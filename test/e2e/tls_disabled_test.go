@@ -55,54 +55,32 @@ func TestAClusterInPlainTextIsCreatedScaledAndHealed(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-func TestAClusterMovesNeitherToNorFromPlainText(t *testing.T) {
-	managed := func(s *v1alpha1.EtcdClusterSpec) { s.TLS = nil }
-	tests := map[string]struct {
-		was, other func(*v1alpha1.EtcdClusterSpec)
-		patch      string
-		refusal    string
-	}{
-		"from plain text": {
-			was: withTLS(mode(v1alpha1.TLSDisabled)), other: managed,
-			patch:   `{"spec":{"tls":{"mode":"Managed"}}}`,
-			refusal: "this cluster was created without TLS",
-		},
-		"to plain text": {
-			was: managed, other: withTLS(mode(v1alpha1.TLSDisabled)),
-			patch:   `{"spec":{"tls":{"mode":"Disabled"}}}`,
-			refusal: "this cluster was created with TLS",
-		},
+func TestAClusterDoesNotGoBackToPlainText(t *testing.T) {
+	t.Parallel()
+	c := newWorld(t).create("demo", spec(3))
+	before := c.ready()
+	d := c.fill()
+	_, err := c.tryKubectl("patch", "etcd", "demo", "--type=merge", "-p", `{"spec":{"tls":{"mode":"Disabled"}}}`)
+	if err == nil || !strings.Contains(err.Error(), "tls.mode cannot be changed to Disabled") {
+		t.Errorf("kubectl patch gives\n%v\nwant a refusal that speaks of Disabled", err)
 	}
-	for name, test := range tests {
-		t.Run(name, func(t *testing.T) {
-			t.Parallel()
-			c := newWorld(t).create("demo", spec(3, test.was))
-			before := c.ready()
-			d := c.fill()
-			_, err := c.tryKubectl("patch", "etcd", "demo", "--type=merge", "-p", test.patch)
-			if err == nil || !strings.Contains(err.Error(), "Disabled") {
-				t.Errorf("kubectl patch gives\n%v\nwant a refusal that speaks of Disabled", err)
-			}
-			c.delete()
-			c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})
+	c.delete()
+	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})
 
-			c.createAgain(spec(3, test.other))
-			obj := c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonInvalidSpec)
-			if status := framework.ShortStatus(obj); !strings.Contains(status, test.refusal) {
-				t.Errorf("the status does not say %q: %s", test.refusal, status)
-			}
-			pods, err := c.members.Pods(c.ctx)
-			c.must(err)
-			if len(pods) > 0 {
-				t.Errorf("%d Pods were started in a mode that is refused", len(pods))
-			}
-			c.delete()
-			c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})
-
-			c.createAgain(spec(3, test.was))
-			c.ready()
-			c.sameCluster(before)
-			c.holds(d)
-		})
+	c.createAgain(spec(3, withTLS(mode(v1alpha1.TLSDisabled))))
+	obj := c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonInvalidSpec)
+	const refusal = "this cluster already uses TLS"
+	if status := framework.ShortStatus(obj); !strings.Contains(status, refusal) {
+		t.Errorf("the status does not say %q: %s", refusal, status)
 	}
+	pods, err := c.members.Pods(c.ctx)
+	c.must(err)
+	if len(pods) > 0 {
+		t.Errorf("%d Pods were started in a mode that is refused", len(pods))
+	}
+
+	c.edit(withTLS(mode(v1alpha1.TLSManaged)))
+	c.ready()
+	c.sameCluster(before)
+	c.holds(d)
 }

@@ -3,6 +3,7 @@ package framework
 import (
 	"bufio"
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"net"
@@ -31,6 +32,8 @@ type Members struct {
 	cluster types.NamespacedName
 	// secret has the client's certificate; without a name it is the one for clients of the cluster.
 	secret types.NamespacedName
+	// plain means that the client has no certificate, and always uses http.
+	plain bool
 
 	mu   sync.Mutex
 	open map[place]connection
@@ -56,6 +59,13 @@ func (e *Environment) Members(cluster types.NamespacedName) *Members {
 func (e *Environment) MembersAs(cluster, secret types.NamespacedName) *Members {
 	m := e.Members(cluster)
 	m.secret = secret
+	return m
+}
+
+// MembersInPlainText does the same over http, whatever the cluster's TLS mode.
+func (e *Environment) MembersInPlainText(cluster types.NamespacedName) *Members {
+	m := e.Members(cluster)
+	m.plain = true
 	return m
 }
 
@@ -112,9 +122,13 @@ func (m *Members) connect(ctx context.Context, pod *corev1.Pod) (connection, err
 	}
 	slot, _ := resources.ParseSlot(m.cluster.Name, pod.Name)
 	host := resources.PeerHost(m.cluster.Namespace, m.cluster.Name, slot)
-	config, err := m.env.ClientTLS(ctx, m.cluster, host)
-	if m.secret.Name != "" {
+	var config *tls.Config
+	switch {
+	case m.plain || resources.MountedTrust(pod) == "":
+	case m.secret.Name != "":
 		config, err = m.env.TLSFrom(ctx, m.secret, host)
+	default:
+		config, err = m.env.ClientTLS(ctx, m.cluster, host)
 	}
 	if err != nil {
 		stop()

@@ -28,6 +28,11 @@ var unreached = map[string]string{
 	"step KeepFormerVolumes": noRecovery,
 	"step FinishRecovery":    noRecovery,
 
+	"step UpdatePeerURL":   noChangeToTLS,
+	"step RecordPeerURL":   noChangeToTLS,
+	"rule foreign aliases": "it only reports; internal/operator/plan has tables",
+	"rule plain clients":   "it only reports; internal/operator/plan has tables",
+
 	"rule restore":       noRestore,
 	"step GiveUpRestore": noRestore,
 
@@ -35,7 +40,7 @@ var unreached = map[string]string{
 	"rule hung members":                "TestStuckMembers has schedules of its own",
 	"rule stray volumes":               "nobody creates an ephemeral cluster in the place of one with volumes",
 	"rule invalid spec":                "the schema refuses what is not valid by itself",
-	"rule change of TLS":               "nobody turns TLS on or off",
+	"rule change of TLS":               "no one goes back to plain text",
 	"rule wrong cluster ID":            noIntruder,
 	"rule unmanaged member":            noIntruder,
 	"rule authentication required":     noIntruder,

@@ -130,6 +130,10 @@ func (c exclusiveClient) Remove(ctx context.Context, id uint64) error {
 	return c.change(func() error { return c.client.Remove(ctx, id) })
 }
 
+func (c exclusiveClient) UpdatePeerURL(ctx context.Context, id uint64, peerURL string) error {
+	return c.change(func() error { return c.client.UpdatePeerURL(ctx, id, peerURL) })
+}
+
 func (c exclusiveClient) MoveLeader(ctx context.Context, to uint64) error {
 	return c.change(func() error { return c.client.MoveLeader(ctx, to) })
 }

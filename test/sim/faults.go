@@ -117,7 +117,7 @@ func (w *world) etcdFault(call etcdmodel.Call) etcdmodel.Outcome {
 	}
 	switch call.Method {
 	case etcdmodel.MethodAddLearner, etcdmodel.MethodPromote, etcdmodel.MethodRemove, etcdmodel.MethodMoveLeader,
-		etcdmodel.MethodDisarm:
+		etcdmodel.MethodDisarm, etcdmodel.MethodUpdatePeerURL:
 	default:
 		return etcdmodel.OK
 	}
@@ -126,6 +126,9 @@ func (w *world) etcdFault(call etcdmodel.Call) etcdmodel.Outcome {
 		if o.busy {
 			op = o
 		}
+	}
+	if call.Method == etcdmodel.MethodUpdatePeerURL {
+		w.secured[call.ID] = true
 	}
 	if !op.surprised {
 		w.checkIntent(call)

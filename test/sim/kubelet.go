@@ -152,6 +152,7 @@ func (k *kube) start(pod *corev1.Pod, c *container) {
 	k.world.link()
 	k.world.checkExit(pod, k.world.etcd.Start(k.process(pod, c)))
 	c.starting = false
+	k.world.checkListener(pod)
 }
 
 // process is how the kubelet starts etcd: annotations are resolved at every start of the container.
@@ -164,7 +165,7 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 		InitialCluster: a[resources.AnnotationInitialCluster],
 		Existing:       a[resources.AnnotationInitialClusterState] == "existing",
 		Token:          argument(pod, "--initial-cluster-token="), Version: versionOf(c.image), DataDir: c.dir,
-		Quota: quotaOf(pod),
+		Quota: quotaOf(pod), NoCertificates: c.paths.peerCert == "",
 	}
 }
 

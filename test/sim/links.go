@@ -39,8 +39,8 @@ func (w *world) runningPods() []running {
 // peerVerdict is what the first member thinks of the certificate by which the second is a peer. A peer shows the same
 // one when it dials and when it is dialled.
 func (w *world) peerVerdict(of, about running) verdict {
-	if of.c.paths.peerCert == "" {
-		return verdict{}
+	if listensInPlainText(of.pod) || listensInPlainText(about.pod) {
+		return verdict{} // the other one dials it without TLS
 	}
 	l := about.c.peerLeaf()
 	v := w.verifier.judge(of.c.peerTrust, l, w.now)

@@ -62,6 +62,8 @@ func (w *world) checkIntent(call etcdmodel.Call) {
 	case etcdmodel.MethodRemove:
 		w.checkRetiring(call.ID)
 		w.checkWanted(call)
+	case etcdmodel.MethodUpdatePeerURL:
+		w.checkPeerURLUpdate(call)
 	case etcdmodel.MethodDisarm:
 		w.checkDisarm(call.ID)
 	default:

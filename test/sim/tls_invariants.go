@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -39,7 +40,7 @@ func (w *world) checkCertificates() {
 	if !w.speaksTLS() || w.formed == 0 {
 		return
 	}
-	members := w.runningMembers()
+	members := slices.DeleteFunc(w.runningMembers(), func(m running) bool { return m.c.paths.serverCert == "" })
 	var refused []refusal
 	for i, a := range members {
 		for j, b := range members {
@@ -177,11 +178,11 @@ func (w *world) useless(pod *corev1.Pod) bool {
 	return true
 }
 
-// outdated reports whether a Pod trusts something else than the CA Secrets say now: the only cause to restart one that
-// is healthy and wanted.
+// outdated reports whether a Pod trusts something else than the CA Secrets say now, or still has a listener in plain
+// text: the only causes to restart one that is healthy and wanted.
 func (w *world) outdated(pod *corev1.Pod) bool {
 	c := w.cluster()
-	return c != nil && w.speaksTLS() && trustNameOf(pod) != w.wantedTrust(c)
+	return c != nil && w.speaksTLS() && (trustNameOf(pod) != w.wantedTrust(c) || listensInPlainText(pod))
 }
 
 func (w *world) behind(p running) bool { return w.outdated(p.pod) }
@@ -232,7 +233,7 @@ func (w *world) unsettled() string {
 			return "ConfigMap " + cm.Name + " is left"
 		}
 	}
-	return w.unsettledPods()
+	return cmp.Or(w.plainTextLeft(), w.unsettledPods())
 }
 
 func (w *world) unsettledAuthority(c *v1alpha1.EtcdCluster, side state.Side) string {

@@ -66,6 +66,8 @@ type world struct {
 	outages []outage
 	// interrupted tells that something expired in an outage, and that somebody is still refused since then.
 	interrupted bool
+	// secured are the members whose peer URL an operator has asked etcd to change.
+	secured map[uint64]bool
 	// foreign are the certificates that somebody else put into Secrets of the cluster.
 	foreign   map[string]bool
 	user      *user
@@ -126,7 +128,7 @@ func newWorld(nodes int) *world {
 	w := &world{
 		now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC), partitioned: map[string]bool{}, registry: prometheus.NewRegistry(),
 		verifier: newVerifier(), untrusted: map[types.UID]bool{}, cut: map[types.UID]bool{},
-		foreign: map[string]bool{"garbage": true}, seen: newCoverage(),
+		foreign: map[string]bool{"garbage": true}, seen: newCoverage(), secured: map[uint64]bool{},
 		hidden: map[types.UID]bool{}, discarded: map[uint64]bool{}, pace: tickLength,
 		latches: map[types.UID]bootstrapped{}, occupied: map[string]bool{}, space: newSpace(), losses: newLosses(),
 		restores: newRestores(),

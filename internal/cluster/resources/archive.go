@@ -170,7 +170,7 @@ func archiveWindow(a *v1alpha1.EtcdArchive) time.Duration {
 // authentication is on, only the role root may have a snapshot (etcd server/etcdserver/api/v3rpc/maintenance.go).
 func reachMembers(c *v1alpha1.EtcdCluster) (flags []string, volumes []corev1.Volume, mounts []corev1.VolumeMount) {
 	flags = []string{"--endpoints=" + strings.Join(c.Status.Endpoints, ",")}
-	if !SpeaksTLS(c) {
+	if !ServesTLS(c) {
 		return flags, nil, nil
 	}
 	return append(flags, "--certificates="+certificatesPath),

@@ -87,7 +87,7 @@ func identityFlags() []memberFlag {
 	return []memberFlag{
 		{always("name"), func(r rendering) string { return MemberName(r.cluster.Name, r.incarnation.Slot) }},
 		{always("data-dir"), fixed(dataDir)},
-		{always("listen-peer-urls"), func(r rendering) string { return url(scheme(r.cluster), r.wildcard, PeerPort) }},
+		{always("listen-peer-urls"), rendering.peerListener},
 		{always("listen-client-urls"), rendering.clientListeners},
 		{always("listen-metrics-urls"), func(r rendering) string { return url(plainScheme, r.wildcard, MetricsPort) }},
 		{always("initial-advertise-peer-urls"), func(r rendering) string { return r.incarnation.PeerURL }},
@@ -98,6 +98,11 @@ func identityFlags() []memberFlag {
 		{always("initial-cluster"), fixed("$(" + envInitialCluster + ")")},
 		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},
 	}
+}
+
+// peerListener follows the member's own peer URL, which is still http for a while after TLS was enabled.
+func (r rendering) peerListener() string {
+	return url(schemeWith(SpeaksTLS(r.cluster) && !state.PlainURL(r.incarnation.PeerURL)), r.wildcard, PeerPort)
 }
 
 // clientListeners has two URLs for plainClients. etcd serves both on one port, and tells them apart by the first bytes

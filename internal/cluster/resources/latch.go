@@ -32,6 +32,13 @@ const (
 // NewLatch is the record of a bootstrap that is about to start. The token must be unique to this generation: etcd
 // derives the member and cluster IDs from it.
 func NewLatch(c *v1alpha1.EtcdCluster, generation int64, token string, size int, version string) state.Latch {
+	return NewLatchWith(c, generation, token, size, version, SpeaksTLS(c))
+}
+
+// NewLatchWith is NewLatch with or without TLS in the peer URLs, regardless of the spec.
+func NewLatchWith(
+	c *v1alpha1.EtcdCluster, generation int64, token string, size int, version string, tls bool,
+) state.Latch {
 	l := state.Latch{Generation: generation, Token: token, Size: size, Version: version, LogSince: state.Minor(version)}
 	if OwnsData(c) {
 		l.Owner = c.UID
@@ -39,7 +46,7 @@ func NewLatch(c *v1alpha1.EtcdCluster, generation int64, token string, size int,
 	members := make([]state.InitialMember, 0, size)
 	ids := make([]uint64, 0, size)
 	for slot := range size {
-		url := PeerURL(c, slot)
+		url := PeerURLWith(c, slot, tls)
 		members = append(members, state.InitialMember{Name: MemberName(c.Name, slot), PeerURL: url})
 		ids = append(ids, state.BootstrapMemberID(url, token))
 	}
@@ -48,11 +55,20 @@ func NewLatch(c *v1alpha1.EtcdCluster, generation int64, token string, size int,
 	return l
 }
 
+// BootstrapPeerURL is the peer URL that the slot has in the latch's bootstrap, or would have in a new one if l is nil.
+// The latch keeps http after TLS was enabled, because the cluster ID is derived from its URLs.
+func BootstrapPeerURL(c *v1alpha1.EtcdCluster, l *state.Latch, slot int) string {
+	if l == nil {
+		return PeerURL(c, slot)
+	}
+	return PeerURLWith(c, slot, RecordsTLS(l.InitialCluster))
+}
+
 // LatchMembers are the incarnations that the bootstrap starts, in the order of their slots.
 func LatchMembers(c *v1alpha1.EtcdCluster, l state.Latch) []state.Incarnation {
 	members := make([]state.Incarnation, 0, l.Size)
 	for slot := range l.Size {
-		url := PeerURL(c, slot)
+		url := BootstrapPeerURL(c, &l, slot)
 		members = append(members, state.Incarnation{
 			Slot:          slot,
 			Generation:    l.Generation,
@@ -150,10 +166,7 @@ func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
 		return fmt.Errorf("%s has %d members, but %s is %d; restore them",
 			latchInitialCluster, len(entries), latchSize, l.Size)
 	}
-	latchScheme := plainScheme
-	if RecordsTLS(l.InitialCluster) {
-		latchScheme = tlsScheme
-	}
+	latchScheme := schemeWith(RecordsTLS(l.InitialCluster))
 	ids := make([]uint64, 0, l.Size)
 	for slot, entry := range entries {
 		name, url, _ := strings.Cut(entry, "=")

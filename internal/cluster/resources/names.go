@@ -4,12 +4,14 @@ package resources
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // Ports of a member. The first two are etcd's standard ports. The third serves /metrics, /livez and /readyz over plain
@@ -93,28 +95,39 @@ func TLSMode(c *v1alpha1.EtcdCluster) v1alpha1.TLSMode {
 	return ptr.Deref(c.Spec.TLS.Mode, v1alpha1.TLSManaged)
 }
 
-// PeerURL is the URL at which the peers reach a member. It is part of the member's identity: etcd derives the ID of a
-// bootstrapped member from it.
-func PeerURL(c *v1alpha1.EtcdCluster, slot int) string {
-	return peerURL(scheme(c), c.Namespace, c.Name, slot)
+// ServesTLS reports whether clients should use https now. While a cluster changes from plain text to TLS, its endpoints
+// stay http until every member accepts https.
+func ServesTLS(c *v1alpha1.EtcdCluster) bool {
+	return SpeaksTLS(c) && !slices.ContainsFunc(c.Status.Endpoints, state.PlainURL)
 }
 
-// ParsePeerURL is the inverse of PeerURL. It returns false for any URL that is not a peer URL of this cluster.
+// PeerURL is the URL at which the peers reach a member once the cluster matches its spec. It is part of the member's
+// identity: etcd derives the ID of a bootstrapped member from it.
+func PeerURL(c *v1alpha1.EtcdCluster, slot int) string { return PeerURLWith(c, slot, SpeaksTLS(c)) }
+
+// PeerURLWith is PeerURL with or without TLS, regardless of the spec.
+func PeerURLWith(c *v1alpha1.EtcdCluster, slot int, tls bool) string {
+	return peerURL(schemeWith(tls), c.Namespace, c.Name, slot)
+}
+
+// ParsePeerURL is the inverse of PeerURL. It also accepts http in a cluster with TLS, which may have begun without it.
+// It returns false for any URL that is not a peer URL of this cluster.
 func ParsePeerURL(c *v1alpha1.EtcdCluster, url string) (int, bool) {
-	host, _, found := strings.Cut(strings.TrimPrefix(url, scheme(c)), ".")
-	if !found {
-		return 0, false
-	}
+	_, address, _ := strings.Cut(url, "://")
+	host, _, _ := strings.Cut(address, ".")
 	slot, ok := ParseSlot(c.Name, host)
-	if !ok || PeerURL(c, slot) != url {
+	if !ok || url != PeerURL(c, slot) && url != PeerURLWith(c, slot, false) {
 		return 0, false
 	}
 	return slot, true
 }
 
 // ClientURL is the URL at which clients reach one member; it stays the same when the member is replaced.
-func ClientURL(c *v1alpha1.EtcdCluster, slot int) string {
-	return fmt.Sprintf("%s%s.%s.svc:%d", scheme(c), MemberServiceName(c.Name, slot), c.Namespace, ClientPort)
+func ClientURL(c *v1alpha1.EtcdCluster, slot int) string { return ClientURLWith(c, slot, SpeaksTLS(c)) }
+
+// ClientURLWith is ClientURL with or without TLS, regardless of the spec.
+func ClientURLWith(c *v1alpha1.EtcdCluster, slot int, tls bool) string {
+	return fmt.Sprintf("%s%s.%s.svc:%d", schemeWith(tls), MemberServiceName(c.Name, slot), c.Namespace, ClientPort)
 }
 
 // ClientServiceURL returns the URL of the client Service, which routes to any voter.
@@ -128,8 +141,10 @@ const (
 	tlsScheme   = "https://"
 )
 
-func scheme(c *v1alpha1.EtcdCluster) string {
-	if SpeaksTLS(c) {
+func scheme(c *v1alpha1.EtcdCluster) string { return schemeWith(SpeaksTLS(c)) }
+
+func schemeWith(tls bool) string {
+	if tls {
 		return tlsScheme
 	}
 	return plainScheme

@@ -66,9 +66,12 @@ func TestParsePeerURLIsTheExactInverseOfPeerURL(t *testing.T) {
 	if slot, ok := ParsePeerURL(cluster(), PeerURL(cluster(), 7)); !ok || slot != 7 {
 		t.Errorf("slot 7 came back as %d, %t", slot, ok)
 	}
+	if slot, ok := ParsePeerURL(cluster(), PeerURLWith(cluster(), 7, false)); !ok || slot != 7 {
+		t.Errorf("slot 7 from before TLS was enabled came back as %d, %t", slot, ok)
+	}
 	for _, url := range []string{
 		"", "https://", "demo-0", "demo-0.demo-peers.shop.svc:2380",
-		"http://demo-0.demo-peers.shop.svc:2380",
+		"unix://demo-0.demo-peers.shop.svc:2380",
 		"https://demo-0.demo-peers.shop.svc:2379",
 		"https://demo-0.demo-peers.shop.svc:2380/",
 		"https://demo-0.demo-peers.shop.svc.cluster.local:2380",

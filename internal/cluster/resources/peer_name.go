@@ -48,7 +48,7 @@ func AcceptsAnyPeerName(c *state.Cluster) bool {
 	cert := c.TLS.Certificates[state.PeerCertificate]
 	running, demanded, shown := false, false, true
 	for _, m := range c.Members {
-		if m.Pod == nil {
+		if m.Pod == nil || !m.Pod.HasCertificates() {
 			continue
 		}
 		running = true

@@ -58,6 +58,9 @@ func Pod(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) *corev
 	if start.Voter {
 		SetVoter(pod)
 	}
+	if c.Spec.Storage.Ephemeral != nil && i.ClusterID != 0 {
+		setAnnotation(pod, AnnotationClusterID, FormatID(i.ClusterID))
+	}
 	setFlag(pod, AnnotationSurge, i.Surge)
 	setAnnotation(pod, AnnotationFlags, FlagsHash(pod.Spec.Containers[0].Args))
 	return pod

@@ -29,6 +29,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Volume:           claimName(pod),
 		Sealed:           sealed(pod),
 		InitialCluster:   r.text(AnnotationInitialCluster),
+		PeerURL:          r.text(AnnotationPeerURL),
 		Voter:            pod.Labels[LabelRole] == RoleVoter,
 		Started:          r.flag(AnnotationStarted),
 		Retiring:         r.flag(AnnotationRetiring),
@@ -58,8 +59,11 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 	if r.values[AnnotationSealedAfter] != "" {
 		p.SealedAfter = int(r.positive(AnnotationSealedAfter))
 	}
+	if r.values[AnnotationClusterID] != "" {
+		p.ClusterID = r.id(AnnotationClusterID)
+	}
 	if r.err == nil {
-		p.Slot, r.err = podSlot(cluster, pod, r.text(AnnotationPeerURL))
+		p.Slot, r.err = podSlot(cluster, pod, p.PeerURL)
 	}
 	if r.err != nil {
 		return state.Pod{}, fmt.Errorf("pod %s/%s: %w", pod.Namespace, pod.Name, r.err)

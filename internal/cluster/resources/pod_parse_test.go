@@ -20,7 +20,7 @@ func TestPodRoundTrip(t *testing.T) {
 	i := bootstrapped(c, 1, "3.6.16")
 	made := state.Pod{
 		Name: "demo-1", UID: "uid", ResourceVersion: "7", Owner: testUID, Slot: 1, Generation: 1, MemberID: i.MemberID,
-		Token: testToken, Size: 3,
+		Token: testToken, Size: 3, PeerURL: i.PeerURL,
 		Volume: VolumeName("demo", 1, i.MemberID), InitialCluster: i.BootstrapList, Voter: true,
 		Applied: AppliedOn(c, "3.6.16", 8<<30), Version: "3.6.16", Quota: 3435973836, Created: at.Time,
 	}

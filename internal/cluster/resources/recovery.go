@@ -1,9 +1,11 @@
 package resources
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -21,6 +23,7 @@ const (
 	recoveryGeneration = "generation"
 	recoverySize       = "size"
 	recoveryVersion    = "version"
+	recoveryPeerScheme = "peer-scheme"
 )
 
 // AnnotationFinished on a recovery ConfigMap means that the new cluster is serving.
@@ -106,6 +109,9 @@ func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMa
 			recoveryVersion:    r.Version,
 		},
 	}
+	if r.PeerScheme != "" {
+		cm.Data[recoveryPeerScheme] = r.PeerScheme
+	}
 	Inherit(cm, c)
 	SetOwner(cm, c, OwnsData(c))
 	return cm, nil
@@ -117,7 +123,7 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 	out := &state.Recovery{
 		UID: cm.UID, ResourceVersion: cm.ResourceVersion, Object: cm.Name,
 		From: r.text(recoveryFrom), To: r.text(recoveryTo), Generation: r.positive(recoveryGeneration),
-		Size: int(r.positive(recoverySize)), Version: r.text(recoveryVersion),
+		Size: int(r.positive(recoverySize)), Version: r.text(recoveryVersion), PeerScheme: cm.Data[recoveryPeerScheme],
 		Finished: cm.Annotations[AnnotationFinished] == recordTrue,
 	}
 	var cause storedCause
@@ -142,10 +148,14 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 // RecordFinished records that the new cluster serves.
 func RecordFinished(cm *corev1.ConfigMap) { setFlag(cm, AnnotationFinished, true) }
 
+// PeerScheme is the Recovery.PeerScheme of a recovery that begins now.
+func PeerScheme(c *v1alpha1.EtcdCluster) string { return strings.TrimSuffix(scheme(c), "://") }
+
 // RecoveredLatch returns the bootstrap record of the cluster that replaces the lost one. If it has data, it counts as
 // formed: its members must never start empty.
 func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
-	l := NewLatch(c, r.Generation, r.To, r.Size, r.Version)
+	tls := cmp.Or(r.PeerScheme, PeerScheme(c))+"://" == tlsScheme
+	l := NewLatchWith(c, r.Generation, r.To, r.Size, r.Version, tls)
 	if r.Empty() {
 		return l
 	}

@@ -163,6 +163,11 @@ func RecordVersion(pvc *corev1.PersistentVolumeClaim, version string) {
 	setAnnotation(pvc, AnnotationVersion, version)
 }
 
+// RecordPeerURL records the peer URL that etcd lists for the volume's member.
+func RecordPeerURL(pvc *corev1.PersistentVolumeClaim, url string) {
+	setAnnotation(pvc, AnnotationPeerURL, url)
+}
+
 // RecordRetiring sets or clears the record that the member is about to be removed.
 func RecordRetiring(pvc *corev1.PersistentVolumeClaim, retiring bool) {
 	setFlag(pvc, AnnotationRetiring, retiring)

@@ -19,6 +19,8 @@ type Member struct {
 	ID uint64
 	// Listed reports whether etcd lists the member (see Etcd.Listed).
 	Listed bool
+	// PeerURL is the URL at which etcd lists it; empty while the list is unknown.
+	PeerURL string
 	// Learner reports whether it is listed as a learner.
 	Learner bool
 	// Started reports whether it has published its client URLs: it ran with its volume at least once.
@@ -150,6 +152,10 @@ type Pod struct {
 	// SealedAfter is the number of times that the container had been restarted when the Pod was sealed; 0 when it was
 	// created sealed.
 	SealedAfter int
+	// ClusterID is etcd's cluster ID. Only ephemeral Pods record it, and not those from earlier releases.
+	ClusterID uint64
+	// PeerURL is the URL on which it listens for peers.
+	PeerURL string
 	// InitialCluster is the list it starts with.
 	InitialCluster string
 	// Voter reports whether it carries the voter label, which the PodDisruptionBudget counts.

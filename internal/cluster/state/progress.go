@@ -54,14 +54,14 @@ func (m Member) milestones(committed uint64) []string {
 	reached := func(what ...any) { list = append(list, fmt.Sprintln(m.Name, what)) }
 	reached("health", m.Learner, m.Health, m.Process.Busy)
 	if p := m.Pod; p != nil {
-		reached("pod", p.Applied, p.Trust, p.Quota, p.Node != "", p.Running, p.Loading, p.Terminating)
+		reached("pod", p.Applied, p.Trust, p.PeerURL, p.Quota, p.Node != "", p.Running, p.Loading, p.Terminating)
 	}
 	if v := m.Volume; v != nil {
 		reached("volume", v.Request, v.Capacity)
 	}
 	switch {
 	case m.Health == Healthy && !m.Learner:
-		reached("voter", m.ID, m.Pod.Applied, m.Pod.Trust, m.Pod.Quota)
+		reached("voter", m.ID, m.Pod.Applied, m.Pod.Trust, m.Pod.PeerURL, m.Pod.Quota)
 		reached("defragmented", m.Defragmentation.Err == "" && !m.Defragmentation.Ended.IsZero())
 	case m.Probe.Answered && m.Probe.Applied < committed:
 		reached("lag", bits.Len64(committed-m.Probe.Applied)) // each halving is a milestone

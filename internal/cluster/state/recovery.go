@@ -179,6 +179,9 @@ type Recovery struct {
 	Generation int64
 	Size       int
 	Version    string
+	// PeerScheme is "http" or "https" for the new cluster's peer URLs. Its IDs derive from them, so a later edit of
+	// spec.tls.mode must not change them. It is empty in records of earlier releases, which follow the spec.
+	PeerScheme string
 	// Finished reports whether the new cluster serves.
 	Finished bool
 	// TakeOver is the progress of a restore that takes over a running etcd.

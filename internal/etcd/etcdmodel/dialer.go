@@ -28,8 +28,8 @@ const (
 type Call struct {
 	Target  etcd.Target
 	Method  Method
-	PeerURL string // of AddLearner
-	ID      uint64 // of Promote, Remove and MoveLeader
+	PeerURL string // of AddLearner and UpdatePeerURL
+	ID      uint64 // of Promote, Remove, MoveLeader and UpdatePeerURL
 	Minor   string // of EnableDowngrade
 	// Revision is the argument of Compact.
 	Revision int64

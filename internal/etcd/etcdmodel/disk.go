@@ -123,6 +123,7 @@ const (
 	entryAdd
 	entryPromote
 	entryRemove
+	entryUpdate
 )
 
 func (k entryKind) changesMembership() bool { return k >= entryAdd }
@@ -206,7 +207,7 @@ func (v *view) apply(e *entry, maxLearners int) {
 		v.downgrade = e.minor
 	case entryPublish:
 		v.replace(e.member.id, func(m *listed) { m.name, m.clientURL = e.member.name, e.member.clientURL })
-	case entryAdd, entryPromote, entryRemove:
+	case entryAdd, entryPromote, entryRemove, entryUpdate:
 		if e.err = v.validate(e, maxLearners); e.err == nil {
 			v.change(e)
 		}
@@ -225,6 +226,8 @@ func (v *view) change(e *entry) {
 		v.members = slices.Insert(slices.Clone(v.members), at, e.member)
 	case entryPromote:
 		v.replace(e.member.id, func(m *listed) { m.learner = false })
+	case entryUpdate:
+		v.replace(e.member.id, func(m *listed) { m.peerURL = e.member.peerURL })
 	case entryRemove:
 		v.members = slices.DeleteFunc(slices.Clone(v.members), func(m listed) bool { return m.id == e.member.id })
 		v.removed = append(slices.Clip(v.removed), e.member.id)

@@ -48,7 +48,7 @@ func (v *view) validate(e *entry, maxLearners int) error {
 		if !known.learner {
 			return errNotALearner
 		}
-	case entryRemove:
+	case entryRemove, entryUpdate:
 		if !exists {
 			return errMemberNotFound
 		}

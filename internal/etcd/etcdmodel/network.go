@@ -26,7 +26,7 @@ func (m *Model) Unreachable(podUID string, unreachable bool) { m.unreachable[pod
 
 // linked reports whether two processes of one cluster can speak to each other over the network.
 func (m *Model) linked(a, b *process) bool {
-	return a != b && a.disk.cluster == b.disk.cluster && !a.shadowed && !b.shadowed &&
+	return a != b && a.disk.cluster == b.disk.cluster && !a.shadowed && !b.shadowed && (a.dials(b) || b.dials(a)) &&
 		!m.isolated[a.cfg.PodUID] && !m.isolated[b.cfg.PodUID] && !m.separated[[2]string{a.cfg.PodUID, b.cfg.PodUID}]
 }
 

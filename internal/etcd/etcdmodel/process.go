@@ -15,6 +15,8 @@ type ProcessConfig struct {
 	// PeerURL and ClientURL are --initial-advertise-peer-urls and --advertise-client-urls.
 	PeerURL   string
 	ClientURL string
+	// NoCertificates means that it cannot dial https peers.
+	NoCertificates bool
 	// InitialCluster and Existing are --initial-cluster ("name=url,name=url") and --initial-cluster-state; Token is
 	// --initial-cluster-token. They are ignored when the data directory holds a write-ahead log.
 	InitialCluster string
@@ -39,6 +41,8 @@ type ProcessState struct {
 	Learner   bool
 	// ListedSelf reports whether the process finds itself in the member list that it has applied.
 	ListedSelf bool
+	// ListedURL is its own peer URL in that list.
+	ListedURL string
 }
 
 type process struct {
@@ -107,6 +111,7 @@ func (p *process) state() ProcessState {
 	if s.Running {
 		self, listedSelf := p.disk.view.find(p.disk.member)
 		s.Ready, s.Leader, s.Learner, s.ListedSelf = p.ready, p.lead, self.learner, listedSelf
+		s.ListedURL = self.peerURL
 	}
 	return s
 }

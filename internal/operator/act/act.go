@@ -82,7 +82,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step
 		}
 		clearAway(ctx, w, c, s.ID)
 		return nil
-	case plan.AddLearner, plan.MoveLeader, plan.EnableDowngrade, plan.CancelDowngrade:
+	case plan.AddLearner, plan.UpdatePeerURL, plan.MoveLeader, plan.EnableDowngrade, plan.CancelDowngrade:
 		return e.membership(ctx, c, step)
 	case plan.DisarmAlarm:
 		return e.disarm(ctx, c, s)

@@ -34,12 +34,13 @@ func everyStep() []plan.Step {
 		plan.KeepFormerVolumes{}, plan.LiftFence{},
 		plan.MarkVoter{}, plan.MoveLeader{}, plan.PatchPod{}, plan.Promote{}, plan.PruneTrust{},
 		plan.PublishCertificate{}, plan.PublishTrust{}, plan.RecordCopies{}, plan.RecordFence{}, plan.RecordFinalCopy{},
+		plan.RecordPeerURL{},
 		plan.RecordPlacement{}, plan.RecordRetired{}, plan.RecordSalvaged{},
 		plan.RecordSizeInSpec{}, plan.RecordSnapshots{}, plan.RecordSurge{}, plan.RecordVersion{}, plan.RecordVolumeVersion{},
 		plan.RefreshCertificates{}, plan.RemoveMember{}, plan.RequestCertificates{}, plan.ResizePod{}, plan.ResizeVolumes{},
 		plan.RestartBootstrap{}, plan.RestoreLatch{}, plan.Resume{}, plan.Retire{}, plan.Salvage{}, plan.Seal{},
 		plan.SetAuthority{Change: plan.BeginRotation}, plan.StartMembers{}, plan.SwitchCluster{}, plan.SwitchVersion{},
-		plan.TrimLaunched{}, plan.UpdateStart{},
+		plan.TrimLaunched{}, plan.UpdatePeerURL{}, plan.UpdateStart{},
 	}
 }
 

@@ -167,6 +167,9 @@ func usable(ctx context.Context, w *writer, l plan.Launch) error {
 	if v.UID != l.VolumeUID || v.Retired || v.Terminating || v.Rebound() {
 		return fmt.Errorf("PVC %s: %w", l.Volume, errChanged)
 	}
+	if state.SecureURL(v.PeerURL) && state.PlainURL(l.Incarnation.PeerURL) {
+		return fmt.Errorf("the peer URL that PVC %s records: %w", l.Volume, errChanged)
+	}
 	if state.Lineage(latch.Token) != state.Lineage(v.Token) {
 		return fmt.Errorf("PVC %s belongs to a cluster that was replaced: %w", v.Name, errChanged)
 	}

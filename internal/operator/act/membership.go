@@ -32,6 +32,8 @@ func (e *Executor) membership(ctx context.Context, c *state.Cluster, step plan.S
 		err = e.addLearner(ctx, c, asked, s)
 	case plan.Promote:
 		err = e.promote(ctx, c, asked, s)
+	case plan.UpdatePeerURL:
+		err = asked.UpdatePeerURL(ctx, s.ID, s.PeerURL)
 	case plan.MoveLeader:
 		err = asked.MoveLeader(ctx, s.ToID)
 	case plan.RemoveMember:

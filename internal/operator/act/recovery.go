@@ -70,7 +70,7 @@ func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluste
 	record, err := resources.RecoveryRecord(w.cluster, state.Recovery{
 		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
 		From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
-		Generation: generation, Size: s.Size, Version: s.Version,
+		Generation: generation, Size: s.Size, Version: s.Version, PeerScheme: resources.PeerScheme(w.cluster),
 	})
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ type answers struct {
 func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	return etcd.Target{
 		Cluster:    c.Namespace + "/" + c.Name,
-		TLS:        resources.SpeaksTLS(c),
+		TLS:        resources.SpeaksTLS(c) && p.HasCertificates(),
 		PodUID:     string(p.UID),
 		Address:    net.JoinHostPort(p.IP, fmt.Sprint(resources.ClientPort)),
 		ServerName: resources.PeerHost(c.Namespace, c.Name, p.Slot),

@@ -90,7 +90,7 @@ func membersOfList(c *state.Cluster, list []etcd.Member) {
 		}
 		c.Members = append(c.Members, state.Member{
 			Slot: slot, Name: resources.MemberName(c.Object.Name, slot), ID: l.ID,
-			Listed: true, Learner: l.Learner, Started: l.Started(),
+			Listed: true, PeerURL: l.PeerURLs[0], Learner: l.Learner, Started: l.Started(),
 		})
 	}
 }

@@ -228,7 +228,13 @@ func TestJoinMakesWhatTheBuilderMakes(t *testing.T) {
 			c, o, a := read(b())
 			join(c, o, a)
 			c.Assess()
-			if diff := cmp.Diff(b().Build(), c); diff != "" {
+			want := b().Build()
+			for i, m := range want.Members {
+				if m.Listed && want.Formed() {
+					want.Members[i].PeerURL = statetest.PeerURL(m.Slot)
+				}
+			}
+			if diff := cmp.Diff(want, c); diff != "" {
 				t.Errorf("joined (-built +joined):\n%s", diff)
 			}
 		})

@@ -22,6 +22,7 @@ const handshakeTimeout = time.Second
 type served map[types.UID]state.Serves
 
 // readServed finds out which certificates the members serve. Only a new connection proves that a renewal has arrived.
+// A member that still listens on http for its peers is not asked, because it is about to be restarted.
 func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 	if c.TLS == nil {
 		return
@@ -34,7 +35,7 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 	var wg sync.WaitGroup
 	for i := range c.Members {
 		m := &c.Members[i]
-		if m.Pod == nil || !m.Pod.Running || m.Pod.IP == "" {
+		if m.Pod == nil || !m.Pod.Running || m.Pod.IP == "" || state.PlainURL(m.Pod.PeerURL) {
 			continue
 		}
 		m.Serves = last[m.Pod.UID]

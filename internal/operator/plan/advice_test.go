@@ -154,9 +154,9 @@ func TestLostRecordsAreRestored(t *testing.T) {
 			statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{} }),
 			[]string{"Recreate it without storage.ephemeral", "which keeps their data"}, deletes,
 		},
-		"a cluster is created again for another tls.mode, which cannot be edited": {
+		"a cluster is created again without TLS": {
 			formed(3)().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.Mode = new(v1alpha1.TLSDisabled) }),
-			[]string{"kubectl delete --cascade=orphan", "recreate it without tls.mode Disabled"}, []string{"set tls.mode"},
+			[]string{"Set another tls.mode", "tls.plainClients"}, deletes,
 		},
 	}.run(t)
 }

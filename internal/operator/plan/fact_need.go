@@ -34,11 +34,13 @@ type need struct {
 	// unreachable means that the change also makes the member reachable again, so it does not wait for the member's
 	// health.
 	unreachable bool
+	// peerURL means that etcd must list the member with https before it is restarted.
+	peerURL bool
 }
 
 // changeSources each report one reason why a voter must change. To add a reason, add a function here.
 var changeSources = []func(*state.Cluster, state.Member) need{
-	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed,
+	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed,
 }
 
 // needOf is the most disruptive change that any source requires of the member. The first one wins a tie.
@@ -72,12 +74,13 @@ func keepingData(c *state.Cluster, n need) need {
 	return n
 }
 
-// turn orders members for a change: unhealthy ones first, then those that would reject a restarted peer, then from the
-// highest slot down, with the leader last.
+// turn orders members for a change: unhealthy ones first, then those that would reject a restarted peer or cannot be
+// dialed, then from the highest slot down, with the leader last.
 func turn(c *state.Cluster, a, b state.Member) int {
 	return cmp.Or(
 		cmp.Compare(rank(a.Health == state.Healthy), rank(b.Health == state.Healthy)),
 		cmp.Compare(rank(!rejectsJoiners(c, a)), rank(!rejectsJoiners(c, b))),
+		cmp.Compare(rank(!undialable(a)), rank(!undialable(b))),
 		leaderLast(c, a, b),
 	)
 }
@@ -90,6 +93,9 @@ func leaderLast(c *state.Cluster, a, b state.Member) int {
 // trustNeed restarts members whose process has an outdated CA bundle, because etcd reads CA files only on startup. A
 // member that would not survive a restart is replaced on request.
 func trustNeed(c *state.Cluster, m state.Member) need {
+	if n := enablingTLSNeed(c, m); n.how != untouched {
+		return n
+	}
 	if m.Pod == nil || !c.TLS.Outdated(*m.Pod) {
 		return need{}
 	}
@@ -101,6 +107,35 @@ func trustNeed(c *state.Cluster, m state.Member) need {
 		n.how = moved
 	}
 	return n
+}
+
+// enablingTLSNeed restarts a member that has no certificates yet, or that does not listen on its new peer URL yet.
+func enablingTLSNeed(c *state.Cluster, m state.Member) need {
+	n := need{how: recreated, activity: v1alpha1.ReasonEnablingTLS}
+	switch {
+	case c.TLS == nil || m.Pod == nil:
+		return need{}
+	case undialable(m):
+		n.why = "its peer URL was changed to https"
+	case m.Pod.HasCertificates():
+		return need{}
+	case resources.AcceptsPlainClients(c.Object):
+		n.why = "it must load certificates to accept https"
+	default:
+		n.why = "it must load certificates to accept https instead of http (spec.tls.plainClients keeps both)"
+	}
+	return n
+}
+
+// peerURLNeed changes the peer URL of a member to https. An ephemeral member is replaced by one that joins with https.
+func peerURLNeed(c *state.Cluster, m state.Member) need {
+	// Invariant: no peer URL is changed to https while a member runs without the certificates to dial it.
+	if !state.PlainURL(m.PeerURL) || !c.AllHaveCertificates() {
+		return need{}
+	}
+	return need{
+		how: recreated, activity: v1alpha1.ReasonEnablingTLS, peerURL: true, why: "its peer traffic is not encrypted yet",
+	}
 }
 
 // templateNeed is the change that the spec requires of a member. The spec is compared with what was last applied to the

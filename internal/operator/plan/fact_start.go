@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,7 +15,7 @@ func incarnation(c *state.Cluster, m state.Member) state.Incarnation {
 		Slot:      m.Slot,
 		MemberID:  m.ID,
 		ClusterID: c.Etcd.ClusterID,
-		PeerURL:   resources.PeerURL(c.Object, m.Slot),
+		PeerURL:   peerURL(c, m),
 		Version:   versionFor(c, m),
 		Surge:     m.Surge() || dataMissing(c, m) && m.Learner && m.Slot >= c.Replicas(),
 	}
@@ -56,7 +57,7 @@ func setSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 // bootstrapped reports whether the member is one of those that the bootstrap started, not one that joined later.
 func bootstrapped(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Token != "" &&
-		state.BootstrapMemberID(resources.PeerURL(c.Object, m.Slot), c.Latch.Token) == m.ID
+		state.BootstrapMemberID(resources.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
 }
 
 // comparedSize is the database size, in bytes, up to which a member compares its data with its peers' on startup. It is
@@ -94,7 +95,7 @@ func start(c *state.Cluster, m state.Member) state.Start {
 func initialMember(c *state.Cluster, m state.Member) state.InitialMember {
 	return state.InitialMember{
 		Name:    m.Name,
-		PeerURL: resources.PeerURL(c.Object, m.Slot),
+		PeerURL: cmp.Or(m.PeerURL, peerURL(c, m)),
 	}
 }
 

@@ -42,7 +42,7 @@ var rules = []rule{
 	{"stray volumes", strayVolumes},     // an ephemeral cluster would take over data that was promised to be kept
 	{"ownership", ownership},            // objects with its names have another owner or cannot be read
 	{"invalid spec", invalidSpec},       // no member is created from it
-	{"change of TLS", tlsModeChanged},   // the peer URLs stored in the data would change
+	{"change of TLS", tlsModeChanged},   // there is no way back to plain text
 	{"keep services and records", keep}, // harmless, and the seals must never wait
 	{"volume growth", volumeGrowth},     // a full volume may be what everything else waits for
 

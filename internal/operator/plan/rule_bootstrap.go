@@ -81,7 +81,7 @@ func restoreLatch(w *walk) {
 }
 
 func latchOf(c *state.Cluster, o origin, version string) state.Latch {
-	return resources.NewLatch(c.Object, o.generation, o.token, o.size, version)
+	return resources.NewLatchWith(c.Object, o.generation, o.token, o.size, version, bootstrappedWithTLS(c, o))
 }
 
 // form starts the members of the latch and watches them become quorate.

@@ -215,7 +215,7 @@ func (w *walk) refresh() {
 		if m.Pod.Certificates != revision {
 			w.ensure(RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
 		}
-		if m.Pod.Ready && !t.Served(m) {
+		if m.Pod.Ready && !t.Served(m) && !state.PlainURL(m.Pod.PeerURL) {
 			waiting = append(waiting, m.Name)
 			reached = reached || m.Probe.Answered
 		}

@@ -28,6 +28,8 @@ func changeMembers(w *walk) {
 	case len(c.Voters()) > c.Replicas():
 	case n.how == patched:
 		w.patchPod(m, n.activity, n.why)
+	case n.how == recreated && n.peerURL:
+		w.updatePeerURL(m, n.activity, n.why)
 	case n.how == recreated:
 		w.restart(m, n.activity, n.why)
 	case n.unreachable && m.Health != state.Healthy && len(c.Voters()) > 1:

@@ -109,39 +109,14 @@ func invalidSpec(w *walk) {
 	}
 }
 
-// tlsModeChanged refuses to run data that was created with TLS without it, and vice versa. The peer URLs, from which
-// the member IDs are derived, would change.
+// tlsModeChanged refuses to go back to plain text. The API server rejects that edit, but not a recreated EtcdCluster.
 func tlsModeChanged(w *walk) {
-	c := w.c
-	recorded := ""
-	if c.Latch != nil {
-		recorded = c.Latch.InitialCluster
-	}
-	for _, v := range c.Leftovers.Volumes {
-		if recorded == "" && !v.Retired {
-			recorded = v.PeerURL
-		}
-	}
-	for _, m := range c.Members {
-		switch {
-		case recorded != "":
-		case m.Volume != nil:
-			recorded = m.Volume.PeerURL
-		case m.Pod != nil:
-			recorded = m.Pod.InitialCluster
-		}
-	}
-	if recorded == "" || resources.RecordsTLS(recorded) == resources.SpeaksTLS(c.Object) {
+	if resources.SpeaksTLS(w.c.Object) || !usesTLS(w.c) {
 		return
 	}
-	made, again := "without", "with"
-	if resources.RecordsTLS(recorded) {
-		made, again = again, made
-	}
 	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonInvalidSpec, "tls.mode cannot be changed because this cluster was created "+made+" TLS",
-		"Delete the EtcdCluster with kubectl delete --cascade=orphan, which keeps its data, and recreate it "+again+
-			" tls.mode Disabled")
+	w.ask(v1alpha1.ReasonInvalidSpec, "tls.mode cannot be Disabled because this cluster already uses TLS, and its "+
+		"members cannot go back to plain text", "Set another tls.mode, and tls.plainClients: true if clients need http")
 	w.end()
 }
 
@@ -195,7 +170,7 @@ func authRequired(w *walk) {
 		return
 	}
 	do := "Run etcdctl auth disable --user=root:PASSWORD"
-	if t := w.c.TLS; t != nil {
+	if t := w.c.TLS; w.c.AllHaveCertificates() {
 		do = "Give the operator a client certificate for a user with the role root, or run" + strings.TrimPrefix(do, "Run")
 		if name := t.Certificates[state.OperatorCertificate].CommonName; name != "" {
 			do = fmt.Sprintf("To give it access, grant the role root to the user %q", name)

@@ -22,6 +22,9 @@ func keep(w *walk) {
 				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
 			})
 		}
+		if peerURLUnrecorded(m) {
+			w.ensure(RecordPeerURL{Volume: m.Volume.Name, PeerURL: m.PeerURL})
+		}
 		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
 			w.ensure(Adopt{Member: m.Name, PodUID: m.Pod.UID})
 		}

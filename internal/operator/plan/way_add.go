@@ -33,7 +33,7 @@ func (w *walk) addLearner(slot int, activity, want string) {
 	}
 	w.propose(membership, AddLearner{
 		Slot: slot, Name: resources.MemberName(c.Object.Name, slot),
-		PeerURL: resources.PeerURL(c.Object, slot),
+		PeerURL: joinerPeerURL(c, slot),
 	}, activity, want)
 	if w.d.Step == nil && !hasReason(w.d.Blocked, activity) {
 		w.wait(activity, want+". This is the next step")

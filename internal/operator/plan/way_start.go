@@ -55,6 +55,8 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 		return "its new image does not start in place, and admission may treat a new Pod differently"
 	case c.TLS.Outdated(*p) && startObstacle(c, m) == "" && (!c.Formed() || stopped):
 		return "it must load the new CA bundle"
+	case stopped && undialable(m) && startObstacle(c, m) == "":
+		return "it is not running, and its peer URL was changed to https"
 	case stopped && c.TLS.Remade(*p) && p.LastExit != nil && startObstacle(c, m) == "":
 		return "it is not running, and its CA bundle was recreated"
 	default:

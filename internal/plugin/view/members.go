@@ -167,7 +167,7 @@ func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 		}
 	}
 	for slot := range mostEndpoints {
-		if slices.Contains(obj.Status.Endpoints, resources.ClientURL(obj, slot)) {
+		if slices.Contains(obj.Status.Endpoints, resources.ClientURLWith(obj, slot, resources.ServesTLS(obj))) {
 			add(Member{Name: resources.MemberName(obj.Name, slot), Message: "its Pod and volume are both gone"})
 		}
 	}

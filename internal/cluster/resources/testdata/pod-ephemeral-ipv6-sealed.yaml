@@ -5,6 +5,7 @@ metadata:
     kubectl.kubernetes.io/default-container: etcd
     quorate.dev/applied: '{"version":"3.5.35","ephemeral":{"medium":"Memory","sizeLimit":"1Gi"}}'
     quorate.dev/certificates: 0123456789abcdef-fedcba9876543210
+    quorate.dev/cluster-id: 6f2761f463dc5ac6
     quorate.dev/flags: bd9f4ba400e55816
     quorate.dev/generation: "1"
     quorate.dev/initial-cluster: demo-2=https://demo-2.demo-peers.shop.svc:2380

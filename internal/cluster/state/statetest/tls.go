@@ -24,6 +24,30 @@ func (b *Builder) TLS() *Builder {
 // TLSFor is like TLS, with the given TLS settings in the spec.
 func (b *Builder) TLSFor(spec v1alpha1.TLSSpec) *Builder {
 	c := b.c
+	b.askForTLS(spec)
+	if c.Latch == nil && len(c.Members) == 0 {
+		return b
+	}
+	b.secure()
+	b.publishCertificates()
+	for i := range c.Members {
+		if c.Members[i].Pod != nil {
+			b.Load(c.Members[i].Slot)
+			b.Serve(c.Members[i].Slot)
+		}
+	}
+	return b
+}
+
+// EnableTLS changes the spec to mode Managed and publishes the certificates. The members stay in plain text.
+func (b *Builder) EnableTLS() *Builder {
+	b.askForTLS(v1alpha1.TLSSpec{})
+	b.publishCertificates()
+	return b
+}
+
+func (b *Builder) askForTLS(spec v1alpha1.TLSSpec) {
+	c := b.c
 	c.Object.Spec.TLS = &spec
 	c.TLS = &state.TLS{
 		Managed: true, Certificates: map[state.CertificateName]state.Certificate{}, Trusts: map[string]state.Trust{},
@@ -33,23 +57,15 @@ func (b *Builder) TLSFor(spec v1alpha1.TLSSpec) *Builder {
 			Secret: resources.CertificateSecretName(Name, name), Wanted: resources.CertificateRequest(c.Object, name, nil, 0),
 		}
 	}
-	if c.Latch == nil && len(c.Members) == 0 {
-		return b
-	}
-	b.secure()
+}
+
+func (b *Builder) publishCertificates() {
 	for _, side := range Sides() {
 		b.Record(side, func(a *state.Authority) {
-			*a = state.Authority{Exists: true, Recorded: true, Signer: b.CA(string(side) + " 1"), Since: c.Now}
+			*a = state.Authority{Exists: true, Recorded: true, Signer: b.CA(string(side) + " 1"), Since: b.c.Now}
 		})
 	}
 	b.Issue(state.CertificateNames()...).PublishTrust()
-	for i := range c.Members {
-		if c.Members[i].Pod != nil {
-			b.Load(c.Members[i].Slot)
-			b.Serve(c.Members[i].Slot)
-		}
-	}
-	return b
 }
 
 // Sides are the peer side and the client side.

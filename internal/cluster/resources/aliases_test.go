@@ -1,0 +1,107 @@
+package resources
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+func withAliases(names ...string) *v1alpha1.EtcdCluster {
+	return cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Aliases: names} })
+}
+
+func TestAnAliasIsInTheServerCertificate(t *testing.T) {
+	names := CertificateRequest(withAliases("old"), state.ServerCertificate, nil, 0).DNSNames
+	for _, want := range []string{"old", "old.shop", "old.shop.svc", "old.shop.svc.cluster.local"} {
+		if !slices.Contains(names, want) {
+			t.Errorf("%s is not among %q", want, names)
+		}
+	}
+}
+
+func TestAnAliasCannotBeOneOfTheClustersOwnServices(t *testing.T) {
+	c := withAliases("demo", "demo-client", "demo-peers", "demo-7")
+	if got, faults := Aliases(c), ValidateBeside(c); !slices.Equal(got, []string{"demo"}) || len(faults) != 3 {
+		t.Errorf("the aliases are %q, and the faults %q", got, faults)
+	}
+}
+
+func TestAForeignAliasMustSelectTheMembersAndTheirClientPort(t *testing.T) {
+	c := withAliases("old")
+	ports := func(target intstr.IntOrString) []corev1.ServicePort {
+		return []corev1.ServicePort{{Port: PeerPort}, {Port: ClientPort, TargetPort: target}}
+	}
+	selector, client := AliasTarget("demo")
+	for name, row := range map[string]struct {
+		spec corev1.ServiceSpec
+		want string
+	}{
+		"switched":              {corev1.ServiceSpec{Selector: selector, Ports: ports(client)}, ""},
+		"to the port by number": {corev1.ServiceSpec{Selector: selector, Ports: ports(intstr.FromInt32(ClientPort))}, ""},
+		"an old key is left": {
+			corev1.ServiceSpec{Selector: merged(selector, map[string]string{"app": "etcd"}), Ports: ports(client)},
+			`"path":"/spec/selector"`,
+		},
+		"another port name": {
+			corev1.ServiceSpec{Selector: selector, Ports: ports(intstr.FromString("etcd"))},
+			`"path":"/spec/ports/1/targetPort","value":"client"`,
+		},
+		"no selector":   {corev1.ServiceSpec{Ports: ports(client)}, "patch service old"},
+		"our DNS name":  {corev1.ServiceSpec{Type: "ExternalName", ExternalName: "demo-client.shop.svc.cluster.local"}, ""},
+		"external name": {corev1.ServiceSpec{Type: "ExternalName", ExternalName: "etcd.example.com"}, "delete service old"},
+	} {
+		// The cluster's label alone does not make it the operator's.
+		meta := metav1.ObjectMeta{Namespace: "shop", Name: "old", Labels: map[string]string{LabelCluster: "demo"}}
+		a := ParseAlias(c, &corev1.Service{ObjectMeta: meta, Spec: row.spec})
+		if !a.Foreign || !strings.Contains(a.Switch, row.want) || row.want == "" && a.Switch != "" {
+			t.Errorf("%s: got %+v, want a foreign alias with the command %q", name, a, row.want)
+		}
+	}
+	orphan := AliasService(c, "old")
+	orphan.OwnerReferences = nil
+	if ParseAlias(c, AliasService(c, "old")).Foreign || ParseAlias(c, orphan).Foreign {
+		t.Error("the operator's own Service counts as foreign")
+	}
+}
+
+func TestPlainClientsRestartsMembersOnlyWhereItHasAnEffect(t *testing.T) {
+	with := func(mode v1alpha1.TLSMode, plain *bool) string {
+		return Applied(cluster(func(c *v1alpha1.EtcdCluster) {
+			c.Spec.TLS = &v1alpha1.TLSSpec{Mode: &mode, PlainClients: plain}
+		}), "3.6.16")
+	}
+	before := Applied(cluster(), "3.6.16")
+	if with(v1alpha1.TLSManaged, new(false)) != before || with(v1alpha1.TLSDisabled, new(true)) != before {
+		t.Error("a setting without effect changes the Pod's record")
+	}
+	after := with(v1alpha1.TLSManaged, new(true))
+	for _, d := range []Difference{Compare(before, after), Compare(after, before)} {
+		if !slices.Equal(d.Recreate, []string{"tls.plainClients"}) {
+			t.Errorf("the difference is %+v", d)
+		}
+	}
+}
+
+func TestARecoveryKeepsItsIdentityWhenTLSIsEnabled(t *testing.T) {
+	plain := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)} })
+	r := state.Recovery{From: "a-1", To: "b-2", Generation: 2, Size: 1, Version: "3.6.16", PeerScheme: PeerScheme(plain)}
+	r.Loss.ID = LossID(r.Loss)
+	cm, err := RecoveryRecord(plain, r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	stored, err := ParseRecovery("demo", cm)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if before, after := RecoveredMember(plain, r), RecoveredMember(cluster(), *stored); before != after {
+		t.Errorf("the new member was %+v, and is now %+v", before, after)
+	}
+}

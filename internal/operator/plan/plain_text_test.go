@@ -1,0 +1,201 @@
+package plan_test
+
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// How far a member is in the change to TLS.
+const (
+	plainText = iota
+	withCertificates
+	urlChanged
+	urlRecorded
+	finished
+)
+
+func urlOf(slot int, tls bool) string {
+	return resources.PeerURLWith(statetest.Fresh().Build().Object, slot, tls)
+}
+
+// changing is a cluster that was created in plain text, and whose certificates are published. The leader is in slot 0,
+// and the budget already protects all voters.
+func changing(b *statetest.Builder, stages ...int) *state.Cluster {
+	c := b.EnableTLS().Build()
+	for slot, stage := range stages {
+		m := &c.Members[slot]
+		m.PeerURL, m.Pod.PeerURL = urlOf(slot, stage >= urlChanged), urlOf(slot, stage == finished)
+		if m.Volume != nil {
+			m.Volume.PeerURL = urlOf(slot, stage >= urlRecorded)
+		}
+		if stage >= withCertificates {
+			m.Pod.Trust, m.Pod.Certificates = c.TLS.Trust, c.TLS.Revision()
+		}
+	}
+	c.Disruption = &state.DisruptionBudget{MinAvailable: len(c.Voters()), Observed: true}
+	c.Etcd.LinksRead = true
+	for i := range c.Members {
+		c.Members[i].Links = map[uint64]bool{}
+		for _, peer := range c.Members {
+			c.Members[i].Links[peer.ID] = true
+		}
+	}
+	return c
+}
+
+func TestMembersChangeToTLSInTwoRounds(t *testing.T) {
+	three := func() *statetest.Builder { return statetest.Formed(3) }
+	for name, row := range map[string]struct {
+		cluster    *state.Cluster
+		step, wait string
+	}{
+		"certificates come first": {
+			changing(three(), plainText, plainText, plainText), "delete Pod demo-2", "spec.tls.plainClients keeps both",
+		},
+		"no URL changes while a member has no certificates": {
+			changing(three(), withCertificates, plainText, withCertificates), "delete Pod demo-1", "must load certificates",
+		},
+		"then a URL changes": {
+			changing(three(), withCertificates, withCertificates, withCertificates),
+			"change the peer URL of demo-2 to https", "is not encrypted yet; then demo-0, demo-1",
+		},
+		"that member restarts before any other": {
+			changing(three(), withCertificates, urlRecorded, withCertificates), "delete Pod demo-1", "was changed to https",
+		},
+		"the leader hands over first": {
+			changing(three(), withCertificates, finished, finished), "transfer leadership from demo-0", "is not encrypted yet",
+		},
+		"no URL changes while a member is down": {
+			changing(three().Crash(1), withCertificates, withCertificates, withCertificates), "", "First, it must be healthy",
+		},
+		"the only member restarts before another is added": {
+			changing(statetest.Formed(1).Replicas(3), urlRecorded), "delete Pod demo-0", "was changed to https",
+		},
+		"an ephemeral member is replaced": {
+			changing(statetest.Ephemeral(3), withCertificates, withCertificates, withCertificates),
+			"add demo-3 as a learner", "will be replaced by a new member because its peer traffic",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			d, step := plan.Next(row.cluster), ""
+			if d.Step != nil {
+				step = d.Step.String()
+			}
+			if !strings.HasPrefix(step, row.step) || row.step == "" && step != "" {
+				t.Errorf("the step is %q, want %q", step, row.step)
+			}
+			if !slices.ContainsFunc(d.Blocked, func(b plan.Blocked) bool {
+				return b.Reason == v1alpha1.ReasonEnablingTLS && strings.Contains(b.Message, row.wait)
+			}) {
+				t.Errorf("it waits for %q, want EnablingTLS with %q", heard(d.Blocked), row.wait)
+			}
+		})
+	}
+}
+
+func TestNoPeerURLChangesWhileThereIsALearner(t *testing.T) {
+	c := changing(statetest.Formed(4).Replicas(5), withCertificates, withCertificates, withCertificates, finished)
+	c.Members[3].Learner = true
+	d := plan.Next(c)
+	if _, updates := d.Step.(plan.UpdatePeerURL); updates || !strings.Contains(strings.Join(heard(d.Blocked), " "),
+		"First, learner demo-3 must be promoted or removed") {
+		t.Errorf("the step is %v, and it waits for %q", d.Step, heard(d.Blocked))
+	}
+}
+
+func TestANewMemberUsesHTTPSOnceAllCanDialIt(t *testing.T) {
+	for stage, tls := range map[int]bool{plainText: false, withCertificates: true} {
+		c := changing(statetest.Formed(3).Replicas(5), withCertificates, stage, withCertificates)
+		if add, _ := plan.Next(c).Step.(plan.AddLearner); add.PeerURL != urlOf(3, tls) {
+			t.Errorf("next to a member in stage %d, the learner gets %q, want %s", stage, add.PeerURL, urlOf(3, tls))
+		}
+	}
+}
+
+func TestAMemberListensOnTheURLThatItsPeersDial(t *testing.T) {
+	for name, row := range map[string]struct {
+		stage       int
+		listed, tls bool
+	}{
+		"listed with http":                   {plainText, true, false},
+		"listed with https, not recorded":    {urlChanged, true, true},
+		"without a list, recorded with http": {withCertificates, false, false},
+		"without a list, recorded":           {urlRecorded, false, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := changing(statetest.Formed(3), withCertificates, withCertificates, row.stage)
+			m := &c.Members[2]
+			m.Pod, m.Probe, m.Health = nil, state.Probe{}, state.Unhealthy
+			if !row.listed {
+				c.Etcd.Listed, m.Listed, m.PeerURL = false, false, ""
+			}
+			d := plan.Next(c)
+			s, starts := d.Step.(plan.StartMembers)
+			if !starts {
+				t.Fatalf("the step is %v", d.Step)
+			}
+			scheme, _, _ := strings.Cut(urlOf(2, row.tls), ":")
+			flags := resources.Flags(c.Object, s.Members[0].Incarnation, s.Members[0].Start)
+			if !slices.Contains(flags, "--listen-peer-urls="+scheme+"://0.0.0.0:2380") || s.Members[0].Start.Trust == "" {
+				t.Errorf("it starts with %q, want certificates and a peer listener on %s", flags, scheme)
+			}
+			record := plan.RecordPeerURL{Volume: m.Volume.Name, PeerURL: urlOf(2, true)}
+			if got := d.Proposes(record); got != (row.stage == urlChanged) {
+				t.Errorf("the URL is recorded: %t", got)
+			}
+		})
+	}
+}
+
+func TestALostLatchKeepsTheClusterIDFromBeforeTLS(t *testing.T) {
+	for name, b := range map[string]*statetest.Builder{"volumes": statetest.Formed(3), "Pods": statetest.Ephemeral(3)} {
+		c := changing(b, finished, finished, finished)
+		want := c.Latch.ClusterID
+		c.Latch = nil
+		for _, m := range c.Members {
+			if m.Volume == nil {
+				m.Pod.ClusterID = want
+			}
+		}
+		if s, _ := plan.Next(c).Step.(plan.RestoreLatch); s.Latch.ClusterID != want {
+			t.Errorf("from the %s, the latch gets the cluster ID %x, want %x", name, s.Latch.ClusterID, want)
+		}
+	}
+}
+
+func TestThereIsNoWayBackOnceAMemberUsesTLS(t *testing.T) {
+	c := changing(statetest.Formed(3), plainText, plainText, withCertificates)
+	c.Object.Spec.TLS, c.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}, nil
+	d := plan.Next(c)
+	if why := blockedDiffer([]string{"InvalidSpec: cannot go back to plain text"}, d.Blocked); why != "" || d.Step != nil {
+		t.Errorf("the step is %v, and %s", d.Step, why)
+	}
+}
+
+func TestAliasesAndPlainClientsBlockNothing(t *testing.T) {
+	b := statetest.Formed(3).TLSFor(v1alpha1.TLSSpec{PlainClients: new(true)})
+	c := b.Build()
+	for _, m := range c.Members {
+		m.Pod.Applied = resources.Applied(c.Object, statetest.Version)
+	}
+	c.Etcd.AuthenticationOff = true
+	c.Aliases = []state.Alias{{Name: "free"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
+	d := plan.Next(c)
+	var troubles []string
+	for _, trouble := range d.Troubles {
+		troubles = append(troubles, trouble.Cause.Reason+" "+trouble.About)
+	}
+	if d.Step != nil || len(d.Blocked) > 0 || !slices.Equal(troubles, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
+		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Blocked), troubles)
+	}
+	if s, _ := ensureLike(d, plan.ApplyServices{}).(plan.ApplyServices); !slices.Equal(s.Aliases, []string{"free"}) {
+		t.Errorf("it keeps Services for %q, want only the name that is free", s.Aliases)
+	}
+}

@@ -1,0 +1,38 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// updatePeerURL changes a voter's peer URL to https, after which enablingTLSNeed restarts it. Invariant: the cluster
+// can do without the member, as for a restart; it is the only member that cannot be dialed; and there is no learner,
+// whose member list would become outdated.
+func (w *walk) updatePeerURL(m state.Member, activity, why string) {
+	if first := beforePeerURL(w.c, m); first != "" {
+		w.wait(activity, fmt.Sprintf("%s will be restarted because %s. First, %s", m.Name, why, first))
+		return
+	}
+	if w.mayInterrupt(m, activity, why) {
+		step := UpdatePeerURL{Name: m.Name, ID: m.ID, PeerURL: resources.PeerURL(w.c.Object, m.Slot)}
+		w.propose(membership, step, activity, why)
+	}
+}
+
+// beforePeerURL says what must happen before the member's peer URL is changed; empty if nothing must.
+func beforePeerURL(c *state.Cluster, m state.Member) string {
+	if l := c.Learner(); l != nil {
+		return "learner " + l.Name + " must be promoted or removed"
+	}
+	if m.Health != state.Healthy {
+		return "it must be healthy"
+	}
+	for _, other := range c.Members {
+		if undialable(other) || peerURLUnrecorded(other) {
+			return other.Name + " must finish its change to TLS"
+		}
+	}
+	return ""
+}
