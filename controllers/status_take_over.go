@@ -43,12 +43,9 @@ func takeOverStatus(c *state.Cluster, blocked []plan.Blocked) *v1alpha1.TakeOver
 }
 
 // showsCopy reports whether the status shows the final copy. Scripts stop the source when it does, so a canceled move
-// shows it only while the source is down, when it may be all that is left.
+// never does.
 func showsCopy(c *state.Cluster, r *state.Recovery) bool {
-	if c.Canceled(r) {
-		return !r.TakeOver.Lifted && c.Source != nil && c.Source.Err != ""
-	}
-	return r != c.Underway() || plan.AwaitsStop(c, r)
+	return r != c.Underway() && !c.Canceled(r) || plan.AwaitsStop(c, r)
 }
 
 func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {

@@ -51,7 +51,10 @@ func RecordTakeOver(cm *corev1.ConfigMap, t state.TakeOver) {
 // Invariant: the Pod can set the fence only once the consent is on record, and only at the cluster of the trial copy.
 func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
 	urls := r.Restore.Adopt.Endpoints
-	flags := []string{"--pod=" + c.Namespace + "/" + pod, "--owner-uid=" + string(c.UID)}
+	flags := []string{
+		"--pod=" + c.Namespace + "/" + pod, "--owner-uid=" + string(c.UID),
+		fmt.Sprint("--volume-size=", new(StorageSize(c)).Value()),
+	}
 	if trial := r.TakeOver.Trial; trial != nil {
 		urls, flags = r.SourceURLs(), append(flags, "--take-over="+FormatID(trial.ClusterID), "--tried")
 	}

@@ -31,6 +31,9 @@ type TakeOver struct {
 	// Canceled says why the move was canceled, and Lifted whether the fence has been lifted since.
 	Canceled string `json:"canceled,omitempty"`
 	Lifted   bool   `json:"lifted,omitempty"`
+	// Intact reports whether the source still had the fence after the move was canceled, and so all data before it. Its
+	// ID proves nothing: a source that lost its volumes comes back empty with the same one.
+	Intact bool `json:"intact,omitempty"`
 }
 
 // Trial is the result of a trial copy.
@@ -153,7 +156,7 @@ func (c *Cluster) Adoption() *Recovery {
 
 // AwaitsFirstMember reports whether the latch has switched to the copy of r, but no Pod has been created for it yet.
 func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
-	return r.Adopts() && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
+	return r.Adopts() && r.TakeOver.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
 }
 
 // MaxPause is how long the source may stay fenced.

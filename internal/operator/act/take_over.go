@@ -39,6 +39,10 @@ func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, st
 			Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version(),
 		})
 	case plan.LiftFence:
+		if s.Intact && !t.Intact {
+			t.Intact = true // lifting the fence destroys the proof, so that waits for the next reconcile
+			break
+		}
 		if err := e.lift(ctx, c, r); err != nil {
 			return err
 		}

@@ -21,8 +21,8 @@ import (
 )
 
 const (
-	// askTimeout bounds a question to the source. askInPause applies while clients wait: a source that is being stopped
-	// has no quorum, and does not respond.
+	// askTimeout bounds a question to the source. askInPause applies after the copy, when it could delay the switch:
+	// a source that is being stopped has no quorum, and does not respond.
 	askTimeout = 5 * time.Second
 	askInPause = time.Second
 	// returnInterval is the shortest time between two checks whether a source that was replaced runs again.
@@ -102,7 +102,7 @@ func (s *sourceReader) readForNextStep(ctx context.Context) error {
 	case t.Copy != nil && s.r.Volume != nil && s.r.Volume.Started:
 		s.askBehindFence(ctx)
 	case t.FencedAt.IsZero() && s.r.Salvage != nil && s.r.Salvage.Report == nil:
-		s.ask(ctx, askInPause)
+		s.ask(ctx, askTimeout)
 	}
 	return nil
 }

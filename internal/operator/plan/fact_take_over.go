@@ -145,11 +145,11 @@ func specChanged(c *state.Cluster, r *state.Recovery) bool {
 		salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c)
 }
 
-// overdue reports whether maxPause is over. If the operator has not seen the fence, a Pod that fails may still have set
-// it, so the time then counts from the Pod's creation.
+// overdue reports whether maxPause is over. While the Pod fails or the source cannot be asked, there may be a fence
+// that the operator has not seen, so the time then counts from the Pod's creation.
 func overdue(c *state.Cluster, r *state.Recovery) bool {
 	deadline := c.PauseDeadline(r)
-	if s := r.Salvage; deadline.IsZero() && s != nil && s.Failure != "" {
+	if s := r.Salvage; deadline.IsZero() && s != nil && (s.Failure != "" || sourceOf(c).Err != "") {
 		deadline = s.Created.Add(c.MaxPause())
 	}
 	return !deadline.IsZero() && !c.Now.Before(deadline)
@@ -182,6 +182,10 @@ func copyOutdated(c *state.Cluster, r *state.Recovery) string {
 
 func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
 	switch a := source.Answer; {
+	case a != nil && len(a.Alarms) > 0: // before etcd 3.6, NOSPACE lets deletions pass the fence
+		return "the source has raised the alarm " + a.Alarms[0].Type
+	case a != nil && a.Revision < copied.Revision:
+		return "the source has come back with less data than the copy has"
 	case source.Revision > copied.Revision, a != nil && (!a.Fenced || a.Revision != copied.Revision):
 		return "someone else lifted the fence, so the copy may lack writes"
 	case a != nil && a.AuthRevision != copied.AuthRevision:

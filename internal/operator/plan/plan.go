@@ -121,6 +121,9 @@ func Rules() []string {
 // protects more voters if a rule announced that a member is about to be stopped or promoted (walk.announce,
 // walk.promoting).
 func (w *walk) finish() {
+	if w.rule != "recovery" { // it ends the walk for as long as a move may have a fence
+		w.reportUnattendedFence()
+	}
 	w.joinBackground()
 	w.rule = "disruption budget"
 	w.budget()

@@ -27,7 +27,11 @@ type (
 	// conditional write to the same object, so only one of the two can succeed.
 	CancelTakeOver struct{ Record, Why string }
 	// LiftFence lets the source of a canceled move accept writes again.
-	LiftFence struct{ Record string }
+	LiftFence struct {
+		Record string
+		// Intact means that the source still has its data, as the fence proves. That is recorded first.
+		Intact bool
+	}
 )
 
 func (BeginTakeOver) String() string   { return "stop all writes to the source and copy it" }

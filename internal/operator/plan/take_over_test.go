@@ -126,7 +126,9 @@ func canceled() move {
 }
 
 func lifted() move {
-	return canceled().and(func(c *state.Cluster, r *state.Recovery) { r.TakeOver.Lifted, c.Source.Answer.Fenced = true, false })
+	return canceled().and(func(c *state.Cluster, r *state.Recovery) {
+		r.TakeOver.Lifted, r.TakeOver.Intact, c.Source.Answer.Fenced = true, true, false
+	})
 }
 
 func switchedOver() move {
@@ -259,6 +261,10 @@ func TestAMoveFencesCopiesAndSwitches(t *testing.T) {
 			}),
 			step: switchTo,
 		},
+		"and so do writes that it has accepted": {
+			cluster: switchedOver().source(func(s *state.Source) { s.Revision++ }).Builder,
+			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
+		},
 		"a source that is back holds the first member": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Answering = []string{oldMember} }).Builder,
 			blocked: []string{"StopSource: has come back"},
@@ -291,7 +297,10 @@ func TestAMoveIsCanceled(t *testing.T) {
 		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Authentication = "AllRights"
 		}),
-		"spec.tls or": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Fence++ }),
+		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Fence++ }),
+		"with less data":           copied().source(func(s *state.Source) { s.Answer = &state.SourceAnswer{Revision: 1} }),
+		"raised the alarm NOSPACE": copied().silent().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
+		"did not finish within":    consented().running().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }).after(time.Hour),
 		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.TakeOver.Canceled = "for an earlier reason"
 		}),
@@ -311,7 +320,15 @@ func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
 			cluster: canceled().running().Builder, blocked: []string{"TakingOver: the fence is lifted once Pod"},
 			ensures: []plan.Step{plan.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
 		},
-		"then the fence is lifted": {cluster: canceled().Builder, step: plan.LiftFence{Record: r.Object}},
+		"then the fence is lifted": {cluster: canceled().Builder, step: plan.LiftFence{Record: r.Object, Intact: true}},
+		"a source without the fence may have lost its data, whatever its revision": {
+			cluster: canceled().source(func(s *state.Source) { s.Answer.Fenced, s.Answer.Revision = false, 99 }).Builder,
+			step:    plan.LiftFence{Record: r.Object},
+		},
+		"so the copy is kept, even without the consent": {
+			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Intact = false }).Builder,
+			blocked: []string{"TakeOverCanceled: PVC " + r.Volume.Name + " is kept"},
+		},
 		"the copy is kept while the source is down": {
 			cluster: canceled().source(func(s *state.Source) { s.Answer, s.Err = nil, "no route" }).Builder,
 			blocked: []string{"SourceStillFenced: cannot reach it: no route"},
@@ -332,6 +349,15 @@ func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
 			cluster: discarded().consent(nil).Builder, step: plan.GiveUpRestore{Record: r.Object, UID: r.UID},
 		},
 	}.run(t)
+}
+
+func TestAPausedMoveSaysThatItsFenceStays(t *testing.T) {
+	for want, m := range map[int]move{0: tried(), 1: fenced()} {
+		d := plan.Next(m.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }).Build())
+		if len(d.Troubles) != want || want > 0 && d.Troubles[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
+			t.Errorf("want %d reports of the fence, got %+v", want, d.Troubles)
+		}
+	}
 }
 
 func TestSpecAdoptNeverChangesAClusterWithData(t *testing.T) {

@@ -179,10 +179,22 @@ func (w *walk) askToStop(deadline time.Time, otherwise string) {
 // holdFirstMember keeps the first member from starting if the source has come back since the switch.
 // Invariant: no new member starts while an old one answers.
 func (w *walk) holdFirstMember(r *state.Recovery) {
-	if w.c.AwaitsFirstMember(r) && len(sourceOf(w.c).Answering) > 0 {
-		w.askToStop(time.Time{}, "It has come back after the switch, so the move can no longer be canceled")
-		w.end()
+	switch c := w.c; {
+	case !c.AwaitsFirstMember(r):
+		return
+	case sourceOf(c).Revision > r.TakeOver.Copy.Revision && c.Object.Spec.Adopt != nil:
+		w.blockWith(reasons.Trouble{
+			Cause: reasons.TakeOverRefused,
+			What:  "no member starts: the source has come back after the switch, and has accepted writes that the copy lacks",
+			Do: "Keep using the source, and move it into an EtcdCluster with another name. To discard those writes " +
+				"instead, stop the source and remove spec.adopt",
+		})
+	case len(sourceOf(c).Answering) > 0:
+		w.askToStop(time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
+	default:
+		return
 	}
+	w.end()
 }
 
 // undoTakeOver cleans up after a canceled move: the Pod, the fence, the copy, and the record once the consent is gone.
@@ -195,7 +207,8 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 	case r.Salvage != nil:
 		w.stopCopy(r.Salvage)
 	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
-		w.propose(anyway, LiftFence{Record: r.Object}, activity, why)
+		intact := source.Answer.Fenced && t.Copy != nil && source.Answer.Revision >= t.Copy.Revision
+		w.propose(anyway, LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
 	case t.Trial != nil && !t.Lifted:
 		w.wakeAfter(2 * sourcePoll)
 		w.blockWith(reasons.Trouble{
@@ -203,8 +216,10 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 			What: fmt.Sprintf("%s (%s), but the source may still reject writes, because the operator cannot reach it: %s",
 				why, t.Canceled, cmp.Or(source.Problem, source.Err)),
 		})
+	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
+	case r.Volume != nil && !r.Volume.Terminating && t.Copy != nil && !t.Intact:
+		w.keepCopy(r)
 	case r.Volume != nil && !r.Volume.Terminating:
-		// Invariant: the source has answered since the move was canceled, so this is not the only copy of its data.
 		w.propose(anyway, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil:
 		w.forbid(everything, activity, why+", and PVC "+r.Volume.Name+" is being deleted")
@@ -217,6 +232,31 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 			Do:    "If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again",
 		})
 	}
+}
+
+// keepCopy leaves it to an administrator whether the source has lost data, or its fence was lifted by hand.
+func (w *walk) keepCopy(r *state.Recovery) {
+	w.blockWith(reasons.Trouble{
+		Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
+		What: fmt.Sprintf("the move was canceled (%s). The source no longer had the fence, so it may have lost data, and "+
+			"PVC %s is kept", r.TakeOver.Canceled, r.Volume.Name),
+		Do: fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
+			"is complete, run kubectl -n %s delete pvc %s", r.TakeOver.Copy.Revision, w.c.Object.Namespace, r.Volume.Name),
+	})
+}
+
+// reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the walk.
+func (w *walk) reportUnattendedFence() {
+	r := w.c.Adoption()
+	if r == nil || r.TakeOver.Trial == nil || r.TakeOver.Lifted || w.c.Formed() || len(w.d.Blocked) == 0 {
+		return
+	}
+	w.d.Troubles = append(w.d.Troubles, reasons.Trouble{
+		Cause: reasons.SourceStillFenced,
+		What: "the source may be rejecting writes, and the operator can neither finish nor cancel the move: " +
+			w.d.Blocked[0].Message,
+		Do: "Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against the source",
+	})
 }
 
 // stopCopy deletes the Pod of a canceled move.

@@ -29,6 +29,6 @@ immutable: true
 kind: ConfigMap
 metadata:
   annotations:
-    quorate.dev/take-over: '{"trial":{"clusterID":2748,"version":"3.5.9","size":1048576,"revision":40,"authRevision":7,"authentication":true,"shortestLease":15,"members":[{"name":"old-0","url":"http://old-0.old:2379"}],"took":2000000000,"keys":12,"at":"2026-11-21T12:00:00Z"},"fence":18346785272605179905,"fencedAt":"2026-11-21T12:05:00Z","copy":{"clusterID":2748,"version":"3.5.9","size":1048576,"revision":40,"authRevision":7,"authentication":true,"shortestLease":15,"members":[{"name":"old-0","url":"http://old-0.old:2379"}],"took":2000000000,"fenced":true,"fencedAt":"2026-11-21T12:05:00Z"},"canceled":"it took too long","lifted":true}'
+    quorate.dev/take-over: '{"trial":{"clusterID":2748,"version":"3.5.9","size":1048576,"revision":40,"authRevision":7,"authentication":true,"shortestLease":15,"members":[{"name":"old-0","url":"http://old-0.old:2379"}],"took":2000000000,"keys":12,"at":"2026-11-21T12:00:00Z"},"fence":18346785272605179905,"fencedAt":"2026-11-21T12:05:00Z","copy":{"clusterID":2748,"version":"3.5.9","size":1048576,"revision":40,"authRevision":7,"authentication":true,"shortestLease":15,"members":[{"name":"old-0","url":"http://old-0.old:2379"}],"took":2000000000,"fenced":true,"fencedAt":"2026-11-21T12:05:00Z"},"canceled":"it took too long","lifted":true,"intact":true}'
   name: demo-recovery-41bfdbf7dc941c69
   namespace: shop
