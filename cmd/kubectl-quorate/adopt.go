@@ -192,7 +192,12 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 		return false, a.consent(ctx, t)
 	default:
 		a.tellProgress()
-		return false, a.blocked()
+		err := a.blocked()
+		if err != nil && a.moving {
+			// Otherwise the source would be fenced once the problem is fixed, with no one there to stop it.
+			err = errors.Join(err, a.setTakeOver(ctx, nil))
+		}
+		return false, err
 	}
 }
 
@@ -211,7 +216,7 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 	case a.stopped, t.CopiedRevision == nil, t.Deadline == nil:
 		a.tellProgress()
 	case !mayStop(a.cluster, a.source.Now()):
-		a.say("Leaving the source running, because the move may be canceled before it has stopped")
+		a.say("Not stopping the source, because the move may be canceled before it has stopped")
 		a.tellProgress()
 	case a.old.set == nil:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,

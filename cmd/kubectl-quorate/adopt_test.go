@@ -327,6 +327,19 @@ func TestARefusedTrialEndsTheCommand(t *testing.T) {
 	}
 }
 
+func TestConsentIsWithdrawnIfTheMoveCannotBegin(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	said, err := m.run("demo\n", tried, func(c *v1alpha1.EtcdCluster) { report(c, v1alpha1.ReasonTakeOverRefused, true) })
+	var c v1alpha1.EtcdCluster
+	if getErr := m.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: "demo"}, &c); getErr != nil {
+		t.Fatal(getErr)
+	}
+	if err == nil || consented(&c) {
+		t.Errorf("%v, and spec.adopt is %+v; said:\n%s", err, c.Spec.Adopt, said)
+	}
+}
+
 func TestImportPrintsAManifestAndChangesNothing(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
