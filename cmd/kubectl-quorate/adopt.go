@@ -67,6 +67,9 @@ type adopter struct {
 	// unobserved is the last generation that the status did not describe, since unobservedSince.
 	unobserved      int64
 	unobservedSince time.Time
+	// reported is the operator's message, since reportedSince.
+	reported      string
+	reportedSince time.Time
 	// gone is whether the EtcdCluster was deleted.
 	gone bool
 }
@@ -177,6 +180,7 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 		return a.finish(ctx)
 	case stage == v1alpha1.TakeOverCanceling:
 		a.moving = true
+		a.say("The move is being canceled. The operator lifts the fence once the source runs")
 		a.tellProgress()
 		a.retrying(ctx, a.undo(ctx))
 		return false, nil
@@ -191,6 +195,9 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	case !consented(c) && t.SourceID != "" && hasReason(c, v1alpha1.ReasonTakeOverReady):
 		return false, a.consent(ctx, t)
 	default:
+		if t.SourceID == "" && hasReason(c, v1alpha1.ReasonTrialCopy) {
+			a.say("Waiting for the trial copy, which only reads the source")
+		}
 		a.tellProgress()
 		err := a.blocked()
 		if err != nil && a.moving {
@@ -213,7 +220,10 @@ func mayStop(c *v1alpha1.EtcdCluster, now time.Time) bool {
 // pause acts while the source is fenced. It never ends the command, which may yet have to undo its changes.
 func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 	switch {
-	case a.stopped, t.CopiedRevision == nil, t.Deadline == nil:
+	case a.stopped:
+		a.tellProgress()
+	case t.CopiedRevision == nil, t.Deadline == nil:
+		a.say("Fencing and copying the source")
 		a.tellProgress()
 	case !mayStop(a.cluster, a.source.Now()):
 		a.say("Not stopping the source, because the move may be canceled before it has stopped")
@@ -258,11 +268,12 @@ func (a *adopter) canceled(ctx context.Context) error {
 	}
 	switch {
 	case a.moving:
-		why := "the move was canceled"
+		why := "the move was canceled, because spec.adopt.takeOver was removed"
 		if hasReason(a.cluster, v1alpha1.ReasonTakeOverCanceled) {
 			why = a.headline().Message
 		}
-		return fmt.Errorf("%s\nThe source is as it was before. To try again: %s", sentence(why), a.again())
+		return fmt.Errorf("%s\nThis command has undone any changes that it made. To try again: %s", sentence(why),
+			a.again())
 	case consented(a.cluster):
 		a.say("The last move was canceled. Starting over with a new trial copy")
 		if err := a.check(ctx); err != nil {
@@ -295,6 +306,11 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	if meta.IsStatusConditionTrue(a.cluster.Status.Conditions, v1alpha1.ConditionReady) {
 		fmt.Fprint(a.err, a.farewell())
 		return true, nil
+	}
+	if serving := a.headline().Quorum.Healthy; serving > 0 {
+		a.say(fmt.Sprintf("Members serving: %d of %d", serving, ptr.Deref(a.cluster.Spec.Replicas, serving)))
+	} else {
+		a.say("The source has stopped. Starting the first member")
 	}
 	a.tellProgress()
 	return false, a.blocked()

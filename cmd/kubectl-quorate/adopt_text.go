@@ -39,14 +39,21 @@ func (a *adopter) retrying(ctx context.Context, err error) {
 	}
 }
 
-// tellProgress prints what the operator is doing, except for requests that this command fulfills.
+// noteworthy is how long the operator must report the same thing before it is printed. A move passes through many
+// states that sound like problems, such as a Pod that is not running yet.
+const noteworthy = 8 * time.Second
+
+// tellProgress prints what the operator is waiting for, except for requests that this command fulfills.
 func (a *adopter) tellProgress() {
 	seen := a.headline()
+	if seen.Message != a.reported {
+		a.reported, a.reportedSince = seen.Message, a.source.Now()
+	}
 	switch {
-	case seen.Message == "", seen.State == view.Serving, slices.Contains([]string{
+	case a.source.Now().Sub(a.reportedSince) < noteworthy, seen.Message == "", slices.Contains([]string{
 		v1alpha1.ReasonTakeOverReady, v1alpha1.ReasonStopSource, v1alpha1.ReasonPlainTextOpen,
 	}, seen.Reason):
-	case seen.Act && seen.Advice != view.AsTold && a.moving:
+	case seen.Act && seen.Advice != view.AsTold:
 		a.say(seen.Message + ". " + seen.Advice)
 	default:
 		first, _, _ := strings.Cut(seen.Message, ". ")
@@ -143,6 +150,10 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 		return list
 	}
 	warn(!a.old.source.KeepsData(), "%s", adoption.NoWayBack)
+	most, limited := a.old.source.SafePause()
+	warn(limited && most < adoption.MaxPause(c.Spec.Adopt), "After %s of pause, the source's liveness probe may "+
+		"restart its members, which the operator would take for the stop. Relax the probe, or lower maxPause.",
+		view.Age(max(most, 0)))
 	warn(a.old.source.PodNamesWarning() != "", "%s", a.old.source.PodNamesWarning())
 	warn(len(t.Members) > int(adoption.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
 		"You must stop the others.", len(t.Members), adoption.Replicas(set))
@@ -176,7 +187,7 @@ const helmRelease = "meta.helm.sh/release-name"
 func (a *adopter) farewell() string {
 	c, set := a.cluster, a.old.set
 	text := fmt.Sprintf("\n%s has taken over from cluster %s.\n", c.Name, c.Status.TakeOver.SourceID)
-	if seen := a.headline(); seen.Act {
+	if seen := a.headline(); seen.Act && seen.Reason != v1alpha1.ReasonSourceRunning { // it is stopped by now
 		text += "  ! " + sentence(seen.Message) + "\n"
 	}
 	text += "\n" + a.wayBack() + "\n\n"
@@ -221,7 +232,8 @@ func (a *adopter) wayBack() string {
 	} else {
 		lines = append(lines, "# start the old members")
 	}
-	return strings.Join(append(lines, "etcdctl alarm disarm   # at the source, as root"), "\n  ")
+	lines = append(lines, "etcdctl alarm disarm   # at the source, as root; then restart the clients")
+	return strings.Join(lines, "\n  ")
 }
 
 func scaleCommand(set *appsv1.StatefulSet, replicas int32) string {

@@ -88,13 +88,25 @@ func (t *translation) probes() {
 			"cancel it. Keep them: kubectl -n %s patch service %s -p '{\"spec\":{\"publishNotReadyAddresses\":true}}'",
 			svc.Namespace, svc.Name)
 	}
-	if p := etcd.LivenessProbe; failsWhenFenced(p) {
-		after := time.Duration((cmp.Or(p.FailureThreshold, 3)-1)*cmp.Or(p.PeriodSeconds, 10)) * time.Second
-		if after < defaultMaxPause {
-			t.warn("The liveness probe may restart the source's members %s into the pause. That loses no data, but "+
-				"can make the move fail. If the expected pause is longer, relax the probe first.", after)
-		}
+	if most, limited := t.SafePause(); limited && most < defaultMaxPause {
+		t.cluster.Spec.Adopt.MaxPause = &metav1.Duration{Duration: max(most, leastMaxPause)}
+		t.comment("spec.adopt.maxPause", "The source's liveness probe fails during the pause, and the move must end "+
+			"before it restarts the members. If you need more time, relax the probe first.")
 	}
+}
+
+// leastMaxPause is the least that the API takes.
+const leastMaxPause = 5 * time.Second
+
+// SafePause returns the longest maxPause after which the fence is lifted before the liveness probe restarts the
+// members. The operator would take a restart of all of them for the stop.
+func (s Source) SafePause() (most time.Duration, limited bool) {
+	p := container(s.StatefulSet).LivenessProbe
+	if !failsWhenFenced(p) {
+		return 0, false
+	}
+	const lifting = 3 * time.Second
+	return time.Duration((cmp.Or(p.FailureThreshold, 3)-1)*cmp.Or(p.PeriodSeconds, 10))*time.Second - lifting, true
 }
 
 func failsWhenFenced(p *corev1.Probe) bool {

@@ -2,6 +2,7 @@ package view
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"k8s.io/utils/ptr"
@@ -16,10 +17,10 @@ func Source(t *v1alpha1.TakeOverStatus) string {
 		facts = append(facts, Bytes(*t.Size))
 	}
 	if t.Keys != nil {
-		facts = append(facts, fmt.Sprintf("%d keys", *t.Keys))
+		facts = append(facts, fmt.Sprintf("keys: %d", *t.Keys))
 	}
 	if len(t.Members) > 0 {
-		facts = append(facts, "members "+strings.Join(t.Members, ", "))
+		facts = append(facts, "members: "+strings.Join(slices.Sorted(slices.Values(t.Members)), ", "))
 	}
 	return Clean(fmt.Sprintf("cluster %s (%s)", t.SourceID, strings.Join(facts, "; ")))
 }

@@ -30,3 +30,16 @@ func TestTheStatusShowsHowFarAMoveIs(t *testing.T) {
 		}
 	}
 }
+
+func TestAClusterThatWaitsForItsMoveIsNotDown(t *testing.T) {
+	c := v1alpha1.EtcdCluster{}
+	c.Status.Conditions = []metav1.Condition{
+		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonTrialCopy},
+	}
+	c.Status.Quorum = &v1alpha1.QuorumStatus{Voters: new(int32(3)), Required: new(int32(2))}
+	c.Status.Members = []v1alpha1.MemberStatus{{Name: "demo-0", Health: v1alpha1.HealthUnhealthy}}
+	text := view.Look(view.Known{Clusters: []v1alpha1.EtcdCluster{c}}).Clusters[0].Text(viewtest.Now, 0)
+	if !strings.Contains(text, "MOVING") || strings.Contains(text, "cannot write") || strings.Contains(text, "Unhealthy") {
+		t.Errorf("during the trial, the source serves, but the status says:\n%s", text)
+	}
+}

@@ -21,6 +21,8 @@ const (
 	Unknown State = "UNKNOWN"
 	// Restoring means that a restore or disaster recovery is in progress.
 	Restoring State = "RESTORING"
+	// Moving means that the cluster has not yet taken over the source of spec.adopt, which may be serving.
+	Moving State = "MOVING"
 	// Starting means that the cluster has not had quorum since it was created or woken.
 	Starting State = "STARTING"
 	// Degraded means that the cluster is available, but a member is unhealthy or an alarm is raised.
@@ -41,7 +43,8 @@ const (
 
 // order ranks the states by severity.
 var order = []State{
-	Down, Unwatched, Unknown, Restoring, Starting, Degraded, Waiting, Paused, Working, Deleting, Serving, Hibernated,
+	Down, Unwatched, Unknown, Restoring, Moving, Starting, Degraded, Waiting, Paused, Working, Deleting, Serving,
+	Hibernated,
 }
 
 // Serves reports whether clients are served, as far as that is known.
@@ -156,6 +159,10 @@ func lookAt(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
 	c.Summary = c.whoServes()
+	if c.State == Moving {
+		// Members that are not meant to run yet are not unhealthy.
+		c.Members = slices.DeleteFunc(c.Members, func(m Member) bool { return m.Node == "" })
+	}
 	c.Notes = notes(obj)
 	c.Archives = archives(k, obj)
 	c.Authentication, c.Users = rights.HasAuthentication(obj), usersOf(k, obj)

@@ -80,6 +80,8 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 		return Restoring
 	case available.Reason == v1alpha1.ReasonHibernated:
 		return Hibernated
+	case available.Reason == v1alpha1.ReasonTrialCopy, available.Reason == v1alpha1.ReasonTakingOver:
+		return Moving
 	case available.Reason == "", available.Reason == v1alpha1.ReasonBootstrapping,
 		available.Reason == v1alpha1.ReasonWaking:
 		return Starting
