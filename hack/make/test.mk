@@ -62,9 +62,9 @@ e2e-flux: kube-up deploy ## Test waiting, pruning and deletion protection with F
 
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
-e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients kube-up deploy $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
+e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients kube-up deploy $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34) ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
-		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_E2E_PART=$(PART) $(TESTCOUNT) -v -out bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART))).json -- \
+		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_ETCD_34=$(ETCD_34) QUORATE_E2E_PART=$(PART) $(TESTCOUNT) -v -out bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART))).json -- \
 		-tags=e2e -count=1 -timeout $(if $(PART),60m,150m) $(ARGS) ./test/e2e/...
 
 # Not part of e2e-full: Debian has no Traefik, and not every machine has micromamba.
@@ -72,6 +72,11 @@ e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients k
 e2e-traefik: $(TRAEFIK) kube-up deploy ## Run Traefik with read access to one prefix (installs it with micromamba)
 	QUORATE_TRAEFIK=$(TRAEFIK) $(TESTCOUNT) -v -out bin/counts/e2e-traefik.json -- \
 		-tags=e2e,traefik -count=1 -run=^TestTraefik $(ARGS) ./test/e2e
+
+.PHONY: e2e-kubeadm
+e2e-kubeadm: $(KUBEADM) kube-up deploy ## Take over kubeadm's etcd under a running kube-apiserver (installs kubeadm with micromamba)
+	QUORATE_KUBEADM=$(KUBEADM) $(TESTCOUNT) -v -out bin/counts/e2e-kubeadm.json -- \
+		-tags=e2e,kubeadm -count=1 -timeout 20m -run=^TestAdoptKubeadm $(ARGS) ./test/e2e
 
 .PHONY: browser
 browser: ## Test `kubectl quorate ui` in Chromium (installed if it is missing); screenshots go to bin/pictures

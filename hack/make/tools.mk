@@ -21,6 +21,8 @@ PROMTOOL := $(dir $(PROMETHEUS))promtool
 ETCD_34 := $(QUORATE_CACHE)/tools/etcd-3.4-debian/usr/bin/etcd
 TRAEFIK_VERSION := 3.7.1
 TRAEFIK := $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION)/bin/traefik
+KUBEADM_VERSION := 1.34.3
+KUBEADM := $(QUORATE_CACHE)/tools/kubeadm-$(KUBEADM_VERSION)/bin/kubeadm
 ACTIONLINT := $(call tool,actionlint-$(call pinned,actionlint,github.com/rhysd/actionlint),actionlint)
 GOVULNCHECK := $(call tool,govulncheck-$(call pinned,govulncheck,golang.org/x/vuln),govulncheck)
 LINT_VERSION := $(call pinned,lint,github.com/golangci/golangci-lint/v2)-$(call pinned,lint,sigs.k8s.io/kube-api-linter)
@@ -68,6 +70,11 @@ $(AZURE_SERVER):
 $(TRAEFIK):
 	@command -v micromamba >/dev/null || { echo "install micromamba first: Traefik comes from conda-forge" >&2; exit 1; }
 	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION) --channel conda-forge traefik=$(TRAEFIK_VERSION)
+
+$(KUBEADM):
+	@command -v micromamba >/dev/null || { echo "install micromamba first: kubeadm comes from conda-forge" >&2; exit 1; }
+	micromamba create --yes --quiet --prefix $(QUORATE_CACHE)/tools/kubeadm-$(KUBEADM_VERSION) --channel conda-forge \
+		kubernetes-server=$(KUBEADM_VERSION)
 
 $(ACTIONLINT):
 	go -C hack/tools/actionlint build -o $@ github.com/rhysd/actionlint/cmd/actionlint

@@ -80,7 +80,11 @@ type row struct {
 
 func (c *cluster) kubernetesOnTop(flags ...string) *onTop {
 	c.t.Helper()
-	plane, err := tenant.Start(c.ctx, c.Environment, c.key, c.t.TempDir(), flags...)
+	return c.onTopOf(tenant.Start(c.ctx, c.Environment, c.key, c.t.TempDir(), flags...))
+}
+
+func (c *cluster) onTopOf(plane *tenant.ControlPlane, err error) *onTop {
+	c.t.Helper()
 	c.t.Cleanup(func() {
 		if c.t.Failed() {
 			verdict.Diagnose(c.t, "%s", plane.Logs(60))
@@ -116,7 +120,8 @@ func (k *onTop) observe() {
 		k.watches[kind.Resource], revision, err = tenant.OpenWatch(ctx, k.objects, kind, namespace)
 		k.must(err)
 	}
-	k.etcd, err = k.plane.WatchEtcd(ptr.Deref(k.get().Status.Version, ""), revision, k.writer)
+	obj := k.get() // before a move, only the spec has a version
+	k.etcd, err = k.plane.WatchEtcd(ptr.Deref(obj.Status.Version, ptr.Deref(obj.Spec.Version, "")), revision, k.writer)
 	k.must(err)
 	k.writer.Run(ctx)
 	k.t.Cleanup(func() { stop(); k.writer.Stop() })

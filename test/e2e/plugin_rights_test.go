@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	authenticationv1 "k8s.io/api/authentication/v1"
@@ -179,14 +180,21 @@ func (u pluginUser) kubeconfig() string {
 	return file
 }
 
+// builtPlugin is shared by all tests, because linking it takes as long as starting a cluster.
+var builtPlugin = sync.OnceValues(func() (string, error) {
+	e, err := environment()
+	if err != nil {
+		return "", err
+	}
+	binary := filepath.Join(e.Root, "bin", "e2e-plugin", "kubectl-quorate")
+	_, err = e.Run(context.Background(), "go", "build", "-o", binary, "./cmd/kubectl-quorate")
+	return binary, err
+})
+
 // plugin builds the plugin, and returns its path.
 func (w *world) plugin() string {
 	w.t.Helper()
-	binary := filepath.Join(w.t.TempDir(), "kubectl-quorate")
-	build := exec.CommandContext(w.ctx, "go", "build", "-o", binary, "./cmd/kubectl-quorate")
-	build.Dir = w.Root
-	if output, err := build.CombinedOutput(); err != nil {
-		w.t.Fatalf("build the plugin: %v\n%s", err, output)
-	}
+	binary, err := builtPlugin()
+	w.must(err)
 	return binary
 }

@@ -54,6 +54,25 @@ type Window struct{ From, To time.Time }
 func Start(
 	ctx context.Context, env *framework.Environment, cluster types.NamespacedName, dir string, flags ...string,
 ) (*ControlPlane, error) {
+	return start(ctx, env, dir, flags, func(files string) (*Datastore, error) {
+		return ReadDatastore(ctx, env.Client, cluster, files)
+	})
+}
+
+// StartOn is Start for any etcd with TLS, given its URL and a Secret with a client certificate.
+func StartOn(
+	ctx context.Context, env *framework.Environment, endpoint string, secret types.NamespacedName, dir string,
+) (*ControlPlane, error) {
+	return start(ctx, env, dir, nil, func(files string) (*Datastore, error) {
+		d := &Datastore{Endpoints: []string{endpoint}, reader: env.Client, secret: secret, dir: files}
+		return d, d.Refresh(ctx)
+	})
+}
+
+func start(
+	ctx context.Context, env *framework.Environment, dir string, flags []string,
+	datastore func(files string) (*Datastore, error),
+) (*ControlPlane, error) {
 	c := &ControlPlane{dir: dir, flags: flags}
 	var err error
 	if c.place, err = choosePlace(ctx, env); err != nil {
@@ -63,7 +82,7 @@ func Start(
 	if err := os.MkdirAll(files, 0o700); err != nil {
 		return c, fmt.Errorf("start the control plane: %w", err)
 	}
-	if c.Datastore, err = ReadDatastore(ctx, env.Client, cluster, files); err != nil {
+	if c.Datastore, err = datastore(files); err != nil {
 		return c, err
 	}
 	if c.access, err = newAccess(dir); err != nil {

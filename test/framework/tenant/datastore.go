@@ -86,6 +86,9 @@ func (d *Datastore) Secure() bool { return d.secret.Name != "" }
 
 // ServiceEndpoint is the Service in front of all voters.
 func (d *Datastore) ServiceEndpoint() string {
+	if d.name.Name == "" { // not an EtcdCluster
+		return d.Endpoints[0]
+	}
 	scheme := "http"
 	if d.Secure() {
 		scheme = "https"

@@ -1,0 +1,204 @@
+package source
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/framework"
+)
+
+// The application's user and keys.
+const (
+	appUser     = "app"
+	appPassword = "the application's password"
+	appPrefix   = "/app/"
+	lockKey     = appPrefix + "lock"
+	historyKey  = appPrefix + "history"
+)
+
+// writeInterval is the time between the end of one put and the next.
+const writeInterval = 20 * time.Millisecond
+
+// Clients are a writer, a watcher and a lease holder. Each has its own connection to the source's Service, and none is
+// reconfigured or restarted. The watch and the lease are opened once and never again.
+type Clients struct {
+	source     *Source
+	stop       context.CancelFunc
+	stopWriter func()
+	running    sync.WaitGroup
+	lease      clientv3.LeaseID
+	// prefix is unique, so that clients do not count the writes of earlier ones.
+	prefix string
+	// history are the revisions at which historyKey had the values "0", "1" and so on.
+	history []int64
+
+	mu   sync.Mutex
+	seen observations
+}
+
+// observations are what the clients were told.
+type observations struct {
+	writes []write
+	// failures counts the puts that failed, by error.
+	failures map[string]int
+	events   []write
+	// renewed is the time of the last confirmed renewal of the lease.
+	renewed              time.Time
+	watchEnded, leaseEnd error
+}
+
+type write struct {
+	key      string
+	revision int64
+	at       time.Time
+}
+
+// StartClients returns once writes are acknowledged. Call Close, also after an error.
+func (s *Source) StartClients(ctx context.Context, leaseTTL time.Duration) (*Clients, error) {
+	c := &Clients{source: s, prefix: appPrefix + rand.Text() + "/", seen: observations{failures: map[string]int{}}}
+	ctx, c.stop = context.WithCancel(ctx)
+	for _, start := range []func(context.Context, *clientv3.Client) error{
+		c.startWatcher,
+		func(ctx context.Context, etcd *clientv3.Client) error { return c.startHolder(ctx, etcd, leaseTTL) },
+		c.startWriter,
+	} {
+		etcd, err := s.asApplication(ctx)
+		if err != nil {
+			return c, err
+		}
+		context.AfterFunc(ctx, func() { _ = etcd.Close() })
+		if err := start(ctx, etcd); err != nil {
+			return c, fmt.Errorf("start the clients: %w", err)
+		}
+	}
+	return c, c.Writing(ctx)
+}
+
+func (s *Source) asApplication(ctx context.Context) (*clientv3.Client, error) {
+	if s.RootPassword == "" {
+		return s.Connect(ctx, s.Endpoint, "", "")
+	}
+	return s.Connect(ctx, s.Endpoint, appUser, appPassword)
+}
+
+// Close stops the clients.
+func (c *Clients) Close() {
+	c.stop()
+	c.running.Wait()
+}
+
+func (c *Clients) with(do func(*observations)) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	do(&c.seen)
+}
+
+func (c *Clients) startWatcher(ctx context.Context, etcd *clientv3.Client) error {
+	now, err := etcd.Get(ctx, c.prefix)
+	if err != nil {
+		return err
+	}
+	watch := etcd.Watch(ctx, c.prefix, clientv3.WithPrefix(), clientv3.WithRev(now.Header.Revision+1))
+	c.running.Go(func() {
+		ended := errors.New("its channel was closed")
+		for response := range watch {
+			if err := response.Err(); err != nil {
+				ended = err
+			}
+			c.with(func(o *observations) {
+				for _, e := range response.Events {
+					o.events = append(o.events, write{key: string(e.Kv.Key), revision: e.Kv.ModRevision})
+				}
+			})
+		}
+		c.with(func(o *observations) { o.watchEnded = ended })
+	})
+	return nil
+}
+
+func (c *Clients) startHolder(ctx context.Context, etcd *clientv3.Client, ttl time.Duration) error {
+	lease, err := etcd.Grant(ctx, int64(ttl.Seconds()))
+	if err != nil {
+		return err
+	}
+	c.lease = lease.ID
+	if _, err := etcd.Put(ctx, lockKey, "held", clientv3.WithLease(lease.ID)); err != nil {
+		return err
+	}
+	renewals, err := etcd.KeepAlive(ctx, lease.ID)
+	if err != nil {
+		return err
+	}
+	c.running.Go(func() {
+		for range renewals {
+			c.with(func(o *observations) { o.renewed = time.Now() })
+		}
+		c.with(func(o *observations) { o.leaseEnd = errors.New("its holder gave it up") })
+	})
+	return nil
+}
+
+func (c *Clients) startWriter(ctx context.Context, etcd *clientv3.Client) error {
+	for i := range 3 {
+		put, err := etcd.Put(ctx, historyKey, fmt.Sprint(i))
+		if err != nil {
+			return err
+		}
+		c.history = append(c.history, put.Header.Revision)
+	}
+	// Stopping lets the last put finish, so that none is applied after the final comparison.
+	stop, stopped := make(chan struct{}), make(chan struct{})
+	c.stopWriter = sync.OnceFunc(func() { close(stop); <-stopped })
+	c.running.Go(func() {
+		defer close(stopped)
+		for i := 0; ; i++ {
+			c.put(ctx, etcd, fmt.Sprintf("%s%08d", c.prefix, i))
+			select {
+			case <-time.After(writeInterval):
+			case <-stop:
+				return
+			case <-ctx.Done():
+				return
+			}
+		}
+	})
+	return nil
+}
+
+func (c *Clients) put(ctx context.Context, etcd *clientv3.Client, key string) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	put, err := etcd.Put(ctx, key, key)
+	c.with(func(o *observations) {
+		if err != nil {
+			o.failures[err.Error()]++
+			return
+		}
+		o.writes = append(o.writes, write{key, put.Header.Revision, time.Now()})
+	})
+}
+
+// Writing waits until 20 more writes are acknowledged.
+func (c *Clients) Writing(ctx context.Context) error {
+	want := 0
+	c.with(func(o *observations) { want = len(o.writes) + 20 })
+	return c.await(ctx, func(o *observations) string {
+		if len(o.writes) < want {
+			return fmt.Sprintf("%d writes are acknowledged, want %d. Failures: %v", len(o.writes), want, o.failures)
+		}
+		return ""
+	})
+}
+
+func (c *Clients) await(ctx context.Context, check func(*observations) string) error {
+	return framework.Eventually(ctx, func(context.Context) (missing string) {
+		c.with(func(o *observations) { missing = check(o) })
+		return missing
+	})
+}
