@@ -10,6 +10,11 @@ bench-archive: kube-build $(S3_SERVER) ## Measure the cost of continuous backup,
 	go run ./test/bench/archive -archive bin/quorate-archive -s3 $(S3_SERVER) \
 		-etcd "$$(ls -d $(QUORATE_CACHE)/etcd-v3.6.* | tail -1)" $(ARGS)
 
+.PHONY: bench-adopt
+bench-adopt: kube-up deploy ## Measure how long writes pause while a running etcd with 100 MB is taken over
+	go build -o bin/kubectl-quorate ./cmd/kubectl-quorate
+	go run ./test/bench/adopt -plugin $(CURDIR)/bin/kubectl-quorate $(ARGS)
+
 .PHONY: bench-scale
 bench-scale: kube-build build ## Measure one operator with 10, 100 and 1000 clusters, on simulated nodes
 	go run ./test/bench/scale $(ARGS)
