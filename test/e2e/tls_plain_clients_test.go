@@ -39,7 +39,9 @@ func TestClientsKeepTheirServiceNameAndPlainText(t *testing.T) {
 	c.ready()
 	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonPlainTextOpen)
 	c.reaches("free")
-	if now := c.service("old-etcd"); now.ResourceVersion != helm.ResourceVersion {
+	now := c.service("old-etcd")
+	c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(now), now))
+	if now.ResourceVersion != helm.ResourceVersion {
 		t.Errorf("a Service that belongs to someone else was changed: %v", now)
 	}
 
