@@ -90,7 +90,8 @@ func plainTextMutants() []mutant {
 			breaks: "every member can dial https before a peer URL uses it",
 			in:     "TestChangesToTLS",
 			edits: []mutation{{
-				facts, "|| !c.AllHaveCertificates() {", "|| !c.AllHaveCertificates() && (!MUTANT || c.TLS == nil) {",
+				facts, "|| !c.AllHaveCertificates() {",
+				"|| !c.AllHaveCertificates() && (!MUTANT || c.TLS == nil || c.Ephemeral()) {",
 			}},
 		},
 		{
