@@ -195,7 +195,7 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "ConfigMap " + resources.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
-	case !c.Formed(), movingIn(c):
+	case !c.Formed(), plan.MovingIn(c):
 		cond.Reason, cond.Message = beforeQuorum(c)
 	case hibernates(c):
 		cond.Reason = v1alpha1.ReasonHibernated

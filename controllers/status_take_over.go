@@ -85,22 +85,13 @@ func inSeconds(t time.Time) *metav1.Time {
 	return new(metav1.NewTime(t.Truncate(time.Second)))
 }
 
-// firstStartTime is how long the first member of a move may take to start before the cluster counts as down.
-const firstStartTime = time.Minute
-
-// movingIn reports whether the latch has just switched to the copy of a source, whose first member is starting.
-func movingIn(c *state.Cluster) bool {
-	r := c.Adoption()
-	return r != nil && r.Switched(c.Latch) && !r.Finished && c.Now.Sub(c.Latch.Since) < firstStartTime
-}
-
 // beforeQuorum describes a cluster that has never had a quorum.
 func beforeQuorum(c *state.Cluster) (reason, message string) {
 	switch r := c.Adoption(); {
 	case r == nil:
 		return v1alpha1.ReasonBootstrapping, firstStart
 	case c.Formed():
-		return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
+		return v1alpha1.ReasonTakingOver, plan.FirstMemberStarts
 	default:
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}

@@ -193,6 +193,8 @@ func noMajority(w *walk) {
 	case len(w.c.Members) == 0:
 		// The rule about lost data says how to start empty.
 		w.forbid(membership|cleanup, v1alpha1.ReasonQuorumLost, "no members or PVCs remain")
+	case MovingIn(w.c):
+		w.wait(v1alpha1.ReasonTakingOver, FirstMemberStarts)
 	case w.c.Etcd.Serving && !w.c.Etcd.Listed:
 		w.wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, so it is making no changes: "+
 			state.Truncate(w.c.Etcd.Err, maxHeard))

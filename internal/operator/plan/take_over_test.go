@@ -274,7 +274,11 @@ func TestAMoveFencesCopiesAndSwitches(t *testing.T) {
 
 func TestTheFirstMemberPrefersTheNodeOfTheCopy(t *testing.T) {
 	for want, m := range map[string]move{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
-		step, _ := plan.Next(m.Build()).Step.(plan.StartMembers)
+		d := plan.Next(m.Build())
+		if moving := d.Blocked[0].Reason == v1alpha1.ReasonTakingOver; moving != (want != "") {
+			t.Errorf("only the first minute counts as part of the move, got %q", heard(d.Blocked))
+		}
+		step, _ := d.Step.(plan.StartMembers)
 		if len(step.Members) != 1 || step.Members[0].Start.Node != want || !step.Members[0].Start.Sealed {
 			t.Errorf("want one sealed member on %q, got %+v", want, step)
 		}

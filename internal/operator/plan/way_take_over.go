@@ -129,7 +129,10 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 		w.salvage(r)
 	// Invariant: only a copy that was taken behind the fence becomes the cluster's data, never a trial.
 	case s.Report.Source == nil || !s.Report.Source.Fenced:
-		w.salvageAgain(r, "the trial copy is replaced by the final copy")
+		if !s.Terminating {
+			w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
+		}
+		w.forbid(everything, v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy")
 	case r.TakeOver.Copy == nil:
 		w.propose(anyway, RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
 			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
