@@ -226,7 +226,7 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 		a.say("Fencing and copying the source")
 		a.tellProgress()
 	case !mayStop(a.cluster, a.source.Now()):
-		a.say("Not stopping the source, because the move may be canceled before it has stopped")
+		a.say("If the source still runs, leave it running: the move may be canceled before it could stop")
 		a.tellProgress()
 	case a.old.set == nil:
 		a.say(fmt.Sprintf("Copied up to revision %d. Stop the source now, before %s: %s", *t.CopiedRevision,
@@ -266,15 +266,16 @@ func (a *adopter) canceled(ctx context.Context) error {
 	if err := a.undo(ctx); err != nil {
 		return err
 	}
-	switch {
-	case a.moving:
+	// The operator reports why only after it has cleaned up.
+	switch explained := hasReason(a.cluster, v1alpha1.ReasonTakeOverCanceled); {
+	case a.moving && (explained || !consented(a.cluster)):
 		why := "the move was canceled, because spec.adopt.takeOver was removed"
-		if hasReason(a.cluster, v1alpha1.ReasonTakeOverCanceled) {
+		if explained {
 			why = a.headline().Message
 		}
 		return fmt.Errorf("%s\nThis command has undone any changes that it made. To try again: %s", sentence(why),
 			a.again())
-	case consented(a.cluster):
+	case !a.moving && consented(a.cluster):
 		a.say("The last move was canceled. Starting over with a new trial copy")
 		if err := a.check(ctx); err != nil {
 			return err

@@ -103,9 +103,10 @@ func ended(result v1alpha1.TakeOverResult, reason string) scene {
 }
 
 var (
-	switched  = ended(v1alpha1.TakeOverSwitched, v1alpha1.ReasonAsSpecified)
-	canceling = ended(v1alpha1.TakeOverCanceling, v1alpha1.ReasonSourceStillFenced)
-	gaveUp    = ended(v1alpha1.TakeOverCanceled, v1alpha1.ReasonTakeOverCanceled)
+	switched   = ended(v1alpha1.TakeOverSwitched, v1alpha1.ReasonAsSpecified)
+	canceling  = ended(v1alpha1.TakeOverCanceling, v1alpha1.ReasonSourceStillFenced)
+	cleaningUp = ended(v1alpha1.TakeOverCanceled, v1alpha1.ReasonTakingOver)
+	gaveUp     = ended(v1alpha1.TakeOverCanceled, v1alpha1.ReasonTakeOverCanceled)
 )
 
 // run runs the command, which sees each scene once and is interrupted after the last.
@@ -254,7 +255,7 @@ func TestASourceIsNotStoppedWhileItsFenceMayBeLifted(t *testing.T) {
 
 func TestAnotherRunContinuesOrUndoesTheMove(t *testing.T) {
 	t.Parallel()
-	for name, rest := range map[string][]scene{"continues": {copied, switched}, "undoes": {canceling, gaveUp}} {
+	for name, rest := range map[string][]scene{"continues": {copied, switched}, "undoes": {canceling, cleaningUp, gaveUp}} {
 		m := newMove(t, oldEndpoint)
 		said, err := m.run("", copied)
 		if !errors.Is(err, exit(1)) {
