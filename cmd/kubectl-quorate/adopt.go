@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -92,6 +93,11 @@ func (p *plugin) adopt(ctx context.Context, o adoptOptions, name string) error {
 			return err
 		}
 	}
+	if stageOf(c) == "" && consented(c) { // no summary follows
+		for _, warning := range a.warnings(ptr.Deref(c.Status.TakeOver, v1alpha1.TakeOverStatus{})) {
+			fmt.Fprintln(p.err, "warning: "+warning)
+		}
+	}
 	err = a.run(ctx)
 	if ctx.Err() != nil {
 		fmt.Fprint(p.err, a.interrupted())
@@ -178,13 +184,13 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	switch stage := stageOf(c); {
 	case stage == v1alpha1.TakeOverSwitched:
 		return a.finish(ctx)
-	case stage == v1alpha1.TakeOverCanceling:
+	case stage == v1alpha1.TakeOverCanceling && !a.emptied():
 		a.moving = true
 		a.say("The move is being canceled. The operator lifts the fence once the source runs")
 		a.tellProgress()
 		a.retrying(ctx, a.undo(ctx))
 		return false, nil
-	case stage == v1alpha1.TakeOverCanceled, a.moving && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
+	case stage != "", a.moving && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
 		return false, a.canceled(ctx)
 	case t.FenceID != nil:
 		a.moving = true
@@ -211,10 +217,10 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 // mayStop reports whether the source can be stopped now. The status must describe the current spec.
 //
 // Invariant: a source is only stopped behind a complete copy, and not when the operator may be about to lift the fence.
-func mayStop(c *v1alpha1.EtcdCluster, now time.Time) bool {
+func mayStop(c *v1alpha1.EtcdCluster, now time.Time, margin time.Duration) bool {
 	t := c.Status.TakeOver
 	return t != nil && t.Result == nil && t.CopiedRevision != nil && t.Deadline != nil &&
-		t.Deadline.Sub(now) > stopMargin && consented(c) && !ptr.Deref(c.Spec.Paused, false)
+		t.Deadline.Sub(now) > margin && consented(c) && !ptr.Deref(c.Spec.Paused, false)
 }
 
 // pause acts while the source is fenced. It never ends the command, which may yet have to undo its changes.
@@ -225,7 +231,7 @@ func (a *adopter) pause(ctx context.Context, t v1alpha1.TakeOverStatus) {
 	case t.CopiedRevision == nil, t.Deadline == nil:
 		a.say("Fencing and copying the source")
 		a.tellProgress()
-	case !mayStop(a.cluster, a.source.Now()):
+	case !mayStop(a.cluster, a.source.Now(), a.old.margin()):
 		a.say("If the source still runs, leave it running: the move may be canceled before it could stop")
 		a.tellProgress()
 	case a.old.set == nil:
@@ -243,7 +249,7 @@ func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error 
 	if err := a.undo(ctx); err != nil {
 		return err
 	}
-	if err := fitsPause(a.cluster, t); err != nil {
+	if err := cmp.Or(a.check(ctx), fitsPause(a.cluster, t, a.old.margin())); err != nil {
 		return err
 	}
 	fmt.Fprint(a.err, a.summary(t))
@@ -277,9 +283,6 @@ func (a *adopter) canceled(ctx context.Context) error {
 			a.again())
 	case !a.moving && consented(a.cluster):
 		a.say("The last move was canceled. Starting over with a new trial copy")
-		if err := a.check(ctx); err != nil {
-			return err
-		}
 		return a.setTakeOver(ctx, nil)
 	default:
 		a.tellProgress()
@@ -291,6 +294,8 @@ func (a *adopter) canceled(ctx context.Context) error {
 func (a *adopter) finish(ctx context.Context) (bool, error) {
 	var err error
 	switch {
+	case ptr.Deref(a.cluster.Spec.Hibernated, false):
+		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.wayBack())
 	case a.stopping && !a.stopped:
 		err = a.stop(ctx)
 	case !a.redirected:
@@ -298,7 +303,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 		if err := a.stillStopped(ctx); err != nil {
 			return false, err
 		}
-		err = a.redirect(ctx)
+		err = a.redirect(ctx, true)
 	}
 	if err != nil {
 		return false, fmt.Errorf("%w\nThe data has moved, but clients may not reach it. To continue: %s", err, a.again())

@@ -27,6 +27,19 @@ type oldCluster struct {
 	source adoption.Source
 	// services are those to switch, each with the source's client port.
 	services []oldService
+	// others lead to the source too, but are not aliases of the new cluster.
+	others []string
+}
+
+// ephemeral reports whether stopping the source deletes its data.
+func (o oldCluster) ephemeral() bool { return o.set != nil && !o.source.KeepsData() }
+
+// margin is how long before the deadline the source must be told to stop.
+func (o oldCluster) margin() time.Duration {
+	if o.ephemeral() {
+		return 3 * stopMargin // it gets its full grace period, and cannot come back
+	}
+	return stopMargin
 }
 
 type oldService struct {
@@ -44,19 +57,23 @@ func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named str
 	if named != "" {
 		old.set, err = p.statefulSet(ctx, named)
 	} else {
-		old.set, err = p.setBehind(ctx, c.Spec.Adopt.Endpoints, services)
+		old.set, err = p.setBehind(ctx, c, services)
 	}
 	if err != nil {
 		return old, err
 	}
+	aliases := ptr.Deref(c.Spec.ClientService, v1alpha1.ClientServiceSpec{}).Aliases
 	if old.set != nil {
 		old.source = p.withConfigMaps(ctx, adoption.Source{StatefulSet: old.set, Services: services})
 		for _, svc := range old.source.ClientServices() {
-			old.services = append(old.services, oldService{&svc, old.source.ClientPort()})
+			if slices.Contains(aliases, svc.Name) || adoption.ChangedFor(&svc, c.Name) {
+				old.services = append(old.services, oldService{&svc, old.source.ClientPort()})
+			} else {
+				old.others = append(old.others, svc.Name)
+			}
 		}
 		return old, nil
 	}
-	aliases := ptr.Deref(c.Spec.ClientService, v1alpha1.ClientServiceSpec{}).Aliases
 	for _, svc := range services {
 		// Without a selector, its endpoints are someone else's to change. With our label, it is the operator's.
 		if slices.Contains(aliases, svc.Name) && len(svc.Spec.Selector) > 0 && svc.Labels[resources.LabelCluster] == "" {
@@ -66,17 +83,21 @@ func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named str
 	return old, nil
 }
 
-// setBehind returns the StatefulSet that the endpoints lead to, or nil if there is none in this namespace.
+// setBehind returns the StatefulSet that the endpoints lead to, or else the one that an earlier run stopped. It is
+// nil if there is none in this namespace.
 func (p *plugin) setBehind(
-	ctx context.Context, endpoints []string, services []corev1.Service,
+	ctx context.Context, c *v1alpha1.EtcdCluster, services []corev1.Service,
 ) (*appsv1.StatefulSet, error) {
 	var list appsv1.StatefulSetList
 	if err := p.source.Client.List(ctx, &list, client.InNamespace(p.namespace)); err != nil {
 		return nil, fmt.Errorf("list StatefulSets: %w", err)
 	}
-	sets := slices.DeleteFunc(list.Items, func(s appsv1.StatefulSet) bool {
-		return !adoption.Behind(endpoints, services, &s)
+	sets := slices.DeleteFunc(slices.Clone(list.Items), func(s appsv1.StatefulSet) bool {
+		return !adoption.Behind(c.Spec.Adopt.Endpoints, services, &s)
 	})
+	if len(sets) == 0 {
+		sets = slices.DeleteFunc(list.Items, func(s appsv1.StatefulSet) bool { return !adoption.ChangedFor(&s, c.Name) })
+	}
 	switch len(sets) {
 	case 0:
 		return nil, nil
@@ -88,12 +109,29 @@ func (p *plugin) setBehind(
 	}
 }
 
+// stoppable returns why the StatefulSet, as it is now, must not be stopped.
+func (a *adopter) stoppable(ctx context.Context) error {
+	if a.old.set == nil {
+		return nil
+	}
+	set, err := a.statefulSet(ctx, a.old.set.Name)
+	if err != nil {
+		return err
+	}
+	a.old.set, a.old.source.StatefulSet = set, set
+	// Until the trial has found the members, no move can begin.
+	t, spec := a.cluster.Status.TakeOver, a.cluster.Spec.Adopt
+	if t != nil && spec != nil && !a.old.source.Runs(spec.Endpoints, t.Members) {
+		return fmt.Errorf("StatefulSet %s does not seem to run the source: spec.adopt.endpoints must lead to its etcd "+
+			"container, or its Pods must have the members' names", set.Name)
+	}
+	return a.old.source.Refusal()
+}
+
 // check tries every change of the move as a dry run, so that neither RBAC nor admission stops it during the pause.
 func (a *adopter) check(ctx context.Context) error {
-	if a.old.set != nil {
-		if err := a.old.source.Refusal(); err != nil {
-			return err
-		}
+	if err := a.stoppable(ctx); err != nil {
+		return err
 	}
 	w, err := a.watchCluster(ctx, client.ObjectKeyFromObject(a.cluster))
 	if err == nil {
@@ -127,20 +165,31 @@ const changeTime = 10 * time.Second
 func (a *adopter) stop(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
 	defer cancel()
+	if err := a.stoppable(ctx); err != nil {
+		return err
+	}
 	a.stopping, a.undone = true, false
-	// The Pods come first: the StatefulSet would delete them one at a time with their full grace period, and the
-	// kubelet does not shorten one that has begun. It cannot recreate a Pod until that is gone.
-	if err := a.deletePods(ctx, a.source.Client); err != nil {
-		return err
+	remove := func() error { return a.deletePods(ctx, a.source.Client) }
+	scale := func() error {
+		return a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
+			return adoption.Stopped(s, a.cluster.Name)
+		})
 	}
-	if err := a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
-		return adoption.Stopped(s, a.cluster.Name)
-	}); err != nil {
-		return err
+	// The Pods are deleted before the StatefulSet is scaled: it would give them their full grace period, which the
+	// kubelet does not shorten. If the scaling fails, they come back fenced, and no longer behind the clients' Services.
+	first, second := remove, scale
+	if a.old.ephemeral() {
+		first, second = scale, remove // they would come back empty, and accept writes
 	}
-	err := a.redirect(ctx)
-	a.stopped = err == nil
-	return err
+	for _, part := range []func() error{
+		func() error { return a.redirect(ctx, false) }, first, second, func() error { return a.redirect(ctx, true) },
+	} {
+		if err := part(); err != nil {
+			return err
+		}
+	}
+	a.stopped = true
+	return nil
 }
 
 // deletePods gives the source's Pods a second to stop. That is safe behind the fence, and only their end makes clients
@@ -207,23 +256,34 @@ func (a *adopter) changeServices(ctx context.Context, report string, edit func(o
 	return errors.Join(problems...)
 }
 
-// redirect points the source's Services at the new members.
-func (a *adopter) redirect(ctx context.Context) error {
+// redirect points the source's Services at the new members. The old members need the headless ones while they run.
+func (a *adopter) redirect(ctx context.Context, headless bool) error {
 	name := a.cluster.Name
 	err := a.changeServices(ctx, "now leads to "+name, func(svc oldService) *corev1.Service {
-		if adoption.LeadsTo(svc.Service, name) {
+		if adoption.LeadsTo(svc.Service, name) || svc.Spec.ClusterIP == corev1.ClusterIPNone && !headless {
 			return svc.Service
 		}
 		return adoption.Switched(svc.Service, svc.port, name)
 	})
-	a.redirected = err == nil
+	a.redirected = err == nil && headless
 	return err
+}
+
+// emptied reports whether a run has stopped a source that kept its data in its Pods.
+func (a *adopter) emptied() bool {
+	set := a.old.set
+	return a.old.ephemeral() && adoption.ChangedFor(set, a.cluster.Name) && ptr.Deref(set.Spec.Replicas, 1) == 0
 }
 
 // undo puts back what any run changed for this cluster. The caller knows that the copy will never start.
 func (a *adopter) undo(ctx context.Context) error {
 	if a.undone {
 		return nil
+	}
+	if a.emptied() {
+		return fmt.Errorf("the move was canceled after StatefulSet %s was stopped, which deleted its data. It is not "+
+			"started again, because clients would write to an empty etcd. The PVC of %s has the only copy, so delete "+
+			"nothing, and see: kubectl quorate explain %s", a.old.set.Name, a.cluster.Name, v1alpha1.ReasonSourceStillFenced)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
 	defer cancel()

@@ -26,6 +26,8 @@ import (
 type moveTest struct {
 	*testing.T
 	api *kubetest.API
+	// named is the value of --statefulset.
+	named string
 }
 
 const oldID = "3f9a2c71d5e80b46"
@@ -142,7 +144,7 @@ func (m moveTest) run(answers string, scenes ...scene) (*bytes.Buffer, error) {
 			return api.Delete(ctx, obj, opts...)
 		},
 	})
-	return said, p.adopt(ctx, adoptOptions{}, "demo")
+	return said, p.adopt(ctx, adoptOptions{statefulSet: m.named}, "demo")
 }
 
 // restless is a watch that reports changes all the time, so that no test waits for the next poll.
@@ -198,7 +200,7 @@ func TestAMoveStopsTheSourceAndSwitchesItsService(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v; said:\n%s", err, said)
 	}
-	want := []string{"patch EtcdCluster demo", "delete Pod old-0", "patch StatefulSet old", "patch Service old"}
+	want := []string{"patch EtcdCluster demo", "patch Service old", "delete Pod old-0", "patch StatefulSet old"}
 	if !slices.Equal(m.api.Writes, want) {
 		t.Errorf("wrote %q, want %q", m.api.Writes, want)
 	}
@@ -339,6 +341,72 @@ func TestConsentIsWithdrawnIfTheMoveCannotBegin(t *testing.T) {
 	if err == nil || consented(&c) {
 		t.Errorf("%v, and spec.adopt is %+v; said:\n%s", err, c.Spec.Adopt, said)
 	}
+}
+
+// editSet changes the StatefulSet behind the command's back.
+func (m moveTest) editSet(edit func(*appsv1.StatefulSet)) {
+	m.Helper()
+	var set appsv1.StatefulSet
+	err := m.api.Get(m.Context(), client.ObjectKey{Namespace: "shop", Name: "old"}, &set)
+	edit(&set)
+	if err := errors.Join(err, m.api.Update(m.Context(), &set)); err != nil {
+		m.Fatal(err)
+	}
+	m.api.Writes = nil
+}
+
+func TestASourceWithoutVolumesIsNeverStartedAgain(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates = nil })
+	said, err := m.run("", copied, canceling)
+	if err == nil || !strings.Contains(err.Error(), "has the only copy") {
+		t.Errorf("canceled: %v", err)
+	}
+	m.expectText(said.String(), "no way back")
+	if want := []string{"patch Service old", "patch StatefulSet old", "delete Pod old-0"}; !slices.Equal(m.api.Writes, want) {
+		t.Errorf("wrote %q, want %q", m.api.Writes, want)
+	}
+}
+
+func TestASetThatBecomesUnsafeIsNotStopped(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	said, _ := m.run("", fenced, func(c *v1alpha1.EtcdCluster) {
+		copied(c)
+		m.editSet(func(s *appsv1.StatefulSet) {
+			s.Spec.Template.Spec.Containers[0].Env = []corev1.EnvVar{{Name: "ETCD_DISASTER_RECOVERY", Value: "yes"}}
+		})
+	})
+	m.expectText(said.String(), "disasterRecovery")
+	if len(m.api.Writes) > 0 {
+		t.Errorf("wrote %q", m.api.Writes)
+	}
+}
+
+func TestANamedSetMustRunTheSourceAndIsRemembered(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, "http://192.0.2.10:2379")
+	m.named = "old"
+	_, err := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); c.Status.TakeOver.Members = []string{"other-0"} })
+	if err == nil || !strings.Contains(err.Error(), "does not seem to run the source") || len(m.api.Writes) > 0 {
+		t.Errorf("another etcd: %v, and wrote %q", err, m.api.Writes)
+	}
+	_, _ = m.run("", copied)
+	m.expect("stopped", 0, true)
+	m.named = ""
+	_, _ = m.run("", canceling)
+	m.expect("canceled", 1, false)
+}
+
+func TestOnlyAliasesOfAClusterThatServesAreSwitched(t *testing.T) {
+	t.Parallel()
+	m := newMove(t, oldEndpoint)
+	said, _ := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); c.Spec.ClientService = nil })
+	m.expectText(said.String(), "Service old also leads to the source")
+	m.expect("without aliases", 0, false)
+	_, _ = m.run("", func(c *v1alpha1.EtcdCluster) { switched(c); c.Spec.Hibernated = new(true) })
+	m.expect("on the way back", 0, false)
 }
 
 func TestImportPrintsAManifestAndChangesNothing(t *testing.T) {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/plugin/adoption"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -90,13 +91,13 @@ func (a *adopter) again() string {
 }
 
 // fitsPause returns an error if the move would most likely be canceled.
-func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus) error {
+func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus, margin time.Duration) error {
 	expected, most := ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration, adoption.MaxPause(c.Spec.Adopt)
-	if expected < most && most > stopMargin {
+	if expected < most && most > margin {
 		return nil
 	}
 	longer := change{cluster: c, spec: map[string]any{
-		"adopt": map[string]any{"maxPause": (2*expected + 2*stopMargin).Round(time.Second).String()},
+		"adopt": map[string]any{"maxPause": (2*expected + 2*margin).Round(time.Second).String()},
 	}}
 	return fmt.Errorf("nothing was changed, because the pause would take about %s, and spec.adopt.maxPause is %s. To "+
 		"allow more: %s", view.Age(expected), view.Age(most), longer.command())
@@ -145,6 +146,10 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 		"The source's clients use http, which %s rejects unless you set tls.plainClients.", c.Name)
 	warn(tls && resources.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
 		"files in Secret %s.", c.Name, resources.ClientSecretName(c.Name))
+	warn(!tls && !rights.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", adoption.OpenWarning)
+	for _, name := range a.old.others {
+		warn(true, "Service %s also leads to the source, but is not switched unless it is in clientService.aliases.", name)
+	}
 	warn(len(a.old.services) == 0, "No Service is switched, so you must point the clients at %s yourself.", c.Name)
 	if set == nil {
 		return list
@@ -213,7 +218,7 @@ func (a *adopter) farewell() string {
 // wayBack lists the commands that return clients to the source.
 func (a *adopter) wayBack() string {
 	c, set := a.cluster, a.old.set
-	if set != nil && !a.old.source.KeepsData() {
+	if a.old.ephemeral() {
 		return "There is no way back, because the source kept its data in its Pods."
 	}
 	lines := []string{"The way back, which loses any writes that the new cluster has accepted:"}

@@ -114,6 +114,10 @@ func failsWhenFenced(p *corev1.Probe) bool {
 		hasPrefix(p.HTTPGet.Path, "/health", "/readyz") && !strings.Contains(p.HTTPGet.Path, "CORRUPT"))
 }
 
+// OpenWarning is the warning about a new cluster that accepts http without authentication.
+const OpenWarning = "Without authentication, anyone who can connect over http can read and write all keys. The " +
+	"source's NetworkPolicies do not protect the new members: set networkPolicy."
+
 // security translates TLS and authentication, and finds the credentials for the source.
 func (t *translation) security() error {
 	spec, l := &t.cluster.Spec, t.config.listener()
@@ -138,6 +142,9 @@ func (t *translation) security() error {
 	}
 	t.credentials(l.tls, mutual)
 	_, hasPassword := t.password()
+	if l.plain && !hasPassword {
+		t.warn("%s", OpenWarning)
+	}
 	switch {
 	case mutual:
 	case hasPassword:

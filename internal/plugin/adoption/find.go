@@ -39,3 +39,10 @@ func Behind(endpoints []string, services []corev1.Service, s *appsv1.StatefulSet
 	}
 	return false
 }
+
+// Runs reports whether the StatefulSet runs the source: the endpoints lead to it, or it has a Pod that is named after
+// one of the source's members.
+func (s Source) Runs(endpoints, members []string) bool {
+	return etcdSigns(container(s.StatefulSet)) > 0 && (Behind(endpoints, s.Services, s.StatefulSet) ||
+		slices.ContainsFunc(podNames(s.StatefulSet), func(pod string) bool { return slices.Contains(members, pod) }))
+}

@@ -257,7 +257,7 @@ func (s Source) readFile(c *settings, file string) {
 type listener struct {
 	tls  bool
 	port int32
-	// plain reports whether it also accepts http from other Pods.
+	// plain reports whether it accepts http on that port.
 	plain bool
 }
 
@@ -265,7 +265,7 @@ var urlParts = regexp.MustCompile(`^(https?)://(.*):(\d+)/?$`)
 
 func (c settings) listener() listener {
 	l := listener{port: resources.ClientPort}
-	found := false
+	found, plain := false, map[int32]bool{}
 	for url := range strings.SplitSeq(c.text("listen-client-urls"), ",") {
 		parts := urlParts.FindStringSubmatch(strings.TrimSpace(url))
 		if parts == nil || slices.Contains([]string{"127.0.0.1", "localhost", "[::1]"}, parts[2]) {
@@ -275,8 +275,9 @@ func (c settings) listener() listener {
 		if !l.tls {
 			l.port, l.tls = int32(port), parts[1] == "https"
 		}
-		l.plain, found = l.plain || parts[1] == "http", true
+		plain[int32(port)], found = plain[int32(port)] || parts[1] == "http", true
 	}
+	l.plain = plain[l.port]
 	if !found {
 		l.tls = c.text("cert-file") != "" || c.enabled("auto-tls")
 		l.plain = !l.tls

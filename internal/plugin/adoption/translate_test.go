@@ -235,3 +235,16 @@ func TestThePasswordOfOlderChartsIsFoundToo(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestHTTPOnAnotherPortDoesNotOpenTheClientPort(t *testing.T) {
+	t.Parallel()
+	for port, want := range map[string]bool{"2379": true, "4001": false} {
+		s := sample(t, "server-tls")
+		etcdOf(s).Args = append(etcdOf(s).Args, "--client-cert-auth",
+			"--listen-client-urls=https://0.0.0.0:2379,http://0.0.0.0:"+port)
+		c, manifest := translated(t, s, "")
+		if (c.Spec.TLS.PlainClients != nil) != want || strings.Contains(manifest, "anyone who can connect") != want {
+			t.Errorf("http on port %s:\n%s", port, manifest)
+		}
+	}
+}
