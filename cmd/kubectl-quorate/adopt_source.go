@@ -283,7 +283,7 @@ func (a *adopter) undo(ctx context.Context) error {
 	if a.emptied() {
 		return fmt.Errorf("the move was canceled after StatefulSet %s was stopped, which deleted its data. It is not "+
 			"started again, because clients would write to an empty etcd. The PVC of %s has the only copy, so delete "+
-			"nothing, and see: kubectl quorate explain %s", a.old.set.Name, a.cluster.Name, v1alpha1.ReasonSourceStillFenced)
+			"nothing, and see: kubectl quorate explain take-over/the-source-lost-its-data", a.old.set.Name, a.cluster.Name)
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), changeTime)
 	defer cancel()
