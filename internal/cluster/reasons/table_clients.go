@@ -8,8 +8,8 @@ var (
 
 	PlainTextOpen = row(Cause{
 		Reason: v1alpha1.ReasonPlainTextOpen, Standing: true, Runbook: "authentication",
-		Says: "spec.tls.plainClients is set and etcd's authentication is off, so anyone who can connect over http can " +
-			"read and write all keys",
+		Says: "members accept http (spec.tls.plainClients) and etcd's authentication is off, so anyone who can " +
+			"connect can read and write all keys",
 		Do: "Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable authentication",
 	})
 	AliasNotSwitched = row(Cause{

@@ -1,6 +1,9 @@
 package resources
 
 import (
+	"slices"
+	"strings"
+
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -99,6 +102,14 @@ func certificateVolume(name, secret string) corev1.Volume {
 			{Key: corev1.TLSCertKey, Path: corev1.TLSCertKey}, {Key: corev1.TLSPrivateKeyKey, Path: corev1.TLSPrivateKeyKey},
 		},
 	}}}
+}
+
+// OpenToPlainClients reports whether a cluster with TLS is asked to accept http, or has a Pod that still does.
+func OpenToPlainClients(c *state.Cluster) bool {
+	plain := func(arg string) bool { return strings.HasPrefix(arg, "--listen-client-urls="+plainScheme) }
+	return AcceptsPlainClients(c.Object) || slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {
+		return p.HasCertificates() && slices.ContainsFunc(p.Args, plain)
+	})
 }
 
 // SetCertificates changes the Pod so that its kubelet refreshes the mounted certificates immediately.

@@ -38,7 +38,7 @@ func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
 	mode := resources.TLSMode(c.Object)
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
-	if o.ReadLockout == nil || !issues && !resources.AcceptsPlainClients(c.Object) ||
+	if o.ReadLockout == nil || !issues && !resources.OpenToPlainClients(c) ||
 		rights.WantsAuthentication(c.Object) || rights.HasAuthentication(c.Object) {
 		o.lockouts.Forget(clusterKey(c))
 		return

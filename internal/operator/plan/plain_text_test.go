@@ -199,3 +199,25 @@ func TestAliasesAndPlainClientsBlockNothing(t *testing.T) {
 		t.Errorf("it keeps Services for %q, want only the name that is free", s.Aliases)
 	}
 }
+
+func TestKeysAreReportedOpenUntilTheLastMemberHasClosedHTTP(t *testing.T) {
+	for _, open := range []bool{true, false} {
+		c := statetest.Formed(3).TLS().Build()
+		c.Etcd.AuthenticationOff = true
+		if open {
+			c.Members[0].Pod.Args = []string{"--listen-client-urls=http://0.0.0.0:2379,https://0.0.0.0:2379"}
+		}
+		troubles := plan.Next(c).Troubles
+		if got := len(troubles) == 1 && strings.Contains(troubles[0].Advice(), "closes http"); got != open {
+			t.Errorf("with a member that accepts http (%t), it reports %v", open, troubles)
+		}
+	}
+}
+
+func TestThePlanToStartEmptyNamesAliasesThatStayOpen(t *testing.T) {
+	c := statetest.Formed(3).Build()
+	c.Aliases = []state.Alias{{Name: "own"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
+	if got := strings.Join(plan.LossPlan(c, state.QuorumLoss{}), " "); !strings.Contains(got, "close them: switched. Stop") {
+		t.Errorf("the plan is %q", got)
+	}
+}

@@ -26,7 +26,12 @@ func foreignAliases(w *walk) {
 
 // plainClients warns while clients need neither a certificate nor a password. It blocks nothing.
 func plainClients(w *walk) {
-	if resources.AcceptsPlainClients(w.c.Object) && w.c.Etcd.AuthenticationOff {
-		w.call(reasons.PlainTextOpen, "", "")
+	if !w.c.Etcd.AuthenticationOff || !resources.OpenToPlainClients(w.c) {
+		return
 	}
+	do := ""
+	if !resources.AcceptsPlainClients(w.c.Object) {
+		do = "Let the rolling restart that closes http finish. If it is waiting, the Progressing condition says why"
+	}
+	w.call(reasons.PlainTextOpen, "", do)
 }

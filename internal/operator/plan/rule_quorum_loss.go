@@ -173,6 +173,7 @@ func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 			plan = append(plan, fmt.Sprintf("PVCs of former members still exist and are kept: %s. They may hold older data.",
 				strings.Join(kept, ", ")))
 		}
+		plan = append(plan, openAliases(c)...)
 	}
 	switch {
 	case c.TLS != nil && c.TLS.Managed:
@@ -182,6 +183,21 @@ func LossPlan(c *state.Cluster, loss state.QuorumLoss) []string {
 			"lock out old clients.")
 	}
 	return plan
+}
+
+// openAliases warns about Services that the operator cannot close while an empty cluster forms.
+func openAliases(c *state.Cluster) []string {
+	var names []string
+	for _, a := range c.Aliases {
+		if a.Foreign && a.Switch == "" {
+			names = append(names, a.Name)
+		}
+	}
+	if len(names) == 0 {
+		return nil
+	}
+	return []string{"Writes through these Services can be lost until the new cluster is Ready, because the operator did " +
+		"not create them and cannot close them: " + few(names) + ". Stop their clients first."}
 }
 
 // copyPlan says which data the new cluster gets.
