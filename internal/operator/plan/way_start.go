@@ -44,6 +44,7 @@ func (w *walk) tidyPod(m state.Member, activity string) bool {
 func hopelessPod(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	stopped := !p.Running && !m.Probe.Answered
+	renewable := stopped && startObstacle(c, m) == ""
 	switch {
 	case p.Node == "" && p.Pinned != pin(c, m):
 		return "it must be scheduled on a different node"
@@ -55,9 +56,9 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 		return "its new image does not start in place, and admission may treat a new Pod differently"
 	case c.TLS.Outdated(*p) && startObstacle(c, m) == "" && (!c.Formed() || stopped):
 		return "it must load the new CA bundle"
-	case stopped && undialable(m) && startObstacle(c, m) == "":
+	case renewable && undialable(m):
 		return "it is not running, and its peer URL was changed to https"
-	case stopped && c.TLS.Remade(*p) && p.LastExit != nil && startObstacle(c, m) == "":
+	case renewable && c.TLS.Remade(*p) && p.LastExit != nil:
 		return "it is not running, and its CA bundle was recreated"
 	default:
 		return ""
