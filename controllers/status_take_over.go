@@ -2,6 +2,7 @@ package controllers
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -63,18 +64,15 @@ func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 	return s
 }
 
+// nextCommand is the command that the current advice names, if it is one that continues the move.
 func nextCommand(c *state.Cluster, blocked []plan.Blocked) string {
-	waitsFor := func(reason string) bool {
-		return slices.ContainsFunc(blocked, func(b plan.Blocked) bool { return b.Reason == reason })
+	for _, command := range []string{plan.AdoptCommand(c), plan.RetryCommand(c)} {
+		advises := func(b plan.Blocked) bool { return b.Trouble != nil && strings.Contains(b.Trouble.Do, command) }
+		if slices.ContainsFunc(blocked, advises) {
+			return command
+		}
 	}
-	switch {
-	case waitsFor(v1alpha1.ReasonTakeOverReady), waitsFor(v1alpha1.ReasonStopSource):
-		return plan.AdoptCommand(c)
-	case waitsFor(v1alpha1.ReasonTakeOverCanceled):
-		return plan.RetryCommand(c)
-	default:
-		return ""
-	}
+	return ""
 }
 
 // inSeconds returns the time as the status stores it; nil if it is zero.

@@ -28,6 +28,8 @@ type TakeOver struct {
 	FencedAt time.Time `json:"fencedAt,omitzero"`
 	// Copy is the copy that was taken behind the fence.
 	Copy *SourceReport `json:"copy,omitempty"`
+	// LaterWrites reports whether the source was seen with writes after the switch, before the first member started.
+	LaterWrites bool `json:"laterWrites,omitempty"`
 	// Canceled says why the move was canceled, and Lifted whether the fence has been lifted since.
 	Canceled string `json:"canceled,omitempty"`
 	Lifted   bool   `json:"lifted,omitempty"`

@@ -100,7 +100,8 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step
 	case plan.InspectVolume, plan.DeleteHelper, plan.BeginRecovery, plan.Salvage, plan.RecordSalvaged, plan.SwitchCluster,
 		plan.KeepFormerVolumes, plan.GiveUpRestore, plan.FinishRecovery:
 		return e.recovery(ctx, w, c, step)
-	case plan.BeginTakeOver, plan.RecordFence, plan.RecordFinalCopy, plan.CancelTakeOver, plan.LiftFence:
+	case plan.BeginTakeOver, plan.RecordFence, plan.RecordFinalCopy, plan.RecordLaterWrites, plan.CancelTakeOver,
+		plan.LiftFence:
 		return e.takeOver(ctx, w, c, step)
 	case plan.StartMembers:
 		return startMembers(ctx, w, c, s)

@@ -33,7 +33,7 @@ func everyStep() []plan.Step {
 		plan.InspectVolume{},
 		plan.KeepFormerVolumes{}, plan.LiftFence{},
 		plan.MarkVoter{}, plan.MoveLeader{}, plan.PatchPod{}, plan.Promote{}, plan.PruneTrust{},
-		plan.PublishCertificate{}, plan.PublishTrust{}, plan.RecordCopies{}, plan.RecordFence{}, plan.RecordFinalCopy{},
+		plan.PublishCertificate{}, plan.PublishTrust{}, plan.RecordCopies{}, plan.RecordFence{}, plan.RecordFinalCopy{}, plan.RecordLaterWrites{},
 		plan.RecordPeerURL{},
 		plan.RecordPlacement{}, plan.RecordRetired{}, plan.RecordSalvaged{},
 		plan.RecordSizeInSpec{}, plan.RecordSnapshots{}, plan.RecordSurge{}, plan.RecordVersion{}, plan.RecordVolumeVersion{},

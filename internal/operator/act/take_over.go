@@ -30,6 +30,8 @@ func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, st
 		t.FencedAt = s.At.UTC()
 	case plan.RecordFinalCopy:
 		t.Copy, t.FencedAt = &s.Copy, pauseStart(c, r, s.Copy)
+	case plan.RecordLaterWrites:
+		t.LaterWrites = true
 	case plan.CancelTakeOver:
 		t.Canceled = s.Why
 		if err := recordTakeOver(ctx, w, r, t); err != nil {

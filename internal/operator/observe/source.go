@@ -69,11 +69,10 @@ func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
 	defer func() { o.sources.Keep(key, known) }()
 	s := sourceReader{sources: o.Sources, live: o.Live, c: c, r: r, known: &known}
 	if r != c.Underway() && !c.Canceled(r) && !watches {
-		return s.checkReturn(ctx)
+		s.checkReturn(ctx)
+		return nil
 	}
-	if err := s.readCredentials(ctx); err != nil {
-		return err
-	}
+	s.readCredentials(ctx)
 	if watches {
 		s.watch(ctx)
 	}
@@ -134,10 +133,13 @@ func SourceAccess(
 	return a, "", nil
 }
 
-func (s *sourceReader) readCredentials(ctx context.Context) (err error) {
-	s.c.Source = &state.Source{}
-	s.access, s.c.Source.Problem, err = SourceAccess(ctx, s.live, s.c, s.r)
-	return err
+// readCredentials does not fail the observation, because a move must still be canceled on time.
+func (s *sourceReader) readCredentials(ctx context.Context) {
+	access, problem, err := SourceAccess(ctx, s.live, s.c, s.r)
+	if err != nil {
+		problem = state.Lasting(err.Error())
+	}
+	s.access, s.c.Source = access, &state.Source{Problem: problem}
 }
 
 // watch holds a watch on every URL of the source, and reports which are still open.
@@ -197,21 +199,18 @@ func (s *sourceReader) askBehindFence(ctx context.Context) {
 }
 
 // checkReturn finds out whether the source runs again after the switch, for as long as the spec names it.
-func (s *sourceReader) checkReturn(ctx context.Context) error {
+func (s *sourceReader) checkReturn(ctx context.Context) {
 	if s.c.Object.Spec.Adopt == nil {
-		return nil
+		return
 	}
 	if s.r.Finished && s.c.Etcd.Serving && s.c.AllVotersHealthy() && s.c.Now.Sub(s.known.checked) >= returnInterval {
-		if err := s.readCredentials(ctx); err != nil {
-			return err
-		}
+		s.readCredentials(ctx)
 		presences := s.sources.Watch(ctx, clusterKey(s.c), s.access, s.r.Trial().ClusterID)
 		s.sources.Forget(clusterKey(s.c))
 		s.known.checked = s.c.Now
 		s.known.returned = slices.ContainsFunc(presences, func(p etcd.Presence) bool { return p.Answers && p.Proven })
 	}
 	s.c.Source = &state.Source{Returned: s.known.returned}
-	return nil
 }
 
 // readConflicts looks for objects of others with the names of the cluster's Pods, Services and PodDisruptionBudget. The

@@ -23,6 +23,8 @@ type (
 		Record string
 		Copy   state.SourceReport
 	}
+	// RecordLaterWrites records that the source has accepted writes since the switch; an ensure.
+	RecordLaterWrites struct{ Record string }
 	// CancelTakeOver advances the latch to its next generation, so that the copy can never start. SwitchCluster is a
 	// conditional write to the same object, so only one of the two can succeed.
 	CancelTakeOver struct{ Record, Why string }
@@ -37,11 +39,15 @@ type (
 func (BeginTakeOver) String() string   { return "stop all writes to the source and copy it" }
 func (RecordFence) String() string     { return "record that the source is fenced" }
 func (RecordFinalCopy) String() string { return "record that the source is copied" }
-func (CancelTakeOver) String() string  { return "cancel the move" }
-func (LiftFence) String() string       { return "lift the fence of the source" }
+func (RecordLaterWrites) String() string {
+	return "record that the source has writes that the copy lacks"
+}
+func (CancelTakeOver) String() string { return "cancel the move" }
+func (LiftFence) String() string      { return "lift the fence of the source" }
 
-func (BeginTakeOver) live() bool   { return true }
-func (RecordFence) live() bool     { return false }
-func (RecordFinalCopy) live() bool { return true }
-func (CancelTakeOver) live() bool  { return true }
-func (LiftFence) live() bool       { return true }
+func (BeginTakeOver) live() bool     { return true }
+func (RecordFence) live() bool       { return false }
+func (RecordFinalCopy) live() bool   { return true }
+func (RecordLaterWrites) live() bool { return false }
+func (CancelTakeOver) live() bool    { return true }
+func (LiftFence) live() bool         { return true }

@@ -263,6 +263,11 @@ func TestAMoveFencesCopiesAndSwitches(t *testing.T) {
 		},
 		"and so do writes that it has accepted": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Revision++ }).Builder,
+			ensures: []plan.Step{plan.RecordLaterWrites{Record: r.Object}},
+			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
+		},
+		"also after a restart of the operator": {
+			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.LaterWrites = true }).Builder,
 			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
 		},
 		"a source that is back holds the first member": {
@@ -341,7 +346,18 @@ func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
 			cluster: canceled().source(func(s *state.Source) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
 			blocked: []string{"SourceStillFenced: may still reject writes"},
 		},
-		"then the copy is deleted": {cluster: lifted().Builder, step: plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
+		"the copy outlasts a stop of the source that is still under way": {
+			cluster: lifted().Builder, blocked: []string{"TakeOverCanceled: accepts writes again"},
+		},
+		"and a source that is down": {
+			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer = nil }).Builder,
+			blocked: []string{"TakeOverCanceled: is kept"},
+		},
+		"or has come back empty": {
+			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer.Revision = 1 }).Builder,
+			blocked: []string{"TakeOverCanceled: is kept"},
+		},
+		"it is deleted with the consent": {cluster: lifted().consent(nil).Builder, step: plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
 		"the same consent does not fence again": {
 			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled: accepts writes again: it took too long"},
 		},

@@ -118,6 +118,10 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 	case waiting == "":
 		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
 		return
+	case r.Adopts() && strings.HasPrefix(waiting, "its containers are not created yet"):
+		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
+		w.call(reasons.MemberNotStarting, "Pod "+r.Salvage.Pod+" cannot "+words.Fill+" yet: "+waiting, do)
+		return
 	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):
 		do = "If no node can attach both volumes, delete the PVC " + v.Name + ", which will be recreated"
 	}

@@ -185,7 +185,10 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 	switch c := w.c; {
 	case !c.AwaitsFirstMember(r):
 		return
-	case sourceOf(c).Revision > r.TakeOver.Copy.Revision && c.Object.Spec.Adopt != nil:
+	case (r.TakeOver.LaterWrites || sourceOf(c).Revision > r.TakeOver.Copy.Revision) && c.Object.Spec.Adopt != nil:
+		if !r.TakeOver.LaterWrites {
+			w.ensure(RecordLaterWrites{Record: r.Object})
+		}
 		w.blockWith(reasons.Trouble{
 			Cause: reasons.TakeOverRefused,
 			What:  "no member starts: the source has come back after the switch, and has accepted writes that the copy lacks",
@@ -200,10 +203,10 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 	w.end()
 }
 
-// undoTakeOver cleans up after a canceled move: the Pod, the fence, the copy, and the record once the consent is gone.
-// Until then the record keeps the same consent from fencing the source again.
+// undoTakeOver cleans up after a canceled move: the Pod and the fence, and the rest once the consent is gone. Until
+// then the record keeps the same consent from fencing the source again.
 func (w *walk) undoTakeOver(r *state.Recovery) {
-	c, t, source := w.c, r.TakeOver, sourceOf(w.c)
+	t, source := r.TakeOver, sourceOf(w.c)
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
 	switch {
 	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
@@ -219,30 +222,42 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 			What: fmt.Sprintf("%s (%s), but the source may still reject writes, because the operator cannot reach it: %s",
 				why, t.Canceled, cmp.Or(source.Problem, source.Err)),
 		})
-	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
-	case r.Volume != nil && !r.Volume.Terminating && t.Copy != nil && !t.Intact:
-		w.keepCopy(r)
-	case r.Volume != nil && !r.Volume.Terminating:
-		w.propose(anyway, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
-	case r.Volume != nil:
-		w.forbid(everything, activity, why+", and PVC "+r.Volume.Name+" is being deleted")
-	case !consentsTo(c, t.Trial):
-		w.propose(anyway, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
 	default:
+		w.discardCopy(r)
+	}
+}
+
+// discardCopy deletes the volume and the record of a canceled move, once the user has removed the consent.
+func (w *walk) discardCopy(r *state.Recovery) {
+	c, t, answer := w.c, r.TakeOver, sourceOf(w.c).Answer
+	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
+	present := r.Volume != nil && !r.Volume.Terminating
+	switch final := present && t.Copy != nil; {
+	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
+	case final && (!t.Intact || answer == nil || answer.Revision < t.Copy.Revision):
+		w.keepCopy(r)
+	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
+	case consentsTo(c, t.Trial):
 		w.blockWith(reasons.Trouble{
 			Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
 			What:  why + ", and the source accepts writes again: " + t.Canceled,
 			Do:    "If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again",
 		})
+	case present:
+		w.propose(anyway, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+	case r.Volume != nil:
+		w.forbid(everything, activity, why+", and PVC "+r.Volume.Name+" is being deleted")
+	default:
+		w.propose(anyway, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
 	}
 }
 
-// keepCopy leaves it to an administrator whether the source has lost data, or its fence was lifted by hand.
+// keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
 func (w *walk) keepCopy(r *state.Recovery) {
 	w.blockWith(reasons.Trouble{
 		Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
-		What: fmt.Sprintf("the move was canceled (%s). The source no longer had the fence, so it may have lost data, and "+
-			"PVC %s is kept", r.TakeOver.Canceled, r.Volume.Name),
+		What: fmt.Sprintf("the move was canceled (%s). The source may have lost data, because it is down, has an older "+
+			"revision or had lost the fence, so PVC %s is kept", r.TakeOver.Canceled, r.Volume.Name),
 		Do: fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
 			"is complete, run kubectl -n %s delete pvc %s", r.TakeOver.Copy.Revision, w.c.Object.Namespace, r.Volume.Name),
 	})
