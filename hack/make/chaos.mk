@@ -12,11 +12,16 @@ FAULTS ?=
 .PHONY: chaos
 chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, LIES)
 	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
+	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
 	$(if $(filter no,$(LIES)),,bin/quorate-chaos lies)
 
 .PHONY: chaos-short
 chaos-short: kube-up deploy ## Run a short chaos test with a fixed plan, as CI does
 	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestAShortLife .
+
+.PHONY: chaos-move
+chaos-move: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while a running etcd is taken over under faults (SEED)
+	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
 
 .PHONY: chaos-unhealed
 chaos-unhealed: kube-up deploy bin/quorate-chaos ## Check that faults that no one heals are repaired or reported in time (FAULTS)

@@ -4,6 +4,7 @@ import (
 	"encoding/xml"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -32,7 +33,7 @@ func TestTheLiesStillApplyToTheCode(t *testing.T) {
 
 func TestTheManualExplainsEveryFault(t *testing.T) {
 	page := read(t, "../../docs/reference/guarantees.md")
-	for _, kind := range append(fault.Kinds(), fault.PermanentKinds()...) {
+	for _, kind := range slices.Concat(fault.Kinds(), fault.MoveKinds(), fault.PermanentKinds()) {
 		if !strings.Contains(page, "| "+kind.Name+" |") {
 			t.Errorf("the manual has no row for %q", kind.Name)
 		}

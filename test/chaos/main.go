@@ -1,6 +1,7 @@
 // Command chaos checks that etcd under Quorate loses no acknowledged write. docs/reference/guarantees.md explains it.
 //
 //	chaos [flags] run                whole lives of clusters, with faults that are drawn from a seed
+//	chaos [flags] move               a life that begins with a move from a hand-written StatefulSet
 //	chaos [flags] lies [NAME]...     operators with deliberate bugs, which the verdict must catch
 //	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
 //	chaos [flags] compare            each fault alone, with the operator and without it
@@ -47,6 +48,8 @@ func command(ctx context.Context, name string, args []string) error {
 		return r.judgeAgain(args)
 	case name == "run" && len(args) == 0:
 		do = func() error { return r.run(ctx, *seed, *length) }
+	case name == "move" && len(args) == 0:
+		do = func() error { return r.inRounds(ctx, [][]life.Plan{{life.Move(*seed)}}) }
 	case name == "lies":
 		do = func() error { return r.tellLies(ctx, args) }
 	case name == "unhealed":
@@ -57,7 +60,7 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.inRounds(ctx, [][]life.Plan{{life.Sample()}}) }
 	default:
 		return errors.New(
-			"usage: chaos [flags] run | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIRECTORY [DIRECTORY]")
+			"usage: chaos [flags] run | move | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIRECTORY...")
 	}
 	if err := r.connect(ctx); err != nil {
 		return err

@@ -48,7 +48,9 @@ type Cluster struct {
 type Objects struct {
 	Cluster v1alpha1.EtcdCluster
 	// Pods of members, by name.
-	Pods    corev1.PodList
+	Pods corev1.PodList
+	// Source has the Pods of the etcd that the cluster takes over, if any.
+	Source  corev1.PodList
 	secrets corev1.SecretList
 	lease   coordinationv1.Lease
 }
@@ -78,7 +80,8 @@ func (c *Cluster) readObjects(ctx context.Context) {
 	defer cancel()
 	o, here := &Objects{}, client.InNamespace(c.Namespace)
 	err := errors.Join(
-		c.Client.Get(ctx, c.Key(Name), &o.Cluster),
+		client.IgnoreNotFound(c.Client.Get(ctx, c.Key(Name), &o.Cluster)),
+		c.Client.List(ctx, &o.Source, here, client.MatchingLabels{"app": Source}),
 		c.Client.List(ctx, &o.Pods, here, client.MatchingLabels(resources.Selector(Name))),
 		c.Client.List(ctx, &o.secrets, here),
 		client.IgnoreNotFound(c.Client.Get(ctx,

@@ -56,15 +56,24 @@ func (p *Pool) Client(member string) (*clientv3.Client, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	o := p.cluster.Objects()
+	if pod := o.SourcePod(member); pod != nil && pod.Status.PodIP != "" {
+		return p.reuse(member, fmt.Sprintln(pod.UID, pod.Status.PodIP),
+			func() (*clientv3.Client, error) { return connectToSource(pod) })
+	}
 	pod, i := o.Pod(member), slices.IndexFunc(o.secrets.Items, func(s corev1.Secret) bool { return s.Name == p.secret })
 	if pod == nil || pod.Status.PodIP == "" || i < 0 {
 		p.drop(member)
 		return nil, fmt.Errorf("%s has no address, or the Secret %s is missing", member, p.secret)
 	}
-	madeFrom := fmt.Sprintln(pod.UID, pod.Status.PodIP, o.secrets.Items[i].ResourceVersion)
+	return p.reuse(member, fmt.Sprintln(pod.UID, pod.Status.PodIP, o.secrets.Items[i].ResourceVersion),
+		func() (*clientv3.Client, error) { return connect(pod, &o.secrets.Items[i]) })
+}
+
+// reuse dials only if the open connection was made from something else. The caller holds the lock.
+func (p *Pool) reuse(member, madeFrom string, dial func() (*clientv3.Client, error)) (*clientv3.Client, error) {
 	if p.open[member].madeFrom != madeFrom {
 		p.drop(member)
-		etcd, err := connect(pod, &o.secrets.Items[i])
+		etcd, err := dial()
 		if err != nil {
 			return nil, fmt.Errorf("connect to %s: %w", member, err)
 		}

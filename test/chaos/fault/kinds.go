@@ -35,6 +35,7 @@ func (k Kind) Is(traits Trait) bool { return k.traits&traits != 0 }
 
 // Kinds that fixed plans name.
 var (
+	EtcdKilled   = Kind{"etcd killed", Member | Instant, (*scene).killEtcd}
 	EtcdPaused   = Kind{"etcd paused", Member, (*scene).pauseEtcd}
 	PeersCut     = Kind{"cut from peers", Member | Machine, (*scene).cutFromPeers}
 	Blackout     = Kind{"power loss of all", Machine, (*scene).blackoutAll}
@@ -47,7 +48,7 @@ var (
 // Kinds are all that a plan can draw.
 func Kinds() []Kind {
 	return []Kind{
-		{"etcd killed", Member | Instant, (*scene).killEtcd},
+		EtcdKilled,
 		EtcdPaused,
 		{"Pod deleted", Member | Instant, (*scene).deletePod},
 		{"node drained", Member | Machine, (*scene).drainNode},

@@ -36,6 +36,8 @@ type Step struct {
 	// spared are the traits of faults that the step cannot meet.
 	spared   fault.Trait
 	stopsAll bool
+	// early says that the cluster has no member yet when the step ends, so only done counts.
+	early bool
 }
 
 func (s Step) with(faults ...fault.Fault) Step {

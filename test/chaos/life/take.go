@@ -114,6 +114,9 @@ func (l *life) awaitEnd(ctx context.Context, step Step) error {
 		cluster.Sleep(ctx, calmTime)
 		return ctx.Err()
 	}
+	if step.early {
+		return l.retry(ctx, step.done)
+	}
 	return l.retry(ctx, func(l *life, ctx context.Context) error {
 		if err := l.atRest(ctx); err != nil {
 			return err

@@ -67,13 +67,9 @@ func Begin(
 }
 
 func (t *Traffic) readStart(ctx context.Context) error {
-	serving := t.cluster.Look().Serving()
-	if len(serving) == 0 {
-		return errors.New("no member serves")
-	}
 	r := t.recorder(0)
 	var err error
-	if r.etcd, err = t.pool.Client(serving[0].Name); err != nil {
+	if r.etcd, err = t.connect(t.cluster.Look().Serving(), 0); err != nil {
 		return err
 	}
 	if _, err := r.do(ctx, clientv3.OpGet(Prefix, clientv3.WithPrefix())); err != nil {
@@ -98,8 +94,20 @@ func (t *Traffic) keep(r *recorder) {
 
 // voter connects to the voter whose turn it is, whether it serves or not.
 func (t *Traffic) voter(turn int) (*clientv3.Client, error) {
-	voters := t.cluster.Look().Voters()
-	return t.pool.Client(voters[turn%len(voters)].Name)
+	return t.connect(t.cluster.Look().Voters(), turn)
+}
+
+// connect takes turns among the members and those of the source. So if both clusters ever serve at the same time,
+// clients use both, and the history shows it.
+func (t *Traffic) connect(members []history.Member, turn int) (*clientv3.Client, error) {
+	names := t.cluster.Objects().SourceMembers()
+	for _, m := range members {
+		names = append(names, m.Name)
+	}
+	if len(names) == 0 {
+		return nil, errors.New("no member serves")
+	}
+	return t.pool.Client(names[turn%len(names)])
 }
 
 // End stops the clients, and returns what they saw.
