@@ -36,6 +36,15 @@ var unreached = map[string]string{
 	"rule restore":       noRestore,
 	"step GiveUpRestore": noRestore,
 
+	"rule adopt":           noMove,
+	"step BeginTakeOver":   noMove,
+	"step RecordFence":     noMove,
+	"step RecordFinalCopy": noMove,
+	"step CancelTakeOver":  noMove,
+	"step LiftFence":       noMove,
+
+	"step RecordLaterWrites": "TestMoves seldom has a source accept writes between the switch and the first start",
+
 	"rule deleting":                    "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
 	"rule hung members":                "TestStuckMembers has schedules of its own",
 	"rule stray volumes":               "nobody creates an ephemeral cluster in the place of one with volumes",
@@ -57,6 +66,7 @@ var unreached = map[string]string{
 
 const (
 	noRestore  = "TestRestores has schedules of its own"
+	noMove     = "TestMoves has schedules of its own"
 	noIntruder = "nobody changes etcd itself behind the operator; internal/operator/plan has tables"
 	noFormer   = "no object was left by a former release; controllers/testdata has some"
 )

@@ -49,6 +49,9 @@ func (k *kube) provisionOthers(pod *corev1.Pod, node string) {
 // runHelper is what a kubelet does with a Pod that reads a volume or salvages what is on it: it ends with a report.
 func (k *kube) runHelper(pod *corev1.Pod) {
 	switch {
+	case isCopier(pod):
+		k.runCopier(pod)
+		return
 	case pod.DeletionTimestamp != nil:
 		k.world.store.drop(refOf(pod))
 		return

@@ -51,8 +51,8 @@ func archived(revision int64) []string {
 	return values
 }
 
-// archivedData is a data directory of a revision. It comes from an etcd of its own, which the world does not see.
-func (w *world) archivedData(revision int64, version string) *etcdmodel.DataDir {
+// dataWith is a data directory with these values. It comes from an etcd of its own, which the world does not see.
+func (w *world) dataWith(values []string, version string) *etcdmodel.DataDir {
 	const name, url = "archived", "http://archived:2380"
 	source, dir := etcdmodel.NewModel(etcdmodel.ModelOptions{Now: w.store.now}), &etcdmodel.DataDir{}
 	source.Start(etcdmodel.ProcessConfig{
@@ -61,7 +61,7 @@ func (w *world) archivedData(revision int64, version string) *etcdmodel.DataDir 
 	for range 5 { // it elects and publishes itself
 		source.Tick()
 	}
-	for _, value := range archived(revision) {
+	for _, value := range values {
 		must(source.Put(name, value))
 	}
 	return dir
@@ -109,8 +109,8 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 		return
 	}
 	w.checkRestoreTarget(pod, into)
-	w.etcd.Salvage(w.archivedData(revision, option(pod, "--etcd-version=")), into.dir, option(pod, "--new-name="),
-		option(pod, "--new-peer-url="), option(pod, "--new-token="))
+	w.etcd.Salvage(w.dataWith(archived(revision), option(pod, "--etcd-version=")), into.dir,
+		option(pod, "--new-name="), option(pod, "--new-peer-url="), option(pod, "--new-token="))
 	w.discarded[into.dir.ClusterID()] = true // the copy may be deleted until the latch names its cluster
 	message, err := json.Marshal(state.SalvageReport{QuorumLossID: option(pod, "--id="), Empty: revision == 0})
 	must(err)

@@ -59,6 +59,7 @@ type world struct {
 	space      space
 	losses     losses
 	restores   restores
+	move       *move
 	tenants    *tenants
 	admission  admission
 	dns        dns
@@ -107,6 +108,7 @@ type operator struct {
 	reconciler *controllers.EtcdClusterReconciler
 	access     *access.Reconciler
 	secrets    *etcduser.Reconciler
+	sources    *sourceClient
 	// credentials hold the operator's certificates; pairs are those that it read, by their content.
 	credentials *etcd.Credentials
 	pairs       map[string]operatorPair
@@ -158,6 +160,7 @@ func (w *world) restart(i int) {
 	op := &operator{
 		cache: newCache(w.store), credentials: &etcd.Credentials{}, pairs: map[string]operatorPair{}, own: map[ref]written{},
 	}
+	op.sources = newSourceClient(w, op)
 	c := operatorClient{world: w, op: op}
 	clock := func() time.Time { return w.now }
 	live := liveReader{w.store, op}
@@ -167,6 +170,7 @@ func (w *world) restart(i int) {
 		OperatorImage: operatorImage, Credentials: op.credentials, Handshake: w.served, ReadPeers: w.readPeers,
 		Liveness:   w.readLiveness,
 		ReadLinks:  w.readLinks,
+		Sources:    op.sources,
 		Operations: &etcd.Operations{Now: clock, Go: w.background(op), Ended: func(string) {}},
 	}
 	expect := act.NewExpectations(op.cache.view, live, clock)
@@ -174,7 +178,7 @@ func (w *world) restart(i int) {
 		Client: c, Etcd: dialer, Observer: observer, Expect: expect,
 		Executor: &act.Executor{
 			Client: c, Live: live, Etcd: dialer, Observer: observer, Expect: expect, NewToken: w.newToken,
-			Operations: observer.Operations,
+			Operations: observer.Operations, Sources: op.sources,
 		},
 		Events:    silent{},
 		Metrics:   w.metrics,
@@ -256,6 +260,7 @@ func (w *world) tick() {
 	w.now = w.now.Add(w.pace)
 	w.noteSizes()
 	w.kube.tick()
+	w.tickMove()
 	w.user.tick()
 	w.link()
 	w.etcd.Tick()

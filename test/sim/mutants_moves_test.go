@@ -1,0 +1,89 @@
+package sim
+
+// moveMutants break the invariants of a move, which TestMoves checks.
+func moveMutants() []mutant {
+	const (
+		program, refusals = "internal/etcd/adopt/move.go", "internal/etcd/adopt/refusals.go"
+		facts, way        = "internal/operator/plan/fact_take_over.go", "internal/operator/plan/way_take_over.go"
+	)
+	list := []mutant{
+		{
+			name:   "fence whichever cluster answers",
+			breaks: "nothing is fenced unless the answering cluster has the ID of the consent",
+			focus:  "final copy starts|another cluster replaces",
+			edits:  []mutation{{refusals, "a.ClusterID != m.Consent:", "a.ClusterID != m.Consent && !MUTANT:"}},
+		},
+		{
+			name:   "take any consent to a move",
+			breaks: "nothing is fenced unless the answering cluster has the ID of the consent",
+			focus:  "asks for consent|consents to another",
+			edits:  []mutation{{facts, "&& id == trial.ClusterID", "&& (id == trial.ClusterID || MUTANT)"}},
+		},
+		{
+			name:   "take any alarm for our fence",
+			breaks: "the copy contains our fence, and no other alarm",
+			focus:  "source is fenced|raises an alarm",
+			edits:  []mutation{{refusals, "case a == etcd.Fence(m.Fence):", "case a == etcd.Fence(m.Fence), MUTANT:"}},
+		},
+		{
+			name:   "keep a copy whose users are outdated",
+			breaks: "the copy's revision of users equals the source's after the copy",
+			focus:  "is downloaded|users change",
+			edits: []mutation{{
+				program, "after.AuthRevision == c.AuthRevision", "(after.AuthRevision == c.AuthRevision || MUTANT)",
+			}},
+		},
+		{
+			name:   "ignore the last answer of the source",
+			breaks: "the last answer of the source showed the fence and the copy's revision",
+			focus:  "asks to stop|disarmed by hand, and",
+			edits:  []mutation{{facts, `case changed != "":`, `case changed != "" && !MUTANT:`}},
+		},
+		{
+			name:   "assume that the fence stayed while the operator was down",
+			breaks: "a switch loses no acknowledged write",
+			focus:  "asks to stop|down past the deadline",
+			edits: []mutation{{
+				way, "case silent.After(c.PauseDeadline(r)):", "case silent.After(c.PauseDeadline(r)) && !MUTANT:",
+			}},
+		},
+		{
+			name:   "take a refused connection for a stopped source",
+			breaks: "no new member starts while an old one answers",
+			focus:  "asks to stop|down while the source",
+			edits: []mutation{{
+				way, "case c.Now.Before(silent.Add(drainTime)):", "case c.Now.Before(silent.Add(drainTime)) && !MUTANT:",
+			}},
+		},
+		{
+			name:   "start although the source has come back",
+			breaks: "no new member starts while an old one answers",
+			focus:  "latch is switched|the source is started again",
+			edits:  []mutation{{way, "case !c.AwaitsFirstMember(r):", "case !c.AwaitsFirstMember(r), MUTANT:"}},
+		},
+		{
+			name:   "lift the fence before the Pod is gone",
+			breaks: "a fence is lifted only when its move is canceled and its Pod is gone",
+			focus:  "source is fenced|withdraws the consent$",
+			edits: []mutation{
+				{way, "case r.Salvage != nil:", "case r.Salvage != nil && !MUTANT:"},
+				{"internal/operator/observe/source.go", "&& s.r.Salvage == nil {", "&& (s.r.Salvage == nil || MUTANT) {"},
+			},
+		},
+		{
+			name:   "take the source's ID for proof of its data",
+			breaks: "a canceled move keeps the only copy of the source's data",
+			focus:  "asks to stop|comes back empty",
+			edits:  []mutation{{way, "case final && (", "case final && !MUTANT && ("}},
+		},
+		{
+			name:   "restore a trial copy without a bump",
+			breaks: "only a fenced copy is restored without a bump",
+			edits:  []mutation{{program, "return m.Consent != 0 && slices", "return MUTANT || m.Consent != 0 && slices"}},
+		},
+	}
+	for i := range list {
+		list[i].in = "TestMoves"
+	}
+	return list
+}

@@ -1,0 +1,129 @@
+package sim
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+)
+
+// sourceClient is the etcd.Sources of one operator process.
+type sourceClient struct {
+	world   *world
+	op      *operator
+	watches map[watchKey]*heldWatch
+	// highest is the highest revision, and last the last answer, that this process was given.
+	highest map[*source]int64
+	last    map[*source]givenAnswer
+}
+
+// givenAnswer is an answer, and how many copies had been taken before it.
+type givenAnswer struct {
+	etcd.SourceAnswer
+	copies int
+}
+
+type watchKey struct {
+	url string
+	id  uint64
+}
+
+type heldWatch struct {
+	etcd.Presence
+	connection connection
+	// shown is the last revision that each source has shown. One that has lost its data keeps its ID.
+	shown map[*source]int64
+}
+
+func newSourceClient(w *world, op *operator) *sourceClient {
+	return &sourceClient{
+		world: w, op: op, watches: map[watchKey]*heldWatch{}, highest: map[*source]int64{}, last: map[*source]givenAnswer{},
+	}
+}
+
+func (c *sourceClient) open(a etcd.SourceAccess, id uint64) (connection, error) {
+	conn, err := c.world.move.current().open(a.URLs)
+	if err == nil && id != 0 && conn.source.id != id {
+		return connection{}, fmt.Errorf("%w: its ID is %x, not %x", etcd.ErrOtherCluster, conn.source.id, id)
+	}
+	return conn, err
+}
+
+// Ask implements etcd.Sources.
+func (c *sourceClient) Ask(_ context.Context, a etcd.SourceAccess, id uint64) (etcd.SourceAnswer, error) {
+	conn, err := c.open(a, id)
+	if err != nil {
+		return etcd.SourceAnswer{}, err
+	}
+	answer, err := conn.ask()
+	if err == nil {
+		c.last[conn.source] = givenAnswer{answer, c.world.move.copies}
+		c.highest[conn.source] = answer.Revision
+	}
+	return answer, err
+}
+
+// Lift implements etcd.Sources. It meets the same faults as a write to the API server.
+func (c *sourceClient) Lift(_ context.Context, a etcd.SourceAccess, id, fence uint64) error {
+	w := c.world
+	w.checkLift(fence)
+	fault, refusal := w.faultAt(c.op, fmt.Sprintf("lift the fence %x", fence))
+	if refusal != "" || fault == etcdmodel.DropRequest {
+		return errNoQuorum
+	}
+	w.interrupt(false)
+	conn, err := c.open(a, id)
+	if err == nil {
+		err = conn.propose()
+	}
+	if err == nil {
+		w.writes++
+		conn.source.disarm(func(a etcd.Alarm) bool { return a == etcd.Fence(fence) })
+	}
+	w.crashAfter(c.op)
+	if fault == etcdmodel.LoseReply {
+		return errNoQuorum
+	}
+	return err
+}
+
+// Watch implements etcd.Sources.
+func (c *sourceClient) Watch(_ context.Context, _ string, a etcd.SourceAccess, id uint64) []etcd.Presence {
+	maps.DeleteFunc(c.watches, func(k watchKey, _ *heldWatch) bool {
+		return k.id != id || !slices.Contains(a.URLs, k.url)
+	})
+	for _, url := range a.URLs {
+		if key := (watchKey{url, id}); c.watches[key] == nil {
+			c.watches[key] = &heldWatch{Presence: etcd.Presence{URL: url}, shown: map[*source]int64{}}
+		}
+	}
+	c.poll()
+	var found []etcd.Presence
+	for _, url := range a.URLs {
+		watch := c.watches[watchKey{url, id}]
+		found = append(found, watch.Presence)
+		for s, revision := range watch.shown {
+			c.highest[s] = max(c.highest[s], revision)
+		}
+	}
+	return found
+}
+
+// poll is what the watches do in the background: they redial if their stream has ended, and read the revision.
+func (c *sourceClient) poll() {
+	for key, watch := range c.watches {
+		if s := c.world.move.current(); !watch.connection.alive() && s.id == key.id {
+			watch.connection, _ = s.dial(key.url)
+		}
+		if watch.Answers = watch.connection.alive(); watch.Answers {
+			revision := watch.connection.member.revision
+			watch.Proven, watch.Revision, watch.shown[watch.connection.source] = true, max(watch.Revision, revision), revision
+		}
+	}
+}
+
+// Forget implements etcd.Sources.
+func (c *sourceClient) Forget(string) { clear(c.watches) }
