@@ -125,7 +125,7 @@ func (p *plugin) readAround(ctx context.Context, s *adoption.Source) {
 	} {
 		p.optional(p.source.Client.List(ctx, list, client.InNamespace(p.namespace)))
 		p.optional(meta.EachListItem(list, func(item runtime.Object) error {
-			s.Taken = append(s.Taken, item.(client.Object).GetName()) //nolint:errcheck // the items of these lists are
+			s.Taken = append(s.Taken, item.(client.Object).GetName())
 			return nil
 		}))
 	}

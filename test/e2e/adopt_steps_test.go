@@ -48,8 +48,8 @@ func (w *world) bitnami(image string, replicas int, leaseTTL time.Duration) *old
 func (w *world) inUse(s *source.Source, leaseTTL time.Duration) *oldEtcd {
 	w.t.Helper()
 	clients, err := s.StartClients(w.ctx, leaseTTL)
-	w.t.Cleanup(clients.Close)
 	w.must(err)
+	w.t.Cleanup(clients.Close)
 	o := &oldEtcd{world: w, source: s, clients: clients}
 	o.before = o.stateAt(s.Endpoint)
 	return o

@@ -45,6 +45,14 @@ func (w *walk) salvage(r *state.Recovery) {
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
 		w.salvageAgain(r, "the spec has changed")
+	default:
+		w.reportSalvage(r)
+	}
+}
+
+// reportSalvage says why the Pod has not brought the data yet.
+func (w *walk) reportSalvage(r *state.Recovery) {
+	switch s := r.Salvage; {
 	case s.Failure != "" && r.Adopts():
 		w.reportFailedCopy(r)
 	case s.Refused:

@@ -100,6 +100,7 @@ func printTable(moves []result) (time.Duration, error) {
 	for i, name := range partNames() {
 		row(name, func(r result) time.Duration { return r.parts[i] })
 	}
-	pause := row("Pause (target with 100 MB: "+target.String()+")", func(r result) time.Duration { return r.report.Pause() })
+	title := "Pause (target with 100 MB: " + target.String() + ")"
+	pause := row(title, func(r result) time.Duration { return r.report.Pause() })
 	return pause, table.Flush()
 }

@@ -49,10 +49,10 @@ func measure(ctx context.Context, env *framework.Environment, o options) (r resu
 		return r, err
 	}
 	clients, err := s.StartClients(ctx, time.Minute)
-	defer clients.Close()
 	if err != nil {
 		return r, err
 	}
+	defer clients.Close()
 	seen, err := move(ctx, env, s, o.plugin, &r)
 	if err != nil {
 		return r, err

@@ -59,10 +59,15 @@ type write struct {
 	at       time.Time
 }
 
-// StartClients returns once writes are acknowledged. Call Close, also after an error.
-func (s *Source) StartClients(ctx context.Context, leaseTTL time.Duration) (*Clients, error) {
+// StartClients returns once writes are acknowledged. After an error, nothing is left running.
+func (s *Source) StartClients(ctx context.Context, leaseTTL time.Duration) (_ *Clients, err error) {
 	c := &Clients{source: s, prefix: appPrefix + rand.Text() + "/", seen: observations{failures: map[string]int{}}}
 	ctx, c.stop = context.WithCancel(ctx)
+	defer func() {
+		if err != nil {
+			c.Close()
+		}
+	}()
 	for _, start := range []func(context.Context, *clientv3.Client) error{
 		c.startWatcher,
 		func(ctx context.Context, etcd *clientv3.Client) error { return c.startHolder(ctx, etcd, leaseTTL) },
