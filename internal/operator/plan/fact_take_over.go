@@ -109,8 +109,9 @@ func patchAdopt(c *state.Cluster, field, value string) string {
 // RetryCommand withdraws the consent of a canceled move, after which a new trial copy is made.
 func RetryCommand(c *state.Cluster) string { return patchAdopt(c, "takeOver", "null") }
 
-// switchTime is roughly what a move takes besides the copy: to stop the source, and to start the first member.
-const switchTime = 8 * time.Second
+// switchTime is roughly what a move takes besides the copy: to stop the source, to start the first member, and for
+// clients to reconnect.
+const switchTime = 10 * time.Second
 
 // ExpectedPause estimates how long clients cannot write.
 func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).Round(time.Second) }
