@@ -18,6 +18,7 @@ nameReference:
   - kind: Secret
     version: v1
     fieldSpecs:
+      - {kind: EtcdCluster, path: spec/adopt/clientSecret/name}
       - {kind: EtcdCluster, path: spec/image/pullSecrets/name}
       - {kind: EtcdCluster, path: spec/tls/secrets/client}
       - {kind: EtcdCluster, path: spec/tls/secrets/peer}

@@ -60,7 +60,10 @@ type sourceCopy struct {
 	report state.SalvageReport
 }
 
-func isCopier(pod *corev1.Pod) bool { return isHelper(pod) && option(pod, "--source=") != "" }
+// isCopier tells a Pod whose source is a URL from one that salvages a directory.
+func isCopier(pod *corev1.Pod) bool {
+	return isHelper(pod) && strings.Contains(option(pod, "--source="), "://")
+}
 
 // hexOption is a flag's value, or 0 without the flag.
 func hexOption(pod *corev1.Pod, flag string) uint64 {

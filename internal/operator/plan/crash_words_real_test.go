@@ -30,7 +30,7 @@ var gone = map[string][]string{
 func TestWordsAboutDamagedDataAreEtcdsOwn(t *testing.T) {
 	for minor, absent := range gone {
 		t.Run("etcd "+minor, func(t *testing.T) {
-			source := sourceOf(t, filepath.Join("..", "..", "..", "hack", "tools", "etcd-"+minor))
+			source := etcdSource(t, filepath.Join("..", "..", "..", "hack", "tools", "etcd-"+minor))
 			for _, words := range slices.Concat(damaged, opening, []string{state.DiffersFromPeers}) {
 				if says := saysItself(source, words); says == slices.Contains(absent, words) {
 					t.Errorf("etcd %s says %q: %t, want %t", minor, words, says, !says)
@@ -63,9 +63,9 @@ func declaration(function string) string {
 	return "func " + name + "("
 }
 
-// sourceOf is all that etcd, its raft and its database consist of, in the versions that the module requires, in lower
+// etcdSource is all that etcd, its raft and its database consist of, in the versions that the module requires, in lower
 // case.
-func sourceOf(t *testing.T, module string) string {
+func etcdSource(t *testing.T, module string) string {
 	t.Helper()
 	cmd := exec.Command("go", "list", "-m", "-e", "-f", "{{if not .Error}}{{.Dir}}{{end}}", // without what a minor does not use
 		"go.etcd.io/etcd/server/v3", "go.etcd.io/etcd/raft/v3", "go.etcd.io/raft/v3", "go.etcd.io/bbolt")
