@@ -60,7 +60,7 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.inRounds(ctx, [][]life.Plan{{life.Sample()}}) }
 	default:
 		return errors.New(
-			"usage: chaos [flags] run | move | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIRECTORY...")
+			"usage: chaos [flags] run | move | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIR [DIR]")
 	}
 	if err := r.connect(ctx); err != nil {
 		return err
