@@ -77,7 +77,7 @@ type kubeadmHost struct {
 	*world
 	// root is the directory that kubeadm uses in place of /.
 	root string
-	// name is that of the Service, and address that of the node.
+	// name is the Service's name, and address is the node's address.
 	name, address string
 	pod           *corev1.Pod
 	source        *source.Source

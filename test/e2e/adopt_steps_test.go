@@ -34,7 +34,7 @@ type oldEtcd struct {
 	before  source.State
 }
 
-// bitnami starts a StatefulSet like that of Bitnami's chart, and its clients.
+// bitnami starts a StatefulSet modeled on Bitnami's chart, and its clients.
 func (w *world) bitnami(image string, replicas int, leaseTTL time.Duration) *oldEtcd {
 	w.t.Helper()
 	w.localOnly()

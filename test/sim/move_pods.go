@@ -52,7 +52,7 @@ type sourceCopy struct {
 	values []string
 	// number is its place among all downloads, and disarms how many fences had been disarmed by hand before it.
 	number, disarms int
-	// fence is that of its move. lifted reports whether an operator has tried to lift it since.
+	// fence is its move's fence ID. lifted reports whether an operator has tried to lift it since.
 	fence  uint64
 	lifted bool
 	// sole reports whether the source lost its data while the move relied on this copy.

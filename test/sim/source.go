@@ -15,7 +15,7 @@ const (
 	sourceService = "http://old.ns.svc:2379"
 	// drainTime is how long a stopping etcd serves its open streams after it has begun to refuse connections.
 	drainTime = 7 * time.Second
-	// leaseTTL is that of the client's lease.
+	// leaseTTL is the TTL of the client's lease.
 	leaseTTL = 15
 )
 

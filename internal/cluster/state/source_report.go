@@ -34,7 +34,7 @@ type SourceMember struct {
 // fenceMark is the upper half of every fence's ID. It tells a fence from the alarm of a member that was removed.
 const fenceMark = 0xfe9ce000
 
-// FenceID is the ID in whose name a source is fenced. Its lower half is that of the new cluster's ID, which follows
+// FenceID is the ID in whose name a source is fenced. Its lower half comes from the new cluster's ID, which follows
 // from the first member.
 func FenceID(newMemberID uint64) uint64 {
 	return fenceMark<<32 | BootstrapClusterID([]uint64{newMemberID})&(1<<32-1)

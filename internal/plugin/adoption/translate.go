@@ -161,7 +161,7 @@ func (t *translation) version() error {
 	return nil
 }
 
-// isEtcdVersion tells etcd's version from that of an image that someone built around it.
+// isEtcdVersion distinguishes an etcd version from the tag of a custom image.
 func isEtcdVersion(found []string) bool { return found != nil && strings.HasPrefix(found[1], "3.") }
 
 func (t *translation) replicas() {
