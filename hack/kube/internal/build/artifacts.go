@@ -3,6 +3,7 @@
 package build
 
 import (
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -12,10 +13,7 @@ import (
 
 // Versions of what is compiled; the modules below hack/tools pin the same ones.
 const (
-	KubernetesVersion = "v1.37.3"
-	// OldestKubernetesVersion is of the oldest minor on which the operator is meant to work.
-	OldestKubernetesVersion = "v1.34.4"
-
+	KubernetesVersion  = "v1.37.3"
 	CoreDNSVersion     = "1.15.0"
 	CertManagerVersion = "v1.21.2"
 	// DefaultEtcdVersion is what the control plane runs on, and what the operator gives new clusters.
@@ -24,8 +22,11 @@ const (
 
 // EtcdVersions are the etcd releases that can be compiled for the nodes: the newest ones and the former ones.
 func EtcdVersions() []string {
-	return append([]string{"3.5.36", DefaultEtcdVersion, "3.7.4"}, formerEtcdVersions()...)
+	return append(NewestEtcdVersions(), formerEtcdVersions()...)
 }
+
+// NewestEtcdVersions has the newest release of each minor version.
+func NewestEtcdVersions() []string { return []string{"3.5.36", DefaultEtcdVersion, "3.7.4"} }
 
 // formerEtcdVersions are those from which tests upgrade, and which manifests of the operator's first release name. The
 // module of each is named after the whole version, as in tools/etcd-3.6.16; that of the newest is tools/etcd-3.6.
@@ -50,20 +51,19 @@ type binaries struct {
 	official []download.File
 }
 
+func (b binaries) importPaths() []string { return slices.Sorted(maps.Keys(b.packages)) }
+
 // moduleDirectory is a directory of a Go module that another one requires.
 type moduleDirectory struct{ module, directory string }
 
 // manifestsDirectory is where the manifests of a set are, below its directory of the cache.
 const manifestsDirectory = "manifests"
 
-// KubernetesVersions are those that can be built, the newest first.
-func KubernetesVersions() []string { return []string{KubernetesVersion, OldestKubernetesVersion} }
-
 // kubernetes has a module for each minor. That of the newest is tools/kubernetes, the others end with theirs.
 func kubernetes(version string) binaries {
 	module := "tools/kubernetes"
 	if version != KubernetesVersion {
-		module += "-" + strings.TrimPrefix(version[:strings.LastIndexByte(version, '.')], "v")
+		module += "-" + Minor(version)
 	}
 	return binaries{
 		name: "kubernetes", version: version, module: module,

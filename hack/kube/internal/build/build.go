@@ -2,7 +2,6 @@ package build
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +15,7 @@ import (
 	"syscall"
 
 	"github.com/quorate/quorate/hack/kube/internal/command"
+	"github.com/quorate/quorate/hack/kube/internal/debian"
 	"github.com/quorate/quorate/hack/kube/internal/download"
 	"github.com/quorate/quorate/hack/kube/internal/filelock"
 	"github.com/quorate/quorate/hack/kube/internal/image"
@@ -31,42 +31,37 @@ type Builder struct {
 	Report *progress.Reporter
 	// Etcd are the etcd releases that are compiled beside DefaultEtcdVersion, which the control plane needs.
 	Etcd []string
-	// Kubernetes is one of KubernetesVersions; empty: the newest.
+	// Kubernetes is one of KubernetesMinors; empty: the newest.
 	Kubernetes string
-	// Official, when set, takes the programs that the projects have released themselves, in place of compiling them.
-	Official *download.Client
+	// Source says where the programs come from.
+	Source Source
+	// Quick accepts an older Kubernetes if that avoids compiling the newest. Kubernetes and Source take precedence.
+	Quick bool
+	// Downloads fetches the releases for the source Official.
+	Downloads *download.Client
 
+	// kept has the Kubernetes of a running cluster.
+	kept      Artifacts
 	goVersion string
 }
 
-// Build compiles all binaries and packs all images of the cluster itself that are not cached yet.
+// Build installs the host's packages, compiles all binaries and packs all images of the cluster itself that are not
+// cached yet.
 func (b *Builder) Build(ctx context.Context) (Artifacts, error) {
 	release, err := b.begin(ctx)
 	if err != nil {
 		return Artifacts{}, err
 	}
 	defer release()
-	artifacts := Artifacts{
-		KubernetesVersion: cmp.Or(b.Kubernetes, KubernetesVersion),
-		EtcdDirs:          map[string]string{}, EtcdImages: map[string]string{},
-	}
-	if artifacts.KubernetesDir, err = b.compile(ctx, kubernetes(artifacts.KubernetesVersion)); err != nil {
+	var work background
+	packages := work.start(func() error { return debian.Install(ctx, b.Report) })
+	var artifacts Artifacts
+	err = b.programs(ctx, &artifacts, wanted{coreDNS(), &artifacts.CoreDNSDir}, wanted{pause(), &artifacts.PauseDir},
+		wanted{provisioner(), &artifacts.ProvisionerDir})
+	if err := errors.Join(err, packages()); err != nil {
 		return artifacts, err
 	}
-	for _, version := range b.etcdVersions() {
-		if artifacts.EtcdDirs[version], err = b.compile(ctx, etcd(version)); err != nil {
-			return artifacts, err
-		}
-	}
-	if artifacts.CoreDNSDir, err = b.compile(ctx, coreDNS()); err != nil {
-		return artifacts, err
-	}
-	if artifacts.PauseDir, err = b.compile(ctx, pause()); err != nil {
-		return artifacts, err
-	}
-	if artifacts.ProvisionerDir, err = b.compile(ctx, provisioner()); err != nil {
-		return artifacts, err
-	}
+	artifacts.EtcdImages = map[string]string{}
 	specs := imageSpecs(artifacts, b.etcdVersions())
 	images, err := b.packImages(specs)
 	if err != nil {
@@ -77,6 +72,59 @@ func (b *Builder) Build(ctx context.Context) (Artifacts, error) {
 	}
 	artifacts.ImageStore, err = b.imageStore(ctx, images)
 	return artifacts, err
+}
+
+// Servers builds only Kubernetes and etcd, for tests that run them without nodes. It does not need root.
+func (b *Builder) Servers(ctx context.Context) (Artifacts, error) {
+	release, err := b.begin(ctx)
+	if err != nil {
+		return Artifacts{}, err
+	}
+	defer release()
+	var artifacts Artifacts
+	err = b.programs(ctx, &artifacts)
+	return artifacts, err
+}
+
+// wanted is a set of binaries and the place to record its directory.
+type wanted struct {
+	set binaries
+	dir *string
+}
+
+// programs gets etcd, other sets and Kubernetes. While one set compiles, the next one is downloaded.
+func (b *Builder) programs(ctx context.Context, artifacts *Artifacts, others ...wanted) error {
+	var work background
+	defer work.running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	finishKubernetes, err := b.startKubernetes(ctx, &work)
+	if err != nil {
+		return err
+	}
+	etcdDirs := make([]string, len(b.etcdVersions()))
+	var sets []wanted
+	for i, version := range b.etcdVersions() {
+		sets = append(sets, wanted{etcd(version), &etcdDirs[i]})
+	}
+	sets = append(sets, others...)
+	downloaded := func() error { return nil }
+	for i, w := range sets {
+		if err := downloaded(); err != nil {
+			return err
+		}
+		if i+1 < len(sets) {
+			downloaded = work.start(func() error { return b.prefetch(ctx, sets[i+1].set) })
+		}
+		if *w.dir, err = b.compile(ctx, w.set); err != nil {
+			return err
+		}
+	}
+	artifacts.EtcdDirs = map[string]string{}
+	for i, version := range b.etcdVersions() {
+		artifacts.EtcdDirs[version] = etcdDirs[i]
+	}
+	return finishKubernetes(artifacts)
 }
 
 // etcdVersions are those to compile, in the order of EtcdVersions.
@@ -143,7 +191,7 @@ const unfinished = ".building-"
 
 // compile builds or downloads a set of binaries unless the cache holds it, and returns its directory.
 func (b *Builder) compile(ctx context.Context, set binaries) (string, error) {
-	if b.Official != nil && len(set.official) > 0 {
+	if b.downloads(set) {
 		return b.fetch(ctx, set)
 	}
 	key, err := set.cacheKey(b.Hack, b.goVersion, runtime.GOARCH)
@@ -172,7 +220,7 @@ func (b *Builder) compile(ctx context.Context, set binaries) (string, error) {
 func (b *Builder) goBuild(ctx context.Context, set binaries, dir string, detail func(string)) error {
 	args := []string{"build", "-v", "-trimpath", "-gcflags=all=-dwarf=false", // as in the Makefile, for Go's cache
 		"-ldflags", set.ldflags, "-o", dir + string(filepath.Separator)}
-	cmd := b.goCommand(ctx, set, append(args, slices.Sorted(maps.Keys(set.packages))...)...)
+	cmd := b.goCommand(ctx, set, append(args, set.importPaths()...)...)
 	stderr, err := cmd.StderrPipe()
 	if err != nil {
 		return fmt.Errorf("compile: %w", err)
@@ -221,11 +269,17 @@ func rename(dir string, packages map[string]string) error {
 	return nil
 }
 
+// has reports whether the cache holds a directory.
+func (b *Builder) has(key string) bool {
+	_, err := os.Stat(filepath.Join(b.Layout.Cache, key))
+	return err == nil
+}
+
 // cached returns the directory CACHE/key and has create fill it when it does not exist. It appears by a rename, so a
 // build that was interrupted leaves no half-filled directory under its name.
 func (b *Builder) cached(key string, create func(dir string) error) (string, error) {
 	final := filepath.Join(b.Layout.Cache, key)
-	if _, err := os.Stat(final); err == nil {
+	if b.has(key) {
 		return final, nil
 	}
 	if err := os.MkdirAll(b.Layout.Cache, 0o755); err != nil {

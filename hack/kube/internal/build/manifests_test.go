@@ -82,8 +82,10 @@ func TestVersionsAreThoseThatTheModulesPin(t *testing.T) {
 		"coredns":      "github.com/coredns/coredns v" + CoreDNSVersion,
 		"cert-manager": "github.com/cert-manager/cert-manager " + CertManagerVersion,
 	}
-	for _, version := range KubernetesVersions() {
-		pins[kubernetes(version).module[len("tools/"):]] = "k8s.io/kubernetes " + version
+	for _, release := range kubernetesReleases() {
+		if version := release.compiled; version != "" {
+			pins[kubernetes(version).module[len("tools/"):]] = "k8s.io/kubernetes " + version
+		}
 	}
 	for _, version := range EtcdVersions() {
 		pins[etcd(version).module[len("tools/"):]] = "go.etcd.io/etcd/server/v3 v" + version

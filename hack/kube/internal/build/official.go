@@ -43,6 +43,9 @@ func officialCoreDNS(version string) []download.File {
 	return []download.File{{Address: address, Sums: address + ".sha256"}}
 }
 
+// downloads reports whether a set is taken from its official release.
+func (b *Builder) downloads(set binaries) bool { return b.Source == Official && len(set.official) > 0 }
+
 // fetch downloads a set of binaries unless the cache holds it, and returns its directory.
 func (b *Builder) fetch(ctx context.Context, set binaries) (string, error) {
 	key := strings.Join([]string{set.name, set.version, "official", runtime.GOARCH}, "-")
@@ -75,7 +78,7 @@ func (b binaries) programs() []string {
 // fetchFile puts a program into a directory, or all programs of an archive.
 func (b *Builder) fetchFile(ctx context.Context, file download.File, dir string, detail func(string)) error {
 	target := filepath.Join(dir, path.Base(file.Address))
-	if err := b.Official.Fetch(ctx, file, target, detail); err != nil {
+	if err := b.Downloads.Fetch(ctx, file, target, detail); err != nil {
 		return err
 	}
 	if !strings.HasSuffix(target, "gz") {

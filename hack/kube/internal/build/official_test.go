@@ -47,7 +47,7 @@ func releases(t *testing.T, files map[string][]byte) *Builder {
 	t.Cleanup(server.Close)
 	return &Builder{
 		Layout: layout.Layout{Cache: t.TempDir()}, Report: progress.New(io.Discard),
-		Official: &download.Client{Mirror: server.URL, Silence: 10 * time.Second},
+		Source: Official, Downloads: &download.Client{Mirror: server.URL, Silence: 10 * time.Second},
 	}
 }
 

@@ -29,7 +29,7 @@ func (e *environment) certManagerCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			builder, err := e.builder(cmd.Context())
+			builder, err := e.builder()
 			if err != nil {
 				return err
 			}

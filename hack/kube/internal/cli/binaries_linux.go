@@ -5,17 +5,21 @@ import (
 	"os"
 	"time"
 
+	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/download"
 )
 
-// official is what downloads programs, if the environment asks for that. Nothing is downloaded otherwise.
-func official() (*download.Client, error) {
-	switch wanted := os.Getenv("BINARIES"); wanted {
-	case "":
-		return nil, nil
-	case "official":
-		return &download.Client{Mirror: os.Getenv("BINARIES_MIRROR"), Silence: 30 * time.Second}, nil
+func binariesSource() (build.Source, error) {
+	switch source := build.Source(os.Getenv("BINARIES")); source {
+	case "", build.Compiled, build.Conda, build.Official:
+		return source, nil
 	default:
-		return nil, fmt.Errorf("BINARIES is %q: set it to official, or leave it out to compile everything", wanted)
+		return "", fmt.Errorf("BINARIES is %q: set it to %s, %s or %s, or leave it out",
+			source, build.Compiled, build.Conda, build.Official)
 	}
+}
+
+// downloads fetches the releases for BINARIES=official.
+func downloads() *download.Client {
+	return &download.Client{Mirror: os.Getenv("BINARIES_MIRROR"), Silence: 30 * time.Second}
 }

@@ -11,25 +11,22 @@ import (
 
 func (e *environment) buildCommand() *cobra.Command {
 	withAddons := false
-	var etcd etcdReleases
-	var kubernetes kubernetesMinor
+	var versions versionFlags
 	command := &cobra.Command{
 		Use:   "build",
 		Short: "Compile all binaries and pack all images that the cache lacks",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if _, err := e.locked(); err != nil {
-				return err
-			}
-			builder, err := e.builder(cmd.Context())
+			c, err := e.locked()
 			if err != nil {
 				return err
 			}
-			if builder.Etcd, err = etcd.chosen(); err != nil {
+			builder, err := versions.builder(e)
+			if err != nil {
 				return err
 			}
-			if builder.Kubernetes, err = kubernetes.chosen(); err != nil {
-				return err
+			if nodes, err := c.Nodes(); err == nil && builder.Quick && builder.Kubernetes == "" {
+				builder = builder.Keeping(nodes.Artifacts)
 			}
 			if _, err := builder.Build(cmd.Context()); err != nil {
 				return err
@@ -44,15 +41,13 @@ func (e *environment) buildCommand() *cobra.Command {
 		},
 	}
 	command.Flags().BoolVar(&withAddons, "addons", false, "also what \"kube addon\" installs")
-	etcd.bind(command)
-	kubernetes.bind(command)
+	versions.bind(command)
 	return command
 }
 
 func (e *environment) upCommand() *cobra.Command {
 	workers, dnsCache := 3, 0
-	var etcd etcdReleases
-	var kubernetes kubernetesMinor
+	var versions versionFlags
 	command := &cobra.Command{
 		Use:   "up",
 		Short: "Start the cluster, or complete it when a part of it is missing",
@@ -65,14 +60,8 @@ func (e *environment) upCommand() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			builder, err := e.builder(cmd.Context())
+			builder, err := versions.builder(e)
 			if err != nil {
-				return err
-			}
-			if builder.Etcd, err = etcd.chosen(); err != nil {
-				return err
-			}
-			if builder.Kubernetes, err = kubernetes.chosen(); err != nil {
 				return err
 			}
 			if err := c.Up(cmd.Context(), builder, workers, dnsCache); err != nil {
@@ -86,8 +75,7 @@ func (e *environment) upCommand() *cobra.Command {
 	command.Flags().IntVar(&dnsCache, "dns-cache", dnsCache, fmt.Sprintf(
 		"seconds for which DNS caches answers; without it a running cluster keeps its value, and a new one gets %d",
 		cluster.DefaultDNSCache))
-	etcd.bind(command)
-	kubernetes.bind(command)
+	versions.bind(command)
 	return command
 }
 

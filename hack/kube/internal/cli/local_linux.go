@@ -1,14 +1,12 @@
 package cli
 
 import (
-	"context"
 	"fmt"
 
 	"github.com/spf13/cobra"
 
 	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/cluster"
-	"github.com/quorate/quorate/hack/kube/internal/debian"
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 	"github.com/quorate/quorate/hack/kube/internal/provider"
 )
@@ -16,8 +14,8 @@ import (
 // commands are all but those that work on any system.
 func (e *environment) commands() []*cobra.Command {
 	return []*cobra.Command{
-		e.buildCommand(), e.upCommand(), e.downCommand(), e.statusCommand(), e.loadCommand(), e.addonCommand(),
-		e.nodeCommand(), e.apiserverCommand(), e.execCommand(), e.kubectlCommand(),
+		e.buildCommand(), e.serversCommand(), e.upCommand(), e.downCommand(), e.statusCommand(), e.loadCommand(),
+		e.addonCommand(), e.nodeCommand(), e.apiserverCommand(), e.execCommand(), e.kubectlCommand(),
 	}
 }
 
@@ -46,8 +44,8 @@ func (e *environment) locked() (*cluster.Cluster, error) {
 	return c, c.Lock()
 }
 
-// builder returns what compiles missing binaries, after the host packages that running them needs.
-func (e *environment) builder(ctx context.Context) (*build.Builder, error) {
+// builder returns what compiles missing binaries.
+func (e *environment) builder() (*build.Builder, error) {
 	l, err := layout.FromEnvironment()
 	if err != nil {
 		return nil, err
@@ -56,12 +54,9 @@ func (e *environment) builder(ctx context.Context) (*build.Builder, error) {
 	if err != nil {
 		return nil, err
 	}
-	downloads, err := official()
+	source, err := binariesSource()
 	if err != nil {
 		return nil, err
 	}
-	if err := debian.Install(ctx, e.report); err != nil {
-		return nil, err
-	}
-	return &build.Builder{Hack: hack, Layout: l, Report: e.report, Official: downloads}, nil
+	return &build.Builder{Hack: hack, Layout: l, Report: e.report, Source: source, Downloads: downloads()}, nil
 }

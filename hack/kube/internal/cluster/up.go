@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/addons"
 	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/controlplane"
+	"github.com/quorate/quorate/hack/kube/internal/debian"
 	"github.com/quorate/quorate/hack/kube/internal/network"
 	"github.com/quorate/quorate/hack/kube/internal/node"
 )
@@ -37,11 +38,18 @@ func (c *Cluster) Up(ctx context.Context, builder *build.Builder, workers, dnsCa
 	case state.Workers != workers:
 		return fmt.Errorf("a cluster with %d workers is up: run \"kube down\" first to get one with %d",
 			state.Workers, workers)
-	case builder.Kubernetes != "" && builder.Kubernetes != state.Artifacts.KubernetesVersion:
-		return fmt.Errorf("another Kubernetes than %s is up: run \"kube down\" first to get that one", builder.Kubernetes)
 	}
+	version := cmp.Or(state.Artifacts.KubernetesVersion, build.KubernetesVersion)
+	if builder.Kubernetes != "" && builder.Kubernetes != build.Minor(version) {
+		return fmt.Errorf("a cluster with Kubernetes %s is up: run \"kube down\" first to get one with %s",
+			version, builder.Kubernetes)
+	}
+	if builder.Kubernetes == "" && !builder.Quick && version != build.KubernetesVersion {
+		c.Report.Say("keeping the running Kubernetes %s: run \"kube down\" first to get the newest", version)
+	}
+	builder = builder.Keeping(state.Artifacts)
 	if c.healthy(state) == nil {
-		c.Report.Say("already up with %d workers", workers)
+		c.Report.Say("already up with %d workers and Kubernetes %s", workers, version)
 	} else if state, err = c.complete(ctx, builder, state); err != nil {
 		return err
 	}
@@ -76,7 +84,13 @@ func (c *Cluster) addEtcd(ctx context.Context, builder *build.Builder, state Sta
 
 // create starts a new cluster on a machine from which everything of an earlier one was removed.
 func (c *Cluster) create(ctx context.Context, builder *build.Builder, workers, dnsCache int) error {
-	if leftovers := c.Leftovers(ctx); len(leftovers) > 0 {
+	if len(c.Leftovers(ctx)) > 0 {
+		// The search also reports something if a program that it runs is missing.
+		if err := debian.Install(ctx, c.Report); err != nil {
+			return err
+		}
+	}
+	if len(c.Leftovers(ctx)) > 0 {
 		c.Report.Say("an earlier cluster is half there: removing it")
 		if err := c.Down(ctx); err != nil {
 			return err
@@ -190,7 +204,6 @@ func (c *Cluster) complete(ctx context.Context, builder *build.Builder, state St
 	c.Report.Say("a cluster is up but not complete: starting what is missing")
 	former := *builder
 	former.Etcd = slices.Collect(maps.Keys(state.Artifacts.EtcdDirs))
-	former.Kubernetes = state.Artifacts.KubernetesVersion
 	var err error
 	if state.Artifacts, err = former.Build(ctx); err != nil {
 		return state, err
