@@ -24,10 +24,15 @@ export PROVIDER IMG QUORATE_CACHE QUORATE_KUBE_DIR
 
 # Everything is compiled with the same flags, so Kubernetes, the operator, tools and tests share Go's build cache.
 # Leaving out DWARF saves an eighth of the compile time and does not affect stack traces or profiles.
-GO_FLAGS := -trimpath -gcflags=all=-dwarf=false
+# go test does not run vet, which type-checks every dependency again, because make lint does.
+GO_FLAGS := -trimpath -gcflags=all=-dwarf=false -vet=off
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(GO_FLAGS) $(filter-out $(GO_FLAGS),$(GOFLAGS))
-GO_BUILD := go build -ldflags "-s -w -X main.version=$(VERSION)"
+LINK_FLAGS := -ldflags "-s -w -X main.version=$(VERSION)"
+GO_BUILD := go build $(LINK_FLAGS)
+COMPILE := hack/make/compile.sh
+# Downloads the dependencies of some modules in the background. The build reports any that are still missing.
+prefetch = { for module in $(1); do go -C $$module mod download; done >/dev/null 2>&1 & };
 
 ifeq ($(PROVIDER),current)
 KUBECTL ?= kubectl

@@ -38,8 +38,11 @@ load: image ## Load the image into the nodes of the local Kubernetes, or of kind
 install: bin/kube $(KUSTOMIZE) ## Install the CRDs
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
 
+# The command that renders a kustomization. The local Kubernetes has a kubectl, so deploy need not compile kustomize.
+RENDER =
+
 .PHONY: manifests
-manifests: $(KUSTOMIZE) ## Print the manifests that deploy applies (use make -s)
+manifests: $(if $(RENDER),,$(KUSTOMIZE)) ## Print the manifests that deploy applies (use make -s)
 	@mkdir -p $(DEPLOY_DIR)
 	@digest=$(if $(wildcard bin/quorate.tar),$$(git hash-object bin/quorate.tar | cut -c1-16),none); \
 	printf '%s\n' \
@@ -67,11 +70,11 @@ manifests: $(KUSTOMIZE) ## Print the manifests that deploy applies (use make -s)
 			'resources: [../../../config/namespaced/binding]' \
 			> $(DEPLOY_DIR)/$$namespace/kustomization.yaml; \
 	done
-	@$(KUSTOMIZE) build $(DEPLOY_DIR)
+	@$(or $(RENDER),$(KUSTOMIZE) build) $(DEPLOY_DIR)
 
 .PHONY: deploy
-deploy: $(if $(filter current,$(PROVIDER)),,load) bin/kube $(KUSTOMIZE) ## Install the CRDs and the operator (with PROVIDER=current, push IMG or run `make load` first)
-	@$(MAKE) --no-print-directory manifests > bin/deploy.yaml
+deploy: $(if $(filter current,$(PROVIDER)),$(KUSTOMIZE),load) bin/kube ## Install the CRDs and the operator (with PROVIDER=current, push IMG or run `make load` first)
+	@$(MAKE) --no-print-directory manifests $(if $(filter current,$(PROVIDER)),,RENDER="$(KUBECTL) kustomize") > bin/deploy.yaml
 	$(KUBECTL) apply --server-side --force-conflicts -f bin/deploy.yaml
 	@# Remove the permissions that an earlier deployment had and this one does not.
 	$(if $(WATCHED),$(KUBECTL) delete --ignore-not-found clusterrolebinding quorate-manager)

@@ -13,11 +13,24 @@ TESTCOUNT := go run ./hack/testcount
 unit: ## Run the tests that need neither root nor Kubernetes
 	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module test/chaos -- -short $(ARGS) ./...
 
+# Downloads run in the background. Compilations run one at a time, so that none repeats the work of another.
+.PHONY: test-programs
+test-programs:
+	@echo "Preparing the tests. The first run downloads and compiles for several minutes."
+	@$(call prefetch,. $(if $(wildcard $(HELM)),,hack/tools/helm) $(if $(wildcard $(S3_SERVER)),,hack/tools/versitygw) \
+		$(if $(wildcard $(GCS_SERVER)),,hack/tools/fake-gcs-server)) \
+	$(MAKE) --silent $(PROMTOOL) $(ETCD_34) & packages=$$!; \
+	$(MAKE) --silent bin/kube; \
+	bin/kube servers --quick --etcd=newest --kubernetes=$(KUBERNETES) bin/kubernetes; \
+	$(COMPILE) "the operator's packages" ./api/... ./controllers/... ./internal/...; \
+	for tool in $(HELM) $(KUSTOMIZE) $(S3_SERVER) $(GCS_SERVER); do $(MAKE) --silent $$tool; done; \
+	wait $$packages
+
 .PHONY: test
-test: kube-build $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMTOOL) $(ETCD_34) ## Run the unit and integration tests of all modules, against a real kube-apiserver
+test: test-programs ## Run the unit and integration tests of all modules, against a real kube-apiserver
 	@# These tests mostly wait for servers, so run more at once than there are CPUs.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
-		$(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
+		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
 		-tags=integration -parallel 4 -timeout 45m $(ARGS) ./...
 
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.

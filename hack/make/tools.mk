@@ -16,8 +16,7 @@ COSIGN := $(call tool,cosign-$(call pinned,cosign,github.com/sigstore/cosign/v3)
 # Debian's Prometheus, of whatever release this machine has.
 PROMETHEUS := $(QUORATE_CACHE)/tools/prometheus-debian/usr/bin/prometheus
 PROMTOOL := $(dir $(PROMETHEUS))promtool
-# The oldest etcd that spec.adopt takes over, as Debian 12 packages it. etcdctl is in the same directory. Later Debian
-# releases have a newer etcd, and skip the tests of 3.4.
+# The oldest etcd that spec.adopt takes over, as Debian 12 packages it. etcdctl is in the same directory.
 ETCD_34 := $(QUORATE_CACHE)/tools/etcd-3.4-debian/usr/bin/etcd
 TRAEFIK_VERSION := 3.7.1
 TRAEFIK := $(QUORATE_CACHE)/tools/traefik-$(TRAEFIK_VERSION)/bin/traefik
@@ -28,38 +27,40 @@ GOVULNCHECK := $(call tool,govulncheck-$(call pinned,govulncheck,golang.org/x/vu
 LINT_VERSION := $(call pinned,lint,github.com/golangci/golangci-lint/v2)-$(call pinned,lint,sigs.k8s.io/kube-api-linter)
 GOLANGCI_LINT := $(call tool,golangci-lint-$(LINT_VERSION),golangci-lint)
 
+build_tool = $(COMPILE) $(@F) -C hack/tools/$(1) -ldflags "-s -w" -o $@
+
 $(CONTROLLER_GEN):
-	go -C hack/tools/generate build -o $@ sigs.k8s.io/controller-tools/cmd/controller-gen
+	@$(call build_tool,generate) sigs.k8s.io/controller-tools/cmd/controller-gen
 
 $(KUSTOMIZE):
-	go -C hack/tools/kustomize build -o $@ sigs.k8s.io/kustomize/kustomize/v5
+	@$(call build_tool,kustomize) sigs.k8s.io/kustomize/kustomize/v5
 
 $(HELM):
-	go -C hack/tools/helm build -ldflags "-s -w" -o $@ helm.sh/helm/v4/cmd/helm
+	@$(call build_tool,helm) helm.sh/helm/v4/cmd/helm
 
 $(COSIGN):
-	go -C hack/tools/cosign build -ldflags "-s -w" -o $@ github.com/sigstore/cosign/v3/cmd/cosign
+	@$(call build_tool,cosign) github.com/sigstore/cosign/v3/cmd/cosign
 
 $(REGISTRY_SERVER):
-	go -C hack/tools/registry build -ldflags "-s -w" -o $@ github.com/distribution/distribution/v3/cmd/registry
+	@$(call build_tool,registry) github.com/distribution/distribution/v3/cmd/registry
 
 $(S3_SERVER):
-	go -C hack/tools/versitygw build -o $@ github.com/versity/versitygw/cmd/versitygw
+	@$(call build_tool,versitygw) github.com/versity/versitygw/cmd/versitygw
 
-# The package is only unpacked: nothing is installed, and no service started. Its lists may be old or absent.
+# Since Debian 13, promtool is a package of its own.
 $(PROMETHEUS) $(PROMTOOL) &:
-	rm -rf $(QUORATE_CACHE)/tools/prometheus-debian && mkdir -p $(QUORATE_CACHE)/tools/prometheus-debian
-	cd $(QUORATE_CACHE)/tools/prometheus-debian && { apt-get download prometheus || { apt-get update && apt-get download prometheus; }; } && \
-		dpkg -x prometheus_*.deb . && rm prometheus_*.deb
+	@hack/make/unpack.sh $(QUORATE_CACHE)/tools/prometheus-debian prometheus
+	@test -x $(PROMTOOL) || hack/make/unpack.sh $(QUORATE_CACHE)/tools/prometheus-debian promtool
 
+# Later releases than Debian 12 have a newer etcd, but can run its package.
 $(ETCD_34):
-	rm -rf $(QUORATE_CACHE)/tools/etcd-3.4-debian && mkdir -p $(QUORATE_CACHE)/tools/etcd-3.4-debian
-	cd $(QUORATE_CACHE)/tools/etcd-3.4-debian && \
-		{ apt-get download etcd-server etcd-client || { apt-get update && apt-get download etcd-server etcd-client; }; } && \
-		dpkg -x etcd-client_*.deb . && dpkg -x etcd-server_*.deb . && rm etcd-*.deb
+	@hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client
+	@[[ $$($@ --version) == *'Version: 3.4.'* ]] || \
+		SUITE=bookworm hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client || \
+		echo "etcd 3.4 is not available here, so its tests will be skipped. To try again, delete $@" >&2
 
 $(GCS_SERVER):
-	go -C hack/tools/fake-gcs-server build -ldflags "-s -w" -o $@ github.com/fsouza/fake-gcs-server
+	@$(call build_tool,fake-gcs-server) github.com/fsouza/fake-gcs-server
 
 $(AZURE_SERVER):
 	command -v npm >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends nodejs npm
@@ -77,10 +78,10 @@ $(KUBEADM):
 		kubernetes-server=$(KUBEADM_VERSION)
 
 $(ACTIONLINT):
-	go -C hack/tools/actionlint build -o $@ github.com/rhysd/actionlint/cmd/actionlint
+	@$(call build_tool,actionlint) github.com/rhysd/actionlint/cmd/actionlint
 
 $(GOVULNCHECK):
-	go -C hack/tools/govulncheck build -o $@ golang.org/x/vuln/cmd/govulncheck
+	@$(call build_tool,govulncheck) golang.org/x/vuln/cmd/govulncheck
 
 $(GOLANGCI_LINT):
-	go -C hack/tools/lint build -ldflags "-s -w" -o $@ sigs.k8s.io/kube-api-linter/cmd/golangci-lint-kube-api-linter
+	@$(call build_tool,lint) sigs.k8s.io/kube-api-linter/cmd/golangci-lint-kube-api-linter

@@ -89,7 +89,7 @@ func (d *demo) play(ctx context.Context) error {
 // kubernetes starts a Kubernetes unless one is there.
 func (d *demo) kubernetes(ctx context.Context) error {
 	if d.kube.Provider == framework.Local {
-		if err := d.stream(ctx, []string{"make", "kube-up", "ETCD=default"}); err != nil {
+		if err := d.stream(ctx, []string{"make", "kube-up", "ETCD=default", "QUICK=yes"}); err != nil {
 			return err
 		}
 	}

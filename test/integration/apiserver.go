@@ -30,7 +30,7 @@ type APIServer struct {
 	environment *envtest.Environment
 }
 
-// StartAPIServer starts the binaries that `make kube-build` left in the cache, with further flags of theirs. It fails
+// StartAPIServer starts the binaries that `make test` left in the cache, with further flags of theirs. It fails
 // when they are missing.
 func StartAPIServer(flags ...func(*envtest.ControlPlane)) (*APIServer, error) {
 	root, err := checkoutRoot()
@@ -124,8 +124,12 @@ func kubeAPIServer() binary {
 	return binary{set: "kubernetes", program: "kube-apiserver", tool: "kubernetes", module: "k8s.io/kubernetes"}
 }
 
-// find returns the newest build of the pinned version.
+// find returns the newest build of the pinned version. `make test` may choose another Kubernetes, whose directory it
+// names in QUORATE_KUBERNETES and links as bin/kubernetes.
 func (b binary) find(root string) (string, error) {
+	if dir := os.Getenv("QUORATE_KUBERNETES"); dir != "" && b.set == "kubernetes" {
+		return filepath.Join(dir, b.program), nil
+	}
 	modFile := filepath.Join(root, "hack", "tools", b.tool, "go.mod")
 	content, err := os.ReadFile(modFile)
 	if err != nil {
@@ -145,10 +149,13 @@ func (b binary) find(root string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find %s: %w", b.program, err)
 	}
+	if len(builds) == 0 {
+		builds = []string{filepath.Join(root, "bin", b.set, b.program)}
+	}
 	if path := newest(builds); path != "" {
 		return path, nil
 	}
-	return "", fmt.Errorf("no %s at %s: run `make kube-build` (some minutes, once)", b.program, pattern)
+	return "", fmt.Errorf("no %s at %s: run `make test` or `make kube-build` (some minutes, once)", b.program, pattern)
 }
 
 func cacheDir() (string, error) {

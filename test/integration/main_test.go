@@ -16,8 +16,8 @@ var server *APIServer
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	if testing.Short() {
-		fmt.Println("these tests need a kube-apiserver: \"make test\" runs them")
+	if testing.Short() || !required {
+		fmt.Println("these tests need a kube-apiserver and -tags=integration: \"make test\" runs them")
 		return
 	}
 	var err error

@@ -1,0 +1,6 @@
+//go:build integration
+
+package integration
+
+// required is true with the build tag of "make test", which provides the servers and Helm.
+const required = true
