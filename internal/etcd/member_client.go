@@ -70,6 +70,7 @@ func newMemberClient(t Target, credentials *tls.Config, connect connector, chang
 		cancel:      cancel,
 		watched:     make(chan struct{}),
 	}
+	c.absent.Store(t.Joining)
 	go func() {
 		defer close(c.watched)
 		watch(ctx, conn, c.absent.Load, changed)

@@ -68,7 +68,7 @@ func (p *Pool) member(t Target) (*memberClient, error) {
 	}
 	pods := p.clusters[t.Cluster]
 	old := pods[t.PodUID]
-	if old != nil && old.target == t {
+	if old != nil && old.target.same(t) {
 		return old, nil
 	}
 	made, err := p.dial(t)

@@ -30,6 +30,12 @@ func versionOf(image string) string {
 	return version
 }
 
+// imageID is the name by which a node knows an image that it has pulled.
+func imageID(image string) string {
+	repository, _, _ := strings.Cut(image, ":v")
+	return repository + "@sha256:" + versionOf(image)
+}
+
 func (k *kube) pullable(image string) bool {
 	return !k.unpullable[versionOf(image)] && !strings.HasPrefix(image, badRepository)
 }
@@ -54,8 +60,13 @@ func (k *kube) change(pod *corev1.Pod, c *container) {
 	}
 	if spec.Image != c.image {
 		k.world.log("the kubelet restarts %s for %s", pod.Name, spec.Image)
+		process, _ := k.world.etcd.State(string(pod.UID))
 		k.world.etcd.Stop(string(pod.UID))
+		id := c.id(pod)
 		c.end(k.world.now, 0, "")
+		if process.MissedPublish { // etcd handles SIGTERM only once it serves
+			c.last.ExitCode, c.last.ContainerID = 2, id
+		}
 		c.wait, c.image = 0, spec.Image
 	}
 }

@@ -33,6 +33,9 @@ var unreached = map[string]string{
 	"rule foreign aliases": "it only reports; internal/operator/plan has tables",
 	"rule plain clients":   "it only reports; internal/operator/plan has tables",
 
+	"rule lost publish":   noLostPublish,
+	"step RestartLearner": noLostPublish,
+
 	"rule restore":       noRestore,
 	"step GiveUpRestore": noRestore,
 

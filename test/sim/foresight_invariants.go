@@ -56,7 +56,19 @@ func (w *world) checkPatch(pod *corev1.Pod) {
 	if !known || !state.Running || !t.quorate || w.formed == 0 || !t.lists(state.MemberID) || w.useless(live) {
 		return
 	}
+	if m, _ := t.find(state.MemberID); m.Voter && pod.Annotations[resources.AnnotationOriginalImage] != "" {
+		w.fail("Pod %s is restarted to serve sooner, although its member votes", pod.Name)
+	}
 	w.checkForeseen("another image for Pod "+pod.Name, t.members, t.stopped(state.MemberID))
+}
+
+// checkNotRestarting: a learner is not promoted while its kubelet has yet to restart it with another image.
+func (w *world) checkNotRestarting(id uint64) {
+	for _, pod := range view[*corev1.Pod](w.store) {
+		if state, known := w.etcd.State(string(pod.UID)); known && state.MemberID == id && w.kube.patched(pod) {
+			w.fail("learner %x is promoted, although Pod %s is about to be restarted", id, pod.Name)
+		}
+	}
 }
 
 // checkWanted: a voter that serves is removed only while there are more of them than the spec asks for, as it is now,

@@ -118,6 +118,10 @@ func (k *kube) cannotMount(pod *corev1.Pod) {
 	k.report(pod, &container{})
 }
 
+func (c *container) id(pod *corev1.Pod) string {
+	return fmt.Sprintf("model://%s/%d", pod.UID, c.restarts)
+}
+
 // end notes how the process ended; it is started again after a while.
 func (c *container) end(now time.Time, code int, message string) {
 	c.last = &corev1.ContainerStateTerminated{
@@ -210,7 +214,7 @@ func (k *kube) report(pod *corev1.Pod, c *container) {
 	switch {
 	case c.started && state.Running:
 		cs.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(c.since)}
-		cs.ContainerID = fmt.Sprintf("model://%s/%d", pod.UID, c.restarts)
+		cs.ContainerID, cs.ImageID = c.id(pod), imageID(c.image)
 		cs.Resources = c.resources.DeepCopy()
 		if state.Ready && !state.Learner && state.Leader != 0 && c.stuck == "" {
 			isReady = corev1.ConditionTrue

@@ -41,6 +41,7 @@ func (w *world) checkMembership(call etcdmodel.Call) {
 		if !target.Healthy {
 			w.fail("learner %x is promoted, although it is not healthy", call.ID)
 		}
+		w.checkNotRestarting(call.ID)
 	case call.Method == etcdmodel.MethodMoveLeader:
 		w.checkHeirLinked(call.ID, t.members)
 	case call.Method == etcdmodel.MethodRemove:

@@ -91,7 +91,11 @@ func (w *world) readLiveness(_ context.Context, address, _ string) etcd.Liveness
 	must(err)
 	for uid, c := range w.kube.containers {
 		if w.kube.ips[uid] == ip && !w.partitioned[c.node] && !w.hidden[uid] {
-			return etcd.Liveness{Hung: c.stuck == frozen, Defragmenting: c.stuck == defragmenting || w.occupied[string(uid)]}
+			process, _ := w.etcd.State(string(uid))
+			return etcd.Liveness{
+				Hung: c.stuck == frozen, Defragmenting: c.stuck == defragmenting || w.occupied[string(uid)],
+				SnapshotApplied: process.MissedPublish,
+			}
 		}
 	}
 	return etcd.Liveness{}

@@ -102,6 +102,8 @@ const (
 	AnnotationFlags = "quorate.dev/flags"
 	// AnnotationPatchedContainer is the container that ran when a Pod's image was changed in place, and its image.
 	AnnotationPatchedContainer = "quorate.dev/patched-container"
+	// AnnotationOriginalImage is the name of a Pod's image before it was given another one to restart a learner.
+	AnnotationOriginalImage = "quorate.dev/original-image"
 	// AnnotationResizeRefused is the template for which Kubernetes rejected an in-place resize of CPU and memory.
 	AnnotationResizeRefused = "quorate.dev/resize-refused"
 	// AnnotationImageRefused is the image that a Pod cannot get in place because of admission, but a new Pod can.

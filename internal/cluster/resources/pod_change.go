@@ -76,6 +76,7 @@ func ChangeImage(pod *corev1.Pod, c *state.Cluster, version string) {
 	container.Image = Image(c, version)
 	setAnnotation(pod, AnnotationApplied, withImage(pod.Annotations[AnnotationApplied], Applied(c.Object, version)))
 	setAnnotation(pod, AnnotationVersion, version)
+	setFlag(pod, AnnotationOriginalImage, false)
 	if container.Image == before {
 		return // another way to write the same, or what a webhook had made of it: the kubelet restarts nothing for it
 	}
@@ -136,7 +137,7 @@ func readChange(pod *corev1.Pod, p *state.Pod) {
 		return
 	}
 	p.Args, p.Flags = container.Args, pod.Annotations[AnnotationFlags]
-	p.Image = container.Image
+	p.Image, p.ImageAlias = container.Image, imageAlias(pod)
 	p.ImageRefused = pod.Annotations[AnnotationImageRefused]
 	readResize(pod, container, p)
 }

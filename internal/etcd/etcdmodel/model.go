@@ -22,6 +22,9 @@ type Model struct {
 	Fault func(Call) Outcome
 	// Operator is the identity that the operator's certificate presents to etcd's authentication.
 	Operator User
+	// PublishTicks is how much later a new member serves if its first process never applies its own publish entry, because
+	// the leader's snapshot already contains it. Zero means that it does apply it.
+	PublishTicks int
 
 	opts        ModelOptions
 	pods        map[string]*process // the last process of each Pod

@@ -43,6 +43,8 @@ type ProcessState struct {
 	ListedSelf bool
 	// ListedURL is its own peer URL in that list.
 	ListedURL string
+	// MissedPublish reports whether it has its data and waits to publish itself again; see Model.PublishTicks.
+	MissedPublish bool
 }
 
 type process struct {
@@ -61,10 +63,13 @@ type process struct {
 	lead     uint64 // the member ID of the leader that it follows; 0 for none
 	alone    int    // ticks without a leader or, for a leader, without a quorum
 	syncLeft int    // ticks until a member with an empty log is brought up to date
-	match    map[uint64]int
-	first    int // number of entries that its log in memory lacks, as a snapshot covers them
-	pending  int // number of entries up to the last membership change that this leader proposed
-	active   []connection
+	// republishIn counts down the ticks until it serves, once published says that its first entry was committed.
+	republishIn int
+	published   bool
+	match       map[uint64]int
+	first       int // number of entries that its log in memory lacks, as a snapshot covers them
+	pending     int // number of entries up to the last membership change that this leader proposed
+	active      []connection
 }
 
 // Start starts a process and kills the Pod's previous one, if any. The returned state shows whether it is running, or
@@ -79,6 +84,9 @@ func (m *Model) Start(cfg ProcessConfig) ProcessState {
 	if code, message := m.boot(p); message != "" {
 		p.ended, p.code, p.message = true, code, message
 		return p.state()
+	}
+	if len(p.disk.log) == 0 && cfg.Existing {
+		p.republishIn = m.PublishTicks
 	}
 	m.recordStart(p)
 	cfg.DataDir.owner = p
@@ -111,7 +119,7 @@ func (p *process) state() ProcessState {
 	if s.Running {
 		self, listedSelf := p.disk.view.find(p.disk.member)
 		s.Ready, s.Leader, s.Learner, s.ListedSelf = p.ready, p.lead, self.learner, listedSelf
-		s.ListedURL = self.peerURL
+		s.ListedURL, s.MissedPublish = self.peerURL, p.published && !p.ready
 	}
 	return s
 }

@@ -279,8 +279,14 @@ func (m *Model) serve(leader *process) {
 		if _, listedSelf := p.disk.view.find(member.id); !listedSelf {
 			continue
 		}
-		p.ready = m.propose(leader, stamped(&entry{kind: entryPublish, member: listed{
+		if p.published {
+			if p.republishIn--; p.republishIn > 0 {
+				continue
+			}
+		}
+		p.published = m.propose(leader, stamped(&entry{kind: entryPublish, member: listed{
 			id: member.id, name: p.cfg.Name, clientURL: p.cfg.ClientURL,
 		}}, p.minor))
+		p.ready = p.published && p.republishIn <= 0
 	}
 }

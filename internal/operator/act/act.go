@@ -105,7 +105,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step
 		return e.takeOver(ctx, w, c, step)
 	case plan.StartMembers:
 		return startMembers(ctx, w, c, s)
-	case plan.ApplyPodMetadata, plan.PatchPod, plan.ResizePod:
+	case plan.ApplyPodMetadata, plan.PatchPod, plan.RestartLearner, plan.ResizePod:
 		return changeInPlace(ctx, w, c, step)
 	case plan.DeletePod:
 		return deletePod(ctx, w, c, s)

@@ -38,7 +38,7 @@ func everyStep() []plan.Step {
 		plan.RecordPlacement{}, plan.RecordRetired{}, plan.RecordSalvaged{},
 		plan.RecordSizeInSpec{}, plan.RecordSnapshots{}, plan.RecordSurge{}, plan.RecordVersion{}, plan.RecordVolumeVersion{},
 		plan.RefreshCertificates{}, plan.RemoveMember{}, plan.RequestCertificates{}, plan.ResizePod{}, plan.ResizeVolumes{},
-		plan.RestartBootstrap{}, plan.RestoreLatch{}, plan.Resume{}, plan.Retire{}, plan.Salvage{}, plan.Seal{},
+		plan.RestartBootstrap{}, plan.RestartLearner{}, plan.RestoreLatch{}, plan.Resume{}, plan.Retire{}, plan.Salvage{}, plan.Seal{},
 		plan.SetAuthority{Change: plan.BeginRotation}, plan.StartMembers{}, plan.SwitchCluster{}, plan.SwitchVersion{},
 		plan.TrimLaunched{}, plan.UpdatePeerURL{}, plan.UpdateStart{},
 	}

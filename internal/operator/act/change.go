@@ -22,6 +22,8 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.S
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.ChangeMetadata(p, w.cluster) })
 	case plan.PatchPod:
 		return patchPod(ctx, w, c, s)
+	case plan.RestartLearner:
+		return restartLearner(ctx, w, c, s)
 	case plan.ResizePod:
 		return resizePod(ctx, w, c, s)
 	default:
@@ -41,17 +43,36 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 			return err
 		}
 	}
-	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	return changeImage(ctx, w, c, s.Member, s.PodUID, func(p *corev1.Pod) { resources.ChangeImage(p, c, s.Version) })
+}
+
+// restartLearner only saves time, so a refusal by admission is no failure. The Pod records it, and the learner waits.
+func restartLearner(ctx context.Context, w *writer, c *state.Cluster, s plan.RestartLearner) error {
+	err := changeImage(ctx, w, c, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RestartWithAlias(p, s.Image) })
+	if err == nil || !refusesPod(err) {
+		return err
+	}
+	if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) }); err != nil {
+		return err
+	}
+	return fmt.Errorf("admission keeps the image of Pod %s: %w", s.Member, errChanged)
+}
+
+// changeImage applies a change of the image to the Pod in the state in which it was observed.
+func changeImage(
+	ctx context.Context, w *writer, c *state.Cluster, name string, uid types.UID, change func(*corev1.Pod),
+) error {
+	pod, err := livePod(ctx, w, name, uid)
 	if err != nil {
 		return err
 	}
-	if pod.ResourceVersion != podVersion(c, s.PodUID) {
-		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
+	if pod.ResourceVersion != podVersion(c, uid) {
+		return fmt.Errorf("pod %s: %w", name, errChanged)
 	}
 	before := pod.DeepCopy()
-	resources.ChangeImage(pod, c, s.Version)
+	change(pod)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("change the image of Pod %s: %w", s.Member, err)
+		return fmt.Errorf("change the image of Pod %s: %w", name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
 	if !resources.KeepsImage(before, pod) {
@@ -60,7 +81,7 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 	before = pod.DeepCopy() // as the API server answered: the cache does not show it yet
 	resources.ForgetPatchedContainer(pod)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", s.Member, err)
+		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
 	return nil

@@ -19,12 +19,14 @@ func TestAnImageThatOnlyANewPodCanGetIsRecorded(t *testing.T) {
 	denied := forbidden("")
 	for name, row := range map[string]struct {
 		has, repository   string
+		original          string
 		update, create    error
 		recorded, refused bool
 	}{
 		"no policy":                      {has: official},
 		"rewritten at creation":          {has: mirrored, recorded: true},
 		"pinned at creation":             {has: official + "@sha256:abc", recorded: true},
+		"restarted as a learner":         {has: official + "@sha256:abc", original: official},
 		"the spec names the mirror now":  {has: mirrored, repository: "mirror.example:5000/etcd"},
 		"updates are denied":             {has: official, update: denied, recorded: true},
 		"new Pods are denied too":        {has: official, update: denied, create: denied, refused: true},
@@ -34,6 +36,9 @@ func TestAnImageThatOnlyANewPodCanGetIsRecorded(t *testing.T) {
 			w := editedWorld(t)
 			pod := w.pod()
 			pod.Spec.Containers[0].Image = row.has
+			if row.original != "" {
+				pod.Annotations[resources.AnnotationOriginalImage] = row.original
+			}
 			if err := w.api.Update(t.Context(), pod); err != nil {
 				t.Fatal(err)
 			}
@@ -70,5 +75,24 @@ func TestAResizeThatAPolicyDeniesGetsANewPod(t *testing.T) {
 	observeAgain.check(t, w.do(c, step))
 	if w.pod().Annotations[resources.AnnotationResizeRefused] == "" {
 		t.Error("the Pod does not record the refusal")
+	}
+}
+
+func TestALearnerThatAdmissionKeepsFromRestartingJustWaits(t *testing.T) {
+	w := editedWorld(t)
+	c, denied := w.observe(), false
+	w.api.Before = func(_ context.Context, _ client.WithWatch, _ string, obj client.Object) error {
+		if pod, is := obj.(*corev1.Pod); is && pod.Annotations[resources.AnnotationOriginalImage] != "" {
+			denied = true
+			return forbidden("")
+		}
+		return nil
+	}
+	err := w.operator.execute(t.Context(), c, plan.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: "alias"})
+	if _, later := Later(err); !denied || !later {
+		t.Errorf("denied: %t, and the step ended with %v, want no failure", denied, err)
+	}
+	if got := w.pod().Annotations[resources.AnnotationImageRefused]; got != "alias" {
+		t.Errorf("the Pod records %q, so the restart would be tried again", got)
 	}
 }

@@ -29,8 +29,12 @@ func (o *Observer) readLiveness(ctx context.Context, c *state.Cluster) {
 	before, kept := o.hangs.Of(clusterKey(c)), hangs{}
 	var wg sync.WaitGroup
 	for i := range c.Members {
-		if m := &c.Members[i]; o.Liveness != nil && suspect(c, *m) {
+		switch m := &c.Members[i]; {
+		case o.Liveness == nil:
+		case suspect(c, *m):
 			wg.Go(func() { m.Process = o.checkProcess(ctx, c.Now, m.Pod) })
+		case m.Joining() && m.Pod.ImageAlias != "": // too young to be called hung
+			wg.Go(func() { m.Process.SnapshotApplied = o.checkProcess(ctx, c.Now, m.Pod).SnapshotApplied })
 		}
 	}
 	wg.Wait()
@@ -74,6 +78,6 @@ func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod
 	case l.Empty:
 		return state.Process{EmptySince: now}
 	default:
-		return state.Process{}
+		return state.Process{SnapshotApplied: l.SnapshotApplied}
 	}
 }

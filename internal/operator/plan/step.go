@@ -221,6 +221,12 @@ type (
 		Version string
 		Image   string
 	}
+	// RestartLearner restarts the container of a learner that does not serve yet, by giving its image another name.
+	RestartLearner struct {
+		Member string
+		PodUID types.UID
+		Image  string
+	}
 	// ResizePod changes the CPU and memory of a running Pod without restarting its container. Template identifies the
 	// template that requests it.
 	ResizePod struct {
@@ -240,12 +246,14 @@ func (s RecordVolumeVersion) String() string {
 func (s PatchPod) String() string {
 	return "restart " + s.Member + " in place with the image " + s.Image
 }
-func (s ResizePod) String() string { return "resize CPU and memory of " + s.Member + " in place" }
+func (s RestartLearner) String() string { return "restart the learner " + s.Member + " in place" }
+func (s ResizePod) String() string      { return "resize CPU and memory of " + s.Member + " in place" }
 
 func (RecordSurge) live() bool         { return false }
 func (ApplyPodMetadata) live() bool    { return false }
 func (RecordVolumeVersion) live() bool { return false }
 func (PatchPod) live() bool            { return true }
+func (RestartLearner) live() bool      { return true }
 func (ResizePod) live() bool           { return false }
 
 type (

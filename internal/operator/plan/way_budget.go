@@ -113,9 +113,9 @@ func teachesLearner(c *state.Cluster) bool {
 // promotion need not wait for the disruption controller. Most are in sync by then; no drain waits for the others.
 const budgetLead = 15 * time.Second
 
-// justBegan reports whether the learner in the Pod recently started for the first time.
+// justBegan reports whether the learner in the Pod recently started, and has not crashed.
 func justBegan(p *state.Pod) bool {
-	return p != nil && p.Running && p.Restarts == 0 && p.RunningFor < budgetLead
+	return p != nil && p.Running && p.LastExit == nil && p.Restarts <= 1 && p.RunningFor < budgetLead
 }
 
 // Promotable reports whether the learner in the Pod is labeled as a voter and may become one at any moment, even

@@ -26,7 +26,7 @@ func (b *Builder) imageStore(ctx context.Context, images []string) (string, erro
 		return "", fmt.Errorf("prepare images: %w", err)
 	}
 	sum := sha256.Sum256([]byte(string(version) + strings.Join(images, "\n")))
-	dir, err := b.cached("image-store-"+hex.EncodeToString(sum[:])[:12], func(dir string) error {
+	dir, err := b.cached("image-store-2-"+hex.EncodeToString(sum[:])[:12], func(dir string) error {
 		return b.Report.Step("unpack the images for the nodes", func() error { return b.unpack(ctx, dir, images) })
 	})
 	return containerd.Root(dir), err
@@ -67,6 +67,9 @@ func (b *Builder) unpack(ctx context.Context, dir string, images []string) error
 		if err := (containerd.Daemon{PID: handle.PID}).Import(ctx, image); err != nil {
 			return err
 		}
+	}
+	if err := (containerd.Daemon{PID: handle.PID}).NameDigests(ctx); err != nil {
+		return err
 	}
 	return handle.Stop(stopTimeout)
 }

@@ -7,6 +7,7 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"regexp"
 	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/command"
@@ -93,6 +94,25 @@ func Start(
 func (d Daemon) Import(ctx context.Context, file string) error {
 	return command.Run(ctx, "ctr", "--address", d.socket(), "--namespace", "k8s.io", "images", "import", file)
 }
+
+// NameDigests gives each tagged image its digest as a second name, as a pull from a registry does. The kubelet then
+// reports that name as a container's imageID.
+func (d Daemon) NameDigests(ctx context.Context) error {
+	images := []string{"ctr", "--address", d.socket(), "--namespace", "k8s.io", "images"}
+	table, err := command.Output(ctx, append(images, "list")...)
+	if err != nil {
+		return err
+	}
+	for _, row := range taggedImage.FindAllStringSubmatch(string(table), -1) {
+		if err := command.Run(ctx, append(images, "tag", row[1], row[2]+"@"+row[3])...); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// taggedImage matches the reference, its repository and the digest in a row of "ctr images list".
+var taggedImage = regexp.MustCompile(`(?m)^(([^\s@]+/[^\s@:]+):\S+)\s+\S+\s+(sha256:\w+)`)
 
 // ready returns nil when the daemon accepts connections. Until the process has become containerd it may still be in
 // the host's mount namespace, where the socket would be that of the host's own containerd.
