@@ -183,7 +183,7 @@ func ready(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) metav1.Con
 
 func available(c *state.Cluster) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}
-	switch {
+	switch starting, first := plan.FirstStart(c); {
 	case c.Etcd.Serving && len(c.Voters()) == 1:
 		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
 		cond.Message = "the only member is serving; no failure is tolerated, and a node drain causes downtime" +
@@ -195,8 +195,10 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
 		cond.Message = "ConfigMap " + resources.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
-	case !c.Formed(), plan.MovingIn(c):
+	case !c.Formed():
 		cond.Reason, cond.Message = beforeQuorum(c)
+	case starting != "":
+		cond.Reason, cond.Message = starting, first
 	case hibernates(c):
 		cond.Reason = v1alpha1.ReasonHibernated
 		cond.Message = "spec.hibernated is set: the members are stopped, and their data is kept"

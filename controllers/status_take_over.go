@@ -85,12 +85,8 @@ func inSeconds(t time.Time) *metav1.Time {
 
 // beforeQuorum describes a cluster that has never had a quorum.
 func beforeQuorum(c *state.Cluster) (reason, message string) {
-	switch r := c.Adoption(); {
-	case r == nil:
-		return v1alpha1.ReasonBootstrapping, firstStart
-	case c.Formed():
-		return v1alpha1.ReasonTakingOver, plan.FirstMemberStarts
-	default:
+	if r := c.Adoption(); r != nil {
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}
+	return v1alpha1.ReasonBootstrapping, firstStart
 }

@@ -105,12 +105,15 @@ func (r *Recovery) Words() Words {
 }
 
 // GiveUp returns the instructions for canceling r.
-func (r *Recovery) GiveUp() string {
+func (c *Cluster) GiveUp(r *Recovery) string {
 	if r.Adopts() && r.TakeOver.Trial != nil {
 		return "To cancel the move, remove spec.adopt.takeOver"
 	}
 	if r.Adopts() {
 		return "Correct spec.adopt. If you remove it, the cluster starts empty"
+	}
+	if r.Restore != nil && !c.Formed() {
+		return "Correct spec.restore. If you remove it, the cluster starts empty"
 	}
 	if r.Restore != nil {
 		return "Correct spec.restore, or remove it to cancel the restore"

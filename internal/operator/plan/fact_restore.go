@@ -1,8 +1,11 @@
 package plan
 
 import (
+	"time"
+
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -36,4 +39,25 @@ func RestoreStopsMembers(c *state.Cluster) bool {
 // count, because no member can start on it.
 func salvaged(r *state.Recovery) bool {
 	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
+}
+
+// firstStartTime is how long the first member of a restore or move may take to start before the cluster counts as down.
+const firstStartTime = time.Minute
+
+// FirstStart describes a cluster whose latch has just switched to restored or copied data that is not served yet. The
+// reason is empty for any other cluster.
+func FirstStart(c *state.Cluster) (reason, message string) {
+	if c.Latch == nil || c.Etcd.Serving || c.Now.Sub(c.Latch.Since) >= firstStartTime {
+		return "", ""
+	}
+	for _, r := range c.Recoveries {
+		switch {
+		case r.Restore == nil || r.Finished || !r.Switched(c.Latch):
+		case r.Adopts():
+			return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
+		default:
+			return v1alpha1.ReasonRestoring, "the first member is starting with the restored data"
+		}
+	}
+	return "", ""
 }

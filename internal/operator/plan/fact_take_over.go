@@ -199,15 +199,3 @@ func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
 func AwaitsStop(c *state.Cluster, r *state.Recovery) bool {
 	return r == c.Underway() && r.TakeOver.Copy != nil && salvaged(r) && cancelReason(c, r) == ""
 }
-
-// FirstMemberStarts describes a cluster that is MovingIn.
-const FirstMemberStarts = "the first member is starting with the source's data"
-
-// firstStartTime is how long the first member of a move may take to start before the cluster counts as down.
-const firstStartTime = time.Minute
-
-// MovingIn reports whether the latch has just switched to the copy of a source, which does not serve yet.
-func MovingIn(c *state.Cluster) bool {
-	r := c.Adoption()
-	return r != nil && r.Switched(c.Latch) && !r.Finished && !c.Etcd.Serving && c.Now.Sub(c.Latch.Since) < firstStartTime
-}

@@ -1,7 +1,9 @@
 package plan_test
 
 import (
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
@@ -125,4 +127,24 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 			absent: []plan.Step{plan.SetAuthority{}},
 		},
 	}.run(t)
+}
+
+func TestQuorumIsNotLostWhileTheRestoredMemberStarts(t *testing.T) {
+	for since, want := range map[time.Duration]string{time.Second: v1alpha1.ReasonRestoring, time.Hour: v1alpha1.ReasonQuorumLost} {
+		b := asks(statetest.Formed(1), nil)
+		c := b.Restoring(begins(b).Restore).NoPod(0).Build()
+		c.Recoveries[0].From, c.Recoveries[0].To, c.Latch.Since = "a former token", c.Latch.Token, c.Now.Add(-since)
+		if blocked := plan.Next(c).Blocked; len(blocked) == 0 || blocked[0].Reason != want {
+			t.Errorf("%s after the switch it waits for %+v, want %s", since, blocked, want)
+		}
+	}
+}
+
+func TestTheAdviceToCancelARestoreWarnsOfAnEmptyStart(t *testing.T) {
+	for b, warns := range map[*statetest.Builder]bool{asks(statetest.Bootstrap(3), nil): true, asks(statetest.Formed(3), nil): false} {
+		c := b.Restoring(begins(b).Restore).Build()
+		if advice := c.GiveUp(c.Recoveries[0]); strings.Contains(advice, "starts empty") != warns {
+			t.Errorf("formed: %t, and the advice is %q", c.Formed(), advice)
+		}
+	}
 }

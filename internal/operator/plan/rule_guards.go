@@ -187,14 +187,14 @@ func noMajority(w *walk) {
 		return
 	}
 	w.forbidden |= membership | cleanup
-	switch {
+	switch starting, first := FirstStart(w.c); {
 	case len(w.c.Members) == 0 && len(w.c.Leftovers.Foreign) > 0:
 		w.forbid(everything, v1alpha1.ReasonQuorumLost, "no member has a usable Pod or PVC")
 	case len(w.c.Members) == 0:
 		// The rule about lost data says how to start empty.
 		w.forbid(membership|cleanup, v1alpha1.ReasonQuorumLost, "no members or PVCs remain")
-	case MovingIn(w.c):
-		w.wait(v1alpha1.ReasonTakingOver, FirstMemberStarts)
+	case starting != "":
+		w.wait(starting, first)
 	case w.c.Etcd.Serving && !w.c.Etcd.Listed:
 		w.wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, so it is making no changes: "+
 			state.Truncate(w.c.Etcd.Err, maxHeard))

@@ -42,7 +42,7 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	}
 	message := "these PVCs are being inspected again: " + few(waiting)
 	if stuck {
-		message += ". " + r.GiveUp()
+		message += ". " + w.c.GiveUp(r)
 	}
 	w.forbid(everything, r.Words().Activity, message)
 	return true

@@ -40,7 +40,7 @@ func (w *walk) salvage(r *state.Recovery) {
 	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
 		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
 		w.forbidden |= everything
-		w.ask(words.Activity, failedSalvage(r)+", and will be retried in a minute", r.GiveUp())
+		w.ask(words.Activity, failedSalvage(r)+", and will be retried in a minute", w.c.GiveUp(r))
 	case s.Finished:
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
@@ -100,7 +100,7 @@ func (w *walk) reportFailedCopy(r *state.Recovery) {
 	switch {
 	case r.TakeOver.Trial != nil:
 		w.forbid(everything, v1alpha1.ReasonTakingOver, "the copy failed, and is retried until spec.adopt.maxPause is "+
-			"over: "+failure+". "+r.GiveUp())
+			"over: "+failure+". "+w.c.GiveUp(r))
 	case s.Refused:
 		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Trouble{
 			Cause: reasons.TakeOverRefused,
@@ -118,7 +118,7 @@ func (w *walk) reportFailedCopy(r *state.Recovery) {
 // awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
 func (w *walk) awaitSalvage(r *state.Recovery) {
 	w.forbidden |= everything
-	words, waiting, do := r.Words(), r.Salvage.Waiting, r.GiveUp()
+	words, waiting, do := r.Words(), r.Salvage.Waiting, w.c.GiveUp(r)
 	switch v := r.Volume; {
 	case v != nil && v.Trouble() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
 		waiting = state.What(v.Trouble())
@@ -135,7 +135,7 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 	}
 	why := fmt.Sprintf("Pod %s cannot %s yet: %s", r.Salvage.Pod, words.Fill, state.Truncate(waiting, maxHeard))
 	w.wait(words.Activity, why+". "+do)
-	w.call(reasons.MemberNotStarting, why, r.GiveUp()) // it may never start
+	w.call(reasons.MemberNotStarting, why, w.c.GiveUp(r)) // it may never start
 }
 
 // failedSalvage says why a Pod that its kubelet does not start again has not brought the data.
