@@ -189,7 +189,11 @@ func TestToolsAPVCAndItsPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 	c.must(c.Client.Delete(c.ctx, c.volumeOf(pod)))
 	c.tells(member + " will be replaced") // the operator sees the PVC first
 	c.deletePod(member, 30)
-	if restarts := c.replaced(pod).Status.ContainerStatuses[0].RestartCount; restarts > 0 {
+	replacement, planned := c.replaced(pod), int32(0)
+	if replacement.Annotations[resources.AnnotationStoppedLearner] != "" {
+		planned = 1
+	}
+	if restarts := replacement.Status.ContainerStatuses[0].RestartCount; restarts > planned {
 		t.Errorf("the new member crashed %d times", restarts)
 	}
 	created := 0

@@ -36,3 +36,9 @@ func repositoryOf(image string) string {
 
 // RefuseImage records that only a new Pod can get this image.
 func RefuseImage(pod *corev1.Pod, image string) { setAnnotation(pod, AnnotationImageRefused, image) }
+
+// HasImage reports whether the Pod's etcd has exactly this image.
+func HasImage(pod *corev1.Pod, image string) bool {
+	container := etcdContainer(pod)
+	return container != nil && container.Image == image
+}

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // imageAlias is another name for the image that etcd runs from, which its node has without a pull: with the digest
@@ -14,8 +16,9 @@ import (
 func imageAlias(pod *corev1.Pod) string {
 	container, status := etcdContainer(pod), etcdStatus(pod)
 	if container == nil || status == nil || status.State.Running == nil ||
-		container.ImagePullPolicy == corev1.PullAlways || pod.Annotations[AnnotationOriginalImage] != "" ||
-		pod.Annotations[AnnotationPatchedContainer] != "" || pod.Annotations[AnnotationImageRefused] != "" {
+		container.ImagePullPolicy == corev1.PullAlways ||
+		cmp.Or(pod.Annotations[AnnotationStoppedLearner], pod.Annotations[AnnotationPatchedContainer],
+			pod.Annotations[AnnotationImageRefused]) != "" {
 		return ""
 	}
 	repository := repositoryOf(container.Image)
@@ -41,6 +44,7 @@ func RestartWithAlias(pod *corev1.Pod, alias string) {
 	}
 	setAnnotation(pod, AnnotationOriginalImage, container.Image)
 	setAnnotation(pod, AnnotationPatchedContainer, status.ContainerID+" "+container.Image)
+	setAnnotation(pod, AnnotationStoppedLearner, status.ContainerID)
 	container.Image = alias
 }
 
@@ -49,9 +53,17 @@ func originalImage(pod *corev1.Pod, etcd *corev1.Container) string {
 	return cmp.Or(pod.Annotations[AnnotationOriginalImage], etcd.Image)
 }
 
-// stoppedForAlias reports whether the container was stopped by RestartWithAlias. etcd handles SIGTERM only once it
+// stoppedForAlias reports whether the last exit was caused by RestartWithAlias. etcd handles SIGTERM only once it
 // serves, so its exit code is the same as after a crash.
-func stoppedForAlias(pod *corev1.Pod, containerID string) bool {
-	return pod.Annotations[AnnotationOriginalImage] != "" &&
-		strings.HasPrefix(pod.Annotations[AnnotationPatchedContainer], containerID+" ")
+func stoppedForAlias(pod *corev1.Pod, status *corev1.ContainerStatus) bool {
+	t := cmp.Or(status.State.Terminated, status.LastTerminationState.Terminated)
+	return t != nil && t.ContainerID != "" && pod.Annotations[AnnotationStoppedLearner] == t.ContainerID
+}
+
+// readAlias fills in whether the Pod can be restarted with an alias. Once that is over, its image counts as unchanged.
+func readAlias(pod *corev1.Pod, p *state.Pod) {
+	p.ImageAlias = imageAlias(pod)
+	if pod.Annotations[AnnotationOriginalImage] != "" && p.Running && p.ContainerID != p.PatchedContainer {
+		p.PatchedContainer = ""
+	}
 }

@@ -40,8 +40,8 @@ func TestARestartWithAnAliasIsNoCrashAndHappensOnce(t *testing.T) {
 	for exited, crashed := range map[string]bool{"containerd://1": false, "containerd://2": true} {
 		status.ContainerID = "containerd://3"
 		status.LastTerminationState.Terminated = &corev1.ContainerStateTerminated{ContainerID: exited, ExitCode: 2}
-		if p, err := ParsePod("demo", pod); err != nil || (p.LastExit != nil) != crashed || p.ImageAlias != "" {
-			t.Errorf("after the exit of %s: last exit %+v, alias %q, %v", exited, p.LastExit, p.ImageAlias, err)
+		if p, err := ParsePod("demo", pod); err != nil || (p.LastExit != nil) != crashed || p.ImageAlias+p.PatchedContainer != "" {
+			t.Errorf("after the exit of %s: last exit %+v, alias %q, patched %q, %v", exited, p.LastExit, p.ImageAlias, p.PatchedContainer, err)
 		}
 	}
 }

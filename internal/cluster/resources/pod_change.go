@@ -137,7 +137,7 @@ func readChange(pod *corev1.Pod, p *state.Pod) {
 		return
 	}
 	p.Args, p.Flags = container.Args, pod.Annotations[AnnotationFlags]
-	p.Image, p.ImageAlias = container.Image, imageAlias(pod)
+	p.Image = container.Image
 	p.ImageRefused = pod.Annotations[AnnotationImageRefused]
 	readResize(pod, container, p)
 }

@@ -70,6 +70,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 	}
 	readContainer(pod, &p)
 	readChange(pod, &p)
+	readAlias(pod, &p)
 	return p, nil
 }
 
@@ -97,7 +98,9 @@ func readContainer(pod *corev1.Pod, p *state.Pod) {
 	// A terminal phase that was set by the Pod garbage collector instead of the kubelet can precede the container's exit.
 	p.Finished = ended(pod) && !p.Running
 	p.Restarts = int(status.RestartCount)
-	p.LastExit = lastExit(pod, status)
+	if !stoppedForAlias(pod, status) {
+		p.LastExit = lastExit(status)
+	}
 	if p.Running {
 		p.ContainerID = status.ContainerID
 		p.RunningSince = status.State.Running.StartedAt.Time
@@ -146,12 +149,12 @@ func reasonAndMessage(reason, message string) string {
 	return reason + ": " + message
 }
 
-func lastExit(pod *corev1.Pod, status *corev1.ContainerStatus) *state.Exit {
+func lastExit(status *corev1.ContainerStatus) *state.Exit {
 	t := status.State.Terminated
 	if t == nil {
 		t = status.LastTerminationState.Terminated
 	}
-	if t == nil || stoppedForAlias(pod, t.ContainerID) {
+	if t == nil {
 		return nil
 	}
 	return &state.Exit{

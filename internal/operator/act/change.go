@@ -1,6 +1,7 @@
 package act
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -46,16 +47,22 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 	return changeImage(ctx, w, c, s.Member, s.PodUID, func(p *corev1.Pod) { resources.ChangeImage(p, c, s.Version) })
 }
 
-// restartLearner only saves time, so a refusal by admission is no failure. The Pod records it, and the learner waits.
+// restartLearner only saves time, so it is no failure if admission denies or undoes the change in a dry run. The Pod
+// records that, and the learner waits.
 func restartLearner(ctx context.Context, w *writer, c *state.Cluster, s plan.RestartLearner) error {
-	err := changeImage(ctx, w, c, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RestartWithAlias(p, s.Image) })
-	if err == nil || !refusesPod(err) {
+	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	if err != nil {
 		return err
 	}
-	if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) }); err != nil {
-		return err
+	restart, tried := func(p *corev1.Pod) { resources.RestartWithAlias(p, s.Image) }, pod.DeepCopy()
+	restart(tried)
+	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
+	if err == nil && resources.HasImage(tried, s.Image) {
+		return changeImage(ctx, w, c, s.Member, s.PodUID, restart)
 	}
-	return fmt.Errorf("admission keeps the image of Pod %s: %w", s.Member, errChanged)
+	refuse := func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) }
+	return cmp.Or(changePod(ctx, w, s.Member, s.PodUID, refuse),
+		fmt.Errorf("admission does not accept the image %s: %w", s.Image, errChanged))
 }
 
 // changeImage applies a change of the image to the Pod in the state in which it was observed.

@@ -173,7 +173,7 @@ func TestTheBudgetLetsDrainsGoOn(t *testing.T) {
 		"while three grow, a learner that takes its time does not count": {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).
 			Run(3).Member(3, func(m *state.Member) { m.Pod.RunningFor = time.Minute }), 2},
 		"nor does one that crashes again and again": {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).
-			Run(3).Member(3, func(m *state.Member) { m.Pod.Restarts = 1 }), 2},
+			Run(3).Member(3, func(m *state.Member) { m.Pod.Restarts, m.Pod.LastExit = 1, &state.Exit{Code: 1} }), 2},
 		"but one that just began is about to":                   {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3), 3},
 		"a single member may be evicted":                        {statetest.Formed(1).Replicas(1), 0},
 		"but not while it is all that a learner can learn from": {joining(time.Minute), 1},

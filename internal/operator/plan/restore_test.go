@@ -134,6 +134,7 @@ func TestQuorumIsNotLostWhileTheRestoredMemberStarts(t *testing.T) {
 		b := asks(statetest.Formed(1), nil)
 		c := b.Restoring(begins(b).Restore).NoPod(0).Build()
 		c.Recoveries[0].From, c.Recoveries[0].To, c.Latch.Since = "a former token", c.Latch.Token, c.Now.Add(-since)
+		c.Etcd.Serving = false
 		if blocked := plan.Next(c).Blocked; len(blocked) == 0 || blocked[0].Reason != want {
 			t.Errorf("%s after the switch it waits for %+v, want %s", since, blocked, want)
 		}

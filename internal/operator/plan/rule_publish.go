@@ -24,7 +24,7 @@ const (
 func lostPublish(w *walk) {
 	c := w.c
 	l := c.Learner()
-	if l == nil || !c.Etcd.Listed || learnerUnwanted(c, *l) != "" || l.Pod == nil || l.Pod.Voter ||
+	if l == nil || !c.Etcd.Listed || l.Pod == nil || l.Pod.Voter ||
 		!l.Pod.Running || l.Probe.Answered || l.Pod.RunningFor >= time.Minute {
 		return
 	}
