@@ -34,7 +34,7 @@ const (
 func (v verdict) String() string { return [...]string{"ok   ", "warn ", "warn ", "FAIL "}[v] }
 
 // oldest is the minimum supported Kubernetes 1.x minor version.
-const oldest = 34
+const oldest = 31
 
 // checkTime is the default timeout of check --wait.
 const checkTime = 5 * time.Minute
@@ -165,7 +165,7 @@ func (p *plugin) checkNodes(ctx context.Context) (verdict, string) {
 	text := fmt.Sprintf("%d schedulable nodes in %d zones", open, len(zones))
 	switch {
 	case open == 0:
-		return bad, text
+		return doubt, text + ": members need an autoscaler to add nodes, or tolerations in podTemplate.spec"
 	case open < 3:
 		return doubt, text + ": at least three are needed to survive a node failure"
 	default:

@@ -27,6 +27,7 @@ func TestCheckWaitsForTheOperator(t *testing.T) {
 	}{
 		"without --wait a missing operator is a doubt": {minor: "37"},
 		"without --wait an old Kubernetes fails":       {minor: "30", want: exit(1)},
+		"the oldest Kubernetes, as EKS reports it":     {minor: "31+"},
 		"the operator comes":                           {limit: 20 * time.Second, minor: "37", comes: true, awaited: true},
 		"the operator does not come":                   {limit: time.Second, minor: "37", want: exit(1), awaited: true},
 	} {
@@ -66,5 +67,14 @@ func TestCheckWaitsForTheOperator(t *testing.T) {
 				t.Errorf("the result is wanted once:\n%s", said)
 			}
 		})
+	}
+}
+
+func TestCheckOnlyWarnsWhereNodesAreAddedOnDemand(t *testing.T) {
+	p, said := logging(t, func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = w.Write([]byte(`{"gitVersion":"v1.31.4-gke.1183000","minor":"31"}`))
+	})
+	if err := p.check(t.Context(), 0); err != nil || !strings.Contains(said.String(), "warn 0 schedulable nodes") {
+		t.Errorf("got error %v, want only a warning about nodes:\n%s", err, said)
 	}
 }

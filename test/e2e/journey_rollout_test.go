@@ -4,11 +4,13 @@ package e2e
 
 import (
 	"context"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -21,6 +23,11 @@ func TestJourneyAnEditReachesOneMemberAfterTheOtherAndTheLeaderLast(t *testing.T
 	c.ready()
 	ids, before, stops := c.ids(), c.incarnations(), c.stops()
 	w := c.write()
+	inPlace, rollouts := c.resizesInPlace(), 2
+	if !inPlace {
+		t.Log("this Kubernetes cannot resize Pods, so the change of CPU must recreate them")
+		rollouts++
+	}
 
 	c.edit(cpu("150m"))
 	c.edit(template(func(t *v1alpha1.PodTemplate) {
@@ -31,8 +38,9 @@ func TestJourneyAnEditReachesOneMemberAfterTheOtherAndTheLeaderLast(t *testing.T
 	c.edit(template(func(t *v1alpha1.PodTemplate) { t.Metadata = nil }))
 	c.ready()
 	c.everyMember(func(member string) { c.hasTemplate(c.pod(member), "", "", "150m") })
-	c.remade(before, false, false)
+	c.remade(before, !inPlace, !inPlace)
 
+	before = c.incarnations()
 	start := time.Now()
 	c.edit(template(func(t *v1alpha1.PodTemplate) { t.Spec.TerminationGracePeriodSeconds = ptr.To[int64](40) }))
 	c.ready()
@@ -48,7 +56,7 @@ func TestJourneyAnEditReachesOneMemberAfterTheOtherAndTheLeaderLast(t *testing.T
 	c.ready()
 	c.remade(before, true, true)
 	c.staysAsItIs()
-	c.rolled(stops, 2)
+	c.rolled(stops, rollouts)
 
 	c.badImageStopsAtOneMember(w)
 	c.sameMembers(ids)
@@ -58,6 +66,14 @@ func TestJourneyAnEditReachesOneMemberAfterTheOtherAndTheLeaderLast(t *testing.T
 	w.gapAtMost(tolerable)
 }
 
+// resizesInPlace reports whether Pods have the resize subresource, which is enabled since Kubernetes 1.33.
+func (w *world) resizesInPlace() bool {
+	w.t.Helper()
+	core, err := w.Clientset.Discovery().ServerResourcesForGroupVersion("v1")
+	w.must(err)
+	return slices.ContainsFunc(core.APIResources, func(r metav1.APIResource) bool { return r.Name == "pods/resize" })
+}
+
 // hasTemplate checks labels, annotations and resources of a member's Pod; its own labels stay.
 func (c *cluster) hasTemplate(p *corev1.Pod, team, note, cpu string) {
 	c.t.Helper()
@@ -65,7 +81,11 @@ func (c *cluster) hasTemplate(p *corev1.Pod, team, note, cpu string) {
 		c.t.Errorf("%s has the labels %v and the annotations %v, want team=%q and note=%q", p.Name, p.Labels, p.Annotations,
 			team, note)
 	}
-	for _, r := range []*corev1.ResourceRequirements{&p.Spec.Containers[0].Resources, p.Status.ContainerStatuses[0].Resources} {
+	reported := []*corev1.ResourceRequirements{&p.Spec.Containers[0].Resources}
+	if c.resizesInPlace() { // only then does the kubelet report a container's resources
+		reported = append(reported, p.Status.ContainerStatuses[0].Resources)
+	}
+	for _, r := range reported {
 		if r == nil || r.Requests.Memory().String() != "128Mi" || r.Requests.Cpu().String() != cpu {
 			c.t.Errorf("%s has the resources %v, want cpu %s", p.Name, r, cpu)
 		}

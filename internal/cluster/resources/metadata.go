@@ -102,6 +102,8 @@ const (
 	AnnotationFlags = "quorate.dev/flags"
 	// AnnotationPatchedContainer is the container that ran when a Pod's image was changed in place, and its image.
 	AnnotationPatchedContainer = "quorate.dev/patched-container"
+	// AnnotationPatchedAgain is when the image was last changed while that container still ran; see ExpirePatch.
+	AnnotationPatchedAgain = "quorate.dev/patched-again"
 	// AnnotationOriginalImage is the name of a Pod's image before it was given another one to restart a learner.
 	AnnotationOriginalImage = "quorate.dev/original-image"
 	// AnnotationStoppedLearner is the container that this restart stopped.

@@ -3,6 +3,7 @@ package resources
 import (
 	"slices"
 	"strings"
+	"time"
 
 	corev1 "k8s.io/api/core/v1"
 
@@ -81,10 +82,12 @@ func ChangeImage(pod *corev1.Pod, c *state.Cluster, version string) {
 		return // another way to write the same, or what a webhook had made of it: the kubelet restarts nothing for it
 	}
 	recorded := pod.Annotations[AnnotationPatchedContainer]
-	setFlag(pod, AnnotationPatchedContainer, false)
+	ForgetPatchedContainer(pod)
 	if s := etcdStatus(pod); s != nil && s.State.Running != nil {
 		if !strings.HasPrefix(recorded, s.ContainerID+" ") { // else it still runs what it did before the last change
 			recorded = s.ContainerID + " " + before
+		} else if pod.Status.ObservedGeneration == 0 {
+			setAnnotation(pod, AnnotationPatchedAgain, c.Now.UTC().Format(time.RFC3339))
 		}
 		setAnnotation(pod, AnnotationPatchedContainer, recorded)
 	}
@@ -94,13 +97,33 @@ func ChangeImage(pod *corev1.Pod, c *state.Cluster, version string) {
 // before the kubelet saw the other one, which the generation of its status shows. If another container is running by
 // then, the kubelet did see it: that container has the intermediate image, and is terminated.
 func patchedContainer(pod *corev1.Pod) string {
-	id, image, _ := strings.Cut(pod.Annotations[AnnotationPatchedContainer], " ")
-	container, status := etcdContainer(pod), etcdStatus(pod)
-	seen := pod.Status.ObservedGeneration > 0 && pod.Status.ObservedGeneration >= pod.Generation
-	if container != nil && container.Image == image && seen && status != nil && status.ContainerID == id {
+	if seen := pod.Status.ObservedGeneration; seen > 0 && seen >= pod.Generation && imageReverted(pod) {
 		return ""
 	}
+	id, _, _ := strings.Cut(pod.Annotations[AnnotationPatchedContainer], " ")
 	return id
+}
+
+// imageReverted reports whether the Pod has the container from before an image change, and that container's image.
+func imageReverted(pod *corev1.Pod) bool {
+	id, image, _ := strings.Cut(pod.Annotations[AnnotationPatchedContainer], " ")
+	container, status := etcdContainer(pod), etcdStatus(pod)
+	return container != nil && container.Image == image && status != nil && status.ContainerID == id
+}
+
+// kubeletSyncTime is the kubelet's default syncFrequency. It normally acts on a changed Pod within a second.
+const kubeletSyncTime = time.Minute
+
+// ExpirePatch stops waiting for a restart after a reverted image change, if the kubelet does not report the generation
+// that it has seen (before Kubernetes 1.34). A kubelet that saw the other image has stopped the container by then.
+func ExpirePatch(pod *corev1.Pod, p *state.Pod, now time.Time) {
+	if !p.Running || pod.Status.ObservedGeneration > 0 || !imageReverted(pod) {
+		return
+	}
+	reverted, err := time.Parse(time.RFC3339, pod.Annotations[AnnotationPatchedAgain])
+	if err == nil && now.Sub(reverted) >= kubeletSyncTime {
+		p.PatchedContainer = ""
+	}
 }
 
 // KeepsImage reports whether a Pod still has its old image after a change, because an admission webhook maps both
@@ -111,7 +134,10 @@ func KeepsImage(before, changed *corev1.Pod) bool {
 }
 
 // ForgetPatchedContainer removes the record that a container is about to restart.
-func ForgetPatchedContainer(pod *corev1.Pod) { setFlag(pod, AnnotationPatchedContainer, false) }
+func ForgetPatchedContainer(pod *corev1.Pod) {
+	setFlag(pod, AnnotationPatchedContainer, false)
+	setFlag(pod, AnnotationPatchedAgain, false)
+}
 
 // Requests returns the CPU and memory requests of a member's Pod. A limit without a request counts as the request.
 func Requests(c *v1alpha1.EtcdCluster) corev1.ResourceList {

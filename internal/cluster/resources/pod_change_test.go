@@ -2,6 +2,7 @@ package resources
 
 import (
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
@@ -105,6 +106,42 @@ func TestAnImageThatIsWantedAgainBeforeTheKubeletSawAnotherEndsNoContainer(t *te
 			t.Errorf("it waits for the end of %q when the kubelet has seen generation %d of 3 and runs %s, want %q",
 				got.PatchedContainer, tc.seen, tc.container, tc.want)
 		}
+	}
+}
+
+func TestTheWaitAfterARevertedImageEndsWithoutObservedGeneration(t *testing.T) {
+	const first = "containerd://1"
+	reverted, changed := []string{"3.6.17", "3.6.16"}, []string{"3.6.17", "3.6.18"}
+	for name, tc := range map[string]struct {
+		versions        []string
+		after           time.Duration
+		seen            int64
+		container, want string
+	}{
+		"the kubelet may still act":        {reverted, kubeletSyncTime - time.Second, 0, first, first},
+		"the kubelet never saw the change": {reverted, kubeletSyncTime, 0, first, ""},
+		"the kubelet did see it":           {reverted, time.Hour, 0, "containerd://2", first},
+		"the change was not reverted":      {changed, time.Hour, 0, first, first},
+		"a newer kubelet is behind":        {reverted, time.Hour, 1, first, first},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := &state.Cluster{Object: cluster(), Now: time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)}
+			pod := runningPod(c.Object)
+			pod.Generation, pod.Status.ObservedGeneration = 3, tc.seen
+			for _, version := range tc.versions {
+				c.Now = c.Now.Add(time.Hour)
+				ChangeImage(pod, c, version)
+			}
+			pod.Status.ContainerStatuses[0].ContainerID = tc.container
+			got, err := ParsePod(c.Object.Name, pod)
+			if err != nil {
+				t.Fatal(err)
+			}
+			ExpirePatch(pod, &got, c.Now.Add(tc.after))
+			if got.PatchedContainer != tc.want {
+				t.Errorf("it waits for container %q to exit, want %q", got.PatchedContainer, tc.want)
+			}
+		})
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -112,7 +113,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePo
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
 	case refusedForGood(err), err != nil && refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
-		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity)
+		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) || apierrors.IsNotFound(err) && lacksRoom(c, s)
 		if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			resources.RefuseResize(p, w.cluster, nodeTooSmall)
 		}); err != nil {
@@ -144,6 +145,15 @@ const (
 func refusedForGood(err error) bool {
 	return apierrors.IsInvalid(err) || apierrors.IsMethodNotSupported(err) || apierrors.IsNotFound(err) ||
 		apierrors.HasStatusCause(err, causeNodeCapacity) || apierrors.HasStatusCause(err, causeUnsupportedPlatform)
+}
+
+// lacksRoom reports whether the member needs more CPU or memory than any known node has. Before Kubernetes 1.33, which
+// has no resize subresource, nothing else would notice that until the new Pod is unschedulable.
+func lacksRoom(c *state.Cluster, s plan.ResizePod) bool {
+	return c.Nodes != nil && slices.ContainsFunc(c.Members, func(m state.Member) bool {
+		p := m.Pod
+		return p != nil && p.UID == s.PodUID && !p.Resize.Room && resources.Edited(c.Object, p.Version, p.Applied).More
+	})
 }
 
 func livePod(ctx context.Context, w *writer, name string, uid types.UID) (*corev1.Pod, error) {

@@ -186,6 +186,26 @@ func TestAResizeThatKubernetesRefusesForGoodIsRecorded(t *testing.T) {
 	}
 }
 
+func TestWithoutTheResizeSubresourceAPodThatFitsNoNodeIsRecordedAsTooLarge(t *testing.T) {
+	for _, room := range []bool{false, true} {
+		w := memberWorld(t)
+		c, step := resizing(w.observe())
+		c.Nodes = map[string]state.Node{"a": {Ready: true}}
+		c.Members[0].Pod.Resize.Room = room
+		w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
+			if verb == "resize" {
+				return apierrors.NewNotFound(schema.GroupResource{}, "")
+			}
+			return nil
+		}
+		observeAgain.check(t, w.do(c, step))
+		got, err := resources.ParsePod(c.Object.Name, w.pod())
+		if err != nil || got.Resize.Refused == "" || got.Resize.TooLarge == room {
+			t.Errorf("a node has room: %t. The Pod records %+v (%v)", room, got.Resize, err)
+		}
+	}
+}
+
 // forbidden is the answer of an admission plugin that names this cause.
 func forbidden(cause metav1.CauseType) error {
 	err := apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "demo-0", errors.New("refused"))

@@ -80,6 +80,9 @@ func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Cla
 	}
 	advice := fmt.Sprintf("Set allowVolumeExpansion: true in the StorageClass, or set %s back to %s", field, was)
 	switch {
+	case strings.Contains(cause.Error(), "less than previous value"): // without RecoverVolumeExpansionFailure
+		advice = fmt.Sprintf("Kubernetes before 1.32 cannot cancel an expansion. Replace the members one at a time (%s), "+
+			"or set %s back to %s and add storage capacity", v1alpha1.AnnotationReplaceMember, field, was)
 	case s.Size < claim.Request:
 		advice = fmt.Sprintf("Set %s to %s", field, was)
 	case strings.Contains(cause.Error(), "exceeded quota"):

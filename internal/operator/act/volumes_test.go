@@ -95,6 +95,9 @@ func TestWhatKubernetesRefusesComesWithAdvice(t *testing.T) {
 		"a class without expansion": {nil, 8 << 30, "only dynamically provisioned", "allowVolumeExpansion: true"},
 		"a ResourceQuota":           {nil, 8 << 30, "exceeded quota: x", "Set storage.size back to 8Gi, or raise the ResourceQuota"},
 		"taking back":               {nil, 32 << 30, "can not be less than status.capacity", "Set storage.size to 32Gi"},
+		"taking back on Kubernetes 1.31": {
+			nil, 32 << 30, "field can not be less than previous value", "Replace the members one at a time",
+		},
 		"growth that storage.size did not ask for": {
 			resource.NewQuantity(64<<30, resource.BinarySI), 12 << 30, "exceeded quota: x", "Set storage.maxSize back to 12Gi",
 		},

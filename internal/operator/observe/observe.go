@@ -206,6 +206,7 @@ func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 		if p.Running {
 			p.RunningFor = c.Now.Sub(p.RunningSince)
 		}
+		resources.ExpirePatch(pod, &p, c.Now)
 		found.pods = append(found.pods, p)
 	}
 }

@@ -253,3 +253,27 @@ func TestANewMemberGetsTheVolumeAndQuotaOfTheOthers(t *testing.T) {
 		t.Errorf("its quota follows %d bytes, want 8Gi while the volumes have no more", in.QuotaSize)
 	}
 }
+
+// Kubernetes 1.31 cannot lower a PVC's request, so the status advises replacing the members.
+func TestAMemberWhoseExpansionFailedIsReplacedWithTheSizeOfTheSpec(t *testing.T) {
+	failed := func() *statetest.Builder {
+		b := statetest.Formed(3).Volumes("8Gi").Request("80Ti", 0, 1, 2).Spec(sizeOf("10Gi"))
+		for slot := range 3 {
+			b = b.Member(slot, func(m *state.Member) { m.Volume.Growth.Failed = true })
+		}
+		return b.With(annotated(v1alpha1.AnnotationReplaceMember, resources.FormatID(b.ID(1))))
+	}
+	step := plan.Next(failed().Build()).Step
+	if _, adds := step.(plan.AddLearner); !adds {
+		t.Errorf("the step is %v, want a new learner", step)
+	}
+	c := failed().Learner(3).Build()
+	step = plan.Next(c).Step
+	started, starts := step.(plan.StartMembers)
+	if !starts {
+		t.Fatalf("the step is %v, want the learner to start", step)
+	}
+	if got := resources.VolumeRequest(c.Object, started.Members[0].Incarnation); got.String() != "10Gi" {
+		t.Errorf("its volume requests %s, want 10Gi", &got)
+	}
+}
