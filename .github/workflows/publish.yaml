@@ -1,5 +1,5 @@
 # A tag such as v0.2.0 becomes a release: image and chart in the registry of this host, and the files of dist/ on the
-# page to which the plugin's manifest points.
+# page to which the plugin's manifest points. New packages are private: see docs/develop/release.md.
 name: Publish
 on:
   push:

@@ -1,4 +1,4 @@
-# What a release consists of. The Makefile includes this.
+# What a release consists of. The Makefile includes this. It must work on macOS, with make 3.81, bash 3.2 and BSD tools.
 
 ##@ Release
 
@@ -12,6 +12,9 @@ WORK := bin/dist
 CHART_VERSION = $(patsubst v%,%,$(VERSION))
 ## REGISTRY: Where publish pushes the release
 REGISTRY ?=
+## CHARTS: Where publish pushes the chart, as CHARTS/quorate (default: REGISTRY/charts, or REGISTRY on Docker Hub)
+# Docker Hub has no nested repositories, so the chart shares the image's. Their tags differ: 0.2.0 and v0.2.0.
+CHARTS ?= $(REGISTRY)$(if $(filter docker.io/% index.docker.io/% registry-1.docker.io/%,$(REGISTRY)),,/charts)
 ## SIGN: The cosign key that publish signs with, or "keyless" to sign as the logged-in identity
 SIGN ?=
 # The files name no services: without them cosign would ask Sigstore's public ones, which only SIGN=keyless means to do.
@@ -30,10 +33,13 @@ define manifest
 	{ printf '# %s\n' 'Quorate $(VERSION): $(3)' $(4); $(KUSTOMIZE) build $(WORK)/$(1); } > $(DIST_DIR)/$(2)
 endef
 
-.PHONY: dist
-dist: bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
+.PHONY: release-version
+release-version:
 	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { \
 		echo "VERSION is $(VERSION): give the release's, as in VERSION=v0.2.0" >&2; exit 1; }
+
+.PHONY: dist
+dist: release-version bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
 	@[[ '$(IMG)' =~ ^[^:@]+(:[0-9]+/[^:@]+)?$$ ]] || { \
 		echo "IMG is $(IMG): give the image without tag, as in IMG=registry.example/quorate; its tag is $(VERSION)" >&2; exit 1; }
 	rm -rf $(DIST_DIR) $(WORK)
@@ -55,7 +61,7 @@ dist: bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION
 	sed -i.checkout 's|repository: quorate.dev/quorate$$|repository: $(IMG)|' $(WORK)/chart/values.yaml
 	rm $(WORK)/chart/*.checkout
 	@# Helm packs the times of the files: without them the same chart gives the same bytes.
-	find $(WORK)/chart -exec touch -d @0 {} +
+	TZ=UTC0 find $(WORK)/chart -exec touch -t 197001010000 {} +
 	$(HELM) package $(WORK)/chart --version $(CHART_VERSION) --app-version $(VERSION) --destination $(DIST_DIR)
 	if [ -d cmd/kubectl-quorate ]; then for platform in $(PLATFORMS); do \
 		GOOS=$${platform%-*} GOARCH=$${platform#*-} $(GO_BUILD) -o $(WORK)/plugins/$$platform/ ./cmd/kubectl-quorate; done; fi
@@ -66,15 +72,16 @@ dist: bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION
 	@ls -l $(DIST_DIR)
 
 .PHONY: publish
-publish: bin/kube $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
+publish: release-version bin/kube $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
 	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
 		echo "REGISTRY is '$(REGISTRY)': give the host and perhaps a path, as in REGISTRY=registry.example/team" >&2; exit 1; }
+	bin/kube publish check $(REGISTRY)/quorate $(CHARTS)/quorate
 	$(MAKE) --no-print-directory dist IMG=$(REGISTRY)/quorate
 	bin/kube publish --image $(DIST_DIR)/quorate-image.tar --sbom $(DIST_DIR)/quorate.cdx.json \
-		--chart $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --charts $(REGISTRY)/charts --out $(WORK)/published
+		--chart $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --charts $(CHARTS) --out $(WORK)/published
 	$(if $(SIGN),xargs $(COSIGN) sign --yes $(signer) < $(WORK)/published)
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \
-		'  helm upgrade --install quorate oci://$(REGISTRY)/charts/quorate --version $(CHART_VERSION) --namespace quorate-system --create-namespace'
+		'  helm upgrade --install quorate oci://$(CHARTS)/quorate --version $(CHART_VERSION) --namespace quorate-system --create-namespace'
 
 ## SINCE: The release that notes compares with (default: the previous tag)
 SINCE ?= $(shell git describe --tags --abbrev=0 --match 'v*' HEAD^ 2>/dev/null)

@@ -24,14 +24,16 @@ pack: bin/kube
 	bin/kube pack --ref $(IMG) --arch $(ARCH) --out $(PACK_DIR)/quorate.tar --ca --entrypoint /quorate \
 		--file $(PACK_DIR)/quorate=/quorate --file $(PACK_DIR)/quorate-archive=/quorate-archive
 
+.PHONY: bin/quorate.tar
+bin/quorate.tar: pack
+	mv $(PACK_DIR)/quorate.tar $@
+
 .PHONY: image
-image: pack ## Build the image as bin/quorate.tar without Docker, and also with Docker if it is running
-	mv $(PACK_DIR)/quorate.tar bin/quorate.tar
-	@if docker info >/dev/null 2>&1; then \
-		docker build --platform linux/$(ARCH) --build-arg VERSION=$(VERSION) --tag $(IMG) .; fi
+image: bin/quorate.tar ## Build the image as bin/quorate.tar without Docker, and load it into Docker if that is running
+	@if docker info >/dev/null 2>&1; then docker load --input bin/quorate.tar; fi
 
 .PHONY: load
-load: image ## Load the image into the nodes of the local Kubernetes, or of kind with PROVIDER=current
+load: bin/quorate.tar ## Load the image into the nodes of the local Kubernetes, or of kind with PROVIDER=current
 	bin/kube load bin/quorate.tar
 
 .PHONY: install

@@ -5,6 +5,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -39,9 +40,17 @@ func (w *world) registry() {
 	dir := w.t.TempDir()
 	config := filepath.Join(dir, "config.yml")
 	w.must(os.WriteFile(config, fmt.Appendf(nil, registryConfig, filepath.Join(dir, "data"), registryHost), 0o600))
-	// Whoever needs it comes later: a release is compiled first, and kubelets try again.
 	serve := []string{program, "serve", config}
 	w.start(serve)
+	// make publish checks the registry first. Those on the nodes need no wait, because kubelets retry.
+	w.eventually("waiting for the registry", settle, func(ctx context.Context) string {
+		connection, err := (&net.Dialer{}).DialContext(ctx, "tcp", registryHost)
+		if err != nil {
+			return err.Error()
+		}
+		_ = connection.Close()
+		return ""
+	})
 	var nodes corev1.NodeList
 	w.must(w.Client.List(w.ctx, &nodes))
 	for _, node := range nodes.Items {

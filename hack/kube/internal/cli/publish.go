@@ -33,5 +33,11 @@ func (e *environment) publishCommand() *cobra.Command {
 	for _, required := range []string{"image", "chart", "charts", "sbom", "out"} {
 		_ = command.MarkFlagRequired(required)
 	}
+	command.AddCommand(&cobra.Command{
+		Use:   "check IMAGE_REPOSITORY CHART_REPOSITORY",
+		Short: "Check that a release can be pushed to these repositories",
+		Args:  cobra.ExactArgs(2),
+		RunE:  func(cmd *cobra.Command, args []string) error { return publish.Check(cmd.Context(), args[0], args[1]) },
+	})
 	return command
 }

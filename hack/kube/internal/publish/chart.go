@@ -38,10 +38,8 @@ func readChart(file, charts string) (name.Tag, artifact, error) {
 	if err := json.Unmarshal(metadata, &about); err != nil {
 		return name.Tag{}, artifact{}, fmt.Errorf("read the chart %s: %w", file, err)
 	}
-	// Without a dot or a colon it is no host, and the chart would go to Docker Hub.
-	if host, _, _ := strings.Cut(charts, "/"); !strings.ContainsAny(host, ".:") {
-		return name.Tag{}, artifact{}, fmt.Errorf(
-			"%q names no registry: begin with its host, as in registry.example/charts", charts)
+	if err := requireHost(charts); err != nil {
+		return name.Tag{}, artifact{}, err
 	}
 	// A tag cannot have the plus sign; Helm looks for it in this way.
 	tag, err := name.NewTag(charts + "/" + about.Name + ":" + strings.ReplaceAll(about.Version, "+", "_"))

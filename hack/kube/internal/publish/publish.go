@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"slices"
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
@@ -34,6 +35,8 @@ type piece struct {
 	tag    name.Tag
 	digest v1.Hash
 	push   func(name.Reference, ...remote.Option) error
+	// login says how to pull it from a private repository.
+	login string
 }
 
 func (p piece) reference() string { return p.tag.Name() + "@" + p.digest.String() }
@@ -55,23 +58,40 @@ func (r Release) Publish(ctx context.Context, say func(format string, args ...an
 		return nil, err
 	}
 	options := []remote.Option{remote.WithContext(ctx), remote.WithAuthFromKeychain(authn.DefaultKeychain)}
-	missing, err := lacking(pieces, options)
-	if err != nil {
+	if err := push(ctx, pieces, options, say); err != nil {
 		return nil, err
 	}
-	var published []string
+	if err := r.attach(tag.Context(), index, options, say); err != nil {
+		return nil, err
+	}
+	warnIfPrivate(ctx, pieces, say)
+	return []string{pieces[0].reference(), pieces[1].reference()}, nil
+}
+
+// push uploads the missing pieces, once it is clear that none will be rejected.
+func push(ctx context.Context, pieces []piece, options []remote.Option, say func(format string, args ...any)) error {
+	repositories, err := parseRepositories(pieces[0].tag.Context().Name(), pieces[1].tag.Context().Name())
+	if err != nil {
+		return err
+	}
+	if err := checkPush(ctx, repositories); err != nil {
+		return err
+	}
+	missing, err := lacking(pieces, options)
+	if err != nil {
+		return err
+	}
 	for i, p := range pieces {
-		published = append(published, p.reference())
 		if !missing[i] {
 			say("%s is there already", p.reference())
 			continue
 		}
 		if err := p.push(p.tag, options...); err != nil {
-			return nil, fmt.Errorf("push %s: %w", p.tag, err)
+			return advised(fmt.Errorf("push %s: %w", p.tag, err), repositories)
 		}
 		say("pushed %s", p.reference())
 	}
-	return published, r.attach(tag.Context(), index, options, say)
+	return nil
 }
 
 // pieces are the image and the chart, in this order: whoever finds the chart finds the image.
@@ -91,11 +111,13 @@ func (r Release) pieces(tag name.Tag, index v1.ImageIndex) ([]piece, error) {
 	if err != nil {
 		return nil, err
 	}
-	if tag.Registry != chartTag.Registry {
-		return nil, fmt.Errorf("the image is for %s and the chart for %s: make the release for one registry",
-			tag.Registry, chartTag.Registry)
+	if err := sameRegistry(tag.Registry, chartTag.Registry); err != nil {
+		return nil, err
 	}
-	return []piece{{tag, image, pushIndex}, {chartTag, packaged, chart.push}}, nil
+	return []piece{
+		{tag, image, pushIndex, "set imagePullSecrets in the chart and spec.image.pullSecrets in each EtcdCluster"},
+		{chartTag, packaged, chart.push, "run \"helm registry login\" before you install it"},
+	}, nil
 }
 
 // lacking says which pieces the registry does not have, and refuses those whose tag has other content.
@@ -104,7 +126,7 @@ func lacking(pieces []piece, options []remote.Option) ([]bool, error) {
 	var refused error
 	for i, p := range pieces {
 		switch there, err := remote.Get(p.tag, options...); {
-		case notFound(err):
+		case answered(err, http.StatusNotFound), answered(err, http.StatusForbidden) && !listed(p.tag, options):
 			missing[i] = true
 		case err != nil:
 			return nil, fmt.Errorf("look for %s: %w", p.tag, err)
@@ -116,9 +138,14 @@ func lacking(pieces []piece, options []remote.Option) ([]bool, error) {
 	return missing, refused
 }
 
-func notFound(err error) bool {
-	var answer *transport.Error
-	return errors.As(err, &answer) && answer.StatusCode == http.StatusNotFound
+// listed reports whether the repository may have the tag. Artifactory can answer 403 instead of 404 for a
+// missing one (RTFACT-13797), so crane treats both alike. The list keeps that from overwriting an unreadable version.
+func listed(tag name.Tag, options []remote.Option) bool {
+	tags, err := remote.List(tag.Context(), options...)
+	if err != nil {
+		return !answered(err, http.StatusNotFound, http.StatusForbidden)
+	}
+	return slices.Contains(tags, tag.TagStr())
 }
 
 // attach adds the bill of materials to the image. Not every registry takes it, and the release is complete without it.
