@@ -202,3 +202,14 @@ func TestTheChartAndTheCRDsStayBelowTheLimitsOfTheirTools(t *testing.T) {
 		}
 	}
 }
+
+func TestTheChartAcceptsKubernetes131AndNewerOfEveryVendor(t *testing.T) {
+	for version, want := range map[string]bool{
+		"v1.30.14": false, "v1.30.14-eks-2d5f260": false, "v1.31.0": true, "v1.31.0-eks-2d5f260": true,
+		"v1.31.4-gke.1183000": true, "v1.31.4+k3s1": true, "v1.37.3": true,
+	} {
+		if _, err := helm(t, "template", "quorate", chart, "--kube-version="+version); (err == nil) != want {
+			t.Errorf("Kubernetes %s: got error %v, want it accepted: %t", version, err, want)
+		}
+	}
+}
