@@ -1,7 +1,7 @@
 ##@ Benchmarks
 
 .PHONY: bench
-bench: kube-up deploy ## Compare the operator with hand-written Pods; ARGS=-enforce fails if a target is missed
+bench: kube-up deploy ## Compare the operator with a StatefulSet run by hand; ARGS=-enforce fails if a target is missed
 	go run ./test/bench $(ARGS)
 
 .PHONY: bench-archive

@@ -2,9 +2,11 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 	"time"
 
@@ -14,7 +16,8 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// measure runs all that the options want. Whatever happens, no namespace of it is left.
+// measure runs all that the options want. Whatever happens, no namespace of it is left. After an error, the
+// results have what was measured before it, and are nil only if nothing was started.
 func measure(ctx context.Context, o options) (*results, error) {
 	log.SetLogger(logr.Discard()) // of the watches; their failures are told by who waits for them
 	kube, err := framework.NewKube()
@@ -48,10 +51,10 @@ func measure(ctx context.Context, o options) (*results, error) {
 	if r.Machine, err = describeMachine(ctx, e); err != nil {
 		return nil, err
 	}
-	if err := r.measureParts(ctx, e, o); err != nil {
-		return nil, err
+	if large := o.sized(sizeLarge); slices.Contains(o.sizes, sizeLarge) {
+		r.LargeVolumeSize = large.size.String()
 	}
-	return r, nil
+	return r, r.measureParts(ctx, e, o)
 }
 
 func (r *results) measureParts(ctx context.Context, e *framework.Environment, o options) error {
@@ -62,7 +65,7 @@ func (r *results) measureParts(ctx context.Context, e *framework.Environment, o 
 		}
 		r.Issuing = &costs
 	}
-	if o.wants(partCreate, partKill, partScale, partRestart, partUpgrade, partRepair) {
+	if o.wants(partCreate) || len(o.plan(sizeSmall)) > 0 {
 		if err := takeTurns(ctx, e, o, r); err != nil {
 			return err
 		}
@@ -97,22 +100,21 @@ func lock(dir string) (unlock func(), err error) {
 // takeTurns measures floor and operator one after the other, so that what changes on the machine meets both. Each goes
 // first in turn: the end of the one before may still cost something.
 func takeTurns(ctx context.Context, e *framework.Environment, o options, r *results) error {
-	var floor, operator []life
+	var samples []sample
+	defer func() { r.compare(samples) }()
 	for turn := 1; turn <= o.repeats; turn++ {
-		for _, hand := range []bool{turn%2 == 1, turn%2 == 0} {
-			name, lives := "operator", &operator
-			if hand {
-				name, lives = "floor", &floor
+		for i, size := range o.sizes {
+			handFirst := (turn+i)%2 == 1
+			for _, hand := range []bool{handFirst, !handFirst} {
+				say("%s %s  cluster %d of %d", side(hand), size, turn, o.repeats)
+				taken, err := live(ctx, e, o, size, hand)
+				samples = append(samples, taken...)
+				if err := errors.Join(err, ctx.Err()); err != nil {
+					return fmt.Errorf("%s, %s, %d of %d: %w", side(hand), size, turn, o.repeats, err)
+				}
 			}
-			l, err := live(ctx, e, o, hand)
-			if err != nil {
-				return fmt.Errorf("%s, %d of %d: %w", name, turn, o.repeats, err)
-			}
-			*lives = append(*lives, l)
-			say("%d/%d %-8s  %s", turn, o.repeats, name, l)
 		}
 	}
-	r.compare(floor, operator)
 	return nil
 }
 

@@ -2,18 +2,19 @@ package main
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
-	corev1 "k8s.io/api/core/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// byHand is the fastest that a person could be who has everything prepared and never hesitates: the floor. It keeps
-// the operator's safety in what changes the membership: learners, one change at a time, leadership handed over first.
+// byHand is the baseline: a StatefulSet, and an administrator who has everything prepared and never hesitates. It keeps
+// the operator's safety rules for membership changes: learners, one change at a time, leadership handed over first.
+// Only the StatefulSet creates Pods.
 type byHand struct {
 	client   client.Client
 	observer *observer
@@ -25,7 +26,7 @@ func (s *byHand) create(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	return s.apply(ctx, append(o.shared(), o.members()...))
+	return s.apply(ctx, append(o.shared(), o.Set))
 }
 
 func (s *byHand) apply(ctx context.Context, list []client.Object) error {
@@ -34,6 +35,23 @@ func (s *byHand) apply(ctx context.Context, list []client.Object) error {
 		if err := s.client.Create(ctx, obj); err != nil {
 			return fmt.Errorf("create %T %s: %w", obj, obj.GetName(), err)
 		}
+	}
+	return nil
+}
+
+// resize gives the StatefulSet n replicas, and the template for a member that joins a cluster of that size.
+func (s *byHand) resize(ctx context.Context, n int) error {
+	o, err := s.manifest.existing(n)
+	if err != nil {
+		return err
+	}
+	patch, err := json.Marshal(map[string]any{"spec": map[string]any{"replicas": n, "template": o.Set.Spec.Template}})
+	if err != nil {
+		return fmt.Errorf("encode the StatefulSet: %w", err)
+	}
+	o.Set.Namespace = s.manifest.Namespace
+	if err := s.client.Patch(ctx, o.Set, client.RawPatch(types.MergePatchType, patch)); err != nil {
+		return fmt.Errorf("update the StatefulSet: %w", err)
 	}
 	return nil
 }
@@ -53,25 +71,20 @@ func (s *byHand) grow(ctx context.Context) error {
 
 // add joins one member beyond the others.
 func (s *byHand) add(ctx context.Context, leader connection, slot int) error {
-	o, err := s.manifest.joining(slot)
-	if err != nil {
-		return err
-	}
-	return s.join(ctx, leader, slot, o)
-}
-
-// join joins one member as a learner and promotes it as soon as it has all that the leader had when it answered.
-func (s *byHand) join(ctx context.Context, leader connection, slot int, o objects) error {
-	name := o.Pods[0].Name
 	id, err := addLearner(ctx, leader, s.manifest.peerURL(slot))
 	if err != nil {
 		return err
 	}
-	if err := s.apply(ctx, o.members()); err != nil {
+	if err := s.resize(ctx, slot+1); err != nil {
 		return err
 	}
-	_, err = s.observer.await(ctx, wanted{
-		what: "learner " + name + " in sync", pods: only(name, ""),
+	return s.promote(ctx, leader, id, s.manifest.member(slot), "")
+}
+
+// promote promotes a learner as soon as it answers and has all that the leader had. former is the Pod it replaces.
+func (s *byHand) promote(ctx context.Context, leader connection, id uint64, name string, former types.UID) error {
+	_, err := s.observer.await(ctx, wanted{
+		what: "learner " + name + " in sync", pods: only(name, former),
 		etcd: func(ctx context.Context, learner connection) error { return inSync(ctx, leader, learner) },
 	})
 	if err != nil {
@@ -132,7 +145,7 @@ func (s *byHand) shrink(ctx context.Context) error {
 
 // remove does not wait for the Pod's end: once the removal is confirmed, its member never votes again.
 func (s *byHand) remove(ctx context.Context, slot int) error {
-	name := s.manifest.member(slot).Name
+	name := s.manifest.member(slot)
 	victim, heir, err := s.find(ctx, name)
 	if err != nil {
 		return err
@@ -145,10 +158,7 @@ func (s *byHand) remove(ctx context.Context, slot int) error {
 	if err := removeMember(ctx, heir.conn, victim); err != nil {
 		return err
 	}
-	if err := s.client.Delete(ctx, &victim.pod); err != nil {
-		return fmt.Errorf("delete Pod %s: %w", name, err)
-	}
-	return nil
+	return s.resize(ctx, slot)
 }
 
 func removeMember(ctx context.Context, through connection, victim member) error {
@@ -175,7 +185,7 @@ func (s *byHand) find(ctx context.Context, name string) (named, heir member, err
 	if err != nil {
 		return member{}, member{}, err
 	}
-	first := s.manifest.member(0).Name
+	first := s.manifest.member(0)
 	for _, m := range members {
 		switch m.pod.Name {
 		case name:
@@ -188,29 +198,6 @@ func (s *byHand) find(ctx context.Context, name string) (named, heir member, err
 		return member{}, member{}, fmt.Errorf("no Pod %s or no Pod %s", name, first)
 	}
 	return named, heir, nil
-}
-
-// revive creates the Pod anew at the moment in which its predecessor is gone.
-func (s *byHand) revive(ctx context.Context, killed *corev1.Pod) error {
-	o, err := s.manifest.bootstrap(3)
-	if err != nil {
-		return err
-	}
-	for _, pod := range o.Pods {
-		if pod.Name != killed.Name {
-			continue
-		}
-		pod.Namespace = s.manifest.Namespace
-		return repeat(ctx, "create Pod "+pod.Name+" anew", func(ctx context.Context) error {
-			fresh := pod.DeepCopy()
-			err := s.client.Create(ctx, fresh)
-			if err != nil && !apierrors.IsAlreadyExists(err) {
-				return permanent{err}
-			}
-			return err
-		})
-	}
-	return fmt.Errorf("no manifest has a Pod %s", killed.Name)
 }
 
 var _ subject = &byHand{}

@@ -72,7 +72,7 @@ func TestFloorMountsCertificatesThatBelongTogether(t *testing.T) {
 		t.Fatal(err)
 	}
 	cluster := o.cluster("ns", "demo", 3)
-	for _, pod := range floor.Pods {
+	for _, pod := range podsOf(floor) {
 		files := mounted(t, pod, floor)
 		want := []string{
 			"--cert-file", "--key-file", "--peer-cert-file", "--peer-key-file", "--peer-trusted-ca-file", "--trusted-ca-file",
@@ -113,9 +113,9 @@ func TestFloorWithoutTLSHasNoCertificates(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(floor.shared()) != 2 || len(floor.Pods[0].Spec.Volumes) != 1 {
+	if len(floor.shared()) != 2 || len(podsOf(floor)[0].Spec.Volumes) != 1 {
 		t.Errorf("there are %d shared objects and %d volumes, want the two Services and the data alone",
-			len(floor.shared()), len(floor.Pods[0].Spec.Volumes))
+			len(floor.shared()), len(podsOf(floor)[0].Spec.Volumes))
 	}
 	if show, err := manifestOf(t, o).Certificates.credentials(t.Context()); err != nil || !show.plain() {
 		t.Errorf("its client shows certificates (%v)", err)

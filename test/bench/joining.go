@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"time"
@@ -11,6 +10,8 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // Moments on the way of a member that joins, in the order in which they are expected.
@@ -22,11 +23,13 @@ const (
 	momentStarted   = "etcd started"
 	momentSynced    = "learner in sync"
 	momentVoter     = "learner promoted"
+	momentServing   = "serving"
 )
 
 func joiningMoments() []string {
 	return []string{
 		momentAdded, momentCreated, momentScheduled, momentRunning, momentStarted, momentSynced, momentVoter,
+		momentServing,
 	}
 }
 
@@ -34,28 +37,26 @@ func joiningMoments() []string {
 const (
 	fourth      = "4th member: "
 	fifth       = "5th member, since the 4th votes: "
-	replacement = "replacement: "
+	refilled    = "lost volume: "
+	replacement = "lost node: "
 )
 
 // joiningFigures are all names, in the order in which they are told.
 func joiningFigures() []string {
 	var names []string
-	for _, who := range []string{fourth, fifth, replacement} {
-		if who == replacement {
-			names = append(names, who+momentRemoved)
-		}
-		for _, moment := range joiningMoments() {
+	for _, who := range []string{fourth, fifth, refilled, replacement} {
+		for _, moment := range append([]string{momentRemoved, momentGone}, joiningMoments()...) {
 			names = append(names, who+moment)
 		}
 	}
 	return names
 }
 
-// tellJoining notes when the moments of one member were reached.
-func (l *life) tellJoining(who string, since time.Time, reached map[string]time.Time) {
-	for name, at := range reached {
-		if strings.HasPrefix(name, who) {
-			l.joining[name] = at.Sub(since).Seconds()
+// timeline adds the moments of one member to figures, in seconds since the given time.
+func (t timing) timeline(figures map[string]float64, who string, since time.Time) {
+	for name, at := range t.reached {
+		if strings.HasPrefix(name, who) && !since.IsZero() {
+			figures[name] = at.Sub(since).Seconds()
 		}
 	}
 }
@@ -77,55 +78,35 @@ type joining struct {
 // chains are the waits for its moments. They run beside one another, so that none is late because of another one. First
 // is what has to come before the learner, as the members tell it.
 func (s *stage) chains(j joining, first ...moment) [][]moment {
-	chains := [][]moment{append(first, s.etcdMoments(j)...), s.kubernetesMoments(j), {s.observed(momentSynced, wanted{
+	pod := s.podMoments(map[string]types.UID{j.name: j.former})
+	chains := [][]moment{append(first, s.etcdMoments(j)...), pod, {s.observed(momentSynced, wanted{
 		pods: only(j.name, j.former),
 		etcd: func(ctx context.Context, learner connection) error { return inSync(ctx, j.leader.conn, learner) },
-	})}}
+	}), s.observed(momentServing, wanted{pods: only(j.name, j.former), etcd: serves})}}
+	return named(j.who, chains)
+}
+
+// named puts who before the name of every moment.
+func named(who string, chains [][]moment) [][]moment {
 	for _, chain := range chains {
 		for i := range chain {
-			chain[i].name = j.who + chain[i].name
+			chain[i].name = who + chain[i].name
 		}
 	}
 	return chains
 }
 
-// watchJoining does something, and tells when it was decided and when what was reached.
-func watchJoining(
-	ctx context.Context, chains [][]moment, do func(context.Context) (time.Time, error),
-) (decided time.Time, reached map[string]time.Time, err error) {
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	found := make(chan map[string]time.Time, len(chains))
-	for _, chain := range chains {
-		go func() {
-			reached, err := follow(ctx, chain)
-			if err != nil {
-				stop(err)
-			}
-			found <- reached
-		}()
-	}
-	if decided, err = do(ctx); err != nil {
-		stop(err)
-	}
-	reached = map[string]time.Time{}
-	for range chains {
-		maps.Copy(reached, <-found)
-	}
-	return decided, reached, context.Cause(ctx)
-}
-
-// follow waits for one moment after the other.
-func follow(ctx context.Context, chain []moment) (map[string]time.Time, error) {
+// follow waits for one moment after the other, and returns those that were reached.
+func follow(ctx context.Context, chain []moment) map[string]time.Time {
 	reached := map[string]time.Time{}
 	for _, m := range chain {
 		at, err := m.await(ctx)
 		if err != nil {
-			return nil, err
+			break
 		}
 		reached[m.name] = at
 	}
-	return reached, nil
+	return reached
 }
 
 // observed is a moment that members tell of.
@@ -167,9 +148,9 @@ func started(m *etcdserverpb.Member) bool { return len(m.ClientURLs) > 0 }
 
 // lists looks for a member by the name in its peer URL: it tells its own only once it has started.
 func lists(list []*etcdserverpb.Member, name string, is func(*etcdserverpb.Member) bool) error {
-	named := func(url string) bool { return strings.Contains(url, "://"+name+".") }
+	own := func(url string) bool { return strings.Contains(url, "://"+name+".") }
 	for _, m := range list {
-		if slices.ContainsFunc(m.PeerURLs, named) && is(m) {
+		if slices.ContainsFunc(m.PeerURLs, own) && is(m) {
 			return nil
 		}
 	}
@@ -189,26 +170,23 @@ func except(name string) func([]corev1.Pod) ([]corev1.Pod, string) {
 	}
 }
 
-// kubernetesMoments are those that objects tell of.
-func (s *stage) kubernetesMoments(j joining) []moment {
-	fresh := func(name string, is func(*corev1.Pod) bool) moment {
-		return s.pictured(name, func(p picture) bool {
-			for i := range p.pods {
-				if p.pods[i].Name == j.name && p.pods[i].UID != j.former {
-					return is(&p.pods[i])
-				}
-			}
-			return false
-		})
+// grow measures the way to five voters, with a timeline for each of the two new ones.
+func (s *stage) grow(ctx context.Context, l *sample) error {
+	leader, _, err := s.observer.leader(ctx)
+	if err != nil {
+		return err
 	}
-	return []moment{
-		fresh(momentCreated, func(*corev1.Pod) bool { return true }),
-		fresh(momentScheduled, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" }),
-		fresh(momentRunning, running),
+	var chains [][]moment
+	for i, who := range []string{fourth, fifth} {
+		chains = append(chains, s.chains(joining{who: who, name: resources.MemberName(clusterName, 3+i), leader: leader})...)
 	}
+	t, err := s.timeInUse(ctx, l, scaleUp, whole{voters: 5}, chains, s.subject.grow)
+	t.timeline(l.joining, fourth, t.start)
+	t.timeline(l.joining, fifth, t.reached[fourth+momentVoter])
+	return err
 }
 
-// pictured is a moment that objects tell of.
-func (s *stage) pictured(name string, is func(picture) bool) moment {
-	return moment{name, func(ctx context.Context) (time.Time, error) { return s.journal.awaitPicture(ctx, name, is) }}
+func (s *stage) shrink(ctx context.Context, l *sample) error {
+	_, err := s.timeInUse(ctx, l, scaleDown, whole{voters: 3}, nil, s.subject.shrink)
+	return err
 }

@@ -13,38 +13,21 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// What is measured in the life of a cluster, in seconds.
-const (
-	createVoters  = "create: three started voters"
-	createService = "create: client Service usable"
-	createReady   = "create: Ready=True"
-	createPods    = "create: all Pods ready"
-	killRevived   = "killed follower back and in sync"
-	scaleUp       = "scale 3 -> 5"
-	scaleDown     = "scale 5 -> 3, Pods gone"
-	restartDone   = "rolling restart of three"
-	upgradeDone   = "upgrade of three in place"
-	// ofThatDeciding follows the name of either: how long no member was changing.
-	ofThatDeciding = ", no member changing"
-	repairDecided  = "repair: node gone to decision"
-	// repairRemoved is longer for the operator, which spares the cluster a pause of all writes: it waits until the leader
-	// has given up its connections to the lost member.
-	repairRemoved = "repair: decision to removal"
-	repairDone    = "repair: removal to new voter"
-)
+// sample is one run of one operation on one side. Its figures are seconds by name, except for the counts of writes.
+type sample struct {
+	operation, size string
+	hand            bool
+	// failure is why the operation failed or did not run. Its figures may be incomplete.
+	failure error
 
-// timed are all names, in the order in which they are told.
-func timed() []string {
-	return []string{
-		createVoters, createPods, createService, createReady, killRevived, scaleUp, scaleDown,
-		restartDone, restartDone + ofThatDeciding, upgradeDone, upgradeDone + ofThatDeciding,
-		repairDecided, repairRemoved, repairDone,
-	}
+	times, milestones, writing, joining, deleting map[string]float64
 }
 
-// life is what was measured with one cluster: seconds by name, but for counts of writing.
-type life struct {
-	times, milestones, writing, joining map[string]float64
+func side(hand bool) string {
+	if hand {
+		return "baseline"
+	}
+	return "operator"
 }
 
 // stage is where a life takes place: a namespace of its own, what runs the cluster in it, and who observes it.
@@ -58,27 +41,31 @@ type stage struct {
 	hand bool
 	// service waits to read through the client Service; nil for a subject that makes none.
 	service *serviceWatch
+	// size of the database.
+	size string
+	// connected is the last time at which a member may have connected to the others.
+	connected time.Time
+	samples   []sample
 }
 
-// live measures a cluster from its creation to its end, by hand or by the operator.
-func live(ctx context.Context, e *framework.Environment, o options, hand bool) (l life, err error) {
+// live measures a cluster from its creation to its deletion, by hand or by the operator. A failed operation is reported
+// in its sample. An error means that the namespace could not be set up or removed.
+func live(ctx context.Context, e *framework.Environment, o options, size string, hand bool) (_ []sample, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer func() { err = errors.Join(err, removeNamespaces(ctx, e)) }()
 	namespace := newNamespaceName()
 	if err := createNamespace(ctx, e, namespace); err != nil {
-		return life{}, err
+		return nil, err
 	}
-	s, err := prepare(ctx, e, o, namespace, hand)
+	s, err := prepare(ctx, e, o.sized(size), namespace, hand)
 	if err != nil {
-		return life{}, err
+		return nil, err
 	}
 	defer s.observer.close()
-	l = life{times: map[string]float64{}, writing: map[string]float64{}, joining: map[string]float64{}}
-	if err := s.play(ctx, &l); err != nil {
-		return life{}, fmt.Errorf("%w\n\n%s", err, diagnosis(ctx, e, namespace))
-	}
-	return l, nil
+	s.size = size
+	s.play(ctx)
+	return s.samples, nil
 }
 
 func diagnosis(ctx context.Context, e *framework.Environment, namespace string) string {
@@ -120,76 +107,67 @@ func prepare(
 	return s, err
 }
 
-func (s *stage) play(ctx context.Context, l *life) error {
-	if err := s.create(ctx, l); err != nil {
-		return err
+// play runs the plan. After a failed operation it continues if the cluster recovers.
+func (s *stage) play(ctx context.Context) {
+	plan := s.options.plan(s.size)
+	broken := s.take(ctx, operation{name: createVoters, run: (*stage).create}, sizeEmpty)
+	if broken == nil && len(plan) > 0 {
+		broken = s.load(ctx)
 	}
-	for _, part := range []struct {
-		name string
-		do   func(context.Context, *life) error
-	}{
-		{partKill, s.kill}, {partScale, s.grow}, {partScale, s.shrink}, {partRestart, s.restart}, {partUpgrade, s.upgrade},
-		{partRepair, s.repair},
-	} {
-		if !s.options.wants(part.name) {
+	for _, op := range plan {
+		if broken == nil {
+			broken = s.settle(ctx, op)
+		}
+		if broken != nil {
+			s.note(sample{operation: op.name, size: s.size, hand: s.hand, failure: fmt.Errorf("not run: %w", broken)})
 			continue
 		}
-		if err := s.settle(ctx); err != nil {
-			return err
-		}
-		if err := part.do(ctx, l); err != nil {
-			return err
-		}
+		_ = s.take(ctx, op, s.size) // the sample has the error
 	}
-	return nil
 }
 
-// grow measures the way to five voters, and what each of the two new ones has taken.
-func (s *stage) grow(ctx context.Context, l *life) error {
-	leader, _, err := s.observer.leader(ctx)
-	if err != nil {
-		return fmt.Errorf("%s: %w", scaleUp, err)
+// take runs an operation and records its sample.
+func (s *stage) take(ctx context.Context, op operation, size string) error {
+	l := sample{
+		operation: op.name, size: size, hand: s.hand,
+		times: map[string]float64{}, joining: map[string]float64{}, deleting: map[string]float64{},
 	}
-	var chains [][]moment
-	for i, who := range []string{fourth, fifth} {
-		chains = append(chains, s.chains(joining{who: who, name: resources.MemberName(clusterName, 3+i), leader: leader})...)
+	limited, cancel := context.WithTimeout(ctx, s.options.timeout)
+	defer cancel()
+	l.failure = op.run(s, limited, &l)
+	if op.name != scaleDown {
+		s.connected = time.Now()
 	}
-	start, reached, err := watchJoining(ctx, chains, func(ctx context.Context) (time.Time, error) {
-		start := time.Now()
-		return start, s.subject.grow(ctx)
-	})
-	if err != nil {
-		return fmt.Errorf("%s: %w", scaleUp, err)
+	s.note(l)
+	if l.failure != nil {
+		s.say("%s", diagnosis(ctx, s.env, s.observer.namespace))
 	}
-	l.tellJoining(fourth, start, reached)
-	l.tellJoining(fifth, reached[fourth+momentVoter], reached)
-	l.times[scaleUp] = reached[fifth+momentVoter].Sub(start).Seconds()
-	return nil
+	return l.failure
 }
 
-func (s *stage) shrink(ctx context.Context, l *life) error {
-	return s.stopwatch(ctx, l, scaleDown, s.subject.shrink,
-		wanted{what: "three started voters and three Pods", pods: exactly(3), etcd: voters(3)})
+func (s *stage) note(l sample) {
+	s.samples = append(s.samples, l)
+	s.say("%s", l)
 }
 
-// create measures the way to three started voters, and what becomes usable after that.
-func (s *stage) create(ctx context.Context, l *life) error {
+func (s *stage) say(format string, args ...any) {
+	say("%s %s  %s", side(s.hand), s.size, fmt.Sprintf(format, args...))
+}
+
+// create measures the way to a whole cluster, and what becomes usable after that.
+func (s *stage) create(ctx context.Context, l *sample) error {
 	usable := make(chan serviceAnswer, 1)
 	if s.service != nil {
 		go func() { usable <- s.awaitService(ctx) }()
 	}
-	start := time.Now()
-	if err := s.subject.create(ctx); err != nil {
-		return err
-	}
-	at, err := s.observer.await(ctx, wanted{what: createVoters, pods: anyPod, etcd: voters(3)})
+	t, err := s.clock(ctx, whole{voters: 3}, nil, s.subject.create)
 	if err != nil {
 		return err
 	}
-	l.times[createVoters] = at.Sub(start).Seconds()
-	ctx, cancel := context.WithTimeout(ctx, patience)
-	defer cancel()
-	if at, err = s.journal.await(ctx, milestonePodsReady); err != nil {
+	l.times[createVoters] = t.seconds()
+	start := t.start
+	at, err := s.journal.await(ctx, milestonePodsReady)
+	if err != nil {
 		return err
 	}
 	l.times[createPods] = at.Sub(start).Seconds()
@@ -228,22 +206,6 @@ func (s *stage) awaitService(ctx context.Context) serviceAnswer {
 	return serviceAnswer{at: at, err: err}
 }
 
-// stopwatch measures from the beginning of do until what it is to bring about is observed.
-func (s *stage) stopwatch(
-	ctx context.Context, l *life, name string, do func(context.Context) error, w wanted,
-) error {
-	start := time.Now()
-	if err := do(ctx); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	at, err := s.observer.await(ctx, w)
-	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
-	}
-	l.times[name] = at.Sub(start).Seconds()
-	return nil
-}
-
 // connectedFor is for how long etcd wants all members connected before it changes the membership (5 s: etcd
 // server/etcdserver, HealthInterval), and a little more. It would else be part of the first change that is measured.
 const connectedFor = 5500 * time.Millisecond
@@ -252,15 +214,19 @@ const connectedFor = 5500 * time.Millisecond
 // measured begins at any moment in between: a side that always did right after such a look would be lucky, or not.
 const kubeletPeriod = time.Second
 
-// settle waits until all Pods are ready and have been for a while, on either side.
-func (s *stage) settle(ctx context.Context) error {
-	waiting, cancel := context.WithTimeout(ctx, patience)
+// settlePatience is how long a cluster has to get ready for the next operation.
+const settlePatience = 45 * time.Second
+
+// settle waits until the operation can begin, by the same rules on both sides.
+func (s *stage) settle(ctx context.Context, next operation) error {
+	waiting, cancel := context.WithTimeout(ctx, settlePatience)
 	defer cancel()
 	err := framework.Eventually(waiting, func(ctx context.Context) string {
 		pods, err := s.observer.list(ctx)
 		if err != nil {
 			return err.Error()
 		}
+		s.observer.forget(pods)
 		for i := range pods {
 			if !ready(&pods[i]) || pods[i].DeletionTimestamp != nil {
 				return "Pod " + pods[i].Name + " is not ready"
@@ -268,10 +234,16 @@ func (s *stage) settle(ctx context.Context) error {
 		}
 		return s.operatorBusy(ctx)
 	})
-	if err != nil {
-		return fmt.Errorf("before the next measurement: %w", err)
+	if err == nil {
+		_, err = s.observer.awaitWhole(waiting, whole{voters: next.from})
 	}
-	pause(ctx, connectedFor+rand.N(kubeletPeriod))
+	if err != nil {
+		return fmt.Errorf("before %s: %w", next.name, err)
+	}
+	if next.reconfigures {
+		pause(ctx, time.Until(s.connected.Add(connectedFor)))
+	}
+	pause(ctx, rand.N(kubeletPeriod))
 	return ctx.Err()
 }
 

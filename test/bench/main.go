@@ -1,9 +1,10 @@
 // Command bench measures the operator on a real Kubernetes cluster against a baseline, the floor: the same Pods,
-// volumes and certificates, created by hand. The two alternate in one run and are observed by the same code, through
-// etcd.
+// volumes and certificates in a StatefulSet that is operated by hand. The two alternate in one run, have the same data
+// and the same writing client, and are observed by the same code, through etcd.
 //
 //	make bench                                        all of it, with Kubernetes and operator brought up before
 //	go run ./test/bench -repeats 2 -only create       on a Kubernetes with the operator that is up
+//	go run ./test/bench -sizes small -only leader     one operation, without the database of 500 MB
 //	go run ./test/bench -tls=false                    both sides in plain text
 //
 // It needs the local Kubernetes, because it connects to Pods directly and reads the API server's audit log. Nothing
@@ -29,6 +30,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // What can be measured.
@@ -37,6 +39,9 @@ const (
 	partCreate  = "create"
 	partKill    = "kill"
 	partScale   = "scale"
+	partLeader  = "leader"
+	partVolume  = "volume"
+	partAllPods = "all-pods"
 	partRestart = "restart"
 	partUpgrade = "upgrade"
 	partRepair  = "repair"
@@ -46,13 +51,20 @@ const (
 // parts are all of them.
 func parts() []string {
 	return []string{
-		partIssue, partCreate, partKill, partScale, partRestart, partUpgrade, partRepair, partRest,
+		partIssue, partCreate, partScale, partVolume, partKill, partLeader, partAllPods, partRestart, partUpgrade,
+		partRepair, partRest,
 	}
 }
 
 type options struct {
 	repeats int
 	parts   []string
+	// sizes of the database.
+	sizes []string
+	// rounds is how often an operation runs on one cluster; zero leaves that to the plan.
+	rounds int
+	// timeout bounds one operation.
+	timeout time.Duration
 	tls     bool
 	version string
 	// upgradeTo is the version to which clusters are upgraded.
@@ -86,30 +98,28 @@ func run(ctx context.Context, args []string) error {
 		return err
 	}
 	r, err := measure(ctx, o)
-	if err != nil {
+	if r == nil {
 		return err
 	}
-	if err := r.print(os.Stdout); err != nil {
+	if err := errors.Join(err, r.print(os.Stdout), r.write(o.json)); err != nil {
 		return err
 	}
-	if err := r.write(o.json); err != nil {
-		return err
-	}
-	if missed := r.missed(); o.enforce && len(missed) > 0 {
-		return fmt.Errorf("missed: %s", strings.Join(missed, "; "))
-	}
-	return nil
+	return r.outcome(o.enforce)
 }
 
 func parse(args []string) (options, error) {
 	o := options{}
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
-	fs.IntVar(&o.repeats, "repeats", 5, "how often floor and operator are measured")
+	fs.IntVar(&o.repeats, "repeats", 5, "how many clusters of each size the baseline and the operator run")
+	chosen := fs.String("sizes", strings.Join(sizes(), ","), "comma-separated database sizes; large is 500 MB")
+	fs.IntVar(&o.rounds, "rounds", 0,
+		"how often each operation except create, upgrade and repair runs on one cluster (default 1 to 3, by its length)")
+	fs.DurationVar(&o.timeout, "timeout", 2*time.Minute, "how long one operation may take before it fails")
 	only := fs.String("only", strings.Join(parts(), ","), "comma-separated parts to measure")
 	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs floor and operator in plain text")
 	fs.StringVar(&o.version, "version", "3.6.17", "etcd version, of 3.6 or 3.7")
 	fs.StringVar(&o.upgradeTo, "upgrade-to", "3.7.4", "etcd version to upgrade to")
-	size := fs.String("size", "1Gi", "size of each volume")
+	size := fs.String("size", "1Gi", "size of each volume; at least "+largeVolume+" is used for the large database")
 	fs.DurationVar(&o.rest, "rest", 5*time.Minute, "how long clusters at rest are watched")
 	fs.IntVar(&o.single, "single", 17, "clusters of one member at rest")
 	fs.IntVar(&o.triple, "triple", 3, "clusters of three members at rest")
@@ -118,7 +128,7 @@ func parse(args []string) (options, error) {
 	if err := fs.Parse(args); err != nil {
 		return o, err
 	}
-	o.parts = strings.Split(*only, ",")
+	o.parts, o.sizes = strings.Split(*only, ","), strings.Split(*chosen, ",")
 	var err error
 	if o.size, err = resource.ParseQuantity(*size); err != nil {
 		return o, fmt.Errorf("-size %q: %w", *size, err)
@@ -126,7 +136,22 @@ func parse(args []string) (options, error) {
 	if fs.NArg() > 0 {
 		return o, fmt.Errorf("unknown argument %q: bench takes flags only", fs.Arg(0))
 	}
-	return o, o.check()
+	return o, errors.Join(o.check(), o.checkOperations())
+}
+
+func (o options) checkOperations() error {
+	for _, size := range o.sizes {
+		if !slices.Contains(sizes(), size) {
+			return fmt.Errorf("-sizes: %q is none of %s", size, strings.Join(sizes(), ", "))
+		}
+	}
+	if o.rounds < 0 {
+		return fmt.Errorf("-rounds is %d: give a positive number", o.rounds)
+	}
+	if o.timeout <= 0 {
+		return fmt.Errorf("-timeout is %s: give a positive duration", o.timeout)
+	}
+	return nil
 }
 
 // check refuses what cannot be measured.
@@ -187,6 +212,11 @@ func (o options) manifest(namespace, name string, now time.Time) (manifest, erro
 	m := manifest{
 		Namespace: namespace, Cluster: name, Version: o.version, Size: o.size.String(),
 		Quota: resources.QuotaBackendBytes(c, o.size.Value()),
+	}
+	for _, arg := range resources.Pod(c, state.Incarnation{Version: o.version}, state.Start{}).Spec.Containers[0].Args {
+		if count, found := strings.CutPrefix(arg, "--snapshot-count="); found {
+			m.SnapshotCount = count
+		}
 	}
 	if !o.tls {
 		return m, nil

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"text/template"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -23,15 +24,14 @@ type manifest struct {
 	// Size of a volume, and Quota of the database in bytes.
 	Size  string
 	Quota int64
+	// SnapshotCount is etcd's --snapshot-count, which the operator derives from the size of the volume.
+	SnapshotCount string
 	// InitialCluster and State are etcd's --initial-cluster and --initial-cluster-state.
 	InitialCluster, State string
-	Members               []memberName
+	Replicas              int
 	// Certificates that were prepared; nil for plain text.
 	Certificates *certificates
 }
-
-// memberName names a member, which is also its Pod, and its volume claim.
-type memberName struct{ Name, Claim string }
 
 // objects are what a manifest consists of. All are without a namespace.
 type objects struct {
@@ -39,9 +39,8 @@ type objects struct {
 	Services []*corev1.Service
 	Secrets  []*corev1.Secret
 	// Trust is nil for plain text.
-	Trust  *corev1.ConfigMap
-	Claims []*corev1.PersistentVolumeClaim
-	Pods   []*corev1.Pod
+	Trust *corev1.ConfigMap
+	Set   *appsv1.StatefulSet
 }
 
 // shared are the objects that all members need, in the order of their creation.
@@ -59,18 +58,6 @@ func (o objects) shared() []client.Object {
 	return list
 }
 
-// members are volumes before Pods: the scheduler puts a Pod whose claim it does not find aside for a while.
-func (o objects) members() []client.Object {
-	var list []client.Object
-	for _, c := range o.Claims {
-		list = append(list, c)
-	}
-	for _, p := range o.Pods {
-		list = append(list, p)
-	}
-	return list
-}
-
 // Scheme of the URLs of the members.
 func (m manifest) Scheme() string {
 	if m.Certificates == nil {
@@ -79,47 +66,31 @@ func (m manifest) Scheme() string {
 	return "https"
 }
 
-func (m manifest) member(slot int) memberName {
-	name := fmt.Sprintf("%s-%d", m.Cluster, slot)
-	return memberName{Name: name, Claim: "data-" + name}
-}
+func (m manifest) member(slot int) string { return fmt.Sprintf("%s-%d", m.Cluster, slot) }
 
 // peerURL is the address in the manifest's --initial-advertise-peer-urls.
 func (m manifest) peerURL(slot int) string {
-	return fmt.Sprintf("%s://%s.%s-peers.%s.svc:2380", m.Scheme(), m.member(slot).Name, m.Cluster, m.Namespace)
+	return fmt.Sprintf("%s://%s.%s-peers.%s.svc:2380", m.Scheme(), m.member(slot), m.Cluster, m.Namespace)
 }
 
 // initialCluster lists the slots 0 to n-1.
 func (m manifest) initialCluster(n int) string {
 	entries := make([]string, 0, n)
 	for slot := range n {
-		entries = append(entries, m.member(slot).Name+"="+m.peerURL(slot))
+		entries = append(entries, m.member(slot)+"="+m.peerURL(slot))
 	}
 	return strings.Join(entries, ",")
 }
 
 // bootstrap is the manifest of n members that form a new cluster.
 func (m manifest) bootstrap(n int) (objects, error) {
-	m.State, m.InitialCluster = "new", m.initialCluster(n)
-	for slot := range n {
-		m.Members = append(m.Members, m.member(slot))
-	}
+	m.State, m.InitialCluster, m.Replicas = "new", m.initialCluster(n), n
 	return m.render()
 }
 
-// joining is the manifest of the member that joins a cluster of the lower slots.
-func (m manifest) joining(slot int) (objects, error) {
-	m.State, m.InitialCluster = "existing", m.initialCluster(slot+1)
-	m.Members = []memberName{m.member(slot)}
-	return m.render()
-}
-
-// replacing is the manifest of the member that takes the place of a removed one among n, on a volume of its own.
-func (m manifest) replacing(slot, n int) (objects, error) {
-	m.State, m.InitialCluster = "existing", m.initialCluster(n)
-	name := m.member(slot)
-	name.Claim += "-again"
-	m.Members = []memberName{name}
+// existing is the manifest of a running cluster of n members, which a member with an empty volume joins.
+func (m manifest) existing(n int) (objects, error) {
+	m.State, m.InitialCluster, m.Replicas = "existing", m.initialCluster(n), n
 	return m.render()
 }
 
@@ -158,12 +129,9 @@ func (o *objects) add(document []byte) error {
 	case "ConfigMap":
 		o.Trust = &corev1.ConfigMap{}
 		return yaml.UnmarshalStrict(document, o.Trust)
-	case "PersistentVolumeClaim":
-		o.Claims = append(o.Claims, &corev1.PersistentVolumeClaim{})
-		return yaml.UnmarshalStrict(document, o.Claims[len(o.Claims)-1])
-	case "Pod":
-		o.Pods = append(o.Pods, &corev1.Pod{})
-		return yaml.UnmarshalStrict(document, o.Pods[len(o.Pods)-1])
+	case "StatefulSet":
+		o.Set = &appsv1.StatefulSet{}
+		return yaml.UnmarshalStrict(document, o.Set)
 	default:
 		return fmt.Errorf("unexpected kind %q", kind.Kind)
 	}

@@ -1,12 +1,14 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -15,6 +17,25 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
+
+// podsOf returns the Pods as the StatefulSet controller and the kubelet make them from the template.
+func podsOf(o objects) []*corev1.Pod {
+	var pods []*corev1.Pod
+	for slot := range *o.Set.Spec.Replicas {
+		name := fmt.Sprintf("%s-%d", o.Set.Name, slot)
+		spec := o.Set.Spec.Template.Spec.DeepCopy()
+		spec.Hostname, spec.Subdomain = name, o.Set.Spec.ServiceName
+		spec.Volumes = slices.Insert(spec.Volumes, 0, corev1.Volume{
+			Name:         o.Set.Spec.VolumeClaimTemplates[0].Name,
+			VolumeSource: corev1.VolumeSource{PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{}},
+		})
+		for i, arg := range spec.Containers[0].Args {
+			spec.Containers[0].Args[i] = strings.ReplaceAll(arg, "$(POD_NAME)", name)
+		}
+		pods = append(pods, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}, Spec: *spec})
+	}
+	return pods
+}
 
 // essence strips what is a matter of names, how the operator passes the bootstrap's list to etcd, and the host alias.
 func essence(pod *corev1.Pod) corev1.PodSpec {
@@ -50,25 +71,28 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 func TestFloorIsWhatTheOperatorMakes(t *testing.T) {
 	for name, o := range map[string]options{
 		"3.6 with TLS":      {version: "3.6.17", tls: true},
+		"3.6 with 500 MB":   {version: "3.6.17", tls: true, size: resource.MustParse(largeVolume)},
 		"3.7 with TLS":      {version: "3.7.4", tls: true},
 		"3.6 in plain text": {version: "3.6.17"},
 		"3.7 in plain text": {version: "3.7.4"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			o.size = resource.MustParse("1Gi")
+			if o.size.IsZero() {
+				o.size = resource.MustParse("1Gi")
+			}
 			floor, err := manifestOf(t, o).bootstrap(3)
 			if err != nil {
 				t.Fatal(err)
 			}
 			cluster := o.cluster("ns", "demo", 3)
-			if got := len(floor.Pods); got != 3 {
+			if got := len(podsOf(floor)); got != 3 {
 				t.Fatalf("the floor has %d Pods, want 3", got)
 			}
 			start := state.Start{Voter: true}
 			if o.tls {
 				start.Trust = "demo-trust-of-the-operator"
 			}
-			for slot, pod := range floor.Pods {
+			for slot, pod := range podsOf(floor) {
 				i := state.Incarnation{
 					Slot: slot, MemberID: 1, Token: "ns", Version: o.version, PeerURL: resources.PeerURL(cluster, slot),
 				}
@@ -77,7 +101,7 @@ func TestFloorIsWhatTheOperatorMakes(t *testing.T) {
 					t.Errorf("Pod %s (-operator +floor):\n%s", pod.Name, diff)
 				}
 				volume := resources.Volume(cluster, i).Spec
-				if diff := cmp.Diff(volume, floor.Claims[slot].Spec); diff != "" {
+				if diff := cmp.Diff(volume, floor.Set.Spec.VolumeClaimTemplates[0].Spec); diff != "" {
 					t.Errorf("volume of %s (-operator +floor):\n%s", pod.Name, diff)
 				}
 			}
@@ -112,7 +136,7 @@ func TestFloorListsItsMembers(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	second, err := m.joining(1)
+	second, err := m.existing(2)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -121,8 +145,8 @@ func TestFloorListsItsMembers(t *testing.T) {
 		pods []*corev1.Pod
 		want []string
 	}{
-		"demo-0": {first.Pods, []string{"--initial-cluster=" + zero, "--initial-cluster-state=new"}},
-		"demo-1": {second.Pods, []string{"--initial-cluster=" + zero + "," + one, "--initial-cluster-state=existing"}},
+		"demo-0": {podsOf(first), []string{"--initial-cluster=" + zero, "--initial-cluster-state=new"}},
+		"demo-1": {podsOf(second)[1:], []string{"--initial-cluster=" + zero + "," + one, "--initial-cluster-state=existing"}},
 	} {
 		if len(tc.pods) != 1 || tc.pods[0].Name != name {
 			t.Fatalf("want one Pod %s, got %d", name, len(tc.pods))
@@ -135,6 +159,29 @@ func TestFloorListsItsMembers(t *testing.T) {
 	}
 }
 
+func TestTheStatefulSetStartsPodsAtOnceAndRestartsNone(t *testing.T) {
+	o, err := manifestOf(t, withTLS()).existing(3)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if s := o.Set.Spec; s.PodManagementPolicy != appsv1.ParallelPodManagement ||
+		s.UpdateStrategy.Type != appsv1.OnDeleteStatefulSetStrategyType {
+		t.Errorf("Pod management is %s and the strategy %s, want Parallel and OnDelete",
+			s.PodManagementPolicy, s.UpdateStrategy.Type)
+	}
+}
+
+func TestTheLargeDatabaseFitsItsQuota(t *testing.T) {
+	o := withTLS()
+	o.size = resource.MustParse("1Gi")
+	if quota := manifestOf(t, o.sized(sizeLarge)).Quota; quota < 2*largeBytes {
+		t.Errorf("the quota is %d bytes, want twice the %d of the database", quota, largeBytes)
+	}
+	if small := o.sized(sizeSmall); small.size.String() != "1Gi" {
+		t.Errorf("the small database has volumes of %s, want those of -size", small.size.String())
+	}
+}
+
 func TestOptionsAreRefused(t *testing.T) {
 	for args, want := range map[string]string{
 		"-repeats=0":           "-repeats",
@@ -144,6 +191,9 @@ func TestOptionsAreRefused(t *testing.T) {
 		"-upgrade-to=3.6.17":   "-upgrade-to",
 		"-upgrade-to=3.7":      "-upgrade-to",
 		"-size=50Mi":           "-size",
+		"-sizes=small,huge":    "huge",
+		"-rounds=-1":           "-rounds",
+		"-timeout=0":           "-timeout",
 		"-size=big":            "-size",
 		"-only=create,destroy": "destroy",
 		"-rest=-1m":            "-rest",

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -57,6 +58,18 @@ func (o *observer) close() {
 	for uid, c := range o.conns {
 		_ = c.Close() // always reports that its own context has ended
 		delete(o.conns, uid)
+	}
+}
+
+// forget closes the connections to Pods that are gone, which would otherwise be dialed again in every tick.
+func (o *observer) forget(pods []corev1.Pod) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	for uid, c := range o.conns {
+		if !slices.ContainsFunc(pods, func(p corev1.Pod) bool { return p.UID == uid }) {
+			_ = c.Close() // always reports that its own context has ended
+			delete(o.conns, uid)
+		}
 	}
 }
 
@@ -210,19 +223,6 @@ func pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// anyPod asks all Pods.
-func anyPod(pods []corev1.Pod) ([]corev1.Pod, string) { return pods, "" }
-
-// exactly waits until there are so many Pods, those that are ending included.
-func exactly(count int) func([]corev1.Pod) ([]corev1.Pod, string) {
-	return func(pods []corev1.Pod) ([]corev1.Pod, string) {
-		if len(pods) != count {
-			return nil, fmt.Sprintf("there are %d Pods, want %d", len(pods), count)
-		}
-		return pods, ""
-	}
-}
-
 // only chooses the named Pod, unless it is the one with this UID.
 func only(name string, but types.UID) func([]corev1.Pod) ([]corev1.Pod, string) {
 	return func(pods []corev1.Pod) ([]corev1.Pod, string) {
@@ -232,22 +232,6 @@ func only(name string, but types.UID) func([]corev1.Pod) ([]corev1.Pod, string) 
 			}
 		}
 		return nil, "there is no Pod " + name + " yet"
-	}
-}
-
-// voters is a linearizable list of so many voters, all started, and a linearizable read.
-func voters(count int) func(context.Context, connection) error {
-	return func(ctx context.Context, c connection) error {
-		list, err := c.MemberList(ctx)
-		if err != nil {
-			return err
-		}
-		started := startedVoters(list.Members)
-		if started != count || len(list.Members) != count {
-			return fmt.Errorf("%d members are listed, %d of them started voters; want %d", len(list.Members), started, count)
-		}
-		_, err = c.Get(ctx, "/bench")
-		return err
 	}
 }
 

@@ -99,29 +99,3 @@ func TestMemberListsOnTheWayOfARepair(t *testing.T) {
 		}
 	}
 }
-
-func TestAReplacementHasAVolumeOfItsOwn(t *testing.T) {
-	m := manifestOf(t, withTLS())
-	first, err := m.bootstrap(3)
-	if err != nil {
-		t.Fatal(err)
-	}
-	again, err := m.replacing(1, 3)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if len(again.Pods) != 1 || len(again.Claims) != 1 || again.Pods[0].Name != first.Pods[1].Name {
-		t.Fatalf("%d Pods and %d claims, want one of each, Pod %s", len(again.Pods), len(again.Claims), first.Pods[1].Name)
-	}
-	if got := again.Claims[0].Name; got == first.Claims[1].Name ||
-		again.Pods[0].Spec.Volumes[0].PersistentVolumeClaim.ClaimName != got {
-		t.Errorf("its claim is %s, want another one than before, and that its Pod mounts it", got)
-	}
-	args := map[string]bool{}
-	for _, arg := range again.Pods[0].Spec.Containers[0].Args {
-		args[arg] = true
-	}
-	if want := "--initial-cluster=" + m.initialCluster(3); !args[want] || !args["--initial-cluster-state=existing"] {
-		t.Errorf("its flags lack %s or the state existing: %v", want, args)
-	}
-}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -10,24 +9,46 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// replace removes the lost member before it adds another one, because etcd adds none beside a dead one of three
-// (server/etcdserver/server.go, mayAddMember). The confirmed removal is the fence behind which its Pod may be
-// forgotten.
-func (s *byHand) replace(ctx context.Context, leader, lost member) (decided time.Time, err error) {
-	decided = time.Now()
-	if err := removeMember(ctx, leader.conn, lost); err != nil {
-		return decided, err
-	}
-	err = s.client.Delete(ctx, lost.pod.DeepCopy(), client.GracePeriodSeconds(0), client.Preconditions{UID: &lost.pod.UID})
+// refill registers the new member while the old Pod is still stopping, so the StatefulSet's next Pod joins on its first
+// start.
+func (s *byHand) refill(ctx context.Context, leader, lost member) error {
+	id, err := s.exchange(ctx, leader, lost)
 	if err != nil {
-		return decided, fmt.Errorf("delete Pod %s: %w", lost.pod.Name, err)
+		return err
+	}
+	return s.promote(ctx, leader.conn, id, lost.pod.Name, lost.pod.UID)
+}
+
+// refill leaves it to the operator.
+func (operated) refill(context.Context, member, member) error { return nil }
+
+// exchange removes the lost member before it adds a learner in its slot, because etcd adds none beside a dead one of
+// three (server/etcdserver/server.go, mayAddMember).
+func (s *byHand) exchange(ctx context.Context, leader, lost member) (learner uint64, err error) {
+	if err := s.resize(ctx, 3); err != nil {
+		return 0, err
+	}
+	if err := removeMember(ctx, leader.conn, lost); err != nil {
+		return 0, err
 	}
 	slot, _ := resources.ParseSlot(clusterName, lost.pod.Name)
-	o, err := s.manifest.replacing(slot, 3)
+	return addLearner(ctx, leader.conn, s.manifest.peerURL(slot))
+}
+
+// replace force-deletes the Pod only after the member's removal is confirmed: the removal is the fence.
+func (s *byHand) replace(ctx context.Context, leader, lost member) (decided time.Time, err error) {
+	decided = time.Now()
+	if err := deleteClaim(ctx, s.client, &lost.pod); err != nil {
+		return decided, err
+	}
+	id, err := s.exchange(ctx, leader, lost)
 	if err != nil {
 		return decided, err
 	}
-	return decided, s.join(ctx, leader.conn, slot, o)
+	if err := deletePod(ctx, s.client, &lost.pod, client.GracePeriodSeconds(0)); err != nil {
+		return decided, err
+	}
+	return decided, s.promote(ctx, leader.conn, id, lost.pod.Name, lost.pod.UID)
 }
 
 // replace leaves it to the operator, and returns at the first sign that it has decided.

@@ -7,20 +7,11 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"text/tabwriter"
 	"time"
 )
-
-// ratioTarget is how many times the floor's median something may take; zero when that is only told.
-func ratioTarget(name string) float64 {
-	switch name {
-	case createVoters, upgradeDone, restartDone:
-		return 1.5
-	default:
-		return 0
-	}
-}
 
 // results are all that was measured; times are in seconds.
 type results struct {
@@ -29,108 +20,25 @@ type results struct {
 	EtcdVersion string    `json:"etcdVersion"`
 	UpgradedTo  string    `json:"upgradedTo,omitempty"`
 	VolumeSize  string    `json:"volumeSize"`
+	// LargeVolumeSize is the size of the volumes for the large database.
+	LargeVolumeSize string `json:"largeVolumeSize,omitempty"`
 	// TLS tells that all clusters, on both sides, spoke TLS.
-	TLS          bool          `json:"tls"`
+	TLS bool `json:"tls"`
+	// Measurements are the operations, and Details the parts of them that have no target.
 	Measurements []measurement `json:"measurements,omitempty"`
+	Details      []measurement `json:"details,omitempty"`
 	// Milestones of creation, since the apply.
 	Milestones []measurement `json:"milestones,omitempty"`
 	// Writing are figures of a client that wrote while members were changed.
 	Writing []measurement `json:"writing,omitempty"`
 	// Joining are moments on the way of members that join.
 	Joining []measurement `json:"joining,omitempty"`
-	Issuing *issuing      `json:"issuing,omitempty"`
-	Rest    *rest         `json:"rest,omitempty"`
+	// Deleting are moments between the deletion of Pods and their successors.
+	Deleting []measurement `json:"deleting,omitempty"`
+	Issuing  *issuing      `json:"issuing,omitempty"`
+	Rest     *rest         `json:"rest,omitempty"`
 
 	root string
-}
-
-// measurement is one thing on both sides. A side is nil where it does not exist.
-type measurement struct {
-	Name     string   `json:"name"`
-	Floor    *summary `json:"floor,omitempty"`
-	Operator *summary `json:"operator,omitempty"`
-	// Ratio of the medians, operator to floor; zero unless both exist.
-	Ratio float64 `json:"ratio,omitempty"`
-	// Target is the largest wanted ratio; zero when there is none.
-	Target float64 `json:"target,omitempty"`
-	// Limit is the largest value that the operator may ever have; nil when there is none.
-	Limit *float64 `json:"limit,omitempty"`
-}
-
-// met reports whether target and limit are met; true without them.
-func (m measurement) met() bool {
-	fast := m.Target == 0 || m.Ratio > 0 && m.Ratio <= m.Target
-	return fast && (m.Limit == nil || m.Operator != nil && m.Operator.Max <= *m.Limit)
-}
-
-func (r *results) compare(floor, operator []life) {
-	times := func(l life) map[string]float64 { return l.times }
-	for _, name := range timed() {
-		if m, found := newMeasurement(name, floor, operator, times); found {
-			m.Target = ratioTarget(name)
-			r.Measurements = append(r.Measurements, m)
-		}
-	}
-	reached := func(l life) map[string]float64 { return l.milestones }
-	for _, stone := range milestones(3) {
-		if m, found := newMeasurement(stone.name, floor, operator, reached); found {
-			r.Milestones = append(r.Milestones, m)
-		}
-	}
-	writing := func(l life) map[string]float64 { return l.writing }
-	for _, name := range writingFigures() {
-		if m, found := newMeasurement(name, floor, operator, writing); found {
-			m.Limit = writingLimit(name)
-			r.Writing = append(r.Writing, m)
-		}
-	}
-	joining := func(l life) map[string]float64 { return l.joining }
-	for _, name := range joiningFigures() {
-		if m, found := newMeasurement(name, floor, operator, joining); found {
-			r.Joining = append(r.Joining, m)
-		}
-	}
-}
-
-// newMeasurement gathers one time of all lives; false when no life has it.
-func newMeasurement(name string, floor, operator []life, of func(life) map[string]float64) (measurement, bool) {
-	gather := func(lives []life) *summary {
-		var values []float64
-		for _, l := range lives {
-			if v, found := of(l)[name]; found {
-				values = append(values, v)
-			}
-		}
-		if len(values) == 0 {
-			return nil
-		}
-		s := summarize(values)
-		return &s
-	}
-	m := measurement{Name: name, Floor: gather(floor), Operator: gather(operator)}
-	if m.Floor != nil && m.Operator != nil && m.Floor.Median > 0 {
-		m.Ratio = m.Operator.Median / m.Floor.Median
-	}
-	return m, m.Floor != nil || m.Operator != nil
-}
-
-// missed are the targets that are not met.
-func (r *results) missed() []string {
-	var missed []string
-	for _, m := range r.Measurements {
-		if !m.met() {
-			missed = append(missed, fmt.Sprintf("%s takes %.2f times the floor, target %.2f", m.Name, m.Ratio, m.Target))
-		}
-	}
-	for _, m := range r.Writing {
-		if !m.met() {
-			missed = append(missed, fmt.Sprintf("%s: %s, never above %.2f wanted", m.Name, spread(m.Operator), *m.Limit))
-		}
-	}
-	if r.Rest != nil && len(r.Rest.Writes) > 0 {
-		missed = append(missed, fmt.Sprintf("%d writes to Kubernetes at rest, target none", len(r.Rest.Writes)))
-	}
-	return missed
 }
 
 func (r *results) print(out io.Writer) error {
@@ -140,37 +48,46 @@ func (r *results) print(out io.Writer) error {
 	line("\n%d cores, %.0f GiB, %s, kernel %s, load before %.1f", m.Cores, m.MemoryGiB, m.System, m.Kernel, m.Load)
 	line("Kubernetes %s with %d nodes, etcd %s %s on volumes of %s, operator %s",
 		m.Kubernetes, m.Nodes, r.versions(), r.transport(), r.VolumeSize, m.Operator)
+	if r.LargeVolumeSize != "" {
+		line("the large database has %d MB, on volumes of %s", largeBytes/1_000_000, r.LargeVolumeSize)
+	}
 	if r.Issuing != nil {
 		r.Issuing.print(line)
 	}
-	if len(r.Measurements) > 0 {
-		line("\nmedian (min..max), seconds\tfloor\toperator\tratio\ttarget")
-		for _, m := range r.Measurements {
-			line("%s\t%s\t%s\t%s\t%s", m.Name, spread(m.Floor), spread(m.Operator), ratio(m.Ratio), verdict(m))
-		}
-	}
-	if len(r.Milestones) > 0 {
-		line("\non the way of a creation, since the apply\tfloor\toperator")
-		for _, m := range r.Milestones {
-			line("%s\t%s\t%s", m.Name, spread(m.Floor), spread(m.Operator))
-		}
-	}
-	if len(r.Writing) > 0 {
-		line("\nof a client that writes meanwhile\tfloor\toperator\ttarget")
-		for _, m := range r.Writing {
-			line("%s\t%s\t%s\t%s", m.Name, spread(m.Floor), spread(m.Operator), verdict(m))
-		}
-	}
-	if len(r.Joining) > 0 {
-		line("\non the way of a member that joins\tfloor\toperator")
-		for _, m := range r.Joining {
-			line("%s\t%s\t%s", m.Name, spread(m.Floor), spread(m.Operator))
-		}
-	}
+	printFigures(line, "on the way of a creation, since the apply", r.Milestones)
+	printFigures(line, "on the way of a member that joins", r.Joining)
+	printFigures(line, "on the way of deleted Pods, for the last of them", r.Deleting)
+	printFigures(line, "details", r.Details)
+	r.printOperations(line)
 	if r.Rest != nil {
 		r.Rest.print(line, r.transport())
 	}
 	return t.Flush()
+}
+
+func printFigures(line func(string, ...any), title string, figures []measurement) {
+	if len(figures) > 0 {
+		line("\n%s\tsize\tbaseline\toperator", title)
+	}
+	for _, m := range figures {
+		line("%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Floor), spread(m.Operator))
+	}
+}
+
+func (r *results) printOperations(line func(string, ...any)) {
+	if len(r.Measurements) == 0 {
+		return
+	}
+	line("\nSeconds until the cluster is whole: median (min..max). Writes: the worst run, baseline / operator.")
+	line("operation\tsize\tbaseline\toperator\tratio\ttarget\tverdict\tfailed writes\tlongest pause")
+	for _, m := range r.Measurements {
+		line("%s\t%s\t%s\t%s\t%s\t%.2f\t%s\t%s\t%s", m.Name, m.Size, spread(m.Floor), spread(m.Operator),
+			ratio(m.Ratio), m.Target, passed(len(r.missedBy(m)) == 0),
+			worst("%.0f", r.written(m, writesFailed)), worst("%.2f", r.written(m, longestGap)))
+	}
+	for _, missed := range r.missed() {
+		line("missed: %s", missed)
+	}
 }
 
 func (r *results) versions() string {
@@ -218,15 +135,15 @@ func ratio(r float64) string {
 	return fmt.Sprintf("%.2f", r)
 }
 
-func verdict(m measurement) string {
-	switch {
-	case m.Limit != nil:
-		return fmt.Sprintf("never above %.2f: %s", *m.Limit, passed(m.met()))
-	case m.Target != 0:
-		return fmt.Sprintf("at most %.2f: %s", m.Target, passed(m.met()))
-	default:
-		return ""
+// worst formats the largest value of each side.
+func worst(format string, m measurement) string {
+	sides := []string{"-", "-"}
+	for i, s := range []*summary{m.Floor, m.Operator} {
+		if s != nil {
+			sides[i] = fmt.Sprintf(format, s.Max)
+		}
 	}
+	return strings.Join(sides, " / ")
 }
 
 func passed(ok bool) string {
@@ -236,25 +153,30 @@ func passed(ok bool) string {
 	return "FAIL"
 }
 
-// String is a life in one line.
-func (l life) String() string {
-	var words []string
-	for _, name := range timed() {
-		if v, found := l.times[name]; found {
-			words = append(words, fmt.Sprintf("%s %.2f s", name, v))
+// String is the sample's result, followed by its timeline.
+func (l sample) String() string {
+	if l.failure != nil {
+		return fmt.Sprintf("%s FAILED: %v", l.operation, l.failure)
+	}
+	text := fmt.Sprintf("%s: %.2f s", l.operation, l.times[l.operation])
+	if len(l.writing) > 0 {
+		text += fmt.Sprintf(" (%.0f writes, %.0f failed, longest pause %.2f s)",
+			l.writing[l.operation+writesDone], l.writing[l.operation+writesFailed], l.writing[l.operation+longestGap])
+	}
+	var steps []string
+	last := ""
+	for _, name := range slices.Concat(joiningFigures(), deletionFigures()) {
+		for _, figures := range []map[string]float64{l.joining, l.deleting} {
+			if v, found := figures[name]; found {
+				who, moment, _ := strings.Cut(name, ": ")
+				if who != last {
+					moment, last = "\n    "+name, who
+				}
+				steps = append(steps, fmt.Sprintf("%s %.2f", moment, v))
+			}
 		}
 	}
-	for _, name := range writingFigures() {
-		if v, found := l.writing[name]; found {
-			words = append(words, fmt.Sprintf("%s %.4g", name, v))
-		}
-	}
-	for _, name := range joiningFigures() {
-		if v, found := l.joining[name]; found {
-			words = append(words, fmt.Sprintf("%s %.2f s", name, v))
-		}
-	}
-	return strings.Join(words, "; ")
+	return text + strings.Join(steps, "; ")
 }
 
 // write stores the results as JSON; a relative name is below the checkout's top directory.

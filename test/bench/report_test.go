@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -14,55 +15,106 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-// lives are creations that took so long.
-func lives(seconds ...float64) []life {
-	var out []life
+// runs are samples of one side that took so many seconds.
+func runs(hand bool, name, size string, seconds ...float64) []sample {
+	var out []sample
 	for _, s := range seconds {
-		out = append(out, life{times: map[string]float64{createVoters: s}})
+		out = append(out, sample{operation: name, size: size, hand: hand, times: map[string]float64{name: s}})
 	}
 	return out
 }
 
-func TestTargetOfCreation(t *testing.T) {
-	for name, tc := range map[string]struct {
-		floor, operator []life
-		ratio           float64
-		missed          int
-	}{
-		"faster than the floor":              {lives(2), lives(1), 0.5, 0},
-		"exactly at the target":              {lives(2), lives(3), 1.5, 0},
-		"above the target":                   {lives(2), lives(3.2), 1.6, 1},
-		"the medians count, not an outlier":  {lives(2, 2, 2), lives(2, 60, 2), 1, 0},
-		"the medians count, not a lucky one": {lives(1, 1, 1), lives(0.1, 4, 4), 4, 1},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := &results{}
-			r.compare(tc.floor, tc.operator)
-			if got := r.Measurements[0].Ratio; got != tc.ratio {
-				t.Errorf("ratio is %g, want %g", got, tc.ratio)
+// compared returns the results of the samples, and the table with single spaces.
+func compared(t *testing.T, samples ...[]sample) (*results, string) {
+	t.Helper()
+	r := &results{}
+	r.compare(slices.Concat(samples...))
+	var out strings.Builder
+	if err := r.print(&out); err != nil {
+		t.Fatal(err)
+	}
+	return r, strings.Join(strings.Fields(out.String()), " ")
+}
+
+func TestEveryOperationHasATarget(t *testing.T) {
+	for _, name := range operationNames() {
+		for size, joining := range map[string]float64{sizeSmall: 0.6, sizeLarge: 1} {
+			target := 1.1
+			if name == scaleUp || name == volumeLost {
+				target = joining
 			}
-			if got := r.missed(); len(got) != tc.missed {
-				t.Errorf("missed targets are %q, want %d", got, tc.missed)
+			for took, met := range map[float64]bool{target: true, target + 0.01: false} {
+				r, table := compared(t, runs(true, name, size, 1), runs(false, name, size, took))
+				if (r.outcome(true) == nil) != met || r.outcome(false) != nil || !strings.Contains(table, passed(met)) {
+					t.Errorf("%s (%s) at %g times the baseline: missed %q, want %s in:\n%s",
+						name, size, took, r.missed(), passed(met), table)
+				}
 			}
-			var out strings.Builder
-			if err := r.print(&out); err != nil {
-				t.Fatal(err)
-			}
-			if want := passed(tc.missed == 0); !strings.Contains(out.String(), want) {
-				t.Errorf("the table lacks %s:\n%s", want, out.String())
-			}
-		})
+		}
 	}
 }
 
-func TestWhatOneSideLacksHasNoRatio(t *testing.T) {
-	r := &results{}
-	r.compare(lives(2), []life{{times: map[string]float64{createVoters: 3, createReady: 4}}})
-	if got := len(r.Measurements); got != 2 {
-		t.Fatalf("there are %d measurements, want 2", got)
+func TestRatiosAreOfMediansOfOneSize(t *testing.T) {
+	r, _ := compared(t,
+		runs(true, leaderDeleted, sizeSmall, 2, 2, 2), runs(false, leaderDeleted, sizeSmall, 2, 60, 2),
+		runs(true, leaderDeleted, sizeLarge, 1, 1, 1), runs(false, leaderDeleted, sizeLarge, 0.1, 4, 4))
+	if m := r.Measurements; len(m) != 2 || m[0].Ratio != 1 || m[1].Ratio != 4 {
+		t.Errorf("the measurements are %+v, want the ratios 1 and 4", m)
 	}
-	if m := r.Measurements[1]; m.Name != createReady || m.Floor != nil || m.Ratio != 0 || !m.met() {
-		t.Errorf("measurement is %+v, want one of the operator only, without ratio and target", m)
+}
+
+func TestDetailsHaveNoTarget(t *testing.T) {
+	operator := runs(false, createVoters, sizeEmpty, 2)
+	operator[0].times[createReady] = 9
+	r, _ := compared(t, runs(true, createVoters, sizeEmpty, 2), operator)
+	if len(r.Details) != 1 || r.Details[0].Floor != nil || len(r.missed()) > 0 {
+		t.Errorf("details are %+v and missed is %q, want one of the operator and none", r.Details, r.missed())
+	}
+}
+
+func TestWritingHasLimits(t *testing.T) {
+	wrote := func(hand bool, name string, failed, gap float64) []sample {
+		l := runs(hand, name, sizeSmall, 1)
+		l[0].writing = map[string]float64{name + writesFailed: failed, name + longestGap: gap}
+		return l
+	}
+	for _, tc := range []struct {
+		name        string
+		failed, gap float64
+		want        string
+	}{
+		{upgradeDone, 0, 0.9, "PASS 3 / 0 9.00 / 0.90"},
+		{upgradeDone, 0, 1.2, "FAIL 3 / 0 9.00 / 1.20"},
+		{scaleDown, 1, 0.1, "FAIL 3 / 1 9.00 / 0.10"},
+		{allDeleted, 0, 8, "PASS 3 / 0 9.00 / 8.00"},
+		{allDeleted, 1, 8, "FAIL 3 / 1 9.00 / 8.00"},
+	} {
+		// The baseline has no limits, and good runs do not make up for a bad one.
+		_, table := compared(t, wrote(true, tc.name, 3, 9), wrote(false, tc.name, tc.failed, tc.gap),
+			wrote(false, tc.name, 0, 0), wrote(false, tc.name, 0, 0))
+		if !strings.Contains(table, tc.want) {
+			t.Errorf("%+v: the table is:\n%s", tc, table)
+		}
+	}
+}
+
+func TestAFailedOperationKeepsTheOtherResults(t *testing.T) {
+	lost := runs(false, volumeLost, sizeSmall, 0.1)
+	lost[0].failure = framework.ErrLost
+	r, table := compared(t, runs(true, volumeLost, sizeSmall, 1), lost,
+		[]sample{{operation: allDeleted, size: sizeSmall, hand: true, failure: errNotYet}},
+		runs(true, scaleDown, sizeSmall, 1), runs(false, scaleDown, sizeSmall, 1))
+	if strings.Count(table, "FAIL") != 2 || strings.Count(table, "PASS") != 1 {
+		t.Errorf("want two failures and one pass in:\n%s", table)
+	}
+	if err := r.outcome(false); err == nil || !strings.Contains(err.Error(), "volume lost (small): operator: lost") {
+		t.Errorf("without -enforce the outcome is %v, want the lost write", err)
+	}
+}
+
+func TestOneSideAloneMissesTheTarget(t *testing.T) {
+	if r, _ := compared(t, runs(false, scaleUp, sizeSmall, 1)); len(r.missed()) != 1 {
+		t.Errorf("missed is %q, want one", r.missed())
 	}
 }
 

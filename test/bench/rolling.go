@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"fmt"
-	"time"
 
 	corev1 "k8s.io/api/core/v1"
 )
@@ -47,29 +46,21 @@ func back(before member, version string) wanted {
 }
 
 // roll measures a change of all members, one after the other, while a client writes.
-func (s *stage) roll(
-	ctx context.Context, l *life, part, name, version string, change func(context.Context) error,
-) error {
+func (s *stage) roll(ctx context.Context, l *sample, name, version string, change func(context.Context) error) error {
 	before, err := s.observer.members(ctx)
 	if err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+		return err
 	}
-	return s.whileWriting(ctx, l, part, func(ctx context.Context) error {
+	return s.whileWriting(ctx, l, name, func(ctx context.Context) error {
 		watching, stop := context.WithCancel(ctx)
 		defer stop()
-		start, decided := time.Now(), s.observer.deciding(watching, before)
-		if err := change(ctx); err != nil {
-			return fmt.Errorf("%s: %w", name, err)
+		decided := s.observer.deciding(watching, before)
+		t, err := s.clock(ctx, whole{voters: 3, restarted: before, version: version}, nil, change)
+		if err != nil {
+			return err
 		}
-		var at time.Time
-		for _, m := range before { // one that is back stays so: the last look is the one that counts
-			if at, err = s.observer.await(ctx, back(m, version)); err != nil {
-				return fmt.Errorf("%s: %w", name, err)
-			}
-		}
-		l.times[name] = at.Sub(start).Seconds()
 		stop()
-		l.times[name+ofThatDeciding] = (<-decided).Seconds()
+		l.times[name], l.times[name+ofThatDeciding] = t.seconds(), (<-decided).Seconds()
 		return nil
 	})
 }

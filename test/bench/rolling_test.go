@@ -106,68 +106,15 @@ func TestTheLongestGapIsBetweenAcknowledgements(t *testing.T) {
 			for i, ms := range tc.acknowledged {
 				r.acknowledge(strings.Repeat("k", i+1), "v", at(ms))
 			}
-			figures := r.ended(at(tc.ended)).measured(partUpgrade)
+			figures := r.ended(at(tc.ended)).measured(upgradeDone)
 			for figure, want := range map[string]float64{
 				longestGap: tc.want.Seconds(), writesDone: float64(len(tc.acknowledged)), writesFailed: 2, writesRepeated: 5,
 			} {
-				if got := figures[partUpgrade+figure]; got != want {
+				if got := figures[upgradeDone+figure]; got != want {
 					t.Errorf("%s is %g, want %g", figure, got, want)
 				}
 			}
 		})
-	}
-}
-
-func TestWritingHasLimits(t *testing.T) {
-	wrote := func(failed, gap float64) []life {
-		return []life{{writing: map[string]float64{
-			partUpgrade + writesDone: 500, partUpgrade + writesFailed: failed, partUpgrade + longestGap: gap,
-		}}}
-	}
-	for name, tc := range map[string]struct {
-		floor, operator []life
-		missed          []string
-	}{
-		"no write failed and no gap was long": {wrote(0, 0.1), wrote(0, 0.9), nil},
-		"one write failed for good":           {wrote(0, 0.1), wrote(1, 0.1), []string{"upgrade: writes failed"}},
-		"the gap is too long":                 {wrote(0, 0.1), wrote(0, 1.2), []string{"upgrade: longest gap"}},
-		"one run of two had a gap":            {wrote(0, 0.1), append(wrote(0, 0.1), wrote(0, 1.2)...), []string{"longest gap"}},
-		"the floor has no limits":             {wrote(3, 9), wrote(0, 0.1), nil},
-		"the operator was not measured":       {wrote(0, 0.1), nil, []string{"writes failed", "longest gap"}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			r := &results{}
-			r.compare(tc.floor, tc.operator)
-			missed := r.missed()
-			if len(missed) != len(tc.missed) {
-				t.Fatalf("missed are %q, want %q", missed, tc.missed)
-			}
-			for i, want := range tc.missed {
-				if !strings.Contains(missed[i], want) {
-					t.Errorf("missed is %q, want %q", missed[i], want)
-				}
-			}
-			var out strings.Builder
-			if err := r.print(&out); err != nil {
-				t.Fatal(err)
-			}
-			if got := strings.Contains(out.String(), "FAIL"); got != (len(tc.missed) > 0) {
-				t.Errorf("the table tells of a failure: %t, want %t:\n%s", got, len(tc.missed) > 0, out.String())
-			}
-		})
-	}
-}
-
-func TestTheSlowestChangeThatIsTolerated(t *testing.T) {
-	took := func(name string, seconds float64) []life {
-		return []life{{times: map[string]float64{name: seconds}}}
-	}
-	for name, targets := range map[string]int{upgradeDone: 1, restartDone: 1, createVoters: 1, repairDone: 0, scaleUp: 0} {
-		r := &results{}
-		r.compare(took(name, 2), took(name, 3.1))
-		if missed := r.missed(); len(missed) != targets {
-			t.Errorf("%s at 1.55 times the floor: missed are %q, want %d", name, missed, targets)
-		}
 	}
 }
 
@@ -177,7 +124,7 @@ func TestAWriteThatIsNotAnsweredEndsWithTheWriter(t *testing.T) {
 		t.Fatal(err)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	w := &writer{client: c, stop: stop, done: make(chan struct{}), record: record{
+	w := &writer{client: c, giveUp: giveUpAfter, stop: stop, done: make(chan struct{}), record: record{
 		acknowledged: map[string]string{}, last: time.Now(),
 	}}
 	go func() {

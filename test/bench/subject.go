@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"time"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -23,12 +22,12 @@ type subject interface {
 	grow(ctx context.Context) error
 	// shrink makes it one of three again.
 	shrink(ctx context.Context) error
-	// revive brings back the Pod that was just killed.
-	revive(ctx context.Context, killed *corev1.Pod) error
 	// restart restarts all members, one after the other.
 	restart(ctx context.Context) error
 	// upgrade brings all members to another version, one after the other.
 	upgrade(ctx context.Context, version string) error
+	// refill replaces a follower whose PVC and Pod were just deleted.
+	refill(ctx context.Context, leader, lost member) error
 	// replace replaces a follower whose node is gone for good. It returns when that was decided.
 	replace(ctx context.Context, leader, lost member) (decided time.Time, err error)
 }
@@ -73,7 +72,5 @@ func (s operated) edit(ctx context.Context, patch []byte) error {
 	}
 	return nil
 }
-
-func (operated) revive(context.Context, *corev1.Pod) error { return nil }
 
 var _ subject = operated{}

@@ -11,9 +11,9 @@ import (
 )
 
 // upgrade measures an upgrade of all members in their Pods.
-func (s *stage) upgrade(ctx context.Context, l *life) error {
+func (s *stage) upgrade(ctx context.Context, l *sample) error {
 	to := s.options.upgradeTo
-	return s.roll(ctx, l, partUpgrade, upgradeDone, to, func(ctx context.Context) error {
+	return s.roll(ctx, l, upgradeDone, to, func(ctx context.Context) error {
 		return s.subject.upgrade(ctx, to)
 	})
 }
@@ -21,12 +21,15 @@ func (s *stage) upgrade(ctx context.Context, l *life) error {
 // upgrade gives the Pods another image: their kubelets replace the containers. The flags are the same in 3.6 and 3.7.
 func (s *byHand) upgrade(ctx context.Context, version string) error {
 	s.manifest.Version = version
-	o, err := s.manifest.bootstrap(3)
+	if err := s.resize(ctx, 3); err != nil {
+		return err
+	}
+	o, err := s.manifest.existing(3)
 	if err != nil {
 		return err
 	}
 	patch := client.RawPatch(types.JSONPatchType, fmt.Appendf(nil,
-		`[{"op":"replace","path":"/spec/containers/0/image","value":%q}]`, o.Pods[0].Spec.Containers[0].Image))
+		`[{"op":"replace","path":"/spec/containers/0/image","value":%q}]`, o.Set.Spec.Template.Spec.Containers[0].Image))
 	return s.roll(ctx, version, func(ctx context.Context, m member) error {
 		if err := s.client.Patch(ctx, m.pod.DeepCopy(), patch); err != nil {
 			return fmt.Errorf("change the image of Pod %s: %w", m.pod.Name, err)

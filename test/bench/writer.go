@@ -14,6 +14,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
+	"google.golang.org/grpc/backoff"
 
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
@@ -25,6 +26,10 @@ const (
 	attemptTimeout = 500 * time.Millisecond
 	// giveUpAfter is when a write counts as failed.
 	giveUpAfter = 15 * time.Second
+	// giveUpInOutage replaces giveUpAfter when all Pods are deleted, where no member can answer for a while.
+	giveUpInOutage = time.Minute
+	// reconnectEvery replaces gRPC's growing backoff, with which a pause would measure the client and not the cluster.
+	reconnectEvery = 250 * time.Millisecond
 )
 
 // writer writes keys, each once and with a value of its own, through one client that knows all members by name, as an
@@ -32,6 +37,8 @@ const (
 type writer struct {
 	client *clientv3.Client
 	prefix string
+	// giveUp is how long a write is retried before it counts as failed.
+	giveUp time.Duration
 	stop   context.CancelFunc
 	done   chan struct{}
 
@@ -64,14 +71,14 @@ func (r record) ended(now time.Time) record {
 }
 
 // write starts a writer and returns when its first writes are acknowledged.
-func (o *observer) write(ctx context.Context, members int) (*writer, error) {
+func (o *observer) write(ctx context.Context, members int, giveUp time.Duration) (*writer, error) {
 	c, err := o.clientOfAll(ctx, members)
 	if err != nil {
 		return nil, err
 	}
 	running, stop := context.WithCancel(ctx)
 	w := &writer{
-		client: c, prefix: "/bench/" + uuid.NewString() + "/", stop: stop, done: make(chan struct{}),
+		client: c, prefix: "/bench/" + uuid.NewString() + "/", giveUp: giveUp, stop: stop, done: make(chan struct{}),
 		record: record{acknowledged: map[string]string{}, last: time.Now()},
 	}
 	go func() {
@@ -102,7 +109,13 @@ func (o *observer) clientOfAll(ctx context.Context, members int) (*clientv3.Clie
 		return nil, err
 	}
 	scheme, config := "https://", clientv3.Config{
-		Logger: zap.NewNop(), DialOptions: []grpc.DialOption{grpc.WithContextDialer(o.dialByName)},
+		Logger: zap.NewNop(), DialOptions: []grpc.DialOption{
+			grpc.WithContextDialer(o.dialByName),
+			grpc.WithConnectParams(grpc.ConnectParams{
+				Backoff:           backoff.Config{BaseDelay: reconnectEvery, Multiplier: 1, MaxDelay: reconnectEvery},
+				MinConnectTimeout: callTimeout,
+			}),
+		},
 	}
 	if show.plain() {
 		scheme = "http://"
@@ -162,7 +175,7 @@ func (w *writer) put(ctx context.Context, key string) {
 		default:
 			w.record.repeated++
 			w.record.failure = err
-			if now.Sub(begun) < giveUpAfter {
+			if now.Sub(begun) < w.giveUp {
 				w.mu.Unlock()
 				pause(ctx, tick)
 				continue
@@ -179,6 +192,19 @@ func (w *writer) attempt(ctx context.Context, key, value string) error {
 	defer cancel()
 	_, err := w.client.Put(ctx, key, value)
 	return err
+}
+
+// resumed returns after the next acknowledgement, so that a write in progress is counted and its pause is complete.
+func (w *writer) resumed(ctx context.Context) error {
+	since := time.Now()
+	return repeat(ctx, "write after the operation", func(context.Context) error {
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		if w.record.last.Before(since) {
+			return fmt.Errorf("no write is acknowledged, the last failure is: %w", w.record.failure)
+		}
+		return nil
+	})
 }
 
 // end stops the writer and returns what it has done.

@@ -2,15 +2,13 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"strings"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/framework"
 )
 
-// What is told of a writer, each after the name of the part in which it ran.
+// What is told of a writer, each after the name of the operation in which it ran.
 const (
 	writesDone     = ": writes acknowledged"
 	writesRepeated = ": attempts repeated"
@@ -18,68 +16,69 @@ const (
 	longestGap     = ": longest gap, seconds"
 )
 
-// writingFigures are all names, in the order in which they are told.
-func writingFigures() []string {
-	var names []string
-	for _, part := range []string{partRestart, partUpgrade, partRepair} {
-		for _, figure := range []string{writesDone, writesRepeated, writesFailed, longestGap} {
-			names = append(names, part+figure)
-		}
-	}
-	return names
-}
-
-// writingLimit is the largest value that is tolerated; nil when that is only told.
-func writingLimit(name string) *float64 {
-	switch {
-	case strings.HasSuffix(name, writesFailed):
-		return new(0.0)
-	case strings.HasSuffix(name, longestGap):
-		return new(1.0)
+// pauseLimit is the longest pause of writes that the operator may cause, in seconds; zero if it is only reported.
+func pauseLimit(operation string) float64 {
+	switch operation {
+	case restartDone, upgradeDone, repairDone:
+		return 1
 	default:
-		return nil
+		return 0
 	}
 }
 
 // measured are the figures of a record by name.
-func (r record) measured(part string) map[string]float64 {
+func (r record) measured(name string) map[string]float64 {
 	return map[string]float64{
-		part + writesDone:     float64(len(r.acknowledged)),
-		part + writesRepeated: float64(r.repeated),
-		part + writesFailed:   float64(r.failed),
-		part + longestGap:     r.longest.Seconds(),
+		name + writesDone:     float64(len(r.acknowledged)),
+		name + writesRepeated: float64(r.repeated),
+		name + writesFailed:   float64(r.failed),
+		name + longestGap:     r.longest.Seconds(),
 	}
 }
 
+// timeInUse times an operation while a client writes.
+func (s *stage) timeInUse(
+	ctx context.Context, l *sample, name string, w whole, chains [][]moment, do func(context.Context) error,
+) (t timing, err error) {
+	err = s.whileWriting(ctx, l, name, func(ctx context.Context) (err error) {
+		if t, err = s.clock(ctx, w, chains, do); err == nil {
+			l.times[name] = t.seconds()
+		}
+		return err
+	})
+	return t, err
+}
+
 // whileWriting does something while a client writes, and reads back what was acknowledged from all members.
-func (s *stage) whileWriting(ctx context.Context, l *life, part string, do func(context.Context) error) error {
-	w, err := s.observer.write(ctx, 3)
-	if err != nil {
-		return fmt.Errorf("%s: %w", part, err)
+func (s *stage) whileWriting(ctx context.Context, l *sample, name string, do func(context.Context) error) error {
+	giveUp := giveUpAfter
+	if name == allDeleted {
+		giveUp = giveUpInOutage
 	}
-	err = do(ctx)
-	r := w.end()
+	w, err := s.observer.write(ctx, 3, giveUp)
 	if err != nil {
 		return err
 	}
-	if r.failure != nil {
-		say("%s: %d attempts to write were repeated, the last one because of: %v", part, r.repeated, r.failure)
+	if err = do(ctx); err == nil {
+		err = w.resumed(ctx)
 	}
-	for name, value := range r.measured(part) {
-		l.writing[name] = value
+	r := w.end()
+	l.writing = r.measured(name)
+	if err != nil {
+		return err
+	}
+	if r.failed > 0 {
+		s.say("%s: %d writes failed, the last attempt with: %v", name, r.failed, r.failure)
 	}
 	members, err := s.observer.members(ctx)
 	if err != nil {
-		return fmt.Errorf("%s: %w", part, err)
+		return err
 	}
 	var readers []framework.KeyReader
 	for _, m := range members {
 		readers = append(readers, keyReader{m})
 	}
-	if err := framework.CheckWrites(ctx, readers, w.prefix, r.acknowledged); err != nil {
-		return fmt.Errorf("%s: %w", part, err)
-	}
-	return nil
+	return framework.CheckWrites(ctx, readers, w.prefix, r.acknowledged)
 }
 
 // keyReader reads from one member.

@@ -1,0 +1,96 @@
+package main
+
+import "context"
+
+// The operations, each timed until the cluster is whole.
+const (
+	createVoters  = "create"
+	scaleUp       = "scale 3 -> 5"
+	scaleDown     = "scale 5 -> 3"
+	volumeLost    = "volume lost"
+	killRevived   = "follower killed"
+	leaderDeleted = "leader deleted"
+	allDeleted    = "all Pods deleted"
+	restartDone   = "rolling restart"
+	upgradeDone   = "upgrade in place"
+	repairDone    = "node lost, from removal"
+)
+
+// Details of operations, which have no target.
+const (
+	createService = "create: client Service usable"
+	createReady   = "create: Ready=True"
+	createPods    = "create: all Pods ready"
+	// ofThatDeciding follows the name of a restart or upgrade: how long no member was changing.
+	ofThatDeciding = ", no member changing"
+	repairDecided  = "node lost: Node gone to decision"
+	// repairRemoved is longer for the operator, which spares the cluster a pause of all writes: it waits until the leader
+	// has given up its connections to the lost member.
+	repairRemoved = "node lost: decision to removal"
+)
+
+func details() []string {
+	return []string{
+		createPods, createService, createReady, restartDone + ofThatDeciding, upgradeDone + ofThatDeciding,
+		repairDecided, repairRemoved,
+	}
+}
+
+// ratioTarget is how many times the baseline's median an operation may take.
+func ratioTarget(name, size string) float64 {
+	switch {
+	case name != scaleUp && name != volumeLost:
+		return 1.1
+	case size == sizeLarge:
+		return 1
+	default:
+		return 0.6
+	}
+}
+
+// operation is one measurement on a cluster in use.
+type operation struct {
+	name string
+	// from is the number of voters that it starts with.
+	from int
+	// reconfigures is set if it begins with a membership change, which etcd refuses for recently connected members.
+	reconfigures bool
+	run          func(*stage, context.Context, *sample) error
+}
+
+// plan returns the operations of one life after the creation. The membership changes come first, when the members have
+// been connected for long enough anyway. The upgrade cannot be undone, and the lost node disturbs Kubernetes, so these
+// two come last and run once.
+func (o options) plan(size string) []operation {
+	short, outages := 3, 2
+	if size == sizeLarge {
+		short, outages = 2, 1
+	}
+	var plan []operation
+	add := func(part string, rounds int, operations ...operation) {
+		if o.rounds > 0 && part != partUpgrade && part != partRepair {
+			rounds = o.rounds
+		}
+		for ; rounds > 0 && o.wants(part); rounds-- {
+			plan = append(plan, operations...)
+		}
+	}
+	add(partScale, 1, operation{scaleUp, 3, true, (*stage).grow}, operation{scaleDown, 5, true, (*stage).shrink})
+	add(partVolume, 1, operation{volumeLost, 3, true, (*stage).loseVolume})
+	add(partKill, short, operation{killRevived, 3, false, (*stage).kill})
+	add(partLeader, 3, operation{leaderDeleted, 3, false, (*stage).deleteLeader})
+	add(partAllPods, outages, operation{allDeleted, 3, false, (*stage).deleteAll})
+	add(partRestart, 1, operation{restartDone, 3, false, (*stage).restart})
+	add(partUpgrade, 1, operation{upgradeDone, 3, false, (*stage).upgrade})
+	add(partRepair, 1, operation{repairDone, 3, false, (*stage).repair})
+	return plan
+}
+
+// operationNames are the rows of the table, in order.
+func operationNames() []string {
+	names := []string{createVoters}
+	for _, op := range (options{parts: parts(), rounds: 1}).plan(sizeSmall) {
+		names = append(names, op.name)
+	}
+	return names
+}
