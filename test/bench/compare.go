@@ -36,7 +36,8 @@ func (r *results) compare(samples []sample) {
 		}
 		r.Details = append(r.Details, g.gather(func(l sample) map[string]float64 { return l.times }, details()...)...)
 		r.Milestones = append(r.Milestones, g.gather(func(l sample) map[string]float64 { return l.milestones }, stones...)...)
-		r.Joining = append(r.Joining, g.gather(func(l sample) map[string]float64 { return l.joining }, joiningFigures()...)...)
+		r.Joining = append(r.Joining,
+			g.gather(func(l sample) map[string]float64 { return l.joining }, joiningFigures()...)...)
 		r.Deleting = append(r.Deleting,
 			g.gather(func(l sample) map[string]float64 { return l.deleting }, deletionFigures()...)...)
 	}
