@@ -134,9 +134,14 @@ func inSync(ctx context.Context, leader, learner connection) error {
 	return err
 }
 
+// shrink asks the members once, because a removed member exits before its Pod is deleted.
 func (s *byHand) shrink(ctx context.Context) error {
+	members, err := s.observer.members(ctx)
+	if err != nil {
+		return err
+	}
 	for _, slot := range []int{4, 3} {
-		if err := s.remove(ctx, slot); err != nil {
+		if err := s.remove(ctx, members, slot); err != nil {
 			return err
 		}
 	}
@@ -144,9 +149,8 @@ func (s *byHand) shrink(ctx context.Context) error {
 }
 
 // remove does not wait for the Pod's end: once the removal is confirmed, its member never votes again.
-func (s *byHand) remove(ctx context.Context, slot int) error {
-	name := s.manifest.member(slot)
-	victim, heir, err := s.find(ctx, name)
+func (s *byHand) remove(ctx context.Context, members []member, slot int) error {
+	victim, heir, err := s.find(members, s.manifest.member(slot))
 	if err != nil {
 		return err
 	}
@@ -180,11 +184,7 @@ func handOver(ctx context.Context, leader, heir member) error {
 }
 
 // find returns the named member, and member 0, through which it is removed and which leads when it no longer does.
-func (s *byHand) find(ctx context.Context, name string) (named, heir member, err error) {
-	members, err := s.observer.members(ctx)
-	if err != nil {
-		return member{}, member{}, err
-	}
+func (s *byHand) find(members []member, name string) (named, heir member, err error) {
 	first := s.manifest.member(0)
 	for _, m := range members {
 		switch m.pod.Name {
