@@ -3,6 +3,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"flag"
 	"fmt"
@@ -32,6 +33,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/pages"
+	"github.com/quorate/quorate/internal/operator/serving"
 )
 
 // defaultEtcdVersion is what a new cluster without spec.version gets. It is chosen once for each cluster.
@@ -63,6 +65,7 @@ type options struct {
 	controllers.Options
 	metricsAddress string
 	metricsSecure  bool
+	metricsTLS     serving.TLS
 	probeAddress   string
 	pprofAddress   string
 	leaderElect    bool
@@ -79,6 +82,9 @@ func parse(args []string) (options, error) {
 	}
 	if fs.NArg() > 0 {
 		return o, fmt.Errorf("unknown argument %q: quorate takes flags only", fs.Arg(0))
+	}
+	if err := o.metricsTLS.Validate(); err != nil {
+		return o, fmt.Errorf("flags: %w", err)
 	}
 	return o, nil
 }
@@ -106,6 +112,7 @@ func flags(o *options) *flag.FlagSet {
 	fs.IntVar(&o.Workers, "workers", defaultWorkers, "number of clusters to reconcile concurrently")
 	fs.StringVar((*string)(&o.Manual), "docs-url", string(pages.Of(version)),
 		"base URL for documentation links in messages; if empty, messages use repository paths")
+	o.metricsTLS.BindFlags(fs)
 	o.log.BindFlags(fs)
 	return fs
 }
@@ -266,6 +273,7 @@ func managerOptions(o options) ctrl.Options {
 	m := metricsserver.Options{BindAddress: o.metricsAddress, SecureServing: o.metricsSecure}
 	if o.metricsSecure {
 		m.FilterProvider = filters.WithAuthenticationAndAuthorization
+		m.TLSOpts = []func(*tls.Config){o.metricsTLS.Apply}
 	}
 	grace := 20 * time.Second
 	return ctrl.Options{

@@ -19,13 +19,28 @@ const (
 	TLSDisabled TLSMode = "Disabled"
 )
 
+// TLSVersion is a version of the TLS protocol, as etcd spells it.
+// +kubebuilder:validation:Enum=TLS1.2;TLS1.3
+type TLSVersion string
+
+const (
+	// TLSVersion12 is TLS 1.2, the oldest version that etcd accepts.
+	TLSVersion12 TLSVersion = "TLS1.2"
+	// TLSVersion13 is TLS 1.3.
+	TLSVersion13 TLSVersion = "TLS1.3"
+)
+
 // TLSSpec configures mutual TLS for peer and client traffic. Peers and clients use separate certificate authorities
 // (CAs), so a client certificate cannot be used to join the cluster.
 //
 // +kubebuilder:validation:XValidation:rule="has(self.certManager) == (has(self.mode) && self.mode == 'CertManager')",message="certManager must be set if and only if mode is CertManager: set the mode, or remove certManager"
 // +kubebuilder:validation:XValidation:rule="has(self.secrets) == (has(self.mode) && self.mode == 'Secrets')",message="secrets must be set if and only if mode is Secrets: set the mode, or remove secrets"
-// +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'Disabled' || (!has(self.extraSANs) && !has(self.caLifetime) && !has(self.certificateLifetime) && !has(self.clientGrace) && !has(self.caRotation))",message="mode Disabled uses no certificates: remove the other fields of tls"
+// +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'Disabled' || (!has(self.extraSANs) && !has(self.caLifetime) && !has(self.certificateLifetime) && !has(self.clientGrace) && !has(self.caRotation) && !has(self.minVersion) && !has(self.cipherSuites))",message="mode Disabled uses no certificates: remove the other fields of tls"
 // +kubebuilder:validation:XValidation:rule="!has(self.mode) || self.mode != 'CertManager' || !has(self.certificateLifetime) || !self.certificateLifetime.matches('^([0-9]+(ms|[hms]))+$') || duration(self.certificateLifetime) >= duration('1h')",fieldPath=".certificateLifetime",message="certificateLifetime must be at least 1h in mode CertManager: cert-manager rejects shorter lifetimes"
+// +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || !has(self.minVersion) || self.minVersion != 'TLS1.3'",fieldPath=".cipherSuites",message="cipherSuites applies only to TLS 1.2, and etcd does not start with both settings: remove cipherSuites, or set minVersion to TLS1.2"
+// +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || has(self.secrets) || (has(self.certManager) && has(self.certManager.algorithm) && self.certManager.algorithm == 'RSA') || 'TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites",fieldPath=".cipherSuites",message="add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 to cipherSuites: HTTP/2 requires it, because the members' certificates have ECDSA keys"
+// +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || !(has(self.certManager) && has(self.certManager.algorithm) && self.certManager.algorithm == 'RSA') || 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites",fieldPath=".cipherSuites",message="add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to cipherSuites: HTTP/2 requires it, because certManager.algorithm is RSA"
+// +kubebuilder:validation:XValidation:rule="!has(self.cipherSuites) || !has(self.secrets) || ('TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites && 'TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256' in self.cipherSuites)",fieldPath=".cipherSuites",message="in mode Secrets, list both TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 and TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 in cipherSuites: HTTP/2 requires the one that fits your certificate's key, and the other is never used"
 type TLSSpec struct {
 	// mode selects who issues the certificates. Defaults to Managed. A running cluster can be changed from Disabled to
 	// any other mode, but not back. Set plainClients in the same edit to keep serving its existing clients.
@@ -37,6 +52,24 @@ type TLSSpec struct {
 	// it restarts the members one at a time. It has no effect in mode Disabled.
 	// +optional
 	PlainClients *bool `json:"plainClients,omitempty"`
+
+	// minVersion is the oldest TLS version that members accept on their client and peer ports. Defaults to TLS1.2.
+	// Changing it restarts the members one at a time.
+	// +optional
+	MinVersion *TLSVersion `json:"minVersion,omitempty"`
+
+	// cipherSuites restricts the TLS 1.2 cipher suites on the client and peer ports. Defaults to those of etcd's Go
+	// release. Use the IANA names of ECDHE suites with AES-GCM or ChaCha20-Poly1305, in any order. The list must include
+	// TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 for RSA certificates, or both in
+	// mode Secrets. TLS 1.3 stays enabled, and its suites are not configurable, so omit this field if minVersion is
+	// TLS1.3. Changing it restarts the members one at a time.
+	// +optional
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=512
+	// +kubebuilder:validation:items:XValidation:rule="self.matches('^TLS_ECDHE_(ECDSA|RSA)_WITH_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$')",message="must be TLS_ECDHE_ECDSA_WITH_ or TLS_ECDHE_RSA_WITH_ followed by AES_128_GCM_SHA256, AES_256_GCM_SHA384 or CHACHA20_POLY1305_SHA256, one name per list item: remove other suites, because gRPC cannot use them with TLS 1.2 and those of TLS 1.3 are always enabled"
+	CipherSuites []string `json:"cipherSuites,omitempty"`
 
 	// extraSANs adds DNS names and IP addresses to the server certificates, for example the address of a proxy.
 	// +optional

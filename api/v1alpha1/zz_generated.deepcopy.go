@@ -2151,6 +2151,16 @@ func (in *TLSSpec) DeepCopyInto(out *TLSSpec) {
 		*out = new(bool)
 		**out = **in
 	}
+	if in.MinVersion != nil {
+		in, out := &in.MinVersion, &out.MinVersion
+		*out = new(TLSVersion)
+		**out = **in
+	}
+	if in.CipherSuites != nil {
+		in, out := &in.CipherSuites, &out.CipherSuites
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.ExtraSANs != nil {
 		in, out := &in.ExtraSANs, &out.ExtraSANs
 		*out = make([]string, len(*in))

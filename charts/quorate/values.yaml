@@ -57,6 +57,14 @@ deploymentAnnotations: {}
 podLabels: {}
 podAnnotations: {}
 
+# The operator's own metrics endpoint. For etcd, set spec.tls of each EtcdCluster.
+metrics:
+  tls:
+    # VersionTLS12 (the default) or VersionTLS13.
+    minVersion: ""
+    # Only for TLS 1.2, for example [TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]. Include an RSA suite.
+    cipherSuites: []
+
 # Additional operator flags, for example [--zap-log-level=debug].
 extraArgs: []
 # Additional environment variables, for example [{name: HTTPS_PROXY, value: "http://proxy.example:3128"}].

@@ -32,6 +32,10 @@ spec:
   tls: # mutual TLS is on by default
     mode: Managed # or CertManager, Secrets, Disabled
     plainClients: false # true also accepts http, for clients that have no certificate yet
+    minVersion: TLS1.2 # or TLS1.3, without cipherSuites
+    cipherSuites: # for TLS 1.2
+      - TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
+      - TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384
     extraSANs: # additional names and addresses that clients use
       - etcd.example.com
     certificateLifetime: 8760h # renewed after two thirds, without a restart

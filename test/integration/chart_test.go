@@ -172,7 +172,7 @@ func TestTheChartNamesAndMarksObjectsAsTheValuesSay(t *testing.T) {
 func TestTheChartNeedsNoValueThatTheFirstReleaseLacked(t *testing.T) {
 	want := render(t, chart, operatorNamespace)
 	got := render(t, chart, operatorNamespace, "--set=nameOverride=null,fullnameOverride=null,serviceAccount=null,"+
-		"deploymentLabels=null,deploymentAnnotations=null")
+		"deploymentLabels=null,deploymentAnnotations=null,metrics=null")
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-with all values +without the new ones):\n%s", diff)
 	}

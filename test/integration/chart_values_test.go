@@ -201,6 +201,11 @@ func TestValuesThatMeanNothingAreRefused(t *testing.T) {
 		"image.repository=registry.example/q:v1":  "a repository with a tag",
 		"namespaces=shop":                         "a text for a list",
 		"etcdImage.repository=https://r.example/": "an address",
+
+		"metrics.tls.minVersion=TLS1.3":                                                 "etcd's spelling of a version",
+		"metrics.tls.cipherSuites={TLS_AES_128_GCM_SHA256," + rsa128 + "}":              "a suite of TLS 1.3",
+		"metrics.tls.cipherSuites={" + ecdsa128 + "}":                                   "no suite for the operator's key",
+		"metrics.tls.minVersion=VersionTLS13,metrics.tls.cipherSuites={" + rsa128 + "}": "suites without TLS 1.2",
 	} {
 		if _, err := helm(t, "template", "quorate", chart, "--set="+value); err == nil {
 			t.Errorf("%s is accepted: %s", mistake, value)

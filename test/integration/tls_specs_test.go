@@ -19,6 +19,10 @@ const (
 const (
 	issuers = `certManager: {peerIssuer: {name: peers}, clientIssuer: {name: clients}}`
 	sources = `secrets: {peer: my-peer, server: my-server, client: my-client}`
+
+	rsaIssuers = `certManager: {peerIssuer: {name: peers}, clientIssuer: {name: clients}, algorithm: RSA}`
+	ecdsa128   = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"
+	rsa128     = "TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"
 )
 
 func refusedTLS() []specCase {
@@ -53,6 +57,27 @@ func refusedTLS() []specCase {
 		{"too many names", `{tls: {extraSANs: [` + manyNames(65) + `]}}`, "must have at most 64 items"},
 		{"an empty name", `{tls: {extraSANs: [""]}}`, "extraSANs[0]"},
 		{"a rotation with a long name", `{tls: {caRotation: ` + strings.Repeat("x", 64) + `}}`, "caRotation"},
+		{"an old TLS version", `{tls: {minVersion: TLS1.1}}`, `supported values: "TLS1.2", "TLS1.3"`},
+		{"a TLS version for plain text", `{tls: {mode: Disabled, minVersion: TLS1.3}}`, wantNoOtherFields},
+		{"suites for plain text", `{tls: {mode: Disabled, cipherSuites: [` + ecdsa128 + `]}}`, wantNoOtherFields},
+		{"suites with TLS 1.3", `{tls: {minVersion: TLS1.3, cipherSuites: [` + ecdsa128 + `]}}`, "remove cipherSuites"},
+		{"suites without that of HTTP/2", `{tls: {cipherSuites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}}`, "add " + ecdsa128},
+		{"RSA suites for managed keys", `{tls: {cipherSuites: [` + rsa128 + `]}}`, "add " + ecdsa128},
+		{"RSA suites for cert-manager's default keys",
+			`{tls: {mode: CertManager, ` + issuers + `, cipherSuites: [` + rsa128 + `]}}`, "add " + ecdsa128},
+		{"ECDSA suites for RSA keys",
+			`{tls: {mode: CertManager, ` + rsaIssuers + `, cipherSuites: [` + ecdsa128 + `]}}`, "add " + rsa128},
+		{"only RSA suites for unknown keys", `{tls: {mode: Secrets, ` + sources + `, cipherSuites: [` + rsa128 + `]}}`, "list both"},
+		{"only ECDSA suites for unknown keys", `{tls: {mode: Secrets, ` + sources + `, cipherSuites: [` + ecdsa128 + `]}}`, "list both"},
+	}
+	for _, suite := range []string{
+		"TLS_AES_128_GCM_SHA256", "TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA", "TLS_RSA_WITH_AES_128_GCM_SHA256",
+		"TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305", "ECDHE-RSA-AES128-GCM-SHA256", ecdsa128 + "," + rsa128, rsa128 + "\n",
+	} {
+		cases = append(cases, specCase{
+			fmt.Sprintf("the suite %q", suite), fmt.Sprintf(`{tls: {cipherSuites: [%s, %q]}}`, ecdsa128, suite),
+			"must be TLS_ECDHE_ECDSA_WITH_ or TLS_ECDHE_RSA_WITH_ followed by",
+		})
 	}
 	for _, san := range []string{
 		"https://etcd.example.com", "etcd.example.com:2379", "ETCD.example.com", "etcd example", "etcd.example.com.",
@@ -110,6 +135,14 @@ func acceptedTLS() []specCase {
 		{name: "lifetimes as Go writes them",
 			spec: `{tls: {certificateLifetime: 8760h0m0s, caLifetime: 1h30m0s, clientGrace: 1m30s}}`},
 		{name: "a rotation that is asked for", spec: `{tls: {caRotation: "2026-11-21"}}`},
+		{name: "only TLS 1.3", spec: `{tls: {minVersion: TLS1.3}}`},
+		{name: "TLS 1.3 with an empty list of suites", spec: `{tls: {minVersion: TLS1.3, cipherSuites: []}}`},
+		{name: "empty restrictions for plain text", spec: `{tls: {mode: Disabled, minVersion: "", cipherSuites: []}}`},
+		{name: "one cipher suite", spec: `{tls: {minVersion: TLS1.2, cipherSuites: [` + ecdsa128 + `]}}`},
+		{name: "a suite for RSA keys", spec: `{tls: {mode: CertManager, ` + rsaIssuers + `, cipherSuites: [` + rsa128 + `]}}`},
+		{name: "all suites", spec: `{tls: {mode: Secrets, ` + sources + `, cipherSuites: [` + ecdsa128 + `, ` + rsa128 + `,
+			TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384, TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256,
+			TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305_SHA256]}}`},
 	}
 }
 

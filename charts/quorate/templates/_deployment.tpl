@@ -58,5 +58,17 @@ quorate.args are the flags derived from the values, as a YAML list.
 {{- with .Values.etcdImage.repository }}
 {{- $args = append $args (printf "--etcd-image-repository=%s" .) }}
 {{- end }}
+{{- $tls := default (dict) (.Values.metrics).tls }}
+{{- with $tls.minVersion }}
+{{- $args = append $args (printf "--tls-min-version=%s" .) }}
+{{- end }}
+{{- with $tls.cipherSuites }}
+{{- if eq (default "" $tls.minVersion) "VersionTLS13" }}
+{{- fail "metrics.tls.cipherSuites applies only to TLS 1.2: remove it, or set metrics.tls.minVersion to VersionTLS12" }}
+{{- else if not (contains "_RSA_" (join "," .)) }}
+{{- fail "the metrics certificate has an RSA key: add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to metrics.tls.cipherSuites" }}
+{{- end }}
+{{- $args = append $args (printf "--tls-cipher-suites=%s" (join "," .)) }}
+{{- end }}
 {{- toYaml (concat $args .Values.extraArgs) }}
 {{- end }}

@@ -373,8 +373,9 @@ spec:
                           - message: 'this flag is not in the allow-list: flags for
                               identity, membership, URLs, the data directory, TLS
                               and durability are managed by the operator, and compaction,
-                              the quota, the snapshot count and Raft timeouts have
-                              their own fields, such as etcd.autoCompaction. Allowed,
+                              the quota, the snapshot count, Raft timeouts, the TLS
+                              version and cipher suites have their own fields, such
+                              as etcd.autoCompaction and tls.minVersion. Allowed,
                               without leading dashes: auth-token-ttl, backend-batch-interval,
                               backend-batch-limit, backend-bbolt-freelist-type, bcrypt-cost,
                               compaction-batch-limit, compaction-sleep-interval, enable-grpc-gateway,
@@ -3321,6 +3322,27 @@ spec:
                       rule: self == '' || (self.matches('^([0-9]{1,6}h)?([0-9]{1,7}m)?([0-9]{1,7}s)?$')
                         && self != '' && duration(self) >= duration('2m') && duration(self)
                         <= duration('876000h'))
+                  cipherSuites:
+                    description: |-
+                      cipherSuites restricts the TLS 1.2 cipher suites on the client and peer ports. Defaults to those of etcd's Go
+                      release. Use the IANA names of ECDHE suites with AES-GCM or ChaCha20-Poly1305, in any order. The list must include
+                      TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 for RSA certificates, or both in
+                      mode Secrets. TLS 1.3 stays enabled, and its suites are not configurable, so omit this field if minVersion is
+                      TLS1.3. Changing it restarts the members one at a time.
+                    items:
+                      maxLength: 512
+                      minLength: 1
+                      type: string
+                      x-kubernetes-validations:
+                      - message: 'must be TLS_ECDHE_ECDSA_WITH_ or TLS_ECDHE_RSA_WITH_
+                          followed by AES_128_GCM_SHA256, AES_256_GCM_SHA384 or CHACHA20_POLY1305_SHA256,
+                          one name per list item: remove other suites, because gRPC
+                          cannot use them with TLS 1.2 and those of TLS 1.3 are always
+                          enabled'
+                        rule: self.matches('^TLS_ECDHE_(ECDSA|RSA)_WITH_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$')
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: set
                   clientGrace:
                     description: |-
                       clientGrace is how long a CA rotation waits for clients to reload the client Secret. A rotation waits twice.
@@ -3347,6 +3369,15 @@ spec:
                         such as 192.0.2.10 or etcd.example.com; the first label may
                         be '*'
                       rule: self.all(s, isIP(s) || s.matches('^([*][.])?[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$'))
+                  minVersion:
+                    description: |-
+                      minVersion is the oldest TLS version that members accept on their client and peer ports. Defaults to TLS1.2.
+                      Changing it restarts the members one at a time.
+                    enum:
+                    - TLS1.2
+                    - TLS1.3
+                    - ""
+                    type: string
                   mode:
                     description: |-
                       mode selects who issues the certificates. Defaults to Managed. A running cluster can be changed from Disabled to
@@ -3425,7 +3456,8 @@ spec:
                     && self.caLifetime != '''') && !(has(self.certificateLifetime)
                     && self.certificateLifetime != '''') && !(has(self.clientGrace)
                     && self.clientGrace != '''') && !(has(self.caRotation) && self.caRotation
-                    != ''''))'
+                    != '''') && !(has(self.minVersion) && self.minVersion != '''')
+                    && !(has(self.cipherSuites) && size(self.cipherSuites) > 0))'
                 - fieldPath: .certificateLifetime
                   message: 'certificateLifetime must be at least 1h in mode CertManager:
                     cert-manager rejects shorter lifetimes'
@@ -3433,6 +3465,38 @@ spec:
                     || !(has(self.certificateLifetime) && self.certificateLifetime
                     != '''') || !self.certificateLifetime.matches(''^([0-9]+(ms|[hms]))+$'')
                     || duration(self.certificateLifetime) >= duration(''1h'')'
+                - fieldPath: .cipherSuites
+                  message: 'cipherSuites applies only to TLS 1.2, and etcd does not
+                    start with both settings: remove cipherSuites, or set minVersion
+                    to TLS1.2'
+                  rule: '!(has(self.cipherSuites) && size(self.cipherSuites) > 0)
+                    || !(has(self.minVersion) && self.minVersion != '''') || self.minVersion
+                    != ''TLS1.3'''
+                - fieldPath: .cipherSuites
+                  message: 'add TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256 to cipherSuites:
+                    HTTP/2 requires it, because the members'' certificates have ECDSA
+                    keys'
+                  rule: '!(has(self.cipherSuites) && size(self.cipherSuites) > 0)
+                    || has(self.secrets) || (has(self.certManager) && (has(self.certManager.algorithm)
+                    && self.certManager.algorithm != '''') && self.certManager.algorithm
+                    == ''RSA'') || ''TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256'' in
+                    self.cipherSuites'
+                - fieldPath: .cipherSuites
+                  message: 'add TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 to cipherSuites:
+                    HTTP/2 requires it, because certManager.algorithm is RSA'
+                  rule: '!(has(self.cipherSuites) && size(self.cipherSuites) > 0)
+                    || !(has(self.certManager) && (has(self.certManager.algorithm)
+                    && self.certManager.algorithm != '''') && self.certManager.algorithm
+                    == ''RSA'') || ''TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256'' in self.cipherSuites'
+                - fieldPath: .cipherSuites
+                  message: 'in mode Secrets, list both TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256
+                    and TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 in cipherSuites: HTTP/2
+                    requires the one that fits your certificate''s key, and the other
+                    is never used'
+                  rule: '!(has(self.cipherSuites) && size(self.cipherSuites) > 0)
+                    || !has(self.secrets) || (''TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256''
+                    in self.cipherSuites && ''TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256''
+                    in self.cipherSuites)'
               version:
                 description: |-
                   version is the etcd version, as MAJOR.MINOR.PATCH without a leading "v". If unset, the cluster stays on the

@@ -24,6 +24,9 @@ type appliedSpec struct {
 	RestartedAt *string `json:"restartedAt,omitempty"`
 	// PlainClients is false in mode Disabled, where the field has no effect.
 	PlainClients bool `json:"plainClients,omitempty"`
+
+	MinTLSVersion v1alpha1.TLSVersion `json:"minTLSVersion,omitempty"`
+	CipherSuites  []string            `json:"cipherSuites,omitempty"`
 }
 
 // Applied renders the part of the spec that shapes a member Pod of the version as canonical JSON. Equivalent specs give
@@ -116,7 +119,9 @@ func applied(c *v1alpha1.EtcdCluster, version string, volumeSize int64) string {
 		VolumeSize:  volumeSize,
 		RestartedAt: spec.RestartedAt,
 
-		PlainClients: AcceptsPlainClients(c),
+		PlainClients:  AcceptsPlainClients(c),
+		MinTLSVersion: minTLSVersion(c),
+		CipherSuites:  cipherSuites(c),
 	})
 }
 

@@ -60,6 +60,8 @@ func Compare(applied, desired string) Difference {
 		"storage.ephemeral":                !equality.Semantic.DeepEqual(a.Ephemeral, b.Ephemeral),
 		"restartedAt":                      restart,
 		"tls.plainClients":                 a.PlainClients != b.PlainClients,
+		"tls.minVersion":                   a.MinTLSVersion != b.MinTLSVersion,
+		"tls.cipherSuites":                 !slices.Equal(a.CipherSuites, b.CipherSuites),
 		"storage.size":                     b.VolumeSize != 0 && a.VolumeSize != b.VolumeSize,
 	} {
 		if differs {

@@ -80,7 +80,7 @@ type memberFlag struct {
 
 // flagTable is every flag that the operator sets, for all minors.
 func flagTable() []memberFlag {
-	return slices.Concat(identityFlags(), tlsFlags(), serverFlags())
+	return slices.Concat(identityFlags(), tlsFlags(), protocolFlags(), serverFlags())
 }
 
 func identityFlags() []memberFlag {

@@ -1,6 +1,7 @@
 package adoption
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -37,6 +38,7 @@ var consequences = map[string]string{
 	"listen-metrics-urls":   "metrics and health checks are on port 2381",
 	"wal-dir":               "the write-ahead log shares the volume with the database",
 	"initial-corrupt-check": "the operator configures etcd's corruption checks",
+	"cipher-suites":         "set tls.cipherSuites, which accepts only the suites that gRPC can use",
 	"corrupt-check-time":    "the operator configures etcd's corruption checks",
 }
 
@@ -91,6 +93,8 @@ func (t *translation) option(flag, value string) (problem string) {
 	switch flag {
 	case "auto-compaction-retention":
 		return t.compaction(value)
+	case "tls-min-version":
+		t.minTLSVersion(v1alpha1.TLSVersion(value))
 	case "heartbeat-interval", "election-timeout":
 		if !within(10, 50_000) || flag == "heartbeat-interval" && n > 10_000 {
 			return outOfRange
@@ -118,6 +122,14 @@ func (t *translation) option(flag, value string) (problem string) {
 		return t.extraArg(flag, value)
 	}
 	return ""
+}
+
+// minTLSVersion keeps TLS 1.3. The only other value that etcd starts with is the default.
+func (t *translation) minTLSVersion(version v1alpha1.TLSVersion) {
+	if version == v1alpha1.TLSVersion13 {
+		t.cluster.Spec.TLS = cmp.Or(t.cluster.Spec.TLS, &v1alpha1.TLSSpec{})
+		t.cluster.Spec.TLS.MinVersion = &version
+	}
 }
 
 func (t *translation) compaction(retention string) (problem string) {

@@ -248,3 +248,17 @@ func TestHTTPOnAnotherPortDoesNotOpenTheClientPort(t *testing.T) {
 		}
 	}
 }
+
+func TestTLSRestrictionsOfTheSourceAreKeptOrPointedOut(t *testing.T) {
+	t.Parallel()
+	for flag, want := range map[string]string{
+		"--tls-min-version=TLS1.3":                              "minVersion: TLS1.3",
+		"--cipher-suites=TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256": "set tls.cipherSuites",
+	} {
+		s := sample(t, "server-tls")
+		etcdOf(s).Args = append(etcdOf(s).Args, flag)
+		if _, manifest := translated(t, s, ""); !strings.Contains(manifest, want) {
+			t.Errorf("with %s, the manifest lacks %q:\n%s", flag, want, manifest)
+		}
+	}
+}

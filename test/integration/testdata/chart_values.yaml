@@ -47,6 +47,10 @@ podLabels:
   example.com/team: storage
 podAnnotations:
   example.com/contact: "storage@example.com"
+metrics:
+  tls:
+    minVersion: VersionTLS12
+    cipherSuites: [TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384, TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256]
 extraArgs:
   - --zap-log-level=debug
 extraEnv:

@@ -1191,6 +1191,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: certificateLifetime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: cipherSuites
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: clientGrace
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
@@ -1200,6 +1206,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             scalar: string
           elementRelationship: associative
+    - name: minVersion
+      type:
+        namedType: com.github.quorate.quorate.api.v1alpha1.TLSVersion
     - name: mode
       type:
         namedType: com.github.quorate.quorate.api.v1alpha1.TLSMode
@@ -1224,6 +1233,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: clientsMustLoad
       type:
         scalar: string
+- name: com.github.quorate.quorate.api.v1alpha1.TLSVersion
+  scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.TakeOverResult
   scalar: string
 - name: com.github.quorate.quorate.api.v1alpha1.TakeOverStatus

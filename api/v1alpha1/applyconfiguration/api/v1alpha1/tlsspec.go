@@ -20,6 +20,15 @@ type TLSSpecApplyConfiguration struct {
 	// Their traffic is not encrypted, and unless etcd's authentication is on, they can read and write all data. Changing
 	// it restarts the members one at a time. It has no effect in mode Disabled.
 	PlainClients *bool `json:"plainClients,omitempty"`
+	// minVersion is the oldest TLS version that members accept on their client and peer ports. Defaults to TLS1.2.
+	// Changing it restarts the members one at a time.
+	MinVersion *apiv1alpha1.TLSVersion `json:"minVersion,omitempty"`
+	// cipherSuites restricts the TLS 1.2 cipher suites on the client and peer ports. Defaults to those of etcd's Go
+	// release. Use the IANA names of ECDHE suites with AES-GCM or ChaCha20-Poly1305, in any order. The list must include
+	// TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256, or TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256 for RSA certificates, or both in
+	// mode Secrets. TLS 1.3 stays enabled, and its suites are not configurable, so omit this field if minVersion is
+	// TLS1.3. Changing it restarts the members one at a time.
+	CipherSuites []string `json:"cipherSuites,omitempty"`
 	// extraSANs adds DNS names and IP addresses to the server certificates, for example the address of a proxy.
 	ExtraSANs []string `json:"extraSANs,omitempty"`
 	// certificateLifetime is the lifetime of member and client certificates, from 2m to 876000h. Defaults to 8760h (one
@@ -64,6 +73,24 @@ func (b *TLSSpecApplyConfiguration) WithMode(value apiv1alpha1.TLSMode) *TLSSpec
 // If called multiple times, the PlainClients field is set to the value of the last call.
 func (b *TLSSpecApplyConfiguration) WithPlainClients(value bool) *TLSSpecApplyConfiguration {
 	b.PlainClients = &value
+	return b
+}
+
+// WithMinVersion sets the MinVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MinVersion field is set to the value of the last call.
+func (b *TLSSpecApplyConfiguration) WithMinVersion(value apiv1alpha1.TLSVersion) *TLSSpecApplyConfiguration {
+	b.MinVersion = &value
+	return b
+}
+
+// WithCipherSuites adds the given value to the CipherSuites field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the CipherSuites field.
+func (b *TLSSpecApplyConfiguration) WithCipherSuites(values ...string) *TLSSpecApplyConfiguration {
+	for i := range values {
+		b.CipherSuites = append(b.CipherSuites, values[i])
+	}
 	return b
 }
 
