@@ -1,10 +1,11 @@
 // Command crds rewrites the CRDs that controller-gen has just generated, so that every optional field of a spec accepts
 // "" or [] and treats it as not set. Helm charts render unset values that way. api/v1alpha1/unset.go does the same for
-// the programs that read a spec.
+// the programs that read a spec. It also limits every int32 of a spec to the range of that type.
 package main
 
 import (
 	"fmt"
+	"math"
 	"os"
 	"regexp"
 	"slices"
@@ -38,7 +39,9 @@ func rewrite(file string) error {
 		return fmt.Errorf("decode %s: %w", file, err)
 	}
 	for _, version := range crd.child("spec").children("versions") {
-		allowEmpty(version.child("schema").child("openAPIV3Schema").field("spec"))
+		spec := version.child("schema").child("openAPIV3Schema").field("spec")
+		allowEmpty(spec)
+		boundIntegers(spec)
 	}
 	if content, err = yaml.Marshal(crd); err != nil {
 		return fmt.Errorf("encode %s: %w", file, err)
@@ -62,6 +65,24 @@ func allowEmpty(s schema) {
 	}
 	if items := s.child("items"); items != nil {
 		allowEmpty(items)
+	}
+}
+
+// boundIntegers gives every int32 below s explicit limits. Older API servers, such as 1.31, do not enforce the format,
+// and would store a number that the operator cannot decode.
+func boundIntegers(s schema) {
+	if s["format"] == "int32" {
+		for key, limit := range map[string]int{"minimum": math.MinInt32, "maximum": math.MaxInt32} {
+			if s[key] == nil {
+				s[key] = limit
+			}
+		}
+	}
+	for name := range s.child("properties") {
+		boundIntegers(s.field(name))
+	}
+	if items := s.child("items"); items != nil {
+		boundIntegers(items)
 	}
 }
 

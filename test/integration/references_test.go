@@ -7,6 +7,8 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	utilversion "k8s.io/apimachinery/pkg/util/version"
+	"k8s.io/client-go/discovery"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -68,5 +70,17 @@ func TestAStoredObjectWithSuchANameStaysValid(t *testing.T) {
 	must(unstructured.SetNestedField(stored.Object, "RSA", "spec", "certificate", "algorithm"))
 	must(server.Client.Update(t.Context(), stored))
 	must(unstructured.SetNestedField(stored.Object, int64(2), "status", "observedGeneration"))
-	must(server.Client.Status().Update(t.Context(), stored))
+	// Before 1.33, a status update validates the unchanged spec too (kubernetes/kubernetes#129503).
+	if err := server.Client.Status().Update(t.Context(), stored); serverMinor(t) >= 33 || !apierrors.IsInvalid(err) {
+		must(err)
+	}
+}
+
+func serverMinor(t *testing.T) uint {
+	t.Helper()
+	info, err := discovery.NewDiscoveryClientForConfigOrDie(server.Config).ServerVersion()
+	if err != nil {
+		t.Fatal(err)
+	}
+	return utilversion.MustParseGeneric(info.GitVersion).Minor()
 }
