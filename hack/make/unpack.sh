@@ -18,8 +18,8 @@ private=("${apt[@]}" -o "Dir::State::Lists=$work/lists" -o "Dir::Cache=$work" -o
 
 if [ -n "${SUITE:-}" ]; then
 	# shellcheck disable=SC2016 # apt expands these fields
-	mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI) $(RELEASE)' |
-		awk -v release="$(. /etc/os-release && echo "${VERSION_CODENAME:-}")" '$2 == release && !found++ {print $1}')
+	mirror=$(apt-get indextargets --no-release-info --format '$(REPO_URI)' 'Component: main' |
+		awk '/\/debian(\.list)?\/?$/ && !found++')
 	echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror $SUITE main" >sources.list
 	private+=(-o "Dir::Etc::SourceList=$work/sources.list" -o "Dir::Etc::SourceParts=$work/empty")
 fi
