@@ -1,6 +1,7 @@
 # The tools that other targets need. Each is built into the cache on first use.
 
-# Tools are pinned in the go.mod files below hack/tools.
+# Tools are pinned in the go.mod files below hack/tools. Those that `make test` needs require the same versions of shared
+# libraries as the operator, so that Go compiles each library once.
 pinned = $(shell awk '$$1 == "$(2)" {print $$2}' hack/tools/$(1)/go.mod)
 TOOLCHAIN := $(shell go env GOVERSION)
 tool = $(QUORATE_CACHE)/tools/$(1)-$(TOOLCHAIN)/$(2)
@@ -59,8 +60,9 @@ $(ETCD_34):
 		SUITE=bookworm hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client || \
 		echo "etcd 3.4 is not available here, so its tests will be skipped. To try again, delete $@" >&2
 
+# The tag leaves out gRPC's xDS support, which only Google's own network uses.
 $(GCS_SERVER):
-	@$(call build_tool,fake-gcs-server) github.com/fsouza/fake-gcs-server
+	@$(call build_tool,fake-gcs-server) -tags=disable_grpc_modules github.com/fsouza/fake-gcs-server
 
 $(AZURE_SERVER):
 	command -v npm >/dev/null || DEBIAN_FRONTEND=noninteractive apt-get install --yes --no-install-recommends nodejs npm
