@@ -26,6 +26,11 @@ export PROVIDER IMG QUORATE_CACHE QUORATE_KUBE_DIR
 # Leaving out DWARF saves an eighth of the compile time and does not affect stack traces or profiles.
 # go test does not run vet, which type-checks every dependency again, because make lint does.
 GO_FLAGS := -trimpath -gcflags=all=-dwarf=false -vet=off
+# The compiler and linker are faster if they collect garbage only at 1 GiB, so they do if each CPU has that much memory
+# to spare. -toolexec keeps the setting away from the programs under test, and does not affect the build cache.
+ifeq ($(shell awk -v cpus=$$(getconf _NPROCESSORS_ONLN) '/^MemTotal/ {print ($$2 > (cpus + 4) * 2^20)}' /proc/meminfo 2>/dev/null),1)
+GO_FLAGS += '-toolexec=env GOGC=off GOMEMLIMIT=1GiB'
+endif
 export CGO_ENABLED ?= 0
 export GOFLAGS := $(GO_FLAGS) $(filter-out $(GO_FLAGS),$(GOFLAGS))
 LINK_FLAGS := -ldflags "-s -w -X main.version=$(VERSION)"

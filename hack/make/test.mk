@@ -28,10 +28,11 @@ test-programs:
 
 .PHONY: test
 test: test-programs ## Run the unit and integration tests of all modules, against a real kube-apiserver
-	@# These tests mostly wait for servers, so run more at once than there are CPUs.
+	@# Many of these tests wait for servers, so run more at once than there are CPUs. The simulation uses the idle time.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
-		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test.json -module . -module hack/kube -module test/chaos -- \
-		-tags=integration -parallel 4 -timeout 45m $(ARGS) ./...
+		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test.json -first ./test/sim \
+		-module . -module hack/kube -module test/chaos -- -exec=$(CURDIR)/hack/make/run-test.sh \
+		-tags=integration -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
 
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \

@@ -1,11 +1,13 @@
 // Command testcount runs `go test` in one or more modules. It prints failures in full, one line for each other package,
 // and a summary line with the test counts:
 //
-//	testcount [-v] [-out FILE] [-module DIR]... -- [flags of go test] PACKAGES
+//	testcount [-v] [-out FILE] [-first PACKAGE] [-module DIR]... -- [flags of go test] PACKAGES
 //	testcount -sum FILE...
 //
 // -out also writes the summary to a file, and -sum adds up such files. The command fails if a test failed, if go test
 // itself failed, or if no test ran. Package patterns begin with a dot, as in ./..., and flags do not.
+//
+// -first starts a slow package of the first module before the others, so that it does not run alone at the end.
 //
 // A test whose only failure is marked as a timeout (package test/verdict) is retried once, alone, after all others.
 // If it passes then, it counts as passed, and the closing lines list it as FLAKY with the start of its first output.
@@ -25,6 +27,8 @@ import (
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
+	"strings"
 )
 
 func main() {
@@ -37,6 +41,7 @@ func main() {
 // options are the command line.
 type options struct {
 	modules []string
+	first   string
 	out     string
 	stream  bool
 	sum     bool
@@ -49,6 +54,7 @@ func parse(args []string) (options, error) {
 	flags.BoolVar(&o.stream, "v", false, "print all output of the tests as it comes")
 	flags.BoolVar(&o.sum, "sum", false, "add up the files that are named")
 	flags.StringVar(&o.out, "out", "", "file to write the counts to")
+	flags.StringVar(&o.first, "first", "", "package of the first module to start before the others")
 	flags.Func("module", "directory of a module to test; may be repeated (default the working directory)",
 		func(dir string) error {
 			o.modules = append(o.modules, dir)
@@ -67,6 +73,15 @@ func parse(args []string) (options, error) {
 	return o, nil
 }
 
+// arguments are those of go test in the module with this index. go test starts packages in the order given, once each.
+func (o options) arguments(module int) []string {
+	packages := slices.IndexFunc(o.args, func(arg string) bool { return strings.HasPrefix(arg, ".") })
+	if module > 0 || o.first == "" || packages < 0 {
+		return o.args
+	}
+	return slices.Insert(slices.Clone(o.args), packages, o.first)
+}
+
 func run(args []string, stdout io.Writer) error {
 	o, err := parse(args)
 	if err != nil {
@@ -79,8 +94,8 @@ func run(args []string, stdout io.Writer) error {
 	defer stop()
 	var total counts
 	var failures []failure
-	for _, module := range o.modules {
-		r := test(module, o.args, o.stream, stdout)
+	for i, module := range o.modules {
+		r := test(module, o.arguments(i), o.stream, stdout)
 		total = total.plus(r.passed)
 		failures = append(failures, r.failures...)
 	}

@@ -246,8 +246,13 @@ func (b *Builder) goCommand(ctx context.Context, set binaries, args ...string) *
 	cmd := exec.CommandContext(ctx, "go", args...)
 	cmd.Dir = filepath.Join(b.Hack, set.module)
 	cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off",
-		"GOGC=800") // a tenth less time for the compiler, which has the memory
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0", "GOFLAGS=-buildvcs=false", "GOWORK=off")
+	// The compiler is faster if it rarely collects garbage. Linking Kubernetes needs more memory than this limit.
+	if set.name == "kubernetes" {
+		cmd.Env = append(cmd.Env, "GOGC=800")
+	} else {
+		cmd.Env = append(cmd.Env, "GOGC=off", "GOMEMLIMIT=1GiB")
+	}
 	return cmd
 }
 
