@@ -1,4 +1,4 @@
-// The oldest Kubernetes on which the operator is meant to work: `make kube-up KUBERNETES=1.34`. main.go is that of the
+// Kubernetes 1.34 for machines without micromamba: `make kube-up KUBERNETES=1.34`. main.go is that of the
 // newest one.
 module github.com/quorate/quorate/hack/tools/kubernetes-1.34
 
