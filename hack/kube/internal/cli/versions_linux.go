@@ -28,7 +28,8 @@ func (v *versionFlags) bind(command *cobra.Command) {
 // builder returns what builds the chosen releases.
 func (v *versionFlags) builder(e *environment) (*build.Builder, error) {
 	if minors := build.KubernetesMinors(); v.kubernetes != "" && !slices.Contains(minors, v.kubernetes) {
-		return nil, fmt.Errorf("--kubernetes: there is no %s here: choose one of %s", v.kubernetes, strings.Join(minors, ", "))
+		return nil, fmt.Errorf("--kubernetes: there is no %s here: choose one of %s",
+			v.kubernetes, strings.Join(minors, ", "))
 	}
 	builder, err := e.builder()
 	if err != nil {
