@@ -38,14 +38,14 @@ type Target struct {
 	TLS bool
 	// ServerName is the member's DNS name; with TLS the certificate must be valid for it.
 	ServerName string
-	// Joining means that the process probably does not serve yet, so that not even the first Status waits long for a
+	// Starting means that the process probably does not serve yet, so that not even the first Status waits long for a
 	// connection. It does not distinguish targets.
-	Joining bool
+	Starting bool
 }
 
 // same reports whether one connection serves both targets.
 func (t Target) same(other Target) bool {
-	t.Joining = other.Joining
+	t.Starting = other.Starting
 	return t == other
 }
 

@@ -70,7 +70,7 @@ func newMemberClient(t Target, credentials *tls.Config, connect connector, chang
 		cancel:      cancel,
 		watched:     make(chan struct{}),
 	}
-	c.absent.Store(t.Joining)
+	c.absent.Store(t.Starting)
 	go func() {
 		defer close(c.watched)
 		watch(ctx, conn, c.absent.Load, changed)

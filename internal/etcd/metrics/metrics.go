@@ -3,6 +3,7 @@
 package metrics
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"io"
@@ -17,16 +18,28 @@ import (
 const limit = 16 << 20
 
 // direct asks members themselves, never through a proxy of the environment, as all other connections to them do.
-var direct = &http.Client{Transport: &http.Transport{}}
+// Compression would take the member longer than the transfer.
+var direct = &http.Client{Transport: &http.Transport{DisableCompression: true}}
 
-// Read returns the metrics of the member at the URL, by name.
+// Read returns the metrics of the member at the URL, by name. It leaves out gRPC's, which are most of the text and
+// would delay every step that waits for a reading.
 func Read(ctx context.Context, url string) (map[string]*dto.MetricFamily, error) {
 	body, err := Open(ctx, direct, url)
 	if err != nil {
 		return nil, err
 	}
 	defer func() { _ = body.Close() }() // it was only read
-	return Parse(body)
+	text, err := io.ReadAll(io.LimitReader(body, limit))
+	if err != nil {
+		return nil, fmt.Errorf("read the metrics: %w", err)
+	}
+	var kept bytes.Buffer
+	for line := range bytes.Lines(text) {
+		if !bytes.HasPrefix(line, []byte("grpc_")) {
+			kept.Write(line)
+		}
+	}
+	return Parse(&kept)
 }
 
 // Open requests the metrics at the URL and returns them as text. The caller must close the result.

@@ -35,7 +35,7 @@ func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 		PodUID:     string(p.UID),
 		Address:    net.JoinHostPort(p.IP, fmt.Sprint(resources.ClientPort)),
 		ServerName: resources.PeerHost(c.Namespace, c.Name, p.Slot),
-		Joining:    !p.Voter,
+		Starting:   !p.Ready,
 	}
 }
 

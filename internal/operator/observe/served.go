@@ -40,7 +40,11 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 		}
 		m.Serves = last[m.Pod.UID]
 		wg.Go(func() {
-			if !c.TLS.Served(*m) {
+			switch {
+			case c.TLS.Served(*m):
+			case stillStarting(*m):
+				m.Serves = state.Serves{}
+			default:
 				m.Serves = o.serves(ctx, m.Pod.IP, peer, client)
 			}
 			mu.Lock()
@@ -50,6 +54,12 @@ func (o *Observer) readServed(ctx context.Context, c *state.Cluster) {
 	}
 	wg.Wait()
 	o.served.Keep(cluster, now)
+}
+
+// stillStarting reports whether the member probably accepts connections without answering them yet. A handshake would
+// then delay each observation by its whole timeout, and with it the start of other members.
+func stillStarting(m state.Member) bool {
+	return !m.Probe.Answered && !m.Pod.Ready && m.Pod.RunningFor.Abs() < suspectAfter
 }
 
 // serves asks a process for its certificates. It shows one that the process accepts, because etcd would log a complaint

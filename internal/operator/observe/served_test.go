@@ -255,3 +255,16 @@ func TestPlainTextMembersAreNotAsked(t *testing.T) {
 		t.Errorf("%v were asked", asked)
 	}
 }
+
+func TestAMemberThatIsStillStartingDelaysNoObservation(t *testing.T) {
+	for age, asked := range map[time.Duration]bool{time.Second: false, time.Minute: true} {
+		p := newProcesses(everywhere("peer-1", "server-1"))
+		c := renewedTo("peer-1", "server-1")
+		m := &c.Members[0]
+		m.Probe, m.Pod.Ready, m.Pod.RunningFor = state.Probe{}, false, age
+		addresses := p.asks(t, &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}, c)
+		if slices.Contains(addresses, "10.0.0.0:2379") != asked || c.TLS.Served(*m) != asked {
+			t.Errorf("after %s: asked %v, and it serves %+v", age, addresses, m.Serves)
+		}
+	}
+}
