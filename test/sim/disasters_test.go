@@ -43,8 +43,7 @@ func disasterSchedule(r *rapid.T) *world {
 		if day > 0 {
 			w.destroy(rapid.Bool().Draw(r, "the records of restores survive"))
 		}
-		create(w, replicas, false)
-		applyManifest(r, w)
+		applyManifest(r, w, replicas)
 		actions := disasterActions(w)
 		for n := rapid.IntRange(0, 6).Draw(r, "actions"); n > 0 && len(w.failures) == 0; n-- {
 			a := rapid.SampledFrom(actions).Draw(r, "action")
@@ -71,15 +70,19 @@ func disasterActions(w *world) []action {
 	}})
 }
 
-// applyManifest gives a cluster that was just created the stanza with ifEmpty: Start. Sometimes it first has a stanza
-// that must not start it, or runs without one.
-func applyManifest(r *rapid.T, w *world) {
+// applyManifest creates a cluster with the stanza ifEmpty: Start. Sometimes it first has a stanza that must not start
+// it, or runs without one.
+func applyManifest(r *rapid.T, w *world, replicas int32) {
 	ask := func(what string, spec v1alpha1.RestoreSpec) {
 		spec.From.Archive = &v1alpha1.ArchiveLocation{
 			Folder: "shop/demo", Destination: v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}},
 		}
 		w.restores.last = &spec
-		w.editSpec(what, func(s *v1alpha1.EtcdClusterSpec) { s.Restore = &spec })
+		stanza := func(s *v1alpha1.EtcdClusterSpec) { s.Restore = &spec }
+		if w.cluster() == nil { // in one write, or a lagging cache would show a cluster without it
+			create(w, replicas, false, stanza)
+		}
+		w.editSpec(what, stanza)
 	}
 	w.restores.fromBirth = true
 	switch first := rapid.SampledFrom([]string{"Start", "Start", "Wait", "stale", "none"}).Draw(r, "the first stanza"); {
@@ -93,6 +96,7 @@ func applyManifest(r *rapid.T, w *world) {
 		w.checkRefused("names another cluster")
 	case first == "none":
 		w.restores.fromBirth = false
+		create(w, replicas, false)
 		w.mustReach("the cluster is ready", func() bool { return asSpecified(w) })
 		w.seen.faults[stanzaAdded]++
 	}

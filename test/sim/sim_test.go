@@ -80,7 +80,7 @@ func stopOnFailure(r *rapid.T, w *world) {
 
 func size(r *rapid.T) int32 { return rapid.SampledFrom([]int32{1, 3, 5}).Draw(r, "replicas") }
 
-func create(w *world, replicas int32, ephemeral bool) {
+func create(w *world, replicas int32, ephemeral bool, more ...func(*v1alpha1.EtcdClusterSpec)) {
 	obj := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: clusterName}}
 	obj.Spec.Replicas = ptr.To(replicas)
 	obj.Spec.TLS = w.tls.DeepCopy()
@@ -89,6 +89,9 @@ func create(w *world, replicas int32, ephemeral bool) {
 	}
 	if ephemeral {
 		obj.Spec.Storage.Ephemeral = &v1alpha1.EphemeralStorage{}
+	}
+	for _, set := range more {
+		set(&obj.Spec)
 	}
 	must(w.store.create(obj))
 	w.user = &user{world: w, lost: w.user != nil && w.user.lost && w.formed != 0}

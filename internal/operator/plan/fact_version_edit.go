@@ -153,9 +153,7 @@ func refuseReturn(c *state.Cluster, has string) *refusal {
 	case current == "":
 		return waits("for etcd to report its cluster version")
 	case nextMinor(wanted) != state.Minor(has):
-		return refuse(wanted, "the cluster runs %s, and can be downgraded by only one minor version. Set spec.version to a "+
-			"later release",
-			has)
+		return refuseSkip(wanted, has)
 	case current != state.Minor(wanted) && c.DowngradeTarget() == "" && refuseDowngrade(c) != nil:
 		return refuseDowngrade(c)
 	case current != state.Minor(wanted):
@@ -171,6 +169,11 @@ func refuseReturn(c *state.Cluster, has string) *refusal {
 	}
 }
 
+func refuseSkip(wanted, has string) *refusal {
+	return refuse(wanted, "the cluster runs %s, and can be downgraded by only one minor version. Set spec.version to a "+
+		"later release", has)
+}
+
 // refuseDowngrade says why etcd's downgrade cannot be enabled now; nil when it can.
 func refuseDowngrade(c *state.Cluster) *refusal {
 	wanted := c.Version()
@@ -180,6 +183,9 @@ func refuseDowngrade(c *state.Cluster) *refusal {
 	}
 	why := minorChangeObstacle(c)
 	for _, m := range c.Members {
+		if has := presentVersion(m); state.Older(nextMinor(wanted)+".999999", has) { // an upgrade was interrupted
+			return refuseSkip(wanted, has)
+		}
 		if why == "" && state.Minor(presentVersion(m)) != c.Etcd.ClusterVersion {
 			why = fmt.Sprintf("%s runs etcd %s, but the cluster version is %s", m.Name,
 				presentVersion(m), c.Etcd.ClusterVersion)

@@ -136,6 +136,10 @@ func TestAnUpgradeIsTakenBack(t *testing.T) {
 			cluster: mixed().RunVersion("3.7.3", 0, 1), blocked: []string{
 				"Downgrading: the downgrade to 3.6.16 is waiting for etcd's cluster version to catch up with its members at 3.7"},
 		},
+		"not by two minors from a follower that is already upgraded": {
+			cluster: mixed().Spec(version("3.5.35")), blocked: []string{
+				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and can be downgraded by only one minor version"},
+		},
 		"not by two minors": {
 			cluster: mixed().Spec(version("3.5.35")).RunVersion("3.7.3", 0, 1), blocked: []string{
 				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and can be downgraded by only one minor version"},
