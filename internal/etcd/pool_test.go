@@ -147,6 +147,18 @@ func TestACallThatFoundNoConnectionTellsWhy(t *testing.T) {
 	})
 }
 
+func TestAReadDoesNotWaitForAMemberThatHasStopped(t *testing.T) {
+	t.Parallel()
+	s := startServer(t, &server{})
+	c := clientOf(t, s)
+	s.stop()
+	ctx, cancel := context.WithTimeout(t.Context(), readTimeout-time.Second)
+	defer cancel()
+	if _, err := c.Members(ctx); err == nil || ctx.Err() != nil {
+		t.Errorf("the member list ended with %v, and its context with %v", err, ctx.Err())
+	}
+}
+
 func TestAnAnswerThatWouldTakeAllMemoryIsRefused(t *testing.T) {
 	t.Parallel()
 	c := clientOf(t, startServer(t, &server{version: strings.Repeat("3", maxAnswer)}))

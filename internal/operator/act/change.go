@@ -25,7 +25,7 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.S
 	case plan.PatchPod:
 		return patchPod(ctx, w, c, s)
 	case plan.RestartLearner:
-		return restartLearner(ctx, w, c, s)
+		return restartLearner(ctx, w, s)
 	case plan.ResizePod:
 		return resizePod(ctx, w, c, s)
 	default:
@@ -45,42 +45,44 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 			return err
 		}
 	}
-	return changeImage(ctx, w, c, s.Member, s.PodUID, func(p *corev1.Pod) { resources.ChangeImage(p, c, s.Version) })
-}
-
-// restartLearner only saves time, so it is no failure if admission denies or undoes the change in a dry run. The Pod
-// records that, and the learner waits.
-func restartLearner(ctx context.Context, w *writer, c *state.Cluster, s plan.RestartLearner) error {
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
+	}
+	if pod.ResourceVersion != podVersion(c, s.PodUID) {
+		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
+	}
+	return changeImage(ctx, w, pod, func(p *corev1.Pod) { resources.ChangeImage(p, c, s.Version) })
+}
+
+// restartLearner only saves time, so it is no failure if admission denies or undoes the change in a dry run. The Pod
+// records that, and the learner waits. Invariant: a promotion labels the Pod as a voter's first, and the change is
+// conditional on the Pod that was read here.
+func restartLearner(ctx context.Context, w *writer, s plan.RestartLearner) error {
+	pod, err := livePod(ctx, w, s.Member, s.PodUID)
+	if err != nil {
+		return err
+	}
+	if p, err := resources.ParsePod(w.cluster.Name, pod); err != nil || p.Voter || p.ImageAlias != s.Image {
+		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
 	}
 	restart, tried := func(p *corev1.Pod) { resources.RestartWithAlias(p, s.Image) }, pod.DeepCopy()
 	restart(tried)
 	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
 	if err == nil && resources.HasImage(tried, s.Image) {
-		return changeImage(ctx, w, c, s.Member, s.PodUID, restart)
+		return changeImage(ctx, w, pod, restart)
 	}
 	refuse := func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) }
 	return cmp.Or(changePod(ctx, w, s.Member, s.PodUID, refuse),
 		fmt.Errorf("admission does not accept the image %s: %w", s.Image, errChanged))
 }
 
-// changeImage applies a change of the image to the Pod in the state in which it was observed.
-func changeImage(
-	ctx context.Context, w *writer, c *state.Cluster, name string, uid types.UID, change func(*corev1.Pod),
-) error {
-	pod, err := livePod(ctx, w, name, uid)
-	if err != nil {
-		return err
-	}
-	if pod.ResourceVersion != podVersion(c, uid) {
-		return fmt.Errorf("pod %s: %w", name, errChanged)
-	}
+// changeImage changes the image of a Pod, unless the Pod has changed since it was read.
+func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*corev1.Pod)) error {
 	before := pod.DeepCopy()
 	change(pod)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("change the image of Pod %s: %w", name, err)
+		return fmt.Errorf("change the image of Pod %s: %w", pod.Name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
 	if !resources.KeepsImage(before, pod) {
@@ -89,7 +91,7 @@ func changeImage(
 	before = pod.DeepCopy() // as the API server answered: the cache does not show it yet
 	resources.ForgetPatchedContainer(pod)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
-		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", name, err)
+		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", pod.Name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
 	return nil

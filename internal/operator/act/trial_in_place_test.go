@@ -78,21 +78,36 @@ func TestAResizeThatAPolicyDeniesGetsANewPod(t *testing.T) {
 	}
 }
 
-func TestALearnerThatAdmissionKeepsFromRestartingJustWaits(t *testing.T) {
-	w := editedWorld(t)
-	c, denied := w.observe(), false
-	w.api.Before = func(_ context.Context, _ client.WithWatch, _ string, obj client.Object) error {
-		if pod, is := obj.(*corev1.Pod); is && pod.Annotations[resources.AnnotationOriginalImage] != "" {
-			denied = true
-			return forbidden("")
+func TestOnlyALearnerIsRestartedAndADenialIsNoFailure(t *testing.T) {
+	const alias = resources.DefaultImageRepository + ":v" + statetest.Version + "@sha256:a"
+	for name, row := range map[string]struct {
+		role              string
+		denial            error
+		restarts, records bool
+	}{
+		"a learner":        {role: resources.RoleLearner, restarts: true},
+		"admission denies": {role: resources.RoleLearner, denial: forbidden(""), records: true},
+		"promoted by now":  {role: resources.RoleVoter},
+	} {
+		w := editedWorld(t)
+		pod := w.pod()
+		pod.Status.ContainerStatuses[0].ImageID = resources.DefaultImageRepository + "@sha256:a"
+		if err := w.api.Status().Update(t.Context(), pod); err != nil {
+			t.Fatal(err)
 		}
-		return nil
-	}
-	err := w.operator.execute(t.Context(), c, plan.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: "alias"})
-	if _, later := Later(err); !denied || !later {
-		t.Errorf("denied: %t, and the step ended with %v, want no failure", denied, err)
-	}
-	if got := w.pod().Annotations[resources.AnnotationImageRefused]; got != "alias" {
-		t.Errorf("the Pod records %q, so the restart would be tried again", got)
+		pod.Labels[resources.LabelRole] = row.role
+		if err := w.api.Update(t.Context(), pod); err != nil {
+			t.Fatal(err)
+		}
+		c := w.observe()
+		w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
+			return map[string]error{"try to patch": row.denial}[verb]
+		}
+		err := w.operator.Do(t.Context(), c, plan.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: alias})
+		pod = w.pod()
+		if errors.Is(err, errChanged) == row.restarts || resources.HasImage(pod, alias) != row.restarts ||
+			(pod.Annotations[resources.AnnotationImageRefused] == alias) != row.records {
+			t.Errorf("%s: it ended with %v, the image %s and %v", name, err, pod.Spec.Containers[0].Image, pod.Annotations)
+		}
 	}
 }

@@ -64,11 +64,17 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 func silent(c *state.Cluster) []uint64 {
 	var ids []uint64
 	for _, m := range c.Members {
-		if m.Listed && !m.Probe.Answered && !rests(c, m) {
+		if m.Listed && !m.Probe.Answered && !rests(c, m) && !justJoined(m) {
 			ids = append(ids, m.ID)
 		}
 	}
 	return ids
+}
+
+// justJoined reports whether the member is a learner that has only just started. Nothing depends on whether the leader
+// hears it, and it is checked many times a second.
+func justJoined(m state.Member) bool {
+	return m.Learner && m.Pod != nil && m.Pod.Running && stillStarting(m)
 }
 
 // rests reports whether no process of the member runs: it never had one, or a kubelet says so that can be relied on. To

@@ -253,7 +253,7 @@ func (RecordSurge) live() bool         { return false }
 func (ApplyPodMetadata) live() bool    { return false }
 func (RecordVolumeVersion) live() bool { return false }
 func (PatchPod) live() bool            { return true }
-func (RestartLearner) live() bool      { return true }
+func (RestartLearner) live() bool      { return false }
 func (ResizePod) live() bool           { return false }
 
 type (
