@@ -21,12 +21,14 @@ type coverage struct {
 	steps map[string]int
 	// faults that came into effect, and actions that were drawn.
 	faults, actions map[string]int
+	// reachedBy is how many schedules had a rule or a step, which one of them may have had many times.
+	reachedBy map[string]int
 }
 
 func newCoverage() *coverage {
 	return &coverage{
 		rules: map[string]int{}, proposed: map[string]int{}, steps: map[string]int{}, faults: map[string]int{},
-		actions: map[string]int{},
+		actions: map[string]int{}, reachedBy: map[string]int{},
 	}
 }
 
@@ -41,6 +43,11 @@ func (c *coverage) add(other *coverage) {
 	} {
 		for name, n := range pair[1] {
 			pair[0][name] += n
+		}
+	}
+	for kind, counts := range map[string]map[string]int{"rule ": other.rules, "step ": other.steps} {
+		for name, n := range counts {
+			c.reachedBy[kind+name] += min(n, 1)
 		}
 	}
 }

@@ -31,6 +31,7 @@ var unreached = map[string]string{
 	"step UpdatePeerURL":   noChangeToTLS,
 	"step RecordPeerURL":   noChangeToTLS,
 	"rule foreign aliases": "it only reports; internal/operator/plan has tables",
+	"rule pull secrets":    "it only reports; internal/operator/plan has tables",
 	"rule plain clients":   "it only reports; internal/operator/plan has tables",
 
 	"rule lost publish":   noLostPublish,
@@ -54,6 +55,7 @@ var unreached = map[string]string{
 	"rule invalid spec":                "the schema refuses what is not valid by itself",
 	"rule change of TLS":               "no one goes back to plain text",
 	"rule wrong cluster ID":            noIntruder,
+	"step UpdateStart":                 noIntruder,
 	"rule unmanaged member":            noIntruder,
 	"rule authentication required":     noIntruder,
 	"rule alarms":                      "no member's data differs from the others'; internal/operator/plan has tables",
@@ -100,9 +102,9 @@ func checkReached(t *testing.T, seen *coverage, kind, name string, times int) {
 	switch reason, known := unreached[kind+" "+name]; {
 	case times == 0 && !known:
 		t.Errorf("%s %q never happened: have the schedules reach it, or list it with the reason why they cannot", kind, name)
-	case times >= seen.schedules/100 && known:
-		t.Errorf("%s %q happened %d times, although it is listed as unreached (%s): take it off the list", kind, name, times,
-			reason)
+	case seen.reachedBy[kind+" "+name] >= seen.schedules/100 && known:
+		t.Errorf("%s %q happened in %d schedules, although it is listed as unreached (%s): take it off the list", kind, name,
+			seen.reachedBy[kind+" "+name], reason)
 	}
 }
 
