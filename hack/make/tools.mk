@@ -57,8 +57,7 @@ $(PROMETHEUS) $(PROMTOOL) &:
 $(ETCD_34):
 	@hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client
 	@[[ $$($@ --version) == *'Version: 3.4.'* ]] || \
-		SUITE=bookworm hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client || \
-		echo "etcd 3.4 is not available here, so its tests will be skipped. To try again, delete $@" >&2
+		SUITE=bookworm hack/make/unpack.sh $(QUORATE_CACHE)/tools/etcd-3.4-debian etcd-server etcd-client
 
 # The tag leaves out gRPC's xDS support, which only Google's own network uses.
 $(GCS_SERVER):

@@ -76,7 +76,7 @@ func programs(t *testing.T, minor string) string {
 	if minor == "3.4" {
 		version, err := exec.Command(found[0], "--version").Output()
 		if must(t, err); !strings.Contains(string(version), "Version: 3.4.") {
-			t.Skip("only Debian 12 packages etcd 3.4")
+			t.Fatalf("%s is not etcd 3.4: delete it, and run make test again", found[0])
 		}
 	}
 	return filepath.Dir(found[0])
