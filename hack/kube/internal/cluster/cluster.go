@@ -88,7 +88,10 @@ func (c *Cluster) running() (State, error) {
 // Nodes gives access to the nodes of the running cluster.
 func (c *Cluster) Nodes() (node.Nodes, error) {
 	state, err := c.running()
-	return c.nodes(state), err
+	if err != nil {
+		return node.Nodes{}, err
+	}
+	return c.nodes(state), nil
 }
 
 // resolvConf makes programs of the host ask the cluster's DNS.

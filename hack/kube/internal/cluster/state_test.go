@@ -79,3 +79,10 @@ func TestADamagedStateSaysWhatToDo(t *testing.T) {
 		t.Errorf("got error %v, want one that names the remedy", err)
 	}
 }
+
+func TestWithoutAClusterThereAreNoNodes(t *testing.T) {
+	c := &Cluster{Layout: layout.Layout{Dir: t.TempDir()}}
+	if _, err := c.Nodes(); !errors.Is(err, ErrNotRunning) {
+		t.Errorf("got %v, want %v", err, ErrNotRunning)
+	}
+}
