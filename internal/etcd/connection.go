@@ -7,7 +7,6 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 	"google.golang.org/grpc"
@@ -77,7 +76,7 @@ func newEtcdClient(t Target, credentials *tls.Config, connect connector) (*clien
 		DialOptions: append(options,
 			// A dialer of our own also keeps HTTPS_PROXY away from Pod addresses.
 			grpc.WithContextDialer(dialer.dial),
-			grpc.WithChainUnaryInterceptor(tellWhyNotConnected, failReadsFast),
+			grpc.WithChainUnaryInterceptor(tellWhyNotConnected, failFast),
 			grpc.WithConnectParams(grpc.ConnectParams{
 				Backoff:           backoff.Config{BaseDelay: backoffBase, Multiplier: 1.6, Jitter: 0.2, MaxDelay: backoffMax},
 				MinConnectTimeout: connectTimeout,
@@ -122,13 +121,18 @@ func tellWhyNotConnected(ctx context.Context, method string, request, reply any,
 	return err
 }
 
-// failReadsFast fails a read as soon as the member refuses the connection. clientv3 would wait for it to come back, and
-// so delay the very reconcile that recreates its Pod.
-func failReadsFast(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
+type failFastKey struct{}
+
+// FailFast makes calls fail as soon as the member refuses the connection. Otherwise they wait for it to come back.
+func FailFast(ctx context.Context) context.Context {
+	return context.WithValue(ctx, failFastKey{}, true)
+}
+
+// failFast overrides the option that clientv3 sets for every call.
+func failFast(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 	invoke grpc.UnaryInvoker, options ...grpc.CallOption,
 ) error {
-	switch request.(type) {
-	case *etcdserverpb.RangeRequest, *etcdserverpb.MemberListRequest, *etcdserverpb.AlarmRequest:
+	if ctx.Value(failFastKey{}) != nil {
 		options = append(options, grpc.WaitForReady(false))
 	}
 	return invoke(ctx, method, request, reply, conn, options...)

@@ -154,7 +154,7 @@ func TestAReadDoesNotWaitForAMemberThatHasStopped(t *testing.T) {
 	s.stop()
 	ctx, cancel := context.WithTimeout(t.Context(), readTimeout-time.Second)
 	defer cancel()
-	if _, err := c.Members(ctx); err == nil || ctx.Err() != nil {
+	if _, err := c.Members(FailFast(ctx)); err == nil || ctx.Err() != nil {
 		t.Errorf("the member list ended with %v, and its context with %v", err, ctx.Err())
 	}
 }

@@ -46,6 +46,7 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 	if c.Latch != nil {
 		a.etcd.ClusterID = c.Latch.ClusterID
 	}
+	ctx = etcd.FailFast(ctx) // waiting for a member that has just exited would delay the reconcile that recreates its Pod
 	clients := o.clients(c, pods)
 	probing, stop := context.WithCancel(ctx)
 	probes := probeAll(probing, clients)

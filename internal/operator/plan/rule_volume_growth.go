@@ -114,8 +114,7 @@ func (w *walk) tellFailedGrowth(failed, inUse []string) {
 		}
 		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider failed to expand "+few(failed),
 			"Add storage capacity, or set "+
-				field+" to a smaller value that is still above the current volume size. On Kubernetes 1.31, then replace "+
-				"the members")
+				field+" to a smaller value that is still above the current volume size")
 	}
 	if len(inUse) > 0 {
 		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider cannot expand volumes that are in use: "+few(inUse),
