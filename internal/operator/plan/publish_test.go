@@ -22,7 +22,9 @@ func TestALearnerThatHasItsDataIsRestartedOnlyIfThatSavesTime(t *testing.T) {
 	}{
 		"it has just started":          {after(time.Second), true},
 		"etcd is about to try again":   {after(5 * time.Second), false},
-		"etcd has just tried again":    {after(15 * time.Second), true},
+		"etcd has just tried again":    {after(15 * time.Second), false},
+		"that attempt was lost, too":   {after(17 * time.Second), true},
+		"the database is large":        {func(c *state.Cluster, _ *state.Member) { c.Members[0].Probe.DBSize = 500e6 }, false},
 		"something else keeps it down": {after(71 * time.Second), false},
 		"the data has not arrived":     {func(_ *state.Cluster, m *state.Member) { m.Process = state.Process{} }, false},
 		"its image has no alias":       {func(_ *state.Cluster, m *state.Member) { m.Pod.ImageAlias = "" }, false},
