@@ -15,7 +15,7 @@ const (
 	worthRestart = 3 * time.Second
 	// retryTime is how long after a timeout the next attempt may still succeed. Start times are rounded to seconds.
 	retryTime = 2 * time.Second
-	// smallDatabase is the size up to which a restart costs next to nothing. A restarted member reads its whole database,
+	// smallDatabase is the size up to which a restart costs next to nothing. A restarted member reads its database,
 	// and the others block writes while they hash theirs for it. With 500 MB that took longer than the wait.
 	smallDatabase = 100 << 20
 )
