@@ -116,13 +116,6 @@ func drawFault(r *rapid.T) fault {
 	return f
 }
 
-func deleteNamed(w *world, kind, name string) {
-	if r := (ref{kind, namespace, name}); w.store.objects[r] != nil {
-		w.log("somebody deletes %s %s", kind, name)
-		must(w.store.remove(r, nil, false))
-	}
-}
-
 func deleteFirst(w *world, kind string) {
 	for _, obj := range sorted(w.store.objects, kind) {
 		w.log("somebody deletes %s %s", kind, obj.GetName())

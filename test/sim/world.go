@@ -282,3 +282,10 @@ func (w *world) cluster() *v1alpha1.EtcdCluster {
 	c, _ := get[*v1alpha1.EtcdCluster](w.store, namespace, clusterName)
 	return c
 }
+
+func deleteNamed(w *world, kind, name string) {
+	if r := (ref{kind, namespace, name}); w.store.objects[r] != nil {
+		w.log("somebody deletes %s %s", kind, name)
+		must(w.store.remove(r, nil, false))
+	}
+}
