@@ -22,8 +22,8 @@ func (s *byHand) refill(ctx context.Context, leader, lost member) error {
 // refill leaves it to the operator.
 func (operated) refill(context.Context, member, member) error { return nil }
 
-// exchange removes the lost member before it adds a learner in its slot, because etcd adds none beside a dead one of
-// three (server/etcdserver/server.go, mayAddMember).
+// exchange removes the lost member before it adds a learner in its slot, because etcd refuses to add a member while one
+// of three is down (server/etcdserver/server.go, mayAddMember).
 func (s *byHand) exchange(ctx context.Context, leader, lost member) (learner uint64, err error) {
 	if err := s.resize(ctx, 3); err != nil {
 		return 0, err

@@ -42,7 +42,7 @@ func (w whole) checkPods(pods []corev1.Pod) error {
 	return nil
 }
 
-// checkList returns what keeps this member list from being that of the whole cluster.
+// checkList returns an error unless this member list shows a whole cluster.
 func (w whole) checkList(list []*etcdserverpb.Member) error {
 	if started := startedVoters(list); started != w.voters || len(list) != w.voters {
 		return fmt.Errorf("%d members are listed, %d of them started voters; want %d", len(list), started, w.voters)
@@ -111,7 +111,7 @@ func (t timing) seconds() float64 { return t.end.Sub(t.start).Seconds() }
 // lateMoments is how long a timeline may trail a whole cluster: the kubelet reports a running container late.
 const lateMoments = 2 * time.Second
 
-// clock times an operation from the call of do until the cluster is whole. The observer runs beside do, so it does not
+// clock times an operation from calling do until the cluster is whole. The observer runs in parallel, so it does not
 // matter when do returns. The chains only make the timeline: a moment that is not seen is left out.
 func (s *stage) clock(ctx context.Context, w whole, chains [][]moment, do func(context.Context) error) (timing, error) {
 	ctx, stop := context.WithCancel(ctx)

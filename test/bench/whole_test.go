@@ -45,11 +45,11 @@ func TestTheClusterIsWholeWithStartedVotersOnly(t *testing.T) {
 		others []*etcdserverpb.Member
 		want   bool
 	}{
-		"a new voter":               {[]*etcdserverpb.Member{{ID: 9, ClientURLs: urls}}, true},
-		"the lost member":           {[]*etcdserverpb.Member{{ID: 3, ClientURLs: urls}}, false},
-		"a learner":                 {[]*etcdserverpb.Member{{ID: 9, ClientURLs: urls, IsLearner: true}}, false},
-		"a voter that never ran":    {[]*etcdserverpb.Member{{ID: 9}}, false},
-		"a learner beside the rest": {[]*etcdserverpb.Member{{ID: 9, ClientURLs: urls}, {ID: 8, IsLearner: true}}, false},
+		"a new voter":            {[]*etcdserverpb.Member{{ID: 9, ClientURLs: urls}}, true},
+		"the lost member":        {[]*etcdserverpb.Member{{ID: 3, ClientURLs: urls}}, false},
+		"a learner":              {[]*etcdserverpb.Member{{ID: 9, ClientURLs: urls, IsLearner: true}}, false},
+		"a voter that never ran": {[]*etcdserverpb.Member{{ID: 9}}, false},
+		"a learner in addition":  {[]*etcdserverpb.Member{{ID: 9, ClientURLs: urls}, {ID: 8, IsLearner: true}}, false},
 	} {
 		if err := w.checkList(append(tc.others, &etcdserverpb.Member{ID: 1, ClientURLs: urls})); (err == nil) != tc.want {
 			t.Errorf("%s: %v, want whole: %t", name, err, tc.want)

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// What is told of a writer, each after the name of the operation in which it ran.
+// The figures reported for a writer. Each name follows the name of the operation in which it ran.
 const (
 	writesDone     = ": writes acknowledged"
 	writesRepeated = ": attempts repeated"

@@ -61,7 +61,7 @@ func refusedTLS() []specCase {
 		{"a TLS version for plain text", `{tls: {mode: Disabled, minVersion: TLS1.3}}`, wantNoOtherFields},
 		{"suites for plain text", `{tls: {mode: Disabled, cipherSuites: [` + ecdsa128 + `]}}`, wantNoOtherFields},
 		{"suites with TLS 1.3", `{tls: {minVersion: TLS1.3, cipherSuites: [` + ecdsa128 + `]}}`, "remove cipherSuites"},
-		{"suites without that of HTTP/2", `{tls: {cipherSuites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}}`, "add " + ecdsa128},
+		{"the suite that HTTP/2 requires is missing", `{tls: {cipherSuites: [TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384]}}`, "add " + ecdsa128},
 		{"RSA suites for managed keys", `{tls: {cipherSuites: [` + rsa128 + `]}}`, "add " + ecdsa128},
 		{"RSA suites for cert-manager's default keys",
 			`{tls: {mode: CertManager, ` + issuers + `, cipherSuites: [` + rsa128 + `]}}`, "add " + ecdsa128},

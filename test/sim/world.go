@@ -285,7 +285,7 @@ func (w *world) cluster() *v1alpha1.EtcdCluster {
 
 func deleteNamed(w *world, kind, name string) {
 	if r := (ref{kind, namespace, name}); w.store.objects[r] != nil {
-		w.log("somebody deletes %s %s", kind, name)
+		w.log("a user deletes %s %s", kind, name)
 		must(w.store.remove(r, nil, false))
 	}
 }

@@ -1,4 +1,4 @@
-// Kubernetes 1.34 for machines without micromamba: `make kube-up KUBERNETES=1.34`. main.go is that of the
+// Kubernetes 1.34 for machines without micromamba: `make kube-up KUBERNETES=1.34`. main.go is copied from the
 // newest one.
 module github.com/quorate/quorate/hack/tools/kubernetes-1.34
 

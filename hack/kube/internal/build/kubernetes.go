@@ -98,7 +98,7 @@ func (b *Builder) chooseKubernetes(m machine) (kubernetesChoice, error) {
 	return quickest(release, m), nil
 }
 
-// wantedRelease is that of the minor version, or else the newest version of each source.
+// wantedRelease is the release of the requested minor version, or else the newest version of each source.
 func (b *Builder) wantedRelease() (kubernetesRelease, error) {
 	releases := kubernetesReleases()
 	if b.Kubernetes == "" {

@@ -118,7 +118,7 @@ func reject(w http.ResponseWriter, status int, code string) {
 	http.Error(w, fmt.Sprintf(`{"errors": [{"code": %q}]}`, code), status)
 }
 
-// digest is that of the manifest under a tag, regardless of permissions; empty if there is none.
+// digest returns the manifest digest of a tag, regardless of permissions; empty if there is none.
 func (h *hosted) digest(t *testing.T, repository, tag string) string {
 	t.Helper()
 	response := httptest.NewRecorder()
