@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/backoff"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/connectivity"
+	"google.golang.org/grpc/peer"
 	"google.golang.org/grpc/status"
 )
 
@@ -114,8 +115,10 @@ func (d *dialer) dial(ctx context.Context, address string) (net.Conn, error) {
 func tellWhyNotConnected(ctx context.Context, method string, request, reply any, conn *grpc.ClientConn,
 	invoke grpc.UnaryInvoker, options ...grpc.CallOption,
 ) error {
-	err := invoke(ctx, method, request, reply, conn, options...)
-	if status.Code(err) == codes.DeadlineExceeded && conn.GetState() != connectivity.Ready {
+	// Only a call that was sent has a peer. The connection's state is no substitute: it can lag behind the first call.
+	var sentTo peer.Peer
+	err := invoke(ctx, method, request, reply, conn, append(options, grpc.Peer(&sentTo))...)
+	if status.Code(err) == codes.DeadlineExceeded && sentTo.Addr == nil {
 		return status.Error(codes.Unavailable, status.Convert(err).Message())
 	}
 	return err
