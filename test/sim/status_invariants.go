@@ -86,7 +86,7 @@ func (w *world) checkNoFalseCalm(c *v1alpha1.EtcdCluster) {
 		func(w v1alpha1.Wait) bool { return w.Deadline != nil && ptr.Deref(w.ActionRequired, false) })) {
 		w.fail("clients must reload the CA, but no action with a deadline is required:\n%s", describeStatus(c))
 	}
-	unwell := shown.State == plugin.Degraded || shown.State == plugin.Down
+	unwell := shown.State == plugin.Degraded || shown.State == plugin.Down || shown.IfItLasts != ""
 	if text := shown.Text(w.now, 0); (act || unwell) && says(text, "nothing to do") {
 		w.fail("the plugin says that there is nothing to do:\n%s", text)
 	}

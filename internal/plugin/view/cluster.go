@@ -65,6 +65,8 @@ type Cluster struct {
 	ActBefore *time.Time `json:"actBefore,omitempty"`
 	// Also lists other problems that need manual action.
 	Also []string `json:"also,omitempty"`
+	// IfItLasts is a problem that may still clear by itself, and what to do if it does not.
+	IfItLasts string `json:"ifItLasts,omitempty"`
 	// Summary describes quorum health in a short phrase.
 	Summary string `json:"summary"`
 	// Message is the operator's description of the current step or problem, if any.

@@ -14,12 +14,15 @@ import (
 
 const (
 	nothingToDo = "nothing to do"
+	notYet      = "no action is required yet"
 	// NothingUrgent is the advice next to a remark from the operator, which may recommend something.
 	NothingUrgent = "nothing urgent"
 	// AsTold is the advice to show when the message already contains the instructions.
 	AsTold = "follow the instructions in the message"
 	// patience is how long quorum may be lost before action is required. Restarting members are back by then.
 	patience = time.Minute
+	// fleeting is how long a problem is left out if it may clear by itself. Most changes cause some for a few seconds.
+	fleeting = 15 * time.Second
 )
 
 // setHeadline sets the state, the required action and its cause.
@@ -50,6 +53,21 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	}
 	if !c.Act {
 		c.Until = nextDeadline(obj.Status.Waits, k.Time)
+		c.forewarn(obj.Status.Waits, k.Time)
+	}
+}
+
+// forewarn shows the first problem that will require action unless it clears by itself.
+func (c *Cluster) forewarn(waits []v1alpha1.Wait, now time.Time) {
+	for _, w := range waits {
+		if reasons.Due(w) || w.Action == nil || w.Since == nil || now.Sub(w.Since.Time) < fleeting {
+			continue
+		}
+		c.IfItLasts = w.Message + ". " + *w.Action
+		if c.Advice == nothingToDo || c.Advice == NothingUrgent {
+			c.Advice = notYet
+		}
+		return
 	}
 }
 
@@ -114,7 +132,7 @@ func (c *Cluster) callPerson(k Known, obj *v1alpha1.EtcdCluster, conditions map[
 		c.callFor(obj.Status.Waits, action)
 	}
 	if !c.Act && c.Advice == nothingToDo && c.State == Degraded {
-		c.Advice = "no action is required yet"
+		c.Advice = notYet
 	}
 	if !c.Act && c.State == Paused {
 		c.Advice = fmt.Sprintf("resume it when you are done: kubectl quorate resume %s -n %s", c.Name, c.Namespace)

@@ -15,6 +15,8 @@ type Quorum struct {
 	Healthy   int32 `json:"healthy"`
 	Required  int32 `json:"required"`
 	Tolerance int32 `json:"tolerance"`
+	// Majority is the node or zone that holds a majority of the voters, such as "node a"; empty if none does.
+	Majority string `json:"majority,omitempty"`
 }
 
 // quorumOf returns the operator's counts or, if the operator is down, counts based on Pod readiness.
@@ -24,6 +26,7 @@ func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 		q = Quorum{
 			Voters: ptr.Deref(told.Voters, 0), Healthy: ptr.Deref(told.Healthy, 0),
 			Required: ptr.Deref(told.Required, 0), Tolerance: ptr.Deref(told.FailureTolerance, 0),
+			Majority: majorityPlace(told),
 		}
 	}
 	if _, silent := silentSince(k, obj); !silent {
@@ -38,6 +41,17 @@ func quorumOf(k Known, obj *v1alpha1.EtcdCluster, members []Member) Quorum {
 	q.Required = int32(quorum.Majority(int(q.Voters))) //nolint:gosec // at most 16
 	q.Tolerance = max(0, q.Healthy-q.Required)
 	return q
+}
+
+func majorityPlace(q *v1alpha1.QuorumStatus) string {
+	switch {
+	case q.MajorityNode != nil:
+		return "node " + *q.MajorityNode
+	case q.MajorityZone != nil:
+		return "zone " + *q.MajorityZone
+	default:
+		return ""
+	}
 }
 
 // whoServes describes quorum health in a short phrase.
@@ -58,6 +72,8 @@ func (c *Cluster) whoServes() string {
 		return "1 of 1 healthy, cannot tolerate a failure"
 	case q.Tolerance == 0:
 		return fmt.Sprintf("%d of %d healthy, cannot tolerate another failure", q.Healthy, q.Voters)
+	case q.Majority != "":
+		return fmt.Sprintf("%d of %d healthy, cannot tolerate the loss of %s", q.Healthy, q.Voters, q.Majority)
 	case q.Healthy == q.Voters:
 		return fmt.Sprintf("all %d healthy, can tolerate %d down", q.Voters, q.Tolerance)
 	default:

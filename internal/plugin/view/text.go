@@ -62,6 +62,9 @@ func (c Cluster) writeAnswer(b *strings.Builder, now time.Time, width int) {
 	if !c.Act {
 		fold(b, "  ", c.todo(), now, width)
 	}
+	if c.IfItLasts != "" {
+		fold(b, "  IF THIS LASTS: ", c.IfItLasts, now, width)
+	}
 }
 
 // when describes the start and end times.
@@ -80,7 +83,7 @@ func (c Cluster) when(now time.Time) string {
 func (c Cluster) todo() string {
 	switch {
 	case !c.State.Serves() && c.State != Hibernated && c.Advice == nothingToDo:
-		return "no action is required yet"
+		return notYet
 	case c.ArchiveWaits():
 		return "backups need attention"
 	default:

@@ -132,7 +132,8 @@ func summary(clusters []Cluster) string {
 		}
 	}
 	text := strings.Join(parts, ", ") + "."
-	if act+archives+down+degraded == 0 {
+	warns := func(c Cluster) bool { return c.IfItLasts != "" }
+	if act+archives+down+degraded == 0 && !slices.ContainsFunc(clusters, warns) {
 		return "Nothing to do: " + text
 	}
 	return text

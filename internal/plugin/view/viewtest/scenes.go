@@ -53,6 +53,16 @@ var Scenes = map[string]Scene{
 		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonUpgrading, message)
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonUpgrading, message)
 	}},
+	"replacement-pending": {State: view.Working, Health: 1, Change: func(_ *view.Known, c *v1alpha1.EtcdCluster) {
+		message := "demo-3 is not running yet"
+		set(c, v1alpha1.ConditionReady, "False", v1alpha1.ReasonMovingMember, message)
+		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMovingMember, message)
+		c.Status.Quorum.MajorityNode = new("node-a")
+		c.Status.Waits = []v1alpha1.Wait{{
+			Reason: "Unschedulable", Message: "no node has enough free resources: 3 Insufficient memory",
+			Action: new("Add a node, or lower spec.podTemplate.spec.resources.requests"), Since: ago(time.Minute),
+		}}
+	}},
 	"image-not-found": {State: view.Degraded, Act: true, Health: 1, Change: func(k *view.Known, c *v1alpha1.EtcdCluster) {
 		message := "demo-2 is not running: " + noImage
 		fail(k, "is not running: "+noImage, 2)
