@@ -167,7 +167,8 @@ func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []strin
 		if rights.HasAuthentication(cluster) {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.
 			fmt.Fprintf(p.err, "With authentication enabled, etcdctl in a Pod has no permissions. Install etcdctl "+
-				"locally, or add --user=root:PASSWORD from Secret %s.\n", resources.RootUserName(name))
+				"locally, or add --user=root:PASSWORD from Secret %s. If you created root yourself, use your own password.\n",
+				resources.RootUserName(name))
 		}
 		return exit(status)
 	}
