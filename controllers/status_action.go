@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 
+	"k8s.io/utils/ptr"
+
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
@@ -38,17 +40,25 @@ func withLingering(c *state.Cluster, d plan.Decision) plan.Decision {
 // from running, and last what follows from those.
 func troubles(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Trouble {
 	all := slices.Clone(d.Troubles)
+	outage := unserved(c)
+	// A possible cause is reported no later than the outage, whose own advice is only general.
+	inTime := func(t reasons.Trouble) reasons.Trouble {
+		if outage == nil || outage.Cause.Passes == 0 {
+			return t
+		}
+		return t.Within(outage.Cause.Passes)
+	}
 	for _, b := range blocked {
-		if t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble); t != nil {
+		switch t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble); {
+		case t == nil:
+		case b.Reason == v1alpha1.ReasonActionFailed:
+			all = append(all, inTime(*t))
+		default:
 			all = append(all, *t)
 		}
 	}
-	outage := unserved(c)
 	for _, t := range memberTroubles(c, all) {
-		if outage != nil { // report the cause no later than the outage, whose own advice is only general
-			t = t.Within(outage.Cause.Passes)
-		}
-		all = append(all, t)
+		all = append(all, inTime(t))
 	}
 	for _, t := range append(helperTroubles(c), outage) {
 		if t != nil {
@@ -125,6 +135,10 @@ func unserved(c *state.Cluster) *reasons.Trouble {
 		}
 		t.Cause = reasons.QuorumLost
 		t.Do = plan.Remedy(c)
+		withoutPod := func(m state.Member) bool { return m.Pod == nil }
+		if ptr.Deref(c.Object.Spec.Paused, false) && slices.ContainsFunc(c.Voters(), withoutPod) {
+			return new(t.Within(0)) // nothing recreates the Pod, so the outage cannot end by itself
+		}
 	case v1alpha1.ReasonObservationFailed:
 		t.Cause = reasons.Unreachable
 	default:

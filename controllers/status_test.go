@@ -386,7 +386,8 @@ func TestWhoeverPausedAClusterIsToldToResumeIt(t *testing.T) {
 	t.Parallel()
 	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
 	_, status := settled(statetest.Formed(3).NoPod(1, 2).Unlisted().Spec(paused))
-	if len(status.Waits) != 1 || !strings.Contains(ptr.Deref(status.Waits[0].Action, ""), "kubectl quorate resume demo") {
+	if len(status.Waits) != 1 || !ptr.Deref(status.Waits[0].ActionRequired, false) ||
+		!strings.Contains(ptr.Deref(status.Waits[0].Action, ""), "kubectl quorate resume demo") {
 		t.Errorf("the status waits for %+v", status.Waits)
 	}
 }

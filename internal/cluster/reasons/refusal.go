@@ -17,6 +17,7 @@ type refusal struct {
 var refusals = []refusal{
 	// apiserver pkg/admission/plugin/resourcequota/controller.go
 	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`), QuotaExceeded},
+	{regexp.MustCompile(`failed quota: ([^:]+): must specify (.+)`), QuotaNeedsResources},
 	{regexp.MustCompile(`failed quota: (.+)`), QuotaExceeded},
 	// plugin/pkg/admission/limitranger/admission.go
 	{regexp.MustCompile(`((?:minimum|maximum) \S+ usage per .+|\S+ max limit to request ratio .+)`), LimitExceeded},
@@ -43,11 +44,18 @@ func OfError(err error) Trouble {
 }
 
 func about(cause *Cause, found []string) string {
-	if cause != QuotaExceeded {
+	switch {
+	case cause == QuotaNeedsResources:
+		return found[0] + " requires Pods to set " + strings.Join(resourceName.FindAllString(found[1], -1), " and ")
+	case cause != QuotaExceeded:
 		return oneLine(strings.Join(found, " "))
-	}
-	if len(found) == 1 {
+	case len(found) == 1:
 		return "rejects the request: " + found[0]
+	default:
+		return found[0] + " is exceeded (limit: " + found[3] + ", used: " + found[2] + ", requested: " + found[1] + ")"
 	}
-	return found[0] + " is exceeded (limit: " + found[3] + ", used: " + found[2] + ", requested: " + found[1] + ")"
 }
+
+// resourceName matches the resources that a ResourceQuota can require (kubernetes pkg/quota/v1/evaluator/core/pods.go,
+// validationSet).
+var resourceName = regexp.MustCompile(`\b(?:limits\.|requests\.)?(?:cpu|memory)\b`)

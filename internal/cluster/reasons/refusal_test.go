@@ -24,6 +24,12 @@ func TestOfErrorTellsCauseAndCure(t *testing.T) {
 			want: "ResourceQuota team-a is exceeded (limit: requests.storage=20Gi, used: requests.storage=16Gi, " +
 				"requested: requests.storage=8Gi). Raise the quota, or request less in the spec",
 		},
+		"a quota that requires limits": {
+			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
+				"failed quota: team-a: must specify limits.cpu for: etcd; limits.memory for: etcd")),
+			want: "ResourceQuota team-a requires Pods to set limits.cpu and limits.memory. Add the missing values to " +
+				"spec.podTemplate.spec.resources, or create a LimitRange with defaults",
+		},
 		"a LimitRange": {
 			err: apierrors.NewForbidden(pods, "demo-1", errors.New(
 				"maximum memory usage per Container is 1Gi, but limit is 4Gi")),

@@ -28,6 +28,11 @@ var (
 		Says: "%s reach the leader but not each other, so stopping or moving the leader could cost the quorum",
 		Do:   "Check DNS, and allow TCP port 2380 between the members' Pods and nodes",
 	})
+	MemberIsolated = row(Cause{
+		Reason: "MemberIsolated", Passes: time.Minute, Runbook: "member-lost",
+		Says: "%s is running, but cannot reach the leader",
+		Do:   "Check DNS, and allow TCP port 2380 between the members' Pods and nodes",
+	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonMemberLost, NeedsPerson: true, Degrades: true, OwnAdvice: true, Runbook: "member-lost",
 		Do: "Bring its node or volume back, or replace the member with kubectl quorate replace",

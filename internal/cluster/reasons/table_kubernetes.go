@@ -1,6 +1,10 @@
 package reasons
 
-import "github.com/quorate/quorate/api/v1alpha1"
+import (
+	"time"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+)
 
 // Images.
 var (
@@ -38,6 +42,11 @@ var (
 	NodeOutOfMemory = OutOfMemory.variant(
 		"etcd was OOM-killed because its node ran out of memory",
 		"Set spec.podTemplate.spec.resources.requests.memory to what etcd needs")
+	ResizeFailed = row(Cause{
+		Reason: "ResizeFailed", Passes: time.Minute, Runbook: "stuck-change",
+		Says: "the kubelet cannot apply the new CPU and memory: %s",
+		Do:   "Set " + memoryLimit + " well above what etcd uses, or revert your last change to the resources",
+	})
 	ObjectNotFound = row(Cause{
 		Reason: "ObjectNotFound", Passes: applied, Runbook: "pod",
 		Do: "Create it, or correct its name in the spec",
@@ -102,6 +111,9 @@ var (
 		Says: "ResourceQuota %s",
 		Do:   "Raise the quota, or request less in the spec",
 	})
+	QuotaNeedsResources = QuotaExceeded.variant(
+		"ResourceQuota %s",
+		"Add the missing values to spec.podTemplate.spec.resources, or create a LimitRange with defaults")
 	LimitExceeded = row(Cause{
 		Reason: "LimitRangeExceeded", Passes: applied, Runbook: "pod",
 		Says: "a LimitRange rejects the requested resources: %s",

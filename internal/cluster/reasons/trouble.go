@@ -79,9 +79,18 @@ func Shorten(text string, limit int) string {
 	if len(text) <= limit {
 		return text
 	}
-	head := limit / 3
-	return strings.ToValidUTF8(text[:head], "") + "..." + strings.ToValidUTF8(text[len(text)-(limit-head):], "")
+	head, tail := text[:limit/3], text[len(text)-(limit-limit/3):]
+	if i := strings.LastIndexByte(head, ' '); i >= 0 && len(head)-i <= longWord {
+		head = head[:i+1]
+	}
+	if i := strings.IndexByte(tail, ' '); i >= 0 && i < longWord {
+		tail = tail[i:]
+	}
+	return strings.ToValidUTF8(head, "") + "..." + strings.ToValidUTF8(tail, "")
 }
+
+// longWord is how many more bytes Shorten drops to avoid cutting a word.
+const longWord = 16
 
 // oneLine joins the lines of a text, and removes its final period.
 func oneLine(text string) string {

@@ -60,6 +60,14 @@ func TestALongErrorKeepsItsCauseAndOurAdvice(t *testing.T) {
 	}
 }
 
+func TestShortenCutsBetweenWords(t *testing.T) {
+	t.Parallel()
+	const text = "cannot decrease memory limits: attempting to set the container's memory limit below current usage"
+	if got, want := Shorten(text, 60), "cannot decrease ... memory limit below current usage"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestWhatIsDueNowComesBeforeADeadline(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)

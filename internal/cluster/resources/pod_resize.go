@@ -93,6 +93,9 @@ func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 				continue
 			}
 			p.Resize.Pending = reasonAndMessage("in progress", cond.Message)
+			if cond.Reason == corev1.PodReasonError {
+				p.Resize.Failure = cond.Message
+			}
 		}
 	}
 	// A deletion counts as a generation, too.

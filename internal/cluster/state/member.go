@@ -242,6 +242,8 @@ type Pod struct {
 type Resize struct {
 	// Pending says why it is not done yet, as Kubernetes reports it; empty if no resize is pending.
 	Pending string
+	// Failure is the kubelet's error, such as a memory limit below the current usage. The kubelet keeps trying.
+	Failure string
 	// Infeasible reports whether the node can never fit it.
 	Infeasible bool
 	// Harmless reports whether the node only lacks room for now, and the change lowers no limit. The member keeps running

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -92,6 +93,22 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 	default:
 		return "Check the members' disks, and the network and DNS between them (port 2380). Then " + logs
 	}
+}
+
+// isolated reports whether the member's raft is running and knows no leader, while the others serve. A member with a
+// hung disk still names its last leader.
+func isolated(c *state.Cluster, m state.Member) bool {
+	return c.Etcd.Serving && c.Etcd.Leader != 0 && c.Answers(m) && m.Probe.Leader == 0 && !m.Pod.Terminating
+}
+
+// isolation reports an isolated member. A replacement helps only if it gets another network, so it comes last.
+func isolation(c *state.Cluster, m state.Member) reasons.Trouble {
+	do := fmt.Sprintf("Check DNS, and allow TCP port 2380 to and from its Pod on node %s; kubectl -n %s logs %s shows "+
+		"the errors", m.Pod.Node, c.Object.Namespace, m.Name)
+	if mayReplace(c, m) {
+		do += ". If you cannot fix that, replace the member: " + askCommand(c, m)
+	}
+	return reasons.Trouble{Cause: reasons.MemberIsolated, About: m.Name, Do: do, Member: m.Name}
 }
 
 // restartAdvice says how to restart a member without losing its data.

@@ -52,6 +52,9 @@ func resize(w *walk) {
 	for _, m := range membersThat(c, isResized) {
 		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not resized its CPU and memory yet (%s)",
 			m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard)))
+		if failure := m.Pod.Resize.Failure; failure != "" {
+			w.d.Troubles = append(w.d.Troubles, reasons.Trouble{Cause: reasons.ResizeFailed, About: failure, Member: m.Name})
+		}
 	}
 	if slices.ContainsFunc(c.Members, mayRunShort) { // it may get what the spec asks for by now, and no other
 		wanting = slices.DeleteFunc(wanting, func(m state.Member) bool { return !mayRunShort(m) })

@@ -81,6 +81,9 @@ func (w *walk) await(members []state.Member) {
 		if m.Pod != nil && m.Pod.Terminating && !told && ifOff(w.c, m.Pod.Node) != "" {
 			message, told = m.Name+" "+m.Reason+ifOff(w.c, m.Pod.Node), true
 		}
+		if isolated(w.c, m) {
+			w.d.Troubles = append(w.d.Troubles, isolation(w.c, m))
+		}
 		do := wayToStart(w.c, m)
 		if do == "" {
 			continue

@@ -23,8 +23,9 @@ func unmetRequests(w *walk) {
 			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard)), "Set it to one of "+memberIDs(c)+
 			", or remove it")
 	case m == nil:
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %s, but no member has this ID now. Remove "+
-			"it, or set it to one of %s", v1alpha1.AnnotationReplaceMember, asked, memberIDs(c)))
+		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %s, but no member has this ID now. That is "+
+			"expected after a replacement; otherwise set it to one of %s", v1alpha1.AnnotationReplaceMember, asked,
+			memberIDs(c)))
 	case lostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
 		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It will be replaced as requested once its health is known",
