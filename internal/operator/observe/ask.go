@@ -72,7 +72,9 @@ func (o *Observer) ask(ctx context.Context, c *state.Cluster, pods []state.Pod) 
 		a.etcd.Err = "no voter responds"
 	case !a.complaint():
 		o.hashes.Forget(clusterKey(c))
-		a.askGrowth(ctx, c, clients[speaker], pods, speaker)
+		at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
+		a.etcd.History.Growing = a.etcd.Serving &&
+			o.historyGrows(ctx, c, clients[speaker], state.Member{Pod: &pods[at], Probe: a.probes[speaker]})
 	default:
 		a.askAlarms(ctx, clients[speaker])
 		o.askHashes(clusterKey(c), &a, pods, clients)

@@ -4,8 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"k8s.io/apimachinery/pkg/types"
-
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -13,19 +11,6 @@ import (
 // CompactionKey is the key of the operation that compacts a cluster's history. A defragmentation uses the UID of the
 // member's Pod as its key.
 const CompactionKey = "compaction"
-
-// askGrowth asks whether anyone compacts a database that is nearly full. A client may, as kube-apiserver does.
-func (a *answers) askGrowth(
-	ctx context.Context, c *state.Cluster, client etcd.Client, pods []state.Pod, speaker types.UID,
-) {
-	at := slices.IndexFunc(pods, func(p state.Pod) bool { return p.UID == speaker })
-	m := state.Member{Pod: &pods[at], Probe: a.probes[speaker]}
-	if !a.etcd.Serving || c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
-		return
-	}
-	compacted, err := client.Compacted(ctx, m.Probe.Revision/2)
-	a.etcd.History.Growing = err == nil && !compacted
-}
 
 // withPods is the cluster with a member for each Pod. The members are not joined yet, but whether the spec permits a
 // compaction depends on the flags that they run with.

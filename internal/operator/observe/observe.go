@@ -77,6 +77,7 @@ type Observer struct {
 	hangs     memory.PerCluster[hangs]
 	progress  memory.PerCluster[progress]
 	lockouts  memory.PerCluster[lockout]
+	marks     memory.PerCluster[revisionMark]
 	sources   memory.PerCluster[sourceMemory]
 	zones     zoneCount
 }

@@ -87,6 +87,7 @@ func (o *Observer) Forget(cluster string) {
 	o.hangs.Forget(cluster)
 	o.progress.Forget(cluster)
 	o.lockouts.Forget(cluster)
+	o.marks.Forget(cluster)
 	o.forgetSource(cluster)
 	o.Credentials.Forget(cluster)
 }
