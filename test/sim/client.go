@@ -143,7 +143,12 @@ func (c operatorClient) Delete(_ context.Context, obj client.Object, opts ...cli
 	var o client.DeleteOptions
 	o.ApplyOptions(opts)
 	force := o.GracePeriodSeconds != nil && *o.GracePeriodSeconds == 0
-	return c.write("delete", obj, func() error { return c.world.store.remove(refOf(obj), o.Preconditions, force) })
+	return c.write("delete", obj, func() error {
+		if force {
+			c.world.checkForcedDeletion(obj.GetName(), o.Preconditions)
+		}
+		return c.world.store.remove(refOf(obj), o.Preconditions, force)
+	})
 }
 
 // Apply stands for server-side apply: spec, labels and annotations become what is applied.

@@ -3,8 +3,10 @@ package sim
 import (
 	"bytes"
 	"context"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -134,6 +136,21 @@ func (w *world) checkStop(pod *corev1.Pod) {
 		return
 	}
 	w.checkRestart(live, t, state.MemberID)
+}
+
+// checkForcedDeletion: the process of a force-deleted Pod may keep running next to its successor. So the operator
+// forces it only after etcd has removed the member, or after the user has approved a recovery or a restore.
+func (w *world) checkForcedDeletion(name string, only *metav1.Preconditions) {
+	pod, exists := get[*corev1.Pod](w.store, namespace, name)
+	if !exists || isHelper(pod) || only != nil && ptr.Deref(only.UID, pod.UID) != pod.UID {
+		return
+	}
+	approved := slices.ContainsFunc(view[*corev1.ConfigMap](w.store), func(cm *corev1.ConfigMap) bool {
+		return cm.Labels[resources.ComponentLabel] == resources.ComponentRecovery
+	})
+	if state, known := w.etcd.State(string(pod.UID)); known && !approved && w.truth().lists(state.MemberID) {
+		w.fail("Pod %s is force-deleted although etcd still lists its member", name)
+	}
 }
 
 // checkRestart: a member is restarted only for a reason, if it can come back, and if the quorum holds without it.

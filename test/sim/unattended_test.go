@@ -172,6 +172,8 @@ func stuckMutants() []mutant {
 		}),
 		in("delete the Pod of a hung ephemeral member", "a restart loses no data",
 			mutation{plan + "rule_hung.go", "case survivesPodDeletion(c, m):", "case survivesPodDeletion(c, m) || MUTANT:"}),
+		in("force the deletion of a hung member's Pod", "only the Pod of a removed member is force-deleted",
+			mutation{plan + "rule_hung.go", "Why: why}", "Why: why, Force: MUTANT}"}),
 		in("probe the database for liveness", "a member that defragments is never killed", mutation{
 			"internal/cluster/resources/pod_probes.go", "	p := probe(LivenessPath, 10, 8)\n",
 			"	p := probe(LivenessPath, 10, 8)\n	if MUTANT {\n		p = probe(\"/livez\", 10, 8)\n	}\n",
