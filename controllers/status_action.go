@@ -8,6 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -135,9 +136,9 @@ func unserved(c *state.Cluster) *reasons.Trouble {
 		}
 		t.Cause = reasons.QuorumLost
 		t.Do = plan.Remedy(c)
-		withoutPod := func(m state.Member) bool { return m.Pod == nil }
-		if ptr.Deref(c.Object.Spec.Paused, false) && slices.ContainsFunc(c.Voters(), withoutPod) {
-			return new(t.Within(0)) // nothing recreates the Pod, so the outage cannot end by itself
+		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
+		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(len(c.Voters())) {
+			return new(t.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
 		}
 	case v1alpha1.ReasonObservationFailed:
 		t.Cause = reasons.Unreachable

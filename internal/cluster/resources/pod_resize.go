@@ -2,6 +2,7 @@ package resources
 
 import (
 	"maps"
+	"regexp"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
@@ -75,6 +76,9 @@ func RefuseResize(pod *corev1.Pod, c *v1alpha1.EtcdCluster, nodeTooSmall bool) {
 	setAnnotation(pod, AnnotationResizeRefused, record)
 }
 
+// currentUsage matches the figure that changes with each of the kubelet's attempts to lower a memory limit.
+var currentUsage = regexp.MustCompile(`usage \(\d+\)`)
+
 // readResize fills in what became of a change of cpu and memory.
 func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 	template, cause, _ := strings.Cut(pod.Annotations[AnnotationResizeRefused], " ")
@@ -92,9 +96,10 @@ func readResize(pod *corev1.Pod, container *corev1.Container, p *state.Pod) {
 			if cond.Reason == "" && neverEnds(container) && seen(pod, container) {
 				continue
 			}
-			p.Resize.Pending = reasonAndMessage("in progress", cond.Message)
+			message := currentUsage.ReplaceAllString(cond.Message, "usage")
+			p.Resize.Pending = reasonAndMessage("in progress", message)
 			if cond.Reason == corev1.PodReasonError {
-				p.Resize.Failure = cond.Message
+				p.Resize.Failure = message
 			}
 		}
 	}

@@ -34,7 +34,7 @@ func TestResizeIsReadFromThePod(t *testing.T) {
 		"the node has no room":      {condition(corev1.PodResizePending, "Deferred", "full"), state.Resize{Pending: "Deferred: full", Harmless: true}},
 		"the node can never fit it": {condition(corev1.PodResizePending, "Infeasible", "big"), state.Resize{Pending: "Infeasible: big", Infeasible: true}},
 		"it is in progress":         {condition(corev1.PodResizeInProgress, "", ""), state.Resize{Pending: "in progress"}},
-		"it fails":                  {condition(corev1.PodResizeInProgress, "Error", "low"), state.Resize{Pending: "in progress: low", Failure: "low"}},
+		"it fails":                  {condition(corev1.PodResizeInProgress, "Error", "below usage (7)"), state.Resize{Pending: "in progress: below usage", Failure: "below usage"}},
 		"the memory is given":       {given("100Mi"), state.Resize{}},
 		"the memory is not there":   {given("50Mi"), state.Resize{Pending: "the kubelet has not started the resize yet"}},
 		"the kubelet lags behind":   {func(p *corev1.Pod) { p.Generation, p.Status.ObservedGeneration = 2, 1 }, state.Resize{Pending: "the kubelet has not started the resize yet"}},

@@ -18,35 +18,59 @@ const compactionLag = 30 * time.Minute
 type revisionMark struct {
 	cluster  uint64
 	revision int64
-	// overdue is when a compaction should have reached it.
-	overdue time.Time
+	// set is when the revision was the latest, and checked is when the database was last seen.
+	set, checked time.Time
+	// lag is how long a compaction may take to reach it.
+	lag time.Duration
+	// missed reports whether none did in that time.
+	missed bool
 }
 
 // historyGrows reports whether the member's database is nearly full and no one compacts it. A client may, as
-// kube-apiserver does. If half of all revisions are still there, that is certain. After a restore, which skips a billion
-// revisions, or after an earlier compaction, it shows only over time.
+// kube-apiserver does. If half of all revisions are still there, that is certain. After a restore, which skips a
+// billion revisions, or after an earlier compaction, it shows only over time.
 func (o *Observer) historyGrows(ctx context.Context, c *state.Cluster, client etcd.Client, m state.Member) bool {
 	if c.AutoCompaction() != nil || !m.Uses(state.HistoryAlertPercent) {
 		o.marks.Forget(clusterKey(c))
 		return false
 	}
-	fresh := revisionMark{cluster: m.Probe.ClusterID, revision: m.Probe.Revision, overdue: c.Now.Add(compactionLag)}
-	mark := o.marks.Of(clusterKey(c))
-	if mark.overdue.IsZero() || mark.cluster != fresh.cluster {
-		mark = fresh
-		reported := func(w v1alpha1.Wait) bool { return w.Reason == reasons.HistoryGrowing.Reason }
-		if slices.ContainsFunc(c.Object.Status.Waits, reported) { // restarting the operator withdraws no warning
-			mark.overdue = c.Now
-		}
-	}
-	old, overdue := m.Probe.Revision/2, !c.Now.Before(mark.overdue)
+	mark := o.marks.Of(clusterKey(c)).current(c, m.Probe)
+	old, overdue := m.Probe.Revision/2, mark.missed || c.Now.Sub(mark.set) >= mark.lag
 	if overdue {
 		old = max(old, mark.revision)
 	}
 	compacted, err := client.Compacted(ctx, old)
-	if compacted && overdue {
-		mark = fresh
+	if err != nil {
+		return mark.missed
 	}
+	if overdue && compacted {
+		mark = mark.reached(c.Now, m.Probe.Revision)
+	}
+	mark.missed = overdue && !compacted
 	o.marks.Keep(clusterKey(c), mark)
-	return err == nil && !compacted
+	return !compacted
+}
+
+// current is the mark to check now. It starts again for other data, and after hibernation or a long outage, in which
+// no client could compact. Restarting the operator withdraws no warning.
+func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
+	if r.cluster != p.ClusterID || c.Now.Sub(r.checked) > compactionLag {
+		reported := func(w v1alpha1.Wait) bool { return w.Reason == reasons.HistoryGrowing.Reason }
+		r = revisionMark{
+			cluster: p.ClusterID, revision: p.Revision, set: c.Now, lag: compactionLag,
+			missed: slices.ContainsFunc(c.Object.Status.Waits, reported),
+		}
+	}
+	r.checked = c.Now
+	return r
+}
+
+// reached moves the mark forward after a compaction. A client that was late gets more time, so that the warning does
+// not come and go with each of its runs.
+func (r revisionMark) reached(now time.Time, revision int64) revisionMark {
+	if r.missed {
+		r.lag = max(r.lag, 2*now.Sub(r.set))
+	}
+	r.revision, r.set = revision, now
+	return r
 }

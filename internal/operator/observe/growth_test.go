@@ -24,15 +24,19 @@ func TestUncompactedHistoryIsFoundAfterARestoreToo(t *testing.T) {
 		{name: "it may just be slow", after: compactionLag - time.Second, revision: restored + 300, compacted: restored},
 		{name: "it has stopped", after: time.Second, revision: restored + 400, compacted: restored, want: true},
 		{name: "the operator restarts", restart: true, revision: restored + 500, compacted: restored, want: true},
-		{name: "it compacts again", revision: restored + 700, compacted: restored + 600},
-		{name: "and gets time again", after: time.Minute, revision: restored + 800, compacted: restored + 600},
+		{name: "it compacts late", after: compactionLag, revision: restored + 700, compacted: restored + 600},
+		{name: "so it gets more time", after: compactionLag, revision: restored + 800, compacted: restored + 600},
+		{name: "hibernation does not count", after: 24 * time.Hour, revision: restored + 900, compacted: restored + 600},
 	} {
 		if c.Now = c.Now.Add(step.after); step.restart {
-			o, c.Object.Status.Waits = &Observer{}, []v1alpha1.Wait{{Reason: "HistoryGrowing"}}
+			o = &Observer{}
 		}
 		m := state.Member{Probe: state.Probe{Answered: true, Revision: step.revision, Quota: 1000, DBSizeInUse: 800}}
 		if got := o.historyGrows(t.Context(), c, compactable{compacted: step.compacted}, m); got != step.want {
 			t.Errorf("%s: growing is %t, want %t", step.name, got, step.want)
+		}
+		if c.Object.Status.Waits = nil; step.want {
+			c.Object.Status.Waits = []v1alpha1.Wait{{Reason: "HistoryGrowing"}}
 		}
 	}
 }
