@@ -21,8 +21,9 @@ func TestRecoveries(t *testing.T) {
 	checkRecoveries(t, seen, recoveryActions)
 }
 
-// manyRecoveries is the number of schedules from which on every step of a recovery has to have happened.
-const manyRecoveries = 100
+// manyRecoveries is the number of schedules from which on every step, action and fault has to have happened.
+// The rarest occur in about one schedule of fifty, so a hundred schedules often miss one.
+const manyRecoveries = 500
 
 // checkRecoveries fails for every step of a recovery, and every action, that never happened.
 func checkRecoveries(t *testing.T, seen *coverage, actionsOf func(*world) []action) {
