@@ -98,7 +98,7 @@ func New(o Options) (*Archiver, error) {
 		return nil, err
 	}
 	a := &Archiver{
-		Options: o, witness: &witness{}, leases: &leases{client: o.Client, known: map[int64]int64{}},
+		Options: o, witness: &witness{}, leases: newLeases(o.Client),
 		hashes: &hashes{members: map[string]*compactions{}, votes: map[Hash]int{}}, lookInterval: lookInterval,
 		repairs: newRepairs(),
 	}

@@ -2,38 +2,118 @@ package archive
 
 import (
 	"context"
+	"fmt"
+	"maps"
+	"slices"
 	"sync"
+	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
-// maxLeases bounds what is remembered: etcd never gives an ID again.
-const maxLeases = 10_000
+const (
+	// maxLeases bounds what is remembered: etcd never gives an ID again.
+	maxLeases = 10_000
+	// leaseWait is how long the log waits for the TTL of a lease. A follower forwards that request to the leader over a new
+	// connection, so it can fail for as long as DNS caches an old address, while writes succeed (etcd
+	// server/etcdserver/v3_server.go, leaseTimeToLive).
+	leaseWait = 500 * time.Millisecond
+)
 
 // leases remember for how long each was granted.
 type leases struct {
-	client *clientv3.Client
+	client clientv3.Lease
 	mu     sync.Mutex
 	known  map[int64]int64
+	// unanswered are the leases whose TTL did not arrive in time, and late are the TTLs that have arrived since.
+	unanswered map[int64]bool
+	late       map[int64]int64
 }
 
-// granted returns the TTL that a lease was granted with, or 0 if it has already expired. A revision that etcd sent is
-// recorded either way.
+func newLeases(client clientv3.Lease) *leases {
+	return &leases{client: client, known: map[int64]int64{}, unanswered: map[int64]bool{}, late: map[int64]int64{}}
+}
+
+// granted returns the TTL that a lease was granted with, or 0 if it has expired or etcd does not answer in time. A
+// revision that etcd sent is recorded either way. After one slow answer, it waits for no other until all have arrived.
 func (l *leases) granted(ctx context.Context, lease int64) int64 {
 	l.mu.Lock()
-	defer l.mu.Unlock()
-	if seconds, known := l.known[lease]; known {
+	seconds, known := l.known[lease]
+	slow := len(l.unanswered) > 0
+	l.mu.Unlock()
+	if known {
 		return seconds
 	}
-	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	if !slow {
+		if seconds, err := l.ask(ctx, lease, leaseWait); err == nil {
+			return seconds
+		}
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if len(l.unanswered) < maxLeases {
+		l.unanswered[lease] = true
+	}
+	return 0
+}
+
+// ask requests the TTL that a lease was granted with, and remembers it. It is 0 if the lease has expired.
+func (l *leases) ask(ctx context.Context, lease int64, limit time.Duration) (int64, error) {
+	ctx, cancel := context.WithTimeout(ctx, limit)
 	defer cancel()
 	r, err := l.client.TimeToLive(ctx, clientv3.LeaseID(lease))
-	if err != nil || r.GrantedTTL <= 0 {
-		return 0
+	if err != nil {
+		return 0, fmt.Errorf("ask etcd for the TTL of lease %x: %w", lease, err)
 	}
-	if len(l.known) >= maxLeases {
-		clear(l.known)
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if r.GrantedTTL > 0 {
+		if len(l.known) >= maxLeases {
+			clear(l.known)
+		}
+		l.known[lease] = r.GrantedTTL
 	}
-	l.known[lease] = r.GrantedTTL
-	return r.GrantedTTL
+	return max(0, r.GrantedTTL), nil
+}
+
+// retryAlways requests the missing TTLs until the context is canceled.
+func (l *leases) retryAlways(ctx context.Context) {
+	for ctx.Err() == nil {
+		if !l.retry(ctx) {
+			sleep(ctx, leaseWait)
+		}
+	}
+}
+
+// retry requests the TTLs that are missing now. It reports whether there were any, and all of them arrived.
+func (l *leases) retry(ctx context.Context) bool {
+	l.mu.Lock()
+	missing := slices.Collect(maps.Keys(l.unanswered))
+	l.mu.Unlock()
+	for _, lease := range missing {
+		seconds, err := l.ask(ctx, lease, askTimeout)
+		if err != nil {
+			return false
+		}
+		l.mu.Lock()
+		delete(l.unanswered, lease)
+		if seconds > 0 {
+			l.late[lease] = seconds
+		}
+		l.mu.Unlock()
+	}
+	return len(missing) > 0
+}
+
+// writeLate adds the TTLs that arrived after their leases were first recorded. A restore takes them from any segment.
+func (l *leases) writeLate(w *segmentWriter) error {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for lease, seconds := range l.late {
+		if err := w.lease(lease, seconds); err != nil {
+			return err
+		}
+	}
+	clear(l.late)
+	return nil
 }

@@ -54,7 +54,9 @@ func (a *Archiver) learn(f facts) {
 		return
 	}
 	// etcd reports its minor version only once all members run it. This version cannot read data from a newer one.
-	older := f.version != "" && f.version != a.version && state.Older(state.Minor(f.version), state.Minor(a.full.Etcd))
+	// A new cluster reports 3.0 until its members have compared their versions.
+	minor := state.Minor(f.version)
+	older := f.version != "" && minor != "3.0" && f.version != a.version && state.Older(minor, state.Minor(a.full.Etcd))
 	a.version = f.version
 	switch {
 	case f.authentication > a.full.Authentication:

@@ -52,6 +52,9 @@ func (a *Archiver) seal(ctx context.Context) error {
 	}
 	w := a.open
 	a.open = nil
+	if err := a.leases.writeLate(w); err != nil {
+		return err
+	}
 	segment, err := a.handOver(ctx, a.lineage.ID, w)
 	if err == nil {
 		a.lastSegment = segment

@@ -51,7 +51,7 @@ const (
 	segmentMagic = "quorate log 1\n"
 
 	// recordLease holds the ID of a lease and its granted TTL in seconds. It precedes the first revision that uses the
-	// lease, and is repeated in each segment.
+	// lease, and is repeated in each segment. The TTL is 0 if it was not known, and a later record may then have it.
 	recordLease = 'L'
 	// recordRevision has the revision, its time in milliseconds, and of each event a 1 for a deletion or a 0, the length
 	// of the record, and the record.

@@ -1,0 +1,75 @@
+package archive
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/go-cmp/cmp"
+	"go.etcd.io/etcd/api/v3/mvccpb"
+	clientv3 "go.etcd.io/etcd/client/v3"
+)
+
+// forwardingFollower answers requests for a TTL only once it can reach the leader. Each TTL equals the lease's ID.
+type forwardingFollower struct {
+	clientv3.Lease
+	reachable chan struct{}
+}
+
+func (f forwardingFollower) TimeToLive(
+	ctx context.Context, id clientv3.LeaseID, _ ...clientv3.LeaseOption,
+) (*clientv3.LeaseTimeToLiveResponse, error) {
+	select {
+	case <-f.reachable:
+		return &clientv3.LeaseTimeToLiveResponse{GrantedTTL: int64(id)}, nil
+	case <-ctx.Done():
+		return nil, ctx.Err()
+	}
+}
+
+func TestTheLogDoesNotWaitForLeasesAndGetsTheirTTLsLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		etcd := forwardingFollower{reachable: make(chan struct{})}
+		l := newLeases(etcd)
+		go l.retryAlways(t.Context())
+		store, err := NewDirectory(t.TempDir())
+		if err != nil {
+			t.Fatal(err)
+		}
+		a := &Archiver{leases: l, outbox: &outbox{local: store}}
+		a.lineage.ID = "history"
+		write := func(number, lease int64) {
+			e, err := recordOf(&mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte("k"), ModRevision: number, Lease: lease}})
+			if err == nil {
+				err = a.write(t.Context(), Revision{Number: number, Time: time.Now(), Events: []Event{e}})
+			}
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		began := time.Now()
+		write(2, 100)
+		write(3, 200)
+		if waited := time.Since(began); waited != leaseWait {
+			t.Errorf("the log waited for %s, want %s", waited, leaseWait)
+		}
+		time.Sleep(30 * time.Second)
+		close(etcd.reachable)
+		time.Sleep(time.Second)
+		write(4, 300)
+		if err := a.seal(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+
+		got := map[int64]int64{}
+		v := visitor{lease: func(id, seconds int64) { got[id] = max(got[id], seconds) }}
+		if err := readSegment(t.Context(), store, "history/"+a.lastSegment.Name(), a.lastSegment, v); err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(map[int64]int64{100: 100, 200: 200, 300: 300}, got); diff != "" {
+			t.Errorf("TTLs in the segment (-want +got):\n%s", diff)
+		}
+	})
+}
