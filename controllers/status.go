@@ -47,7 +47,7 @@ func status(c *state.Cluster, d plan.Decision, o outcome) v1alpha1.EtcdClusterSt
 	s.Members = members(c)
 	quorumStatus(&s, c)
 	s.QuorumLoss = quorumLossStatus(c)
-	blocked := whileWaking(c, append(append([]plan.Blocked{}, o.blocked...), d.Blocked...))
+	blocked := whileUnreachable(c, whileWaking(c, slices.Concat(o.blocked, d.Blocked)))
 	s.TakeOver = takeOverStatus(c, blocked)
 	s.Waits = reasons.Waits(c.Now, troubles(c, d, blocked), c.Object.Status.Waits)
 	isReady, progress := ready(c, d, blocked), withPending(progressing(d, blocked), d.Pending)
@@ -244,6 +244,21 @@ func unreachable(c *state.Cluster) bool {
 	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
 }
 
+// quorumUnknown reports whether the members may be serving clients, although the operator cannot reach them.
+func quorumUnknown(c *state.Cluster) bool {
+	return c.Latch != nil && available(c).Reason == v1alpha1.ReasonObservationFailed
+}
+
+// whileUnreachable reports ObservationFailed instead of QuorumLost while the operator cannot tell.
+func whileUnreachable(c *state.Cluster, blocked []plan.Blocked) []plan.Blocked {
+	for i, b := range blocked {
+		if b.Reason == v1alpha1.ReasonQuorumLost && b.Trouble == nil && quorumUnknown(c) {
+			blocked[i].Reason, blocked[i].Message = v1alpha1.ReasonObservationFailed, available(c).Message
+		}
+	}
+	return blocked
+}
+
 // briefMessage is the length in bytes up to which a message is easy to read during an incident.
 const briefMessage = 300
 
@@ -300,6 +315,10 @@ func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits [
 	}
 	if hibernates(c) || waking(c) {
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
+		return cond
+	}
+	if quorumUnknown(c) {
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, available(c).Reason, available(c).Message
 		return cond
 	}
 	// A member that failed soon after its start looks like one that is still restarting.

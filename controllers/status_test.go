@@ -82,8 +82,8 @@ func TestConditions(t *testing.T) {
 		"all members that the operator cannot reach may well serve": {statetest.Formed(3).Unreachable(0, 1, 2).Unlisted(),
 			outcome{},
 			conditions{
-				"False QuorumLost: the cluster has no quorum", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
-				"True QuorumLost: the cluster has no quorum", "True QuorumLost: the cluster has no quorum",
+				"False ObservationFailed: may be serving", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
+				"True ObservationFailed: may be serving", "Unknown ObservationFailed: may be serving",
 			}},
 		"a lost quorum": {statetest.Formed(3).Crash(1, 2).Unlisted(), outcome{}, conditions{
 			"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
@@ -191,9 +191,8 @@ func TestConditions(t *testing.T) {
 		},
 		"a list that was read while the read failed leaves it open whether a majority serves": {
 			statetest.Formed(3).NotServing(), outcome{}, conditions{
-				"False QuorumLost: ", "Unknown ObservationFailed: etcd does not respond: context deadline exceeded",
-				"True QuorumLost: ",
-				"True QuorumLost: ",
+				"False ObservationFailed: ", "Unknown ObservationFailed: etcd does not respond: context deadline exceeded",
+				"True ObservationFailed: ", "Unknown ObservationFailed: ",
 			}},
 		"an ephemeral member that is being replaced": {statetest.Ephemeral(3).NoPod(1), outcome{}, conditions{
 			"False ReplacingMember: demo-1 is being replaced: its Pod was deleted", quorate, "True ReplacingMember: demo-1",
