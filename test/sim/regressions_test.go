@@ -77,6 +77,7 @@ func TestSchedulesThatFailedOnce(t *testing.T) {
 		{4892710104451502542, "and kept, as the cache did not show yet what was to be taken back", actionsWithInterruptions},
 		{7417073970851680549, "nobody set the version back of an ephemeral cluster", actionsWithInterruptions},
 		{6324336106342754058, "a learner started empty after the latch was deleted, of which nobody counts on what it had", actionsWithInterruptions},
+		{7676665240500969176, "a member that served until its restart in place was removed as unreachable", actionsWithRequests},
 	} {
 		again(t, r.seed, r.was, r.actions)
 	}

@@ -23,7 +23,7 @@ func changeMembers(w *walk) {
 	m := slices.MinFunc(changing, func(a, b state.Member) int {
 		return cmp.Or(cmp.Compare(rank(inSurgeSlot(c, a)), rank(inSurgeSlot(c, b))), turn(c, a, b))
 	})
-	n := nextNeed(c, m)
+	n, servesUntilRestart := nextNeed(c, m), m.Outlived() && m.Probe.Answered
 	switch {
 	case len(c.Voters()) > c.Replicas():
 	case n.how == patched:
@@ -32,7 +32,7 @@ func changeMembers(w *walk) {
 		w.updatePeerURL(m, n.activity, n.why)
 	case n.how == recreated:
 		w.restart(m, n.activity, n.why)
-	case n.unreachable && m.Health != state.Healthy && len(c.Voters()) > 1:
+	case n.unreachable && m.Health != state.Healthy && !servesUntilRestart && len(c.Voters()) > 1:
 		if w.mayStop(m, quorum.Remove, n.activity, n.why) {
 			w.remove(m, n.activity, n.why)
 		}
