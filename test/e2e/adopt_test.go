@@ -29,8 +29,10 @@ func TestAdoptThreeMembersThatStayFencedWhenTheyAreStartedAgain(t *testing.T) {
 	w := newWorld(t)
 	plugin := w.plugin()
 	old := w.bitnami(sourceImage, 3, sessionTTL)
+	old.source.Kubeconfig = w.userWithPermissionsOf("import")
 	c := old.imported(plugin)
 	old.tried(c)
+	old.source.Kubeconfig = w.userWithPermissionsOf("adopt")
 	old.adopt(plugin, c)
 	old.movedTo(c)
 	kept, copied := c.fill(), *c.get().Status.TakeOver.CopiedRevision

@@ -59,6 +59,9 @@ func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
 		}},
 	}))
 	rows := rightsInManual(t)
+	// These need a running source, so TestAdoptThreeMembersThatStayFencedWhenTheyAreStartedAgain tries them.
+	delete(rows, "import")
+	delete(rows, "adopt")
 	for name, row := range rows {
 		command := pluginCommands[name]
 		if command == nil {
@@ -124,6 +127,20 @@ func rightsInManual(t *testing.T) map[string][]pluginRight {
 	return rows
 }
 
+// userWithPermissionsOf returns the kubeconfig of a user who has only the permissions that the manual lists for the
+// command.
+func (w *world) userWithPermissionsOf(command string) string {
+	w.t.Helper()
+	user, row := pluginUser{world: w, name: command}, rightsInManual(w.t)[command]
+	user.grant(row)
+	w.eventually("the permissions of "+command, settle, func(context.Context) string {
+		_, err := w.tryKubectl("auth", "can-i", row[0].verb, row[0].resource,
+			"--as=system:serviceaccount:"+w.namespace+":"+user.name)
+		return errorText(err)
+	})
+	return user.kubeconfig()
+}
+
 // pluginUser is a service account with rights of its own.
 type pluginUser struct {
 	*world
@@ -132,7 +149,8 @@ type pluginUser struct {
 
 var groups = map[string]string{
 	"etcdclusters": "quorate.dev", "etcdarchives": "quorate.dev", "leases": "coordination.k8s.io",
-	"storageclasses": "storage.k8s.io",
+	"storageclasses": "storage.k8s.io", "statefulsets": "apps", "networkpolicies": "networking.k8s.io",
+	"poddisruptionbudgets": "policy",
 }
 
 // grant gives the rights, in the namespace or everywhere.

@@ -1,6 +1,7 @@
 package source
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"os/exec"
@@ -27,5 +28,5 @@ func (s *Source) Adopt(ctx context.Context, plugin, cluster string) (string, err
 }
 
 func (s *Source) pluginCommand(plugin string, args ...string) []string {
-	return append([]string{plugin, "--kubeconfig", s.env.Kubeconfig(), "-n", s.Namespace}, args...)
+	return append([]string{plugin, "--kubeconfig", cmp.Or(s.Kubeconfig, s.env.Kubeconfig()), "-n", s.Namespace}, args...)
 }

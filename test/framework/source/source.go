@@ -31,6 +31,8 @@ type Source struct {
 	Endpoint string
 	// RootPassword is empty if authentication is disabled.
 	RootPassword string
+	// Kubeconfig selects the user who runs the plugin. The default is the administrator.
+	Kubeconfig string
 
 	env     *framework.Environment
 	tls     *tls.Config
