@@ -155,7 +155,6 @@ rules:
   - etcdarchives
   - etcdbackups
   - etcdclusters
-  - etcdusers
   verbs:
   - get
   - list
@@ -172,6 +171,13 @@ rules:
   - etcdusers/status
   verbs:
   - update
+- apiGroups:
+  - quorate.dev
+  resources:
+  - etcdusers
+  verbs:
+  - list
+  - watch
 - apiGroups:
   - storage.k8s.io
   resources:

@@ -56,7 +56,7 @@ type Reconciler struct {
 	backoffs memory.PerObject[backoff]
 }
 
-// +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=get;list;watch
+// +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers,verbs=list;watch
 // +kubebuilder:rbac:groups=quorate.dev,resources=etcdusers/status,verbs=update
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=get;list;watch;create;update;delete
 

@@ -96,6 +96,7 @@ func TestRightsAndRequestsAreCompared(t *testing.T) {
 			requests: []Request{
 				getPod,
 				refused(asked("create", "", "pods", "shop", ""), `pods "demo-1" is forbidden: exceeded quota: few, requested: pods=1`),
+				refused(asked("create", "", "pods", "shop", ""), `pods "demo-1" is forbidden: no PriorityClass with name high was found`),
 				refused(asked("patch", "", "persistentvolumeclaims", "shop", ""), `persistentvolumeclaims "demo-0" is forbidden: `+
 					`only dynamically provisioned pvc can be resized and the storageclass that provisions the pvc must support resize`),
 				refused(asked("patch", "", "pods/resize", "shop", ""), `pods "demo-1" is forbidden: `+
