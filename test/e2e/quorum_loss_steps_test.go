@@ -105,15 +105,17 @@ func (c *cluster) lossOf(survivor string, missing []string, fenced ...string) v1
 		return ""
 	})
 	loss := *obj.Status.QuorumLoss
-	var names []string
 	for _, m := range loss.Missing {
-		names = append(names, m.Name)
+		// A member that joined before the survivor's last snapshot may be known only by its ID.
+		if !slices.Contains(missing, m.Name) && m.Name != m.MemberID {
+			c.t.Errorf("%s is missing, want %v", m.Name, missing)
+		}
 		if want := slices.Contains(fenced, m.Name); m.Reason == "" || m.Fenced == nil || *m.Fenced != want {
 			c.t.Errorf("%s is missing because of %q, fenced %v; want a reason, and fenced %t", m.Name, m.Reason,
 				ptr.Deref(m.Fenced, !want), want)
 		}
 	}
-	if !slices.Equal(names, missing) || ptr.Deref(loss.Chosen, "") != survivor || len(loss.Survivors) != 1 {
+	if len(loss.Missing) != len(missing) || ptr.Deref(loss.Chosen, "") != survivor || len(loss.Survivors) != 1 {
 		c.t.Fatalf("the loss is %+v, want %v missing and %s chosen", loss, missing, survivor)
 	}
 	s := loss.Survivors[0]

@@ -52,12 +52,12 @@ func TestUsersOutliveARestoreALostQuorumAndHibernation(t *testing.T) {
 
 			kept = c.fill()
 			c.holds(kept)
-			missing := c.others("demo-0") // only its log names all members
+			missing := c.others("demo-0")
 			c.lose(missing...)
 			loss := c.lossOf("demo-0", missing)
 			w.createUser("late", c, may(v1alpha1.AccessReadWrite, "/late/"))
 			w.userIs("late", metav1.ConditionFalse, v1alpha1.ReasonStarting)
-			c.consent(loss.ID, missing...)
+			c.consent(loss.ID, loss.Missing[0].Name, loss.Missing[1].Name)
 			c.ready()
 			c.holds(kept)
 			w.application("late", c).isLimitedTo("/late/")
