@@ -14,8 +14,8 @@ import (
 const (
 	// maxLeases bounds what is remembered: etcd never gives an ID again.
 	maxLeases = 10_000
-	// leaseWait is how long the log waits for the TTL of a lease. A follower forwards that request to the leader over a new
-	// connection, so it can fail for as long as DNS caches an old address, while writes succeed (etcd
+	// leaseWait is how long the log waits for the TTL of a lease. A follower forwards that request to the leader over a
+	// new connection, so it can fail for as long as DNS caches an old address, while writes succeed (etcd
 	// server/etcdserver/v3_server.go, leaseTimeToLive).
 	leaseWait = 500 * time.Millisecond
 )
@@ -105,7 +105,7 @@ func (l *leases) retry(ctx context.Context) bool {
 	return len(missing) > 0
 }
 
-// writeLate adds the TTLs that arrived after their leases were first recorded. A restore takes them from any segment.
+// writeLate adds the TTLs that arrived after their leases were first recorded.
 func (l *leases) writeLate(w *segmentWriter) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()

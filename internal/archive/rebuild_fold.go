@@ -1,6 +1,8 @@
 package archive
 
 import (
+	"bytes"
+	"cmp"
 	"context"
 	"encoding/binary"
 	"fmt"
@@ -300,12 +302,9 @@ func (f *folding) writeLeases() error {
 		for id := range f.chosen.leases {
 			key := binary.BigEndian.AppendUint64(nil, uint64(id)) //nolint:gosec // as etcd encodes it
 			record := tx.Bucket([]byte(leaseBucket)).Get(key)
-			if record == nil {
-				seconds := f.leases[id]
-				if seconds == 0 {
-					seconds = lostLease
-				}
-				record = leaseRecord(id, seconds)
+			// A full copy that was folded before the log had the TTL holds only the substitute.
+			if record == nil || bytes.Equal(record, leaseRecord(id, lostLease)) {
+				record = leaseRecord(id, cmp.Or(f.leases[id], lostLease))
 			}
 			if err := f.out.put(leaseBucket, key, record); err != nil {
 				return err
