@@ -191,7 +191,7 @@ func transition(was *metav1.Condition, is metav1.Condition) string {
 		return ""
 	case is.Type == v1alpha1.ConditionActionRequired && is.Status != metav1.ConditionTrue:
 		return ""
-	case is.Type == v1alpha1.ConditionDegraded && means.Asked:
+	case is.Type == v1alpha1.ConditionDegraded && (means.Asked || is.Status == metav1.ConditionUnknown):
 		return "" // the event about Available says it
 	case was == nil && is.Type == v1alpha1.ConditionAvailable && is.Status != metav1.ConditionTrue,
 		was == nil && is.Type == v1alpha1.ConditionCertificatesValid,

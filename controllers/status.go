@@ -317,7 +317,8 @@ func degraded(c *state.Cluster, d plan.Decision, blocked []plan.Blocked, waits [
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
 		return cond
 	}
-	if quorumUnknown(c) {
+	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }
+	if quorumUnknown(c) && !slices.ContainsFunc(c.Voters(), failed) {
 		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, available(c).Reason, available(c).Message
 		return cond
 	}

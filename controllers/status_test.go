@@ -85,6 +85,11 @@ func TestConditions(t *testing.T) {
 				"False ObservationFailed: may be serving", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
 				"True ObservationFailed: may be serving", "Unknown ObservationFailed: may be serving",
 			}},
+		"a crashed member is not hidden by others that the operator cannot reach": {
+			statetest.Formed(3).Crash(2).Unreachable(0, 1).Unlisted(), outcome{}, conditions{
+				"False ObservationFailed: may be serving", "Unknown ObservationFailed: may be serving",
+				"True ObservationFailed: may be serving", "True MemberUnhealthy: demo-0",
+			}},
 		"a lost quorum": {statetest.Formed(3).Crash(1, 2).Unlisted(), outcome{}, conditions{
 			"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
 			"True QuorumLost: the cluster has no quorum", "True QuorumLost: the cluster has no quorum",

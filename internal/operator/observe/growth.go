@@ -11,8 +11,12 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// compactionLag is how long a client that compacts may take to reach a revision. kube-apiserver takes 10 minutes.
-const compactionLag = 30 * time.Minute
+const (
+	// compactionLag is how long a client that compacts may take to reach a revision. kube-apiserver takes 10 minutes.
+	compactionLag = 30 * time.Minute
+	// longestCompactionLag allows for a daily job.
+	longestCompactionLag = 48 * time.Hour
+)
 
 // revisionMark is a revision of a nearly full database that no compaction is known to have reached.
 type revisionMark struct {
@@ -69,7 +73,7 @@ func (r revisionMark) current(c *state.Cluster, p state.Probe) revisionMark {
 // not come and go with each of its runs.
 func (r revisionMark) reached(now time.Time, revision int64) revisionMark {
 	if r.missed {
-		r.lag = max(r.lag, 2*now.Sub(r.set))
+		r.lag = min(max(r.lag, 2*now.Sub(r.set)), longestCompactionLag)
 	}
 	r.revision, r.set = revision, now
 	return r
