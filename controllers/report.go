@@ -187,9 +187,8 @@ func transition(was *metav1.Condition, is metav1.Condition) string {
 	}
 	means := reasons.Of(is.Reason)
 	switch {
-	case is.Type == v1alpha1.ConditionProgressing, is.Type == v1alpha1.ConditionReady:
-		return ""
-	case is.Type == v1alpha1.ConditionActionRequired && is.Status != metav1.ConditionTrue:
+	case is.Type == v1alpha1.ConditionProgressing, is.Type == v1alpha1.ConditionReady,
+		is.Type == v1alpha1.ConditionActionRequired && is.Status != metav1.ConditionTrue:
 		return ""
 	case is.Type == v1alpha1.ConditionDegraded && (means.Asked || is.Status == metav1.ConditionUnknown):
 		return "" // the event about Available says it
