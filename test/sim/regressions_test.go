@@ -81,6 +81,10 @@ func TestSchedulesThatFailedOnce(t *testing.T) {
 	} {
 		again(t, r.seed, r.was, r.actions)
 	}
+	t.Run("a restarted operator started the first member while a source that had come back was stopping", func(t *testing.T) {
+		once(t, 17322216932755535409)
+		rapid.Check(t, func(r *rapid.T) { stopOnFailure(r, moveSchedule(r)) })
+	})
 	t.Run("an operator that had not seen the recovery started a member of the lost cluster", func(t *testing.T) {
 		once(t, 12844926151259565244)
 		rapid.Check(t, func(r *rapid.T) { recoverySchedule(r, newCoverage(), recoveryActions) })

@@ -160,12 +160,17 @@ func (w *walk) awaitSilence(r *state.Recovery) bool {
 				"the move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())),
 		})
 	case c.Now.Before(silent.Add(drainTime)):
-		w.forbid(everything, v1alpha1.ReasonTakingOver, fmt.Sprintf("the source refuses connections, but may serve open "+
-			"ones for up to %s. The operator has restarted, and cannot watch them end", drainTime))
+		w.awaitDrain()
 	default:
 		return false
 	}
 	return true
+}
+
+// awaitDrain waits for streams that a stopping source may still serve, and that this operator could not join.
+func (w *walk) awaitDrain() {
+	w.forbid(everything, v1alpha1.ReasonTakingOver, fmt.Sprintf("the source refuses connections, but may serve open "+
+		"ones for up to %s. The operator has restarted, and cannot watch them end", drainTime))
 }
 
 // askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
@@ -197,6 +202,8 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 		})
 	case len(sourceOf(c).Answering) > 0:
 		w.askToStop(time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
+	case len(sourceOf(c).Unproven) > 0 && c.Now.Sub(sourceOf(c).SilentSince) < drainTime:
+		w.awaitDrain() // it may have come back and been stopped again
 	default:
 		return
 	}
