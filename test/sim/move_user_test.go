@@ -160,6 +160,8 @@ func (w *world) leaveMoveAlone() {
 	})
 	switch s := w.move.current(); {
 	case len(w.failures) > 0:
+	case !ended && reason == v1alpha1.ReasonStopSource && w.cluster().Spec.Adopt.MaxPause.Hours() > 1:
+		// The user has allowed a pause that outlasts the schedule.
 	case !ended:
 		w.fail("the move neither ends nor asks for an administrator: %s", describeStatus(w.cluster()))
 	case w.move.launched:
