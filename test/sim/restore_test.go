@@ -41,6 +41,9 @@ func restoreSchedule(r *rapid.T) *world {
 	case "is restored":
 		w.restores.fromBirth = true
 		w.askRestore(drawRevision(r), noConsent)
+		for _, op := range w.operators {
+			op.cache.sync() // the creation and this edit stand for one manifest, so no cache may show only the first
+		}
 	case "waits":
 		if damageWhileRestoreWaits(r, w); len(w.failures) > 0 {
 			return w
