@@ -13,7 +13,8 @@ import (
 )
 
 // longRun is the number of schedules from which on everything has to have happened.
-const longRun = 1000
+// The rarest step, RecordCopies, occurs in about one schedule of a thousand.
+const longRun = 5000
 
 // noRecovery is why no schedule recovers from a lost quorum.
 const noRecovery = "TestRecoveries has schedules of its own; internal/operator/act tests a recovery with a crash before every write"
