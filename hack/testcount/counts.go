@@ -44,7 +44,8 @@ func (c counts) verdict() error {
 type outcome struct {
 	counts
 	// Flaky has a text for each test that failed at first.
-	Flaky []string `json:"flaky,omitempty"`
+	Flaky     []string   `json:"flaky,omitempty"`
+	Durations []duration `json:"durations,omitempty"`
 }
 
 func (o outcome) print(out io.Writer) {

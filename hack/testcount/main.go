@@ -4,8 +4,9 @@
 //	testcount [-v] [-out FILE] [-first PACKAGE] [-module DIR]... -- [flags of go test] PACKAGES
 //	testcount -sum FILE...
 //
-// -out also writes the summary to a file, and -sum adds up such files. The command fails if a test failed, if go test
-// itself failed, or if no test ran. Package patterns begin with a dot, as in ./..., and flags do not.
+// -out lists the slowest tests, and writes the summary and the duration of every test to a file. -sum adds up the
+// counts in such files. The command fails if a test failed, if go test itself failed, or if no test ran. Package
+// patterns begin with a dot, as in ./..., and flags do not.
 //
 // -first starts a slow package of the first module before the others, so that it does not run alone at the end.
 //
@@ -94,23 +95,26 @@ func run(args []string, stdout io.Writer) error {
 	defer stop()
 	var total counts
 	var failures []failure
+	var durations []duration
 	for i, module := range o.modules {
 		r := test(module, o.arguments(i), o.stream, stdout)
 		total = total.plus(r.passed)
 		failures = append(failures, r.failures...)
+		durations = append(durations, r.durations...)
 	}
 	failed, flaky := runAgain(ctx, o, failures, stdout)
-	result := outcome{counts: total.plus(failed)}
+	result := outcome{counts: total.plus(failed), Durations: slowestFirst(durations)}
 	for _, f := range flaky {
 		result.Flaky = append(result.Flaky,
 			fmt.Sprintf("FLAKY: %s timed out, and passed on retry. It had printed:\n%.*s", f, reminder, f.printed))
 	}
-	result.print(stdout)
 	if o.out != "" {
+		printSlowest(stdout, durations)
 		if err := result.write(o.out); err != nil {
 			return err
 		}
 	}
+	result.print(stdout)
 	return result.verdict()
 }
 

@@ -28,6 +28,8 @@ type topTest struct {
 	failure string
 	// final is set when it or a subtest failed in another way than by a timeout.
 	final bool
+	// subtestSeconds is the sum over its direct subtests.
+	subtestSeconds float64
 }
 
 func newPackageRun() *packageRun {
@@ -63,6 +65,9 @@ func (p *packageRun) testEnded(e event) string {
 	}
 	top := p.tests[name]
 	top.ended = !isSubtest
+	if strings.Count(e.Test, "/") == 1 {
+		top.subtestSeconds += e.Elapsed
+	}
 	switch e.Action {
 	case "pass":
 		top.counts.Passed++

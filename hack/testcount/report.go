@@ -29,8 +29,9 @@ type report struct {
 	// running are the packages that have not ended.
 	running map[string]*packageRun
 	// passed counts the tests outside failures.
-	passed   counts
-	failures []failure
+	passed    counts
+	failures  []failure
+	durations []duration
 }
 
 func newReport(out io.Writer, stream bool) *report {
@@ -96,6 +97,10 @@ func (r *report) line(line []byte) {
 // testEnded shows what a failed test printed, and why one was skipped.
 func (r *report) testEnded(p *packageRun, e event) {
 	printed := p.testEnded(e)
+	if top := p.tests[e.Test]; top != nil && e.Action != "skip" {
+		// The time of a test does not include its parallel subtests.
+		r.durations = append(r.durations, duration{e.Package, e.Test, max(e.Elapsed, top.subtestSeconds)})
+	}
 	switch {
 	case e.Action == "pass":
 	case !r.stream:
