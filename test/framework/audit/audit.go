@@ -13,6 +13,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 )
@@ -68,6 +69,7 @@ type event struct {
 		Message string `json:"message"`
 	} `json:"responseStatus"`
 	RequestReceivedTimestamp time.Time `json:"requestReceivedTimestamp"`
+	StageTimestamp           time.Time `json:"stageTimestamp"`
 }
 
 // Writes are those of Requests that may have changed something.
@@ -106,10 +108,30 @@ func readFile(name, user string, from, to time.Time) ([]Request, error) {
 		return nil, err
 	}
 	defer func() { _ = file.Close() }()
-	if info, err := file.Stat(); err != nil || info.ModTime().Before(from) {
+	info, err := file.Stat()
+	if err != nil || info.ModTime().Before(from) {
 		return nil, err
 	}
-	return parse(file, user, from, to)
+	return parse(skipOlder(file, info.Size(), from), user, from, to)
+}
+
+// skipOlder returns the log without most of the lines that were written before a time. Tests poll a log that grows to
+// hundreds of megabytes, so it bisects. Concurrent requests may be logged slightly out of order.
+func skipOlder(log io.ReaderAt, size int64, from time.Time) io.Reader {
+	const disorder = 10 * time.Second
+	afterLineAt := func(offset int) *bufio.Reader {
+		lines := bufio.NewReader(io.NewSectionReader(log, int64(offset), size))
+		if offset > 0 {
+			_, _ = lines.ReadBytes('\n') // an error comes again with the next read
+		}
+		return lines
+	}
+	return afterLineAt(sort.Search(int(size), func(offset int) bool {
+		var e event
+		line, err := afterLineAt(offset).ReadBytes('\n')
+		return err != nil || json.Unmarshal(line, &e) != nil || e.StageTimestamp.IsZero() ||
+			!e.StageTimestamp.Before(from.Add(-disorder))
+	}))
 }
 
 func parse(log io.Reader, user string, from, to time.Time) ([]Request, error) {
@@ -119,7 +141,7 @@ func parse(log io.Reader, user string, from, to time.Time) ([]Request, error) {
 	}
 	var found []Request
 	lines := bufio.NewReader(log)
-	for number := 1; ; number++ {
+	for {
 		line, err := lines.ReadBytes('\n')
 		if errors.Is(err, io.EOF) {
 			return found, nil // what follows the last line end is still being written
@@ -132,7 +154,7 @@ func parse(log io.Reader, user string, from, to time.Time) ([]Request, error) {
 		}
 		var e event
 		if err := json.Unmarshal(line, &e); err != nil {
-			return nil, fmt.Errorf("line %d: %w", number, err)
+			return nil, fmt.Errorf("line %.100q: %w", line, err)
 		}
 		at := e.RequestReceivedTimestamp
 		if e.User.Username == user && e.counts() && !at.Before(from) && at.Before(to) {

@@ -2,6 +2,7 @@ package audit
 
 import (
 	"fmt"
+	"io"
 	"os"
 	"path/filepath"
 	"strings"
@@ -84,8 +85,8 @@ func short(requests []Request) []string {
 func TestABrokenLineOfTheUserIsAnError(t *testing.T) {
 	log := line(1, "kubelet", "ResponseComplete", "patch", pod) + `{"user":{"username":"` + operator + "\"}\n"
 	_, err := parse(strings.NewReader(log), operator, start, start.Add(time.Hour))
-	if err == nil || !strings.Contains(err.Error(), "line 2") {
-		t.Errorf("error is %v, want one that names line 2", err)
+	if err == nil || !strings.Contains(err.Error(), `line "`) {
+		t.Errorf("error is %v, want one that quotes the line", err)
 	}
 }
 
@@ -145,5 +146,19 @@ func TestRotatedFilesAreReadInOrder(t *testing.T) {
 	}
 	if _, err := Writes(filepath.Join(dir, "none.log"), operator, start, start.Add(time.Minute)); err == nil {
 		t.Error("a log that does not exist counts as one without writes")
+	}
+}
+
+func TestSkipOlder_KeepsEveryRecentLine(t *testing.T) {
+	var lines []string
+	for i := range 100 {
+		lines = append(lines, fmt.Sprintf(`{"stageTimestamp":%q}`+"\n", start.Add(time.Duration(i)*time.Minute).Format(time.RFC3339)))
+	}
+	log := strings.NewReader(strings.Join(lines, ""))
+	for first := range len(lines) + 1 {
+		got, err := io.ReadAll(skipOlder(log, log.Size(), start.Add(time.Duration(first)*time.Minute)))
+		if want := strings.Join(lines[first:], ""); err != nil || string(got) != want {
+			t.Errorf("from line %d: got %d bytes (%v), want %d", first, len(got), err, len(want))
+		}
 	}
 }
