@@ -20,6 +20,8 @@ VERSION ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo dev)
 QUORATE_CACHE ?= $(or $(XDG_CACHE_HOME),$(HOME)/.cache)/quorate
 ## QUORATE_KUBE_DIR: Where the local Kubernetes keeps its state (default /var/lib/quorate-kube)
 QUORATE_KUBE_DIR ?= /var/lib/quorate-kube
+# The second local Kubernetes, which e2e-full uses for its serial tests.
+SERIAL_KUBE_DIR := $(QUORATE_KUBE_DIR)-serial
 export PROVIDER IMG QUORATE_CACHE QUORATE_KUBE_DIR
 
 # Everything is compiled with the same flags, so Kubernetes, the operator, tools and tests share Go's build cache.

@@ -4,7 +4,6 @@
 PART ?=
 ## RACE: "all" makes race test every package
 RACE ?=
-## SIM_RUNS: How many schedules sim runs (default 10000)
 ## SEQUENCES: How many sequences conformance runs for each etcd version (default 20)
 
 TESTCOUNT := go run ./hack/testcount
@@ -49,11 +48,6 @@ test-azure: $(AZURE_SERVER) ## Test backups to Azure Blob Storage against Azurit
 	QUORATE_AZURE_SERVER=$(AZURE_SERVER) $(TESTCOUNT) -out bin/counts/azure.json -- \
 		-tags=integration,azure -count=1 -run '^TestAzure$$' ./cmd/quorate-archive
 
-.PHONY: sim
-sim: ## Simulate random fault schedules (SIM_RUNS), report their coverage, and check that every mutant is caught
-	mkdir -p bin
-	SIM_RUNS=$(or $(SIM_RUNS),10000) $(TESTCOUNT) -v -- -count=1 -timeout 300m ./test/sim/... $(ARGS) 2>&1 | tee bin/sim.log
-
 .PHONY: conformance
 conformance: kube-build ## Compare the etcd model with real servers on random sequences of requests (SEQUENCES)
 	QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
@@ -74,12 +68,36 @@ gateway-clients:
 e2e-flux: kube-up deploy ## Test waiting, pruning and deletion protection with Flux's own libraries
 	$(TESTCOUNT) -v -out bin/counts/e2e-flux.json -module test/flux -- -tags=e2e -count=1 -parallel 5 -timeout 20m .
 
+# Serial tests stop nodes or the operator, and mostly wait. They run on a second local Kubernetes, at the same time as
+# the parallel tests. With PROVIDER=current, or with tests named in ARGS, everything runs on one Kubernetes.
+E2E_GROUPS = $(if $(filter current,$(PROVIDER))$(findstring -run,$(ARGS)),all,serial parallel)
+E2E_COUNTS = bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART)))
+E2E_USAGE := bin/e2e-rights
+E2E_IS_WHOLE = $(if $(PART)$(filter all,$(E2E_GROUPS)),,yes)
+
 # The first part also runs the Azure and Flux tests.
 .PHONY: e2e-full
 e2e-full: $(if $(filter-out 1/%,$(PART)),,test-azure e2e-flux) gateway-clients kube-up deploy $(S3_SERVER) $(GCS_SERVER) $(HELM) $(PROMETHEUS) $(REGISTRY_SERVER) $(ETCD_34) ## Run all end-to-end tests, or one PART, and compare the operator's permissions with those it used
-	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
-		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_ETCD_34=$(ETCD_34) QUORATE_E2E_PART=$(PART) $(TESTCOUNT) -v -out bin/counts/e2e-full$(subst /,-of-,$(addprefix -,$(PART))).json -- \
-		-tags=e2e -count=1 -timeout $(if $(PART),60m,150m) $(ARGS) ./test/e2e/...
+	rm -rf $(E2E_COUNTS)-{all,serial,parallel}.json $(if $(E2E_IS_WHOLE),$(E2E_USAGE))
+	$(if $(filter serial,$(E2E_GROUPS)),$(MAKE) --no-print-directory kube-up deploy QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR))
+	@failed=0; \
+	$(MAKE) --no-print-directory --keep-going --jobs=2 $(E2E_GROUPS:%=e2e-group-%) || failed=1; \
+	$(if $(E2E_IS_WHOLE),$(MAKE) --silent e2e-permissions || failed=1;) \
+	$(TESTCOUNT) -sum $(E2E_GROUPS:%=$(E2E_COUNTS)-%.json); exit $$failed
+
+# After a failure, the second Kubernetes is kept so that you can inspect it. make kube-down removes both.
+on_group_kube = $(if $(filter serial,$*),QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) KUBECONFIG=$(SERIAL_KUBE_DIR)/kubeconfig)
+e2e-group-%:
+	$(on_group_kube) QUORATE_E2E_PART=$(PART) QUORATE_E2E_GROUP=$(filter-out all,$*) \
+		QUORATE_E2E_USAGE=$(if $(filter current,$(PROVIDER)),,$(CURDIR)/$(E2E_USAGE)) \
+		QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMETHEUS=$(PROMETHEUS) \
+		QUORATE_REGISTRY=$(REGISTRY_SERVER) QUORATE_ETCD_34=$(ETCD_34) $(TESTCOUNT) -v -out $(E2E_COUNTS)-$*.json -- \
+		-tags=e2e -count=1 -timeout 150m $(ARGS) ./test/e2e/...
+	$(if $(filter serial,$*),$(on_group_kube) bin/kube down)
+
+.PHONY: e2e-permissions
+e2e-permissions: ## Check that the operator used all its permissions in the parts of e2e-full that have run
+	go run ./test/permissions $(E2E_USAGE)
 
 # Not part of e2e-full: Debian has no Traefik, and not every machine has micromamba.
 .PHONY: e2e-traefik

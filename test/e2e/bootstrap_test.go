@@ -102,6 +102,7 @@ func (c *cluster) isSealed() {
 }
 
 func TestEverySupportedMinorFormsAClusterAndGrows(t *testing.T) {
+	t.Parallel()
 	for _, v := range []string{"3.5.36", "3.6.17", "3.7.4"} {
 		t.Run(v, func(t *testing.T) {
 			t.Parallel()

@@ -13,9 +13,6 @@ import (
 // runAndCheckForCrashes runs the tests and returns their exit code. A panic or crash of the operator is a failure even
 // if every test passed, because controller-runtime recovers from a panic and the kubelet restarts a crashed operator.
 func runAndCheckForCrashes(m *testing.M) int {
-	if valueOf("test.list") != "" {
-		return m.Run()
-	}
 	e, err := environment()
 	if err != nil {
 		fmt.Println(err)

@@ -63,6 +63,7 @@ func (c *cluster) onlyLeft(want map[string]int) {
 }
 
 func TestAClusterRecreatedAtOnceResumesOrStartsEmpty(t *testing.T) {
+	t.Parallel()
 	for _, policy := range []v1alpha1.ReclaimPolicy{v1alpha1.ReclaimRetain, v1alpha1.ReclaimDelete} {
 		t.Run(string(policy), func(t *testing.T) {
 			t.Parallel()

@@ -93,6 +93,7 @@ func (c *cluster) lacks(ctx context.Context, label, value string) string {
 }
 
 func TestANewClusterNamesTheStorageClassThatItWaitsFor(t *testing.T) {
+	t.Parallel()
 	for name, mend := range map[string]func(*cluster, string){
 		"and starts when the spec names another": func(c *cluster, _ string) { c.edit(storageClass(c.anotherClass())) },
 		"and starts when the spec names none": func(c *cluster, _ string) {

@@ -7,43 +7,51 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 
 	"github.com/quorate/quorate/test/framework/parts"
 )
 
-// partVariable names the variable that chooses a part of the tests, as in 2/3.
-const partVariable = "QUORATE_E2E_PART"
+const (
+	// partVariable selects a part of the tests, as in 2/3.
+	partVariable = "QUORATE_E2E_PART"
+	// groupVariable selects only the "serial" or only the "parallel" tests. A serial test stops nodes or the operator,
+	// so make e2e-full gives that group a Kubernetes of its own, and runs both groups at the same time.
+	groupVariable = "QUORATE_E2E_GROUP"
+)
 
-// chosenBy is the flag by which somebody has chosen tests by their names; empty when all are meant.
-func chosenBy() string {
-	for _, name := range []string{"run", "skip", "list"} {
-		if valueOf("test."+name) != "" {
-			return "-" + name
-		}
+// selectTests sets -run to the part and the group that the environment asks for. An explicit -run wins.
+func selectTests() error {
+	part, err := parts.Parse(os.Getenv(partVariable))
+	if err != nil || valueOf("test.run") != "" {
+		return err
 	}
-	return ""
+	group := os.Getenv(groupVariable)
+	if !slices.Contains([]string{"", "serial", "parallel"}, group) {
+		return fmt.Errorf("%s is %q: set it to serial or parallel", groupVariable, group)
+	}
+	tests, err := listTests("^Test")
+	if err != nil {
+		return err
+	}
+	serial, err := parts.Serial(".")
+	if err != nil {
+		return err
+	}
+	set("test.run", parts.Pattern(slices.DeleteFunc(tests, func(test string) bool {
+		return !part.Has(test) || group != "" && slices.Contains(serial, test) != (group == "serial")
+	})))
+	return nil
 }
 
-// choosePart has only the tests of the part run that the variable names. Whoever names tests with -run gets those.
-func choosePart() (parts.Part, error) {
-	part, err := parts.Parse(os.Getenv(partVariable))
-	if err != nil || part.Of == 1 || valueOf("test.run") != "" || valueOf("test.list") != "" {
-		return part, err
-	}
-	// Only the program itself knows which tests it has.
-	list, err := exec.Command(os.Args[0], "-test.list=^Test").Output()
+// listTests returns the tests that match. Only the test binary knows which ones its build tags have included.
+func listTests(pattern string) ([]string, error) {
+	list, err := exec.Command(os.Args[0], "-test.list="+pattern).Output()
 	if err != nil {
-		return part, fmt.Errorf("list the tests: %w", err)
+		return nil, fmt.Errorf("list the tests: %w", err)
 	}
-	var tests []string
-	for line := range strings.Lines(string(list)) {
-		if strings.HasPrefix(line, "Test") {
-			tests = append(tests, strings.TrimSpace(line))
-		}
-	}
-	set("test.run", part.Pattern(tests))
-	return part, nil
+	return strings.Fields(string(list)), nil
 }
 
 func valueOf(name string) string { return flag.Lookup(name).Value.String() }

@@ -15,6 +15,7 @@ import (
 )
 
 func TestAnImageThatCannotBeHadIsReportedAndMendedByAnEdit(t *testing.T) {
+	t.Parallel()
 	tests := map[string]struct {
 		bad, good func(*v1alpha1.EtcdClusterSpec)
 		message   string

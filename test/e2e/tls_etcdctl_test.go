@@ -8,6 +8,7 @@ import (
 )
 
 func TestEtcdctlWorksInAMembersPodWithoutFlagsForCertificates(t *testing.T) {
+	t.Parallel()
 	for _, v := range []string{"3.5.36", "3.6.17", "3.7.4"} {
 		t.Run("etcd "+v, func(t *testing.T) {
 			t.Parallel()

@@ -34,9 +34,11 @@ const (
 
 func TestMain(m *testing.M) {
 	flag.Parse()
-	start, chosen := time.Now(), chosenBy()
-	part, err := choosePart()
-	if err != nil {
+	if valueOf("test.list") != "" {
+		os.Exit(m.Run())
+	}
+	start := time.Now()
+	if err := selectTests(); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(2)
 	}
@@ -46,11 +48,7 @@ func TestMain(m *testing.M) {
 		set("test.parallel", strconv.Itoa(parallel))
 	}
 	code := runAndCheckForCrashes(m)
-	if chosen != "" {
-		fmt.Printf("rights of the operator: not compared with its requests: only some tests were chosen (%s)\n", chosen)
-		os.Exit(code)
-	}
-	os.Exit(checkRights(part, start, code))
+	os.Exit(max(code, checkPermissions(start)))
 }
 
 // environment is the Kubernetes that all tests share.

@@ -2,11 +2,11 @@ package parts
 
 import (
 	"fmt"
+	"os"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"testing"
-	"time"
-
-	"github.com/google/go-cmp/cmp"
 )
 
 func TestAPartIsReadAsAFraction(t *testing.T) {
@@ -22,60 +22,47 @@ func TestAPartIsReadAsAFraction(t *testing.T) {
 	}
 }
 
-func TestEveryTestBelongsToOnePart(t *testing.T) {
+func TestPart_EveryTestBelongsToOne(t *testing.T) {
 	var tests []string
 	for i := range 120 {
 		tests = append(tests, fmt.Sprintf("TestNumber%d", i))
 	}
 	runs := map[string]int{}
 	for number := 1; number <= 3; number++ {
-		pattern := regexp.MustCompile(Part{number, 3}.Pattern(tests))
-		share := 0
+		share := slices.DeleteFunc(slices.Clone(tests), func(test string) bool { return !(Part{number, 3}).Has(test) })
+		if len(share) < 20 {
+			t.Errorf("part %d has only %d of %d tests", number, len(share), len(tests))
+		}
+		pattern := regexp.MustCompile(Pattern(share))
 		for _, test := range tests {
 			if pattern.MatchString(test) {
 				runs[test]++
-				share++
 			}
-		}
-		if share < 20 {
-			t.Errorf("part %d of 3 has %d tests of 120", number, share)
 		}
 	}
 	for _, test := range tests {
 		if runs[test] != 1 {
-			t.Errorf("%s runs %d times, want once", test, runs[test])
+			t.Errorf("%s runs in %d parts, want 1", test, runs[test])
 		}
 	}
 }
 
-func TestOnlyWhatNoPartHasUsedIsUnused(t *testing.T) {
-	dir, now := t.TempDir(), time.Now()
-	first, second := Part{1, 2}, Part{2, 2}
-	keep := func(p Part, f Findings) {
-		t.Helper()
-		if err := p.Keep(dir, f); err != nil {
-			t.Fatal(err)
-		}
+func TestSerial_OnlyTheTestsOwnCallCounts(t *testing.T) {
+	const source = `package p
+func TestParallel(t *testing.T) { t.Parallel() }
+func TestSerial(t *testing.T) { run(t) }
+func TestParallelSubtests(t *testing.T) { t.Run("a", func(t *testing.T) { t.Parallel() }) }
+func run(t *testing.T) {}
+`
+	dir := t.TempDir()
+	if _, err := Serial(dir); err == nil {
+		t.Error("a directory without tests is accepted")
 	}
-	expect := func(p Part, at time.Time, want Findings, missing ...string) {
-		t.Helper()
-		got, without, err := p.Together(dir, at)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if diff := cmp.Diff(missing, without); diff != "" {
-			t.Errorf("missing parts (-want +got):\n%s", diff)
-		}
-		if diff := cmp.Diff(want, got); diff != "" {
-			t.Errorf("findings (-want +got):\n%s", diff)
-		}
+	if err := os.WriteFile(filepath.Join(dir, "p_test.go"), []byte(source), 0o600); err != nil {
+		t.Fatal(err)
 	}
-	expect(first, now, Findings{}, "1/2", "2/2")
-	keep(second, Findings{Unused: []string{"a", "b"}, Failed: true})
-	expect(second, now, Findings{}, "1/2")
-	keep(first, Findings{Unused: []string{"b", "c"}})
-	expect(first, now, Findings{Unused: []string{"b"}, Failed: true})
-	keep(second, Findings{Unused: []string{"a"}})
-	expect(second, now, Findings{Unused: []string{}})
-	expect(second, now.Add(counts+time.Minute), Findings{}, "1/2", "2/2")
+	got, err := Serial(dir)
+	if want := []string{"TestSerial", "TestParallelSubtests"}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v (%v), want %v", got, err, want)
+	}
 }
