@@ -32,7 +32,7 @@ func TestTheLiesStillApplyToTheCode(t *testing.T) {
 }
 
 func TestTheManualExplainsEveryFault(t *testing.T) {
-	page := read(t, "../../docs/reference/guarantees.md")
+	page := read(t, "../../docs/develop/chaos.md")
 	for _, kind := range slices.Concat(fault.Kinds(), fault.MoveKinds(), fault.PermanentKinds()) {
 		if !strings.Contains(page, "| "+kind.Name+" |") {
 			t.Errorf("the manual has no row for %q", kind.Name)

@@ -1,4 +1,4 @@
-// Command chaos checks that etcd under Quorate loses no acknowledged write. docs/reference/guarantees.md explains it.
+// Command chaos checks that etcd under Quorate loses no acknowledged write. docs/develop/chaos.md explains it.
 //
 //	chaos [flags] run                whole lives of clusters, with faults that are drawn from a seed
 //	chaos [flags] move               a life that begins with a move from a hand-written StatefulSet
