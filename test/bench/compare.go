@@ -3,7 +3,6 @@ package main
 import (
 	"fmt"
 	"slices"
-	"strings"
 )
 
 // measurement is one figure on both sides. A side is nil where it does not exist.
@@ -15,7 +14,7 @@ type measurement struct {
 	Operator *summary `json:"operator,omitempty"`
 	// Ratio of the medians, operator to floor; zero unless both exist.
 	Ratio float64 `json:"ratio,omitempty"`
-	// Target is the largest wanted ratio; zero when there is none.
+	// Target is the goal for the ratio; zero when there is none.
 	Target float64 `json:"target,omitempty"`
 	// Limit is the largest value that the operator may ever have; nil when there is none.
 	Limit *float64 `json:"limit,omitempty"`
@@ -112,48 +111,4 @@ func (r *results) written(m measurement, figure string) measurement {
 		}
 	}
 	return measurement{}
-}
-
-// missedBy returns the targets that an operation misses.
-func (r *results) missedBy(m measurement) []string {
-	var missed []string
-	miss := func(format string, args ...any) {
-		missed = append(missed, fmt.Sprintf("%s (%s): ", m.Name, m.Size)+fmt.Sprintf(format, args...))
-	}
-	for _, failure := range m.Failures {
-		miss("%s", failure)
-	}
-	switch {
-	case m.Ratio > m.Target:
-		miss("%.3f times the baseline, target %.2f", m.Ratio, m.Target)
-	case m.Ratio == 0 && len(m.Failures) == 0:
-		miss("only one side was measured")
-	}
-	for _, figure := range []string{writesFailed, longestGap} {
-		if w := r.written(m, figure); w.Limit != nil && w.Operator != nil && w.Operator.Max > *w.Limit {
-			miss("%s: %.3g, at most %g wanted", strings.TrimPrefix(figure, ": "), w.Operator.Max, *w.Limit)
-		}
-	}
-	return missed
-}
-
-// missed are the targets that are not met.
-func (r *results) missed() []string {
-	var missed []string
-	for _, m := range r.Measurements {
-		missed = append(missed, r.missedBy(m)...)
-	}
-	if r.Rest != nil && len(r.Rest.Writes) > 0 {
-		missed = append(missed, fmt.Sprintf("%d writes to Kubernetes at rest, target none", len(r.Rest.Writes)))
-	}
-	return missed
-}
-
-// outcome is an error if an operation failed, or if targets are enforced and one is missed.
-func (r *results) outcome(enforce bool) error {
-	failed := slices.ContainsFunc(r.Measurements, func(m measurement) bool { return len(m.Failures) > 0 })
-	if missed := r.missed(); failed || enforce && len(missed) > 0 {
-		return fmt.Errorf("missed:\n  %s", strings.Join(missed, "\n  "))
-	}
-	return nil
 }

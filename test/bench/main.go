@@ -17,11 +17,9 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"regexp"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -31,6 +29,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 // What can be measured.
@@ -74,26 +73,17 @@ type options struct {
 	single    int
 	triple    int
 	json      string
-	enforce   bool
 }
 
 func main() {
 	if len(os.Args) == 3 && os.Args[1] == serviceProbeCommand {
 		os.Exit(serviceProbe(os.Args[2]))
 	}
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:])
-	stop()
-	switch {
-	case errors.Is(err, flag.ErrHelp):
-	case err != nil:
-		fmt.Fprintln(os.Stderr, "bench:", err)
-		os.Exit(1)
-	}
+	gate.Main("bench", run)
 }
 
-func run(ctx context.Context, args []string) error {
-	o, err := parse(args)
+func run(ctx context.Context, g *gate.Gate, args []string) error {
+	o, err := parse(g, args)
 	if err != nil {
 		return err
 	}
@@ -101,13 +91,10 @@ func run(ctx context.Context, args []string) error {
 	if r == nil {
 		return err
 	}
-	if err := errors.Join(err, r.print(os.Stdout), r.write(o.json)); err != nil {
-		return err
-	}
-	return r.outcome(o.enforce)
+	return errors.Join(err, r.judge(g), r.print(os.Stdout), r.write(o.json))
 }
 
-func parse(args []string) (options, error) {
+func parse(g *gate.Gate, args []string) (options, error) {
 	o := options{}
 	fs := flag.NewFlagSet("bench", flag.ContinueOnError)
 	fs.IntVar(&o.repeats, "repeats", 5, "how many clusters of each size the baseline and the operator run")
@@ -124,17 +111,13 @@ func parse(args []string) (options, error) {
 	fs.IntVar(&o.single, "single", 17, "clusters of one member at rest")
 	fs.IntVar(&o.triple, "triple", 3, "clusters of three members at rest")
 	fs.StringVar(&o.json, "json", "bin/bench.json", "file for the results, below the checkout's top directory")
-	fs.BoolVar(&o.enforce, "enforce", false, "exit with an error when a target is missed")
-	if err := fs.Parse(args); err != nil {
+	if err := g.Parse(fs, args); err != nil {
 		return o, err
 	}
 	o.parts, o.sizes = strings.Split(*only, ","), strings.Split(*chosen, ",")
 	var err error
 	if o.size, err = resource.ParseQuantity(*size); err != nil {
 		return o, fmt.Errorf("-size %q: %w", *size, err)
-	}
-	if fs.NArg() > 0 {
-		return o, fmt.Errorf("unknown argument %q: bench takes flags only", fs.Arg(0))
 	}
 	return o, errors.Join(o.check(), o.checkOperations())
 }

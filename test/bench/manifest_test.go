@@ -200,14 +200,14 @@ func TestOptionsAreRefused(t *testing.T) {
 		"-single=0 -triple=0":  "-single",
 		"surplus":              "surplus",
 	} {
-		if _, err := parse(strings.Fields(args)); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := parseFlags(strings.Fields(args)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: error is %v, want one that contains %q", args, err, want)
 		}
 	}
-	if _, err := parse([]string{"-version=3.7.4", "-only=create"}); err != nil {
+	if _, err := parseFlags([]string{"-version=3.7.4", "-only=create"}); err != nil {
 		t.Errorf("3.7 without an upgrade: %v", err)
 	}
-	o, err := parse(nil)
+	o, err := parseFlags(nil)
 	if err != nil || o.repeats != 5 || o.rest.Minutes() != 5 || o.single+o.triple != 20 || !o.tls {
 		t.Errorf("defaults are %+v, %v; want 5 repeats, 5 min and 20 clusters, with TLS", o, err)
 	}

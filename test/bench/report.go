@@ -58,10 +58,10 @@ func (r *results) print(out io.Writer) error {
 	printFigures(line, "on the way of a member that joins", r.Joining)
 	printFigures(line, "on the way of deleted Pods, for the last of them", r.Deleting)
 	printFigures(line, "details", r.Details)
-	r.printOperations(line)
 	if r.Rest != nil {
 		r.Rest.print(line, r.transport())
 	}
+	r.printOperations(line)
 	return t.Flush()
 }
 
@@ -79,14 +79,10 @@ func (r *results) printOperations(line func(string, ...any)) {
 		return
 	}
 	line("\nSeconds until the cluster is whole: median (min..max). Writes: the worst run, baseline / operator.")
-	line("operation\tsize\tbaseline\toperator\tratio\ttarget\tverdict\tfailed writes\tlongest pause")
+	line("operation\tsize\tbaseline\toperator\tratio\tfailed writes\tlongest pause")
 	for _, m := range r.Measurements {
-		line("%s\t%s\t%s\t%s\t%s\t%.2f\t%s\t%s\t%s", m.Name, m.Size, spread(m.Floor), spread(m.Operator),
-			ratio(m.Ratio), m.Target, passed(len(r.missedBy(m)) == 0),
+		line("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Floor), spread(m.Operator), ratio(m.Ratio),
 			worst("%.0f", r.written(m, writesFailed)), worst("%.2f", r.written(m, longestGap)))
-	}
-	for _, missed := range r.missed() {
-		line("missed: %s", missed)
 	}
 }
 
@@ -111,7 +107,7 @@ func (r *rest) print(line func(string, ...any), transport string) {
 	line("RSS, MiB\t%s", spread(&r.RSS))
 	line("the operator's CPU, seconds a minute\t%.2f", r.CPU)
 	line("all ready after their creation at once, seconds\t%.1f", r.AllReady)
-	line("writes to Kubernetes, its Lease aside\t%d\ttarget 0: %s", len(r.Writes), passed(len(r.Writes) == 0))
+	line("writes to Kubernetes, its Lease aside\t%d", len(r.Writes))
 	const shown = 10
 	for _, w := range r.Writes[:min(shown, len(r.Writes))] {
 		line("  %s", w)
@@ -144,13 +140,6 @@ func worst(format string, m measurement) string {
 		}
 	}
 	return strings.Join(sides, " / ")
-}
-
-func passed(ok bool) string {
-	if ok {
-		return "PASS"
-	}
-	return "FAIL"
 }
 
 // String is the sample's result, followed by its timeline.

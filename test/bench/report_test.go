@@ -27,31 +27,13 @@ func runs(hand bool, name, size string, seconds ...float64) []sample {
 // compared returns the results of the samples, and the table with single spaces.
 func compared(t *testing.T, samples ...[]sample) (*results, string) {
 	t.Helper()
-	r := &results{}
+	r := &results{TLS: true}
 	r.compare(slices.Concat(samples...))
 	var out strings.Builder
 	if err := r.print(&out); err != nil {
 		t.Fatal(err)
 	}
 	return r, strings.Join(strings.Fields(out.String()), " ")
-}
-
-func TestEveryOperationHasATarget(t *testing.T) {
-	for _, name := range operationNames() {
-		for size, joining := range map[string]float64{sizeSmall: 0.6, sizeLarge: 1} {
-			target := 1.1
-			if name == scaleUp || name == volumeLost {
-				target = joining
-			}
-			for took, met := range map[float64]bool{target: true, target + 0.01: false} {
-				r, table := compared(t, runs(true, name, size, 1), runs(false, name, size, took))
-				if (r.outcome(true) == nil) != met || r.outcome(false) != nil || !strings.Contains(table, passed(met)) {
-					t.Errorf("%s (%s) at %g times the baseline: missed %q, want %s in:\n%s",
-						name, size, took, r.missed(), passed(met), table)
-				}
-			}
-		}
-	}
 }
 
 func TestRatiosAreOfMediansOfOneSize(t *testing.T) {
@@ -67,65 +49,8 @@ func TestDetailsHaveNoTarget(t *testing.T) {
 	operator := runs(false, createVoters, sizeEmpty, 2)
 	operator[0].times[createReady] = 9
 	r, _ := compared(t, runs(true, createVoters, sizeEmpty, 2), operator)
-	if len(r.Details) != 1 || r.Details[0].Floor != nil || len(r.missed()) > 0 {
-		t.Errorf("details are %+v and missed is %q, want one of the operator and none", r.Details, r.missed())
-	}
-}
-
-func TestWritingHasLimits(t *testing.T) {
-	wrote := func(hand bool, name string, failed, gap float64) []sample {
-		l := runs(hand, name, sizeSmall, 1)
-		l[0].writing = map[string]float64{name + writesFailed: failed, name + longestGap: gap}
-		return l
-	}
-	for _, tc := range []struct {
-		name        string
-		failed, gap float64
-		want        string
-	}{
-		{upgradeDone, 0, 0.9, "PASS 3 / 0 9.00 / 0.90"},
-		{upgradeDone, 0, 1.2, "FAIL 3 / 0 9.00 / 1.20"},
-		{scaleDown, 1, 0.1, "FAIL 3 / 1 9.00 / 0.10"},
-		{allDeleted, 0, 8, "PASS 3 / 0 9.00 / 8.00"},
-		{allDeleted, 1, 8, "FAIL 3 / 1 9.00 / 8.00"},
-	} {
-		// The baseline has no limits, and good runs do not make up for a bad one.
-		_, table := compared(t, wrote(true, tc.name, 3, 9), wrote(false, tc.name, tc.failed, tc.gap),
-			wrote(false, tc.name, 0, 0), wrote(false, tc.name, 0, 0))
-		if !strings.Contains(table, tc.want) {
-			t.Errorf("%+v: the table is:\n%s", tc, table)
-		}
-	}
-}
-
-func TestAFailedOperationKeepsTheOtherResults(t *testing.T) {
-	lost := runs(false, volumeLost, sizeSmall, 0.1)
-	lost[0].failure = framework.ErrLost
-	r, table := compared(t, runs(true, volumeLost, sizeSmall, 1), lost,
-		[]sample{{operation: allDeleted, size: sizeSmall, hand: true, failure: errNotYet}},
-		runs(true, scaleDown, sizeSmall, 1), runs(false, scaleDown, sizeSmall, 1))
-	if strings.Count(table, "FAIL") != 2 || strings.Count(table, "PASS") != 1 {
-		t.Errorf("want two failures and one pass in:\n%s", table)
-	}
-	if err := r.outcome(false); err == nil || !strings.Contains(err.Error(), "volume lost (small): operator: lost") {
-		t.Errorf("without -enforce the outcome is %v, want the lost write", err)
-	}
-}
-
-func TestOneSideAloneMissesTheTarget(t *testing.T) {
-	if r, _ := compared(t, runs(false, scaleUp, sizeSmall, 1)); len(r.missed()) != 1 {
-		t.Errorf("missed is %q, want one", r.missed())
-	}
-}
-
-func TestWritesAtRestMissTheTarget(t *testing.T) {
-	r := &results{Rest: &rest{WorkingSet: summarize([]float64{1}), RSS: summarize([]float64{1})}}
-	if missed := r.missed(); len(missed) != 0 {
-		t.Errorf("without a write %q is missed", missed)
-	}
-	r.Rest.Writes = []string{"patch pods"}
-	if missed := r.missed(); len(missed) != 1 {
-		t.Errorf("with a write the missed targets are %q, want one", missed)
+	if len(r.Details) != 1 || r.Details[0].Floor != nil || len(r.Measurements) != 1 {
+		t.Errorf("details are %+v and operations %+v, want one of each", r.Details, r.Measurements)
 	}
 }
 

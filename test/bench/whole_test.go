@@ -58,7 +58,7 @@ func TestTheClusterIsWholeWithStartedVotersOnly(t *testing.T) {
 }
 
 func TestRoundsRepeatWhatCanBeRepeated(t *testing.T) {
-	o, err := parse([]string{"-only=upgrade,leader,scale", "-rounds=2"})
+	o, err := parseFlags([]string{"-only=upgrade,leader,scale", "-rounds=2"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,45 +12,50 @@ import (
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
 	"text/tabwriter"
 	"time"
 
+	"github.com/quorate/quorate/test/bench/gate"
 	"github.com/quorate/quorate/test/framework"
 )
 
-// target is the longest acceptable pause with 100 MB.
-const target = 10 * time.Second
+const (
+	// goalSeconds is the longest wanted pause with goalMegabytes of data.
+	goalSeconds, goalMegabytes = 10, 100
+	// noiseSeconds is the time between gRPC's attempts to reconnect, at 9.3 and 15.8 s. A client that just misses one
+	// waits for the next.
+	noiseSeconds = 6.5
+)
 
 type options struct {
 	plugin                      string
 	megabytes, members, repeats int
-	enforce                     bool
 }
 
-func main() {
+func main() { gate.Main("bench-adopt", run) }
+
+func parse(g *gate.Gate, args []string) (options, error) {
 	var o options
-	flag.StringVar(&o.plugin, "plugin", "bin/kubectl-quorate", "path of the kubectl plugin")
-	flag.IntVar(&o.megabytes, "megabytes", 100, "data in the source")
-	flag.IntVar(&o.members, "members", 3, "members of the source and of the new cluster")
-	flag.IntVar(&o.repeats, "repeats", 3, "how many moves are measured")
-	flag.BoolVar(&o.enforce, "enforce", false, "exit with an error if the median pause is longer than "+target.String())
-	flag.Parse()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, o)
-	stop()
-	if err != nil {
-		fmt.Fprintln(os.Stderr, "bench-adopt:", err)
-		os.Exit(1)
+	fs := flag.NewFlagSet("bench-adopt", flag.ContinueOnError)
+	fs.StringVar(&o.plugin, "plugin", "bin/kubectl-quorate", "path of the kubectl plugin")
+	fs.IntVar(&o.megabytes, "megabytes", goalMegabytes, "data in the source")
+	fs.IntVar(&o.members, "members", 3, "members of the source and of the new cluster")
+	fs.IntVar(&o.repeats, "repeats", 3, "how many moves are measured")
+	if err := g.Parse(fs, args); err != nil {
+		return o, err
 	}
+	if o.repeats < 1 || o.members < 1 || o.megabytes < 0 {
+		return o, errors.New("-repeats and -members must be at least 1, and -megabytes at least 0")
+	}
+	return o, nil
 }
 
-func run(ctx context.Context, o options) error {
-	if o.repeats < 1 || o.members < 1 || o.megabytes < 0 || flag.NArg() > 0 {
-		return errors.New("-repeats and -members must be at least 1, -megabytes at least 0, and there are no arguments")
+func run(ctx context.Context, g *gate.Gate, args []string) error {
+	o, err := parse(g, args)
+	if err != nil {
+		return err
 	}
 	kube, err := framework.NewKube()
 	if err != nil {
@@ -76,10 +81,19 @@ func run(ctx context.Context, o options) error {
 		moves = append(moves, r)
 	}
 	pause, err := printTable(moves)
-	if err == nil && o.enforce && pause > target {
-		return fmt.Errorf("the median pause is %s, want at most %s", pause, target)
-	}
+	g.Compare(o.figure(pause))
 	return err
+}
+
+func (o options) figure(pause time.Duration) gate.Figure {
+	f := gate.Figure{
+		Name:  fmt.Sprintf("pause with %d MB and %d members, s", o.megabytes, o.members),
+		Value: pause.Seconds(), Noise: noiseSeconds,
+	}
+	if o.megabytes <= goalMegabytes {
+		f.Goal = goalSeconds
+	}
+	return f
 }
 
 // printTable prints each part of the pause, and returns the median of the whole.
@@ -100,7 +114,6 @@ func printTable(moves []result) (time.Duration, error) {
 	for i, name := range partNames() {
 		row(name, func(r result) time.Duration { return r.parts[i] })
 	}
-	title := "Pause (target with 100 MB: " + target.String() + ")"
-	pause := row(title, func(r result) time.Duration { return r.report.Pause() })
+	pause := row("Pause", func(r result) time.Duration { return r.report.Pause() })
 	return pause, table.Flush()
 }

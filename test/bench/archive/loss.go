@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 const (
@@ -20,13 +22,20 @@ const (
 // loss ends cluster and archiver at once, and counts for how long before that writes are missing in the store.
 func loss(ctx context.Context, b *bench) ([]line, error) {
 	var seconds []string
+	var most time.Duration
 	for range b.rounds {
 		lost, err := b.loseEverything(ctx)
 		if err != nil {
 			return nil, err
 		}
 		seconds = append(seconds, fmt.Sprintf("%.1f s", lost.Seconds()))
+		most = max(most, lost)
 	}
+	// The crash comes at a random moment of an interval.
+	b.gate.Compare(gate.Figure{
+		Name:  fmt.Sprintf("most data lost with an interval of %s, s", b.interval),
+		Value: most.Seconds(), Goal: b.interval.Seconds() + 1, Noise: b.interval.Seconds(),
+	})
 	return []line{{
 		fmt.Sprintf("lost at %d writes/s when everything ends at once", lossRate), strings.Join(seconds, ", "),
 		"interval " + b.interval.String(),

@@ -11,17 +11,15 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
-	"os"
-	"os/signal"
 	"slices"
 	"strings"
-	"syscall"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
+
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 // part is one thing that is measured. It returns lines of a table.
@@ -39,6 +37,7 @@ func parts() []part {
 
 // bench is how to measure.
 type bench struct {
+	gate     *gate.Gate
 	programs programs
 	interval time.Duration
 	rounds   int
@@ -47,22 +46,14 @@ type bench struct {
 	rate     int
 }
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:])
-	stop()
-	if err != nil && !errors.Is(err, flag.ErrHelp) {
-		fmt.Fprintln(os.Stderr, "bench-archive:", err)
-		os.Exit(1)
-	}
-}
+func main() { gate.Main("bench-archive", run) }
 
-func run(ctx context.Context, args []string) error {
+func run(ctx context.Context, g *gate.Gate, args []string) error {
 	var names []string
 	for _, p := range parts() {
 		names = append(names, p.name)
 	}
-	b := &bench{}
+	b := &bench{gate: g}
 	fs := flag.NewFlagSet("bench-archive", flag.ContinueOnError)
 	only := fs.String("only", strings.Join(names, ","), "comma-separated parts to measure")
 	fs.StringVar(&b.programs.etcd, "etcd", "", "folder with etcd and etcdutl")
@@ -73,17 +64,30 @@ func run(ctx context.Context, args []string) error {
 	data := fs.String("data", "1Gi", "size of the database that is restored")
 	fs.IntVar(&b.changes, "changes", 1_000_000, "revisions in the log that is restored")
 	fs.IntVar(&b.rate, "rate", 3000, "how many of them are written a second at most")
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
+	if err := g.Parse(fs, args); err != nil {
+		return err
+	}
+	chosen := strings.Split(*only, ",")
+	for _, name := range chosen {
+		if !slices.Contains(names, name) {
+			return fmt.Errorf("-only: %q is none of %s", name, strings.Join(names, ", "))
+		}
 	}
 	quantity, err := resource.ParseQuantity(*data)
 	if err != nil {
 		return fmt.Errorf("-data %q: %w", *data, err)
 	}
+	if b.rounds < 1 {
+		return fmt.Errorf("-rounds is %d: at least 1 is needed", b.rounds)
+	}
 	b.data = quantity.Value()
+	return b.measure(ctx, chosen)
+}
+
+func (b *bench) measure(ctx context.Context, chosen []string) error {
 	var table []line
 	for _, p := range parts() {
-		if !slices.Contains(strings.Split(*only, ","), p.name) {
+		if !slices.Contains(chosen, p.name) {
 			continue
 		}
 		lines, err := p.measure(ctx, b)

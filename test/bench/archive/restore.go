@@ -9,6 +9,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 const (
@@ -61,6 +63,11 @@ func restore(ctx context.Context, b *bench) ([]line, error) {
 	}
 	size := fmt.Sprintf("%.1f GiB", float64(b.data)/(1<<30))
 	etcdutl, ours := percentile(byHand, 50), percentile(archived, 50)
+	// Either side may have to wait until the disk has written what the other left in the page cache.
+	b.gate.Compare(gate.Figure{
+		Name:  fmt.Sprintf("restore of %s and %d changes, s", size, b.changes),
+		Value: ours.Seconds(), Baseline: etcdutl.Seconds(), Noise: etcdutl.Seconds(),
+	})
 	return []line{
 		{fmt.Sprintf("from the store to a data directory of %s with %d changes", size, b.changes),
 			fmt.Sprintf("%.1f s, %.1f times as long", ours.Seconds(), ours.Seconds()/etcdutl.Seconds()),

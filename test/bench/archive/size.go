@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"time"
+
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 const (
@@ -45,6 +47,9 @@ func size(ctx context.Context, b *bench) ([]line, error) {
 		stored += bytes
 	}
 	perDay := func(n float64) float64 { return n * day.Seconds() / sizeSeconds }
+	b.gate.Compare(gate.Figure{
+		Name: fmt.Sprintf("stored per day with an interval of %s, GB", b.interval), Value: perDay(float64(stored)) / 1e9,
+	})
 	return []line{{
 		fmt.Sprintf("stored a day at %d writes/s of %d bytes", sizeRate, written/(sizeRate*sizeSeconds)),
 		fmt.Sprintf("%.2f GB in %.0f requests", perDay(float64(stored))/1e9, perDay(float64(len(objects)))),

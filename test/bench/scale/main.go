@@ -13,23 +13,23 @@ package main
 
 import (
 	"context"
-	"errors"
 	"flag"
 	"fmt"
 	"os"
-	"os/signal"
 	"path/filepath"
 	"strconv"
 	"strings"
-	"syscall"
 	"time"
 
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 // bench is how to measure.
 type bench struct {
+	gate    *gate.Gate
 	program string
 	flags   []string
 	dir     string
@@ -40,18 +40,10 @@ type bench struct {
 	profile bool
 }
 
-func main() {
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := run(ctx, os.Args[1:])
-	stop()
-	if err != nil && !errors.Is(err, flag.ErrHelp) {
-		fmt.Fprintln(os.Stderr, "bench-scale:", err)
-		os.Exit(1)
-	}
-}
+func main() { gate.Main("bench-scale", run) }
 
-func run(ctx context.Context, args []string) error {
-	var b bench
+func run(ctx context.Context, g *gate.Gate, args []string) error {
+	b := bench{gate: g}
 	fs := flag.NewFlagSet("bench-scale", flag.ContinueOnError)
 	clusters := fs.String("clusters", "10,100,1000", "comma-separated numbers of clusters")
 	fs.StringVar(&b.program, "operator", "bin/quorate", "program of the operator")
@@ -62,8 +54,8 @@ func run(ctx context.Context, args []string) error {
 	fs.IntVar(&b.kills, "kills", 20, "how many members are killed, at most one of each second cluster")
 	fs.IntVar(&b.users, "users", 0, "measure this many EtcdUsers of one cluster next to a broken tenant instead")
 	fs.BoolVar(&b.profile, "profile", false, "store profiles of the operator's processor time and memory")
-	if err := fs.Parse(args); err != nil {
-		return fmt.Errorf("flags: %w", err)
+	if err := g.Parse(fs, args); err != nil {
+		return err
 	}
 	b.flags = strings.Fields(*flags)
 	if err := os.MkdirAll(b.dir, 0o750); err != nil {
@@ -93,5 +85,6 @@ func run(ctx context.Context, args []string) error {
 		fmt.Println()
 		printTable(os.Stdout, results)
 	}
+	b.judge(results)
 	return nil
 }

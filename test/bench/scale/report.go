@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 // result of one number of clusters.
@@ -33,6 +35,26 @@ func between(a, b reading) used {
 }
 
 func (u used) cores() float64 { return u.cpu.Seconds() / u.time.Seconds() }
+
+// judge gives the results to the gate. Only the last, by default the largest, is compared with its records.
+func (b *bench) judge(results []result) {
+	for _, r := range results {
+		b.gate.Limit(fmt.Sprintf("%d clusters: writes to Kubernetes at rest", r.clusters), r.resting.writes, 0)
+	}
+	r := results[len(results)-1]
+	name := fmt.Sprintf("%d clusters: ", r.clusters)
+	if b.tls {
+		name = fmt.Sprintf("%d clusters with TLS: ", r.clusters)
+	}
+	// Memory depends on when garbage was last collected, and the other figures on the CPU, with no baseline to tell.
+	b.gate.Compare(gate.Figure{Name: name + "memory at rest, MiB", Value: float64(r.memory >> 20), Goal: 256, Noise: 64})
+	b.gate.Compare(gate.Figure{Name: name + "CPU at rest, cores", Value: r.resting.cores(), Goal: 0.1, Noise: 0.07})
+	if len(r.noticedBeside) > 0 {
+		b.gate.Compare(gate.Figure{
+			Name: name + "exit noticed while a tenth is unresponsive, s", Value: median(r.noticedBeside).Seconds(), Noise: 1,
+		})
+	}
+}
 
 // printTable has a column for each number of clusters.
 func printTable(w io.Writer, results []result) {
@@ -72,6 +94,7 @@ func spread(d []time.Duration) string {
 	if len(d) == 0 {
 		return "-"
 	}
-	sorted := slices.Sorted(slices.Values(d))
-	return fmt.Sprintf("%.2f s, %.2f s", sorted[len(sorted)/2].Seconds(), sorted[len(sorted)-1].Seconds())
+	return fmt.Sprintf("%.2f s, %.2f s", median(d).Seconds(), slices.Max(d).Seconds())
 }
+
+func median(d []time.Duration) time.Duration { return slices.Sorted(slices.Values(d))[len(d)/2] }

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/test/bench/gate"
 )
 
 const (
@@ -59,7 +60,12 @@ func (m measurement) tenants(ctx context.Context) error {
 		took[side] += d
 		fmt.Fprintf(os.Stdout, "renewing %d users took %.1f s; broken tenant: %t\n", m.users, d.Seconds(), side == 1)
 	}
-	fmt.Fprintf(os.Stdout, "with the broken tenant / without: %.2f\n", took[1].Seconds()/took[0].Seconds())
+	with, without := took[1].Seconds()/2, took[0].Seconds()/2
+	// Rounds of the same kind differ by a factor of two or more, so this finds a stall and not a small slowdown.
+	m.gate.Compare(gate.Figure{
+		Name:  fmt.Sprintf("renewing %d users next to a broken tenant, s", m.users),
+		Value: with, Baseline: without, Noise: without,
+	})
 	return nil
 }
 

@@ -1,0 +1,116 @@
+package gate
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"text/tabwriter"
+)
+
+// tally sums up the figures.
+type tally struct {
+	goals, met, compared int
+	regressions          []string
+}
+
+// Finish prints the figures, the problems and then the verdict, and reports whether the run passed. An error of the
+// benchmark, such as a lost write, fails it even without -enforce.
+func (g *Gate) Finish(out io.Writer, err error) bool {
+	t := g.printFigures(out)
+	if err == nil && g.enforce && g.limits+len(g.figures) == 0 {
+		err = errors.New("the selected parts have nothing to enforce")
+	}
+	problems := slices.Concat(g.exceeded, t.regressions)
+	for _, problem := range problems {
+		fmt.Fprintln(out, "problem:", problem)
+	}
+	// -record without -enforce accepts a regression, but never an exceeded limit.
+	failed := err != nil || g.enforce && len(problems) > 0 || g.record && len(g.exceeded) > 0
+	if g.record && !failed {
+		err = g.save(out)
+	}
+	verdict := "PASS"
+	switch {
+	case err != nil:
+		fmt.Fprintln(out, "error:", err)
+		first, _, _ := strings.Cut(err.Error(), "\n")
+		fmt.Fprintf(out, "%s: FAIL: %s\n", g.benchmark, first)
+		return false
+	case failed:
+		verdict = "FAIL"
+	case len(problems) > 0:
+		verdict = "WOULD FAIL with -enforce"
+	}
+	fmt.Fprintf(out, "%s: %s: %d of %d limits exceeded, %d of %d figures regressed, %d not recorded; %d of %d goals met\n",
+		g.benchmark, verdict, len(g.exceeded), g.limits, len(t.regressions), t.compared, len(g.figures)-t.compared,
+		t.met, t.goals)
+	return !failed
+}
+
+func (g *Gate) printFigures(out io.Writer) tally {
+	var t tally
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	if len(g.figures) > 0 {
+		fmt.Fprintln(table, "\nfigure\tmeasured\tgoal\trecorded\tfails above\tresult")
+	}
+	for _, f := range g.figures {
+		r, recorded := g.records[key{g.benchmark, f.Name}]
+		comparison := "-\t-\tnot recorded"
+		if recorded {
+			comparison = t.compare(f, r)
+		}
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", f.Name, withRatio(f.Value, f.Baseline), t.goal(f), comparison)
+	}
+	_ = table.Flush() // the exit code has the verdict, too
+	return t
+}
+
+// goal counts the figure's goal, and returns its column.
+func (t *tally) goal(f Figure) string {
+	if f.Goal == 0 {
+		return "-"
+	}
+	t.goals++
+	goal := number(f.Goal)
+	if f.Baseline > 0 {
+		goal += "x"
+	}
+	if f.score() > f.Goal {
+		return goal + " missed"
+	}
+	t.met++
+	return goal + " met"
+}
+
+// compare counts the comparison with the record, and returns its columns.
+func (t *tally) compare(f Figure, r record) string {
+	t.compared++
+	result, limit, recorded := "ok", f.limit(r), withRatio(r.value, r.baseline)
+	if f.Value > limit {
+		result = "REGRESSED"
+		t.regressions = append(t.regressions,
+			fmt.Sprintf("%s: %s, recorded %s, limit %.3g", f.Name, withRatio(f.Value, f.Baseline), recorded, limit))
+	}
+	return fmt.Sprintf("%s\t%.3g\t%s", recorded, limit, result)
+}
+
+func withRatio(value, baseline float64) string {
+	if baseline == 0 {
+		return fmt.Sprintf("%.3g", value)
+	}
+	return fmt.Sprintf("%.3g (%.2fx)", value, value/baseline)
+}
+
+// save replaces the records of this run's figures, and keeps all others.
+func (g *Gate) save(out io.Writer) error {
+	for _, f := range g.figures {
+		g.records[key{g.benchmark, f.Name}] = record{f.Value, f.Baseline}
+	}
+	if err := g.records.write(g.path); err != nil {
+		return err
+	}
+	fmt.Fprintf(out, "recorded %d figures in %s\n", len(g.figures), g.path)
+	return nil
+}

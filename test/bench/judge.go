@@ -1,0 +1,74 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+
+	"github.com/quorate/quorate/test/bench/gate"
+)
+
+// The sources of noise, in seconds.
+const (
+	// kubeletNoise is one period of the kubelet to start or stop a container, and another to probe it.
+	kubeletNoise = 2
+	// joinNoise is etcd's timeout, which a new member avoids only by chance unless the operator restarts it.
+	joinNoise = 7
+	// outageNoise is the time for which the corruption checks of members that start together may wait for each other.
+	outageNoise = 15
+)
+
+// noise is how many seconds chance alone can add to an operation on the operator's side.
+func noise(operation, size string) float64 {
+	join := 0.0
+	if size == sizeLarge {
+		join = joinNoise
+	}
+	switch operation {
+	case allDeleted:
+		return outageNoise
+	case scaleUp:
+		return kubeletNoise + 2*join
+	case volumeLost, repairDone:
+		return kubeletNoise + join
+	case restartDone, upgradeDone:
+		return 2 * kubeletNoise // three members, which are rarely all unlucky
+	default:
+		return kubeletNoise
+	}
+}
+
+// judge gives the results to the gate. It returns the operations that failed, lost a write or cannot be compared.
+func (r *results) judge(g *gate.Gate) error {
+	var errs []error
+	for _, m := range r.Measurements {
+		name := r.title(m)
+		for _, failure := range m.Failures {
+			errs = append(errs, fmt.Errorf("%s: %s", name, failure))
+		}
+		switch {
+		case m.Ratio > 0:
+			g.Compare(gate.Figure{
+				Name: name + ", s", Value: m.Operator.Median, Baseline: m.Floor.Median, Goal: m.Target,
+				Noise: noise(m.Name, m.Size),
+			})
+		case len(m.Failures) == 0:
+			errs = append(errs, fmt.Errorf("%s: only one side was measured", name))
+		}
+	}
+	for _, w := range r.Writing {
+		if w.Limit != nil && w.Operator != nil {
+			g.Limit(r.title(w), w.Operator.Max, *w.Limit)
+		}
+	}
+	if r.Rest != nil {
+		g.Limit("writes to Kubernetes at rest", float64(len(r.Rest.Writes)), 0)
+	}
+	return errors.Join(errs...)
+}
+
+func (r *results) title(m measurement) string {
+	if !r.TLS {
+		return fmt.Sprintf("%s (%s, no TLS)", m.Name, m.Size)
+	}
+	return fmt.Sprintf("%s (%s)", m.Name, m.Size)
+}

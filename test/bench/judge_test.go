@@ -1,0 +1,145 @@
+package main
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/quorate/quorate/test/bench/gate"
+	"github.com/quorate/quorate/test/framework"
+)
+
+func parseFlags(args []string) (options, error) {
+	return parse(gate.New("bench"), append([]string{"-records", "recorded.csv"}, args...))
+}
+
+// enforced judges the results as -enforce does, but by the records in testdata, which -record does not change.
+func enforced(t *testing.T, r *results) (passed bool, output string) {
+	t.Helper()
+	g := gate.New("bench")
+	if _, err := parse(g, []string{"-enforce", "-records", "testdata/recorded.csv"}); err != nil {
+		t.Fatal(err)
+	}
+	var out strings.Builder
+	passed = g.Finish(&out, r.judge(g))
+	return passed, strings.Join(strings.Fields(out.String()), " ")
+}
+
+func TestJudge_Times(t *testing.T) {
+	for name, tc := range map[string]struct {
+		operation, size    string
+		baseline, operator []float64
+		passes             bool
+	}{
+		"a missed goal":                         {scaleDown, sizeSmall, []float64{1.8}, []float64{2.4}, true},
+		"the kubelet is late":                   {scaleDown, sizeSmall, []float64{1.2}, []float64{4.4}, true},
+		"a removal waits 5 s":                   {scaleDown, sizeSmall, []float64{1.8}, []float64{7.4}, false},
+		"the corruption checks wait":            {allDeleted, sizeSmall, []float64{3}, []float64{18}, true},
+		"a start after an outage takes 30 s":    {allDeleted, sizeSmall, []float64{10}, []float64{30}, false},
+		"the baseline avoids etcd's timeout":    {volumeLost, sizeSmall, []float64{3.3}, []float64{5.8}, true},
+		"the operator no longer avoids it":      {volumeLost, sizeSmall, []float64{10.3}, []float64{11.8}, false},
+		"a large database waits once more":      {volumeLost, sizeLarge, []float64{4.2}, []float64{18.7}, true},
+		"one slow run of three":                 {restartDone, sizeSmall, []float64{10, 10, 11}, []float64{10, 40, 11}, true},
+		"two slow runs of three":                {restartDone, sizeSmall, []float64{10, 10, 11}, []float64{20, 20, 11}, false},
+		"both sides are slow on a busy machine": {restartDone, sizeSmall, []float64{21}, []float64{23}, true},
+	} {
+		r, _ := compared(t, runs(true, tc.operation, tc.size, tc.baseline...), runs(false, tc.operation, tc.size, tc.operator...))
+		if passed, output := enforced(t, r); passed != tc.passes || !strings.Contains(output, " 0 not recorded") {
+			t.Errorf("%s: passed is %t: %s", name, passed, output)
+		}
+	}
+}
+
+func TestJudge_Goals(t *testing.T) {
+	for _, name := range operationNames() {
+		for size, goal := range map[string]float64{sizeSmall: 0.6, sizeLarge: 1} {
+			if name != scaleUp && name != volumeLost {
+				goal = 1.1
+			}
+			for took, want := range map[float64]string{goal: "1 of 1 goals met", goal + 0.01: "0 of 1 goals met"} {
+				r, _ := compared(t, runs(true, name, size, 1), runs(false, name, size, took))
+				if passed, output := enforced(t, r); !passed || !strings.HasSuffix(output, want) {
+					t.Errorf("%s (%s) at %g times the baseline: want a pass with %s: %s", name, size, took, want, output)
+				}
+			}
+		}
+	}
+}
+
+func TestJudge_Writes(t *testing.T) {
+	wrote := func(hand bool, name string, failed, gap float64) []sample {
+		l := runs(hand, name, sizeSmall, 1)
+		l[0].writing = map[string]float64{name + writesFailed: failed, name + longestGap: gap}
+		return l
+	}
+	for _, tc := range []struct {
+		name        string
+		failed, gap float64
+		passes      bool
+		row         string
+	}{
+		{upgradeDone, 0, 0.9, true, "3 / 0 9.00 / 0.90"},
+		{upgradeDone, 0, 1.2, false, "3 / 0 9.00 / 1.20"},
+		{scaleDown, 1, 0.1, false, "3 / 1 9.00 / 0.10"},
+		{allDeleted, 0, 8, true, "3 / 0 9.00 / 8.00"},
+		{allDeleted, 1, 8, false, "3 / 1 9.00 / 8.00"},
+	} {
+		// The baseline has no limits, and good runs do not make up for a bad one.
+		r, table := compared(t, wrote(true, tc.name, 3, 9), wrote(false, tc.name, tc.failed, tc.gap),
+			wrote(false, tc.name, 0, 0), wrote(false, tc.name, 0, 0))
+		if passed, output := enforced(t, r); passed != tc.passes || !strings.Contains(table, tc.row) {
+			t.Errorf("%+v: passed is %t:\n%s\n%s", tc, passed, table, output)
+		}
+	}
+}
+
+func TestJudge_LostWriteKeepsTheOtherResults(t *testing.T) {
+	lost := runs(false, volumeLost, sizeSmall, 0.1)
+	lost[0].failure = framework.ErrLost
+	r, _ := compared(t, runs(true, volumeLost, sizeSmall, 1), lost,
+		[]sample{{operation: allDeleted, size: sizeSmall, hand: true, failure: errNotYet}},
+		runs(true, scaleDown, sizeSmall, 1), runs(false, scaleDown, sizeSmall, 1))
+	passed, output := enforced(t, r)
+	for _, want := range []string{
+		"scale 5 -> 3 (small), s 1 (1.00x)", "all Pods deleted (small): baseline: not yet",
+		"bench: FAIL: volume lost (small): operator: lost",
+	} {
+		if passed || !strings.Contains(output, want) {
+			t.Errorf("passed is %t, want a failure with %q: %s", passed, want, output)
+		}
+	}
+}
+
+func TestJudge_OneSideAlone(t *testing.T) {
+	r, _ := compared(t, runs(false, scaleUp, sizeSmall, 1))
+	if passed, output := enforced(t, r); passed {
+		t.Errorf("passed without a baseline: %s", output)
+	}
+}
+
+func TestJudge_WritesAtRest(t *testing.T) {
+	for _, writes := range [][]string{nil, {"patch pods"}} {
+		if passed, output := enforced(t, &results{Rest: &rest{Writes: writes}}); passed != (writes == nil) {
+			t.Errorf("with the writes %q, passed is %t: %s", writes, passed, output)
+		}
+	}
+}
+
+// An operation that is renamed would lose its record, and could no longer regress.
+func TestJudge_UsesEveryRecord(t *testing.T) {
+	content, err := os.ReadFile("recorded.csv")
+	if err != nil {
+		t.Fatal(err)
+	}
+	records := regexp.MustCompile(`(?m)^bench,"(.+) \(`).FindAllStringSubmatch(string(content), -1)
+	if len(records) == 0 {
+		t.Error("no operation is recorded")
+	}
+	for _, record := range records {
+		if !slices.Contains(operationNames(), record[1]) {
+			t.Errorf("%q is recorded, but is no operation", record[1])
+		}
+	}
+}
