@@ -34,8 +34,10 @@ func (g *Gate) Finish(out io.Writer, err error) bool {
 	verdict := "PASS"
 	switch {
 	case err != nil:
-		fmt.Fprintln(out, "error:", err)
-		first, _, _ := strings.Cut(err.Error(), "\n")
+		first, _, more := strings.Cut(err.Error(), "\n")
+		if more {
+			fmt.Fprintln(out, "error:", err)
+		}
 		fmt.Fprintf(out, "%s: FAIL: %s\n", g.benchmark, first)
 		return false
 	case failed:
