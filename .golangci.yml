@@ -4,7 +4,8 @@ version: "2"
 run:
   timeout: 15m
   tests: true
-  build-tags: [e2e]
+  # make lint fails if a file needs a tag that is not here (hack/lint).
+  build-tags: [e2e, integration, azure, traefik, kubeadm]
   modules-download-mode: readonly
 
 linters:

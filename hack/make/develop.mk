@@ -41,14 +41,9 @@ verify: $(KUSTOMIZE) ## Check that generated files are current, manifests render
 	@echo "generated files are current, manifests render, dependencies are explained"
 
 .PHONY: lint
-lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Run golangci-lint with the Kubernetes API linter, and check the workflows
+lint: $(GOLANGCI_LINT) $(ACTIONLINT) ## Check the workflows, run golangci-lint on all modules, and compile every build tag
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yaml
-	$(GOLANGCI_LINT) run ./...
-	@# golangci-lint runs vet on everything but the integration tests.
-	go vet -tags=integration ./...
-	cd hack/kube && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
-	cd test/chaos && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
-	cd test/flux && $(GOLANGCI_LINT) run --config $(CURDIR)/.golangci.yml ./...
+	go run ./hack/lint $(GOLANGCI_LINT)
 
 .PHONY: govulncheck
 govulncheck: $(GOVULNCHECK) ## Check the released programs for known vulnerabilities (downloads Go's vulnerability database)
