@@ -1,18 +1,31 @@
-# The same as on any machine: .ci/run.
+# The checks of every change, which a release must pass too. You can run each command locally.
 name: Changes
 on:
   push:
     branches: [main]
   pull_request:
+  workflow_call:
 permissions:
   contents: read
 jobs:
+  quick:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: ./.github/actions/run
+        with:
+          command: make --keep-going lint verify unit
+          root: false
+          save-cache: true
+          artifact: quick
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-go@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: ./.github/actions/run
         with:
-          go-version-file: hack/tools/helm/go.mod # it asks for the newest Go of all modules
-      - run: sudo env "PATH=$PATH" .ci/run
+          command: .ci/run
+          save-cache: true
+          artifact: test

@@ -17,27 +17,57 @@ jobs:
           - make race RACE=all
           - make govulncheck
           - make sim
+          - make sim-search FOR=2h
           - make conformance
-          - make e2e-full PART=1/3
-          - make e2e-full PART=2/3
-          - make e2e-full PART=3/3
-          - make test BINARIES=source
+          - make test-full BINARIES=source
+          - make browser
+          - make demo
+          - make kube-build KUBERNETES=1.34 BINARIES=source
           - make e2e KUBERNETES=1.34
           - make e2e KUBERNETES=1.31
+          - make --keep-going e2e-kubeadm e2e-traefik
           - make chaos FOR=4h
           - make chaos-unhealed
           - make chaos-compare
           - make bench ARGS=-enforce
+          - make bench-archive ARGS=-enforce
+          - make bench-adopt ARGS=-enforce
+          - make --keep-going bench-scale bench-users ARGS=-enforce
     steps:
-      - uses: actions/checkout@v7
-      - uses: actions/setup-go@v7
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: ./.github/actions/run
         with:
-          go-version-file: hack/tools/helm/go.mod # it asks for the newest Go of all modules
-      - if: contains(matrix.command, 'KUBERNETES=')
-        uses: mamba-org/setup-micromamba@v2 # older versions of Kubernetes come from conda-forge
-      - run: sudo env "PATH=$PATH" ${{ matrix.command }}
-      - if: always() && startsWith(matrix.command, 'make chaos')
-        uses: actions/upload-artifact@v4
+          command: ${{ matrix.command }}
+          micromamba: true
+          artifact: test-${{ strategy.job-index }}
+  e2e:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 150
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [1, 2, 3]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: ./.github/actions/run
         with:
-          name: chaos-${{ strategy.job-index }}
-          path: bin/chaos
+          command: make e2e-full PART=${{ matrix.part }}/3
+          artifact: e2e-${{ matrix.part }}
+  # A permission is unused only if no part used it. This job also runs after a failed part, so it is never skipped.
+  permissions:
+    needs: e2e
+    if: ${{ !cancelled() }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: e2e-*
+          merge-multiple: true
+          path: bin
+      - uses: ./.github/actions/run
+        with:
+          command: make e2e-permissions
+          root: false
+          artifact: permissions

@@ -1,0 +1,128 @@
+// Package workflows checks what actionlint cannot: that GitHub's workflows agree with the Makefile and with each other.
+package workflows
+
+import (
+	"io/fs"
+	"maps"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"sigs.k8s.io/yaml"
+)
+
+const top = "../.."
+
+var (
+	comment  = regexp.MustCompile(`(?m)(^|\s)#.*`)
+	makeCall = regexp.MustCompile(`\bmake((?: +[\w-]\S*)+)`)
+	word     = regexp.MustCompile(`^[a-z][a-z0-9-]*$`)
+	helpLine = regexp.MustCompile(`(?m)^  ([a-z][a-z0-9-]*) `)
+)
+
+func read(t *testing.T, file string) string {
+	t.Helper()
+	content, err := os.ReadFile(filepath.Join(top, file))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(content)
+}
+
+// targets are those that make help lists.
+func targets(t *testing.T) []string {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), "make", "help")
+	command.Dir, command.Env = top, append(os.Environ(), "MAKEFLAGS=")
+	output, err := command.CombinedOutput()
+	if err != nil {
+		t.Fatalf("make help: %v\n%s", err, output)
+	}
+	var names []string
+	for _, line := range helpLine.FindAllStringSubmatch(string(output), -1) {
+		names = append(names, line[1])
+	}
+	return names
+}
+
+// called maps each target that CI runs to a file that names it.
+func called(t *testing.T) map[string]string {
+	t.Helper()
+	files, err := fs.Glob(os.DirFS(top), ".github/workflows/*.yaml")
+	if err != nil || len(files) == 0 {
+		t.Fatalf("found no workflows: %v", err)
+	}
+	found := map[string]string{}
+	for _, file := range append(files, ".ci/run") {
+		for _, call := range makeCall.FindAllStringSubmatch(comment.ReplaceAllString(read(t, file), ""), -1) {
+			for _, arg := range strings.Fields(call[1]) {
+				if word.MatchString(arg) {
+					found[arg] = file
+				}
+			}
+		}
+	}
+	return found
+}
+
+func TestWorkflows_TargetsExist(t *testing.T) {
+	existing := targets(t)
+	for target, file := range called(t) {
+		if !slices.Contains(existing, target) {
+			t.Errorf("%s runs make %s, which make help does not list", file, target)
+		}
+	}
+}
+
+func TestWorkflows_RunEveryCheck(t *testing.T) {
+	check := regexp.MustCompile(`^(bench|browser|chaos|conformance|e2e|govulncheck|lint|race|sim|test|unit|verify)(-|$)`)
+	partOf := map[string]string{"chaos-move": "chaos", "e2e-flux": "e2e-full", "test-azure": "e2e-full"}
+	run := called(t)
+	for _, target := range targets(t) {
+		if check.MatchString(target) && run[target] == "" && run[partOf[target]] == "" {
+			t.Errorf("no workflow runs make %s: add it to .github/workflows/night.yaml", target)
+		}
+	}
+}
+
+type job struct {
+	Uses        string            `json:"uses"`
+	Needs       string            `json:"needs"`
+	If          string            `json:"if"`
+	Permissions map[string]string `json:"permissions"`
+	Steps       []struct {
+		Uses string `json:"uses"`
+	} `json:"steps"`
+}
+
+func TestPublish_NeedsGreenTests(t *testing.T) {
+	var workflow struct {
+		Permissions map[string]string `json:"permissions"`
+		Jobs        map[string]job    `json:"jobs"`
+	}
+	if err := yaml.Unmarshal([]byte(read(t, ".github/workflows/publish.yaml")), &workflow); err != nil {
+		t.Fatal(err)
+	}
+	if !maps.Equal(workflow.Permissions, map[string]string{"contents": "read"}) {
+		t.Errorf("all jobs have the permissions %v, want only read access", workflow.Permissions)
+	}
+	if len(workflow.Jobs["publish"].Permissions) == 0 {
+		t.Fatal("there is no job publish with permissions of its own")
+	}
+	pinned := regexp.MustCompile(`@[0-9a-f]{40}$`)
+	for name, j := range workflow.Jobs {
+		// A condition such as always() would run the job after failed tests.
+		if len(j.Permissions) > 0 && (workflow.Jobs[j.Needs].Uses != "./.github/workflows/changes.yaml" || j.If != "") {
+			t.Errorf("job %s can publish, so it must need the job that calls changes.yaml, without a condition", name)
+		}
+		for _, step := range j.Steps {
+			if step.Uses != "" && !pinned.MatchString(step.Uses) {
+				t.Errorf("job %s uses %s, which is not pinned to a commit", name, step.Uses)
+			}
+		}
+	}
+}
