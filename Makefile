@@ -60,5 +60,5 @@ help: ## Show this help
 		/^## [A-Z_]+: / {printf "  %-18s %s\n", substr($$2, 1, length($$2) - 1), substr($$0, length($$2) + 5)}' $(MAKEFILE_LIST)
 
 # tools.mk comes first: the other files name its tools as prerequisites.
-include $(addprefix hack/make/,tools.mk develop.mk test.mk chaos.mk bench.mk kube.mk deploy.mk)
+include $(addprefix hack/make/,tools.mk develop.mk test.mk sim.mk chaos.mk bench.mk kube.mk deploy.mk site.mk)
 include hack/dist/address.mk hack/dist/dist.mk

@@ -1,0 +1,115 @@
+"""MkDocs hooks that build the website from pages that are written for GitHub.
+
+A warning fails the build, because mkdocs.yaml sets strict.
+"""
+
+import logging
+import os
+import posixpath
+import re
+import textwrap
+from pathlib import Path
+
+from markdown import markdown
+from markdown.extensions import Extension
+from markdown.extensions.toc import TocExtension
+from markdown.treeprocessors import Treeprocessor
+from mkdocs.structure.files import File, InclusionLevel
+
+log = logging.getLogger("mkdocs.hooks")
+
+INDEX = "README.md"
+TROUBLESHOOTING = "troubleshoot.md"
+MERMAID = "assets/mermaid.min.js"
+# The most lines of a page that only points a released URL to its new place.
+STUB_LINES = 10
+
+PAGE_LINK = re.compile(r"\]\(([\w/-]+\.md)[#)]")
+LISTED_CODE = re.compile(r"(?ms)^( {2,3})```.*?^\1```$")
+FIELD = re.compile(r"<code>[\w.\[\]]{25,}</code>")
+EXTERNAL_RESOURCE = re.compile(
+    r'<(?:\w+ [^>]*\bsrc|link (?![^>]*rel="canonical")[^>]*\bhref)=["\']?((?:https?:)?//[^"\' >]+)'
+)
+
+
+def on_config(config):
+    config.nav = navigation(Path(config.docs_dir))
+    config.markdown_extensions.append(RepositoryLinks(config))
+
+
+def navigation(docs):
+    """Returns a section for the runbooks, and one for each row of the index's table. A page's first link counts."""
+    rows = re.findall(r"(?m)^\| (.+?) \|(.*)", (docs / INDEX).read_text())
+    runbooks = [p for p in PAGE_LINK.findall((docs / TROUBLESHOOTING).read_text()) if p.startswith("runbooks/")]
+    sections = [("Troubleshoot", [TROUBLESHOOTING, *runbooks])]
+    sections += [(title, PAGE_LINK.findall(cell)) for title, cell in rows]
+    nav, seen = [{"Overview": INDEX}], {INDEX}
+    for title, pages in sections:
+        if unseen := [page for page in dict.fromkeys(pages) if page not in seen]:
+            nav.append({title: unseen})
+            seen.update(unseen)
+    return nav
+
+
+def on_files(files, config):
+    """Lets stubs stay out of the navigation, and adds Mermaid."""
+    links = Path(config.docs_dir, "testdata", "released-links.txt").read_text().split()
+    released = {link.partition("#")[0].removeprefix("docs/") for link in links}
+    for file in files.documentation_pages():
+        text = file.content_string
+        if len(text.splitlines()) <= STUB_LINES and (file.src_uri in released or "has moved to" in text):
+            file.inclusion = InclusionLevel.NOT_IN_NAV
+    files.append(File.generated(config, MERMAID, abs_src_path=os.environ["MERMAID"]))
+
+
+def on_page_markdown(text, page, config, **_):
+    config.extra["page"] = page.file.src_uri  # for RepositoryLinks
+    if page.file.inclusion == InclusionLevel.NOT_IN_NAV:
+        page.meta["search"] = {"exclude": True}
+    if "\n## " not in text:
+        page.meta["hide"] = ["toc"]
+    # A code block in a list needs four spaces here, but only the width of the list's marker on GitHub.
+    return LISTED_CODE.sub(lambda block: textwrap.indent(textwrap.dedent(block[0]), "    "), text)
+
+
+def on_page_content(html, page, files, **_):
+    """Lets long field names wrap at their dots, and loads Mermaid, which is large, only where it is needed."""
+    html = FIELD.sub(lambda field: field[0].replace(".", ".<wbr>"), html)
+    if 'class="mermaid"' in html:
+        return f'{html}<script src="{files.get_file_from_path(MERMAID).url_relative_to(page.file)}"></script>'
+    return html
+
+
+def on_post_page(html, page, **_):
+    for url in EXTERNAL_RESOURCE.findall(html):
+        log.warning("%s loads %s from another host: add the file to docs/images", page.file.src_uri, url)
+
+
+class RepositoryLinks(Extension, Treeprocessor):
+    """Checks the links that leave docs/, and points them to the repository."""
+
+    def __init__(self, config):
+        super().__init__()
+        self.site = config
+
+    def extendMarkdown(self, md):
+        md.treeprocessors.register(self, "repository_links", 1)  # just before MkDocs checks the other links
+
+    def run(self, root):
+        for link in root.iterfind(".//a[@href]"):
+            href = link.get("href")
+            target = posixpath.normpath(posixpath.join(posixpath.dirname(self.site.extra["page"]), href))
+            if target.startswith("../"):
+                link.set("href", self.repository_url(target.removeprefix("../")))
+
+    def repository_url(self, target):
+        name, _, anchor = target.partition("#")
+        path = Path(self.site.docs_dir).parent / name
+        if not path.exists():
+            log.warning("%s links to %s, which is not in the repository", self.site.extra["page"], name)
+        elif anchor and path.suffix == ".md" and f'id="{anchor}"' not in self.render(path):
+            log.warning("%s links to %s, which has no anchor #%s", self.site.extra["page"], name, anchor)
+        return f"{self.site.repo_url}/{'tree' if path.is_dir() else 'blob'}/main/{target}"
+
+    def render(self, path):
+        return markdown(path.read_text(), extensions=["fenced_code", TocExtension(**self.site.mdx_configs["toc"])])

@@ -1,0 +1,72 @@
+"""Builds a small manual with the website's real configuration: make site-test."""
+
+import logging
+import os
+import re
+import tempfile
+import unittest
+from pathlib import Path
+
+from mkdocs.commands.build import build
+from mkdocs.config import load_config
+from mkdocs.exceptions import Abort
+
+REPOSITORY = {
+    "hack/README.md": "# Tools\n\n## Versions: `a` and b\n",
+    "docs/README.md": "# Manual\n\n| Task | Pages |\n| --- | --- |\n| Operate | [Back up](operate/backup.md#storage) |\n",
+    "docs/troubleshoot.md": "# Troubleshooting\n\n[Slow](runbooks/slow.md)\n",
+    "docs/runbooks/slow.md": "# etcd is slow\n",
+    "docs/operate/backup.md": '# Back up\n\n## Storage\n\n<a id="released"></a>\n\n',
+    "docs/operate/old.md": "# A stub\n\nSee [Back up](backup.md#released).\n",
+    "docs/testdata/released-links.txt": "docs/operate/old.md\n",
+}
+BACKUP = "docs/operate/backup.md"
+
+
+class SiteTest(unittest.TestCase):
+    def build(self, name=BACKUP, addition=""):
+        """Appends to a file of the repository, builds the website, and returns its directory."""
+        root = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        for file, text in {**REPOSITORY, name: REPOSITORY.get(name, "") + addition}.items():
+            (root / file).parent.mkdir(parents=True, exist_ok=True)
+            (root / file).write_text(text)
+        config = str(Path(__file__).with_name("mkdocs.yaml"))
+        build(load_config(config, docs_dir=str(root / "docs"), site_dir=str(root / "site")))
+        return root / "site"
+
+    def test_navigation_comes_from_the_index_and_leaves_out_stubs(self):
+        site = self.build()
+        entries = re.findall(r'href="([^"#]+)" class="md-nav__link', (site / "index.html").read_text())
+        self.assertEqual(entries, [".", "troubleshoot/", "runbooks/slow/", "operate/backup/"])
+        self.assertTrue((site / "operate/old/index.html").exists())
+        search = (site / "search/search_index.json").read_text()
+        self.assertIn("etcd is slow", search)
+        self.assertNotIn("A stub", search)
+
+    def test_links_out_of_docs_lead_to_the_repository(self):
+        site = self.build(addition="[a](../../hack/README.md#versions-a-and-b), [b](../../hack)")
+        page = (site / "operate/backup/index.html").read_text()
+        self.assertIn(f'href="{os.environ["SOURCE"]}/blob/main/hack/README.md#versions-a-and-b"', page)
+        self.assertIn(f'href="{os.environ["SOURCE"]}/tree/main/hack"', page)
+
+    def test_a_code_block_does_not_end_a_list(self):
+        site = self.build(addition="1. First\n\n   ```sh\n   date\n   ```\n\n2. Second\n")
+        self.assertEqual((site / "operate/backup/index.html").read_text().count("<ol>"), 1)
+
+    def test_mistakes_fail_the_build(self):
+        for name, addition, warning in [
+            (BACKUP, "[a](missing.md)", "missing.md"),
+            (BACKUP, "[a](#missing)", "#missing"),
+            (BACKUP, "[a](../troubleshoot.md#missing)", "#missing"),
+            (BACKUP, "![a](../images/missing.svg)", "missing.svg"),
+            (BACKUP, "[a](../../hack/missing.go)", "not in the repository"),
+            (BACKUP, "[a](../../hack/README.md#missing)", "no anchor #missing"),
+            (BACKUP, "![a](https://example.com/badge.svg)", "another host"),
+            ("docs/operate/unlisted.md", "# Unlisted\n", "unlisted.md"),
+            ("docs/runbooks/unlisted.md", "# Unlisted\n", "unlisted.md"),
+            ("docs/operate/old.md", "No longer a stub.\n" * 10, "old.md"),
+        ]:
+            with self.subTest(name=name, addition=addition), self.assertLogs("mkdocs", logging.WARNING) as logs:
+                with self.assertRaises(Abort):
+                    self.build(name, addition)
+                self.assertIn(warning, "\n".join(logs.output))
