@@ -1,5 +1,5 @@
 # Three members, each on a volume of the default StorageClass.
-# For a cluster that restores itself after a disaster, see etcdcluster_with_backup.yaml.
+# For production, start from etcdcluster_production.yaml.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:

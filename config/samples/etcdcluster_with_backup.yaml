@@ -1,5 +1,6 @@
 # A cluster, its continuous backup and a user. Apply them in any order: the cluster starts empty on the first day, and
-# restores the latest backup after its namespace or Kubernetes cluster is lost. See docs/operate/disaster.md.
+# restores the latest backup after its namespace or Kubernetes cluster is lost.
+# See docs/operate/restore.md#restore-automatically-from-git.
 # The Secret s3 has the keys AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, and must come from outside the cluster too.
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
@@ -7,6 +8,7 @@ metadata:
   name: shop
 spec:
   replicas: 3
+  version: 3.6.17 # pinned, because an older etcd may not read the backup
   restore:
     from:
       archiveName: shop

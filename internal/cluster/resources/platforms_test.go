@@ -127,7 +127,7 @@ func TestTheOperatorLeavesAFailedNodeSoon(t *testing.T) {
 }
 
 // Nodes on bare metal have no zones, and Pods that must be spread over them would wait for ever.
-func TestTheSampleForProductionNeedsNoZones(t *testing.T) {
+func TestFullSample_NeedsNoZones(t *testing.T) {
 	var c v1alpha1.EtcdCluster
 	manifest(t, "samples/etcdcluster_full.yaml", &c)
 	constraints := c.Spec.PodTemplate.Spec.TopologySpreadConstraints

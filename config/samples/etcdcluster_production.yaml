@@ -1,0 +1,99 @@
+# A cluster, its backup and one application's user, as docs/operate/production.md recommends. Change the lines marked
+# EDIT. The cluster starts once these two Secrets exist. Keep copies of both outside this Kubernetes cluster:
+#   kubectl -n shop create secret generic s3 --from-literal=AWS_ACCESS_KEY_ID=... --from-literal=AWS_SECRET_ACCESS_KEY=...
+#   age-keygen -o identity && kubectl -n shop create secret generic backup-key --from-file=identity
+apiVersion: v1
+kind: Namespace
+metadata:
+  name: shop # EDIT, here and below. It is part of the backups' path, so never change it later
+  labels:
+    pod-security.kubernetes.io/enforce: restricted
+  annotations: # deleting the namespace would delete the volumes, despite deletionProtection
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
+---
+apiVersion: scheduling.k8s.io/v1
+kind: PriorityClass
+metadata:
+  name: quorate-members
+value: 1000000 # higher than the priority of your applications
+description: Members of etcd clusters, which are evicted and preempted after the applications that need them.
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdCluster
+metadata:
+  name: production
+  namespace: shop
+spec:
+  replicas: 3
+  version: 3.6.17 # pinned, because an older etcd may not read the backup
+  deletionProtection: true
+  storage:
+    storageClassName: fast-ssd # EDIT: an SSD class with allowVolumeExpansion and WaitForFirstConsumer
+    size: 5Gi # for a database of up to 2Gi
+    maxSize: 10Gi # volumes grow automatically, for a database of up to 4Gi
+    reclaimPolicy: Retain
+  etcd:
+    autoCompaction: # remove this if a kube-apiserver uses the cluster
+      mode: Periodic
+      retention: 1h
+  podTemplate:
+    spec:
+      priorityClassName: quorate-members
+      resources:
+        requests:
+          cpu: "2"
+          memory: 8Gi # twice the largest database
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone # without three zones, use kubernetes.io/hostname
+          minDomains: 3
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+  restore: # start empty on the first day, and restore the latest backup after a disaster
+    from:
+      archiveName: production
+    ifEmpty: Start
+  access:
+    authentication: Enabled
+    users:
+      - namespaces: [shop]
+        prefixes: [/checkout/] # EDIT, here and in the EtcdUser: your application's keys
+  networkPolicy:
+    clients:
+      - podSelector:
+          matchLabels:
+            app: checkout # EDIT: your application's Pods
+    monitoring:
+      - namespaceSelector:
+          matchLabels:
+            kubernetes.io/metadata.name: monitoring # EDIT: the namespace of Prometheus
+---
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdArchive
+metadata:
+  name: production
+  namespace: shop
+spec:
+  clusterName: production
+  destination:
+    s3: # or gcs, or azure
+      bucket: backups # EDIT
+      prefix: etcd
+      region: eu-central-1 # EDIT
+      credentialsSecret:
+        name: s3
+  encryption: # it cannot be added later
+    identitySecret:
+      name: backup-key
+---
+# The application mounts the Secret checkout-etcd, and connects to https://production-client:2379.
+apiVersion: quorate.dev/v1alpha1
+kind: EtcdUser
+metadata:
+  name: checkout
+  namespace: shop
+spec:
+  clusterName: production
+  permissions:
+    - prefix: /checkout/
+      access: ReadWrite

@@ -1,0 +1,204 @@
+package manual
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	schedulingv1 "k8s.io/api/scheduling/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/utils/ptr"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/docs"
+	"github.com/quorate/quorate/internal/cluster/resources"
+)
+
+const productionSample = "../../config/samples/etcdcluster_production.yaml"
+
+// sample is the production manifest.
+type sample struct {
+	namespace corev1.Namespace
+	priority  schedulingv1.PriorityClass
+	cluster   v1alpha1.EtcdCluster
+	archive   v1alpha1.EtcdArchive
+	user      v1alpha1.EtcdUser
+	// objects are all of these, untyped.
+	objects []map[string]any
+}
+
+func (s *sample) spec() *v1alpha1.EtcdClusterSpec { return &s.cluster.Spec }
+func (s *sample) pod() *v1alpha1.PodSpec          { return s.cluster.Spec.PodTemplate.Spec }
+
+// checks has an entry for each line of the checklist: whether a sample meets it, and an edit that violates it.
+var checks = map[string]struct {
+	met     func(*sample) bool
+	violate func(*sample)
+}{
+	"Members": {
+		func(s *sample) bool { return slices.Contains([]int32{3, 5}, *s.spec().Replicas) },
+		func(s *sample) { *s.spec().Replicas = 1 },
+	},
+	"Availability zones": {
+		func(s *sample) bool {
+			return slices.ContainsFunc(s.pod().TopologySpreadConstraints, func(c corev1.TopologySpreadConstraint) bool {
+				return c.TopologyKey == corev1.LabelTopologyZone && c.WhenUnsatisfiable == corev1.DoNotSchedule &&
+					c.MaxSkew == 1 && ptr.Deref(c.MinDomains, 0) >= 3
+			})
+		},
+		func(s *sample) { s.pod().TopologySpreadConstraints[0].WhenUnsatisfiable = corev1.ScheduleAnyway },
+	},
+	"StorageClass": {
+		func(s *sample) bool {
+			return ptr.Deref(s.spec().Storage.StorageClassName, "") != "" && s.spec().Storage.Ephemeral == nil
+		},
+		func(s *sample) { s.spec().Storage.StorageClassName = nil },
+	},
+	"Disk size": {
+		func(s *sample) bool {
+			size := s.spec().Storage.Size.Value()
+			return size >= 2<<30 && s.spec().Storage.MaxSize.Value() > size && s.spec().Etcd.QuotaBackendBytes == nil
+		},
+		func(s *sample) { s.spec().Etcd.QuotaBackendBytes = new(resource.MustParse("2Gi")) },
+	},
+	"CPU": {
+		func(s *sample) bool {
+			return s.pod().Resources.Requests.Cpu().MilliValue() >= 2000 && s.pod().Resources.Limits.Cpu().IsZero()
+		},
+		func(s *sample) { s.pod().Resources.Limits = s.pod().Resources.Requests },
+	},
+	"Memory": {
+		func(s *sample) bool {
+			largest := resources.QuotaBackendBytes(&s.cluster, s.spec().Storage.MaxSize.Value())
+			return s.pod().Resources.Requests.Memory().Value() >= 2*largest &&
+				*s.pod().PriorityClassName == s.priority.Name && s.priority.Value > 0
+		},
+		func(s *sample) { s.spec().Storage.MaxSize.Add(resource.MustParse("1Gi")) },
+	},
+	"Compaction": {
+		func(s *sample) bool { return s.spec().Etcd.AutoCompaction != nil },
+		func(s *sample) { s.spec().Etcd.AutoCompaction = nil },
+	},
+	"Backups": {
+		func(s *sample) bool {
+			a := s.archive.Spec
+			return a.ClusterName == s.cluster.Name && a.Destination.Volume == nil && a.Encryption != nil
+		},
+		func(s *sample) { s.archive.Spec.ClusterName = "another" },
+	},
+	"Disaster recovery": {
+		func(s *sample) bool { return ptr.Deref(s.spec().Restore.From.ArchiveName, "") == s.archive.Name },
+		func(s *sample) { s.archive.Name = "another" },
+	},
+	"Clients": {
+		func(s *sample) bool {
+			u := s.user.Spec
+			return u.ClusterName == s.cluster.Name && len(u.Permissions) > 0 && len(s.spec().NetworkPolicy.Clients) > 0
+		},
+		func(s *sample) { s.user.Spec.Permissions = nil },
+	},
+	"Alerts": {
+		func(s *sample) bool { return len(s.spec().NetworkPolicy.Monitoring) > 0 },
+		func(s *sample) { s.spec().NetworkPolicy.Monitoring = nil },
+	},
+	"Deletion": {
+		func(s *sample) bool {
+			return s.namespace.Name == s.cluster.Namespace &&
+				s.namespace.Annotations["kustomize.toolkit.fluxcd.io/prune"] == "disabled" &&
+				s.namespace.Annotations["argocd.argoproj.io/sync-options"] == "Prune=false,Delete=false"
+		},
+		func(s *sample) { s.namespace.Annotations = nil },
+	},
+}
+
+// setting matches a field of a spec in the checklist, with its value if the checklist gives one.
+var setting = regexp.MustCompile("`([\\w.]+)(?:: ([^`]+))?`")
+
+func TestProductionSample_MeetsTheChecklist(t *testing.T) {
+	t.Parallel()
+	lines := checklist(t)
+	if diff := cmp.Diff(slices.Sorted(maps.Keys(lines)), slices.Sorted(maps.Keys(checks))); diff != "" {
+		t.Fatalf("each line of production.md needs a check (-lines, +checks):\n%s", diff)
+	}
+	for name, check := range checks {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			s := readSample(t)
+			for _, found := range setting.FindAllStringSubmatch(lines[name], -1) {
+				if !s.sets(found[1], found[2]) {
+					t.Fatalf("the sample does not set %s", found[0])
+				}
+			}
+			if !check.met(s) {
+				t.Fatalf("the sample does not meet this line: %s", lines[name])
+			}
+			if check.violate(s); check.met(s) {
+				t.Error("the check also accepts a sample that violates the line")
+			}
+		})
+	}
+}
+
+func TestProductionSample_IsValidForTheOperator(t *testing.T) {
+	t.Parallel()
+	c := &readSample(t).cluster
+	for _, problem := range append(resources.Validate(c, *c.Spec.Version), resources.ValidateBeside(c)...) {
+		t.Error(problem)
+	}
+}
+
+// checklist returns what each line of the checklist asks of the manifest.
+func checklist(t *testing.T) map[string]string {
+	t.Helper()
+	page, err := docs.Pages.ReadFile("operate/production.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	lines := map[string]string{}
+	for _, row := range regexp.MustCompile(`(?m)^\|([^|]+)\|([^|]*)\|`).FindAllStringSubmatch(string(page), -1) {
+		if name := strings.TrimSpace(row[1]); name != "Check" && name != "---" {
+			lines[name] += row[2]
+		}
+	}
+	return lines
+}
+
+func readSample(t *testing.T) *sample {
+	t.Helper()
+	content, err := os.ReadFile(productionSample)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &sample{}
+	typed := map[any]any{
+		"Namespace": &s.namespace, "PriorityClass": &s.priority, "EtcdCluster": &s.cluster, "EtcdArchive": &s.archive,
+		"EtcdUser": &s.user,
+	}
+	for document := range strings.SplitSeq(string(content), "\n---\n") {
+		var object map[string]any
+		if err := yaml.Unmarshal([]byte(document), &object); err != nil {
+			t.Fatal(err)
+		}
+		if err := yaml.UnmarshalStrict([]byte(document), typed[object["kind"]]); err != nil {
+			t.Fatalf("%s: %v", object["kind"], err)
+		}
+		s.objects = append(s.objects, object)
+	}
+	return s
+}
+
+// sets reports whether the spec of an object has the field, and the value unless that is empty.
+func (s *sample) sets(field, value string) bool {
+	return slices.ContainsFunc(s.objects, func(object map[string]any) bool {
+		got, found, err := unstructured.NestedFieldNoCopy(object, strings.Split("spec."+field, ".")...)
+		return err == nil && found && (value == "" || fmt.Sprint(got) == value)
+	})
+}
