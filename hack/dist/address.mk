@@ -11,6 +11,7 @@ ADDRESSED := README.md SECURITY.md api charts config controllers docs internal t
 addresses:
 	@grep -rlE '/quorate/(blob|releases|security)|oci://|REGISTRY=' $(ADDRESSED) | xargs sed -i.addressed -E \
 		-e 's#https://[a-z0-9.-]+/[A-Za-z0-9_./-]*quorate/(blob|releases|security)#$(SOURCE)/\1#g' \
+		-e 's#^git clone https://[^ ]+#git clone $(SOURCE).git#' \
 		-e 's#^(home: |sources: \[)https://[A-Za-z0-9_./-]+#\1$(SOURCE)#' \
 		-e 's#oci://[a-z0-9.-]+[^ $$"`]*/charts/quorate#oci://$(PUBLISHED)/charts/quorate#g' \
 		-e 's#REGISTRY=[a-z0-9.-]+\.[a-z0-9./-]+#REGISTRY=$(PUBLISHED)#g'
