@@ -82,3 +82,21 @@ func TestWhatIsReferredToIsExplained(t *testing.T) {
 		t.Errorf("only %d references were found", len(seen))
 	}
 }
+
+func TestExplainStillFindsMergedPages(t *testing.T) {
+	for topic, want := range map[string]string{
+		"archive-stores": "workload identity", "disaster": "explain restore/", "drain": "kubectl drain",
+		"move": "StorageClass", "velero": "VolumeRebound",
+	} {
+		text, err := explain(topic, 80)
+		if err != nil || !strings.Contains(strings.Join(strings.Fields(text), " "), want) {
+			t.Errorf("%s: %q is missing (%v):\n%s", topic, want, err, text)
+		}
+	}
+}
+
+func TestExplainShowsTheAlternativeTextOfAnImage(t *testing.T) {
+	if got := markdown("![A timeline\nof backups.](../images/a.svg)", 80); got != "A timeline of backups.\n" {
+		t.Errorf("got %q", got)
+	}
+}

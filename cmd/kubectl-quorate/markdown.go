@@ -14,7 +14,8 @@ const (
 )
 
 var (
-	linked   = regexp.MustCompile(`\[([^\]]+)\]\(([^)]+)\)`)
+	// linked is a link, or an image, of which the alternative text is shown.
+	linked   = regexp.MustCompile(`!?\[([^\]]+)\]\(([^)]+)\)`)
 	tableRow = regexp.MustCompile(`^\|(.*)\|\s*$`)
 	ruler    = regexp.MustCompile(`^\|[-| :]+\|\s*$`)
 	// mixedCase is a word as Kubernetes writes it, such as OOMKilled: its capitals matter.
