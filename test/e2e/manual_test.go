@@ -3,6 +3,8 @@
 package e2e
 
 import (
+	"fmt"
+	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
@@ -28,7 +30,8 @@ func TestTheManualsCommandsThatOnlyReadWork(t *testing.T) {
 	if strings.Contains(argv[0], "/") {
 		argv[0] = filepath.Join(w.Root, argv[0])
 	}
-	kubectl := "kubectl() { command " + strings.Join(argv, " ") + " \"$@\"; }\n"
+	kubectl := fmt.Sprintf(`kubectl() { if [ "$1" = quorate ]; then shift; %s -n %s "$@"; else command %s "$@"; fi; }`+"\n",
+		w.plugin(), w.namespace, strings.Join(argv, " "))
 	for _, block := range blocks {
 		calls, err := block.Kubectl(w.ctx)
 		w.must(err)
@@ -39,6 +42,10 @@ func TestTheManualsCommandsThatOnlyReadWork(t *testing.T) {
 		//nolint:gosec // the commands are those of our own pages
 		bash := exec.CommandContext(w.ctx, "bash", "-euo", "pipefail", "-c", kubectl+block.Text)
 		bash.Dir = t.TempDir()
+		w.locally("finding etcdctl for the plugin", func() {
+			bash.Env = append(os.Environ(), "KUBECONFIG="+w.Kubeconfig(),
+				"PATH="+w.programs().Etcd["3.6.17"]+":"+os.Getenv("PATH"))
+		})
 		if output, err := bash.CombinedOutput(); err != nil {
 			t.Errorf("%s: %v: %s\n%s", block.Page, err, block.Text, output)
 		}

@@ -99,9 +99,9 @@ func (b Block) Kubectl(ctx context.Context) ([][]string, error) {
 	return list, nil
 }
 
-// reading are the calls of kubectl, and of etcdctl in a member, that change nothing.
+// reading are the calls of kubectl, and of etcdctl through it, that change nothing.
 var reading = regexp.MustCompile(`^(get|describe|events|wait) |^logs (?:[^-]|-n )|` +
-	`^exec \S+ -- etcdctl (get|alarm list|endpoint (health|status|hashkv))\b`)
+	`^(exec \S+ -- etcdctl|quorate ctl \S+ --) (get|alarm list|endpoint (health|status|hashkv))\b`)
 
 // OnlyReads reports whether all of these calls can be made on any cluster that is well.
 func OnlyReads(calls [][]string) bool {
