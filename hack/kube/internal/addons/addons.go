@@ -9,11 +9,13 @@ import (
 	"fmt"
 	"path/filepath"
 	"text/template"
+	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/command"
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 	"github.com/quorate/quorate/hack/kube/internal/network"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 //go:embed manifests.yaml
@@ -32,7 +34,8 @@ type Values struct {
 func Render(values Values) ([]byte, error) { return render(manifests, values) }
 
 func render(text string, values any) ([]byte, error) {
-	parsed, err := template.New("manifests").Option("missingkey=error").Parse(text)
+	functions := template.FuncMap{"scaled": timeout.Seconds.Setting}
+	parsed, err := template.New("manifests").Funcs(functions).Option("missingkey=error").Parse(text)
 	if err != nil {
 		return nil, fmt.Errorf("render add-ons: %w", err)
 	}
@@ -56,8 +59,14 @@ func Apply(ctx context.Context, l layout.Layout, ranges network.Ranges, artifact
 
 // WaitForDNS waits until every CoreDNS Pod runs with the configuration that was applied last.
 func WaitForDNS(ctx context.Context, l layout.Layout, artifacts build.Artifacts) error {
-	return command.RunWithInput(ctx, bytes.NewReader(nil), kubectl(l, artifacts,
-		"--namespace", "kube-system", "rollout", "status", "daemonset/coredns", "--timeout", "3m")...)
+	return wait(ctx, 180, kubectl(l, artifacts, "--namespace", "kube-system", "rollout", "status", "daemonset/coredns"))
+}
+
+// wait runs a kubectl command that takes --timeout.
+func wait(ctx context.Context, limit timeout.Seconds, argv []string) error {
+	return limit.Run(func(limit time.Duration) error {
+		return command.Run(ctx, append(argv, "--timeout="+limit.String())...)
+	})
 }
 
 // apply applies the manifests in a file or directory, or the input when it is "-".

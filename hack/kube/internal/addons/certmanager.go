@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 
 	"github.com/quorate/quorate/hack/kube/internal/build"
-	"github.com/quorate/quorate/hack/kube/internal/command"
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 )
 
@@ -37,14 +36,13 @@ func InstallCertManager(
 	if err := apply(ctx, l, artifacts, nil, built.CRDs); err != nil {
 		return err
 	}
-	err = command.Run(ctx, kubectl(l, artifacts,
-		"wait", "--for=condition=Established", "--timeout=30s", "-f", built.CRDs)...)
+	err = wait(ctx, 30, kubectl(l, artifacts, "wait", "--for=condition=Established", "-f", built.CRDs))
 	if err != nil {
 		return err
 	}
 	if err := apply(ctx, l, artifacts, rendered, "-"); err != nil {
 		return err
 	}
-	return command.Run(ctx, kubectl(l, artifacts,
-		"--namespace", "cert-manager", "rollout", "status", "deployment/cert-manager", "--timeout=90s")...)
+	return wait(ctx, 90,
+		kubectl(l, artifacts, "--namespace", "cert-manager", "rollout", "status", "deployment/cert-manager"))
 }

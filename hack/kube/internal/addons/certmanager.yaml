@@ -67,6 +67,7 @@ spec:
         readinessProbe:
           httpGet: {path: /readyz, port: readiness}
           periodSeconds: 1
+          timeoutSeconds: {{scaled 1}}
         securityContext:
           allowPrivilegeEscalation: false
           readOnlyRootFilesystem: true

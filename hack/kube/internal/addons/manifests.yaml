@@ -89,10 +89,12 @@ spec:
         readinessProbe:
           httpGet: {path: /ready, port: 8181}
           periodSeconds: 1
+          timeoutSeconds: {{scaled 1}}
           failureThreshold: 3
         livenessProbe:
           httpGet: {path: /health, port: 8080}
-          initialDelaySeconds: 30
+          initialDelaySeconds: {{scaled 30}}
+          timeoutSeconds: {{scaled 1}}
           failureThreshold: 5
         securityContext:
           allowPrivilegeEscalation: false

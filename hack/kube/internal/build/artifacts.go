@@ -126,6 +126,7 @@ func provisioner() binaries {
 		name: "volume-provisioner", version: "1", module: "kube", ldflags: "-s -w",
 		sources: []string{
 			"kube/cmd/volume-provisioner", "kube/internal/storage", "kube/internal/volume", "kube/internal/command",
+			"kube/internal/timeout",
 		},
 		packages: map[string]string{"./cmd/volume-provisioner": "volume-provisioner"},
 	}

@@ -12,10 +12,11 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/command"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // condaTimeout is about the time that compiling takes instead.
-const condaTimeout = 10 * time.Minute
+const condaTimeout timeout.Seconds = 600
 
 func condaKey(version string) string {
 	return strings.Join([]string{"kubernetes", version, "conda", runtime.GOARCH}, "-")
@@ -48,13 +49,15 @@ func createCondaEnvironment(ctx context.Context, version, dir string) error {
 	if !haveMicromamba() {
 		return errors.New("micromamba is not on the PATH: install it, or use BINARIES=official")
 	}
-	ctx, cancel := context.WithTimeout(ctx, condaTimeout)
-	defer cancel()
 	const environment = "environment"
 	pin := "==" + strings.TrimPrefix(version, "v")
-	err := command.Run(ctx, "micromamba", "create", "--yes", "--quiet", "--prefix", filepath.Join(dir, environment),
-		"--override-channels", "--channel", "conda-forge",
-		"kubernetes-server"+pin, "kubernetes-node"+pin, "kubernetes-client"+pin)
+	err := condaTimeout.Run(func(limit time.Duration) error {
+		ctx, cancel := context.WithTimeout(ctx, limit)
+		defer cancel()
+		return command.Run(ctx, "micromamba", "create", "--yes", "--quiet", "--prefix", filepath.Join(dir, environment),
+			"--override-channels", "--channel", "conda-forge",
+			"kubernetes-server"+pin, "kubernetes-node"+pin, "kubernetes-client"+pin)
+	})
 	if err != nil {
 		return err
 	}

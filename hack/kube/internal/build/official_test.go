@@ -16,7 +16,6 @@ import (
 	"runtime"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/download"
 	"github.com/quorate/quorate/hack/kube/internal/layout"
@@ -47,7 +46,7 @@ func releases(t *testing.T, files map[string][]byte) *Builder {
 	t.Cleanup(server.Close)
 	return &Builder{
 		Layout: layout.Layout{Cache: t.TempDir()}, Report: progress.New(io.Discard),
-		Source: Official, Downloads: &download.Client{Mirror: server.URL, Silence: 10 * time.Second},
+		Source: Official, Downloads: &download.Client{Mirror: server.URL, Silence: 10},
 	}
 }
 

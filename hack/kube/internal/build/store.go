@@ -8,15 +8,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/cgroup"
 	"github.com/quorate/quorate/hack/kube/internal/command"
 	"github.com/quorate/quorate/hack/kube/internal/containerd"
 	"github.com/quorate/quorate/hack/kube/internal/process"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
-const stopTimeout = 10 * time.Second
+const stopTimeout timeout.Seconds = 10
 
 // imageStore returns a containerd root that holds all images, unpacked. Nodes start with hard links to its files:
 // importing the images on every node would take most of the time of "kube up".

@@ -1,6 +1,7 @@
 package cgroup
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -13,26 +14,23 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Kill ends all processes in a cgroup and below it at once, as a loss of power would, and waits until none is left.
 // On v1 the freezer stops them first, so that none can react to the death of another; v2 has cgroup.kill.
-func (c Cgroups) Kill(path string, timeout time.Duration) error {
-	for deadline := time.Now().Add(timeout); ; time.Sleep(10 * time.Millisecond) {
+func (c Cgroups) Kill(path string, limit timeout.Seconds) error {
+	return limit.Retry(context.Background(), 10*time.Millisecond, func() error {
 		pids, err := c.Processes(path)
-		if err != nil {
+		if err != nil || len(pids) == 0 {
 			return err
-		}
-		if len(pids) == 0 {
-			return nil
-		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("processes %v of cgroup %s did not end within %s of SIGKILL", pids, path, timeout)
 		}
 		if err := c.killOnce(path, pids); err != nil {
 			return err
 		}
-	}
+		return fmt.Errorf("processes %v of cgroup %s are still running after SIGKILL", pids, path)
+	})
 }
 
 func (c Cgroups) killOnce(path string, pids []int) error {
@@ -90,21 +88,15 @@ func isMember(membership, path string) bool {
 
 // Remove deletes a cgroup with all below it from every hierarchy. It must hold no process. The kernel needs a moment
 // after the last process has gone.
-func (c Cgroups) Remove(path string, timeout time.Duration) error {
-	deadline := time.Now().Add(timeout)
-	for _, h := range c.hierarchies {
-		for {
-			err := walk(filepath.Join(h.mount, path), os.Remove)
-			if err == nil {
-				break
-			}
-			if !errors.Is(err, syscall.EBUSY) || time.Now().After(deadline) {
+func (c Cgroups) Remove(path string, limit timeout.Seconds) error {
+	return limit.Retry(context.Background(), 10*time.Millisecond, func() error {
+		for _, h := range c.hierarchies {
+			if err := walk(filepath.Join(h.mount, path), os.Remove); err != nil {
 				return fmt.Errorf("remove cgroup %s: %w", path, err)
 			}
-			time.Sleep(10 * time.Millisecond)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 func ignoreGone(err error) error {

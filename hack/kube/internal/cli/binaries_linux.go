@@ -3,7 +3,6 @@ package cli
 import (
 	"fmt"
 	"os"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/download"
@@ -21,5 +20,5 @@ func binariesSource() (build.Source, error) {
 
 // downloads fetches the releases for BINARIES=official.
 func downloads() *download.Client {
-	return &download.Client{Mirror: os.Getenv("BINARIES_MIRROR"), Silence: 30 * time.Second}
+	return &download.Client{Mirror: os.Getenv("BINARIES_MIRROR"), Silence: 30}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/hack/kube/internal/progress"
 	"github.com/quorate/quorate/hack/kube/internal/provider"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // environment is what the subcommands share.
@@ -28,6 +29,9 @@ func New(out io.Writer) *cobra.Command {
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		PersistentPreRunE: func(*cobra.Command, []string) error {
+			if _, err := timeout.Scale(); err != nil {
+				return err
+			}
 			return provider.Check(env.provider)
 		},
 	}

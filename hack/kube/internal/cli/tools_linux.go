@@ -64,8 +64,11 @@ func (e *environment) kubectlCommand() *cobra.Command {
 				return err
 			}
 			kubectl := nodes.Artifacts.Kubernetes("kubectl")
-			environment := append(os.Environ(), "KUBECONFIG="+c.Layout.Kubeconfig())
-			return fmt.Errorf("run %s: %w", kubectl, unix.Exec(kubectl, append([]string{"kubectl"}, args...), environment))
+			// Not appended: kubectl would use the first of two values, which may name a real cluster.
+			if err := os.Setenv("KUBECONFIG", c.Layout.Kubeconfig()); err != nil {
+				return err
+			}
+			return fmt.Errorf("run %s: %w", kubectl, unix.Exec(kubectl, append([]string{"kubectl"}, args...), os.Environ()))
 		},
 	}
 }

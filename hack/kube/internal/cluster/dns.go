@@ -32,5 +32,5 @@ func (c *Cluster) setDNSCache(ctx context.Context, state State, seconds int) (St
 	if err := c.saveState(state); err != nil {
 		return state, err
 	}
-	return state, c.waitUntilHealthy(state)
+	return state, c.waitUntilHealthy(ctx, state)
 }

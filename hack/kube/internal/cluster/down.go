@@ -15,10 +15,11 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/network"
 	"github.com/quorate/quorate/hack/kube/internal/node"
 	"github.com/quorate/quorate/hack/kube/internal/process"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 	"github.com/quorate/quorate/hack/kube/internal/volume"
 )
 
-const endTimeout = 20 * time.Second
+const endTimeout timeout.Seconds = 20
 
 // Down removes everything that Up has made, whatever of it exists, and checks that nothing is left.
 func (c *Cluster) Down(ctx context.Context) error {
@@ -35,14 +36,25 @@ func (c *Cluster) Down(ctx context.Context) error {
 		{"state removed", c.removeState},
 	}
 	for _, step := range steps {
-		if err := c.Report.Step(step.name, func() error { return step.do(ctx) }); err != nil {
+		if err := c.remove(ctx, step.name, step.do); err != nil {
 			return err
 		}
 	}
-	if leftovers := c.Leftovers(ctx); len(leftovers) > 0 {
-		return fmt.Errorf("not everything could be removed:\n  %s", strings.Join(leftovers, "\n  "))
-	}
-	return nil
+	return c.remove(ctx, "nothing is left", func(ctx context.Context) error {
+		if leftovers := c.Leftovers(ctx); len(leftovers) > 0 {
+			return fmt.Errorf("not everything could be removed:\n  %s", strings.Join(leftovers, "\n  "))
+		}
+		return nil
+	})
+}
+
+// remove repeats a step until it succeeds. Each step lists what exists and then removes it, but the kernel removes some
+// things by itself in between: a veth and its routes after its peer's namespace, a loop device after its mount. The
+// next attempt no longer lists them, so only something that stays is an error.
+func (c *Cluster) remove(ctx context.Context, name string, step func(context.Context) error) error {
+	return c.Report.Step(name, func() error {
+		return endTimeout.Retry(ctx, 100*time.Millisecond, func() error { return step(ctx) })
+	})
 }
 
 // endProcesses kills nodes first, so that no kubelet restarts what dies, then the rest; then what is not in the

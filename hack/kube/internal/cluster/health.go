@@ -2,12 +2,12 @@ package cluster
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/controlplane"
 	"github.com/quorate/quorate/hack/kube/internal/kubeapi"
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 	"github.com/quorate/quorate/hack/kube/internal/network"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // healthy returns nil when all processes run, all nodes are Ready, each node's DNS answers and there is a default
@@ -57,7 +57,7 @@ func (c *Cluster) nodesHealthy(state State, client *kubeapi.Client) error {
 		name := layout.NodeName(number)
 		err := network.InNetNS(c.Layout.NetNS(name), func() error {
 			return network.Lookup(state.Ranges.DNSService(), "kubernetes.default.svc.cluster.local.",
-				state.Ranges.KubernetesService(), time.Second)
+				state.Ranges.KubernetesService(), timeout.Seconds(1))
 		})
 		if err != nil {
 			return fmt.Errorf("DNS on %s: %w", name, err)

@@ -17,6 +17,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/debian"
 	"github.com/quorate/quorate/hack/kube/internal/network"
 	"github.com/quorate/quorate/hack/kube/internal/node"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Up brings the cluster to a state in which all is up, from whatever state it is in. A cluster that had come up
@@ -164,7 +165,7 @@ func (c *Cluster) start(ctx context.Context, state State) error {
 	if err := forEachNode(state.Workers, nodes.StartKubelet); err != nil {
 		return err
 	}
-	return c.waitUntilHealthy(state)
+	return c.waitUntilHealthy(ctx, state)
 }
 
 func (c *Cluster) prepare(
@@ -227,23 +228,21 @@ func (c *Cluster) complete(ctx context.Context, builder *build.Builder, state St
 	if err != nil {
 		return state, err
 	}
-	return state, c.waitUntilHealthy(state)
+	return state, c.waitUntilHealthy(ctx, state)
 }
 
-const healthyTimeout = 90 * time.Second
+const healthyTimeout timeout.Seconds = 90
 
-func (c *Cluster) waitUntilHealthy(state State) error {
+func (c *Cluster) waitUntilHealthy(ctx context.Context, state State) error {
 	return c.Report.StepWith("nodes are Ready and DNS answers", func(detail func(string)) error {
-		for deadline := time.Now().Add(healthyTimeout); ; time.Sleep(50 * time.Millisecond) {
+		return healthyTimeout.Retry(ctx, 50*time.Millisecond, func() error {
 			err := c.healthy(state)
 			if err == nil {
 				return nil
 			}
 			detail(err.Error())
-			if time.Now().After(deadline) {
-				return fmt.Errorf("not healthy after %s: %w (logs: %s)", healthyTimeout, err, c.Layout.Logs())
-			}
-		}
+			return fmt.Errorf("%w (logs: %s)", err, c.Layout.Logs())
+		})
 	})
 }
 

@@ -8,16 +8,16 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/command"
 	"github.com/quorate/quorate/hack/kube/internal/process"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Socket is where a daemon listens, inside its mount namespace.
 const Socket = "/run/containerd/containerd.sock"
 
-const startTimeout = 30 * time.Second
+const startTimeout timeout.Seconds = 30
 
 // Config is what differs between daemons.
 type Config struct {
@@ -42,6 +42,10 @@ disabled_plugins = ["io.containerd.snapshotter.v1.aufs", "io.containerd.snapshot
   address = %q
 [plugins."io.containerd.internal.v1.opt"]
   path = %q
+[timeouts]
+  "io.containerd.timeout.task.state" = "%ds"
+  "io.containerd.timeout.shim.load" = "%[6]ds"
+  "io.containerd.timeout.shim.cleanup" = "%[6]ds"
 `
 
 const podTemplate = `[plugins."io.containerd.grpc.v1.cri"]
@@ -67,7 +71,8 @@ func (c Config) Render() string {
 	if c.PauseImage == "" {
 		withoutPods = `, "io.containerd.grpc.v1.cri"`
 	}
-	text := fmt.Sprintf(template, Root(c.Dir), withoutPods, Socket, filepath.Join(c.Dir, "opt"))
+	text := fmt.Sprintf(template, Root(c.Dir), withoutPods, Socket, filepath.Join(c.Dir, "opt"),
+		timeout.Seconds(2).Setting(), timeout.Seconds(5).Setting())
 	if c.PauseImage != "" {
 		text += fmt.Sprintf(podTemplate, c.PauseImage, c.CNIPlugins, c.CNIConfig)
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/kubeapi"
@@ -15,13 +14,14 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/network"
 	"github.com/quorate/quorate/hack/kube/internal/pki"
 	"github.com/quorate/quorate/hack/kube/internal/process"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 const (
 	apiserverPort  = 6443
 	etcdClientPort = 2379
 	etcdPeerPort   = 2380
-	readyTimeout   = 60 * time.Second
+	readyTimeout   = timeout.Seconds(60)
 )
 
 // Names of the processes, in the order in which they are started.

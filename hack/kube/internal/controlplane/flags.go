@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"net/netip"
 	"path/filepath"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // auditPolicy records who wrote what, and of the accounts in the operator's namespace also what they read: tests count
@@ -29,6 +31,10 @@ func (c ControlPlane) certificate(name string) string {
 }
 
 func (c ControlPlane) key(name string) string { return filepath.Join(c.Layout.PKI(), name+".key") }
+
+func timeoutFlag(name string, s timeout.Seconds) string {
+	return fmt.Sprintf("--%s=%ds", name, s.Setting())
+}
 
 func loopback() []netip.Addr { return []netip.Addr{netip.AddrFrom4([4]byte{127, 0, 0, 1})} }
 
@@ -103,6 +109,9 @@ func (c ControlPlane) apiserverArgv() []string {
 		// Tests count lines: the log must not be rotated away under them. In MB.
 		"--audit-log-maxsize=4096",
 		"--event-ttl=24h",
+		timeoutFlag("request-timeout", 60),
+		timeoutFlag("etcd-healthcheck-timeout", 2),
+		timeoutFlag("etcd-readycheck-timeout", 2),
 		"--profiling=false",
 	}
 }
@@ -124,7 +133,7 @@ func (c ControlPlane) controllerManagerArgv() []string {
 		"--cluster-signing-key-file=" + c.key(ClusterAuthority),
 		"--allocate-node-cidrs=false",
 		// A dead node is noticed after 12 s rather than 50 s, so that fault tests need not wait.
-		"--node-monitor-grace-period=12s",
+		timeoutFlag("node-monitor-grace-period", 12),
 		"--node-monitor-period=2s",
 		"--kube-api-qps=200",
 		"--kube-api-burst=400",

@@ -14,6 +14,8 @@ import (
 	"path"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // File is one file of a release.
@@ -30,7 +32,7 @@ type Client struct {
 	// is empty, the hosts themselves are asked.
 	Mirror string
 	// Silence is the longest time without a byte.
-	Silence time.Duration
+	Silence timeout.Seconds
 }
 
 func (c Client) url(address string) string {
@@ -108,7 +110,7 @@ func (c Client) write(
 func (c Client) open(ctx context.Context, address string) (body io.ReadCloser, size int64, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	silent := fmt.Errorf("the server sent nothing for %s", c.Silence)
-	watch := time.AfterFunc(c.Silence, func() { cancel(silent) })
+	watch := time.AfterFunc(c.Silence.Duration(), func() { cancel(silent) })
 	defer func() {
 		if err != nil {
 			watch.Stop()
@@ -127,8 +129,8 @@ func (c Client) open(ctx context.Context, address string) (body io.ReadCloser, s
 		_ = response.Body.Close()
 		return nil, 0, fmt.Errorf("download %s: the server answers %s", c.url(address), response.Status)
 	}
-	return &watched{ReadCloser: response.Body, ctx: ctx, cancel: cancel, watch: watch, silence: c.Silence},
-		response.ContentLength, nil
+	body = &watched{ReadCloser: response.Body, ctx: ctx, cancel: cancel, watch: watch, silence: c.Silence.Duration()}
+	return body, response.ContentLength, nil
 }
 
 // watched gives up a body from which nothing comes.

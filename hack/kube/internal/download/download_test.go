@@ -10,7 +10,6 @@ import (
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 )
 
 const content = "the program"
@@ -58,7 +57,7 @@ func TestOnlyWhatHasItsPublishedSumIsKept(t *testing.T) {
 			server := httptest.NewServer(pages)
 			t.Cleanup(server.Close)
 			target := filepath.Join(t.TempDir(), "kubelet")
-			client := Client{Mirror: server.URL + "/mirror/", Silence: 300 * time.Millisecond}
+			client := Client{Mirror: server.URL + "/mirror/", Silence: 0.3}
 			err := client.Fetch(t.Context(), File{Address: "dl.example/v1/kubelet", Sums: "dl.example/v1/sums"}, target,
 				func(string) {})
 			got, readErr := os.ReadFile(target)

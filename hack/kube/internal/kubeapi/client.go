@@ -13,12 +13,13 @@ import (
 	"net/http"
 	"os"
 	"strings"
-	"time"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
-const requestTimeout = 5 * time.Second
+const requestTimeout timeout.Seconds = 5
 
 // Client reads from one apiserver as the user of a kubeconfig.
 type Client struct {
@@ -60,7 +61,7 @@ func NewClient(file string) (*Client, error) {
 	}
 	return &Client{
 		server: config.Clusters[0].Cluster.Server,
-		http:   &http.Client{Timeout: requestTimeout, Transport: &http.Transport{TLSClientConfig: tlsConfig}},
+		http:   &http.Client{Timeout: requestTimeout.Duration(), Transport: &http.Transport{TLSClientConfig: tlsConfig}},
 	}, nil
 }
 
@@ -134,6 +135,9 @@ func (c *Client) get(path string, into any) error {
 	}
 	request.Header.Set("Accept", "application/json")
 	response, err := c.http.Do(request)
+	if os.IsTimeout(err) {
+		return fmt.Errorf("the apiserver did not respond within %s", requestTimeout)
+	}
 	if err != nil {
 		return fmt.Errorf("ask the apiserver: %w", err)
 	}

@@ -7,16 +7,18 @@ import (
 	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Lookup asks a DNS server for the IPv4 address of a name and compares it with the expected one.
-func Lookup(server netip.Addr, name string, want netip.Addr, timeout time.Duration) error {
+func Lookup(server netip.Addr, name string, want netip.Addr, limit timeout.Seconds) error {
 	connection, err := net.DialUDP("udp", nil, net.UDPAddrFromAddrPort(netip.AddrPortFrom(server, 53)))
 	if err != nil {
 		return fmt.Errorf("look up %s: %w", name, err)
 	}
 	defer func() { _ = connection.Close() }()
-	if err := connection.SetDeadline(time.Now().Add(timeout)); err != nil {
+	if err := connection.SetDeadline(time.Now().Add(limit.Duration())); err != nil {
 		return fmt.Errorf("look up %s: %w", name, err)
 	}
 	question, err := dnsmessage.NewName(name)

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/controlplane"
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 	"github.com/quorate/quorate/hack/kube/internal/pki"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 func (n Nodes) file(name, file string) string { return filepath.Join(n.Layout.Node(name), file) }
@@ -114,9 +115,11 @@ authentication:
   x509: {clientCAFile: %s}
 authorization: {mode: Webhook}
 serializeImagePulls: false
-nodeStatusUpdateFrequency: 4s
-# The heartbeat is renewed every quarter of this; the controller manager allows 12 s without one.
-nodeLeaseDurationSeconds: 16
+runtimeRequestTimeout: %ds
+# This is also the timeout of each heartbeat.
+nodeStatusUpdateFrequency: %ds
+# The heartbeat is renewed every quarter of this; the controller manager allows three quarters without one.
+nodeLeaseDurationSeconds: %d
 # A changed Secret reaches running Pods within seconds rather than a minute.
 syncFrequency: 10s
 maxPods: 200
@@ -137,6 +140,7 @@ func (n Nodes) kubeletConfig(name string) string {
 		filepath.Join(n.Layout.PKI(), name+"-kubelet-serving.crt"),
 		filepath.Join(n.Layout.PKI(), name+"-kubelet-serving.key"),
 		filepath.Join(n.Layout.PKI(), controlplane.ClusterAuthority+".crt"),
+		timeout.Seconds(120).Setting(), timeout.Seconds(4).Setting(), timeout.Seconds(16).Setting(),
 		n.file(name, "volume-plugins"))
 }
 

@@ -10,7 +10,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/build"
 	"github.com/quorate/quorate/hack/kube/internal/cgroup"
@@ -18,11 +17,12 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 	"github.com/quorate/quorate/hack/kube/internal/network"
 	"github.com/quorate/quorate/hack/kube/internal/process"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 const (
-	killTimeout = 20 * time.Second
-	kubeletPort = 10250
+	killTimeout timeout.Seconds = 20
+	kubeletPort                 = 10250
 )
 
 // Nodes knows what all nodes have in common.
@@ -175,7 +175,7 @@ func (n Nodes) Repair(ctx context.Context, number int) error {
 // ends at once, and the mount and network namespaces vanish. Volumes and images stay.
 func (n Nodes) Kill(ctx context.Context, number int) error {
 	name := layout.NodeName(number)
-	if n.Running(number) {
+	if n.Network.LinkUp(number) {
 		if err := n.Network.SetLink(ctx, number, false); err != nil {
 			return fmt.Errorf("kill %s: %w", name, err)
 		}
@@ -262,7 +262,7 @@ func (n Nodes) SetLink(ctx context.Context, number int, up bool) error {
 // Ready by an old status while its kubelet is still starting.
 func (n Nodes) KubeletListens(number int) bool {
 	address := netip.AddrPortFrom(n.Network.Ranges.Node(number), kubeletPort)
-	connection, err := net.DialTimeout("tcp", address.String(), time.Second)
+	connection, err := net.DialTimeout("tcp", address.String(), timeout.Seconds(1).Duration())
 	if err != nil {
 		return false
 	}

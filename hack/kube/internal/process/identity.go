@@ -2,6 +2,7 @@ package process
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -11,6 +12,8 @@ import (
 	"time"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Identity names one process for good: a pid alone may be reused by another process.
@@ -47,16 +50,16 @@ func (i Identity) Alive() bool {
 
 // Kill ends this very process with SIGKILL and waits until it is gone. A reused pid is never signalled: the
 // identity is checked after a pidfd was opened, and the signal goes through the pidfd.
-func (i Identity) Kill(timeout time.Duration) error {
+func (i Identity) Kill(limit timeout.Seconds) error {
 	if err := SignalIf(i.PID, unix.SIGKILL, i.Alive); err != nil {
 		return err
 	}
-	for deadline := time.Now().Add(timeout); i.Alive(); time.Sleep(5 * time.Millisecond) {
-		if time.Now().After(deadline) {
-			return fmt.Errorf("process %d did not end within %s of SIGKILL", i.PID, timeout)
+	return limit.Retry(context.Background(), 5*time.Millisecond, func() error {
+		if i.Alive() {
+			return fmt.Errorf("process %d is still running after SIGKILL", i.PID)
 		}
-	}
-	return nil
+		return nil
+	})
 }
 
 // SignalIf signals pid only when ours holds after the process was pinned by a pidfd.

@@ -58,7 +58,7 @@ func TestKillEndsTheVeryProcess(t *testing.T) {
 	if !identity.Alive() {
 		t.Fatal("a running process is said to be gone")
 	}
-	if err := identity.Kill(2 * time.Minute); err != nil {
+	if err := identity.Kill(120); err != nil {
 		t.Fatal(err)
 	}
 	<-ended
@@ -73,7 +73,7 @@ func TestKillSparesAProcessThatHasOnlyThePID(t *testing.T) {
 	if earlier.Alive() {
 		t.Fatal("another process with the same pid is taken for ours")
 	}
-	if err := earlier.Kill(time.Second); err != nil {
+	if err := earlier.Kill(1); err != nil {
 		t.Fatal(err)
 	}
 	select {

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Spec says what to run and where.
@@ -83,8 +85,8 @@ const SearchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 func (h *Handle) Exited() <-chan struct{} { return h.exited }
 
 // WaitUntil polls ready until it returns nil, the process ends or the time is over.
-func (h *Handle) WaitUntil(ready func() error, timeout time.Duration) error {
-	deadline := time.NewTimer(timeout)
+func (h *Handle) WaitUntil(ready func() error, limit timeout.Seconds) error {
+	deadline := time.NewTimer(limit.Duration())
 	defer deadline.Stop()
 	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
 		err := ready()
@@ -95,7 +97,7 @@ func (h *Handle) WaitUntil(ready func() error, timeout time.Duration) error {
 		case <-h.exited:
 			return h.exitError()
 		case <-deadline.C:
-			return fmt.Errorf("%s is not ready after %s: %w (log: %s)", h.Name, timeout, err, h.Log)
+			return fmt.Errorf("%s is not ready after %s: %w (log: %s)", h.Name, limit, err, h.Log)
 		case <-time.After(pause):
 		}
 	}
@@ -164,14 +166,14 @@ func logTail(file string, lines int) string {
 }
 
 // Stop asks the process to end and waits until it has.
-func (h *Handle) Stop(timeout time.Duration) error {
+func (h *Handle) Stop(limit timeout.Seconds) error {
 	if err := SignalIf(h.PID, syscall.SIGTERM, h.Alive); err != nil {
 		return err
 	}
 	select {
 	case <-h.exited:
 		return nil
-	case <-time.After(timeout):
-		return fmt.Errorf("%s did not end within %s of SIGTERM", h.Name, timeout)
+	case <-time.After(limit.Duration()):
+		return fmt.Errorf("%s ignored SIGTERM for %s", h.Name, limit)
 	}
 }

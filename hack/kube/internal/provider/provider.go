@@ -7,9 +7,11 @@ import (
 	"fmt"
 	"io"
 	"strings"
+	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/command"
 	"github.com/quorate/quorate/hack/kube/internal/progress"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // Names of the providers.
@@ -34,7 +36,7 @@ func ShowCurrent(ctx context.Context, out io.Writer) error {
 	}
 	_, _ = fmt.Fprintf(out, "using the current context %s\n", cluster)
 	for _, kind := range []string{"nodes", "storageclasses"} {
-		listed, err := command.Output(ctx, "kubectl", "--request-timeout=10s", "get", kind)
+		listed, err := get(ctx, kind)
 		if err != nil {
 			return fmt.Errorf("the cluster of context %s does not answer: %w", cluster, err)
 		}
@@ -74,13 +76,22 @@ func RequireCertManager(ctx context.Context, report *progress.Reporter) error {
 	if err != nil {
 		return err
 	}
-	_, err = command.Output(ctx, "kubectl", "--request-timeout=10s", "get", "crd", "certificates.cert-manager.io")
+	_, err = get(ctx, "crd", "certificates.cert-manager.io")
 	if err != nil {
 		return fmt.Errorf("the cluster of context %s has no cert-manager; install it as its documentation tells "+
 			"(https://cert-manager.io/docs/installation): %w", name, err)
 	}
 	report.Say("context %s has a cert-manager", name)
 	return nil
+}
+
+func get(ctx context.Context, args ...string) (output []byte, err error) {
+	err = timeout.Seconds(10).Run(func(limit time.Duration) error {
+		argv := []string{"kubectl", "get", "--request-timeout=" + limit.String()}
+		output, err = command.Output(ctx, append(argv, args...)...)
+		return err
+	})
+	return output, err
 }
 
 func currentContext(ctx context.Context) (string, error) {

@@ -12,10 +12,11 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/hack/kube/internal/command"
+	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
 // releaseTimeout is how long the kernel may take to let go of a file system whose users have ended.
-const releaseTimeout = 20 * time.Second
+const releaseTimeout timeout.Seconds = 20
 
 // CutPower stops the file systems of a node without writing what they have cached. It returns the names of the volumes,
 // which answer with errors until Remount.
@@ -42,16 +43,11 @@ func (s Store) CutPower(ctx context.Context, node string) ([]string, error) {
 
 // Remount mounts a volume again from what its disk holds, as a boot does.
 func (s Store) Remount(ctx context.Context, node, name string) error {
-	for deadline := time.Now().Add(releaseTimeout); ; time.Sleep(50 * time.Millisecond) {
-		err := s.release(ctx, node, name)
-		if err == nil {
-			break
-		}
-		if time.Now().After(deadline) {
-			return fmt.Errorf("mount volume %s again: %w", name, err)
-		}
+	err := releaseTimeout.Retry(ctx, 50*time.Millisecond, func() error { return s.release(ctx, node, name) })
+	if err != nil {
+		return fmt.Errorf("mount volume %s again: %w", name, err)
 	}
-	err := s.Mount(ctx, node, name)
+	err = s.Mount(ctx, node, name)
 	if _, gone := os.Stat(s.disk(node, name)); errors.Is(gone, fs.ErrNotExist) {
 		return s.Delete(ctx, node, name) // the provisioner has deleted it meanwhile
 	}
