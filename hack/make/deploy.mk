@@ -5,6 +5,8 @@ NAMESPACES ?=
 ## ARCH: The architecture of the image, amd64 or arm64 (default: this machine's)
 ARCH ?= $(shell go env GOARCH)
 ## CONFIRM: "yes" confirms uninstall-crds
+## WAIT: "no" makes deploy return before the operator is ready
+WAIT ?=
 
 comma := ,
 WATCHED = $(strip $(subst $(comma), ,$(NAMESPACES)))
@@ -40,7 +42,7 @@ load: bin/quorate.tar ## Load the image into the nodes of the local Kubernetes, 
 install: bin/kube $(KUSTOMIZE) ## Install the CRDs
 	$(KUSTOMIZE) build config/crd | $(KUBECTL) apply --server-side -f -
 
-# The command that renders a kustomization. The local Kubernetes has a kubectl, so deploy need not compile kustomize.
+# The command that renders a kustomization. deploy uses kubectl, so that it need not compile kustomize.
 RENDER =
 
 .PHONY: manifests
@@ -75,15 +77,19 @@ manifests: $(if $(RENDER),,$(KUSTOMIZE)) ## Print the manifests that deploy appl
 	@$(or $(RENDER),$(KUSTOMIZE) build) $(DEPLOY_DIR)
 
 .PHONY: deploy
-deploy: $(if $(filter current,$(PROVIDER)),$(KUSTOMIZE),load) bin/kube ## Install the CRDs and the operator (with PROVIDER=current, push IMG or run `make load` first)
-	@$(MAKE) --no-print-directory manifests $(if $(filter current,$(PROVIDER)),,RENDER="$(KUBECTL) kustomize") > bin/deploy.yaml
+deploy: $(if $(filter current,$(PROVIDER)),,load) ## Install the CRDs and the operator (with PROVIDER=current, push IMG or run `make load` first)
+	@mkdir -p bin
+	@$(MAKE) --no-print-directory manifests RENDER="$(KUBECTL) kustomize" > bin/deploy.yaml
 	$(KUBECTL) apply --server-side --force-conflicts -f bin/deploy.yaml
 	@# Remove the permissions that an earlier deployment had and this one does not.
 	$(if $(WATCHED),$(KUBECTL) delete --ignore-not-found clusterrolebinding quorate-manager)
 	@$(bound_namespaces) | while read -r namespace; do \
 		case ' $(WATCHED) ' in (*" $$namespace "*) ;; \
 			(*) $(KUBECTL) --namespace "$$namespace" delete rolebinding quorate-manager </dev/null;; esac; done
-	$(KUBECTL) --namespace quorate-system rollout status deployment/quorate-controller-manager --timeout 3m
+	@[ "$(WAIT)" = no ] || \
+		$(KUBECTL) --namespace quorate-system rollout status deployment/quorate-controller-manager --timeout $(call scaled,180) || \
+		{ $(KUBECTL) --namespace quorate-system get pods; \
+		echo "The operator is not ready. On a slow machine, raise TIMEOUT_SCALE, which multiplies the timeout." >&2; exit 1; }
 
 .PHONY: undeploy
 undeploy: bin/kube $(KUSTOMIZE) ## Remove the operator; the CRDs and clusters are kept, and etcd keeps serving

@@ -12,17 +12,26 @@ BINARIES ?=
 BINARIES_MIRROR ?=
 ## QUICK: "yes" makes kube-up choose Kubernetes like demo and test, which prefer conda-forge to compiling
 QUICK ?=
-export KUBERNETES BINARIES BINARIES_MIRROR
+## TIMEOUT_SCALE: Multiplies the timeouts of the local Kubernetes, deploy and demo, such as 5 on a slow machine (default 1)
+TIMEOUT_SCALE ?=
+export KUBERNETES BINARIES BINARIES_MIRROR TIMEOUT_SCALE
 
-# Everything is compiled before Kubernetes starts and competes for the CPUs. The image's programs are built as in pack.
+# A number of seconds times TIMEOUT_SCALE, as a duration. It accepts the same values as hack/kube.
+scaled = $(or $(shell LC_ALL=C awk -v scale='$(or $(TIMEOUT_SCALE),1)' 'BEGIN {if (scale ~ /^[0-9]*\.?[0-9]+$$/ && \
+	scale + 0 >= 0.001 && scale + 0 <= 100) printf "%gs", $(1) * scale}'), \
+	$(error TIMEOUT_SCALE is "$(TIMEOUT_SCALE)": set it to a number from 0.001 to 100, such as 5))
+
 .PHONY: demo
-demo: ## Show step by step how an etcd cluster is created, scales and heals
-	@echo "Preparing the demo. The first run downloads and compiles for a few minutes."
-	@$(call prefetch,.) $(MAKE) --no-print-directory bin/kube
-	$(if $(filter current,$(PROVIDER)),,bin/kube build --quick --etcd=default --kubernetes=$(KUBERNETES))
-	@$(COMPILE) "the operator and the demo" $(LINK_FLAGS) -o $(PACK_DIR)/ . ./cmd/quorate-archive ./test/demo
-	@mv $(PACK_DIR)/demo bin/demo
-	bin/demo $(ARGS)
+demo: demo-setup ## Show a cluster that scales, loses a volume and restores deleted keys while a client writes
+	@bin/demo -skip-setup $(ARGS)
+
+.PHONY: demo-setup
+demo-setup:
+	@REQUEST_TIMEOUT=$(call scaled,20) test/demo/setup.sh
+
+.PHONY: demo-programs
+demo-programs:
+	@$(COMPILE) "the kubectl plugin and the demo" $(LINK_FLAGS) -o bin/ ./cmd/kubectl-quorate ./test/demo
 
 .PHONY: kube-build
 kube-build: bin/kube ## Compile Kubernetes, etcd and CoreDNS into the cache (takes minutes, once)

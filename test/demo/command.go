@@ -2,64 +2,51 @@ package main
 
 import (
 	"context"
-	"time"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
 
 	"github.com/quorate/quorate/test/framework"
 )
 
-// kubectl is a kubectl command in the cluster's namespace, which is named unless it is the default one.
-func (d *demo) kubectl(args ...string) []string {
-	if d.kube.Provider == framework.Current {
-		args = append([]string{"-n", d.cluster.Namespace}, args...)
-	}
-	return d.kube.Kubectl(args...)
+// command prints a kubectl command and runs it.
+func (d *demo) command(ctx context.Context, args ...string) (string, error) {
+	d.say("$ kubectl %s", framework.CommandLine(args))
+	return d.kubectl(ctx, args...)
 }
 
-func (d *demo) etcdctl(member string, args ...string) []string {
-	return d.kubectl(append([]string{"exec", member, "--", "etcdctl"}, args...)...)
-}
-
-// command shows and runs a command, shows what it printed, and returns that.
-func (d *demo) command(ctx context.Context, argv []string) (string, error) {
-	d.say("$ %s", framework.CommandLine(argv))
-	out, err := d.kube.Run(ctx, argv...)
-	if err == nil {
-		d.show(out)
-	}
+// kubectl runs a command in the demo's namespace, and logs and returns its output.
+func (d *demo) kubectl(ctx context.Context, args ...string) (string, error) {
+	// A plugin's name must come before any flag.
+	argv := d.env.Kubectl(slices.Concat(args[:1], []string{"--namespace", namespace}, args[1:])...)
+	out, err := d.env.Run(ctx, argv...)
+	fmt.Fprintf(d.log, "$ %s\n%s", framework.CommandLine(argv), out)
 	return out, err
 }
 
-// stream is for commands that take long: what they print is shown while they run.
-func (d *demo) stream(ctx context.Context, argv []string) error {
-	d.say("$ %s", framework.CommandLine(argv))
-	kube := *d.kube
-	kube.Log = d.screen
-	// A make that runs this program must not lead to lines about entering directories.
-	_, err := kube.Run(ctx, append([]string{"MAKEFLAGS=--no-print-directory"}, argv...)...)
-	return err
+// suggestions are commands to paste in the checkout.
+func (d *demo) suggestions() string {
+	kubectl := strings.Join(d.env.Kubectl(), " ")
+	lines := []string{`export PATH="$PWD/bin:$PATH"`}
+	if d.env.Provider == framework.Local {
+		lines[0] += " KUBECONFIG=" + d.env.Kubeconfig()
+	}
+	return indent(append(lines,
+		kubectl+" quorate ui -n "+namespace,
+		kubectl+" quorate ctl "+cluster+" -n "+namespace+" -- member list -w table"))
 }
 
-// next tells what to type next.
-func (d *demo) next() {
-	d.print("\nThe demo took %s. The cluster is still running. Commands to try next:", seconds(time.Since(d.start)))
-	if d.kube.Provider == framework.Local {
-		d.say("export KUBECONFIG=%s", d.kube.Kubeconfig())
+// cleanup is the commands that remove what the demo installed.
+func (d *demo) cleanup() string {
+	if d.env.Provider == framework.Local {
+		return indent([]string{"make kube-down"})
 	}
-	scale := append(d.kubectl("scale", "etcdclusters.quorate.dev", d.cluster.Name), "--replicas=3")
-	for _, line := range []struct {
-		argv  []string
-		about string
-	}{
-		{d.kubectl("get", "etcdclusters.quorate.dev,pods,pvc"), "the cluster, its Pods and its PVCs"},
-		{d.kubectl("describe", "etcdclusters.quorate.dev", d.cluster.Name), "its status and events"},
-		{d.etcdctl(d.cluster.Name+"-0", "member", "list", "-w", "table"), "the members as etcd lists them"},
-		{scale, "scale it back down, one member at a time"},
-		{[]string{"make", "kube-down"}, "delete this Kubernetes cluster and everything in it"},
-	} {
-		if line.argv[0] == "make" && d.kube.Provider == framework.Current {
-			line.argv = []string{"make", "undeploy", "PROVIDER=current"}
-			line.about = "uninstall the operator; etcd clusters and their data are kept"
-		}
-		d.say("%-62s # %s", framework.CommandLine(line.argv), line.about)
+	lines := []string{"kubectl delete namespace " + namespace}
+	if _, err := os.Stat(d.env.Root + "/bin/demo.installed"); err == nil { // written by setup.sh
+		lines = append(lines, "kubectl delete -k config/default   # the operator, its CRDs and ALL EtcdClusters")
 	}
+	return indent(lines)
 }
+
+func indent(lines []string) string { return "   " + strings.Join(lines, "\n   ") }

@@ -1,27 +1,26 @@
-// Command demo shows Quorate on a real Kubernetes cluster: an etcd cluster forms a quorum, serves writes and reads,
-// scales up, and loses its leader without losing data. It prints and runs the commands that you would type.
+// Command demo shows Quorate on a real Kubernetes cluster. While a client writes, an etcd cluster forms, scales, loses
+// a volume, and gets deleted keys back from its backup. The demo fails if an acknowledged write is lost.
 //
-//	go run ./test/demo                     on a Kubernetes that it starts on this machine when none is there
-//	PROVIDER=current go run ./test/demo    on the Kubernetes of the current kubeconfig
+//	make demo                     on a Kubernetes cluster that it starts on this machine
+//	make demo PROVIDER=current    on the cluster of the current kubeconfig
+//
+// setup.sh builds and installs everything, and script.go lists the steps.
 package main
 
 import (
 	"context"
+	"flag"
 	"fmt"
 	"os"
 	"os/signal"
 	"syscall"
-	"time"
 )
 
-// limit is for the whole demo; compiling Kubernetes, once on a machine, takes most of it.
-const limit = 45 * time.Minute
-
 func main() {
+	skipSetup := flag.Bool("skip-setup", false, "do not run test/demo/setup.sh first")
+	flag.Parse()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	ctx, cancel := context.WithTimeout(ctx, limit)
-	err := run(ctx)
-	cancel()
+	err := run(ctx, *skipSetup)
 	stop()
 	if err != nil {
 		fmt.Fprintf(os.Stderr, "\nThe demo failed: %v\n", err)

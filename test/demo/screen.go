@@ -7,43 +7,30 @@ import (
 	"time"
 )
 
-// screen shows numbered steps with their times.
+// screen formats the demo's output.
 type screen struct {
-	out   io.Writer
-	start time.Time
-	steps int
+	out io.Writer
+	// shown is the last summary of the cluster that was printed.
+	shown string
 }
 
-// step explains in a line what comes, does it, and tells how long it took.
-func (s *screen) step(explanation string, do func() error) error {
-	s.steps++
-	s.print("\n%d. %s", s.steps, explanation)
-	start := time.Now()
-	if err := do(); err != nil {
-		return fmt.Errorf("in step %d (%s): %w", s.steps, strings.TrimSuffix(explanation, "."), err)
-	}
-	s.print("   done in %s", seconds(time.Since(start)))
-	return nil
+func (s *screen) print(format string, args ...any) { fmt.Fprintf(s.out, format+"\n", args...) }
+
+// say prints a line below a step's title.
+func (s *screen) say(format string, args ...any) {
+	s.print("%s", strings.TrimRight(fmt.Sprintf("   "+format, args...), " "))
 }
 
-// say shows a line below the step.
-func (s *screen) say(format string, args ...any) { s.print("   "+format, args...) }
+// event prints a line of a timeline.
+func (s *screen) event(start time.Time, format string, args ...any) {
+	s.say("%8s  %s", seconds(time.Since(start)), fmt.Sprintf(format, args...))
+}
 
-// show shows what a command printed.
+// show prints the output of a command.
 func (s *screen) show(output string) {
-	for line := range strings.Lines(strings.TrimRight(output, "\n")) {
-		s.say("%s", strings.TrimRight(line, "\n"))
+	for line := range strings.SplitSeq(strings.TrimRight(output, "\n"), "\n") {
+		s.say("%s", line)
 	}
-}
-
-func (s *screen) print(format string, args ...any) {
-	_, _ = fmt.Fprintf(s.out, format+"\n", args...)
-}
-
-// Write shows the output of a command while it runs.
-func (s *screen) Write(output []byte) (int, error) {
-	s.show(string(output))
-	return len(output), nil
 }
 
 func seconds(d time.Duration) string { return fmt.Sprintf("%.1f s", d.Seconds()) }

@@ -4,251 +4,110 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
-	"strings"
+	"slices"
 	"time"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/test/framework"
 )
 
-const (
-	sample = "config/samples/etcdcluster_demo.yaml"
-	// localImage is the Makefile's default for IMG. No registry has it.
-	localImage = "quorate.dev/quorate:dev"
-	key        = "/greeting"
-	// patience is how long the cluster may take to become as it should be.
-	patience = 3 * time.Minute
-)
+// cluster is the name in the sample.
+const cluster = "demo"
 
-// demo is the sample cluster and what acts on it.
-type demo struct {
-	*screen
-	kube    *framework.Kube
-	env     *framework.Environment
-	members *framework.Members
-	cluster types.NamespacedName
-	// created is set when there may be a cluster to tell about.
-	created bool
-	// value is written once there is a cluster, and must be there until the end.
-	value string
+type step struct {
+	title string
+	do    func(context.Context) error
 }
 
-func run(ctx context.Context) error {
-	kube, err := framework.NewKube()
-	if err != nil {
-		return err
+// steps is the script. The client writes from the end of the first step until the last one. The backup starts after
+// the membership changes, because each of them restarts the archiver.
+func (d *demo) steps() []step {
+	return []step{
+		{"Create a cluster of three members, and start a client that writes until the end.", d.create},
+		{"Scale to five members.", d.scale},
+		{"Destroy the leader's volume. Quorate replaces the member.", d.destroyVolume},
+		{"Turn on continuous backup, and then delete keys by mistake.", d.deleteKeys},
+		{"Restore the second before into another cluster, and copy the keys back.", d.restoreKeys},
+		{"Check the cluster.", d.status},
+		{"Stop the client, and read every acknowledged write back from every member.", d.count},
 	}
-	d := &demo{
-		screen:  &screen{out: os.Stdout, start: time.Now()},
-		kube:    kube,
-		cluster: types.NamespacedName{Namespace: "default", Name: "demo"},
-	}
-	d.print("Quorate: etcd clusters on Kubernetes that stay quorate.")
-	d.print("You can run each command below yourself in %s.", kube.Root)
-	err = d.play(ctx)
-	if d.members != nil {
-		d.members.Close()
-	}
-	if err != nil && d.created {
-		later, cancel := context.WithTimeout(context.WithoutCancel(ctx), 30*time.Second)
-		defer cancel()
-		return fmt.Errorf("%w\n\n%s", err, d.env.Diagnose(later, d.cluster.Namespace))
-	}
-	return err
 }
 
 func (d *demo) play(ctx context.Context) error {
-	for _, part := range []struct {
-		explanation string
-		do          func(context.Context) error
-	}{
-		{"Set up a Kubernetes cluster.", d.kubernetes},
-		{"Build the operator image and load it onto the nodes.", d.image},
-		{"Install the operator and its CRDs.", d.deploy},
-		{"Create a three-member cluster: all members start at once and form a quorum.", d.create},
-		{"Write a key through one member and read it through another.", d.writeAndRead},
-		{"List all keys, as any etcd client would.", d.list},
-		{"Scale up to five members: each joins as a learner and is promoted once it has caught up.", d.grow},
-		{"Kill the leader: the others elect a new one, and its Pod comes back on the same volume.", d.killLeader},
-		{"Check that every member still has the key.", d.readEverywhere},
-	} {
-		if err := d.step(part.explanation, func() error { return part.do(ctx) }); err != nil {
-			return err
+	defer func() {
+		if d.writer != nil {
+			d.writer.Stop()
+		}
+	}()
+	start := time.Now()
+	d.print("The commands below run in the namespace %s.", namespace)
+	for i, s := range d.steps() {
+		d.print("\n%d. %s", i+1, s.title)
+		if err := d.within(ctx, s.do); err != nil {
+			return fmt.Errorf("step %d: %w", i+1, err)
 		}
 	}
-	d.next()
+	d.print("\nThese steps took %s. The cluster is still running. Try:\n%s", seconds(time.Since(start)), d.suggestions())
+	d.print("To clean up:\n%s", d.cleanup())
 	return nil
 }
-
-// kubernetes starts a Kubernetes unless one is there.
-func (d *demo) kubernetes(ctx context.Context) error {
-	if d.kube.Provider == framework.Local {
-		if err := d.stream(ctx, []string{"make", "kube-up", "ETCD=default", "QUICK=yes"}); err != nil {
-			return err
-		}
-	}
-	env, err := d.kube.Connect(ctx)
-	if err != nil {
-		return err
-	}
-	d.env, d.members = env, env.Members(d.cluster)
-	_, err = d.command(ctx, d.kube.Kubectl("get", "nodes"))
-	return err
-}
-
-// image gives the image to the nodes. Those of a Kubernetes in a cloud pull it from a registry.
-func (d *demo) image(ctx context.Context) error {
-	if d.kube.Provider == framework.Current {
-		current, err := d.command(ctx, d.kube.Kubectl("config", "current-context"))
-		if err != nil {
-			return err
-		}
-		if !strings.HasPrefix(current, "kind-") {
-			d.say("this is not a kind cluster: its nodes pull %s from a registry", os.Getenv("IMG"))
-			return d.imagePushed()
-		}
-	}
-	return d.stream(ctx, []string{"make", "load"})
-}
-
-func (d *demo) imagePushed() error {
-	if img := os.Getenv("IMG"); img == "" || img == localImage {
-		return errors.New("IMG is not an image in a registry: push the operator image to a registry that the nodes can " +
-			"pull from, and set IMG to its reference (\"make image\" builds it)")
-	}
-	return nil
-}
-
-func (d *demo) deploy(ctx context.Context) error { return d.stream(ctx, []string{"make", "deploy"}) }
 
 func (d *demo) create(ctx context.Context) error {
-	err := d.env.Client.Get(ctx, d.cluster, &v1alpha1.EtcdCluster{})
-	switch {
-	case err == nil:
-		d.say("%s exists from an earlier run: the demo reuses it and its data, and scales it back to three members "+
-			"instead of creating it", d.cluster.Name)
-	case !apierrors.IsNotFound(err):
-		return fmt.Errorf("check for cluster %s: %w", d.cluster, err)
-	}
-	d.created = true
-	if _, err := d.command(ctx, d.kubectl("apply", "-f", sample)); err != nil {
+	if _, err := d.command(ctx, "apply", "-f", "config/samples/etcdcluster_demo.yaml"); err != nil {
 		return err
 	}
-	if err := d.await(ctx, framework.Ready); err != nil {
+	if err := d.follow(ctx, framework.Ready); err != nil {
 		return err
 	}
-	pods := d.kubectl("get", "pods", "-l", resources.LabelCluster+"="+d.cluster.Name, "-o", "wide")
-	if _, err := d.command(ctx, pods); err != nil {
-		return err
-	}
-	_, err = d.command(ctx, d.kubectl("get", "etcdclusters.quorate.dev", d.cluster.Name))
-	return err
+	d.writer = d.members.Write(context.WithoutCancel(ctx))
+	return d.put(ctx, settings())
 }
 
-func (d *demo) writeAndRead(ctx context.Context) error {
-	names, _, err := d.names(ctx)
+func (d *demo) scale(ctx context.Context) error {
+	if _, err := d.command(ctx, "scale", "etcdclusters.quorate.dev", cluster, "--replicas=5"); err != nil {
+		return err
+	}
+	return d.follow(ctx, framework.Ready)
+}
+
+func (d *demo) destroyVolume(ctx context.Context) error {
+	victim, err := d.leader(ctx)
 	if err != nil {
 		return err
 	}
-	d.value = "written at " + time.Now().UTC().Format("15:04:05.000")
-	if _, err := d.command(ctx, d.etcdctl(names[0], "put", key, d.value)); err != nil {
-		return err
-	}
-	return d.read(ctx, names[1])
-}
-
-func (d *demo) list(ctx context.Context) error {
-	names, _, err := d.names(ctx)
+	_, err = d.command(ctx, "delete", "pvc/"+*victim.Volume, "pod/"+victim.Name, "--now", "--wait=false")
 	if err != nil {
 		return err
 	}
-	out, err := d.command(ctx, d.etcdctl(names[0], "get", "/", "--prefix", "--keys-only"))
-	if err == nil && !strings.Contains(out, key) {
-		return fmt.Errorf("%s is not among the keys", key)
-	}
-	return err
-}
-
-func (d *demo) grow(ctx context.Context) error {
-	scale := d.kubectl("scale", "etcdclusters.quorate.dev", d.cluster.Name, "--replicas=5")
-	if _, err := d.command(ctx, scale); err != nil {
-		return err
-	}
-	return d.await(ctx, framework.Ready)
-}
-
-func (d *demo) killLeader(ctx context.Context) error {
-	_, leader, err := d.names(ctx)
-	if err != nil {
-		return err
-	}
-	d.say("%s is the leader", leader)
-	start := time.Now()
-	if _, err := d.command(ctx, d.kubectl("delete", "pod", leader, "--grace-period=0", "--force")); err != nil {
-		return err
-	}
-	if err := d.await(ctx, serving(leader)); err != nil {
-		return err
-	}
-	_, successor, err := d.names(ctx)
-	if err != nil {
-		return err
-	}
-	d.say("%s is the new leader, and the cluster is available %s after the kill", successor, seconds(time.Since(start)))
-	if err := d.read(ctx, successor); err != nil {
-		return err
-	}
-	if err := d.await(ctx, framework.Ready); err != nil {
-		return err
-	}
-	d.say("all five members are healthy again %s after the kill", seconds(time.Since(start)))
-	return nil
-}
-
-func (d *demo) readEverywhere(ctx context.Context) error {
-	names, _, err := d.names(ctx)
-	if err != nil {
-		return err
-	}
-	for _, name := range names {
-		if err := d.read(ctx, name); err != nil {
-			return err
+	return d.follow(ctx, func(c *v1alpha1.EtcdCluster) string {
+		if slices.ContainsFunc(c.Status.Members, func(m v1alpha1.MemberStatus) bool { return ptr.Equal(m.ID, victim.ID) }) {
+			return "the member that lost its volume is not replaced: " + framework.ShortStatus(c)
 		}
-	}
-	_, err = d.command(ctx, d.kubectl("get", "etcdclusters.quorate.dev", d.cluster.Name))
-	return err
+		return framework.Ready(c)
+	})
 }
 
-// names are the members and the leader as the status has them.
-func (d *demo) names(ctx context.Context) (members []string, leader string, err error) {
-	c := &v1alpha1.EtcdCluster{}
-	if err := d.env.Client.Get(ctx, d.cluster, c); err != nil {
-		return nil, "", fmt.Errorf("read the status of %s: %w", d.cluster, err)
-	}
-	for _, m := range c.Status.Members {
-		members = append(members, m.Name)
-	}
-	leader = ptr.Deref(c.Status.Leader, "")
-	if len(members) < 3 || leader == "" {
-		return nil, "", errors.New("the status has no members or no leader: " + framework.ShortStatus(c))
-	}
-	return members, leader, nil
+func (d *demo) leader(ctx context.Context) (leader v1alpha1.MemberStatus, err error) {
+	_, err = d.env.AwaitCluster(ctx, key(cluster), func(c *v1alpha1.EtcdCluster) string {
+		for _, leader = range c.Status.Members {
+			if leader.Name == ptr.Deref(c.Status.Leader, "") && leader.ID != nil && leader.Volume != nil {
+				return ""
+			}
+		}
+		return "there is no leader: " + framework.ShortStatus(c)
+	})
+	return leader, err
 }
 
-// read reads the key through a member and compares it with what was written.
-func (d *demo) read(ctx context.Context, member string) error {
-	out, err := d.command(ctx, d.etcdctl(member, "get", key, "--print-value-only"))
-	if err != nil {
+// status shows the plugin's view. Its exit codes 1 and 2 describe the cluster, and are no failure of the command.
+func (d *demo) status(ctx context.Context) error {
+	out, err := d.command(ctx, "quorate", "status", cluster)
+	var exit interface{ ExitCode() int }
+	if err != nil && (!errors.As(err, &exit) || exit.ExitCode() > 2 || out == "") {
 		return err
 	}
-	if got := strings.TrimSpace(out); got != d.value {
-		return fmt.Errorf("%s has %q at %s, but %q was written", member, got, key, d.value)
-	}
+	d.show(out)
 	return nil
 }
