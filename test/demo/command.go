@@ -37,16 +37,23 @@ func (d *demo) suggestions() string {
 		kubectl+" quorate ctl "+cluster+" -n "+namespace+" -- member list -w table"))
 }
 
-// cleanup is the commands that remove what the demo installed.
+// cleanup is a paragraph with the commands that remove what the demo installed, if anything.
 func (d *demo) cleanup() string {
+	const title = "\nTo clean up:\n"
 	if d.env.Provider == framework.Local {
-		return indent([]string{"make kube-down"})
+		return title + indent([]string{"make kube-down"})
 	}
-	lines := []string{"kubectl delete namespace " + namespace}
+	var lines []string
+	if d.ownsNamespace {
+		lines = append(lines, "kubectl delete namespace "+namespace)
+	}
 	if _, err := os.Stat(d.env.Root + "/bin/demo.installed"); err == nil { // written by setup.sh
 		lines = append(lines, "kubectl delete -k config/default   # the operator, its CRDs and ALL EtcdClusters")
 	}
-	return indent(lines)
+	if len(lines) == 0 {
+		return ""
+	}
+	return title + indent(lines)
 }
 
 func indent(lines []string) string { return "   " + strings.Join(lines, "\n   ") }

@@ -32,7 +32,8 @@ type demo struct {
 	env *framework.Environment
 	log io.Writer
 	// patience is the timeout of each step.
-	patience time.Duration
+	patience      time.Duration
+	ownsNamespace bool
 
 	// members and writer belong to the client that writes throughout.
 	members *framework.Members
@@ -62,11 +63,11 @@ func run(ctx context.Context, skipSetup bool) error {
 	d := &demo{screen: &screen{out: os.Stdout}, env: env, log: log, patience: patience}
 	d.members = env.Members(key(cluster))
 	defer d.members.Close()
-	if err := d.within(ctx, d.prepare); err != nil {
-		return d.diagnose(ctx, err)
+	if err = d.within(ctx, d.prepare); err == nil {
+		err = d.play(ctx)
 	}
-	if err := d.play(ctx); err != nil {
-		return fmt.Errorf("%w\n\nTo clean up:\n%s", d.diagnose(ctx, err), d.cleanup())
+	if err != nil {
+		return fmt.Errorf("%w%s", d.diagnose(ctx, err), d.cleanup())
 	}
 	return nil
 }
@@ -103,15 +104,18 @@ func (d *demo) prepare(ctx context.Context) error {
 	if client.IgnoreNotFound(err) != nil {
 		return err
 	}
-	return d.env.Client.Create(ctx, &corev1.Namespace{
+	err = d.env.Client.Create(ctx, &corev1.Namespace{
 		ObjectMeta: metav1.ObjectMeta{Name: namespace, Labels: map[string]string{ownLabel: "true"}},
 	})
+	d.ownsNamespace = err == nil
+	return err
 }
 
 func (d *demo) removeEarlierRun(ctx context.Context, earlier *corev1.Namespace) error {
 	if earlier.Labels[ownLabel] != "true" {
 		return errors.New("the namespace " + namespace + " exists, and the demo did not create it: use another cluster")
 	}
+	d.ownsNamespace = true
 	d.print("Deleting the namespace %s of the previous run.", namespace)
 	if err := d.env.Client.Delete(ctx, earlier); err != nil {
 		return err

@@ -49,8 +49,8 @@ func (d *demo) play(ctx context.Context) error {
 			return fmt.Errorf("step %d: %w", i+1, err)
 		}
 	}
-	d.print("\nThese steps took %s. The cluster is still running. Try:\n%s", seconds(time.Since(start)), d.suggestions())
-	d.print("To clean up:\n%s", d.cleanup())
+	d.print("\nThese steps took %s. The cluster is still running. Try:\n%s%s",
+		seconds(time.Since(start)), d.suggestions(), d.cleanup())
 	return nil
 }
 

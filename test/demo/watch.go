@@ -46,25 +46,33 @@ func (d *demo) within(ctx context.Context, do func(context.Context) error) error
 // eventually waits until check finds nothing missing. It gives up early if the nodes cannot get an image.
 func (d *demo) eventually(ctx context.Context, check func(context.Context) string) error {
 	var fatal error
-	next := time.Now()
+	grace := d.patience / 9
+	next := time.Now().Add(grace)
 	err := framework.Eventually(ctx, func(ctx context.Context) string {
 		missing := check(ctx)
-		if missing == "" || time.Now().Before(next) {
-			return missing
-		}
-		next = time.Now().Add(3 * time.Second)
-		for _, scope := range []client.ListOption{client.InNamespace(namespace), framework.OperatorSelector()} {
-			var pods corev1.PodList
-			if d.env.Client.List(ctx, &pods, scope) != nil {
-				continue // check reports an API server that does not respond
-			}
-			if fatal = missingImage(pods.Items, time.Now().Add(-d.patience/9)); fatal != nil {
+		if missing != "" && time.Now().After(next) {
+			next = time.Now().Add(3 * time.Second)
+			if fatal = missingImage(d.neededPods(ctx), time.Now().Add(-grace)); fatal != nil {
 				return ""
 			}
 		}
 		return missing
 	})
 	return errors.Join(err, fatal)
+}
+
+// neededPods are the demo's Pods and the operator's newest, because an older one may be left from a failed attempt.
+// It ignores errors, which the caller's own check reports.
+func (d *demo) neededPods(ctx context.Context) []corev1.Pod {
+	var own, operator corev1.PodList
+	_ = d.env.Client.List(ctx, &own, client.InNamespace(namespace))
+	_ = d.env.Client.List(ctx, &operator, framework.OperatorSelector())
+	if len(operator.Items) == 0 {
+		return own.Items
+	}
+	return append(own.Items, slices.MaxFunc(operator.Items, func(a, b corev1.Pod) int {
+		return a.CreationTimestamp.Compare(b.CreationTimestamp.Time)
+	}))
 }
 
 // missingImage reports a Pod that still cannot pull its image. Newer Pods get time for a retry.

@@ -36,7 +36,7 @@ type Seconds float64
 // Duration is the scaled timeout.
 func (s Seconds) Duration() time.Duration {
 	scale, _ := Scale()
-	return time.Duration(float64(s) * scale * float64(time.Second))
+	return time.Duration(math.Round(float64(s) * scale * float64(time.Second)))
 }
 
 // Setting is the timeout in whole seconds, for a component's configuration. It is never shortened, because a cluster
