@@ -97,7 +97,8 @@ func look(width int64, scheme string) chromedp.Action[chromedp.Void] {
 // withoutScripts is a browser in which JavaScript is switched off.
 func withoutScripts() chromedp.Action[chromedp.Void] {
 	return chromedp.Func(func(ctx context.Context, t *chromedp.Target) error {
-		_, err := cdp.Call(ctx, t, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
+		disabled := emulation.SetScriptExecutionDisabledParams{Value: true}
+		_, err := cdp.Call(ctx, t, emulation.SetScriptExecutionDisabled, disabled)
 		return err
 	})
 }
