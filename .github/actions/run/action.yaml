@@ -76,4 +76,5 @@ runs:
           bin/chaos
           bin/pictures
           bin/bench.json
+          bin/sim.log
           ${{ steps.command.outcome != 'success' && 'bin/sim' || '' }}
