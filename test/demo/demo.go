@@ -120,6 +120,11 @@ func (d *demo) removeEarlierRun(ctx context.Context, earlier *corev1.Namespace) 
 	if err := d.env.Client.Delete(ctx, earlier); err != nil {
 		return err
 	}
+	// Otherwise the archiver spends its grace period trying to reach etcd, which is gone.
+	err := d.env.Client.DeleteAllOf(ctx, &corev1.Pod{}, client.InNamespace(namespace), client.GracePeriodSeconds(1))
+	if err != nil {
+		return err
+	}
 	return d.env.AwaitGone(ctx, earlier)
 }
 
