@@ -36,7 +36,7 @@ func (w *writing) goesOn() {
 	w.t.Helper()
 	ctx, cancel := w.within(settle)
 	defer cancel()
-	w.must(w.writer.MoreAcknowledged(ctx, 20))
+	w.must(w.writer.MoreAcknowledged(ctx, 10))
 }
 
 // nothingLost stops the writer and reads every acknowledged write back from every member.
@@ -69,7 +69,7 @@ func (c *cluster) fill() data {
 	ctx, cancel := c.within(settle)
 	defer cancel()
 	writer := c.members.Write(ctx)
-	c.must(writer.MoreAcknowledged(ctx, 50))
+	c.must(writer.MoreAcknowledged(ctx, 30))
 	return data{writer.Prefix(), maps.Clone(writer.Stop().Acknowledged)}
 }
 

@@ -12,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/util/wait"
+	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -53,8 +54,14 @@ func (e *Environment) Edit(ctx context.Context, obj client.Object, change func()
 func (e *Environment) AwaitCluster(
 	ctx context.Context, key types.NamespacedName, check func(*v1alpha1.EtcdCluster) string,
 ) (*v1alpha1.EtcdCluster, error) {
+	// A watch is cheaper than quick polls, and less likely to miss a short-lived status. Without one, the polls remain.
+	var changes <-chan watch.Event
+	if w, err := e.Client.Watch(ctx, &v1alpha1.EtcdClusterList{}, client.InNamespace(key.Namespace)); err == nil {
+		defer w.Stop()
+		changes = w.ResultChan()
+	}
 	c := &v1alpha1.EtcdCluster{}
-	err := Eventually(ctx, func(ctx context.Context) string {
+	err := poll(ctx, slowInterval, changes, func(ctx context.Context) string {
 		c = &v1alpha1.EtcdCluster{}
 		if err := e.Client.Get(ctx, key, c); err != nil {
 			return "the EtcdCluster cannot be read: " + err.Error()

@@ -52,7 +52,7 @@ func (e *Environment) WatchForCrashes(ctx context.Context) func() []string {
 		}
 		return list.Items, err
 	}
-	log := e.followLogs(ctx, pods, ReportsPanic)
+	log := e.followLogs(ctx, slowInterval, pods, ReportsPanic)
 	return func() []string {
 		log.Stop()
 		// A stream breaks when its node fails, so read the logs of the remaining Pods once more.

@@ -20,7 +20,7 @@ import (
 type Environment struct {
 	*Kube
 	// Client reads and writes without a cache.
-	Client client.Client
+	Client client.WithWatch
 	// Clientset is for what Client cannot do: logs, and the scale subresource.
 	Clientset kubernetes.Interface
 	Config    *rest.Config
@@ -46,7 +46,7 @@ func (k *Kube) Connect(ctx context.Context) (*Environment, error) {
 		}
 	}
 	e := &Environment{Kube: k, Config: config}
-	if e.Client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
+	if e.Client, err = client.NewWithWatch(config, client.Options{Scheme: scheme}); err != nil {
 		return nil, fmt.Errorf("connect to Kubernetes: %w", err)
 	}
 	if e.Clientset, err = kubernetes.NewForConfig(config); err != nil {

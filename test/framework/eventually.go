@@ -7,18 +7,30 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/watch"
 
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// interval between two looks of Eventually.
-const interval = 150 * time.Millisecond
+const (
+	// interval is the time between two checks of Eventually.
+	interval = 150 * time.Millisecond
+	// slowInterval is for checks that a watch triggers anyway, or that run throughout a test.
+	slowInterval = 500 * time.Millisecond
+)
 
 // Eventually looks until check returns an empty string; anything else says what is still missing. When the context
 // ends, the error tells the last of it. An expired deadline is marked as a timeout, for verdict.Fatal.
 func Eventually(ctx context.Context, check func(context.Context) string) error {
+	return poll(ctx, interval, nil, check)
+}
+
+// poll is Eventually with another interval. It also checks after each event, if there is a channel.
+func poll(
+	ctx context.Context, every time.Duration, events <-chan watch.Event, check func(context.Context) string,
+) error {
 	start := time.Now()
-	ticker := time.NewTicker(interval)
+	ticker := time.NewTicker(every)
 	defer ticker.Stop()
 	missing := ""
 	for {
@@ -38,6 +50,10 @@ func Eventually(ctx context.Context, check func(context.Context) string) error {
 			}
 			return err
 		case <-ticker.C:
+		case _, open := <-events:
+			if !open {
+				events = nil
+			}
 		}
 	}
 }

@@ -32,17 +32,17 @@ type Log struct {
 
 // Log starts to follow the logs of all members; only lines that contain one of the words are kept.
 func (m *Members) Log(ctx context.Context, words ...string) *Log {
-	return m.env.followLogs(ctx, m.Pods, func(line string) bool {
+	return m.env.followLogs(ctx, interval, m.Pods, func(line string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(line, word) })
 	})
 }
 
 func (e *Environment) followLogs(
-	ctx context.Context, pods func(context.Context) ([]corev1.Pod, error), keep func(line string) bool,
+	ctx context.Context, every time.Duration, pods func(context.Context) ([]corev1.Pod, error), keep func(line string) bool,
 ) *Log {
 	ctx, stop := context.WithCancel(ctx)
 	l := &Log{env: e, pods: pods, keep: keep, stop: stop, processes: map[string]bool{}, unread: map[string]string{}}
-	l.done.Go(func() { l.run(ctx) })
+	l.done.Go(func() { l.run(ctx, every) })
 	return l
 }
 
@@ -66,8 +66,8 @@ func (l *Log) Stop() {
 	l.done.Wait()
 }
 
-func (l *Log) run(ctx context.Context) {
-	ticker := time.NewTicker(interval)
+func (l *Log) run(ctx context.Context, every time.Duration) {
+	ticker := time.NewTicker(every)
 	defer ticker.Stop()
 	for {
 		pods, err := l.pods(ctx)

@@ -13,12 +13,12 @@ import (
 )
 
 const (
-	// pace is the time between two writes.
-	pace = 20 * time.Millisecond
+	// pace is the time between two writes. Writes are the largest use of CPU in the end-to-end tests.
+	pace = 50 * time.Millisecond
 	// putTimeout is when a member that does not answer is given up for another one.
 	putTimeout = 1500 * time.Millisecond
 	// turns is how many writes go through one member before the next one gets its turn.
-	turns = 25
+	turns = 10
 )
 
 // Writer writes keys, each once and with a value that is unique, through one member after the other, and keeps what
