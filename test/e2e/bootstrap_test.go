@@ -116,6 +116,7 @@ func TestEverySupportedMinorFormsAClusterAndGrows(t *testing.T) {
 			}
 			w.nothingLost()
 			c.isSealed()
+			c.etcdctlWorksInEveryPod(v)
 		})
 	}
 }

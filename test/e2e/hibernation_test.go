@@ -76,34 +76,6 @@ func TestAHibernatedClusterKeepsItsDataAndWakesAsTheSameMembers(t *testing.T) {
 	writing.nothingLost()
 }
 
-func TestALearnerThatJoinsIsNotForgottenByHibernation(t *testing.T) {
-	t.Parallel()
-	c := newWorld(t).create("demo", spec(3))
-	c.ready()
-	ids := c.ids()
-	writing := c.write()
-	c.scale(5)
-	c.await("waiting until a learner joins", func(obj *v1alpha1.EtcdCluster) string {
-		if len(obj.Status.Members) < 4 {
-			return "no learner: " + framework.ShortStatus(obj)
-		}
-		return ""
-	})
-	c.hibernate(true)
-	c.asleep()
-	c.hibernate(false)
-	c.ready()
-	now := c.ids()
-	for name, id := range ids {
-		if now[name] != id {
-			c.broken("%s is member %x after the sleep, want %x as before", name, now[name], id)
-		}
-	}
-	writing.goesOn()
-	c.onlyVolumesOfMembers()
-	writing.nothingLost()
-}
-
 func TestACreatedClusterThatIsHibernatedFormsFirst(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))

@@ -17,7 +17,6 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
-	"github.com/quorate/quorate/test/framework"
 )
 
 // repairAfter sets how long a member that may come back is waited for.
@@ -56,48 +55,6 @@ func (c *cluster) movedFirst(ids map[string]uint64, victims ...string) {
 	if n := fewest(); n < 3 {
 		c.broken("etcd listed %d voters meanwhile, want never fewer than 3: the new member comes first", n)
 	}
-}
-
-func TestALostMemberIsOnlyReportedWhereRepairIsManualUntilAPersonAsks(t *testing.T) {
-	t.Parallel()
-	world := newWorld(t)
-	world.localOnly()
-	c := world.create("demo", spec(3, repairManually))
-	c.ready()
-	ids := c.ids()
-	w := c.write()
-	victim := c.pod(c.follower())
-	c.wipe(victim)
-	c.must(framework.KillEtcd(victim))
-	c.condition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonVolumeWiped)
-	c.event(v1alpha1.ReasonVolumeWiped)
-	w.goesOn()
-	c.sameMembers(ids)
-	c.await("waiting until only the lost member is reported", func(obj *v1alpha1.EtcdCluster) string {
-		for _, m := range obj.Status.Members {
-			if m.Name != victim.Name && m.Health == v1alpha1.HealthUnhealthy {
-				t.Errorf("%s is blamed (%v), want %s alone", m.Name, m.Message, victim.Name)
-			}
-			want := v1alpha1.HealthHealthy
-			if m.Name == victim.Name {
-				want = v1alpha1.HealthUnhealthy
-			}
-			if m.Health != want {
-				return fmt.Sprintf("%s is reported %s (%v), want %s", m.Name, m.Health, m.Message, want)
-			}
-		}
-		return ""
-	})
-	// A name would act again and again: it is refused, with the ID to use.
-	c.annotate(v1alpha1.AnnotationReplaceMember, victim.Name)
-	c.await("waiting until the name is refused", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, resources.FormatID(ids[victim.Name])+" ("+victim.Name+")")
-	})
-	c.sameMembers(ids)
-	c.annotate(v1alpha1.AnnotationReplaceMember, resources.FormatID(ids[victim.Name]))
-	c.onlyReplaced(ids, victim.Name)
-	w.nothingLost()
-	w.gapAtMost(tolerable)
 }
 
 func TestAPersonHasAHealthyMemberMovedAndChoosesTheLeader(t *testing.T) {

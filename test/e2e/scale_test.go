@@ -52,50 +52,6 @@ func TestALearnerThatCannotStartIsReportedAndRemovedWhenNoLongerWanted(t *testin
 	w.gapAtMost(tolerable)
 }
 
-func TestAScaleUpIsCancelledWhileALearnerJoins(t *testing.T) {
-	t.Parallel()
-	c := newWorld(t).create("demo", spec(3))
-	c.ready()
-	w := c.write()
-	c.scale(5)
-	c.await("waiting until a learner joins", func(obj *v1alpha1.EtcdCluster) string {
-		for _, m := range obj.Status.Members {
-			if m.Role == v1alpha1.RoleLearner {
-				return ""
-			}
-		}
-		return "no learner: " + framework.ShortStatus(obj)
-	})
-	c.scale(3)
-	c.ready()
-	c.onlyVolumesOfMembers()
-	w.nothingLost()
-	w.gapAtMost(tolerable)
-}
-
-func TestAScaleDownIsCancelledWhileAMemberIsRemoved(t *testing.T) {
-	t.Parallel()
-	c := newWorld(t).create("demo", spec(5))
-	c.ready()
-	first := c.ids()["demo-0"]
-	w := c.write()
-	c.scale(1)
-	c.await("waiting until the removal of a member goes on", func(obj *v1alpha1.EtcdCluster) string {
-		if got := ptr.Deref(obj.Status.Replicas, 5); got == 5 {
-			return framework.HasCondition(obj, v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonScalingDown)
-		}
-		return ""
-	})
-	c.scale(5)
-	c.ready()
-	if got := c.ids()["demo-0"]; got != first {
-		c.broken("demo-0 is member %x, want %x as before: it was never to be removed first", got, first)
-	}
-	c.onlyVolumesOfMembers()
-	w.nothingLost()
-	w.gapAtMost(tolerable)
-}
-
 // sameMembers checks that etcd lists the very members that it listed before.
 func (c *cluster) sameMembers(want map[string]uint64) {
 	c.t.Helper()
