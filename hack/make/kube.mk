@@ -44,6 +44,7 @@ kube-up: bin/kube ## Start the local Kubernetes; with PROVIDER=current, check yo
 
 .PHONY: kube-down
 kube-down: bin/kube ## Remove the local Kubernetes and all its data
+	$(if $(wildcard $(SERIAL_KUBE_DIR)),QUORATE_KUBE_DIR=$(SERIAL_KUBE_DIR) bin/kube down)
 	bin/kube down
 
 .PHONY: bin/kube
