@@ -78,7 +78,7 @@ func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64
 	if err != nil {
 		t.Fatal(err)
 	}
-	short, err := c.Grant(ctx, 1) // it ends while the test runs, and its keys with it
+	short, err := c.Grant(ctx, 1) // it may expire between these writes, and delete its keys
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -108,6 +108,7 @@ func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64
 			t.Fatal(err)
 		}
 	}
+	_, _ = c.Revoke(ctx, short.ID) // unless it has expired, it would add a revision after the last one
 	r, err := c.Put(ctx, "/last", "")
 	if err != nil {
 		t.Fatal(err)
