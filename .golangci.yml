@@ -158,6 +158,10 @@ linters:
         linters: [kubeapilinter]
       - path-except: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/
         linters: [forbidigo]
+      # The dashboards use Grafana's classic JSON model, which older releases of Grafana can import too.
+      - path: ^hack/tools/dashboards/
+        linters: [staticcheck]
+        text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
       - path: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/.*_test\.go$
         linters: [depguard, forbidigo]
