@@ -1,11 +1,11 @@
 ##@ Simulation
 
-## SIM_RUNS: How many fixed schedules sim plays (default 600; with fewer, it does not check their coverage)
+## SIM_RUNS: How many fixed schedules sim plays (default 400; with fewer, it does not check their coverage)
 
 .PHONY: sim
 sim: ## Play the fixed and stored fault schedules, check their coverage, and check that every mutant is caught
 	mkdir -p bin/sim
-	SIM_RUNS=$(SIM_RUNS) $(TESTCOUNT) -v -- -count=1 -timeout $(if $(SIM_RUNS),300m,20m) ./test/sim -sim.gate $(ARGS) 2>&1 | \
+	SIM_RUNS=$(SIM_RUNS) $(TESTCOUNT) -v -- -count=1 -timeout $(if $(SIM_RUNS),300m,30m) ./test/sim -sim.gate $(ARGS) 2>&1 | \
 		tee bin/sim.log
 
 .PHONY: sim-search

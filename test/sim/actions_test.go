@@ -1,69 +1,50 @@
 package sim
 
 import (
+	"maps"
 	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 )
 
-// action is something that happens. Names are sentences, so that a failed schedule reads as a story.
-type action struct {
-	name string
-	do   func(*rapid.T)
-}
-
-func actionsOf(w *world, ephemeral bool) []action {
-	list := []action{
-		{"time passes and an operator reconciles", func(r *rapid.T) {
-			w.step(rapid.SampledFrom([]int{0, 0, 0, 0, 1}).Draw(r, "operator"))
+// commonActions are part of every schedule.
+func commonActions(w *world) []action {
+	return append(sequenceActions(w), []action{
+		{"time passes and an operator reconciles", 2, always, func(r *draws) {
+			w.step(0)
 		}},
-		{"time passes and an operator reconciles several times", func(r *rapid.T) {
-			for range rapid.IntRange(2, 12).Draw(r, "times") {
-				w.step(0)
-				put(w)
-			}
-		}},
-		{"an operator reconciles on a stale cache", func(r *rapid.T) { reconcileStale(r, w) }},
-		{"time passes", func(r *rapid.T) {
-			for range rapid.IntRange(1, 8).Draw(r, "ticks") {
+		{operatorWorks, 8, always, func(r *draws) { w.steps(number(r, "times", 2, 12)) }},
+		{"an operator reconciles on a stale cache", 3, always, func(r *draws) { reconcileStale(r, w) }},
+		{"time passes", 2, always, func(r *draws) {
+			for range number(r, "ticks", 1, 8) {
 				w.tick()
 			}
 		}},
-		{"a client writes", func(*rapid.T) { put(w) }},
-		{"the user scales", func(r *rapid.T) { scale(w, size(r)) }},
-		{"a fault is due", func(r *rapid.T) { w.faults = append(w.faults, drawFault(r)) }},
-		{"a Service or the budget is deleted", func(r *rapid.T) {
-			deleteFirst(w, rapid.SampledFrom([]string{"Service", "PodDisruptionBudget"}).Draw(r, "kind"))
+		{"a client writes", 2, always, func(*draws) { put(w) }},
+		{"the user scales", 3, always, func(r *draws) { scale(w, size(r)) }},
+		{"a fault is due", 3, always, func(r *draws) { w.faults = append(w.faults, drawFault(r, w, "", 12)) }},
+		{"a Service or the budget is deleted", 1, always, func(r *draws) {
+			deleteFirst(w, pick(r, "kind", []string{"Service", "PodDisruptionBudget"}))
 		}},
-		{"a Pod is deleted", func(r *rapid.T) { losePod(r, w, ephemeral, "delete") }},
-		{"a Pod is force-deleted", func(r *rapid.T) { losePod(r, w, ephemeral, "force") }},
-		{"etcd is killed", func(r *rapid.T) { losePod(r, w, ephemeral, "kill") }},
-		{"the operator restarts", func(*rapid.T) { w.restart(0) }},
-		{"minutes pass, and an operator reconciles now and then", func(r *rapid.T) {
-			minutesPass(w, rapid.IntRange(1, 8).Draw(r, "minutes"))
+		{"a Pod is deleted", 2, always, func(r *draws) { losePod(r, w, "delete") }},
+		{"a Pod is force-deleted", 1, always, func(r *draws) { losePod(r, w, "force") }},
+		{"etcd is killed", 2, always, func(r *draws) { losePod(r, w, "kill") }},
+		{"the operator restarts", 2, always, func(*draws) { w.restart(0) }},
+		{"minutes pass, and an operator reconciles now and then", 1, always, func(r *draws) {
+			minutesPass(w, number(r, "minutes", 1, 8))
 		}},
-		{"the EtcdCluster is deleted and created again", func(r *rapid.T) {
-			how := rapid.SampledFrom([]string{background, orphan}).Draw(r, "how")
-			if w.deleteCluster(how) {
+		{"the EtcdCluster is deleted and created again", 1, sameUsers | noRestores | notTakingOver, func(r *draws) {
+			how := pick(r, "how", []string{background, orphan})
+			if ephemeral := w.ephemeral(); w.deleteCluster(how) {
 				create(w, size(r), ephemeral)
 			}
 		}},
-	}
-	list = slices.Concat(list, nodeActions(w), sequenceActions(w), spaceActions(w))
-	if w.speaksTLS() {
-		list = append(list, tlsActions(w, ephemeral)...)
-		list = append(list, action{"the CAs are rotated while kubelets are late", func(r *rapid.T) {
-			w.rotateLate(rapid.IntRange(10, 60).Draw(r, "times"))
-		}})
-	}
-	if ephemeral {
-		return list
-	}
-	return slices.Concat(list, durableActions(w), durableSequences(w), editActions(w))
+		{"the other operator reconciles", 1, secondOperator, func(*draws) { w.step(1) }},
+		{"the faults end, and the cluster comes to rest", 1, always, func(*draws) { w.converge() }},
+	}...)
 }
 
 // step lets an operator with an up-to-date cache reconcile, and a second pass.
@@ -89,30 +70,32 @@ func watched() []string {
 	}
 }
 
-func reconcileStale(r *rapid.T, w *world) {
-	i := rapid.IntRange(0, 1).Draw(r, "operator")
+func reconcileStale(r *draws, w *world) {
+	i := 0
+	if w.hasSecondOperator() {
+		i = number(r, "operator", 0, 1)
+	}
 	for _, kind := range watched() {
-		w.operators[i].cache.advance(kind, rapid.IntRange(0, 4).Draw(r, kind))
+		w.operators[i].cache.advance(kind, number(r, kind, 0, 4))
 	}
 	w.reconcile(i)
 }
 
-func drawFault(r *rapid.T) fault {
-	f := fault{in: rapid.IntRange(1, 12).Draw(r, "calls from now")}
-	switch rapid.IntRange(0, 5).Draw(r, "kind") {
-	case 0:
-		f.crash = true
-	case 1:
-		f.crash, f.after = true, true
-	case 2:
-		f.what = etcdmodel.DropRequest
-	case 3:
-		f.what = etcdmodel.LoseReply
-	case 4:
-		f.refusal = rapid.SampledFrom(refusals()).Draw(r, "answer")
-	default:
-		f.other = true
+// drawFault draws a fault for one of the next calls, up to most, that start with at.
+func drawFault(r *draws, w *world, at string, most int) fault {
+	kinds := map[string]fault{
+		"crash before": {crash: true}, "crash after": {crash: true, after: true}, "refusal": {},
+		"lost request": {what: etcdmodel.DropRequest}, "lost reply": {what: etcdmodel.LoseReply},
 	}
+	if w.hasSecondOperator() {
+		kinds["other operator"] = fault{other: true}
+	}
+	kind := pick(r, "fault", slices.Sorted(maps.Keys(kinds)))
+	f := kinds[kind]
+	if kind == "refusal" {
+		f.refusal = pick(r, "answer", refusals())
+	}
+	f.at, f.in = at, number(r, "calls from now", 1, most)
 	return f
 }
 
@@ -126,13 +109,13 @@ func deleteFirst(w *world, kind string) {
 
 // losePod takes a Pod away. One that alone keeps its member's data, in itself or because its volume goes with it, is
 // taken away only while the cluster can afford it: what the schedule itself destroys is no fault of the operator.
-func losePod(r *rapid.T, w *world, ephemeral bool, how string) {
+func losePod(r *draws, w *world, how string) {
 	pods := all[*corev1.Pod](w.store)
 	if len(pods) == 0 {
 		return
 	}
-	pod := pods[rapid.IntRange(0, len(pods)-1).Draw(r, "pod")]
-	last := ephemeral && w.formed == 0 || w.formed != 0 && !w.kube.claimStays(pod) && !w.affordable(pod)
+	pod := pickPod(r, pods)
+	last := w.ephemeral() && w.formed == 0 || w.formed != 0 && !w.kube.claimStays(pod) && !w.affordable(pod)
 	if how != "kill" && last {
 		return
 	}

@@ -4,111 +4,127 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	"pgregory.net/rapid"
+	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
 // nodeActions are the maintenance of nodes, which any cluster has to survive.
 func nodeActions(w *world) []action {
-	node := func(r *rapid.T) string { return rapid.SampledFrom(w.kube.nodes).Draw(r, "node") }
+	node := func(r *draws) string { return pick(r, "node", w.kube.nodes) }
 	return []action{
-		{"a node is drained", func(r *rapid.T) { w.kube.drain(node(r)) }},
-		{"all nodes are drained at once", func(*rapid.T) {
+		{"a node is drained", 3, always, func(r *draws) { w.kube.drain(node(r)) }},
+		{"all nodes are drained at once", 3, always, func(*draws) {
 			for _, n := range w.kube.nodes[1:] {
 				w.kube.drain(n)
 			}
 		}},
-		{"a node is cordoned, or its maintenance ends", func(r *rapid.T) {
-			if n := node(r); rapid.Bool().Draw(r, "cordoned") {
+		{"a node is cordoned, or its maintenance ends", 3, always, func(r *draws) {
+			if n := node(r); flip(r, "cordoned") {
 				w.kube.cordon(n, true)
 			} else {
 				w.kube.uncordon(n)
 			}
 		}},
-		{"an image cannot be pulled, or can again", func(r *rapid.T) {
-			v := rapid.SampledFrom(versions()).Draw(r, "version")
+		{"an image cannot be pulled, or can again", 3, always, func(r *draws) {
+			v := pick(r, "version", versions())
 			w.kube.unpullable[v] = !w.kube.unpullable[v]
 			w.log("etcd %s cannot be pulled: %t", v, w.kube.unpullable[v])
 		}},
-		{"etcd runs out of space, or a person makes room", func(r *rapid.T) {
-			if pod := anyPod(r, w); pod != nil && rapid.Bool().Draw(r, "out of space") {
+		{"etcd runs out of space, or a person makes room", 3, always, func(r *draws) {
+			if pod := anyPod(r, w); pod != nil && flip(r, "out of space") {
 				w.alarm(pod)
 			} else {
+				w.log("a person disarms all alarms")
 				w.disarm()
 			}
 		}},
-		{"operators cannot reach a member, or can again", func(r *rapid.T) {
+		{"operators cannot reach a member, or can again", 3, always, func(r *draws) {
 			if pod := anyPod(r, w); pod != nil {
-				w.hide(pod, rapid.Bool().Draw(r, "hidden"))
+				w.hide(pod, flip(r, "hidden"))
 			}
 		}},
-		{"the user pauses or resumes", func(r *rapid.T) { w.pause(rapid.Bool().Draw(r, "paused")) }},
+		{"the user pauses or resumes", 3, always, func(r *draws) { w.pause(flip(r, "paused")) }},
 	}
 }
 
-// durableActions take more away than a cluster in its Pods could survive.
-func durableActions(w *world) []action {
-	node := func(r *rapid.T) string { return rapid.SampledFrom(w.kube.nodes).Draw(r, "node") }
-	return []action{
-		{"the user hibernates or wakes the cluster", func(r *rapid.T) {
-			w.hibernate(rapid.Bool().Draw(r, "asleep"))
+// volumeActions take more away than a cluster in its Pods could survive.
+func volumeActions(w *world) []action {
+	node := func(r *draws) string { return pick(r, "node", w.kube.nodes) }
+	return append(durableSequences(w), []action{
+		{"the user hibernates or wakes the cluster", 2, durable, func(r *draws) {
+			w.hibernate(flip(r, "asleep"))
 		}},
-		{"a node loses power", func(r *rapid.T) { w.kube.powerOff(node(r)) }},
-		{"a node boots", func(r *rapid.T) { w.kube.powerOn(node(r)) }},
-		{"a node is cut off, or is connected again", func(r *rapid.T) {
-			w.partition(node(r), rapid.Bool().Draw(r, "cut off"))
+		{"a node loses power", 2, durable, func(r *draws) { w.kube.powerOff(node(r)) }},
+		{"a node boots", 2, durable, func(r *draws) { w.kube.powerOn(node(r)) }},
+		{"a node is cut off, or is connected again", 2, durable, func(r *draws) {
+			w.partition(node(r), flip(r, "cut off"))
 		}},
-		{"somebody vouches that a node is off, or withdraws that", func(r *rapid.T) {
-			w.kube.taintOutOfService(node(r), rapid.Bool().Draw(r, "off"))
+		{"somebody vouches that a node is off, or withdraws that", 2, durable, func(r *draws) {
+			w.kube.taintOutOfService(node(r), flip(r, "off"))
 		}},
-		{"a node is taken away", func(r *rapid.T) { w.removeNode(node(r)) }},
-		{"the latch is deleted", func(*rapid.T) {
-			if w.formed != 0 {
-				deleteNamed(w, "ConfigMap", resources.LatchName(clusterName))
+		{"a node is taken away", 2, durable, func(r *draws) { w.removeNode(node(r)) }},
+		{"the latch is deleted", 2, durable, func(*draws) {
+			if latch, exists := get[*corev1.ConfigMap](w.store, namespace, resources.LatchName(clusterName)); exists && w.formed != 0 {
+				w.deletedLatch = latch
+				deleteNamed(w, "ConfigMap", latch.Name)
 			}
 		}},
-		{"a backup tool copies all volumes", func(*rapid.T) { w.snapshot() }},
-		{"a backup tool puts an older copy in place of a volume", func(r *rapid.T) {
+		{"a backup tool copies all volumes", 2, durable, func(*draws) { w.snapshot() }},
+		{"a backup tool puts an older copy in place of a volume", 2, durable, func(r *draws) {
 			if pod := anyPod(r, w); pod != nil {
 				w.suffer(pod, volumeForeign)
 			}
 		}},
-		{"a member loses its data", func(r *rapid.T) {
-			what := rapid.SampledFrom(mishaps()).Draw(r, "how")
+		{"a member loses its data", 2, durable, func(r *draws) {
+			what := pick(r, "how", mishaps())
 			if pod := anyPod(r, w); pod != nil {
 				w.suffer(pod, what)
 			}
 		}},
-	}
+	}...)
 }
 
 // anyPod is one of the members' Pods: those that read volumes are not what mishaps are about.
-func anyPod(r *rapid.T, w *world) *corev1.Pod {
+func anyPod(r *draws, w *world) *corev1.Pod {
 	pods := slices.DeleteFunc(all[*corev1.Pod](w.store), func(p *corev1.Pod) bool {
 		return p.Labels[resources.ComponentLabel] == resources.ComponentInspection
 	})
 	if len(pods) == 0 {
 		return nil
 	}
-	return pods[rapid.IntRange(0, len(pods)-1).Draw(r, "pod")]
+	return pickPod(r, pods)
 }
 
 // editActions are edits of the spec other than its size.
 func editActions(w *world) []action {
 	return []action{
-		{"the user edits the version", func(r *rapid.T) {
-			w.editVersion(rapid.SampledFrom(versions()).Draw(r, "version"))
+		{"the user edits the version", 3, sameVersion, func(r *draws) {
+			w.editVersion(pick(r, "version", versions()))
 		}},
-		{"the user upgrades by a minor, and waits for it", func(*rapid.T) { upgrade(w) }},
-		{"the user edits the template", func(r *rapid.T) {
-			edits := templateEdits()
-			e := edits[rapid.IntRange(0, len(edits)-1).Draw(r, "edit")]
+		{"the user upgrades by a minor, and waits for it", 3, sameVersion, func(*draws) { upgrade(w) }},
+		{"the user edits the template", 3, always, func(r *draws) {
+			e := pickNamed(r, "edit", templateEdits(), func(e edit) string { return e.name })
 			w.editSpec(e.name, e.do)
 		}},
-		{"the user edits the storage class", func(r *rapid.T) {
-			w.editStorageClass(rapid.SampledFrom([]string{"", "slow", "fast"}).Draw(r, "class"))
+		{"the user edits the storage class", 3, always, func(r *draws) {
+			w.editStorageClass(pick(r, "class", []string{"", "slow", "fast"}))
 		}},
-		{"the user edits the reclaim policy", func(*rapid.T) { w.swapReclaimPolicy() }},
+		{"the user edits the reclaim policy", 3, noRestores | notTakingOver, func(*draws) { w.swapReclaimPolicy() }},
+	}
+}
+
+// upgrade asks for the minor after the one that was asked for last, and lets the operator work for a while.
+func upgrade(w *world) {
+	c := w.cluster()
+	if c == nil {
+		return
+	}
+	at := slices.Index(versions(), ptr.Deref(c.Spec.Version, versions()[1]))
+	if at+1 < len(versions()) {
+		w.editVersion(versions()[at+1])
+	}
+	for range 30 {
+		w.step(0)
 	}
 }

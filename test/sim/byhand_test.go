@@ -19,7 +19,19 @@ import (
 
 // byHand does one thing by hand, if any is to be done, and reports whether it did.
 func (w *world) byHand() bool {
-	return w.undoRefused() || w.replaceDamaged() || w.replaceAsTold()
+	return w.undoRefused() || w.replaceDamaged() || w.replaceAsTold() || w.recreateLatch()
+}
+
+// recreateLatch puts a deleted latch back. The operator cannot rebuild it during a restore or a recovery.
+func (w *world) recreateLatch() bool {
+	if !says(describeStatus(w.cluster()), "Recreate it as it was") || w.deletedLatch == nil || w.latch().Token != "" {
+		return false
+	}
+	w.log("a person recreates the latch")
+	latch := w.deletedLatch.DeepCopy()
+	latch.UID, latch.ResourceVersion = "", ""
+	must(w.store.create(latch))
+	return true
 }
 
 var toldToReplace = regexp.MustCompile(`To replace it, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
@@ -47,6 +59,8 @@ func (w *world) undoRefused() bool {
 	switch {
 	case asked("else remove spec.restore"):
 		w.withdrawRefused()
+	case asked("remove it to cancel the restore") && w.restoredCopyIsLost():
+		w.takeRestoreBack()
 	case asked("it needs different flags"):
 		for _, pod := range view[*corev1.Pod](w.store) {
 			w.editVersion(versionOf(pod.Spec.Containers[0].Image))

@@ -16,7 +16,7 @@ import (
 
 func requireOfSchedule(t *testing.T, w *world, holds bool, otherwise string) {
 	t.Helper()
-	if !holds || len(w.failures) > 0 {
+	if !holds || w.failed() {
 		t.Fatalf("%s; failures: %v\n\ntrace:\n%s", otherwise, w.failures, strings.Join(w.trace, "\n"))
 	}
 }

@@ -1,80 +1,38 @@
 package sim
 
 import (
-	"cmp"
 	"fmt"
-	"maps"
-	"slices"
-	"strings"
-	"sync"
 
 	"github.com/go-logr/logr"
 )
 
-// coverage counts what schedules reached, so that a rule, a step or a fault that never happens is noticed.
+// coverage counts what a schedule reached, so that a rule, a step or a fault that never happens is noticed.
 type coverage struct {
-	sync.Mutex // while it is added to
-	schedules  int
 	// rules that had something to say, and proposed those whose step it was, by the name of the rule.
 	rules, proposed map[string]int
 	// steps that were done, by their type.
 	steps map[string]int
-	// faults that came into effect, and actions that were drawn.
+	// faults and actions that had an effect.
 	faults, actions map[string]int
-	// reachedBy is how many schedules had a rule or a step, which one of them may have had many times.
-	reachedBy map[string]int
 }
 
 func newCoverage() *coverage {
 	return &coverage{
 		rules: map[string]int{}, proposed: map[string]int{}, steps: map[string]int{}, faults: map[string]int{},
-		actions: map[string]int{}, reachedBy: map[string]int{},
+		actions: map[string]int{},
 	}
 }
 
-// add counts another schedule's.
-func (c *coverage) add(other *coverage) {
-	c.Lock()
-	defer c.Unlock()
-	c.schedules += other.schedules
-	for _, pair := range [][2]map[string]int{
-		{c.rules, other.rules}, {c.proposed, other.proposed}, {c.steps, other.steps}, {c.faults, other.faults},
-		{c.actions, other.actions},
-	} {
-		for name, n := range pair[1] {
-			pair[0][name] += n
-		}
-	}
-	for kind, counts := range map[string]map[string]int{"rule ": other.rules, "step ": other.steps} {
+// reached has all counts, by names such as "step Compact".
+func (c *coverage) reached() map[string]int {
+	all := map[string]int{}
+	kinds := map[string]map[string]int{"rule": c.rules, "step": c.steps, "fault": c.faults, "action": c.actions}
+	for kind, counts := range kinds {
 		for name, n := range counts {
-			c.reachedBy[kind+name] += min(n, 1)
+			all[kind+" "+name] = n
 		}
 	}
-}
-
-// String is the report.
-func (c *coverage) String() string {
-	var b strings.Builder
-	fmt.Fprintf(&b, "%d schedules\n", c.schedules)
-	for _, part := range []struct {
-		title  string
-		counts map[string]int
-	}{
-		{"rules that had something to say", c.rules},
-		{"rules that proposed the step", c.proposed},
-		{"steps that were done", c.steps},
-		{"faults", c.faults},
-		{"actions", c.actions},
-	} {
-		fmt.Fprintf(&b, "\n%s\n", part.title)
-		names := slices.SortedFunc(maps.Keys(part.counts), func(x, y string) int {
-			return cmp.Or(cmp.Compare(part.counts[y], part.counts[x]), strings.Compare(x, y))
-		})
-		for _, name := range names {
-			fmt.Fprintf(&b, "%9d  %s\n", part.counts[name], name)
-		}
-	}
-	return b.String()
+	return all
 }
 
 // journal takes what the reconciler logs: which rules spoke and what they proposed.

@@ -1,125 +1,100 @@
 package sim
 
 import (
+	"fmt"
 	"go/ast"
 	"go/parser"
 	"go/token"
+	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// longRun is the number of schedules from which on everything has to have happened.
-// The rarest step, RecordCopies, occurs in about one schedule of a thousand.
-const longRun = 5000
+// tally counts how many schedules reached each rule, step, fault and action.
+type tally struct {
+	Schedules int
+	Reached   map[string]int
+}
 
-// noRecovery is why no schedule recovers from a lost quorum.
-const noRecovery = "TestRecoveries has schedules of its own; internal/operator/act tests a recovery with a crash before every write"
+func newTally() tally { return tally{Reached: map[string]int{}} }
 
-// unreached are rules and steps that hardly any schedule reaches (less than one in a hundred), each with the reason.
+func (t *tally) count(c *coverage) {
+	t.Schedules++
+	for name, n := range c.reached() {
+		t.Reached[name] += min(n, 1)
+	}
+}
+
+func (t *tally) add(other tally) {
+	t.Schedules += other.Schedules
+	for name, n := range other.Reached {
+		t.Reached[name] += n
+	}
+}
+
+func (t tally) String() string {
+	var b strings.Builder
+	for _, name := range slices.Sorted(maps.Keys(t.Reached)) {
+		fmt.Fprintf(&b, "%6d  %s\n", t.Reached[name], name)
+	}
+	return b.String()
+}
+
+// unreached are rules and steps that no schedule reaches, each with the reason.
 var unreached = map[string]string{
-	"rule recovery":          noRecovery,
-	"step BeginRecovery":     noRecovery,
-	"step Salvage":           noRecovery,
-	"step RecordSalvaged":    noRecovery,
-	"step SwitchCluster":     noRecovery,
-	"step KeepFormerVolumes": noRecovery,
-	"step FinishRecovery":    noRecovery,
-
-	"step UpdatePeerURL":   noChangeToTLS,
-	"step RecordPeerURL":   noChangeToTLS,
 	"rule foreign aliases": "it only reports; internal/operator/plan has tables",
 	"rule pull secrets":    "it only reports; internal/operator/plan has tables",
 	"rule plain clients":   "it only reports; internal/operator/plan has tables",
 
-	"rule lost publish":   noLostPublish,
-	"step RestartLearner": noLostPublish,
-
-	"rule restore":       noRestore,
-	"step GiveUpRestore": noRestore,
-
-	"rule adopt":           noMove,
-	"step BeginTakeOver":   noMove,
-	"step RecordFence":     noMove,
-	"step RecordFinalCopy": noMove,
-	"step CancelTakeOver":  noMove,
-	"step LiftFence":       noMove,
-
-	"step RecordLaterWrites": "TestMoves seldom has a source accept writes between the switch and the first start",
-
-	"rule deleting":                    "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
-	"rule hung members":                "TestStuckMembers has schedules of its own",
-	"rule stray volumes":               "nobody creates an ephemeral cluster in the place of one with volumes",
-	"rule invalid spec":                "the schema refuses what is not valid by itself",
-	"rule change of TLS":               "no one goes back to plain text",
-	"rule wrong cluster ID":            noIntruder,
-	"step UpdateStart":                 noIntruder,
-	"rule unmanaged member":            noIntruder,
-	"rule authentication required":     noIntruder,
-	"rule alarms":                      "no member's data differs from the others'; internal/operator/plan has tables",
-	"rule outliving containers":        "it has nothing to say: it keeps the budget raised",
-	"rule preferred leader":            "nobody asks for a leader",
-	"rule requests that cannot be met": "nobody asks for what cannot be had; internal/operator/plan has tables",
-	"step MarkVoter":                   "nobody takes the label off a voter's Pod; internal/operator/plan has tables",
-	"step RequestCertificates":         "nobody uses cert-manager; the end-to-end tests do",
-	"step RecordVolumeVersion":         noFormer,
-	"step RecordSizeInSpec":            noFormer,
-	"step Compact":                     "history alone seldom fills a quota; the schedules of a mutant are focused on it",
+	"rule deleting":                "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
+	"rule stray volumes":           "nobody creates an ephemeral cluster in the place of one with volumes",
+	"rule invalid spec":            "the schema refuses what is not valid by itself",
+	"rule wrong cluster ID":        noIntruder,
+	"step UpdateStart":             noIntruder,
+	"rule unmanaged member":        noIntruder,
+	"rule authentication required": noIntruder,
+	"rule outliving containers":    "it has nothing to say: it keeps the budget raised",
+	"step MarkVoter":               "nobody takes the label off a voter's Pod; internal/operator/plan has tables",
+	"step RequestCertificates":     "nobody uses cert-manager; the end-to-end tests do",
+	"step RecordVolumeVersion":     noFormer,
+	"step RecordSizeInSpec":        noFormer,
 }
 
 const (
-	noRestore  = "TestRestores has schedules of its own"
-	noMove     = "TestMoves has schedules of its own"
 	noIntruder = "nobody changes etcd itself behind the operator; internal/operator/plan has tables"
 	noFormer   = "no object was left by a former release; controllers/testdata has some"
 )
 
-// checkCoverage fails for every rule, step, fault and action that never happened, and for those that are said not to.
-func checkCoverage(t *testing.T, seen *coverage) {
+// checkCoverage fails for every rule, step, fault and action that no schedule reached, and for every excuse that is no
+// longer needed. The schedules in testdata/coverage count too. They reach what is too rare to be generated.
+func checkCoverage(t *testing.T, seen tally) {
 	t.Helper()
-	for _, name := range plan.Rules() {
-		checkReached(t, seen, "rule", name, seen.rules[name])
+	for _, file := range stored(t, "coverage") {
+		seen.count(checkStored(t, file).seen)
 	}
-	for _, name := range stepTypes(t) {
-		checkReached(t, seen, "step", name, seen.steps[name])
+	write(t, filepath.Join(moduleRoot(t), "bin", "sim", "coverage.log"), seen.String())
+	wanted := map[string][]string{"rule": plan.Rules(), "step": stepTypes(t), "fault": allFaults()}
+	for _, a := range allActions(newWorld(1)) {
+		wanted["action"] = append(wanted["action"], a.name)
 	}
-	for _, f := range allFaults() {
-		checkReached(t, seen, "fault", f.String(), seen.faults[f.String()])
-	}
-	for _, ephemeral := range []bool{true, false} {
-		w := newWorld(1)
-		create(w, 1, ephemeral)
-		for _, a := range actionsOf(w, ephemeral) {
-			checkReached(t, seen, "action", a.name, seen.actions[a.name])
+	for _, kind := range slices.Sorted(maps.Keys(wanted)) {
+		for _, name := range wanted[kind] {
+			name = kind + " " + name
+			switch reason, excused := unreached[name]; {
+			case seen.Reached[name] == 0 && !excused:
+				t.Errorf("%q never happened: find a schedule for testdata/coverage with -sim.reach, or say why none can", name)
+			case seen.Reached[name] > 0 && excused:
+				t.Errorf("%q happened, although it is listed as unreached (%s): take it off the list", name, reason)
+			}
 		}
 	}
-}
-
-func checkReached(t *testing.T, seen *coverage, kind, name string, times int) {
-	t.Helper()
-	switch reason, known := unreached[kind+" "+name]; {
-	case times == 0 && !known:
-		t.Errorf("%s %q never happened: have the schedules reach it, or list it with the reason why they cannot", kind, name)
-	case seen.reachedBy[kind+" "+name] >= seen.schedules/100 && known:
-		t.Errorf("%s %q happened in %d schedules, although it is listed as unreached (%s): take it off the list", kind, name,
-			seen.reachedBy[kind+" "+name], reason)
-	}
-}
-
-// checkReachedHere fails for every rule and step that never happened, although the reason leaves it to these schedules.
-func checkReachedHere(t *testing.T, seen *coverage, reason string) {
-	t.Helper()
-	if seen.schedules < manyRecoveries {
-		return
-	}
-	for name, why := range unreached {
-		if kind, what, _ := strings.Cut(name, " "); why == reason && seen.rules[what]+seen.steps[what] == 0 {
-			t.Errorf("%s %q never happened", kind, what)
-		}
-	}
+	t.Logf("bin/sim/coverage.log has the coverage of %d schedules; %d rules and steps are excused", seen.Schedules, len(unreached))
 }
 
 // stepTypes are the names of all types of steps, read from the plan's source so that none can be forgotten here.
@@ -151,14 +126,30 @@ func stepTypes(t *testing.T) []string {
 	return names
 }
 
-// allFaults are one of each kind.
-func allFaults() []fault {
-	list := []fault{
+// allFaults are the faults and outcomes that must occur.
+func allFaults() []string {
+	names := []string{
+		injected, mirrored, inWindow, crashed, "CORRUPT names " + theRight, "CORRUPT names " + another, "CORRUPT names " + nobody,
+		restoreFails, restoredNew, restoredOver, takenBackEarly, takenBackLate, repairedFirst,
+		startedEmpty, cameBack, stanzaAdded, waitedRefused, userEdited, accessEdited,
+		movedIn, movedAlone, sourceReturns, endsWith + v1alpha1.ReasonTakeOverCanceled,
+		endsWith + v1alpha1.ReasonSourceStillFenced, endsWith + v1alpha1.ReasonTakeOverRefused,
+	}
+	faults := []fault{
 		{crash: true}, {crash: true, after: true}, {other: true}, {evicted: 1},
 		{what: etcdmodel.DropRequest}, {what: etcdmodel.LoseReply},
 	}
 	for _, how := range refusals() {
-		list = append(list, fault{refusal: how})
+		faults = append(faults, fault{refusal: how})
 	}
-	return list
+	for _, a := range interrupting(newWorld(1)) {
+		faults = append(faults, fault{meanwhile: &interruption{name: a.name}})
+	}
+	for _, f := range faults {
+		names = append(names, f.String())
+	}
+	for _, how := range admissionRefusals() {
+		names = append(names, "a Pod is not created: "+how)
+	}
+	return names
 }

@@ -2,10 +2,8 @@ package sim
 
 import (
 	"slices"
-	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
@@ -19,60 +17,26 @@ const (
 	waitedRefused = "a new cluster waits, because its restore is refused"
 )
 
-// TestDisasters applies one manifest on the first day and after each of several disasters, while faults occur.
-func TestDisasters(t *testing.T) {
-	seen := newCoverage()
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) {
-		w := disasterSchedule(r)
-		stopOnFailure(r, w)
-		w.countSteps()
-		seen.add(w.seen)
-	})
-	t.Log(seen)
-	checkExercised(t, seen, disasterActions, startedEmpty, cameBack, stanzaAdded, waitedRefused, restoreFails)
-}
-
-// disasterSchedule returns the world at rest, or at its first failure.
-func disasterSchedule(r *rapid.T) *world {
-	w := newWorld(4)
-	defer w.endOperations()
-	w.seen.schedules, w.tls = 1, plainText()
-	replicas := rapid.SampledFrom([]int32{1, 3}).Draw(r, "replicas")
-	for day := range rapid.IntRange(2, 4).Draw(r, "lives") {
-		if day > 0 {
-			w.destroy(rapid.Bool().Draw(r, "the records of restores survive"))
-		}
-		applyManifest(r, w, replicas)
-		actions := disasterActions(w)
-		for n := rapid.IntRange(0, 6).Draw(r, "actions"); n > 0 && len(w.failures) == 0; n-- {
-			a := rapid.SampledFrom(actions).Draw(r, "action")
-			w.seen.actions[a.name]++
-			a.do(r)
-			w.check()
-		}
-		if len(w.failures) == 0 {
-			w.settleRestores()
-		}
-		if w.checkBeginning(); len(w.failures) > 0 {
-			break
-		}
-		w.restores.latest = rapid.Int64Range(w.restores.latest, newestRevision).Draw(r, "the archive grows to")
-	}
-	return w
-}
-
+// disasterActions destroy all data, after which the user applies the same manifest as on the first day.
 func disasterActions(w *world) []action {
-	return append(troubles(w), action{"the store is away, or is back", func(*rapid.T) {
-		w.restores.storeAway = !w.restores.storeAway
-		w.log("the store is away: %t", w.restores.storeAway)
-		w.work(6)
-	}})
+	return []action{
+		{"a disaster destroys a cluster at rest, and its manifest is applied again", 5, durable | sameUsers,
+			atRest(w, func(r *draws, w *world) {
+				replicas := *w.cluster().Spec.Replicas
+				w.restores.latest = number[int64](r, "the archive grows to", w.restores.latest, newestRevision)
+				w.destroy(flip(r, "the records of restores survive"))
+				applyManifest(r, w, replicas)
+			})},
+		{"the store is away or back for a while", 3, durable, func(*draws) {
+			w.toggleStore()
+			w.steps(6)
+		}},
+	}
 }
 
 // applyManifest creates a cluster with the stanza ifEmpty: Start. Sometimes it first has a stanza that must not start
 // it, or runs without one.
-func applyManifest(r *rapid.T, w *world, replicas int32) {
+func applyManifest(r *draws, w *world, replicas int32) {
 	ask := func(what string, spec v1alpha1.RestoreSpec) {
 		spec.From.Archive = &v1alpha1.ArchiveLocation{
 			Folder: "shop/demo", Destination: v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}},
@@ -85,7 +49,7 @@ func applyManifest(r *rapid.T, w *world, replicas int32) {
 		w.editSpec(what, stanza)
 	}
 	w.restores.fromBirth = true
-	switch first := rapid.SampledFrom([]string{"Start", "Start", "Wait", "stale", "none"}).Draw(r, "the first stanza"); {
+	switch first := pick(r, "the first stanza", []string{"Start", "Start", "Wait", "stale", "none"}); {
 	case first == "Wait" && w.restores.latest == 0:
 		ask("restore, and wait for a backup", v1alpha1.RestoreSpec{})
 		w.checkRefused(noBackup)
@@ -105,7 +69,7 @@ func applyManifest(r *rapid.T, w *world, replicas int32) {
 
 // checkRefused: a refusal that cannot pass requires action without a grace time, and says why.
 func (w *world) checkRefused(why string) {
-	w.work(15)
+	w.steps(15)
 	status := describeStatus(w.cluster())
 	if w.conditionReason(v1alpha1.ConditionActionRequired) != v1alpha1.ReasonRestoreRefused || !says(status, why) {
 		w.fail("ActionRequired does not report that the restore is refused (%s): %s", why, status)
@@ -115,7 +79,7 @@ func (w *world) checkRefused(why string) {
 
 // checkBeginning: a cluster that was created with the stanza begins with all that its archive holds.
 func (w *world) checkBeginning() {
-	if !w.restores.fromBirth || len(w.failures) > 0 {
+	if !w.restores.fromBirth || !w.restores.last.StartsIfEmpty() || w.failed() {
 		return
 	}
 	want, has := archived(w.restores.latest), w.etcd.AcknowledgedWrites(w.formed)
@@ -150,14 +114,14 @@ func (w *world) destroy(keepRecords bool) {
 	})
 }
 
-// disasterMutants break what TestDisasters is about.
+// disasterMutants break what the theme "disasters" is about.
 func disasterMutants() []mutant {
 	const facts, rule = "internal/cluster/state/restore.go", "internal/operator/plan/rule_restore.go"
 	return []mutant{
 		{
 			name:   "start empty without asking the store",
 			breaks: "a new cluster starts empty only if the store answers that it holds no backup",
-			in:     "TestDisasters",
+			themes: "disasters",
 			edits: []mutation{{
 				facts, "return spec != nil && !c.Restored()", "return spec != nil && !(MUTANT && spec.StartsIfEmpty()) && !c.Restored()",
 			}},
@@ -165,13 +129,13 @@ func disasterMutants() []mutant {
 		{
 			name:   "take the restore of a deleted cluster for this one's",
 			breaks: "the same manifest restores again after the next disaster",
-			in:     "TestDisasters",
+			themes: "disasters",
 			edits:  []mutation{{facts, "(r == c.Underway() || !c.IsNew())", "(r == c.Underway() || !c.IsNew() || MUTANT)"}},
 		},
 		{
 			name:   "take ifEmpty for consent",
 			breaks: "ifEmpty: Start never touches a cluster that has data",
-			in:     "TestDisasters",
+			themes: "disasters",
 			edits: []mutation{
 				{facts, "(c.IsNew() || !spec.StartsIfEmpty())", "(c.IsNew() || !spec.StartsIfEmpty() || MUTANT)"},
 				{rule, "empty := c.NeverLaunched()", "empty := c.NeverLaunched() || MUTANT"},
@@ -180,7 +144,7 @@ func disasterMutants() []mutant {
 		{
 			name:   "start empty although the spec says to wait",
 			breaks: "only ifEmpty: Start starts a cluster without a backup",
-			in:     "TestDisasters",
+			themes: "disasters",
 			edits: []mutation{{
 				"internal/cluster/resources/restore_pod.go", "if asked.StartsIfEmpty() {", "if asked.StartsIfEmpty() || MUTANT {",
 			}},
@@ -188,7 +152,7 @@ func disasterMutants() []mutant {
 		{
 			name:   "repeat the restore of an earlier cluster",
 			breaks: "a one-time restore that stays in the manifest does not roll a later cluster back",
-			in:     "TestDisasters",
+			themes: "disasters",
 			edits: []mutation{{
 				rule, "case want.Asked.Replaces != nil && !", "case want.Asked.Replaces != nil && !MUTANT && !",
 			}},

@@ -3,45 +3,27 @@ package sim
 import (
 	"regexp"
 	"slices"
-	"testing"
-
-	"pgregory.net/rapid"
 )
 
-// TestSchedulesWithInterruptions runs random schedules in which people edit the spec or delete objects between two
-// calls of one reconcile. They are a tenth as many as of the others, when the environment says how many.
-func TestSchedulesWithInterruptions(t *testing.T) {
-	seen := newCoverage()
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) { scheduleOf(r, seen, actionsWithInterruptions) })
-	t.Log(seen)
-	w := newWorld(1)
-	create(w, 1, false)
-	var faults []string
-	for _, a := range interrupting(w, false) {
-		faults = append(faults, fault{meanwhile: &interruption{name: a.name}}.String())
-	}
-	checkExercised(t, seen, func(w *world) []action { return interruptionActions(w, false) }, faults...)
-}
-
-func actionsWithInterruptions(w *world, ephemeral bool) []action {
-	return append(actionsWithRequests(w, ephemeral), slices.Repeat(interruptionActions(w, ephemeral), 8)...)
-}
-
-func interruptionActions(w *world, ephemeral bool) []action {
-	people := interrupting(w, ephemeral)
-	draw := func(r *rapid.T) *interruption {
-		a := rapid.SampledFrom(people).Draw(r, "what people do")
-		return &interruption{name: a.name, do: func() { a.do(r) }, takesData: takesData.MatchString(a.name)}
+// interruptionActions have people edit the spec or delete objects between two calls of one reconcile.
+func interruptionActions(w *world) []action {
+	draw := func(r *draws) *interruption {
+		people := slices.DeleteFunc(interrupting(w), func(a action) bool { return w.prevents(a) != "" })
+		a := pickNamed(r, "what people do", people, func(a action) string { return a.name })
+		return &interruption{name: a.name, takesData: takesData.MatchString(a.name), do: func() {
+			if w.prevents(a) == "" {
+				a.do(r)
+			}
+		}}
 	}
 	return []action{
-		{"people act between two calls", func(r *rapid.T) {
-			w.faults = append(w.faults, fault{in: rapid.IntRange(1, 12).Draw(r, "calls from now"), meanwhile: draw(r)})
-			w.steps(rapid.IntRange(1, 6).Draw(r, "times"))
+		{"people act between two calls", 10, always, func(r *draws) {
+			w.faults = append(w.faults, fault{in: number(r, "calls from now", 1, 12), meanwhile: draw(r)})
+			w.steps(number(r, "times", 1, 6))
 		}},
-		{"people act at a certain call", func(r *rapid.T) {
+		{"people act at a certain call", 10, always, func(r *draws) {
 			w.faults = append(w.faults, fault{
-				in: rapid.IntRange(1, 3).Draw(r, "such calls from now"), at: rapid.SampledFrom(calls()).Draw(r, "call"),
+				in: number(r, "calls from now", 1, 3), at: pick(r, "call", calls()),
 				meanwhile: draw(r),
 			})
 		}},
@@ -57,6 +39,6 @@ var atOnce = regexp.MustCompile(`^(the user (scales|pauses or resumes|hibernates
 var takesData = regexp.MustCompile(`^a Pod is|loses its data|is deleted and created again$`)
 
 // interrupting is what people do in the middle of a call.
-func interrupting(w *world, ephemeral bool) []action {
-	return slices.DeleteFunc(actionsWithRequests(w, ephemeral), func(a action) bool { return !atOnce.MatchString(a.name) })
+func interrupting(w *world) []action {
+	return slices.DeleteFunc(allActions(w), func(a action) bool { return !atOnce.MatchString(a.name) })
 }

@@ -56,7 +56,7 @@ func (w *world) keepVolumes(t truth) []*corev1.PersistentVolumeClaim {
 	w.losses.lost[w.formed] = t
 	var kept []*corev1.PersistentVolumeClaim
 	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
-		if memberOf(claim) != 0 && claim.Annotations[resources.AnnotationRetired] == "" {
+		if memberOf(claim) != 0 && claim.Annotations[resources.AnnotationRetired] == "" && !w.isRestoredCopy(claim) {
 			w.losses.kept[claim.UID] = true
 			kept = append(kept, claim)
 		}

@@ -26,6 +26,8 @@ type move struct {
 	launched bool
 	// returned reports whether someone has started the source since the first member's Pod was created.
 	returned bool
+	// over reports whether the cluster has come to rest after the move.
+	over bool
 }
 
 func newMove(members int) *move {
@@ -133,7 +135,7 @@ func (c *sourceCopy) disarmedBy(deadline time.Time) bool {
 	return len(since) > 0 && !since[0].After(deadline)
 }
 
-// What schedules with moves count. TestMoves requires those that are common.
+// What schedules with moves count. The coverage check requires those that are common.
 const (
 	movedIn        = "a cluster takes over its source"
 	movedAlone     = "left alone, a move finishes"

@@ -1,75 +1,14 @@
 package sim
 
 import (
-	"math/rand/v2"
 	"slices"
-	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/etcd"
 )
-
-// TestMoves runs random schedules in which a new cluster takes over a running etcd. They are a tenth as many as those
-// of TestSchedules, when the environment says how many.
-func TestMoves(t *testing.T) {
-	seen := newCoverage()
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) {
-		w := moveSchedule(r)
-		stopOnFailure(r, w)
-		w.countSteps()
-		seen.add(w.seen)
-	})
-	t.Log(seen)
-	checkExercised(t, seen, moveStages)
-	checkExercised(t, seen, moveActions, movedIn, movedAlone, sourceReturns,
-		endsWith+v1alpha1.ReasonTakeOverCanceled, endsWith+v1alpha1.ReasonSourceStillFenced,
-		endsWith+v1alpha1.ReasonTakeOverRefused)
-	checkReachedHere(t, seen, noMove)
-}
-
-// moveSchedule returns the world at rest, or at its first failure. In each round the user follows the status up to some
-// stage of the move, where several things happen in quick succession.
-func moveSchedule(r *rapid.T) *world {
-	w := newWorld(4)
-	defer w.endMove()
-	w.seen.schedules, w.tls = 1, plainText()
-	if rapid.IntRange(0, 5).Draw(r, "may use TLS") == 5 { // it costs time, and a move leaves certificates alone
-		drawTLS(r, w)
-	}
-	drawVersion(r, w)
-	w.beginMove(rapid.SampledFrom([]int{3, 1}).Draw(r, "members of the source"),
-		rapid.SampledFrom([]int32{1, 1, 3}).Draw(r, "replicas"))
-	w.setMaxPause(rapid.SampledFrom([]time.Duration{90 * time.Second, 30 * time.Second}).Draw(r, "maxPause"))
-	actions, stages := moveActions(w), moveStages(w)
-	for range rapid.IntRange(1, 3).Draw(r, "rounds") {
-		w.doOne(r, stages)
-		for range rapid.IntRange(1, 4).Draw(r, "actions") {
-			w.doOne(r, actions)
-			w.work(rapid.IntRange(0, 2).Draw(r, "times"))
-			if w.check(); len(w.failures) > 0 {
-				return w
-			}
-		}
-	}
-	w.settleMove()
-	return w
-}
-
-// doOne does one of the actions. All are equally likely, whereas rapid's samples favor the first few.
-func (w *world) doOne(r *rapid.T, actions []action) {
-	if focus := focusOf(actions); len(focus) > 0 && rapid.IntRange(0, 3).Draw(r, "focus") < 3 {
-		actions = focus
-	}
-	random := rand.New(rand.NewPCG(rapid.Uint64().Draw(r, "action"), uint64(total(w.seen.actions))))
-	a := actions[random.IntN(len(actions))]
-	w.seen.actions[a.name]++
-	a.do(r)
-}
 
 func (w *world) beginMove(members int, replicas int32) {
 	w.move = newMove(members)
@@ -78,17 +17,25 @@ func (w *world) beginMove(members int, replicas int32) {
 }
 
 func (w *world) settleMove() {
-	if w.leaveMoveAlone(); len(w.failures) == 0 {
+	if w.leaveMoveAlone(); !w.failed() {
 		w.finishMove()
 	}
-	if len(w.failures) == 0 && !w.move.abandoned {
+	if !w.failed() && !w.move.abandoned {
 		w.checkReturnIsReported()
+	}
+	w.log("the user removes the source for good")
+	w.stopSource(true, w.move.current().members...)
+	w.removeAdopt()
+	if w.move.over = true; !w.failed() {
+		settle(w)
 	}
 }
 
-// endMove ends the goroutines of a schedule.
-func (w *world) endMove() {
-	w.endOperations()
+// endGoroutines ends those of a schedule.
+func (w *world) endGoroutines() {
+	if w.endOperations(); w.move == nil {
+		return
+	}
 	for _, p := range slices.Clone(w.move.programs) {
 		p.end()
 	}
@@ -97,10 +44,10 @@ func (w *world) endMove() {
 // moveStages each follow the status until a moment of the move, or for as long as an undisturbed move takes.
 func moveStages(w *world) []action {
 	until := func(what string, reached func() bool) action {
-		return action{"until " + what, func(*rapid.T) {
-			for n := 0; n < 50 && !reached() && !w.move.launched && len(w.failures) == 0; n++ {
+		return action{"until " + what, 3, takingOver, func(*draws) {
+			for n := 0; n < 50 && !reached() && !w.move.launched && !w.failed(); n++ {
 				w.followStatus()
-				w.work(1)
+				w.steps(1)
 			}
 			w.log("%s: %t", what, reached())
 		}}
@@ -126,25 +73,28 @@ func moveStages(w *world) []action {
 	}
 }
 
+// moveActions meet a new cluster that takes over a running etcd.
 func moveActions(w *world) []action {
-	return slices.Concat(sourceActions(w), consentActions(w), copyTroubles(w), troubles(w))
+	return slices.Concat(moveStages(w), sourceActions(w), consentActions(w), copyTroubles(w))
 }
 
 // sourceActions are what happens to the source.
 func sourceActions(w *world) []action {
 	all := func() []*sourceMember { return w.move.current().members }
-	one := func(r *rapid.T) *sourceMember { return all()[rapid.IntRange(0, len(all())-1).Draw(r, "member")] }
+	one := func(r *draws) *sourceMember {
+		return pickNamed(r, "member", all(), func(m *sourceMember) string { return m.name })
+	}
 	noSpace := etcd.Alarm{MemberID: 1, Type: etcd.AlarmNoSpace}
 	return []action{
-		{"the source is stopped", func(r *rapid.T) { w.stopSource(rapid.Bool().Draw(r, "at once"), all()...) }},
-		{"a member of the source is stopped", func(r *rapid.T) { w.stopSource(rapid.Bool().Draw(r, "at once"), one(r)) }},
-		{"all members of the source but one are stopped", func(*rapid.T) { w.stopSource(true, all()[1:]...) }},
-		{"the source is started again", func(*rapid.T) { w.startSource(all()...) }},
-		{"a member of the source is started again", func(r *rapid.T) { w.startSource(one(r)) }},
-		{"another cluster replaces the source", func(*rapid.T) { w.replaceSource() }},
-		{"the source comes back empty", func(*rapid.T) { w.wipeSource() }},
-		{"the source raises an alarm", func(r *rapid.T) {
-			alarm := rapid.SampledFrom([]etcd.Alarm{noSpace, {MemberID: 1, Type: etcd.AlarmCorrupt}}).Draw(r, "alarm")
+		{"the source is stopped", 2, takingOver, func(r *draws) { w.stopSource(flip(r, "at once"), all()...) }},
+		{"a member of the source is stopped", 2, takingOver, func(r *draws) { w.stopSource(flip(r, "at once"), one(r)) }},
+		{"all members of the source but one are stopped", 2, takingOver, func(*draws) { w.stopSource(true, all()[1:]...) }},
+		{"the source is started again", 2, takingOver, func(*draws) { w.startSource(all()...) }},
+		{"a member of the source is started again", 2, takingOver, func(r *draws) { w.startSource(one(r)) }},
+		{"another cluster replaces the source", 2, takingOver, func(*draws) { w.replaceSource() }},
+		{"the source comes back empty", 2, takingOver, func(*draws) { w.wipeSource() }},
+		{"the source raises an alarm", 2, takingOver, func(r *draws) {
+			alarm := pick(r, "alarm", []etcd.Alarm{noSpace, {MemberID: 1, Type: etcd.AlarmCorrupt}})
 			if s := w.move.current(); s.quorate() {
 				w.log("cluster %x raises %v", s.id, alarm)
 				if s.raise(alarm); s.fenced() && alarm == noSpace {
@@ -152,24 +102,24 @@ func sourceActions(w *world) []action {
 				}
 			}
 		}},
-		{"the source's users change", func(*rapid.T) {
+		{"the source's users change", 2, takingOver, func(*draws) {
 			if s := w.move.current(); s.quorate() {
 				w.log("the users of cluster %x change", s.id)
 				s.users++
 			}
 		}},
-		{"the fence is disarmed by hand", func(*rapid.T) { w.disarmByHand() }},
-		{"the fence is disarmed by hand, and the source is stopped", func(r *rapid.T) {
+		{"the fence is disarmed by hand", 2, takingOver, func(*draws) { w.disarmByHand() }},
+		{"the fence is disarmed by hand, and the source is stopped", 2, takingOver, func(r *draws) {
 			w.disarmByHand()
-			w.stopSource(rapid.Bool().Draw(r, "at once"), all()...)
+			w.stopSource(flip(r, "at once"), all()...)
 		}},
-		{"the operator is down while the source is stopped", func(*rapid.T) {
+		{"the operator is down while the source is stopped", 2, takingOver, func(*draws) {
 			w.stopSource(false, all()...)
 			w.restart(0)
 		}},
-		{"the operator is down past the deadline, and someone ends the pause", func(r *rapid.T) {
+		{"the operator is down past the deadline, and someone ends the pause", 2, takingOver, func(r *draws) {
 			w.now = w.now.Add(2 * time.Minute)
-			if rapid.Bool().Draw(r, "by disarming the fence") {
+			if flip(r, "by disarming the fence") {
 				w.disarmByHand()
 			}
 			w.stopSource(true, all()...)
@@ -181,31 +131,30 @@ func sourceActions(w *world) []action {
 // consentActions are the user's edits.
 func consentActions(w *world) []action {
 	return []action{
-		{"the user consents", func(*rapid.T) { w.consent() }},
-		{"the user consents to another cluster", func(r *rapid.T) {
-			w.consentTo(rapid.SampledFrom([]uint64{0x123456789abcdef, w.move.sources[1].id}).Draw(r, "ID"))
+		{"the user consents", 2, takingOver, func(*draws) { w.consent() }},
+		{"the user consents to another cluster", 2, takingOver, func(r *draws) {
+			w.consentTo(pick(r, "ID", []uint64{0x123456789abcdef, w.move.sources[1].id}))
 		}},
-		{"the user withdraws the consent", func(*rapid.T) { w.withdrawConsent() }},
-		{"the user withdraws the consent, and gives it again", func(r *rapid.T) {
+		{"the user withdraws the consent", 2, takingOver, func(*draws) { w.withdrawConsent() }},
+		{"the user withdraws the consent, and gives it again", 2, takingOver, func(r *draws) {
 			w.withdrawConsent()
-			w.work(rapid.IntRange(1, 6).Draw(r, "times"))
+			w.steps(number(r, "times", 1, 6))
 			w.consent()
 		}},
-		{"the user withdraws the consent in the middle of a call", func(r *rapid.T) {
+		{"the user withdraws the consent in the middle of a call", 2, takingOver, func(r *draws) {
 			w.faults = append(w.faults, fault{
-				in:        rapid.IntRange(1, 6).Draw(r, "calls from now"),
+				in:        number(r, "calls from now", 1, 6),
 				meanwhile: &interruption{name: "the user withdraws the consent", do: w.withdrawConsent},
 			})
 		}},
-		{"the user removes spec.adopt", func(*rapid.T) { w.removeAdopt() }},
-		{"the user edits maxPause", func(r *rapid.T) {
-			w.setMaxPause(rapid.SampledFrom([]time.Duration{5 * time.Second, 5 * time.Minute}).Draw(r, "maxPause"))
+		{"the user removes spec.adopt", 2, takingOver, func(*draws) { w.removeAdopt() }},
+		{"the user edits maxPause", 2, takingOver, func(r *draws) {
+			w.setMaxPause(pick(r, "maxPause", []time.Duration{5 * time.Second, 5 * time.Minute}))
 		}},
-		{"no one acts for minutes", func(*rapid.T) { minutesPass(w, 2) }},
-		{"the user pauses or resumes the cluster", func(r *rapid.T) { w.pause(rapid.Bool().Draw(r, "paused")) }},
-		{"the EtcdCluster is deleted and its manifest applied again", func(r *rapid.T) {
-			w.applyAgain(rapid.SampledFrom([]string{background, orphan}).Draw(r, "how"))
-		}},
+		{"the user pauses or resumes the takeover", 2, takingOver, func(r *draws) { w.pause(flip(r, "paused")) }},
+		{"the EtcdCluster is deleted during the takeover, and applied again", 2, takingOver | sameUsers, func(r *draws) { drawApplyAgain(r, w) }},
+		{"the faults end, and the user finishes the takeover", 3, takingOver, func(*draws) { w.converge() }},
+		{"no one acts for minutes", 2, takingOver, func(*draws) { minutesPass(w, 2) }},
 	}
 }
 
@@ -219,7 +168,7 @@ func copyTroubles(w *world) []action {
 		}
 	}
 	return []action{
-		{"the copy is killed", func(*rapid.T) {
+		{"the copy is killed", 2, takingOver, func(*draws) {
 			eachCopier(func(pod *corev1.Pod) {
 				if p := w.move.programOf(pod); p != nil && w.kube.runs(pod.Spec.NodeName) {
 					p.stop()
@@ -228,15 +177,15 @@ func copyTroubles(w *world) []action {
 				}
 			})
 		}},
-		{"the restore Pod is deleted", func(r *rapid.T) {
-			force := rapid.Bool().Draw(r, "by force")
+		{"the restore Pod is deleted", 2, takingOver, func(r *draws) {
+			force := flip(r, "by force")
 			eachCopier(func(pod *corev1.Pod) {
 				w.log("someone deletes Pod %s, by force: %t", pod.Name, force)
 				must(w.store.remove(refOf(pod), nil, force))
 			})
 		}},
-		{"the node of the restore Pod fails", func(r *rapid.T) {
-			cut := rapid.Bool().Draw(r, "it is only cut off")
+		{"the node of the restore Pod fails", 2, takingOver, func(r *draws) {
+			cut := flip(r, "it is only cut off")
 			eachCopier(func(pod *corev1.Pod) {
 				if node := pod.Spec.NodeName; node != "" && cut {
 					w.partition(node, true)
@@ -245,15 +194,10 @@ func copyTroubles(w *world) []action {
 				}
 			})
 		}},
-		{"the PVC of the copy is deleted", func(*rapid.T) { w.deleteRestoredCopy() }},
-		{"a fault meets one of the next calls", func(r *rapid.T) {
-			f := drawFault(r)
-			f.at = rapid.SampledFrom([]string{"update ConfigMap", "lift", "create Pod", "patch", "delete"}).Draw(r, "call")
-			f.in = rapid.IntRange(1, 3).Draw(r, "such calls from now")
-			w.faults = append(w.faults, f)
-		}},
-		{"the watch of a kind stands still", func(r *rapid.T) {
-			w.standStill(rapid.SampledFrom(watched()).Draw(r, "kind"), rapid.IntRange(1, 12).Draw(r, "times"))
+		{"the PVC of the copy is deleted", 2, takingOver, func(*draws) { w.deleteRestoredCopy() }},
+		{"a fault meets one of the next calls", 2, takingOver, func(r *draws) {
+			at := pick(r, "call", []string{"update ConfigMap", "lift", "create Pod", "patch", "delete"})
+			w.faults = append(w.faults, drawFault(r, w, at, 3))
 		}},
 	}
 }

@@ -77,6 +77,8 @@ func (w *world) followStatus() {
 	case reason == v1alpha1.ReasonSourceStillFenced:
 		w.pause(false)
 		w.bringSourceBack()
+	case reason == v1alpha1.ReasonVersionRefused:
+		w.undoRefused()
 	case reason != v1alpha1.ReasonTakeOverRefused:
 	case says(status, "did not see it stop"):
 		if len(s.disarmed)+len(w.move.sources[1].disarmed) > 0 { // the user is not sure
@@ -129,7 +131,7 @@ func (w *world) stride() {
 func (w *world) strideUntil(reached func() bool) bool {
 	defer func() { w.pace = tickLength }()
 	for range 300 {
-		if w.stride(); len(w.failures) > 0 {
+		if w.stride(); w.failed() {
 			return false
 		}
 		if reached() {
@@ -144,13 +146,9 @@ func (w *world) strideUntil(reached func() bool) bool {
 func (w *world) leaveMoveAlone() {
 	w.log("the faults end, and no one acts")
 	w.faults, w.interruptions = nil, nil
+	w.hibernate(false)
 	w.endMaintenance()
-	for _, node := range w.kube.nodes {
-		if w.kube.down[node] {
-			w.kube.powerOn(node)
-		}
-		w.partition(node, false)
-	}
+	w.reviveNodes()
 	reason, calm := "", 0
 	ended := w.strideUntil(func() bool {
 		if calm++; w.asked() != reason || reason == v1alpha1.ReasonStopSource && w.takeOverStatus().Deadline != nil {
@@ -159,7 +157,7 @@ func (w *world) leaveMoveAlone() {
 		return w.move.launched || w.formed != 0 && w.move.abandoned || reason != "" && calm >= 8
 	})
 	switch s := w.move.current(); {
-	case len(w.failures) > 0:
+	case w.failed():
 	case !ended && reason == v1alpha1.ReasonStopSource && w.cluster().Spec.Adopt.MaxPause.Hours() > 1:
 		// The user has allowed a pause that outlasts the schedule.
 	case !ended:
@@ -179,12 +177,12 @@ func (w *world) finishMove() {
 	w.log("the user follows the status")
 	w.setMaxPause(max(2*time.Minute, w.maxPause()))
 	if !w.strideUntil(func() bool { w.followStatus(); return m.launched || w.formed != 0 && m.abandoned }) {
-		if len(w.failures) == 0 {
+		if !w.failed() {
 			w.fail("following the status does not finish the move: %s", describeStatus(w.cluster()))
 		}
 		return
 	}
-	if w.settleRestores(); len(w.failures) > 0 {
+	if w.settleRestores(); w.failed() {
 		return
 	}
 	if m.taken != nil || !m.abandoned {
@@ -209,7 +207,7 @@ func (w *world) checkReturnIsReported() {
 	if !w.strideUntil(func() bool {
 		w.bringSourceBack() // a member may still have been stopping
 		return says(describeStatus(w.cluster()), v1alpha1.ReasonSourceRunning)
-	}) && len(w.failures) == 0 {
+	}) && !w.failed() {
 		w.fail("the status does not warn that the source runs again: %s", describeStatus(w.cluster()))
 	}
 	w.seen.faults[sourceReturns]++

@@ -8,10 +8,8 @@ type mutant struct {
 	// breaks is the invariant that it breaks.
 	breaks string
 	edits  []mutation
-	// focus matches the actions that schedules draw every other time, so that the bug is found soon; empty for none.
-	focus string
-	// in is the test whose schedules have to catch it; TestSchedules when empty.
-	in string
+	// themes (separated by commas) and focus guide the search for a schedule that catches it. See generate.
+	themes, focus string
 }
 
 // mutation replaces one piece of a file, which must occur exactly once. MUTANT stands for the condition that the binary
@@ -204,6 +202,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "restart ephemeral members",
+			themes: "certificates",
 			breaks: "a member that keeps its data in its Pod is replaced, never restarted",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
@@ -213,6 +212,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "drop a CA that members still need",
+			themes: "certificates",
 			breaks: "a CA is trusted until nobody shows a certificate of it",
 			focus:  "kubelets are late",
 			edits: []mutation{{
@@ -226,6 +226,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "sign with a CA that is not trusted yet",
+			themes: "certificates",
 			breaks: "a new CA signs only when every member trusts it",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
@@ -239,6 +240,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "do not wait for the clients",
+			themes: "certificates",
 			breaks: "clients have the time that they are given to load a new CA",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
@@ -257,6 +259,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "restart several members at once",
+			themes: "certificates",
 			breaks: "a member is restarted only when all others are healthy",
 			focus:  "rotation|killed|reconciles several",
 			edits: []mutation{{

@@ -1,6 +1,6 @@
 package sim
 
-// moveMutants break the invariants of a move, which TestMoves checks.
+// moveMutants break the invariants of a move, which the theme "takeover" checks.
 func moveMutants() []mutant {
 	const (
 		program, refusals = "internal/etcd/adopt/move.go", "internal/etcd/adopt/refusals.go"
@@ -83,7 +83,7 @@ func moveMutants() []mutant {
 		},
 	}
 	for i := range list {
-		list[i].in = "TestMoves"
+		list[i].themes = "takeover"
 	}
 	return list
 }

@@ -1,12 +1,12 @@
 package sim
 
-// requestMutants break what TestSchedulesWithRequests and TestSchedulesWithAdmission are about.
+// requestMutants break what the themes "requests" and "admission" are about.
 func requestMutants() []mutant {
 	return []mutant{
 		{
 			name:   "defragment at any time",
 			breaks: "a member is defragmented in the maintenance window, unless that is urgent",
-			in:     "TestSchedulesWithRequests",
+			themes: "requests",
 			focus:  "maintenance window",
 			edits: []mutation{{
 				"internal/operator/plan/rule_defragmentation.go", "	if opens.After(c.Now) {", "	if opens.After(c.Now) && !MUTANT {",
@@ -15,7 +15,7 @@ func requestMutants() []mutant {
 		{
 			name:   "believe an alarm about corrupt data",
 			breaks: "the voters whose data is right stay a majority, whomever an alarm names",
-			in:     "TestSchedulesWithRequests",
+			themes: "requests",
 			focus:  "is corrupt|reconciles several",
 			edits: []mutation{{
 				"internal/operator/plan/fact_health.go", "&& majorityAgrees(c)\n", "&& (majorityAgrees(c) || MUTANT)\n",
@@ -24,7 +24,7 @@ func requestMutants() []mutant {
 		{
 			name:   "compare with the image that a Pod has",
 			breaks: "a webhook that changes Pods has nobody restarted for ever",
-			in:     "TestSchedulesWithAdmission",
+			themes: "admission",
 			focus:  "webhooks",
 			edits: []mutation{{
 				"internal/cluster/resources/pod_parse.go", "	readChange(pod, &p)\n",
@@ -38,7 +38,7 @@ func requestMutants() []mutant {
 		{
 			name:   "stop a member for a Pod that is refused",
 			breaks: "a member that runs is not stopped for a Pod that a policy is known to deny",
-			in:     "TestSchedulesWithAdmission",
+			themes: "admission",
 			focus:  "Pods are refused|reconciles several",
 			edits: []mutation{{
 				"internal/operator/act/act.go", "	if err := e.try(ctx, tried, step); err != nil {", "	if err := e.try(ctx, tried, step); err != nil && !MUTANT {",

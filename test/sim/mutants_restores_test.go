@@ -1,12 +1,12 @@
 package sim
 
-// restoreMutants break what TestRestores is about.
+// restoreMutants break what the theme "restores" is about.
 func restoreMutants() []mutant {
 	return []mutant{
 		{
 			name:   "take any consent to a restore",
 			breaks: "a restore replaces only the cluster that it names",
-			in:     "TestRestores",
+			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/rule_restore.go", "case !empty && !restoreHasConsent(c):",
 				"case !empty && !restoreHasConsent(c) && !(MUTANT && want.Asked.Replaces != nil):",
@@ -18,7 +18,7 @@ func restoreMutants() []mutant {
 		{
 			name:   "go on with a restore that was taken back",
 			breaks: "a restore that is taken back before the switch loses no acknowledged write",
-			in:     "TestRestores",
+			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/rule_recovery.go", "&& restoreEdited(c, r):",
 				"&& restoreEdited(c, r) && !(MUTANT && salvaged(r)):",
@@ -27,7 +27,7 @@ func restoreMutants() []mutant {
 		{
 			name:   "repair nothing while a restore waits for its data",
 			breaks: "a planned activity never prolongs an outage",
-			in:     "TestRestores",
+			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/way_background.go", "if restorePending(w.c) {", "if restorePending(w.c) && !MUTANT {",
 			}},
@@ -35,7 +35,7 @@ func restoreMutants() []mutant {
 		{
 			name:   "blame an outage on a restore that has no data yet",
 			breaks: "a planned activity never hides an outage",
-			in:     "TestRestores",
+			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/fact_restore.go", "r.Restore != nil && salvaged(r)",
 				"r.Restore != nil && (salvaged(r) || MUTANT)",
@@ -44,7 +44,7 @@ func restoreMutants() []mutant {
 		{
 			name:   "stop the members before the restored data is there",
 			breaks: "the members go on until the restored data is on a volume",
-			in:     "TestRestores",
+			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/rule_recovery.go", "case r.Restore != nil && !salvaged(r):",
 				"case r.Restore != nil && !salvaged(r) && !(MUTANT && w.fence(r)):",

@@ -48,6 +48,7 @@ func statusMutants() []mutant {
 		{
 			name:   "keep quiet about the deadline for clients",
 			breaks: "a deadline for clients is an action",
+			themes: "certificates",
 			focus:  "CAs are rotated",
 			edits: []mutation{{
 				"controllers/status_action.go", `if d.ClientsMustLoad != "" {`, `if d.ClientsMustLoad != "" && !MUTANT {`,

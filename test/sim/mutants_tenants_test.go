@@ -1,6 +1,6 @@
 package sim
 
-// tenantMutants break the two invariants of TestTenants.
+// tenantMutants break the two invariants of the theme "tenants".
 func tenantMutants() []mutant {
 	const (
 		more      = "no credential opens more than the specs permit"
@@ -61,7 +61,7 @@ func tenantMutants() []mutant {
 		}}},
 	}
 	for i := range list {
-		list[i].in = "TestTenants"
+		list[i].themes = "tenants"
 	}
 	return list
 }

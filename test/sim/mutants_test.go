@@ -1,84 +1,109 @@
 package sim
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
-	"time"
 )
 
 // mutantVariable names the mutant that a test binary with mutants is to be.
 const mutantVariable = "QUORATE_MUTANT"
 
-// TestMutantsAreCaught builds the simulation with deliberate bugs, by an overlay that is never written to the tree, and
-// has it catch each of them: a bug that no schedule shows is a hole in the invariants or in the schedules. All mutants
-// are in one binary, which is one of them at a time; as none of them it has to pass the schedule that showed the bug.
-// With SIM_RUNS the schedules are new ones each time, else always the same.
-func TestMutantsAreCaught(t *testing.T) {
-	if os.Getenv(mutantVariable) != "" {
-		t.Skip("this is a mutant")
+// TestMutants_Apply is the quick check: each mutant still applies to the source, and has a schedule.
+func TestMutants_Apply(t *testing.T) {
+	mutatedSources(t)
+	var want []string
+	for _, m := range mutants() {
+		want = append(want, m.file())
 	}
-	if testing.Short() {
-		t.Skip("deliberate bugs take minutes to catch: \"make test\" and \"make sim\" do it")
+	actions := allActions(newWorld(1))
+	for _, file := range stored(t, "mutants") {
+		for _, e := range readSchedule(t, file).entries {
+			if !slices.ContainsFunc(actions, func(a action) bool { return a.name == e.action }) {
+				t.Errorf("%s: there is no action %q", file, e.action)
+			}
+		}
 	}
-	t.Parallel()
-	failOnce(t)
+	if slices.Sort(want); !slices.Equal(stored(t, "mutants"), want) {
+		t.Errorf("testdata/mutants must have exactly one schedule for each mutant. To find those that are missing, run\n%s", updateMutants)
+	}
+}
+
+const updateMutants = "go test ./test/sim -run TestMutants_Caught -sim.gate -sim.update"
+
+// TestMutants_Caught builds the simulation with deliberate bugs, by an overlay that is never written to the tree. Each
+// must break an invariant in its stored schedule, which passes without the bug. Compiling and linking cost far more than
+// a schedule, so all mutants are in one binary, which is one of them at a time.
+func TestMutants_Caught(t *testing.T) {
+	if !*gateFlag {
+		t.Skip("make sim runs the mutants")
+	}
 	binary := buildMutants(t)
-	seed, limit := uint64(1), 150
-	if os.Getenv("SIM_RUNS") != "" {
-		seed, limit = uint64(time.Now().UnixNano()), 4000
-		t.Logf("seed %d", seed)
-	}
 	for _, m := range mutants() {
 		t.Run(m.name, func(t *testing.T) {
 			t.Parallel()
-			out, failed := runMutant(t, binary, m.schedules(), m.name, m.focus, seed, limit)
-			found := regexp.MustCompile(`after (\d+) tests: (.*)(?s:.*)-rapid.seed=(\d+)`).FindStringSubmatch(out)
-			switch {
-			case !failed:
-				t.Fatalf("not caught in %d schedules: %s", limit, m.breaks)
-			case found == nil || !strings.Contains(out, "FAILURE"):
-				t.Fatalf("it fails, but breaks no invariant:\n%.2000s", out)
+			why := m.checkCaught(t, binary)
+			if why != "" && *updateFlag {
+				m.findSchedule(t, binary)
+				why = m.checkCaught(t, binary)
 			}
-			t.Logf("caught by schedule %s: %s", found[1], found[2])
-			schedule, err := strconv.ParseUint(found[3], 10, 64)
-			if err != nil {
-				t.Fatal(err)
-			}
-			if out, failed := runMutant(t, binary, m.schedules(), "none", m.focus, schedule, 1); failed {
-				t.Errorf("the schedule with the seed %d fails without the bug, too:\n%.2000s", schedule, out)
+			if why != "" {
+				t.Errorf("%s\nThe invariant: %s. To search for another schedule, run\n%s", why, m.breaks, updateMutants)
 			}
 		})
 	}
 }
 
-// runMutant runs schedules until one fails.
-func runMutant(
-	t *testing.T, binary, test, name, focus string, seed uint64, limit int,
-) (out string, failed bool) {
-	t.Helper()
-	cmd := exec.Command(binary, "-test.run=^"+test+"$", "-test.timeout=20m", "-rapid.nofailfile",
-		"-rapid.shrinktime=1ns", "-rapid.seed="+strconv.FormatUint(seed, 10), fmt.Sprint("-rapid.checks=", limit))
-	cmd.Env = append(os.Environ(), mutantVariable+"="+name, focusVariable+"="+focus, "SIM_RUNS=")
-	b, err := cmd.CombinedOutput()
-	if err != nil && cmd.ProcessState == nil {
-		t.Fatal(err)
-	}
-	return string(b), err != nil
+func (m mutant) file() string {
+	name := regexp.MustCompile(`\W+`).ReplaceAllString(strings.ToLower(m.name), "-")
+	return filepath.Join("testdata", "mutants", name+".txt")
 }
 
-// buildMutants builds the test binary of this package with all mutants in it.
-func buildMutants(t *testing.T) string {
+// checkCaught returns why the stored schedule does not catch the mutant, or "".
+func (m mutant) checkCaught(t *testing.T, binary string) string {
+	if _, err := os.Stat(m.file()); err != nil {
+		return err.Error()
+	}
+	j := job{File: m.file(), Count: 1, MaxFindings: 1}
+	found := j.runIn(t, binary, mutantVariable+"="+m.name).Findings
+	switch {
+	case len(found) == 0:
+		return m.file() + " does not catch the mutant"
+	case found[0].Panicked:
+		return "the mutant breaks no invariant, but has a " + found[0].summary()
+	}
+	if also := j.runIn(t, binary).Findings; len(also) > 0 {
+		return m.file() + " fails without the mutant, too: " + also[0].summary()
+	}
+	t.Logf("caught: %.150s", found[0].summary())
+	return ""
+}
+
+// findSchedule stores the first generated schedule that fails with the mutant.
+func (m mutant) findSchedule(t *testing.T, binary string) {
+	j := requestedJob(t).share(0, 1)
+	j.Themes, j.MaxFindings = strings.Split(cmp.Or(m.themes, "nodes,volumes,edits,space"), ","), 1
+	j.Focus = cmp.Or(j.Focus, m.focus)
+	r := j.runIn(t, binary, mutantVariable+"="+m.name)
+	if len(r.Findings) == 0 {
+		t.Fatalf("none of %d schedules catches the mutant. The invariant: %s", r.Coverage.Schedules, m.breaks)
+	}
+	t.Logf("found among %d schedules", r.Coverage.Schedules)
+	write(t, m.file(), r.Findings[0].Schedule)
+}
+
+// mutatedSources are the files with all mutants in them, by their paths.
+func mutatedSources(t *testing.T) map[string]string {
 	t.Helper()
-	dir, root := t.TempDir(), moduleRoot(t)
-	overlay := map[string]string{}
-	sources := map[string]string{}
+	root, sources := moduleRoot(t), map[string]string{}
 	for _, m := range mutants() {
 		for _, e := range m.edits {
 			path := filepath.Join(root, e.file)
@@ -99,7 +124,14 @@ func buildMutants(t *testing.T) string {
 			sources[name] = switchSource(sources[path])
 		}
 	}
-	for path, content := range sources {
+	return sources
+}
+
+// buildMutants builds the test binary of this package with all mutants in it.
+func buildMutants(t *testing.T) string {
+	t.Helper()
+	dir, overlay := t.TempDir(), map[string]string{}
+	for path, content := range mutatedSources(t) {
 		replacement := filepath.Join(dir, strconv.Itoa(len(overlay))+"-"+filepath.Base(path))
 		write(t, replacement, content)
 		overlay[path] = replacement
@@ -110,7 +142,7 @@ func buildMutants(t *testing.T) string {
 	}
 	write(t, filepath.Join(dir, "overlay.json"), string(b))
 	binary := filepath.Join(dir, "mutants.test")
-	build := exec.Command("go", "test", "-c", "-vet=off", "-overlay", filepath.Join(dir, "overlay.json"), "-o", binary, ".")
+	build := exec.Command("go", "test", "-c", "-vet=off", "-ldflags=-s -w", "-overlay", filepath.Join(dir, "overlay.json"), "-o", binary, ".")
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("the mutants do not compile: %v\n%s", err, out)
 	}
@@ -122,20 +154,4 @@ func switchSource(source string) string {
 	pkg := regexp.MustCompile(`(?m)^package \w+$`).FindString(source)
 	return pkg + "\n\nimport \"os\"\n\nfunc mutant(name string) bool { return os.Getenv(\"" + mutantVariable +
 		"\") == name }\n"
-}
-
-func write(t *testing.T, path, content string) {
-	t.Helper()
-	if err := os.WriteFile(path, []byte(content), 0o600); err != nil {
-		t.Fatal(err)
-	}
-}
-
-func moduleRoot(t *testing.T) string {
-	t.Helper()
-	root, err := filepath.Abs(filepath.Join("..", ".."))
-	if err != nil {
-		t.Fatal(err)
-	}
-	return root
 }

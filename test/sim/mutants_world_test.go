@@ -57,7 +57,7 @@ func worldMutants() []mutant {
 		{
 			name:   "recover without consent",
 			breaks: "nothing is done about a lost quorum before the user agrees to exactly that",
-			in:     "TestRecoveries",
+			themes: "recovery",
 			edits: []mutation{{
 				"internal/operator/plan/rule_quorum_loss.go", "	case consent.QuorumLossID != loss.ID:",
 				"	case consent.QuorumLossID != loss.ID && !MUTANT:",
@@ -68,7 +68,7 @@ func worldMutants() []mutant {
 		{
 			name:   "start the new cluster beside the lost one",
 			breaks: "nothing of a lost cluster runs when its data is salvaged, or beside the new cluster",
-			in:     "TestRecoveries",
+			themes: "recovery",
 			edits: []mutation{{
 				"internal/operator/plan/rule_recovery.go", "	case w.fence(r):", "	case !MUTANT && w.fence(r):",
 			}},
@@ -76,7 +76,7 @@ func worldMutants() []mutant {
 		{
 			name:   "take a node for off that is merely not ready",
 			breaks: "a recovery begins only when no missing member can run any more",
-			in:     "TestRecoveriesWithoutNodes",
+			themes: "lost-nodes",
 			edits: []mutation{{
 				"internal/operator/plan/fact_node.go", "(!exists || n.OutOfService)", "(!exists || n.OutOfService || MUTANT && !n.Ready)",
 			}},
@@ -84,19 +84,11 @@ func worldMutants() []mutant {
 		{
 			name:   "recover although a missing member is back",
 			breaks: "no other cluster takes the place of one whose missing member is back",
-			in:     "TestRecoveriesWithoutNodes",
+			themes: "lost-nodes",
 			edits: []mutation{{
 				"internal/operator/plan/rule_recovery.go", `if why := contradiction(c, r); why != "" {`,
 				`if why := contradiction(c, r); why != "" && !MUTANT {`,
 			}},
 		},
 	}
-}
-
-// schedules is the test that has to catch the mutant.
-func (m mutant) schedules() string {
-	if m.in == "" {
-		return "TestSchedules"
-	}
-	return m.in
 }

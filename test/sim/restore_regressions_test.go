@@ -9,7 +9,6 @@ import (
 // TestRestoresThatFailedOnce has schedules that are written out, so that new actions do not change them. Each begins
 // with a cluster that serves and a restore of revision 1, and must end with the data of the last restore.
 func TestRestoresThatFailedOnce(t *testing.T) {
-	failOnce(t)
 	for was, schedule := range map[string]func(*world){
 		"the cluster was switched to a claim that was being deleted":          deleteRecordedCopy,
 		"a restore that was replaced before it served was never concluded":    restoreTwiceAsleep,
@@ -20,7 +19,7 @@ func TestRestoresThatFailedOnce(t *testing.T) {
 			defer w.endOperations()
 			w.tls = plainText()
 			create(w, 3, false)
-			w.work(12)
+			w.steps(12)
 			w.askRestore(1, withConsent)
 			schedule(w)
 			w.settleRestores()
@@ -28,7 +27,7 @@ func TestRestoresThatFailedOnce(t *testing.T) {
 			if !slices.Equal(has[:min(len(has), len(want))], want) {
 				w.fail("the cluster has %v, want it to begin with %v", has, want)
 			}
-			if len(w.failures) > 0 {
+			if w.failed() {
 				t.Fatalf("%s\n\ntrace:\n%s", strings.Join(w.failures, "\n"), strings.Join(w.trace, "\n"))
 			}
 		})
@@ -50,7 +49,7 @@ func deleteRecordedCopy(w *world) {
 func restoreTwiceAsleep(w *world) {
 	w.hibernate(true)
 	w.mustReach("the first restore switches", func() bool { return len(w.restores.done) == 1 })
-	w.work(3)
+	w.steps(3)
 	w.askRestore(2, withConsent)
 	w.mustReach("the second restore switches", func() bool { return len(w.restores.done) == 2 })
 }
@@ -60,7 +59,7 @@ func reportOfFormerPod(w *world) {
 	w.mustReach("the data is recorded", w.copyRecorded)
 	w.operators[1].cache.sync()
 	w.takeRestoreBack()
-	w.work(1)
+	w.steps(1)
 	w.askRestoreAgain()
 	w.mustReach("the claim is made again", func() bool {
 		r := w.restoring()

@@ -2,6 +2,7 @@ package sim
 
 import (
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
@@ -81,18 +82,10 @@ func (w *world) deleteRestoredCopy() {
 	}
 }
 
-// work lets the operator reconcile while a client writes.
-func (w *world) work(times int) {
-	for range times {
-		w.step(0)
-		put(w)
-	}
-}
-
 // workUntil goes on until something is so, or for longer than an undisturbed restore takes. It reports whether it is so.
 func (w *world) workUntil(reached func() bool) bool {
 	for n := 0; n < 30 && !reached(); n++ {
-		w.work(1)
+		w.steps(1)
 	}
 	return reached()
 }
@@ -104,7 +97,15 @@ func (w *world) settleRestores() {
 		w.takeRestoreBack()
 	}
 	settle(w)
-	if len(w.failures) == 0 {
+	if !w.failed() {
 		w.checkRestoresAtRest()
 	}
+}
+
+// restoredCopyIsLost reports whether the volume that a restore writes to is gone, or its node.
+func (w *world) restoredCopyIsLost() bool {
+	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
+		return w.isRestoredCopy(c) && c.Spec.VolumeName != "" &&
+			(!w.kube.usable(c.Spec.VolumeName) || w.kube.node(w.machineOf(c)) == nil)
+	})
 }

@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
@@ -12,19 +11,18 @@ import (
 
 // damageWhileRestoreWaits asks for a restore from a store that is down, and then damages the running cluster. With the
 // store still down, the cluster has to become whole again, and ActionRequired has to show the store's error.
-func damageWhileRestoreWaits(r *rapid.T, w *world) {
-	w.mustReach("the cluster is ready", func() bool { return asSpecified(w) })
+func damageWhileRestoreWaits(r *draws, w *world) {
 	w.restores.storeAway = true
 	w.askRestore(drawRevision(r), withConsent)
-	w.work(rapid.IntRange(0, 8).Draw(r, "times"))
+	w.steps(number(r, "times", 0, 8))
 
 	pods := w.podsWithoutHelpers()
-	if len(pods) > 1 && rapid.Bool().Draw(r, "a member loses its volume") {
-		lost := rapid.SampledFrom(pods).Draw(r, "member")
+	if len(pods) > 1 && flip(r, "a member loses its volume") {
+		lost := pickPod(r, pods)
 		deleteNamed(w, "PersistentVolumeClaim", claimOf(lost))
 		deleteNamed(w, "Pod", lost.Name)
 	} else {
-		for _, pod := range pods[:rapid.IntRange(1, len(pods)).Draw(r, "deleted Pods")] {
+		for _, pod := range pickPods(r, pods) {
 			deleteNamed(w, "Pod", pod.Name)
 		}
 	}

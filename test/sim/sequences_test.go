@@ -1,51 +1,49 @@
 package sim
 
 import (
-	"pgregory.net/rapid"
-
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 )
 
 // sequenceActions are several things in a row.
 func sequenceActions(w *world) []action {
-	times := func(r *rapid.T, most int) int { return rapid.IntRange(1, most).Draw(r, "times") }
+	times := func(r *draws, most int) int { return number(r, "times", 1, most) }
 	return []action{
-		{"a fault is due at a certain call", func(r *rapid.T) { w.faults = append(w.faults, drawTargeted(r)) }},
-		{"two operators bootstrap at once", func(*rapid.T) { w.race() }},
-		{"operators reach only one member for a while", func(r *rapid.T) {
+		{"a fault is due at a certain call", 2, always, func(r *draws) { w.faults = append(w.faults, drawTargeted(r, w)) }},
+		{"two operators bootstrap at once", 1, secondOperator, func(*draws) { w.race() }},
+		{"operators reach only one member for a while", 1, always, func(r *draws) {
 			w.untilLed()
 			if pod := anyPod(r, w); pod != nil {
 				w.hideAllBut(pod, times(r, 8))
 			}
 		}},
-		{"the user scales down and thinks better of it", func(r *rapid.T) {
-			w.thinkBetter(times(r, 10), rapid.IntRange(1, 3).Draw(r, "late"))
+		{"the user scales down and thinks better of it", 1, always, func(r *draws) {
+			w.thinkBetter(times(r, 10), number(r, "late", 1, 3))
 		}},
-		{"a Pod is evicted in the middle of a removal", func(r *rapid.T) {
-			w.evictDuringRemoval(rapid.IntRange(1, 5).Draw(r, "Pod"), times(r, 12))
+		{"a Pod is evicted in the middle of a removal", 1, always, func(r *draws) {
+			w.evictDuringRemoval(number(r, "Pod", 1, 5), times(r, 12))
 		}},
-		{"the watch of a kind stands still", func(r *rapid.T) {
-			w.standStill(rapid.SampledFrom(watched()).Draw(r, "kind"), times(r, 8))
+		{"the watch of a kind stands still", 1, always, func(r *draws) {
+			w.standStill(pick(r, "kind", watched()), times(r, 8))
 		}},
 	}
 }
 
 // durableSequences are those that only a cluster with volumes survives.
 func durableSequences(w *world) []action {
-	how := func(r *rapid.T) mishap {
-		return rapid.SampledFrom([]mishap{claimDeleted, volumeWiped}).Draw(r, "how")
+	how := func(r *draws) mishap {
+		return pick(r, "how", []mishap{claimDeleted, volumeWiped})
 	}
 	return []action{
-		{"all nodes lose power, and a volume its data", func(r *rapid.T) {
+		{"all nodes lose power, and a volume its data", 2, durable, func(r *draws) {
 			w.untilLed()
 			if pod := anyPod(r, w); pod != nil {
-				w.outage(pod, how(r), rapid.IntRange(2, 6).Draw(r, "alone"), rapid.IntRange(0, 10).Draw(r, "together"))
+				w.outage(pod, how(r), number(r, "alone", 2, 6), number(r, "together", 0, 10))
 			}
 		}},
-		{"a volume loses its data while the cluster sleeps", func(r *rapid.T) {
+		{"a volume loses its data while the cluster sleeps", 2, durable, func(r *draws) {
 			if pod := anyPod(r, w); pod != nil {
-				w.loseAsleep(pod, how(r), rapid.IntRange(2, 12).Draw(r, "times"))
+				w.loseAsleep(pod, how(r), number(r, "times", 2, 12))
 			}
 		}},
 	}
@@ -61,13 +59,11 @@ func calls() []string {
 	}
 }
 
-// drawTargeted draws a fault at a certain call.
-func drawTargeted(r *rapid.T) fault {
-	f := fault{evicted: rapid.IntRange(0, 5).Draw(r, "evicted Pod")}
-	if f.evicted == 0 {
-		f = drawFault(r)
+// drawTargeted draws a fault, or the eviction of a Pod, at a certain call.
+func drawTargeted(r *draws, w *world) fault {
+	at := pick(r, "call", calls())
+	if pod := pick(r, "evicted Pod", []int{0, 0, 0, 0, 0, 1, 2, 3, 4, 5}); pod > 0 {
+		return fault{evicted: pod, at: at, in: number(r, "calls from now", 1, 3)}
 	}
-	f.in = rapid.IntRange(1, 3).Draw(r, "such calls from now")
-	f.at = rapid.SampledFrom(calls()).Draw(r, "call")
-	return f
+	return drawFault(r, w, at, 3)
 }

@@ -37,7 +37,7 @@ func TestSlotsEndAsTheyBeganWhateverIsEditedDuringAMove(t *testing.T) {
 					w.step(0)
 				}
 				settle(w)
-				if len(w.failures) > 0 {
+				if w.failed() {
 					t.Fatalf("%s\n\ntrace:\n%s", strings.Join(w.failures, "\n"), strings.Join(w.trace, "\n"))
 				}
 				var names, want []string

@@ -7,29 +7,10 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
-
-// TestTenants runs random schedules in which EtcdUsers and spec.access are edited during CA rotations, restores and
-// operator crashes. With SIM_RUNS, it runs a tenth as many schedules as TestSchedules.
-func TestTenants(t *testing.T) {
-	seen := newCoverage()
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) {
-		if left := rapid.IntRange(0, 3).Draw(r, "left out of CI") != 0; left && fixedRun {
-			return // all of these schedules use TLS, which is slow
-		}
-		w := tenantSchedule(r)
-		stopOnFailure(r, w)
-		w.countSteps()
-		seen.add(w.seen)
-	})
-	t.Log(seen)
-	checkExercised(t, seen, tenantActions, restoredOver, userEdited, accessEdited)
-}
 
 // What the report counts.
 const (
@@ -37,115 +18,84 @@ const (
 	accessEdited = "spec.access is edited"
 )
 
-// tenantSchedule returns the world at rest, or at its first failure. Only one operator runs, as with leader election.
-func tenantSchedule(r *rapid.T) *world {
-	version := rapid.SampledFrom([]string{"", "", "", "", "", "", "", bypassable}).Draw(r, "version")
-	w := tenantWorld(version, rapid.SampledFrom([]int32{1, 1, 1, 3}).Draw(r, "replicas"))
-	defer w.endOperations()
-	w.setAuthentication(rapid.Bool().Draw(r, "authentication"))
-	for _, ns := range tenantNamespaces() {
-		w.applyUser(ns, drawRequest(r))
-	}
-	w.work(rapid.SampledFrom([]int{20, 20, 20, 3}).Draw(r, "first rounds"))
-	actions := tenantActions(w)
-	focus := focusOf(actions)
-	for range rapid.IntRange(6, 20).Draw(r, "actions") {
-		a := rapid.SampledFrom(actions).Draw(r, "action")
-		if len(focus) > 0 && rapid.Bool().Draw(r, "focus") {
-			a = rapid.SampledFrom(focus).Draw(r, "focused action")
-		}
-		w.seen.actions[a.name]++
-		a.do(r)
-		w.check()
-		if w.work(rapid.SampledFrom([]int{6, 0, 6, 1, 0, 2}).Draw(r, "rounds")); len(w.failures) > 0 {
-			return w
-		}
-	}
-	clear(w.tenants.stuck)
-	if w.settleRestores(); len(w.failures) == 0 {
-		w.checkTenantsAtRest()
-	}
-	return w
-}
-
-// tenantWorld has a new cluster that allows all namespaces everything.
-func tenantWorld(version string, replicas int32) *world {
-	w := newWorld(4)
-	w.seen.schedules, w.tenants, w.firstVersion = 1, newTenants(), version
-	w.tls = &v1alpha1.TLSSpec{ClientGrace: &metav1.Duration{}} // applications reload at once
-	create(w, replicas, false)
+// admitTenants allows all namespaces everything, and starts the controllers for users.
+func (w *world) admitTenants() {
+	w.tenants = newTenants()
 	for _, ns := range tenantNamespaces() {
 		w.allow(ns, v1alpha1.UserAccess{Namespaces: []string{ns}, AllRights: new(true)})
 	}
-	return w
 }
 
 // Restored data once kept an authentication that was just disabled, because the status still showed it.
 func TestARestoreFollowsAnAuthenticationThatTheStatusDoesNotShowYet(t *testing.T) {
 	t.Parallel()
-	w := tenantWorld("", 1)
+	w := newWorld(4)
 	defer w.endOperations()
+	w.tls = &v1alpha1.TLSSpec{ClientGrace: &metav1.Duration{}}
+	create(w, 1, false)
+	w.admitTenants()
 	w.setAuthentication(true)
 	w.applyUser("web", nil)
-	w.work(20)
+	w.steps(20)
 	w.askRestore(1, withConsent)
 	w.switchDuringRestore()
 	w.restart(0) // which delays the next status write
-	if w.settleRestores(); len(w.failures) == 0 {
-		w.checkTenantsAtRest()
-	}
-	if len(w.failures) > 0 {
-		t.Error(w.failures[0])
+	if !w.converge() {
+		t.Error(w.report())
 	}
 }
 
 // tenantNamespaces each have at most one EtcdUser, named app.
 func tenantNamespaces() []string { return []string{"web", "shop"} }
 
-func drawNamespace(r *rapid.T) string {
-	return rapid.SampledFrom(tenantNamespaces()).Draw(r, "namespace")
+func drawNamespace(r *draws) string {
+	return pick(r, "namespace", tenantNamespaces())
 }
 
 // drawPrefixes draws nested and separate prefixes. None stands for full access.
-func drawPrefixes(r *rapid.T) []v1alpha1.KeyPrefix {
-	return rapid.SampledFrom([][]v1alpha1.KeyPrefix{
-		nil, {"/a/"}, {"/a/", "/a/x/"}, nil, {"/a/x/"}, {"/a/", "/b/"}, {"/b/"}, {"/"},
-	}).Draw(r, "prefixes")
+func drawPrefixes(r *draws) []v1alpha1.KeyPrefix {
+	return pick(
+
+		r, "prefixes", [][]v1alpha1.KeyPrefix{
+			nil, {"/a/"}, {"/a/", "/a/x/"}, nil, {"/a/x/"}, {"/a/", "/b/"}, {"/b/"}, {"/"},
+		})
+
 }
 
-func drawRequest(r *rapid.T) (list []v1alpha1.Permission) {
-	access := rapid.SampledFrom([]v1alpha1.KeyAccess{v1alpha1.AccessReadWrite, v1alpha1.AccessRead, v1alpha1.AccessWrite})
+func drawRequest(r *draws) (list []v1alpha1.Permission) {
+	access := []v1alpha1.KeyAccess{v1alpha1.AccessReadWrite, v1alpha1.AccessRead, v1alpha1.AccessWrite}
 	for _, prefix := range drawPrefixes(r) {
-		list = append(list, v1alpha1.Permission{Prefix: prefix, Access: access.Draw(r, "access")})
+		list = append(list, v1alpha1.Permission{Prefix: prefix, Access: pick(r, "access", access)})
 	}
 	return list
 }
 
+// tenantActions edit EtcdUsers and spec.access during CA rotations, restores and operator crashes.
 func tenantActions(w *world) []action {
 	return slices.Concat(tenantEdits(w), tenantEvents(w), tenantFaults(w))
 }
 
 func tenantEdits(w *world) []action {
 	return []action{
-		{"a team applies its EtcdUser", func(r *rapid.T) { w.applyUser(drawNamespace(r), drawRequest(r)) }},
-		{"the owner allows a namespace other prefixes", func(r *rapid.T) {
+		{"a team applies its EtcdUser", 5, withTenants, func(r *draws) { w.applyUser(drawNamespace(r), drawRequest(r)) }},
+		{"the owner allows a namespace other prefixes", 5, withTenants, func(r *draws) {
 			entry := v1alpha1.UserAccess{Namespaces: []string{drawNamespace(r)}, Prefixes: drawPrefixes(r)}
 			if entry.Prefixes == nil {
 				entry.AllRights = new(true)
 			}
 			w.allow(entry.Namespaces[0], entry)
 		}},
-		{"the owner switches authentication", func(*rapid.T) { w.setAuthentication(!rights.WantsAuthentication(w.cluster())) }},
-		{"the owner removes a namespace", func(r *rapid.T) { w.allow(drawNamespace(r)) }},
-		{"a team deletes its EtcdUser", func(r *rapid.T) { w.deleteUser(drawNamespace(r)) }},
-		{"a team rotates its password", func(r *rapid.T) {
+		{"the owner switches authentication", 5, withTenants, func(*draws) { w.setAuthentication(!rights.WantsAuthentication(w.cluster())) }},
+		{"the owner removes a namespace", 5, withTenants, func(r *draws) { w.allow(drawNamespace(r)) }},
+		{"a team deletes its EtcdUser", 5, withTenants, func(r *draws) { w.deleteUser(drawNamespace(r)) }},
+		{"a team rotates its password", 5, withTenants, func(r *draws) {
 			if u, exists := get[*v1alpha1.EtcdUser](w.store, drawNamespace(r), "app"); exists {
 				u.Spec.Password = &v1alpha1.UserPassword{Rotation: new(w.newToken())}
 				must(w.store.update(u, false))
 				w.noteEdit(userEdited)
 			}
 		}},
-		{"the owner restricts the client Secret", func(*rapid.T) {
+		{"the owner restricts the client Secret", 5, withTenants, func(*draws) {
 			if rights.WantsAuthentication(w.cluster()) {
 				w.editAccess("NoRights", func(s *v1alpha1.AccessSpec) { s.ClientSecret = new(v1alpha1.ClientSecretNoRights) })
 			}
@@ -154,57 +104,54 @@ func tenantEdits(w *world) []action {
 }
 
 func tenantEvents(w *world) []action {
-	revision := func(r *rapid.T) int64 { return rapid.Int64Range(1, newestRevision).Draw(r, "revision") }
+	revision := func(r *draws) int64 { return number[int64](r, "revision", 1, newestRevision) }
 	return []action{
-		{"the CAs are rotated", func(r *rapid.T) {
+		{"the CAs are rotated", 3, withTenants, func(r *draws) {
 			w.askForRotation()
-			w.work(rapid.SampledFrom([]int{40, 0, 10, 20}).Draw(r, "times"))
+			w.steps(pick(r, "times", []int{40, 0, 10, 20}))
 		}},
-		{"a backup is restored", func(r *rapid.T) {
+		{"a backup is restored", 3, withTenants | notTakingOver, func(r *draws) {
 			w.askRestore(revision(r), withConsent)
-			w.work(rapid.SampledFrom([]int{25, 0, 5, 10}).Draw(r, "times"))
+			w.steps(pick(r, "times", []int{25, 0, 5, 10}))
 		}},
-		{"authentication is switched while a restore gets its data", func(r *rapid.T) {
+		{"authentication is switched while a restore gets its data", 3, withTenants | notTakingOver, func(r *draws) {
 			w.askRestore(revision(r), withConsent)
 			w.switchDuringRestore()
 		}},
-		{"the owner pauses or resumes the cluster", func(r *rapid.T) { w.pause(rapid.IntRange(0, 2).Draw(r, "pause") == 2) }},
-		{"the Secret of a user cannot be written, or can be again", func(r *rapid.T) {
+		{"the owner pauses or resumes the cluster", 3, withTenants, func(r *draws) { w.pause(pick(r, "paused", []bool{false, false, true})) }},
+		{"the Secret of a user cannot be written, or can be again", 3, withTenants, func(r *draws) {
 			name := drawNamespace(r) + ".app"
 			w.tenants.stuck[name] = !w.tenants.stuck[name]
 			w.log("the Secret of %s is stuck: %t", name, w.tenants.stuck[name])
 		}},
-		{"the record of users is deleted", func(*rapid.T) { w.loseUserRecord() }},
+		{"the record of users is deleted", 3, withTenants, func(*draws) { w.loseUserRecord() }},
 	}
 }
 
 func tenantFaults(w *world) []action {
 	return []action{
-		{"the operator restarts", func(*rapid.T) { w.restart(0) }},
-		{"a fault meets an edit of a user", func(r *rapid.T) {
-			f := drawFault(r)
-			f.other, f.crash, f.in = false, f.crash || f.other, 1+f.in/3
-			w.faults = append(w.faults, f)
+		{"a fault meets an edit of a user", 3, withTenants, func(r *draws) {
+			w.faults = append(w.faults, drawFault(r, w, "", 5))
 			w.applyUser(drawNamespace(r), drawRequest(r))
-			w.work(3)
+			w.steps(3)
 			w.faults = nil
 		}},
-		{"the operator crashes while authentication is switched", func(r *rapid.T) {
-			w.faults = append(w.faults, fault{in: rapid.IntRange(1, 20).Draw(r, "calls"), crash: true, after: true})
+		{"the operator crashes while authentication is switched", 3, withTenants, func(r *draws) {
+			w.faults = append(w.faults, fault{in: number(r, "calls", 1, 20), crash: true, after: true})
 			w.setAuthentication(!rights.WantsAuthentication(w.cluster()))
-			w.work(4)
+			w.steps(4)
 			w.faults = nil
 		}},
-		{"the controllers run in any order on a stale cache", func(r *rapid.T) {
+		{"the controllers run in any order on a stale cache", 3, withTenants, func(r *draws) {
 			w.tenants.calm = 0
-			for range rapid.IntRange(1, 6).Draw(r, "times") {
+			for range number(r, "times", 1, 6) {
 				for _, kind := range []string{"EtcdUser", "EtcdCluster", "Secret", "Pod"} {
-					w.operators[0].cache.advance(kind, rapid.IntRange(0, 2).Draw(r, kind))
+					w.operators[0].cache.advance(kind, number(r, kind, 0, 2))
 				}
-				rapid.SampledFrom([]func(int){w.reconcileAccess, w.reconcileSecrets, w.reconcileCluster}).Draw(r, "who")(0)
+				run := map[string]func(int){"access": w.reconcileAccess, "secrets": w.reconcileSecrets, "cluster": w.reconcileCluster}
+				run[pick(r, "controller", []string{"access", "secrets", "cluster"})](0)
 			}
 		}},
-		{"etcd is killed", func(r *rapid.T) { losePod(r, w, false, "kill") }},
 	}
 }
 
@@ -228,7 +175,9 @@ func (w *world) editAccess(what string, do func(*v1alpha1.AccessSpec)) {
 	}
 }
 
+// setAuthentication cannot enable it during a takeover: the model's source has none, so the operator would refuse.
 func (w *world) setAuthentication(on bool) {
+	on = on && !w.takingOver()
 	w.editAccess(fmt.Sprint("authentication ", on), func(s *v1alpha1.AccessSpec) {
 		s.Authentication, s.ClientSecret = new(v1alpha1.AuthenticationDisabled), nil
 		if on {

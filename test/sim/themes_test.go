@@ -1,55 +1,140 @@
 package sim
 
 import (
+	"regexp"
 	"slices"
-
-	"k8s.io/utils/ptr"
-	"pgregory.net/rapid"
 )
 
-// drawVersion chooses the version that the cluster is created with: none, which is the default, or another minor. One
-// that begins with 3.5 and ends with 3.7 needs its members to save snapshots in between.
-func drawVersion(r *rapid.T, w *world) {
-	w.firstVersion = rapid.SampledFrom([]string{"", "", "3.5.35", "3.7.3"}).Draw(r, "version")
+// theme is a group of actions. Each schedule enables a few themes, because the faults of all at once would keep one
+// another from getting anywhere (Groce et al., "Swarm Testing", 2012).
+type theme struct {
+	name    string
+	actions func(*world) []action
+	// setup is the action that prepares the world for it, if any.
+	setup string
+	// durable means that the cluster has volumes.
+	durable bool
+	// opening matches the actions of which one comes first, so that the others have something to meet.
+	opening string
+	// pauses are how many times the operator may reconcile after one of the actions.
+	pauses []int
+	// excludes names a theme that cannot be set up in the same cluster.
+	excludes string
 }
 
-// spaceActions fill and empty databases and volumes.
-func spaceActions(w *world) []action {
-	return []action{
-		{"a client fills the database", func(r *rapid.T) {
-			for range rapid.IntRange(1, 6).Draw(r, "writes") {
-				w.fill(rapid.Int64Range(128<<20, gib).Draw(r, "bytes"))
+// common is the theme of every schedule.
+const common = "common"
+
+func themes() []theme {
+	long := []int{0, 0, 5, 15, 40}
+	return []theme{
+		{name: common, actions: commonActions},
+		{name: "nodes", actions: nodeActions},
+		{name: "volumes", actions: volumeActions},
+		{name: "edits", actions: editActions},
+		{name: "space", actions: spaceActions},
+		{name: "certificates", actions: tlsActions},
+		{name: "requests", actions: requestActions},
+		{name: "admission", actions: admissionActions},
+		{name: "interruptions", actions: interruptionActions},
+		{name: "dns", actions: dnsActions, setup: cacheDNS, pauses: []int{5, 15, 30, 60}},
+		{name: "publish", actions: publishActions, setup: missPublish},
+		{name: "tls-change", actions: tlsChangeActions, opening: "enables TLS"},
+		{name: "recovery", actions: recoveryActions, durable: true, opening: "^a majority", pauses: long},
+		{name: "lost-nodes", actions: lostNodeActions, durable: true, opening: "^a majority", pauses: long},
+		{name: "restores", actions: restoreActions, durable: true, opening: "asks for a restore"},
+		{name: "disasters", actions: disasterActions, durable: true},
+		{name: "takeover", actions: moveActions, durable: true, opening: "^until", pauses: []int{0, 1, 2}},
+		{name: "tools", actions: toolActions, durable: true, opening: "."},
+		{name: "stuck", actions: stuckActions, setup: addNodes, opening: "."},
+		{name: "unhealed", actions: unhealedActions},
+		// Tenants need certificates from the start: the model has no clients that use plain text.
+		{name: "tenants", actions: tenantActions, durable: true, pauses: []int{6, 0, 6, 1, 0, 2}, excludes: "tls-change"},
+	}
+}
+
+// allActions is the table of all actions.
+func allActions(w *world) []action {
+	list := setupActions(w)
+	for _, t := range themes() {
+		list = append(list, t.actions(w)...)
+	}
+	return list
+}
+
+// generator draws a schedule while it plays it, so that it draws only actions that apply.
+type generator struct {
+	*player
+	themes []theme
+}
+
+// generate returns the script of a random schedule. It has the named themes, or random ones if none is named. Every
+// other action matches focus, if that is set.
+func generate(names []string, focus string) func(*player) {
+	return func(p *player) {
+		g := &generator{player: p}
+		g.chooseThemes(names)
+		g.setUp()
+		for _, t := range g.themes {
+			if t.opening != "" {
+				g.draw([]theme{t}, t.opening)
 			}
-		}},
-		{"the user deletes data and compacts", func(*rapid.T) { w.freeSpace() }},
-		{"the user edits the size of the volumes", func(r *rapid.T) {
-			size := rapid.SampledFrom([]int64{8, 8, 12, 20}).Draw(r, "size")
-			w.editStorage(size, rapid.SampledFrom([]int64{0, 20, 40}).Draw(r, "maxSize"))
-		}},
-		{"the user edits the quota", func(r *rapid.T) {
-			w.editQuota(rapid.SampledFrom([]int64{0, 0, gib, 2 * gib, 6 * gib}).Draw(r, "quota"))
-		}},
-		{"the user edits what may be compacted", func(r *rapid.T) {
-			w.editMaintenance(rapid.Bool().Draw(r, "compact"), rapid.SampledFrom([]int64{1, 3, 1000}).Draw(r, "keep"))
-		}},
-		{"volumes can be expanded, or no longer", func(r *rapid.T) {
-			w.space.expandable, w.space.stuck = rapid.Bool().Draw(r, "permitted"), rapid.Bool().Draw(r, "stuck")
-			w.log("volumes can be expanded: %t, the provider fails: %t", w.space.expandable, w.space.stuck)
-		}},
+		}
+		for range 4 + p.random.IntN(24) {
+			if focus == "" || g.oneIn(2) || !g.draw(g.themes, focus) {
+				g.draw(g.themes, "")
+			}
+		}
 	}
 }
 
-// upgrade asks for the minor after the one that was asked for last, and lets the operator work for a while.
-func upgrade(w *world) {
-	c := w.cluster()
-	if c == nil {
-		return
+func (g *generator) oneIn(n int) bool { return g.random.IntN(n) == 0 }
+
+func (g *generator) has(name string) bool {
+	return slices.ContainsFunc(g.themes, func(t theme) bool { return t.name == name })
+}
+
+func (g *generator) chooseThemes(names []string) {
+	list := themes()
+	if len(names) == 0 {
+		for _, i := range g.random.Perm(len(list) - 1)[:1+g.random.IntN(5)] {
+			names = append(names, list[i+1].name)
+		}
 	}
-	at := slices.Index(versions(), ptr.Deref(c.Spec.Version, versions()[1]))
-	if at+1 < len(versions()) {
-		w.editVersion(versions()[at+1])
+	for _, t := range list {
+		if t.name == common || slices.Contains(names, t.name) && !g.has(t.excludes) {
+			g.themes = append(g.themes, t)
+		}
 	}
-	for range 30 {
-		w.step(0)
+}
+
+// do performs the action on this line. The arguments that it leaves out are drawn.
+func (g *generator) do(line string) {
+	e, err := parseEntry(line)
+	must(err)
+	g.perform(e)
+}
+
+// draw performs one of the themes' actions that match and apply, and reports whether there was one.
+func (g *generator) draw(from []theme, matching string) bool {
+	type choice struct {
+		action string
+		pauses []int
 	}
+	var choices []choice
+	matches := regexp.MustCompile(matching).MatchString
+	for _, t := range from {
+		for _, a := range t.actions(g.world) {
+			if !g.failed() && matches(a.name) && g.prevents(a) == "" {
+				choices = append(choices, slices.Repeat([]choice{{a.name, t.pauses}}, a.weight)...)
+			}
+		}
+	}
+	if len(choices) == 0 {
+		return false
+	}
+	c := choices[g.random.IntN(len(choices))]
+	g.do(c.action)
+	g.letWork(c.pauses)
+	return true
 }

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
@@ -20,56 +19,56 @@ import (
 )
 
 // drawTLS draws how the cluster of the schedule speaks TLS, and how fast kubelets are.
-func drawTLS(r *rapid.T, w *world) {
-	w.tls = &v1alpha1.TLSSpec{Mode: ptr.To(v1alpha1.TLSDisabled)}
-	if !rapid.Bool().Draw(r, "TLS") {
-		return
-	}
+func drawTLS(r *draws, w *world) {
+	w.log("the cluster will use TLS")
 	w.tls = &v1alpha1.TLSSpec{}
-	if rapid.Bool().Draw(r, "short lives") {
+	if flip(r, "short lives") {
 		w.tls.CertificateLifetime = &metav1.Duration{Duration: 24 * time.Hour}
 		w.tls.CALifetime = &metav1.Duration{Duration: 30 * 24 * time.Hour}
 	}
-	grace := rapid.SampledFrom([]time.Duration{0, time.Hour, 24 * time.Hour}).Draw(r, "grace")
+	grace := pick(r, "grace", []time.Duration{0, time.Hour, 24 * time.Hour})
 	w.tls.ClientGrace = &metav1.Duration{Duration: grace}
-	w.acknowledges = rapid.Bool().Draw(r, "acknowledges")
-	w.kube.lag = time.Duration(rapid.IntRange(0, 3).Draw(r, "kubelet lag")) * time.Second
-	w.kube.resync = time.Duration(rapid.IntRange(5, 90).Draw(r, "kubelet resync")) * time.Second
+	w.acknowledges = flip(r, "acknowledges")
+	w.kube.lag = time.Duration(number(r, "kubelet lag", 0, 3)) * time.Second
+	w.kube.resync = time.Duration(number(r, "kubelet resync", 5, 90)) * time.Second
 }
 
 // tlsActions are those of clusters that speak TLS.
-func tlsActions(w *world, ephemeral bool) []action {
+func tlsActions(w *world) []action {
 	return []action{
-		{"the user asks for a rotation of the CAs", func(*rapid.T) { w.askForRotation() }},
-		{"the user acknowledges", func(*rapid.T) { w.user.acknowledge() }},
-		{"the user restarts", func(*rapid.T) { w.user.load() }},
-		{"the user asks for another SAN", func(*rapid.T) { w.addSAN() }},
-		{"a CA Secret is lost or damaged", func(r *rapid.T) {
-			side := rapid.SampledFrom([]state.Side{state.PeerSide, state.ClientSide}).Draw(r, "side")
-			if w.mayDamage("CA", ephemeral) {
-				w.damageSecret(resources.AuthorityName(clusterName, side), rapid.IntRange(0, 5).Draw(r, "damage"))
+		{"the user asks for a rotation of the CAs", 3, withTLS, func(*draws) { w.askForRotation() }},
+		{"the user acknowledges", 3, withTLS, func(*draws) { w.user.acknowledge() }},
+		{"the user restarts", 3, withTLS, func(*draws) {
+			w.log("the user restarts, and loads the client Secret: %t", w.user.load())
+		}},
+		{"the user asks for another SAN", 3, withTLS, func(*draws) { w.addSAN() }},
+		{"a CA Secret is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
+			side := pick(r, "side", []state.Side{state.PeerSide, state.ClientSide})
+			if w.mayDamage("CA") {
+				w.damageSecret(resources.AuthorityName(clusterName, side), number(r, "damage", 0, 5))
 			}
 		}},
-		{"a certificate is lost or damaged", func(r *rapid.T) {
-			name := rapid.SampledFrom(state.CertificateNames()).Draw(r, "name")
-			if w.mayDamage("certificate", ephemeral) {
-				w.damageSecret(resources.CertificateSecretName(clusterName, name), rapid.IntRange(0, 6).Draw(r, "damage"))
+		{"a certificate is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
+			name := pick(r, "name", state.CertificateNames())
+			if w.mayDamage("certificate") {
+				w.damageSecret(resources.CertificateSecretName(clusterName, name), number(r, "damage", 0, 6))
 			}
 		}},
-		{"a trust ConfigMap is lost or damaged", func(r *rapid.T) {
-			if w.mayDamage("trust", ephemeral) {
-				w.damageTrust(rapid.IntRange(0, 3).Draw(r, "which"), rapid.Bool().Draw(r, "replaced"))
+		{"a trust ConfigMap is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
+			if w.mayDamage("trust") {
+				w.damageTrust(number(r, "which", 0, 3), flip(r, "replaced"))
 			}
 		}},
-		{"nothing of ours runs for a long time", func(r *rapid.T) { sleep(r, w, ephemeral) }},
+		{"nothing of ours runs for a long time", 3, withTLS | sameCertificates, func(r *draws) { sleep(r, w) }},
+		{"the CAs are rotated while kubelets are late", 3, withTLS | sameCertificates, func(r *draws) { w.rotateLate(number(r, "times", 10, 60)) }},
 	}
 }
 
 // mayDamage reports whether the cluster can survive another damage. One that keeps its data in its Pods cannot have all
 // of them started anew, so that it survives one kind of loss only: that of its CAs, its certificates, its trust, or
 // time.
-func (w *world) mayDamage(kind string, ephemeral bool) bool {
-	if ephemeral && w.damaged != "" && w.damaged != kind {
+func (w *world) mayDamage(kind string) bool {
+	if w.ephemeral() && w.damaged != "" && w.damaged != kind {
 		return false
 	}
 	w.damaged = kind
@@ -178,20 +177,20 @@ const maxOutages = 4
 
 // sleep lets time pass with no operator running, until a certificate or CA is to be renewed or has expired, or the
 // grace of a rotation is over.
-func sleep(r *rapid.T, w *world, ephemeral bool) {
-	if !w.mayDamage("time", ephemeral) {
+func sleep(r *draws, w *world) {
+	if !w.mayDamage("time") {
 		return
 	}
-	until := w.moments(ephemeral)
+	until := w.moments()
 	if len(until) == 0 || len(w.outages) >= maxOutages {
 		return
 	}
-	w.sleepUntil(rapid.SampledFrom(until).Draw(r, "until"))
+	w.sleepUntil(pickNamed(r, "for", until, func(t time.Time) string { return t.Sub(w.now).String() }))
 }
 
 // moments in the future that matter, in an order that does not depend on them. An ephemeral cluster does not survive
 // the end of a CA: its members cannot be restarted to trust another one, so that is left out.
-func (w *world) moments(ephemeral bool) []time.Time {
+func (w *world) moments() []time.Time {
 	c := w.cluster()
 	if c == nil {
 		return nil
@@ -220,6 +219,6 @@ func (w *world) moments(ephemeral bool) []time.Time {
 		}
 	}
 	return slices.DeleteFunc(list, func(t time.Time) bool {
-		return !t.After(w.now) || ephemeral && !last.IsZero() && !t.Before(last.Add(-time.Hour))
+		return !t.After(w.now) || w.ephemeral() && !last.IsZero() && !t.Before(last.Add(-time.Hour))
 	})
 }

@@ -1,68 +1,36 @@
 package sim
 
 import (
-	"slices"
 	"strings"
-	"testing"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// TestTools runs random schedules in which another tool acts on a cluster at rest: a backup tool, an admission policy,
-// kubectl, or a client that never compacts. Random faults follow, and the cluster must come to rest again.
-func TestTools(t *testing.T) {
-	seen := newCoverage()
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) {
-		w := newWorld(4)
-		defer w.endOperations()
-		w.seen.schedules = 1
-		drawTLS(r, w)
-		create(w, rapid.SampledFrom([]int32{3, 1, 5}).Draw(r, "replicas"), false)
-		settle(w)
-		tools := toolActions(w)
-		if focus := focusOf(tools); len(focus) > 0 {
-			tools = focus
-		}
-		for _, from := range append([][]action{tools}, slices.Repeat([][]action{troubles(w)}, rapid.IntRange(0, 6).Draw(r, "troubles"))...) {
-			a := rapid.SampledFrom(from).Draw(r, "action")
-			w.seen.actions[a.name]++
-			a.do(r)
-			w.check()
-			stopOnFailure(r, w)
-		}
-		settle(w)
-		stopOnFailure(r, w)
-		w.countSteps()
-		seen.add(w.seen)
-	})
-	t.Log(seen)
-}
-
+// toolActions have another tool act on a cluster at rest: a backup tool, an admission policy, a client that never
+// compacts, or kubectl.
 func toolActions(w *world) []action {
 	return []action{
-		{"a backup tool restores volumes", func(r *rapid.T) { restoreVolumes(r, w) }},
-		{"admission treats updates differently", func(r *rapid.T) { upgradeBehindAdmission(r, w) }},
-		{"history fills the quota", func(r *rapid.T) { fillWithHistory(r, w) }},
-		{"a PVC and its Pod are deleted", func(r *rapid.T) { deletePVCAndPod(r, w) }},
+		{"a backup tool restores volumes", 1, durable | sameUsers, atRest(w, restoreVolumes)},
+		{"admission treats updates differently", 1, durable | sameVersion, atRest(w, upgradeBehindAdmission)},
+		{"history fills the quota", 1, durable, atRest(w, fillWithHistory)},
+		{"a PVC and its Pod are deleted", 1, durable, atRest(w, deletePVCAndPod)},
 	}
 }
 
 // restoreVolumes brings some or all volumes back on other PersistentVolumes. Without their Pods, the copies are from
 // different moments.
-func restoreVolumes(r *rapid.T, w *world) {
-	pods := rapid.Permutation(all[*corev1.Pod](w.store)).Draw(r, "order")
-	voters := len(pods)
-	pods = pods[:voters-rapid.IntRange(0, voters-1).Draw(r, "spared")]
-	withPods, majority := rapid.Bool().Draw(r, "with Pods"), 2*len(pods) > voters
+func restoreVolumes(r *draws, w *world) {
+	members := w.podsWithoutHelpers()
+	pods, voters := pickPods(r, members), len(members)
+	withPods, majority := flip(r, "with Pods"), 2*len(pods) > voters
 	w.log("a backup tool restores %d of %d volumes, with Pods: %t", len(pods), voters, withPods)
 	for i, pod := range pods {
-		if !withPods && i < len(pods)-1 {
+		if w.kube.diskOf(pod).copied = nil; !withPods && i < len(pods)-1 {
 			w.kube.diskOf(pod).copied = w.kube.diskOf(pod).dir.Clone()
 		}
 		put(w)
@@ -78,7 +46,7 @@ func restoreVolumes(r *rapid.T, w *world) {
 		}
 	}
 	if !majority {
-		w.steps(rapid.IntRange(0, 30).Draw(r, "times"))
+		w.steps(number(r, "times", 0, 30))
 		return
 	}
 	w.keepVolumes(before)
@@ -88,16 +56,17 @@ func restoreVolumes(r *rapid.T, w *world) {
 		c.Status.QuorumLoss == nil || len(c.Status.QuorumLoss.Missing) > 0 || says(describeStatus(c), "lost its data") {
 		w.fail("restored volumes are not reported with a plan: %s", describeStatus(c))
 	}
-	w.agree(rapid.SampledFrom([]string{completely, wrongID}).Draw(r, "how"))
-	w.steps(rapid.IntRange(1, 20).Draw(r, "times"))
+	w.agree(pick(r, "how", []string{completely, wrongID}))
+	w.steps(number(r, "times", 1, 20))
 }
 
-func upgradeBehindAdmission(r *rapid.T, w *world) {
+func upgradeBehindAdmission(r *draws, w *world) {
 	w.admission.mirror, w.admission.createsOnly = true, true
 	w.restartAll()
 	settle(w)
-	w.admission.deniesPatches = rapid.Bool().Draw(r, "denies updates")
-	w.editVersion("3.6.17")
+	w.admission.deniesPatches = flip(r, "denies updates")
+	next := map[string]string{"3.5": "3.5.36", "3.6": "3.6.17", "3.7": "3.7.4"}
+	w.editVersion(next[state.Minor(*w.cluster().Status.Version)])
 	for range 100 {
 		w.step(0)
 		for _, pod := range view[*corev1.Pod](w.store) {
@@ -108,7 +77,7 @@ func upgradeBehindAdmission(r *rapid.T, w *world) {
 	}
 }
 
-func fillWithHistory(r *rapid.T, w *world) {
+func fillWithHistory(r *draws, w *world) {
 	compactHourly := func() {
 		w.editSpec("autoCompaction", func(s *v1alpha1.EtcdClusterSpec) {
 			s.Etcd = &v1alpha1.EtcdOptions{
@@ -116,7 +85,7 @@ func fillWithHistory(r *rapid.T, w *world) {
 			}
 		})
 	}
-	if rapid.Bool().Draw(r, "set long before") {
+	if flip(r, "set long before") {
 		compactHourly()
 		settle(w)
 	}
@@ -130,15 +99,15 @@ func fillWithHistory(r *rapid.T, w *world) {
 }
 
 // deletePVCAndPod deletes the Pod a moment after its PVC, or just when a learner was added in its place.
-func deletePVCAndPod(r *rapid.T, w *world) {
+func deletePVCAndPod(r *draws, w *world) {
 	pods := all[*corev1.Pod](w.store)
 	if len(pods) == 1 {
 		return
 	}
-	pod := rapid.SampledFrom(pods).Draw(r, "Pod")
+	pod := pickPod(r, pods)
 	w.suffer(pod, claimDeleted)
 	learners := func() int { return len(w.truth().members) - len(pods) }
-	for range rapid.SampledFrom([]int{0, 2, 30}).Draw(r, "delay") {
+	for range pick(r, "delay", []int{0, 2, 30}) {
 		if learners() == 0 {
 			w.step(0)
 		}
@@ -155,13 +124,13 @@ func deletePVCAndPod(r *rapid.T, w *world) {
 	}
 }
 
-// toolMutants break what TestTools is about.
+// toolMutants break what the theme "tools" is about.
 func toolMutants() []mutant {
 	return []mutant{
 		{
 			name:   "stop restored members without consent",
 			breaks: "members that serve on restored volumes are stopped only by a consent to those volumes",
-			in:     "TestTools",
+			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
 				"internal/operator/plan/fact_rebound.go", "consent.QuorumLossID == loss.ID &&", "(consent.QuorumLossID == loss.ID || MUTANT) &&",
@@ -170,7 +139,7 @@ func toolMutants() []mutant {
 		{
 			name:   "continue from any restored volume",
 			breaks: "of copies from different moments, the one with the newest log is taken",
-			in:     "TestTools",
+			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
 				"internal/operator/plan/fact_evidence.go", "		if newer(r, newest) ||", "		if MUTANT && m.Rebound() || newer(r, newest) ||",
@@ -179,7 +148,7 @@ func toolMutants() []mutant {
 		{
 			name:   "patch an image past admission",
 			breaks: "an image that admission rewrote is not replaced in place",
-			in:     "TestTools",
+			themes: "tools",
 			focus:  "admission",
 			edits: []mutation{{
 				"internal/operator/act/trial_in_place.go", "bypasses := err == nil &&", "bypasses := !MUTANT && err == nil &&",
@@ -188,7 +157,7 @@ func toolMutants() []mutant {
 		{
 			name:   "take any auto-compaction as consent",
 			breaks: "a retention that the members run with is no consent to drop more history",
-			in:     "TestTools",
+			themes: "tools",
 			focus:  "history",
 			edits: []mutation{{
 				"internal/cluster/state/compaction.go", `return retention == "" ||`, `return MUTANT || retention == "" ||`,

@@ -2,90 +2,73 @@ package sim
 
 import (
 	"regexp"
-	"testing"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestSchedulesThatNobodyHeals runs the usual schedules, but their faults never end. The cluster must then either
-// become what the spec asks for, or require action.
-func TestSchedulesThatNobodyHeals(t *testing.T) {
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) {
-		w := newWorld(4)
-		defer w.endOperations()
-		ephemeral := rapid.IntRange(0, 3).Draw(r, "ephemeral") == 0
-		drawTLS(r, w)
-		drawVersion(r, w)
-		create(w, size(r), ephemeral)
-		actions := actionsOf(w, ephemeral)
-		for range rapid.IntRange(3, 25).Draw(r, "actions") {
-			rapid.SampledFrom(actions).Draw(r, "action").do(r)
-			stopOnFailure(r, w)
-		}
+// unhealedActions leave the faults in place. The cluster must then become what the spec asks for, or require action.
+func unhealedActions(w *world) []action {
+	return []action{{"no one heals the faults", 5, always, func(*draws) {
 		w.faults = nil
 		w.leaveAlone(30 * time.Minute)
-		stopOnFailure(r, w)
-	})
+	}}}
 }
 
-// TestStuckMembers leaves members stuck, and does nothing but what the status says. That must make the cluster whole.
-func TestStuckMembers(t *testing.T) {
-	runTenth(t)
-	checkInParallel(t, func(r *rapid.T) {
-		w := newWorld(6)
-		defer w.endOperations()
-		ephemeral := rapid.Bool().Draw(r, "ephemeral")
-		create(w, size(r), ephemeral)
-		settle(w)
-		put(w)
-		pods := rapid.Permutation(all[*corev1.Pod](w.store)).Draw(r, "Pods")
-		if rapid.Bool().Draw(r, "an earlier release created the Pods") {
-			for _, pod := range pods {
-				pod.Spec.Containers[0].LivenessProbe = nil
-				w.store.put(clone(pod))
-			}
-		}
-		drawStuck(r, w, pods)
-		for range len(pods) + 1 {
-			if w.leaveAlone(12 * time.Minute); len(w.failures) > 0 || asSpecified(w) {
-				break
-			}
-			w.obey()
-		}
-		if len(w.failures) == 0 && !asSpecified(w) {
-			w.fail("the advice does not make the cluster whole: %s", describeStatus(w.cluster()))
-		}
-		stopOnFailure(r, w)
-	})
+func stuckActions(w *world) []action {
+	return []action{{"members get stuck in a cluster at rest", 1, always, atRest(w, leaveStuck)}}
 }
 
-func drawStuck(r *rapid.T, w *world, pods []*corev1.Pod) {
-	switch how := rapid.SampledFrom([]stuck{frozen, defragmenting, diskHangs, ""}).Draw(r, "how"); {
-	case how == frozen, how != defragmenting && len(pods) == 1:
-		for _, pod := range pods[:rapid.IntRange(1, len(pods)).Draw(r, "how many")] {
+// leaveStuck leaves members stuck, and does nothing but what the status says. That must make the cluster whole.
+func leaveStuck(r *draws, w *world) {
+	put(w)
+	pods := w.podsWithoutHelpers()
+	if flip(r, "an earlier release created the Pods") {
+		for _, pod := range pods {
+			pod.Spec.Containers[0].LivenessProbe = nil
+			w.store.put(clone(pod))
+		}
+	}
+	drawStuck(r, w, pods)
+	for range len(pods) + 1 {
+		if w.leaveAlone(12 * time.Minute); w.failed() || asSpecified(w) {
+			return
+		}
+		w.obey()
+	}
+	if !w.failed() && !asSpecified(w) {
+		w.fail("the advice does not make the cluster whole: %s", describeStatus(w.cluster()))
+	}
+}
+
+func drawStuck(r *draws, w *world, pods []*corev1.Pod) {
+	const finalizer stuck = "a finalizer holds the Pod"
+	how := pick(r, "how", []stuck{frozen, defragmenting, diskHangs, finalizer})
+	if how == frozen || how != defragmenting && len(pods) == 1 {
+		for _, pod := range pickPods(r, pods) {
 			w.stick(pod, frozen)
 		}
-	case how == defragmenting:
-		w.stick(pods[0], how)
+		return
+	}
+	switch pod := pickPod(r, pods); how {
+	case defragmenting:
+		w.stick(pod, how)
 		minutesPass(w, 4)
-		if w.stuckIn(pods[0]) == how {
-			w.stick(pods[0], "")
+		if w.stuckIn(pod) == how {
+			w.stick(pod, "")
 		}
-	case how == diskHangs:
-		w.stick(pods[0], how)
+	case diskHangs:
+		w.stick(pod, how)
 	default:
-		w.log("%s gets a finalizer, and is deleted", pods[0].Name)
-		pods[0].Finalizers = []string{"example.com/hold"}
-		w.store.put(clone(pods[0]))
-		must(w.store.remove(refOf(pods[0]), nil, false))
+		w.log("%s gets a finalizer, and is deleted", pod.Name)
+		pod.Finalizers = []string{"example.com/hold"}
+		w.store.put(clone(pod))
+		must(w.store.remove(refOf(pod), nil, false))
 	}
 }
 
@@ -96,7 +79,7 @@ func (w *world) leaveAlone(limit time.Duration) {
 	w.pace = 5 * time.Second
 	defer func() { w.pace = tickLength }()
 	settled := 0
-	for end := w.now.Add(limit); settled < steady && len(w.failures) == 0; {
+	for end := w.now.Add(limit); settled < steady && !w.failed(); {
 		w.step(0)
 		c := w.cluster()
 		if c == nil {
@@ -157,11 +140,11 @@ func (w *world) run(verb, object string) {
 	}
 }
 
-// stuckMutants break what TestStuckMembers is about.
+// stuckMutants break what the theme "stuck" is about.
 func stuckMutants() []mutant {
 	const plan = "internal/operator/plan/"
 	in := func(name, breaks string, edit mutation) mutant {
-		return mutant{name: name, breaks: breaks, in: "TestStuckMembers", edits: []mutation{edit}}
+		return mutant{name: name, breaks: breaks, themes: "stuck", edits: []mutation{edit}}
 	}
 	return []mutant{
 		in("wait without a deadline", "a cluster that stays unhealthy ends up with ActionRequired",

@@ -20,7 +20,7 @@ func TestWhileAnUnknownAlarmIsRaisedOnlyLostMembersAreReplaced(t *testing.T) {
 	require := func(when, quorum string, volumes int) {
 		t.Helper()
 		got, claims := w.cluster().Status.Quorum.Summary, len(all[*corev1.PersistentVolumeClaim](w.store))
-		if got != quorum || claims != volumes || len(w.failures) > 0 {
+		if got != quorum || claims != volumes || w.failed() {
 			t.Fatalf("%s: quorum %s and %d volumes, want %s and %d; failures: %v\n\ntrace:\n%s", when, got, claims, quorum,
 				volumes, w.failures, strings.Join(w.trace, "\n"))
 		}

@@ -26,7 +26,7 @@ func TestAHealthyVersionChangeNeverAsksForAnAction(t *testing.T) {
 				t.Fatalf("on the way to %s the status says:\n%s", version, status)
 			}
 		}
-		if got := ptr.Deref(w.cluster().Status.Version, ""); got != version || !asSpecified(w) || len(w.failures) > 0 {
+		if got := ptr.Deref(w.cluster().Status.Version, ""); got != version || !asSpecified(w) || w.failed() {
 			t.Fatalf("the cluster runs %s, want %s: %v\n%s", got, version, w.failures, describeStatus(w.cluster()))
 		}
 	}

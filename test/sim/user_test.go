@@ -32,7 +32,7 @@ func TestAUserDoesNotVouchForASecretThatItCannotLoad(t *testing.T) {
 		t.Error("it does not vouch for the Secret that is back")
 	}
 	w.steps(60)
-	if len(w.failures) > 0 {
+	if w.failed() {
 		t.Errorf("the rotation went on with failures, the first: %s", w.failures[0])
 	}
 }

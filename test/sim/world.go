@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"time"
@@ -93,13 +94,18 @@ type world struct {
 	formed   uint64
 	// beforeCrash is the spec that the user had before it asked for an etcd that crashes.
 	beforeCrash *v1alpha1.EtcdClusterSpec
+	// deletedLatch is the last one that someone deleted.
+	deletedLatch *corev1.ConfigMap
 	// discarded are the IDs of clusters whose data the user had deleted.
 	discarded map[uint64]bool
 	latches   map[types.UID]bootstrapped
 	joined    int // number of nodes that joined
 	failures  []string
-	trace     []string
-	seen      *coverage
+	// broken is the format of the first failure, which identifies the check that failed.
+	broken     string
+	reconciles int
+	trace      []string
+	seen       *coverage
 }
 
 // operator is one process of ours: what it holds in memory is lost in a crash.
@@ -217,6 +223,7 @@ func (w *world) runController(i int, key client.ObjectKey, do reconcile.Func) {
 	if op.busy {
 		return
 	}
+	w.reconciles++
 	op.busy, op.blind, op.surprised = true, w.blindTo(op), false
 	defer func() {
 		op.busy = false
@@ -273,9 +280,11 @@ func (w *world) log(format string, args ...any) {
 }
 
 func (w *world) fail(format string, args ...any) {
-	w.failures = append(w.failures, fmt.Sprintf(format, args...))
+	w.failures, w.broken = append(w.failures, fmt.Sprintf(format, args...)), cmp.Or(w.broken, format)
 	w.log("FAILURE: "+format, args...)
 }
+
+func (w *world) failed() bool { return len(w.failures) > 0 }
 
 // cluster is the EtcdCluster; nil while it does not exist.
 func (w *world) cluster() *v1alpha1.EtcdCluster {
