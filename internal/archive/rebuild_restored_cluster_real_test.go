@@ -31,7 +31,7 @@ func TestARestoredClusterIsProvenAndRestoredAgain(t *testing.T) {
 		database := filepath.Join(t.TempDir(), "new.db")
 		built, err := BuildDatabase(t.Context(), store, point, t.TempDir(), database)
 		must(err)
-		if has, err := datadir.Digest(database); has != built.Digest || built.Keys != int(has.Keys) {
+		if has, err := datadir.Digest(database); has != built.Digest || built.Keys != has.Keys {
 			t.Fatalf("after %d restores the database has %+v (%v), and the next restore expects %+v", restores, has, err, built)
 		}
 		server = etcdtest.Restore(t, minor, database, "--skip-hash-check", "--bump-revision=1000", "--mark-compacted")

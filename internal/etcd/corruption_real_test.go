@@ -77,7 +77,7 @@ func falsified(t *testing.T, w *realWorld, name, text string) bool {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer file.Close()
+	defer func() { _ = file.Close() }()
 	for at := range content {
 		if content[at] != changed[at] {
 			if _, err := file.WriteAt(changed[at:at+1], int64(at)); err != nil {

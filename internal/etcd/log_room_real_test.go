@@ -48,7 +48,7 @@ func writeLarge(t *testing.T, w *realWorld, values int) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer c.Close()
+	defer func() { _ = c.Close() }()
 	const writers = 8
 	var wg sync.WaitGroup
 	for range writers {

@@ -74,16 +74,16 @@ func endsPinged(t *testing.T, w *realWorld, withTLS bool) bool {
 		}
 		return err == nil
 	})
-	client, err := (&http2.Transport{AllowHTTP: true}).NewClientConn(conn)
+	client, err := (&http2.Transport{AllowHTTP: true}).NewClientConn(conn) //nolint:staticcheck // the test needs the HTTP/2 connection itself
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer client.Close()
+	defer func() { _ = client.Close() }()
 	if err := client.Ping(ctx); err != nil { // it answers once it serves
 		t.Fatal(err)
 	}
 	body, write := io.Pipe()
-	defer write.Close()
+	defer func() { _ = write.Close() }()
 	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.clientURL("a")+"/etcdserverpb.Watch/Watch", body)
 	if err != nil {
 		t.Fatal(err)

@@ -92,7 +92,7 @@ func (w *guardedWorld) enable(config clientv3.Config) {
 	if err != nil {
 		w.t.Fatal(err)
 	}
-	defer c.Close()
+	defer func() { _ = c.Close() }()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
 	defer cancel()
 	for _, do := range []func() error{

@@ -18,7 +18,7 @@ func (w *realWorld) kv(name string, do func(context.Context, *clientv3.Client) e
 	if err != nil {
 		return err
 	}
-	defer c.Close()
+	defer func() { _ = c.Close() }()
 	ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 	defer cancel()
 	return do(ctx, c)
