@@ -33,6 +33,10 @@ test: test-programs ## Run the unit and integration tests of all modules, agains
 		-module . -module hack/kube -module test/chaos -- -exec=$(CURDIR)/hack/make/run-test.sh \
 		-tags=integration -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
 
+.PHONY: test-full
+test-full: ## Run make test with every supported etcd version and more random cases, as the nightly CI does
+	QUORATE_TEST_FULL=yes $(MAKE) --no-print-directory test
+
 # The race detector slows tests down several times, so CI runs it on the packages whose goroutines share memory.
 RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/memory ./internal/operator/observe \
 	./internal/etcd ./internal/archive ./internal/plugin/gather ./internal/plugin/ui ./cmd/quorate-archive
@@ -50,7 +54,7 @@ test-azure: $(AZURE_SERVER) ## Test backups to Azure Blob Storage against Azurit
 
 .PHONY: conformance
 conformance: kube-build ## Compare the etcd model with real servers on random sequences of requests (SEQUENCES)
-	QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
+	QUORATE_TEST_FULL=yes QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
 		-run TestTheModelAnswersLikeEtcd -parallel 6 ./internal/etcd $(ARGS)
 
 # The last -run wins, so one in ARGS can select any end-to-end test.

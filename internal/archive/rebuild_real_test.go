@@ -15,6 +15,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
 )
 
@@ -132,7 +133,7 @@ func restored(t *testing.T, minor string, store Store, target Target) (*etcdtest
 
 func TestAnyRevisionComesBackExactly(t *testing.T) {
 	t.Parallel()
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			random := rand.New(rand.NewPCG(1, uint64(len(minor))))

@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/internal/etcd"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // sequencesVariable says how many random sequences are compared for each version.
@@ -30,7 +31,7 @@ func TestTheModelAnswersLikeEtcd(t *testing.T) {
 	if n, err := strconv.Atoi(os.Getenv(sequencesVariable)); err == nil {
 		sequences = n
 	}
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		for seed := range uint64(sequences) {
 			t.Run(fmt.Sprintf("etcd %s, sequence %d", minor, seed), func(t *testing.T) {
 				t.Parallel()

@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // This is the worst that a rolling restart can meet: no two members have a TLS 1.2 cipher suite in common.
@@ -37,7 +38,7 @@ func TestRealMembersWithDisjointTLSRestrictionsFormACluster(t *testing.T) {
 		"b": {spec: v1alpha1.TLSSpec{CipherSuites: suites("RSA")}, rsa: true},
 		"c": {spec: v1alpha1.TLSSpec{MinVersion: new(v1alpha1.TLSVersion13)}},
 	}
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			w, ca := newRealWorld(t, minor), pkitest.CA(t, "ca", time.Now())

@@ -16,11 +16,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestRealEtcdAuthenticatesAsTheScenarioSays(t *testing.T) {
 	t.Parallel()
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			runAuthentication(t, newGuardedWorld(t, minor))

@@ -10,12 +10,13 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func forEachMinor(t *testing.T, test func(t *testing.T, minor string)) {
 	t.Helper()
 	t.Parallel()
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			test(t, minor)

@@ -18,13 +18,14 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // These tests need the etcd servers under $QUORATE_CACHE (~/.cache/quorate), one directory a version.
 
 func TestRealEtcdBehavesAsTheScenarioSays(t *testing.T) {
 	t.Parallel()
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			runScenario(t, func(t *testing.T) world { return newRealWorld(t, minor) })
@@ -34,7 +35,7 @@ func TestRealEtcdBehavesAsTheScenarioSays(t *testing.T) {
 
 func TestRealEtcdFillsUpAsTheScenarioSays(t *testing.T) {
 	t.Parallel()
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
 			w := newRealWorld(t, minor)

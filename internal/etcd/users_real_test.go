@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // The operator does not read its own changes back, so rights.Store has to change exactly as etcd does.
@@ -20,7 +21,7 @@ func TestTheStoreOfUsersChangesLikeEtcd(t *testing.T) {
 	read := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessRead}
 	write := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessWrite}
 	other := rights.Range{Key: "/b/", End: "/b0", Access: v1alpha1.AccessReadWrite}
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			server := etcdtest.Start(t, minor, t.TempDir(), "--bcrypt-cost=4")
 			users, err := etcd.DialUsers(etcd.Target{Address: strings.TrimPrefix(server.URL(), "http://")}, nil)

@@ -12,10 +12,11 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd/localetcd"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/scope"
 )
 
 func TestOldDataBeginsWithTodaysAuthenticationAndWithoutFormerUsers(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // page is the size of bbolt's, which are read by their number.
@@ -64,7 +65,7 @@ func TestDamagedDataIsToldToBeDamaged(t *testing.T) {
 
 // What docs/operate/copy-data.md advises where only the log is damaged.
 func TestTheDatabaseBesideADamagedLogCanBeRestoredByHand(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")

@@ -16,11 +16,12 @@ import (
 
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // etcdutl gets a database without its keys. What comes of it is what etcdutl makes of the whole one.
 func TestARestoreIsThatOfEtcdutl(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")

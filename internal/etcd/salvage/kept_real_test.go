@@ -9,12 +9,14 @@ import (
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/scope"
 )
 
 // Writes that a watcher has seen may be lost. If it merely went on, it would never notice; this error makes it read
 // everything anew.
 func TestWhoKnowsARevisionOfTheLostClusterIsToldThatItIsCompacted(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")

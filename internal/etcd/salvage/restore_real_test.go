@@ -13,11 +13,12 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // The client keeps its token, whose raft index is above any that the restored cluster would reach by its own writes.
 func TestARunningPasswordClientAuthenticatesAgain(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")
@@ -47,7 +48,7 @@ func TestARunningPasswordClientAuthenticatesAgain(t *testing.T) {
 }
 
 func TestABlankDatabaseStartsAnEmptyClusterThatOthersCanJoin(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")

@@ -9,12 +9,13 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // These tests need the etcd servers under $QUORATE_CACHE (~/.cache/quorate), one directory a version.
 
 func TestEverythingInTheLogOfTheSurvivorIsSalvaged(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
 			before := w.inspectRunning("a")
@@ -39,7 +40,7 @@ func TestEverythingInTheLogOfTheSurvivorIsSalvaged(t *testing.T) {
 
 // What docs/operate/copy-data.md advises for members that answer nobody.
 func TestEverythingInTheLogIsSalvagedByHand(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
 			w.kill("a")
@@ -81,7 +82,7 @@ func survivor(t *testing.T, minor string) (w *world, acked []string) {
 }
 
 func TestTheDataOfALearnerIsSalvaged(t *testing.T) {
-	for _, minor := range []string{"3.5", "3.6", "3.7"} {
+	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
+	"github.com/quorate/quorate/test/scope"
 )
 
 // journey is something that has to bring a rotation about, which has to come to its end.
@@ -27,8 +28,8 @@ type journey struct {
 	outage bool
 }
 
-// histories of each journey: each has another fate.
-const histories = 12
+// histories is how many random orders of events are tried for each journey.
+var histories = scope.Choose(3, 12)
 
 type journeys map[string]journey
 
