@@ -38,7 +38,8 @@ func (m *Members) Log(ctx context.Context, words ...string) *Log {
 }
 
 func (e *Environment) followLogs(
-	ctx context.Context, every time.Duration, pods func(context.Context) ([]corev1.Pod, error), keep func(line string) bool,
+	ctx context.Context, every time.Duration,
+	pods func(context.Context) ([]corev1.Pod, error), keep func(line string) bool,
 ) *Log {
 	ctx, stop := context.WithCancel(ctx)
 	l := &Log{env: e, pods: pods, keep: keep, stop: stop, processes: map[string]bool{}, unread: map[string]string{}}
