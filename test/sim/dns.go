@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 )
 
@@ -70,10 +71,20 @@ func (w *world) separatedVoters(members []voter) [][2]uint64 {
 	return pairs
 }
 
-// checkLinked: a serving voter is stopped or removed only while the voters that remain reach each other.
+// checkLinked: a serving voter is stopped or removed only while the voters that remain reach each other. One that runs
+// on a restored copy does not count as serving: it may have forgotten writes and votes, so its removal must not wait.
 func (w *world) checkLinked(what string, before, after []voter) {
-	_, serving := standing(before)
-	if _, left := standing(after); left < serving {
+	copies := map[uint64]bool{}
+	for _, pod := range view[*corev1.Pod](w.store) {
+		if s, known := w.etcd.State(string(pod.UID)); known && w.onRebound(pod) {
+			copies[s.MemberID] = true
+		}
+	}
+	serving := func(members []voter) int {
+		_, n := standing(slices.DeleteFunc(slices.Clone(members), func(m voter) bool { return copies[m.ID] }))
+		return n
+	}
+	if serving(after) < serving(before) {
 		w.failIfSeparated(what, w.separatedVoters(after))
 	}
 }
