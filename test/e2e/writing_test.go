@@ -69,7 +69,7 @@ func (c *cluster) fill() data {
 	ctx, cancel := c.within(settle)
 	defer cancel()
 	writer := c.members.Write(ctx)
-	c.must(writer.MoreAcknowledged(ctx, 30))
+	c.must(writer.MoreAcknowledged(ctx, 50))
 	return data{writer.Prefix(), maps.Clone(writer.Stop().Acknowledged)}
 }
 
