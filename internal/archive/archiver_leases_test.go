@@ -32,7 +32,8 @@ func (f forwardingFollower) TimeToLive(
 	}
 }
 
-func TestTheLogDoesNotWaitForLeasesAndGetsTheirTTLsLater(t *testing.T) {
+// A slow TTL lookup does not block the log. The TTL is stored later.
+func TestLeases_LateTTL(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		etcd := forwardingFollower{reachable: make(chan struct{})}
 		l := newLeases(etcd)
@@ -78,7 +79,7 @@ func TestTheLogDoesNotWaitForLeasesAndGetsTheirTTLsLater(t *testing.T) {
 	})
 }
 
-func TestALateTTLReplacesOnlyTheSubstituteInAFullCopy(t *testing.T) {
+func TestWriteLeases_LateTTLReplacesOnlyPlaceholder(t *testing.T) {
 	t.Parallel()
 	must := func(err error) {
 		t.Helper()

@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
-// flaky is a store that can be away.
+// flaky is a store whose writes can be made to fail.
 type flaky struct {
 	Store
 	away atomic.Bool
@@ -36,7 +36,7 @@ func catalogueOf(t *testing.T, store Store) (Lineage, Catalogue) {
 	t.Helper()
 	lineages, err := Lineages(t.Context(), store)
 	if err != nil || len(lineages) == 0 {
-		t.Fatalf("there are the lineages %v, %v", lineages, err)
+		t.Fatalf("got lineages %v, %v", lineages, err)
 	}
 	newest := lineages[len(lineages)-1]
 	c, err := ReadCatalogue(t.Context(), Within(store, newest.ID))
@@ -46,7 +46,7 @@ func catalogueOf(t *testing.T, store Store) (Lineage, Catalogue) {
 	return newest, c
 }
 
-func TestAnArchiverGoesOnWhereTheLastOneEnded(t *testing.T) {
+func TestArchiver_Resume(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(2, 2))
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
@@ -59,17 +59,17 @@ func TestAnArchiverGoesOnWhereTheLastOneEnded(t *testing.T) {
 	reaches(t, a, work(t, c, random, 50))
 	end()
 	first, _ := catalogueOf(t, store)
-	work(t, c, random, 50) // while nobody archives
+	work(t, c, random, 50) // while no archiver runs
 	a, end = archived(t, source, store)
 	reaches(t, a, work(t, c, random, 50))
 	end()
 	lineage, catalogue := catalogueOf(t, store)
 	if spans := catalogue.Spans(); len(spans) != 1 || len(catalogue.Fulls) != 1 || lineage.ID != first.ID {
-		t.Errorf("there are the stretches %+v from %d full copies of lineage %s, want one of %s", spans,
+		t.Errorf("got spans %+v from %d full copies of lineage %s, want one of %s", spans,
 			len(catalogue.Fulls), lineage.ID, first.ID)
 	}
 
-	// Once etcd has compacted what is missing, a new full copy takes its place, and the gap is told.
+	// Once etcd has compacted the missing revisions, a new full copy is taken and the gap is reported.
 	last := work(t, c, random, 50)
 	if _, err := c.Compact(t.Context(), last-2); err != nil {
 		t.Fatal(err)
@@ -77,19 +77,19 @@ func TestAnArchiverGoesOnWhereTheLastOneEnded(t *testing.T) {
 	a, end = archived(t, source, store)
 	reaches(t, a, work(t, c, random, 50))
 	if a.State().Gaps != 1 {
-		t.Errorf("the archiver tells %d gaps, want 1", a.State().Gaps)
+		t.Errorf("the archiver reports %d gaps, want 1", a.State().Gaps)
 	}
 	end()
 	lineage, catalogue = catalogueOf(t, store)
 	if spans := catalogue.Spans(); len(spans) != 2 || lineage.ID != first.ID {
-		t.Errorf("there are the stretches %+v of lineage %s, want two of %s", spans, lineage.ID, first.ID)
+		t.Errorf("got spans %+v of lineage %s, want two of %s", spans, lineage.ID, first.ID)
 	}
 	if _, err := catalogue.To(last - 10); !errors.As(err, new(*Unavailable)) {
-		t.Errorf("the way to a revision in the gap gives the error %v", err)
+		t.Errorf("a revision in the gap: got error %v, want Unavailable", err)
 	}
 }
 
-func TestACopyOfUsersAndRolesIsTakenWhenTheyChange(t *testing.T) {
+func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.7", filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
@@ -117,7 +117,7 @@ func TestACopyOfUsersAndRolesIsTakenWhenTheyChange(t *testing.T) {
 
 func slicesEqual(got []string, want ...string) bool { return cmp.Equal(got, want) }
 
-func TestWhatAStoreThatIsAwayMissesIsStoredLater(t *testing.T) {
+func TestArchiver_StoreOutage(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	c, random := source.Client(), rand.New(rand.NewPCG(5, 5))
@@ -135,7 +135,7 @@ func TestWhatAStoreThatIsAwayMissesIsStoredLater(t *testing.T) {
 	}
 	for stop := time.Now().Add(long); !strings.Contains(a.State().Problem, "no route to the store"); {
 		if time.Now().After(stop) {
-			t.Fatalf("the archiver does not tell that the store is away: %+v", a.State())
+			t.Fatalf("the archiver does not report the store outage: %+v", a.State())
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
@@ -147,7 +147,7 @@ func TestWhatAStoreThatIsAwayMissesIsStoredLater(t *testing.T) {
 	end()
 }
 
-func TestTwoArchiversAtOnceDoNoHarm(t *testing.T) {
+func TestArchiver_TwoAtOnce(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(8, 8))
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
@@ -169,7 +169,7 @@ func TestTwoArchiversAtOnceDoNoHarm(t *testing.T) {
 	end()
 	endOther()
 	if lineage, catalogue := catalogueOf(t, store); len(catalogue.Spans()) != 1 || lineage.Parent != "" {
-		t.Errorf("there are the stretches %+v of lineage %+v, want one of the first", catalogue.Spans(), lineage)
+		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalogue.Spans(), lineage)
 	}
 	for revision, want := range truth {
 		again, _ := restored(t, "3.6", store, Target{Revision: revision})
@@ -179,7 +179,7 @@ func TestTwoArchiversAtOnceDoNoHarm(t *testing.T) {
 	}
 }
 
-func TestAClusterThatWasPutBackBeginsAnotherLineage(t *testing.T) {
+func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(6, 6))
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
@@ -232,7 +232,7 @@ func hashStored(t *testing.T, c *clientv3.Client, a *Archiver, store Store, comp
 	return 0
 }
 
-func TestTheNextFullCopyIsProvenByTheMembersHash(t *testing.T) {
+func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 	t.Parallel()
 	for _, minor := range []string{"3.5", "3.7"} {
 		t.Run("etcd "+minor, func(t *testing.T) {
@@ -255,7 +255,7 @@ func TestTheNextFullCopyIsProvenByTheMembersHash(t *testing.T) {
 				lineage, _ := catalogueOf(t, store)
 				p, err := Advance(t.Context(), Within(store, lineage.ID), t.TempDir(), nil)
 				if err != nil || !p.Hash || p.Revision >= last {
-					t.Fatalf("the copy is %+v (%v), want one that a hash proves", p, err)
+					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)
 				}
 			}
 			end()

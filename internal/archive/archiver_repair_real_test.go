@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
-// TestWhatTheStoreLostIsArchivedAgain deletes and damages objects while an archiver runs.
-func TestWhatTheStoreLostIsArchivedAgain(t *testing.T) {
+// TestArchiver_RepairsLostObjects deletes objects while an archiver runs.
+func TestArchiver_RepairsLostObjects(t *testing.T) {
 	t.Parallel()
 	first := func(dir string) func(names []string) []string {
 		return func(names []string) []string {
@@ -75,7 +75,7 @@ func TestWhatTheStoreLostIsArchivedAgain(t *testing.T) {
 			}
 			becomesWhole(t, a, store)
 			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", store, Target{})); diff != "" {
-				t.Errorf("the newest state is another: %s", diff)
+				t.Errorf("the newest state differs: %s", diff)
 			}
 			if _, catalogue := catalogueOf(t, store); strings.Contains(name, "still has") && len(catalogue.Fulls) != 1 {
 				t.Errorf("there are %d full copies: etcd was asked for more than what is missing", len(catalogue.Fulls))
@@ -84,7 +84,7 @@ func TestWhatTheStoreLostIsArchivedAgain(t *testing.T) {
 	}
 }
 
-// becomesWhole lists the store until nothing is missing that is needed for the newest state.
+// becomesWhole lists the store until it has everything needed to restore the newest state.
 func becomesWhole(t *testing.T, a *Archiver, store Store) {
 	t.Helper()
 	for end := time.Now().Add(long); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
@@ -103,8 +103,8 @@ func becomesWhole(t *testing.T, a *Archiver, store Store) {
 	t.Fatalf("the store still lacks something: %+v", a.State())
 }
 
-// TestADamagedCopyOfAQuietClusterIsReplaced has nothing written that would give the next copy another name.
-func TestADamagedCopyOfAQuietClusterIsReplaced(t *testing.T) {
+// The cluster is idle, so no write gives the next copy a different name.
+func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	last := puts(t, source.Client(), 20)
@@ -122,12 +122,12 @@ func TestADamagedCopyOfAQuietClusterIsReplaced(t *testing.T) {
 	}
 	becomesWhole(t, a, store)
 	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, "3.6", store, Target{})); diff != "" {
-		t.Errorf("the newest state is another: %s", diff)
+		t.Errorf("the newest state differs: %s", diff)
 	}
 }
 
-// TestATimeWithoutAnArchiverIsRefused writes while nobody archives.
-func TestATimeWithoutAnArchiverIsRefused(t *testing.T) {
+// A time at which no archiver ran is refused, but its revisions can be restored.
+func TestFind_TimeWithoutArchiver(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
@@ -138,7 +138,7 @@ func TestATimeWithoutAnArchiverIsRefused(t *testing.T) {
 	a, end := archived(t, source, store)
 	before := puts(t, c, 10)
 	reaches(t, a, before)
-	time.Sleep(2 * askInterval) // it is known that nothing followed
+	time.Sleep(2 * askInterval) // lets the archiver confirm that nothing followed
 	end()
 	away := time.Now()
 	time.Sleep(sure)
@@ -156,12 +156,12 @@ func TestATimeWithoutAnArchiverIsRefused(t *testing.T) {
 	}
 	for _, revision := range []int64{before, during - 3} {
 		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, "3.6", store, Target{Revision: revision})); diff != "" {
-			t.Errorf("revision %d is another: %s", revision, diff)
+			t.Errorf("revision %d differs: %s", revision, diff)
 		}
 	}
 }
 
-// cut takes the end of a file away.
+// cut truncates a file to half its size.
 func cut(t *testing.T, path string) {
 	t.Helper()
 	info, err := os.Stat(path)
@@ -173,13 +173,13 @@ func cut(t *testing.T, path string) {
 	}
 }
 
-// late is a store whose listing shows nothing new.
+// late is a store whose listing is always stale.
 type late struct{ Store }
 
 func (late) List(context.Context, string) ([]Object, error) { return nil, nil }
 
-// TestAStoreThatListsLateCostsOneCopyOnly lists again and again while what was stored does not appear.
-func TestAStoreThatListsLateCostsOneCopyOnly(t *testing.T) {
+// Stored objects never appear in the listing. That may cost at most one extra full copy.
+func TestArchiver_StaleListing(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	store, err := NewDirectory(t.TempDir())

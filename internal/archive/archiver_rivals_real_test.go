@@ -10,7 +10,8 @@ import (
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
-func TestArchiversThatShareAFolderResumeTheirOwnLineages(t *testing.T) {
+// Each archiver resumes its own lineage.
+func TestArchiver_SharedFolder(t *testing.T) {
 	t.Parallel()
 	store, err := NewDirectory(t.TempDir())
 	if err != nil {
@@ -33,10 +34,10 @@ func TestArchiversThatShareAFolderResumeTheirOwnLineages(t *testing.T) {
 	}
 	lineages, err := Lineages(t.Context(), store)
 	if err != nil || len(lineages) != 2 {
-		t.Fatalf("there are the lineages %+v (%v), want one for each cluster", lineages, err)
+		t.Fatalf("got lineages %+v (%v), want one for each cluster", lineages, err)
 	}
 	r, err := Rivals(t.Context(), store, lineages[1].ID, nil, time.Now())
 	if err != nil || !r.StartedEmpty || len(r.Rivals) != 1 || r.Rivals[0].Lineage != lineages[0].ID {
-		t.Errorf("the second cluster learns %+v (%v), want that it started empty next to the first", r, err)
+		t.Errorf("Rivals of the second cluster = %+v (%v), want StartedEmpty with the first as rival", r, err)
 	}
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
-// taken stores a copy of a server and tries it.
+// taken stores a full copy of a server and runs a restore test on it.
 func taken(t *testing.T, c *clientv3.Client, minor string, store Store, schedule bool) Taken {
 	t.Helper()
 	got, err := Take(t.Context(), Options{
@@ -31,12 +31,12 @@ func taken(t *testing.T, c *clientv3.Client, minor string, store Store, schedule
 	}
 	p, err := Prove(t.Context(), Within(store, got.Lineage.ID), got.Full, t.TempDir(), rehearsal(t, minor))
 	if err != nil || !strings.HasPrefix(p.Etcd, minor) {
-		t.Fatalf("the copy was tried in etcd %s (%v), want %s", p.Etcd, err, minor)
+		t.Fatalf("the restore test ran in etcd %s (%v), want %s", p.Etcd, err, minor)
 	}
 	return got
 }
 
-// rehearsal tries a copy in a real etcd.
+// rehearsal returns a restore test that uses a real etcd.
 func rehearsal(t *testing.T, minor string) Rehearsal {
 	t.Helper()
 	first := etcdtest.Port(t)
@@ -49,14 +49,14 @@ func rehearsal(t *testing.T, minor string) Rehearsal {
 	}.Rehearse(t.TempDir())
 }
 
-// stateAt are the keys that come back for a target.
+// stateAt restores a target and returns its keys.
 func stateAt(t *testing.T, minor string, store Store, target Target) []string {
 	t.Helper()
 	again, _ := restored(t, minor, store, target)
 	return everything(t, again.Client(), 0)
 }
 
-// puts writes without leases, which would end at any time. It returns the last revision.
+// puts writes without leases, which could expire at any time. It returns the last revision.
 func puts(t *testing.T, c *clientv3.Client, n int) (revision int64) {
 	t.Helper()
 	for i := range n {
@@ -69,7 +69,7 @@ func puts(t *testing.T, c *clientv3.Client, n int) (revision int64) {
 	return revision
 }
 
-func TestASnapshotStandsForTheTimeUntilTheNextOne(t *testing.T) {
+func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	t.Parallel()
 	const minor = "3.6"
 	source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
@@ -83,7 +83,7 @@ func TestASnapshotStandsForTheTimeUntilTheNextOne(t *testing.T) {
 	want := everything(t, c, first.Full.Revision)
 	time.Sleep(10 * time.Millisecond) // times have milliseconds
 	between := time.Now()
-	// All that the first one had last is gone: a busy cluster leaves nothing to compare.
+	// Delete and compact everything, so that the two snapshots have nothing in common.
 	if _, err := c.Delete(t.Context(), "", clientv3.WithPrefix()); err != nil {
 		t.Fatal(err)
 	}
@@ -93,14 +93,14 @@ func TestASnapshotStandsForTheTimeUntilTheNextOne(t *testing.T) {
 	second := taken(t, c, minor, store, true)
 	third := taken(t, c, minor, store, true)
 	if second.Lineage.ID != first.Lineage.ID || third.Full != second.Full || !third.Time.After(second.Time) {
-		t.Errorf("the copies are %+v, %+v and %+v, want one lineage, and the last one of the same state", first, second, third)
+		t.Errorf("got copies %+v, %+v and %+v, want one lineage, and the same state in the last two", first, second, third)
 	}
 	if diff := cmp.Diff(want, stateAt(t, minor, store, Target{Time: between})); diff != "" {
-		t.Errorf("a time between two snapshots brings back another state than that of the first: %s", diff)
+		t.Errorf("a time between two snapshots does not restore the first: %s", diff)
 	}
 	p, err := Find(t.Context(), store, Target{Time: between})
 	if err != nil || !strings.Contains(p.String(), first.Time.Format(time.RFC3339)+", the last snapshot") {
-		t.Errorf("the state that is found is told as %s (%v)", p, err)
+		t.Errorf("the restore point is described as %s (%v)", p, err)
 	}
 	if _, err := Find(t.Context(), store, Target{Time: first.Time.Add(-time.Second)}); err == nil {
 		t.Error("a time before the first snapshot is found")
@@ -110,7 +110,7 @@ func TestASnapshotStandsForTheTimeUntilTheNextOne(t *testing.T) {
 		t.Errorf("the report is %+v (%v), want one that ends at %s", report, err, third.Time)
 	}
 
-	// An archiver goes on from there.
+	// An archiver continues from the last snapshot.
 	_, catalogue := catalogueOf(t, store)
 	snapshots := len(catalogue.Fulls)
 	a, end := archived(t, source, store)
@@ -123,7 +123,7 @@ func TestASnapshotStandsForTheTimeUntilTheNextOne(t *testing.T) {
 	}
 }
 
-func TestANamedPointOutlivesTheWindow(t *testing.T) {
+func TestExpire_KeepsNamedPoint(t *testing.T) {
 	t.Parallel()
 	const minor = "3.7"
 	random := rand.New(rand.NewPCG(9, 9))
@@ -135,7 +135,7 @@ func TestANamedPointOutlivesTheWindow(t *testing.T) {
 	}
 	a, end := archived(t, source, store)
 	reaches(t, a, work(t, c, random, 50))
-	point := taken(t, c, minor, store, false) // beside the archiver
+	point := taken(t, c, minor, store, false) // while the archiver runs
 	inside := Within(store, point.Lineage.ID)
 	want := everything(t, c, point.Full.Revision)
 	if err := Keep(t.Context(), inside, Named{
@@ -151,13 +151,13 @@ func TestANamedPointOutlivesTheWindow(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, catalogue := catalogueOf(t, store); len(catalogue.Fulls) != 2 || len(catalogue.Segments) > 1 {
-		t.Errorf("what is older than the window is still there: %+v", catalogue)
+		t.Errorf("objects older than the retention window remain: %+v", catalogue)
 	}
 	if diff := cmp.Diff(want, stateAt(t, minor, store, Target{Name: "before-upgrade"})); diff != "" {
 		t.Error(diff)
 	}
 	if _, err := Find(t.Context(), store, Target{Name: "before"}); err == nil || !strings.Contains(err.Error(), "before-upgrade") {
-		t.Errorf("a name that is not there gives the error %v", err)
+		t.Errorf("an unknown name: got error %v, want it to list the existing name", err)
 	}
 	report, err := Survey(t.Context(), inside)
 	if err != nil || len(report.Holes) != 0 || !report.From.After(point.Time) {
@@ -180,24 +180,24 @@ func TestANamedPointOutlivesTheWindow(t *testing.T) {
 		{"that has an EtcdBackup", "demo", []string{"1"}, later, 1},
 		{"of another EtcdArchive", "other", nil, later, 1},
 		{"that is new", "demo", nil, time.Now(), 1},
-		{"that nobody wants any more", "demo", nil, later, 0},
+		{"that is no longer wanted", "demo", nil, later, 0},
 	} {
 		if err := Release(t.Context(), inside, tt.owner, tt.kept, tt.at); err != nil {
 			t.Fatal(err)
 		}
 		if got := names(); len(got) != tt.left {
-			t.Errorf("of a point %s there is %v", tt.what, got)
+			t.Errorf("after Release of a point %s, the points are %v", tt.what, got)
 		}
 	}
 	if _, err := Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	if _, catalogue := catalogueOf(t, store); slices.ContainsFunc(catalogue.Fulls, func(f Full) bool { return f == point.Full }) {
-		t.Error("the copy of a point that was given up is still there")
+		t.Error("the copy of a released point was not deleted")
 	}
 }
 
-func TestACopyWithUsersIsTried(t *testing.T) {
+func TestProve_AuthenticationEnabled(t *testing.T) {
 	t.Parallel()
 	const minor, user = "3.6", "root"
 	c := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data")).Client()
@@ -223,7 +223,7 @@ func TestACopyWithUsersIsTried(t *testing.T) {
 	taken(t, rooted, minor, store, true)
 }
 
-func TestTheCopyOfAQuietClusterIsProvenOnce(t *testing.T) {
+func TestAdvance_IdleClusterTestedOnce(t *testing.T) {
 	t.Parallel()
 	const minor = "3.7"
 	c := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data")).Client()
@@ -239,15 +239,15 @@ func TestTheCopyOfAQuietClusterIsProvenOnce(t *testing.T) {
 	inside := Within(store, got.Lineage.ID)
 	p, err := Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor))
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
-		t.Errorf("proven is %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
+		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
 	}
 	if _, err := Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor)); !errors.Is(err, ErrNothingNew) {
-		t.Errorf("it is tried again: %v", err)
+		t.Errorf("second Advance: got error %v, want ErrNothingNew", err)
 	}
 }
 
-// TestAMemberThatIsAwayHoldsUpNoCopy has the first of two members away, of an etcd that sends no release with a copy.
-func TestAMemberThatIsAwayHoldsUpNoCopy(t *testing.T) {
+// The first of two endpoints is down, and etcd 3.5 does not send its version with a snapshot.
+func TestTakeFull_MemberDown(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.5", filepath.Join(t.TempDir(), "data"))
 	puts(t, source.Client(), 3)

@@ -22,8 +22,8 @@ func put(revision int64, key string) *mvccpb.Event {
 	return &mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte(key), ModRevision: revision, Version: 1}}
 }
 
-// TestWhateverTheFragmentsRevisionsAreWhole cuts what etcd sends at any place.
-func TestWhateverTheFragmentsRevisionsAreWhole(t *testing.T) {
+// A revision stays complete wherever etcd splits a watch response.
+func TestFollower_FragmentedResponses(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		var events []*mvccpb.Event
@@ -56,7 +56,7 @@ func TestWhateverTheFragmentsRevisionsAreWhole(t *testing.T) {
 	})
 }
 
-func TestWhatAWatchDoesNotSendIsNoticed(t *testing.T) {
+func TestFollower_DetectsGapsAndDivergence(t *testing.T) {
 	t.Parallel()
 	known, err := recordOf(put(5, "a"))
 	if err != nil {
@@ -68,13 +68,13 @@ func TestWhatAWatchDoesNotSendIsNoticed(t *testing.T) {
 		answer *etcdserverpb.WatchResponse
 		want   error
 	}{
-		"a missing revision":                        {answer(7, put(5, "a"), put(7, "b")), errGap},
-		"all was sent, but the newest did not come": {answer(6), errGap},
-		"etcd has compacted":                        {compacted, errGap},
-		"the same revision with other content":      {answer(5, put(5, "b")), errOther},
-		"another cluster":                           {other, errOther},
-		"the same revision again":                   {answer(6, put(5, "a"), put(6, "b")), nil},
-		"nothing new":                               {answer(5), nil},
+		"a missing revision":                   {answer(7, put(5, "a"), put(7, "b")), errGap},
+		"the newest revision is missing":       {answer(6), errGap},
+		"etcd has compacted":                   {compacted, errGap},
+		"the same revision with other content": {answer(5, put(5, "b")), errOther},
+		"another cluster":                      {other, errOther},
+		"the same revision again":              {answer(6, put(5, "a"), put(6, "b")), nil},
+		"nothing new":                          {answer(5), nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

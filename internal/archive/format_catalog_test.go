@@ -9,8 +9,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestAChainReachesAsFarAsTheSegments compares the chain with all revisions that the segments hold, one by one.
-func TestAChainReachesAsFarAsTheSegments(t *testing.T) {
+// The chain must reach as far as the segments hold consecutive revisions.
+func TestCatalogue_SegmentChain(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		var c Catalogue
@@ -47,7 +47,8 @@ func TestAChainReachesAsFarAsTheSegments(t *testing.T) {
 
 func day(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 
-func TestNothingIsDeletedBeforeWhatReplacesItIsProven(t *testing.T) {
+// Nothing is deleted until its replacement has passed a restore test.
+func TestCatalogue_Expired(t *testing.T) {
 	t.Parallel()
 	c := Catalogue{
 		Fulls: []Full{
@@ -63,16 +64,16 @@ func TestNothingIsDeletedBeforeWhatReplacesItIsProven(t *testing.T) {
 		kept   []string
 		want   []string
 	}{
-		"nothing is proven":            {begin: day(9)},
-		"the window begins before all": {proofs: []Proof{proof(1)}, begin: day(1)},
-		"the newest proven one before the window replaces the older ones": {
+		"no copy is tested":                   {begin: day(9)},
+		"the window begins before every copy": {proofs: []Proof{proof(1)}, begin: day(1)},
+		"the newest tested copy before the window replaces older ones": {
 			proofs: []Proof{proof(1)}, begin: day(3),
 			want: []string{c.Fulls[0].description(), c.Fulls[0].Name(), c.Segments[0].Name()},
 		},
-		"one that is kept by name stays": {
+		"a named copy is kept": {
 			proofs: []Proof{proof(1)}, begin: day(3), kept: []string{c.Fulls[0].Name()}, want: []string{c.Segments[0].Name()},
 		},
-		"one that is not proven replaces nothing": {
+		"an untested copy replaces nothing": {
 			proofs: []Proof{proof(0), proof(3)}, begin: day(3),
 		},
 	} {
@@ -89,7 +90,7 @@ func TestNothingIsDeletedBeforeWhatReplacesItIsProven(t *testing.T) {
 	}
 }
 
-func TestASurveyTellsWhatTheStoreHolds(t *testing.T) {
+func TestSurvey_Bytes(t *testing.T) {
 	t.Parallel()
 	store := memoryStore{"log/a": []byte("12345"), "full/b.db.zst": []byte("123"), "lineage.json": []byte("{}")}
 	r, err := Survey(t.Context(), store)

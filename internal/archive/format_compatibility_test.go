@@ -15,7 +15,7 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// former is an archive that release a415592 has written of an etcd 3.6.17, and what that etcd said of its keys.
+// former lists the keys that etcd 3.6.17 held when release a415592 archived it.
 type former struct {
 	Named  int64 `json:"named"`
 	States []struct {
@@ -31,8 +31,8 @@ type key struct {
 	Version     int64  `json:"version"`
 }
 
-// TestAnArchiveOfAFormerReleaseOpensWhole restores each of its states by revision, by name and by time.
-func TestAnArchiveOfAFormerReleaseOpensWhole(t *testing.T) {
+// TestRestore_ArchiveOfEarlierRelease restores each state by revision, by name and by time.
+func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 	t.Parallel()
 	root := filepath.Join("testdata", "a415592")
 	content, err := os.ReadFile(filepath.Join(root, "truth.json"))
@@ -67,11 +67,11 @@ func TestAnArchiveOfAFormerReleaseOpensWhole(t *testing.T) {
 	} {
 		p, got := keysOf(t, store, tt.to)
 		if diff := cmp.Diff(states[tt.want], got); diff != "" || !strings.Contains(p.String(), tt.told) {
-			t.Errorf("%s brings %q, want revision %d: %s", name, p, tt.want, diff)
+			t.Errorf("%s restores %q, want revision %d: %s", name, p, tt.want, diff)
 		}
 	}
 	if r, err := Survey(t.Context(), Within(store, f.lineage(t, store))); err != nil || len(r.Holes) > 0 || r.Proof == nil {
-		t.Errorf("it is told as %+v (%v), want one without holes that is proven", r, err)
+		t.Errorf("Survey = %+v (%v), want a proof and no holes", r, err)
 	}
 }
 
@@ -79,7 +79,7 @@ func (former) lineage(t *testing.T, store Store) string {
 	t.Helper()
 	lineages, err := Lineages(t.Context(), store)
 	if err != nil || len(lineages) != 1 {
-		t.Fatalf("there are the lineages %v (%v), want one", lineages, err)
+		t.Fatalf("got lineages %v (%v), want one", lineages, err)
 	}
 	return lineages[0].ID
 }

@@ -47,7 +47,7 @@ func smallCopy(t *testing.T) (memoryStore, Full) {
 	return store, f
 }
 
-func TestADamagedFullCopyIsToldFromAStoreThatDoesNotAnswer(t *testing.T) {
+func TestFetchFull_DamageOrStoreError(t *testing.T) {
 	t.Parallel()
 	away := errors.New("no route to the store")
 	for name, tt := range map[string]struct {
@@ -86,7 +86,7 @@ func TestADamagedFullCopyIsToldFromAStoreThatDoesNotAnswer(t *testing.T) {
 			f.Authentication++
 			return s
 		}},
-		"archived by the store": {damaged: true, change: func(s memoryStore, _ *Full) Store {
+		"in cold storage": {damaged: true, change: func(s memoryStore, _ *Full) Store {
 			return cutOff{s, ErrUnreadable}
 		}},
 		"the connection breaks": {change: func(s memoryStore, _ *Full) Store { return cutOff{s, away} }},
@@ -108,7 +108,7 @@ func TestADamagedFullCopyIsToldFromAStoreThatDoesNotAnswer(t *testing.T) {
 	}
 }
 
-func TestAPlaceThatCannotBeWrittenIsNoDamage(t *testing.T) {
+func TestFetchFull_UnwritableTargetIsNotDamage(t *testing.T) {
 	t.Parallel()
 	store, f := smallCopy(t)
 	err := fetchFull(t.Context(), store, f, filepath.Join(t.TempDir(), "absent", "full.db"), false)

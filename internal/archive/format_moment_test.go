@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestACopyThatTookLongHidesNothing has a copy of revision 3 whose sending ended after revisions 4 to 7 had come.
-func TestACopyThatTookLongHidesNothing(t *testing.T) {
+// The copy of revision 3 finished after revisions 4 to 7 had arrived. It must not hide them.
+func TestFind_TimeDuringSlowCopy(t *testing.T) {
 	t.Parallel()
 	minute := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Minute) }
 	store := memoryStore{}
@@ -28,26 +28,26 @@ func TestACopyThatTookLongHidesNothing(t *testing.T) {
 		p, err := history{Catalogue: c, store: store}.find(t.Context(), Target{Time: minute(at)})
 		way := p.Way
 		if err != nil || way.Revision != int64(at) || way.Full.Revision != from {
-			t.Errorf("of minute %d revision %d is found (%v), from the copy of revision %d, want that of %d", at, way.Revision, err,
+			t.Errorf("minute %d: got revision %d (%v) from the copy of revision %d, want the copy of %d", at, way.Revision, err,
 				way.Full.Revision, from)
 		}
 	}
 }
 
-func TestNoSnapshotStandsForTheTimeOfALog(t *testing.T) {
+func TestFind_NoSnapshotFallbackInLogGap(t *testing.T) {
 	t.Parallel()
 	hour := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Hour) }
 	c := Catalogue{
 		Fulls:   []Full{{Revision: 10, Taken: hour(0)}, {Revision: 20, Taken: hour(6)}, {Revision: 50, Taken: hour(20)}},
 		Moments: []Moment{{Revision: 10, Time: hour(0)}, {Revision: 20, Time: hour(6)}},
-		// An archiver went on from the second snapshot until revision 30, and another one began with revision 50.
+		// One archiver ran from the second snapshot to revision 30, and another started at revision 50.
 		Segments: []Segment{{First: 21, Last: 30, From: hour(7), Until: hour(8)}},
 	}
 	h := history{Catalogue: c, store: memoryStore{}}
 	p, err := h.find(t.Context(), Target{Time: hour(3)})
 	way, at := p.Way, p.Time
 	if err != nil || way.Revision != 10 || !way.Snapshot || !at.Equal(hour(0)) {
-		t.Errorf("between two snapshots revision %d of %s is found (%v), want the first", way.Revision, at, err)
+		t.Errorf("between two snapshots: got revision %d of %s (%v), want the first snapshot", way.Revision, at, err)
 	}
 	if _, err := h.find(t.Context(), Target{Time: hour(12)}); err == nil || !strings.Contains(err.Error(), "cannot be restored") {
 		t.Errorf("a time in a gap of the log gives the error %v", err)

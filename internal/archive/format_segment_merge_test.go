@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// lockedStore forbids to delete.
+// lockedStore refuses deletions.
 type lockedStore struct{ memoryStore }
 
 func (lockedStore) Delete(_ context.Context, name string) error {
 	return fmt.Errorf("delete %s: %w", name, ErrKept)
 }
 
-func TestAnArchiveGoesOnWhereNothingMayBeDeleted(t *testing.T) {
+func TestMergeAndExpire_DeletionForbidden(t *testing.T) {
 	t.Parallel()
 	store := lockedStore{memoryStore{}}
 	for number := int64(2); number <= 4; number++ {

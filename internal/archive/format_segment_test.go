@@ -9,7 +9,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// drawRevisions are revisions without a gap, of any content.
+// drawRevisions returns consecutive revisions with random content.
 func drawRevisions(t *rapid.T) []Revision {
 	first := rapid.Int64Range(2, 1<<40).Draw(t, "first")
 	at := time.UnixMilli(rapid.Int64Range(0, 1<<42).Draw(t, "time")).UTC()
@@ -42,7 +42,7 @@ func sealed(t interface{ Fatal(args ...any) }, revisions []Revision) (Segment, [
 	return s, content
 }
 
-func TestASegmentGivesBackWhatWasWritten(t *testing.T) {
+func TestSegment_RoundTrip(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		want := drawRevisions(t)
@@ -63,7 +63,7 @@ func TestASegmentGivesBackWhatWasWritten(t *testing.T) {
 	})
 }
 
-func TestADamagedSegmentIsRefused(t *testing.T) {
+func TestReadSegment_Damaged(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		s, content := sealed(t, drawRevisions(t))
@@ -76,12 +76,12 @@ func TestADamagedSegmentIsRefused(t *testing.T) {
 		}
 		store := memoryStore{s.Name(): damaged}
 		if err := readSegment(t.Context(), store, s.Name(), s, visitor{}); err == nil {
-			t.Fatal("it was read without an error")
+			t.Fatal("a damaged segment was read without an error")
 		}
 	})
 }
 
-func TestRevisionsOfASegmentHaveNoGap(t *testing.T) {
+func TestSegmentWriter_RejectsGap(t *testing.T) {
 	t.Parallel()
 	w, err := newSegmentWriter()
 	if err != nil {
@@ -91,7 +91,7 @@ func TestRevisionsOfASegmentHaveNoGap(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := w.revision(Revision{Number: 7}); err == nil {
-		t.Error("revision 7 was taken after revision 5")
+		t.Error("revision 7 was accepted after revision 5")
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/contents"
 )
 
-// at is half a second after a time of 1 January: archives know milliseconds, people write seconds.
+// at is half a second past an hour on January 1: archives store milliseconds, users write seconds.
 func at(hour int) time.Time { return day(1).Add(time.Duration(hour)*time.Hour + 500*time.Millisecond) }
 
 func came(revision int64, hour int) contents.State {
@@ -25,7 +25,7 @@ func until(revision int64, hour int) contents.State {
 	return contents.State{Revision: revision, Time: day(1).Add(time.Duration(hour) * time.Hour)}
 }
 
-func TestAHistoryTellsWhatCanBeRestored(t *testing.T) {
+func TestCatalogue_History(t *testing.T) {
 	t.Parallel()
 	segment := func(first, last int64, from, until int) Segment {
 		return Segment{First: first, Last: last, From: at(from), Until: at(until)}
@@ -35,7 +35,7 @@ func TestAHistoryTellsWhatCanBeRestored(t *testing.T) {
 		c    Catalogue
 		want contents.History
 	}{
-		"every moment, with a hole": {
+		"continuous backup with a hole": {
 			c: Catalogue{
 				Fulls: []Full{full(10, 1), full(30, 5)}, Segments: []Segment{segment(11, 20, 1, 3), segment(31, 40, 5, 7)},
 			},
@@ -55,7 +55,7 @@ func TestAHistoryTellsWhatCanBeRestored(t *testing.T) {
 				Holes:     []contents.Hole{{Before: until(20, 3), Stored: new(until(90, 9))}},
 			},
 		},
-		"snapshots by schedule, and later every moment": {
+		"scheduled snapshots, then continuous backup": {
 			c: Catalogue{
 				Fulls: []Full{full(10, 1), full(20, 2), full(30, 5)}, Segments: []Segment{segment(31, 40, 5, 7)},
 				Moments: []Moment{{Revision: 10, Time: at(1)}, {Revision: 20, Time: at(2)}},
@@ -104,7 +104,7 @@ func (u unreadable) Open(ctx context.Context, name string) (io.ReadCloser, error
 	return u.Store.Open(ctx, name)
 }
 
-func TestAHistoryThatCannotBeReadHidesNoOther(t *testing.T) {
+func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
 	t.Parallel()
 	store := stored(t, map[string][]byte{
 		"first/" + Full{Revision: 10, Sum: "a"}.Name(): []byte("\x28\xb5\x2f\xfd and enough bytes of a copy"),
@@ -122,7 +122,7 @@ func TestAHistoryThatCannotBeReadHidesNoOther(t *testing.T) {
 	}
 	got, err := Contents(t.Context(), unreadable{store, "second/" + Full{Revision: 10, Sum: "a"}.description()})
 	if err != nil || len(got.Histories) != 2 {
-		t.Fatalf("found are %+v, %v, want two histories", got, err)
+		t.Fatalf("Contents = %+v, %v, want two histories", got, err)
 	}
 	first, second := got.Histories[0], got.Histories[1]
 	if first.Newest == nil || first.ClusterID != "beef" || first.Problem != "" {
@@ -136,7 +136,7 @@ func TestAHistoryThatCannotBeReadHidesNoOther(t *testing.T) {
 	}
 }
 
-func TestWhatIsInTheWayOfARestoreIsSaidBefore(t *testing.T) {
+func TestTryNewest_ReportsObstacles(t *testing.T) {
 	t.Parallel()
 	c := Catalogue{Fulls: []Full{{Revision: 10}}}
 	for want, files := range map[string]map[string][]byte{
@@ -149,7 +149,7 @@ func TestWhatIsInTheWayOfARestoreIsSaidBefore(t *testing.T) {
 	}
 }
 
-func TestTheArchivesOfAStoreAreFound(t *testing.T) {
+func TestFolders_FindsArchives(t *testing.T) {
 	t.Parallel()
 	store := stored(t, nil)
 	for _, name := range []string{

@@ -14,11 +14,11 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// figures count what a run of TestARestoreIsExactOrRefused has seen.
+// figures counts the outcomes of TestRestore_ExactOrRefused.
 type figures struct{ histories, damages, restores, refusals, ends int }
 
-// TestARestoreIsExactOrRefused damages archives of random histories, and asks for random states.
-func TestARestoreIsExactOrRefused(t *testing.T) {
+// TestRestore_ExactOrRefused damages archives of random histories, and asks for random states.
+func TestRestore_ExactOrRefused(t *testing.T) {
 	t.Parallel()
 	var seen figures
 	work := workplace(t)
@@ -40,11 +40,11 @@ func TestARestoreIsExactOrRefused(t *testing.T) {
 			p.ask(t, store, &seen)
 		}
 	})
-	t.Logf("%d histories, %d damages, %d exact restores, %d refusals, %d that told when the archive ends",
+	t.Logf("%d histories, %d damaged objects, %d exact restores, %d refusals, %d that reported where the archive ends",
 		seen.histories, seen.damages, seen.restores, seen.refusals, seen.ends)
 }
 
-// ask wants a random state back, and compares it.
+// ask restores a random state and compares it.
 func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 	target, want := Target{}, p.last()
 	switch rapid.SampledFrom([]string{"newest", "revision", "time", "name"}).Draw(t, "asked for") {
@@ -73,7 +73,7 @@ func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 	got := point.Way.Revision
 	if target == (Target{}) && got < want && nothingTellsOfMore(store, got) {
 		if !strings.Contains(point.String(), "the newest in the archive") {
-			t.Fatalf("revision %d is taken for the newest, which is %d, and only %q is told", got, want, point)
+			t.Fatalf("revision %d was restored as the newest instead of %d, and the message is only %q", got, want, point)
 		}
 		want = got
 		seen.ends++
@@ -82,15 +82,15 @@ func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 		want = got
 	}
 	if got != want {
-		t.Fatalf("%+v brought back revision %d, want %d", target, got, want)
+		t.Fatalf("%+v restored revision %d, want %d", target, got, want)
 	}
 	if diff := cmp.Diff(p.state(want), restoredKeys(t, out)); diff != "" {
-		t.Fatalf("the state of revision %d is another: %s", want, diff)
+		t.Fatalf("the state of revision %d differs: %s", want, diff)
 	}
 	seen.restores++
 }
 
-// buildEither writes a snapshot or a member's database, of which it is told what it has to hold.
+// buildEither builds a snapshot, or a member's database whose digest it checks.
 func buildEither(t *rapid.T, store Store, point Point, work, out string) error {
 	if rapid.Bool().Draw(t, "snapshot") {
 		_, err := Build(t.Context(), store, point, work, out)
@@ -106,7 +106,7 @@ func buildEither(t *rapid.T, store Store, point Point, work, out string) error {
 	return nil
 }
 
-// refused makes sure that a refusal names neighbours that exist.
+// refused checks that the neighboring revisions in a refusal exist.
 func (p *past) refused(t *rapid.T, err error) {
 	var u *Unavailable
 	if !errors.As(err, &u) {
@@ -114,12 +114,12 @@ func (p *past) refused(t *rapid.T, err error) {
 	}
 	for _, m := range []*Moment{u.Before, u.After} {
 		if m != nil && (m.Revision < p.first()-1 || m.Revision > p.last()) {
-			t.Fatalf("the refusal %q names a revision that never was", err)
+			t.Fatalf("the refusal %q names a revision that never existed", err)
 		}
 	}
 }
 
-// nothingTellsOfMore reports whether the names of all objects are of revisions up to one.
+// nothingTellsOfMore reports whether no object name mentions a later revision.
 func nothingTellsOfMore(store memoryStore, revision int64) bool {
 	for name := range maps.Keys(store) {
 		_, name, _ = strings.Cut(name, "/")

@@ -59,7 +59,7 @@ func (r *Revision) change(t rapid.TB, state map[string]string, key string, lease
 
 func (h written) last() int64 { return int64(len(h.revisions)) + 1 }
 
-// copyOf writes what a member has at a revision that compacted at another: what lived then, and all that came since.
+// copyOf writes a member's database at a revision: the keys live at the compaction, and all changes since.
 func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full {
 	d, err := newDatabase(path)
 	if err != nil {
@@ -95,7 +95,7 @@ func (h written) copyOf(t rapid.TB, path string, compacted, revision int64) Full
 	return f
 }
 
-// stateIn is what a database holds, by key. It has one record of each.
+// stateIn returns a database's records by key. Each key must occur once.
 func stateIn(t rapid.TB, path string) map[string]string {
 	state := map[string]string{}
 	err := datadir.View(path, func(tx *bolt.Tx) error {
@@ -114,8 +114,8 @@ func stateIn(t rapid.TB, path string) map[string]string {
 	return state
 }
 
-// TestEachRevisionSinceTheCompactionOfACopyCanBeMade tries some from the copy's compaction to the end of the log.
-func TestEachRevisionSinceTheCompactionOfACopyCanBeMade(t *testing.T) {
+// Any revision from a copy's compaction to the end of the log can be rebuilt.
+func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	base, out := filepath.Join(dir, "full.db"), filepath.Join(dir, "out.db")
@@ -131,7 +131,7 @@ func TestEachRevisionSinceTheCompactionOfACopyCanBeMade(t *testing.T) {
 		for _, revision := range []int64{f.Compacted, rapid.Int64Range(f.Compacted, h.last()).Draw(t, "revision")} {
 			way := Way{Full: f, Revision: revision}
 			way.Segments = slices.DeleteFunc(slices.Clone(log), func(s Segment) bool { return s.First > revision })
-			h.copyOf(t, base, f.Compacted, taken) // the one before is used up
+			h.copyOf(t, base, f.Compacted, taken) // fold consumed the previous file
 			folded, err := fold(t.Context(), store, way, base, out, nil)
 			if err != nil {
 				t.Fatal(err)
@@ -145,12 +145,12 @@ func TestEachRevisionSinceTheCompactionOfACopyCanBeMade(t *testing.T) {
 			}
 		}
 		if _, err := fold(t.Context(), store, Way{Full: f, Revision: f.Compacted - 1}, base, out, nil); err == nil {
-			t.Errorf("a state came back that the copy has no more: of revision %d", f.Compacted-1)
+			t.Errorf("revision %d was restored, although the copy has compacted it", f.Compacted-1)
 		}
 	})
 }
 
-// manyKeys is a written in which most of what there was in the beginning stays.
+// manyKeys returns a history in which most of the early keys never change.
 func manyKeys(t rapid.TB) written {
 	h := written{states: map[int64]map[string]string{1: {}}}
 	for number := int64(2); number < 60; number++ {
@@ -170,7 +170,7 @@ func manyKeys(t rapid.TB) written {
 	return h
 }
 
-// leasesIn are those that a database knows.
+// leasesIn returns the lease IDs in a database.
 func leasesIn(t *testing.T, path string) map[int64]bool {
 	t.Helper()
 	known := map[int64]bool{}
@@ -186,7 +186,7 @@ func leasesIn(t *testing.T, path string) map[int64]bool {
 	return known
 }
 
-func TestACopyThatMostlyLivesBecomesTheNewDatabase(t *testing.T) {
+func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 	t.Parallel()
 	dir, h, store := t.TempDir(), manyKeys(t), memoryStore{}
 	base, out := filepath.Join(dir, "full.db"), filepath.Join(dir, "out.db")
@@ -207,7 +207,7 @@ func TestACopyThatMostlyLivesBecomesTheNewDatabase(t *testing.T) {
 		before, errBefore := os.Stat(base)
 		after, errAfter := os.Stat(out)
 		if errBefore != nil || errAfter != nil || !os.SameFile(before, after) {
-			t.Errorf("revision %d has a file of its own (%v, %v)", revision, errBefore, errAfter)
+			t.Errorf("revision %d did not reuse the copy's file (%v, %v)", revision, errBefore, errAfter)
 		}
 		if diff := cmp.Diff(h.states[revision], stateIn(t, out)); diff != "" {
 			t.Errorf("revision %d: %s", revision, diff)
@@ -218,13 +218,13 @@ func TestACopyThatMostlyLivesBecomesTheNewDatabase(t *testing.T) {
 		known := leasesIn(t, out)
 		for key, record := range h.states[revision] {
 			if lease := leaseOf([]byte(record)); lease != 0 && !known[lease] {
-				t.Errorf("revision %d: nobody knows the lease of %s, which stays for ever", revision, key)
+				t.Errorf("revision %d: the lease of %s is missing, so the key never expires", revision, key)
 			}
 		}
 	}
 }
 
-func TestAMembersDatabaseHasNoSum(t *testing.T) {
+func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	t.Parallel()
 	dir, h, store := t.TempDir(), manyKeys(t), memoryStore{}
 	base, out := filepath.Join(dir, "full.db"), filepath.Join(dir, "out.db")
@@ -252,7 +252,7 @@ func TestAMembersDatabaseHasNoSum(t *testing.T) {
 			t.Errorf("the database has the digest %+v (%v), want %+v", has, err, folded.Digest)
 		}
 		if _, err := checkSum(out); (err != nil) != bare {
-			t.Errorf("a bare database (%t) has a sum that gives the error %v", bare, err)
+			t.Errorf("bare = %t, but checkSum returned %v", bare, err)
 		}
 		if diff := cmp.Diff(h.states[h.last()], stateIn(t, out)); diff != "" {
 			t.Error(diff)
@@ -264,7 +264,7 @@ func TestAMembersDatabaseHasNoSum(t *testing.T) {
 	var damage *Damaged
 	store[s.Name()] = content[1:]
 	if _, err := rebuild(t.Context(), store, way, base, out, datadir.NewSum()); err == nil {
-		t.Error("a damaged segment was taken")
+		t.Error("a damaged segment was accepted")
 	}
 	delete(store, f.Name())
 	store[s.Name()] = content

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
-// TestTheNewestIsThatOfTheHistoryThatGoesOn has a cluster that was lost, and what came after it.
-func TestTheNewestIsThatOfTheHistoryThatGoesOn(t *testing.T) {
+// TestChoose_History picks between the history of a lost cluster and those that followed it.
+func TestChoose_History(t *testing.T) {
 	t.Parallel()
 	began := func(id string, n int, first, last int64) history {
 		h := history{Lineage: Lineage{ID: id, Created: day(n)}}
@@ -33,16 +33,16 @@ func TestTheNewestIsThatOfTheHistoryThatGoesOn(t *testing.T) {
 	}{
 		"GitOps made an empty cluster after a disaster":     {[]history{lost, empty}, Target{}, "lost ends at revision 5000"},
 		"nothing was stored of the cluster that came after": {[]history{lost, began("new", 2, 0, 0)}, Target{}, "lost"},
-		"a restore goes on":                           {[]history{lost, restored}, Target{}, "restored"},
-		"a restore goes on after an empty cluster":    {[]history{lost, empty, restored}, Target{}, "restored"},
-		"the data is restored after an empty cluster": {[]history{lost, empty, from(lost)}, Target{}, "restored"},
-		"the empty cluster is rolled back":            {[]history{lost, empty, from(empty)}, Target{}, "lost ends at revision 5000"},
-		"one is named":                                {[]history{lost, empty}, Target{Lineage: "lost"}, "lost"},
-		"none has that name":                          {[]history{lost}, Target{Lineage: "x"}, "lineage x does not exist; the archive has lost"},
-		"a time before the disaster":                  {[]history{lost, empty}, Target{Time: day(2).Add(-time.Hour)}, "lost"},
-		"a time after it":                             {[]history{lost, empty}, Target{Time: day(2).Add(time.Minute)}, "empty"},
-		"a revision that only one had":                {[]history{lost, empty}, Target{Revision: 300}, "lost"},
-		"a revision that both had":                    {[]history{lost, empty}, Target{Revision: 30}, "several histories"},
+		"a restored cluster follows":                        {[]history{lost, restored}, Target{}, "restored"},
+		"a restored cluster follows an empty one":           {[]history{lost, empty, restored}, Target{}, "restored"},
+		"the data is restored after an empty cluster":       {[]history{lost, empty, from(lost)}, Target{}, "restored"},
+		"the empty cluster is rolled back":                  {[]history{lost, empty, from(empty)}, Target{}, "lost ends at revision 5000"},
+		"a lineage is named":                                {[]history{lost, empty}, Target{Lineage: "lost"}, "lost"},
+		"an unknown lineage":                                {[]history{lost}, Target{Lineage: "x"}, "lineage x does not exist; the archive has lost"},
+		"a time before the disaster":                        {[]history{lost, empty}, Target{Time: day(2).Add(-time.Hour)}, "lost"},
+		"a time after it":                                   {[]history{lost, empty}, Target{Time: day(2).Add(time.Minute)}, "empty"},
+		"a revision that only one had":                      {[]history{lost, empty}, Target{Revision: 300}, "lost"},
+		"a revision that both had":                          {[]history{lost, empty}, Target{Revision: 30}, "several histories"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -52,13 +52,14 @@ func TestTheNewestIsThatOfTheHistoryThatGoesOn(t *testing.T) {
 				got = err.Error()
 			}
 			if got != tt.want && (err == nil || !strings.Contains(got, tt.want)) {
-				t.Errorf("chosen is %q, want %q", got, tt.want)
+				t.Errorf("chose %q, want %q", got, tt.want)
 			}
 		})
 	}
 }
 
-func TestARestoreThatAnEarlierReleaseMayHaveRunNeedsConsent(t *testing.T) {
+// A restore that an earlier release may already have run needs consent.
+func TestTargetStale_EarlierRelease(t *testing.T) {
 	t.Parallel()
 	began := func(id string, n int, first int64) history {
 		h := history{Lineage: Lineage{ID: id, Created: day(n), Cluster: uint64(n)}}

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-func TestSegmentsReadAheadComeInTheirOrder(t *testing.T) {
+func TestReadAhead_Order(t *testing.T) {
 	t.Parallel()
 	store, segments := memoryStore{}, []Segment(nil)
 	for i := range int64(20) {
@@ -38,13 +38,13 @@ func TestSegmentsReadAheadComeInTheirOrder(t *testing.T) {
 	}
 }
 
-func TestAConnectionThatBreaksIsToldByWhatWasReadAhead(t *testing.T) {
+func TestReadAhead_BrokenConnection(t *testing.T) {
 	t.Parallel()
 	away, s := errors.New("no route to the store"), Segment{First: 1, Last: 1}
 	early, stop := readAhead(t.Context(), cutOff{memoryStore{s.Name(): make([]byte, 200)}, away}, []Segment{s})
 	defer stop()
 	var d *Damaged
 	if _, err := early.next(t.Context()); !errors.Is(err, away) || errors.As(err, &d) {
-		t.Errorf("the error is %v, want that of the store", err)
+		t.Errorf("got error %v, want the store's error", err)
 	}
 }

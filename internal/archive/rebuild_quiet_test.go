@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestARestoreWaitsOnlyWhileTheArchiverMayBeRunning(t *testing.T) {
+func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 	t.Parallel()
 	head := func(ago time.Duration) string { return markOf(headDir, 7, time.Now().Add(-ago)) }
 	mark := func(ago, silence time.Duration) string { return writer{time.Now().Add(-ago), silence}.name() }
@@ -62,7 +62,7 @@ func TestARestoreWaitsOnlyWhileTheArchiverMayBeRunning(t *testing.T) {
 	}
 }
 
-func TestOnlyAFolderWithoutAnyHistoryIsEmpty(t *testing.T) {
+func TestFind_EmptyOnlyWithoutHistory(t *testing.T) {
 	t.Parallel()
 	const description = "19990101-000000-a/" + lineageName
 	begun := stored(t, map[string][]byte{description: []byte("damaged")})

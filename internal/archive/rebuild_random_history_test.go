@@ -16,17 +16,17 @@ import (
 	"pgregory.net/rapid"
 )
 
-// past is what happened to a cluster, revision by revision, and so what each restore has to bring back.
+// past is a cluster's history, revision by revision. Restores are compared with it.
 type past struct {
 	revisions []Revision
-	// wrote is when each was really written. Their own times are what an archiver can know.
+	// wrote has the real write times. The times in revisions are the archiver's estimates.
 	wrote []time.Time
 	// named is the revision of the copy that has a name.
 	named int64
 	work  string
 }
 
-// keyspace are the last records of the keys that live.
+// keyspace has the latest record of each live key.
 type keyspace map[string]string
 
 func drawPast(t *rapid.T, work string, begin int64, at time.Time) *past {
@@ -55,7 +55,7 @@ func drawPast(t *rapid.T, work string, begin int64, at time.Time) *past {
 	return p
 }
 
-// watch brings the revisions to an archiver, some of them late, and asks the cluster each second, unless it is away.
+// watch delivers the revisions to an archiver, some late, and polls the cluster every second unless it is down.
 func (p *past) watch(t *rapid.T) {
 	w := &witness{}
 	now := p.wrote[0].Add(-time.Second)
@@ -107,7 +107,7 @@ func (p *past) state(revision int64) keyspace {
 	return held
 }
 
-// copyAt writes what a member has at a revision, when it has compacted up to another.
+// copyAt writes a member's database at a revision, with the given compaction.
 func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 	path := filepath.Join(p.work, "member.db")
 	d, err := newDatabase(path)
@@ -145,7 +145,7 @@ func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 	return f, path
 }
 
-// restored is what a snapshot holds.
+// restoredKeys returns the live keys in a snapshot.
 func restoredKeys(t *rapid.T, path string) keyspace {
 	held := keyspace{}
 	if err := revisionsAfter(path, 0, func(r Revision) error {
@@ -197,7 +197,7 @@ func (p *past) archive(t *rapid.T, store Store) {
 	}
 }
 
-// damage does to a store what people, rules and disks do.
+// damage deletes, truncates, corrupts or duplicates a random object.
 func damage(t *rapid.T, store memoryStore) string {
 	name := rapid.SampledFrom(slices.Sorted(maps.Keys(store))).Draw(t, "object")
 	content := bytes.Clone(store[name])
@@ -217,7 +217,7 @@ func damage(t *rapid.T, store memoryStore) string {
 	return how
 }
 
-// workplace is a directory in memory where there is one: many small databases are written.
+// workplace returns a directory, in memory if possible: many small databases are written.
 func workplace(t interface{ Cleanup(func()) }) string {
 	root := "/dev/shm"
 	if _, err := os.Stat(root); err != nil {

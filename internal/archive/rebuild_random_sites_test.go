@@ -192,7 +192,7 @@ func (w *sites) canComeBack(s *site) bool {
 	return !s.running && len(w.where(func(o *site) bool { return o.origin.Replaces == s.id && !isArchived(o) })) == 0
 }
 
-// anything does one random thing that can happen around a folder.
+// anything performs one random step.
 func (w *sites) anything() {
 	on := func(is func(*site) bool, do func(*site)) {
 		if s := w.pick(is); s != nil {

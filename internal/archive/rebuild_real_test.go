@@ -21,7 +21,7 @@ import (
 
 const long = 2 * time.Minute
 
-// archived runs an archiver beside a server until the returned function ends it.
+// archived runs an archiver for a server until the returned function stops it.
 func archived(t *testing.T, s *etcdtest.Server, store Store) (a *Archiver, end func()) {
 	t.Helper()
 	a, err := New(Options{
@@ -39,15 +39,15 @@ func archived(t *testing.T, s *etcdtest.Server, store Store) (a *Archiver, end f
 		t.Helper()
 		cancel()
 		if err := <-ended; err != nil {
-			t.Errorf("the archiver ended: %v", err)
+			t.Errorf("the archiver failed: %v", err)
 		}
-		ended <- nil // it can be ended twice
+		ended <- nil // end may be called twice
 	}
 	t.Cleanup(end)
 	return a, end
 }
 
-// reaches waits until all up to a revision is in the store.
+// reaches waits until the store has everything up to a revision.
 func reaches(t *testing.T, a *Archiver, revision int64) {
 	t.Helper()
 	for end := time.Now().Add(long); a.State().Revision < revision; time.Sleep(20 * time.Millisecond) {
@@ -57,7 +57,7 @@ func reaches(t *testing.T, a *Archiver, revision int64) {
 	}
 }
 
-// everything is what a server holds at a revision, with all that etcd tells of each key.
+// everything returns a server's keys at a revision, with their metadata.
 func everything(t *testing.T, c *clientv3.Client, revision int64) []string {
 	t.Helper()
 	r, err := c.Get(t.Context(), "\x00", clientv3.WithFromKey(), clientv3.WithRev(revision))
@@ -71,7 +71,7 @@ func everything(t *testing.T, c *clientv3.Client, revision int64) []string {
 	return all
 }
 
-// work does at random what clients do to keys, until the number of writes is reached. It returns the last revision.
+// work makes the given number of random writes and returns the last revision.
 func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64 {
 	t.Helper()
 	ctx := t.Context()
@@ -100,7 +100,7 @@ func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64
 				clientv3.OpTxn(nil, []clientv3.Op{clientv3.OpDelete(k)}, nil), clientv3.OpPut(k+"/other", ""),
 			}
 		case 4:
-			_, _ = c.Put(ctx, k, "short", clientv3.WithLease(short.ID)) // the lease can have ended
+			_, _ = c.Put(ctx, k, "short", clientv3.WithLease(short.ID)) // the lease may have expired
 			continue
 		default:
 			ops = []clientv3.Op{clientv3.OpPut(k, fmt.Sprint(random.Uint64()))}
@@ -131,7 +131,7 @@ func restored(t *testing.T, minor string, store Store, target Target) (*etcdtest
 	return etcdtest.Restore(t, minor, out), p
 }
 
-func TestAnyRevisionComesBackExactly(t *testing.T) {
+func TestRestore_AnyRevision(t *testing.T) {
 	t.Parallel()
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 )
 
 // Each restore and recovery raises the revision, and etcdutl does that with a record that has no key.
-func TestARestoredClusterIsProvenAndRestoredAgain(t *testing.T) {
+func TestRestore_OfRestoredCluster(t *testing.T) {
 	t.Parallel()
 	const minor = "3.6"
 	must := func(err error) {

@@ -18,10 +18,10 @@ import (
 	"google.golang.org/protobuf/proto"
 )
 
-// lastRevision is that of the databases that tests write.
+// lastRevision is the revision of the test databases.
 const lastRevision = 2000
 
-// snapshotOf is a file as etcdctl saves it. Record tells the revision that a record has at the place of one.
+// snapshotOf returns a file as etcdctl saves it. record gives the ModRevision stored at each revision.
 func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 	t.Helper()
 	d, err := newDatabase(filepath.Join(t.TempDir(), "db"))
@@ -58,7 +58,7 @@ func snapshotOf(t *testing.T, record func(revision int64) int64) []byte {
 
 func itself(revision int64) int64 { return revision }
 
-// packed is a file as a program packs it that wraps a writer.
+// packed compresses content with the given writer.
 func packed(t *testing.T, content []byte, with func(io.Writer) (io.WriteCloser, error)) []byte {
 	t.Helper()
 	var b bytes.Buffer
@@ -79,7 +79,7 @@ func gzipped(t *testing.T, content []byte) []byte {
 	return packed(t, content, func(w io.Writer) (io.WriteCloser, error) { return gzip.NewWriter(w), nil })
 }
 
-// zippedFiles are files in a zip file, as k3s makes it with one.
+// zippedFiles returns a zip file with the content under each name. k3s writes one with a single file.
 func zippedFiles(t *testing.T, content []byte, names ...string) []byte {
 	t.Helper()
 	var b bytes.Buffer
@@ -131,7 +131,7 @@ func stored(t *testing.T, files map[string][]byte) Store {
 	return store
 }
 
-func TestSnapshotsThatPeopleHaveAreRead(t *testing.T) {
+func TestReadSnapshot_Formats(t *testing.T) {
 	t.Parallel()
 	saved := snapshotOf(t, itself)
 	copied := saved[:len(saved)-sha256.Size]
@@ -139,13 +139,13 @@ func TestSnapshotsThatPeopleHaveAreRead(t *testing.T) {
 		content []byte
 		copied  bool
 	}{
-		"as etcdctl saves it":                        {content: saved},
-		"as a copy of member/snap/db":                {content: copied, copied: true},
-		"packed by gzip":                             {content: gzipped(t, saved)},
-		"packed by k3s":                              {content: zippedFiles(t, saved, "on-demand-node-1-1700000000")},
-		"packed on a Mac":                            {content: zippedFiles(t, saved, "old.db", "__MACOSX/._old.db")},
-		"packed by zstd":                             {content: packed(t, saved, func(w io.Writer) (io.WriteCloser, error) { return zstd.NewWriter(w) })},
-		"a copy that was packed twice, for whatever": {content: gzipped(t, zippedFiles(t, copied, "db")), copied: true},
+		"as etcdctl saves it":              {content: saved},
+		"as a copy of member/snap/db":      {content: copied, copied: true},
+		"compressed by gzip":               {content: gzipped(t, saved)},
+		"zipped by k3s":                    {content: zippedFiles(t, saved, "on-demand-node-1-1700000000")},
+		"zipped on a Mac":                  {content: zippedFiles(t, saved, "old.db", "__MACOSX/._old.db")},
+		"compressed by zstd":               {content: packed(t, saved, func(w io.Writer) (io.WriteCloser, error) { return zstd.NewWriter(w) })},
+		"a copy that was compressed twice": {content: gzipped(t, zippedFiles(t, copied, "db")), copied: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -161,13 +161,13 @@ func TestSnapshotsThatPeopleHaveAreRead(t *testing.T) {
 				t.Errorf("%d files are left, %v, want only the database", len(left), err)
 			}
 			if told := strings.Contains(got.String(), "has no checksum"); told != tt.copied {
-				t.Errorf("the outcome says %q", got)
+				t.Errorf("the description is %q", got)
 			}
 		})
 	}
 }
 
-func TestWhatIsNoSnapshotIsRefusedWithWhatToDo(t *testing.T) {
+func TestReadSnapshot_RefusalsGiveAdvice(t *testing.T) {
 	t.Parallel()
 	saved := snapshotOf(t, itself)
 	changed := bytes.Clone(saved)
@@ -190,18 +190,18 @@ func TestWhatIsNoSnapshotIsRefusedWithWhatToDo(t *testing.T) {
 			files: map[string][]byte{"old/member/snap/db": saved, "old/member/wal/0.wal": {1}},
 			want:  "Specify its database file: old/member/snap/db",
 		},
-		"a folder":              {files: map[string][]byte{"old/monday.db": saved}, want: "such as old/monday.db"},
-		"nothing":               {want: "there is no such file"},
-		"an empty file":         {files: map[string][]byte{"old": nil}, want: "it is empty"},
-		"a text":                {files: map[string][]byte{"old": []byte("hello")}, want: "it is not an etcd snapshot"},
-		"an error of a server":  {files: map[string][]byte{"old": []byte("<?xml version")}, want: "Download it again"},
-		"cut in a page":         {files: map[string][]byte{"old": saved[:len(saved)-1000]}, want: "was interrupted"},
-		"cut between pages":     {files: map[string][]byte{"old": saved[:64<<10]}, want: "was interrupted"},
-		"cut and packed":        {files: map[string][]byte{"old": gzipped(t, saved)[:8000]}, want: "was interrupted"},
-		"cut and packed by k3s": {files: map[string][]byte{"old": zippedFiles(t, saved, "a")[:8000]}, want: "was interrupted"},
-		"two files in one":      {files: map[string][]byte{"old": zippedFiles(t, saved, "a", "b")}, want: "2 files in it"},
-		"a changed byte":        {files: map[string][]byte{"old": changed}, want: "its checksum does not match"},
-		"a copy of several moments": {
+		"a folder":                {files: map[string][]byte{"old/monday.db": saved}, want: "such as old/monday.db"},
+		"nothing":                 {want: "there is no such file"},
+		"an empty file":           {files: map[string][]byte{"old": nil}, want: "it is empty"},
+		"a text":                  {files: map[string][]byte{"old": []byte("hello")}, want: "it is not an etcd snapshot"},
+		"an XML error page":       {files: map[string][]byte{"old": []byte("<?xml version")}, want: "Download it again"},
+		"truncated in a page":     {files: map[string][]byte{"old": saved[:len(saved)-1000]}, want: "was interrupted"},
+		"truncated between pages": {files: map[string][]byte{"old": saved[:64<<10]}, want: "was interrupted"},
+		"truncated gzip":          {files: map[string][]byte{"old": gzipped(t, saved)[:8000]}, want: "was interrupted"},
+		"truncated k3s zip":       {files: map[string][]byte{"old": zippedFiles(t, saved, "a")[:8000]}, want: "was interrupted"},
+		"two files in one":        {files: map[string][]byte{"old": zippedFiles(t, saved, "a", "b")}, want: "2 files in it"},
+		"a changed byte":          {files: map[string][]byte{"old": changed}, want: "its checksum does not match"},
+		"an inconsistent copy": {
 			files: map[string][]byte{"old": withoutSum(snapshotOf(t, func(r int64) int64 { return max(r, 1000) }))},
 			want:  "If it was copied while etcd was running",
 		},
@@ -222,11 +222,11 @@ func TestWhatIsNoSnapshotIsRefusedWithWhatToDo(t *testing.T) {
 
 func withoutSum(saved []byte) []byte { return saved[:len(saved)-sha256.Size] }
 
-func TestAPathCountsBelowThePrefix(t *testing.T) {
+func TestReadSnapshot_PathRelativeToPrefix(t *testing.T) {
 	t.Parallel()
 	store := Within(stored(t, map[string][]byte{"backups/etcd/old.db": {1}}), "backups/etcd")
 	_, err := ReadSnapshot(t.Context(), store, "backups/etcd/old.db", filepath.Join(t.TempDir(), "db"))
 	if err == nil || !strings.Contains(err.Error(), "use old.db") {
-		t.Errorf("the error is %v, want the path that is right", err)
+		t.Errorf("got error %v, want it to suggest the right path", err)
 	}
 }

@@ -100,8 +100,8 @@ func (w *sites) askAgain() string {
 	return "stale restore refused"
 }
 
-// TestDisastersInARowAreNeverAmbiguous runs one cluster at a time: each is lost, replaced or recovered.
-func TestDisastersInARowAreNeverAmbiguous(t *testing.T) {
+// TestFind_ConsecutiveDisasters runs one cluster at a time: each is lost, replaced or recovered.
+func TestFind_ConsecutiveDisasters(t *testing.T) {
 	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		w := newSites(t)

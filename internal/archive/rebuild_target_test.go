@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// TestATimeIsFoundUnlessTheClockWentBack writes one revision each minute, in segments of three.
-func TestATimeIsFoundUnlessTheClockWentBack(t *testing.T) {
+// A time is found unless the clock went back over it. The test writes segments of three revisions.
+func TestFind_Time(t *testing.T) {
 	t.Parallel()
 	minute := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Minute) }
 	for name, tt := range map[string]struct {
@@ -17,13 +17,13 @@ func TestATimeIsFoundUnlessTheClockWentBack(t *testing.T) {
 		want    int64
 		problem string
 	}{
-		"in a segment":                       {minutes: []int{1, 2, 3, 4, 5, 6}, at: 5, want: 6},
-		"at the end of one":                  {minutes: []int{1, 2, 3, 4, 5, 6}, at: 3, want: 4},
-		"between two revisions":              {minutes: []int{1, 2, 3, 6, 7, 8}, at: 5, want: 4},
-		"before it went back":                {minutes: []int{2, 6, 7, 4, 5, 8}, at: 3, want: 2},
-		"when it was twice, in one segment":  {minutes: []int{1, 2, 3, 4, 9, 5, 10, 11, 12}, at: 6, problem: "revision 6 and near revision 7"},
-		"when it was twice, in two segments": {minutes: []int{1, 6, 7, 8, 9, 10, 4, 5, 11}, at: 7, problem: "revision 5 and near revision 8"},
-		"in the future":                      {minutes: []int{1, 2, 3}, at: 4, problem: "the archive ends before it"},
+		"in a segment":                                {minutes: []int{1, 2, 3, 4, 5, 6}, at: 5, want: 6},
+		"at the end of a segment":                     {minutes: []int{1, 2, 3, 4, 5, 6}, at: 3, want: 4},
+		"between two revisions":                       {minutes: []int{1, 2, 3, 6, 7, 8}, at: 5, want: 4},
+		"before the clock went back":                  {minutes: []int{2, 6, 7, 4, 5, 8}, at: 3, want: 2},
+		"a time that occurred twice, in one segment":  {minutes: []int{1, 2, 3, 4, 9, 5, 10, 11, 12}, at: 6, problem: "revision 6 and near revision 7"},
+		"a time that occurred twice, in two segments": {minutes: []int{1, 6, 7, 8, 9, 10, 4, 5, 11}, at: 7, problem: "revision 5 and near revision 8"},
+		"in the future":                               {minutes: []int{1, 2, 3}, at: 4, problem: "the archive ends before it"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -7,8 +7,8 @@ import (
 	"pgregory.net/rapid"
 )
 
-// TestEveryTimeThatAListingOffersCanBeRestored uses histories whose archiver was late or down for some revisions.
-func TestEveryTimeThatAListingOffersCanBeRestored(t *testing.T) {
+// TestContents_OfferedTimesCanBeRestored uses histories whose archiver was late or down for some revisions.
+func TestContents_OfferedTimesCanBeRestored(t *testing.T) {
 	t.Parallel()
 	work, offered, untimed := workplace(t), 0, 0
 	rapid.Check(t, func(t *rapid.T) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// counting counts what is read.
+// counting is a store that counts reads.
 type counting struct {
 	memoryStore
 	reads int
@@ -19,7 +19,7 @@ func (c *counting) Open(ctx context.Context, name string) (io.ReadCloser, error)
 	return c.memoryStore.Open(ctx, name)
 }
 
-func TestADescriptionIsReadOnce(t *testing.T) {
+func TestRemember_ReadsDescriptionOnce(t *testing.T) {
 	t.Parallel()
 	counted := &counting{memoryStore: memoryStore{
 		"full/0000000000000001-a.json": []byte(`{"revision":1,"sum":"a"}`), "full/0000000000000001-a.db.zst": []byte("x"),

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/storetest"
 )
 
-func TestADirectoryIsAStore(t *testing.T) {
+func TestDirectory_ImplementsStore(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	d, err := archive.NewDirectory(root)
@@ -19,7 +19,7 @@ func TestADirectoryIsAStore(t *testing.T) {
 	}
 	storetest.KeepsPromises(t, archive.Within(d, "a"), 1<<20)
 	if err := d.Create(t.Context(), "../outside", strings.NewReader("")); err == nil {
-		t.Error("a name outside of the directory was taken")
+		t.Error("a name outside the directory was accepted")
 	}
 	// A process that was killed leaves such a file.
 	if err := os.WriteFile(filepath.Join(root, "a/head", ".unfinished-3"), []byte("thr"), 0o600); err != nil {
