@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestChangesThatNobodyReceivesAreToldOnceAndBlockNobody(t *testing.T) {
+func TestChanges_CoalescedWithoutBlocking(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newChanges()
 		defer c.close()
@@ -23,9 +23,9 @@ func TestChangesThatNobodyReceivesAreToldOnceAndBlockNobody(t *testing.T) {
 				done = true
 			}
 		}
-		// The one that is being handed over no longer waits, so it may be told again.
+		// The name that is being sent has left the queue, so it may be reported again.
 		if got["ns/a"] < 1 || got["ns/a"] > 2 || got["ns/b"] < 1 || got["ns/b"] > 2 {
-			t.Errorf("told %v, want each once or twice", got)
+			t.Errorf("reported %v, want each once or twice", got)
 		}
 	})
 }

@@ -10,7 +10,7 @@ import (
 	"google.golang.org/grpc/test/bufconn"
 )
 
-// inMemory is a network in which nothing takes time. Whoever waits for a real one holds up a fake clock.
+// inMemory is a network without latency. Waiting on a real network would block the fake clock.
 type inMemory struct {
 	listener atomic.Pointer[bufconn.Listener]
 }
@@ -21,13 +21,13 @@ func (m *inMemory) listen() net.Listener {
 	return l
 }
 
-// connect is refused while nobody listens.
+// connect is refused while nothing listens.
 func (m *inMemory) connect(ctx context.Context, _, _ string) (net.Conn, error) {
 	return m.listener.Load().DialContext(ctx)
 }
 
-// withFakeClock runs a test whose clock stands still while anybody has something to do, so that a busy machine changes
-// nothing. It gets a server and a pool that reaches it.
+// withFakeClock runs a test with a server and a pool. The clock advances only when all goroutines are blocked, so
+// machine load has no effect.
 func withFakeClock(t *testing.T, s *server, test func(*testing.T, *Pool)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {

@@ -21,7 +21,7 @@ type fillable interface {
 	overwrite(name string) error
 }
 
-// runMaintenance fills a member's quota with history, and mends it in the order that the operator takes.
+// runMaintenance fills a member's quota with history, and repairs it in the operator's order.
 func runMaintenance(t *testing.T, w fillable) {
 	s := &scenario{T: t, world: w}
 	s.start("a", false, "a")
@@ -30,7 +30,7 @@ func runMaintenance(t *testing.T, w fillable) {
 	a := s.client("a")
 
 	written := int64(0)
-	s.until("a write is refused for want of space", func() bool {
+	s.until("a write is refused for lack of space", func() bool {
 		err := w.overwrite("a")
 		written += largeValue
 		return err != nil && strings.Contains(err.Error(), "database space exceeded")
@@ -45,15 +45,15 @@ func runMaintenance(t *testing.T, w fillable) {
 
 	s.wantCompacted(full.Revision-1, false)
 	if err := a.Compact(s.ctx(), full.Revision+100); err == nil {
-		t.Error("a revision that is still to come was compacted")
+		t.Error("a future revision was compacted")
 	}
 	s.wantError(nil, a.Compact(s.ctx(), full.Revision))
 	s.wantError(nil, a.Compact(s.ctx(), full.Revision))
 	s.wantCompacted(full.Revision, true)
 	s.wantCompacted(1, true)
 	s.until("the compacted space is free", func() bool {
-		// bbolt counts pages as free only at a commit after the one that gave them up, and nobody writes any more: a question
-		// for alarms is an entry of the log, which has something committed.
+		// bbolt counts pages as free only at the next commit, and writes have stopped. Listing the alarms adds a log
+		// entry, which causes a commit.
 		if _, err := a.Alarms(s.ctx()); err != nil || w.commit("a") != nil {
 			return false
 		}
@@ -72,10 +72,9 @@ func runMaintenance(t *testing.T, w fillable) {
 	s.checkWrites()
 }
 
-// wantSizes checks the size of the database and what of it is used, in percent of the quota. A real server compares its
-// quota with the size at its last commit, of which there is one in 100 ms: the faster the writer, the further it gets
-// beyond the quota. bbolt keeps a copy of a leaf that it rewrites until the next commit, and a leaf holds several of
-// the large values.
+// wantSizes checks the database's file size and used size, in percent of the quota. A real server checks its quota
+// against the size at its last commit (every 100 ms), so a fast writer overshoots. bbolt keeps a copy of a rewritten
+// leaf until the next commit, and a leaf holds several of the large values.
 func (s *scenario) wantSizes(fileMin, fileMax, usedMin, usedMax int64) etcd.Status {
 	s.Helper()
 	status := s.status("a")
@@ -100,7 +99,7 @@ func (s *scenario) wantCompacted(revision int64, want bool) {
 	}
 }
 
-func TestTheModelFillsUpLikeEtcd(t *testing.T) {
+func TestModel_QuotaExceeded(t *testing.T) {
 	w := newModelWorld(t)
 	w.quota = conformanceQuota
 	runMaintenance(t, w)

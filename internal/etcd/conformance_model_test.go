@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 )
 
-func TestTheModelBehavesLikeEtcd(t *testing.T) {
+func TestModel_Scenario(t *testing.T) {
 	runScenario(t, func(t *testing.T) world { return newModelWorld(t) })
 }
 

@@ -42,7 +42,7 @@ func TestTheModelAnswersLikeEtcd(t *testing.T) {
 	}
 }
 
-// pair is a cluster in the Model and the same one of real servers. What is random is drawn once for both.
+// pair is the same cluster in the Model and on real servers. Random choices are drawn once for both.
 type pair struct {
 	*testing.T
 	model, real world
@@ -55,8 +55,8 @@ type pair struct {
 // pool of names; three of them bootstrap.
 var pool = []string{"a", "b", "c", "d", "e"}
 
-// settled is longer than members must be connected before a change of the membership (etcdserver.HealthInterval): so
-// that no answer depends on how fast a machine is.
+// settled exceeds the time that members must be connected before a membership change (etcdserver.HealthInterval), so
+// that no response depends on the machine's speed.
 const settled = 6500 * time.Millisecond
 
 func (p *pair) run(steps int) {
@@ -101,9 +101,8 @@ func (p *pair) step() {
 	p.compareLists()
 }
 
-// call sends a call about a member through the leader, or through another voter that runs, and compares the answers. A
-// voter is not asked about itself: whether the answer to its own removal comes through before it exits is a matter of
-// luck.
+// call sends a request about a member to the leader or another running voter, and compares the responses. A voter is
+// never asked about itself: the response to its own removal races with its exit.
 func (p *pair) call(what, member string, send func(w world, c etcd.Client) error) bool {
 	what += " " + member
 	through := p.leader(p.real)
@@ -121,7 +120,7 @@ func (p *pair) call(what, member string, send func(w world, c etcd.Client) error
 	return answers[1] == "done"
 }
 
-// meaning of an answer, as the operator understands it.
+// meaning classifies an error as the operator does.
 func meaning(err error) string {
 	for name, sentinel := range map[string]error{
 		"later": etcd.ErrLater, "not found": etcd.ErrNotFound, "exists": etcd.ErrExists, "no learner": etcd.ErrNotLearner,
@@ -155,7 +154,7 @@ func (p *pair) promote(name string) {
 	}
 }
 
-// remove leaves the leader alone, for the same reason.
+// remove skips the leader, for the reason given at call.
 func (p *pair) remove(name string) {
 	if name == p.leader(p.real) {
 		return
@@ -173,7 +172,7 @@ func (p *pair) remove(name string) {
 	p.settle()
 }
 
-// kill ends a process, as long as a majority goes on.
+// kill kills a process, unless that would lose the quorum.
 func (p *pair) kill(name string) {
 	staying := p.voters(func(n string) bool { return p.running[n] && n != name })
 	if !p.running[name] || 2*len(staying) <= len(p.voters(func(string) bool { return true })) {
@@ -185,7 +184,7 @@ func (p *pair) kill(name string) {
 	p.settle()
 }
 
-// start starts a member that does not run: sealed when it ran before, else with the list as it is.
+// start starts a stopped member: sealed if it ran before, otherwise with the current member list.
 func (p *pair) start(name string) {
 	if p.running[name] || !p.listed[name] {
 		return
@@ -201,9 +200,9 @@ func (p *pair) start(name string) {
 }
 
 func (p *pair) moveLeader(name string) {
-	moved := p.call("move the leadership to", name, func(w world, c etcd.Client) error {
+	moved := p.call("transfer leadership to", name, func(w world, c etcd.Client) error {
 		err := c.MoveLeader(p.Context(), p.id(w, name))
-		// etcd gives up after an election timeout, which a busy machine may need for other things.
+		// etcd gives up after an election timeout, which a busy machine can exceed.
 		for range 3 {
 			if meaning(err) != "another error" || w != p.real || p.learner[name] || !p.running[name] {
 				break
@@ -217,8 +216,8 @@ func (p *pair) moveLeader(name string) {
 	}
 }
 
-// settle waits until all that run serve under one leader and have known each other for long enough, and has the same
-// member lead in both.
+// settle waits until all running members serve under one leader and have been connected long enough. It makes the same
+// member the leader in both worlds.
 func (p *pair) settle() {
 	p.wait("all serve", func(w world) bool {
 		for name := range p.running {
@@ -261,7 +260,7 @@ func (p *pair) voters(condition func(string) bool) []string {
 	})
 }
 
-// leader waits for one: that there is none for a moment is no difference.
+// leader waits for a leader: a brief election is not a difference.
 func (p *pair) leader(w world) (name string) {
 	p.Helper()
 	(&scenario{p.T, w}).until("a member leads", func() bool { name = p.leaderOf(w); return name != "" })
@@ -280,7 +279,7 @@ func (p *pair) leaderOf(w world) string {
 	return ""
 }
 
-// id of the member at the name's peer URL; one that nobody has when there is none.
+// id returns the ID of the member at the name's peer URL, or an unused ID if there is none.
 func (p *pair) id(w world, name string) uint64 {
 	for _, m := range p.list(w) {
 		if m.PeerURLs[0] == w.peerURL(name) {
@@ -296,7 +295,7 @@ func (p *pair) list(w world) []etcd.Member {
 	return answer(&scenario{p.T, w}, fmt.Sprintf("the members in %T", w), ask).Members
 }
 
-// compareLists compares what is listed: who, as what, and whether it has started.
+// compareLists compares the members, their roles, and whether they have started.
 func (p *pair) compareLists() {
 	p.Helper()
 	var lists [][]string

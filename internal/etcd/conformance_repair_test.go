@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// agree asks for what tells a corrupt or unreachable member from a sound one.
+// agree checks the signals that distinguish a corrupt or unreachable member from a healthy one.
 func (s *scenario) agree() {
 	names := []string{"a", "b", "c"}
 	s.write("before the data is compared")
@@ -30,14 +30,14 @@ func (s *scenario) agree() {
 		s.Errorf("the hashes differ: %v", hashes)
 	}
 	if _, err := s.client("a").HashKV(s.ctx(), revision+1000); err == nil {
-		s.Error("a revision of the future was hashed")
+		s.Error("a future revision was hashed")
 	}
 	s.wantError(nil, s.leader().Disarm(s.ctx(), etcd.Alarm{Type: etcd.AlarmCorrupt, MemberID: s.id("b")}))
 	leader := s.untilLeader()
 	s.wantPeers(leader, slices.DeleteFunc(names, func(name string) bool { return name == leader })...)
 }
 
-// wantPeers waits until a member hears from these of the three, and from no others.
+// wantPeers waits until exactly these peers are active for a member.
 func (s *scenario) wantPeers(name string, peers ...string) {
 	want := map[uint64]bool{}
 	for _, p := range peers {

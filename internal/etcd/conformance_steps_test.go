@@ -18,7 +18,7 @@ func (s *scenario) removeRunning() {
 	s.wantExit("e", []int{0}, "permanently removed")
 }
 
-// oneOfThreeDown relies on the step before: the connections are so old that the dead member is the only reason.
+// oneOfThreeDown relies on the previous step: connections are old, so only the dead member causes refusals.
 func (s *scenario) oneOfThreeDown() {
 	if s.untilLeader() == "c" {
 		s.wantError(nil, s.client("c").MoveLeader(s.ctx(), s.id("a")))
@@ -47,7 +47,7 @@ func (s *scenario) oneOfThreeDown() {
 
 func (s *scenario) startRemoved() {
 	s.start("c", true, "c")
-	// Before a member serves, this exit races with the end of its listeners, which is exit 1.
+	// Before a member serves, this exit races with its listeners closing, which exits with 1.
 	s.wantExit("c", []int{0, 1}, "permanently removed")
 }
 
@@ -109,7 +109,7 @@ func (s *scenario) promoteMember(name string) {
 	})
 }
 
-// mustAdd adds a learner as soon as etcd lets it; the ID was made between the two times.
+// mustAdd adds a learner as soon as etcd allows it. The ID was generated between the two times.
 func (s *scenario) mustAdd(name string) (id uint64, before, after time.Time) {
 	s.Helper()
 	s.until(name+" is added", func() bool {
@@ -138,8 +138,8 @@ func (s *scenario) mustRemove(name string) {
 	})
 }
 
-// join starts a new member and waits until it serves. It asks the others for the members, and exits when the one that
-// answers has not heard of it yet: then it is started again, as a kubelet would.
+// join starts a new member and waits until it serves. The member exits if the peer that it asks for the member list
+// does not know it yet. It is then restarted, as a kubelet would do.
 func (s *scenario) join(name string, initial ...string) {
 	s.Helper()
 	s.start(name, true, initial...)
@@ -170,7 +170,7 @@ func (s *scenario) untilServing(names ...string) {
 	s.untilLeader()
 }
 
-// untilLeader waits until a member leads that is not among those that are down, and returns its name.
+// untilLeader waits for a leader that is not in down, and returns its name.
 func (s *scenario) untilLeader(down ...string) (leader string) {
 	s.Helper()
 	s.until("a member leads", func() bool {

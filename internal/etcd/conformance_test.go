@@ -16,29 +16,29 @@ import (
 // world runs etcd processes that are named a, b, c...: the Model or real ones. The same scenario runs in both, so that
 // what the Model lets happen is what etcd does.
 type world interface {
-	// during sets the test that fails when a process or client cannot even be made.
+	// during sets the test that fails if a process or client cannot be created.
 	during(t *testing.T)
 	now() time.Time
 	token() string
 	peerURL(name string) string
 	clientURL(name string) string
-	// use makes the processes that are started from now on those of a minor.
+	// use selects the minor version for processes that start from now on.
 	use(minor string)
 	// start starts a process with --initial-cluster made of the names, on the volume that it had before.
 	start(name string, existing bool, initial ...string)
 	kill(name string)
 	wipe(name string)
-	// exited tells with which code and last words the process exited.
+	// exited returns the process's exit code and log.
 	exited(name string) (code int, message string, exited bool)
 	client(name string) etcd.Client
-	// activePeers tells from which others the leader hears.
+	// activePeers returns the peers that the leader receives messages from.
 	activePeers(leader string, id uint64) (map[uint64]bool, error)
 	put(name, value string) error
 	// lost returns the acknowledged writes that a linearizable read at the member does not find.
 	lost(name string) ([]string, error)
 	// wait lets 100 ms pass.
 	wait()
-	// commit has a member write its database to the disk: a kill loses what it would have written within 100 ms.
+	// commit makes a member flush its database: a kill loses the last 100 ms of writes to it.
 	commit(name string) error
 }
 
@@ -48,15 +48,15 @@ type scenario struct {
 	world
 }
 
-// steps are run in this order, each from where the one before has led.
+// steps run in this order. Each starts from the state that the previous one left.
 var steps = []struct {
 	name string
 	do   func(*scenario)
 }{
 	{"three members bootstrap, and refuse a change for the first 5 s", (*scenario).changeTooEarly},
-	{"the leadership moves at the request of the leader only", (*scenario).moveLeader},
+	{"only the leader can transfer leadership", (*scenario).moveLeader},
 	{"all members hash the same data, and the leader hears from them", (*scenario).agree},
-	{"a learner is added under the ID of its second", (*scenario).addLearner},
+	{"a learner's ID derives from the second it was added", (*scenario).addLearner},
 	{"a second learner, a used peer URL and an unready learner are refused", (*scenario).refuseChanges},
 	{"a joiner whose list is short exits", (*scenario).joinWithShortList},
 	{"a learner answers for its status only", (*scenario).startLearner},
@@ -64,7 +64,7 @@ var steps = []struct {
 	{"a sealed member restarts on its log", (*scenario).restartSealed},
 	{"a sealed member does not start without its log", (*scenario).startSealedWiped},
 	{"a dead member is removed once", (*scenario).removeDead},
-	{"a running member that is removed exits in peace", (*scenario).removeRunning},
+	{"a running member exits cleanly when removed", (*scenario).removeRunning},
 	{"with one of three down only the dead member can be removed, and nothing added", (*scenario).oneOfThreeDown},
 	{"a removed member that comes back exits", (*scenario).startRemoved},
 	{"a new member takes over the peer URL of a removed one", (*scenario).refill},
@@ -81,7 +81,7 @@ func runScenario(t *testing.T, newWorld func(*testing.T) world) {
 			w.during(t)
 			step.do(&scenario{T: t, world: w})
 		}) {
-			t.Fatal("the scenario cannot go on")
+			t.Fatal("the scenario cannot continue")
 		}
 	}
 }
@@ -114,7 +114,7 @@ func (s *scenario) bootstrap() {
 	}
 }
 
-// changeTooEarly begins again with a new cluster when a slow machine took the 5 s.
+// changeTooEarly retries with a new cluster if a slow machine used up the 5 s.
 func (s *scenario) changeTooEarly() {
 	for range 10 {
 		started := s.now()
@@ -227,7 +227,7 @@ func (s *scenario) checkWrites() {
 	}
 }
 
-// patience is for anything that a busy machine may delay: only a defect takes as long.
+// patience is a timeout that only a bug can reach, even on a busy machine.
 const patience = 3 * time.Minute
 
 // until waits for the condition.
@@ -240,8 +240,7 @@ func (s *scenario) until(what string, condition func() bool) {
 	}
 }
 
-// answer repeats a question until it is answered: that no member leads for a moment is no
-// difference between the Model and etcd.
+// answer retries a request until it succeeds: a brief election is not a difference between the Model and etcd.
 func answer[T any](s *scenario, what string, ask func() (T, error)) T {
 	s.Helper()
 	got, err := ask()

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// versionsScenario is a cluster of three that goes up a minor and down again.
+// versionsScenario upgrades three members by one minor version and downgrades them again.
 type versionsScenario struct {
 	*scenario
 	lower, upper string
@@ -16,14 +16,14 @@ var versionSteps = []struct {
 	name string
 	do   func(*versionsScenario)
 }{
-	{"a new cluster decides for its minor", (*versionsScenario).bootstrapLower},
+	{"a new cluster has the minor version of its members", (*versionsScenario).bootstrapLower},
 	{"the cluster version follows an upgrade only when all members have it", (*versionsScenario).upgrade},
-	{"then the former binary refuses to start", (*versionsScenario).formerBinary},
+	{"then the older binary refuses to start", (*versionsScenario).formerBinary},
 	{"a downgrade by two minors is refused", (*versionsScenario).refuseTwo},
 	{"a downgrade lowers the cluster version and converts the data of all", (*versionsScenario).enable},
 	{"nothing can join meanwhile", (*versionsScenario).join},
 	{"when it is cancelled, the cluster version rises again", (*versionsScenario).cancel},
-	{"the members are brought down, and it ends by itself", (*versionsScenario).downgrade},
+	{"the downgrade completes once all members run the older version", (*versionsScenario).downgrade},
 	{"no acknowledged write is lost", func(s *versionsScenario) { s.checkWrites() }},
 }
 
@@ -34,18 +34,18 @@ func runVersions(t *testing.T, lower, upper string, newWorld func(*testing.T) wo
 			w.during(t)
 			step.do(&versionsScenario{&scenario{T: t, world: w}, lower, upper})
 		}) {
-			t.Fatal("the scenario cannot go on")
+			t.Fatal("the scenario cannot continue")
 		}
 	}
 }
 
-func TestTheModelChangesVersionsLikeEtcd(t *testing.T) {
+func TestModel_UpgradeAndDowngrade(t *testing.T) {
 	runVersions(t, "3.6", "3.7", func(t *testing.T) world { return newModelWorld(t) })
 }
 
 func trio() []string { return []string{"a", "b", "c"} }
 
-// stop kills a member; if it runs, what it has done until now is on its disk.
+// stop flushes a running member's database and kills it.
 func (s *versionsScenario) stop(name string) {
 	s.Helper()
 	if _, _, exited := s.exited(name); !exited {
@@ -54,7 +54,7 @@ func (s *versionsScenario) stop(name string) {
 	s.kill(name)
 }
 
-// restart starts a member anew with the binary of the minor.
+// restart restarts a member with the binary of the minor version.
 func (s *versionsScenario) restart(name, minor string) {
 	s.Helper()
 	s.stop(name)
@@ -80,7 +80,7 @@ func (s *versionsScenario) clusterVersion(name string) string {
 	return minor
 }
 
-// untilVersion waits until all members tell the cluster version, and have data of it, as far as they tell.
+// untilVersion waits until all members report the cluster version and, from 3.6 on, the storage version.
 func (s *versionsScenario) untilVersion(minor string) {
 	s.Helper()
 	s.until("all are at "+minor, func() bool {
@@ -92,7 +92,7 @@ func (s *versionsScenario) untilVersion(minor string) {
 
 func (s *versionsScenario) untilDowngrade(target string) {
 	s.Helper()
-	s.until("all tell that a downgrade is enabled to "+target, func() bool {
+	s.until("all report a downgrade to "+target, func() bool {
 		return !slices.ContainsFunc(trio(), func(name string) bool { return s.status(name).DowngradeTarget != target })
 	})
 }
@@ -112,7 +112,7 @@ func (s *versionsScenario) bootstrapLower() {
 
 func (s *versionsScenario) upgrade() {
 	for _, name := range trio() {
-		got := answer(s.scenario, name+" tells the cluster version", func() (string, error) {
+		got := answer(s.scenario, name+" reports the cluster version", func() (string, error) {
 			return s.client(name).ClusterVersion(s.ctx())
 		})
 		if got != s.lower {
@@ -137,7 +137,7 @@ func (s *versionsScenario) formerBinary() {
 
 func (s *versionsScenario) refuseTwo() {
 	if err := s.leader().EnableDowngrade(s.ctx(), "3.4"); err == nil {
-		s.Error("no error")
+		s.Error("a downgrade to 3.4 was accepted")
 	}
 	s.untilDowngrade("")
 }
@@ -150,7 +150,7 @@ func (s *versionsScenario) enable() {
 		s.untilVersion(s.lower)
 	}
 	if err := s.leader().EnableDowngrade(s.ctx(), s.lower); err == nil {
-		s.Error("it is enabled twice")
+		s.Error("a downgrade was enabled twice")
 	}
 }
 

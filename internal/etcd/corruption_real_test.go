@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// The model says the same (TestWhomTheModelNamesForCorruptData).
-func TestWhomRealEtcdNamesForCorruptData(t *testing.T) {
+// The model says the same (TestModel_CorruptAlarmMemberID).
+func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 	t.Parallel()
 	for minor, flags := range map[string][]string{
 		"3.5": {"--experimental-compact-hash-check-enabled=true", "--experimental-compact-hash-check-time=1s"},
@@ -47,7 +47,7 @@ func TestWhomRealEtcdNamesForCorruptData(t *testing.T) {
 				return err == nil && len(alarms) > 0
 			})
 			untilReal(t, "b is removed", func() bool { return w.client("a").Remove(t.Context(), id) == nil })
-			untilReal(t, "the alarm is ended", func() bool { return w.client("a").Disarm(t.Context(), want) == nil })
+			untilReal(t, "the alarm is disarmed", func() bool { return w.client("a").Disarm(t.Context(), want) == nil })
 			untilReal(t, "etcd accepts writes", func() bool { return w.put("a", "again") == nil })
 		})
 	}
@@ -61,10 +61,10 @@ func untilReal(t *testing.T, what string, done func() bool) {
 		}
 		time.Sleep(200 * time.Millisecond)
 	}
-	verdict.TimedOut(t, "waited in vain until %s", what)
+	verdict.TimedOut(t, "timed out waiting until %s", what)
 }
 
-// falsified changes the text in the member's database, below the running etcd, and reports whether it was there.
+// falsified corrupts the text in a running member's database file, and reports whether it was there.
 func falsified(t *testing.T, w *realWorld, name, text string) bool {
 	t.Helper()
 	path := filepath.Join(w.dir, name, "member", "snap", "db")
@@ -97,7 +97,7 @@ func memberID(t *testing.T, w *realWorld, name string) uint64 {
 	return s.MemberID
 }
 
-// compact has all members hash what they hold.
+// compact compacts the history, which makes all members hash their data.
 func compact(t *testing.T, w *realWorld) {
 	t.Helper()
 	untilReal(t, "the history is compacted", func() bool {

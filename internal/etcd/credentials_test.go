@@ -20,7 +20,7 @@ import (
 
 const memberHost = "demo-0.demo-peers.ns.svc"
 
-// member is what a member shows and trusts; it may change while the member runs.
+// member holds a member's certificate and trusted CAs, which may change while it runs.
 type member struct {
 	mu     sync.Mutex
 	shows  pki.Pair
@@ -35,7 +35,7 @@ func (m *member) set(t *testing.T, shows pki.Pair, trusts pki.Bundle) {
 	m.shows, m.trusts = shows, trusts
 }
 
-// config demands a certificate of each client, as --client-cert-auth does.
+// config requires a client certificate, as --client-cert-auth does.
 func (m *member) config(t *testing.T) *tls.Config {
 	t.Helper()
 	return &tls.Config{MinVersion: tls.VersionTLS12, GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) {
@@ -61,7 +61,7 @@ func (m *member) clients() []string {
 	return append([]string(nil), m.met...)
 }
 
-// keyPair is the pair as crypto/tls wants it.
+// keyPair converts the pair for crypto/tls.
 func keyPair(t *testing.T, p pki.Pair) tls.Certificate {
 	t.Helper()
 	certificate, err := tls.X509KeyPair(p.Cert, p.Key)
@@ -104,7 +104,7 @@ func readSoon(c Client) error {
 	return c.Read(ctx)
 }
 
-func TestARenewalTakesEffectWithoutANewClient(t *testing.T) {
+func TestCredentials_RenewalNeedsNoNewClient(t *testing.T) {
 	t.Parallel()
 	first, second := pkitest.CA(t, "first", time.Now()), pkitest.CA(t, "second", time.Now())
 	m := &member{}
@@ -121,7 +121,7 @@ func TestARenewalTakesEffectWithoutANewClient(t *testing.T) {
 	held.Set("ns/demo", operatorCertificate(t, second), pkitest.Bundle(t, second).Pool())
 	requireRead(t, "after the operator got a certificate of the new CA, with the same client", c)
 	if met := m.clients(); len(met) < 2 || met[0] != "root" {
-		t.Errorf("the member met the clients %v, want the operator", met)
+		t.Errorf("the member saw the clients %v, want the operator", met)
 	}
 
 	held.Forget("ns/demo")
@@ -130,7 +130,7 @@ func TestARenewalTakesEffectWithoutANewClient(t *testing.T) {
 	requireRefusal(t, "after the credentials were forgotten", c, "no certificate for this cluster")
 }
 
-// requireRefusal waits until reads fail for the reason: the first ones may find the end of the former connection.
+// requireRefusal waits until reads fail for the reason. The first ones may fail on the old connection.
 func requireRefusal(t *testing.T, what string, c Client, reason string) {
 	t.Helper()
 	eventually(t, func() error {
@@ -139,13 +139,13 @@ func requireRefusal(t *testing.T, what string, c Client, reason string) {
 			t.Fatalf("%s: a read succeeds", what)
 		}
 		if !strings.Contains(err.Error(), reason) {
-			return fmt.Errorf("%s: got error %w, want one that tells %q", what, err, reason)
+			return fmt.Errorf("%s: got error %w, want it to contain %q", what, err, reason)
 		}
 		return nil
 	})
 }
 
-func TestTheOperatorBelievesOnlyMembersOfTheClustersCA(t *testing.T) {
+func TestCredentials_TrustOnlyClusterCA(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	ours, theirs := pkitest.CA(t, "demo client", now), pkitest.CA(t, "demo client", now)
@@ -173,33 +173,33 @@ func TestTheOperatorBelievesOnlyMembersOfTheClustersCA(t *testing.T) {
 	}
 }
 
-func TestCredentialsOfAClusterThatIsNotKnown(t *testing.T) {
+func TestCredentials_UnknownCluster(t *testing.T) {
 	held := &Credentials{}
 	ca := pkitest.CA(t, "demo", time.Now())
 	held.Set("ns/other", operatorCertificate(t, ca), pkitest.Bundle(t, ca).Pool())
 	if _, err := held.Config("ns/demo").GetClientCertificate(nil); err == nil || !strings.Contains(err.Error(), "no certificate") {
-		t.Errorf("its certificate comes with the error %v", err)
+		t.Errorf("GetClientCertificate returned %v, want a missing certificate error", err)
 	}
 	shown := tls.ConnectionState{
 		PeerCertificates: []*x509.Certificate{pkitest.Certificate(t, pkitest.Leaf(t, ca, time.Now(), memberHost))},
 		ServerName:       memberHost,
 	}
 	if err := held.Config("ns/demo").VerifyConnection(shown); err == nil || !strings.Contains(err.Error(), "no certificate") {
-		t.Errorf("a member of it is verified with the error %v", err)
+		t.Errorf("VerifyConnection returned %v, want a missing certificate error", err)
 	}
 	if err := held.Config("ns/other").VerifyConnection(shown); err != nil {
 		t.Errorf("a member of the other cluster is refused: %v", err)
 	}
 	if err := held.Config("ns/other").VerifyConnection(tls.ConnectionState{ServerName: memberHost}); err == nil {
-		t.Error("a member that shows no certificate is believed")
+		t.Error("a member without a certificate is trusted")
 	}
 	peer, client := held.Certificates("ns/demo")
 	if len(peer.Certificate)+len(client.Certificate) != 0 {
-		t.Error("it has certificates")
+		t.Error("an unknown cluster has certificates")
 	}
 }
 
-func TestServedIsTheFingerprintOfWhatANewConnectionMeets(t *testing.T) {
+func TestServed_FingerprintOfNewConnection(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	ca, other := pkitest.CA(t, "demo", now), pkitest.CA(t, "other", now)
@@ -209,8 +209,8 @@ func TestServedIsTheFingerprintOfWhatANewConnectionMeets(t *testing.T) {
 	address := listen(t, m.config(t))
 	certificate := operatorCertificate(t, ca)
 	for what, shows := range map[string]pki.Pair{
-		"before the renewal":                            before,
-		"after it, whoever signed it and for what name": after,
+		"before the renewal":                 before,
+		"after it, with any issuer and name": after,
 	} {
 		m.set(t, shows, pkitest.Bundle(t, ca))
 		got, err := Served(t.Context(), address, &certificate)
@@ -239,14 +239,14 @@ func listen(t *testing.T, config *tls.Config) string {
 	return listener.Addr().String()
 }
 
-func TestServedTellsWhyThereIsNoAnswer(t *testing.T) {
+func TestServed_Errors(t *testing.T) {
 	t.Parallel()
 	certificate := operatorCertificate(t, pkitest.CA(t, "demo", time.Now()))
 	plain, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	hanging, err := net.Listen("tcp", "127.0.0.1:0") // nobody accepts
+	hanging, err := net.Listen("tcp", "127.0.0.1:0") // never accepts
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -258,7 +258,7 @@ func TestServedTellsWhyThereIsNoAnswer(t *testing.T) {
 		}
 	}()
 	for name, address := range map[string]string{
-		"nobody listens": "127.0.0.1:1", "it speaks plain text": plain.Addr().String(), "it hangs": hanging.Addr().String(),
+		"nothing listens": "127.0.0.1:1", "it speaks plain text": plain.Addr().String(), "it hangs": hanging.Addr().String(),
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)

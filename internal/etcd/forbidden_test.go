@@ -10,22 +10,22 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// What a member with authentication answers to somebody who is no user with the right to ask, and what others answer.
+// Forbidden must distinguish etcd's authentication errors from other errors.
 func TestForbidden(t *testing.T) {
 	for name, tc := range map[string]struct {
 		answer error
 		want   bool
 	}{
-		"no user":                             {rpctypes.ErrGRPCUserEmpty, true},
-		"a user without the right":            {rpctypes.ErrGRPCPermissionDenied, true},
-		"a token that is not valid any more":  {rpctypes.ErrGRPCInvalidAuthToken, true},
-		"a user that does not exist":          {rpctypes.ErrGRPCUserNotFound, true},
-		"refused in other words":              {status.Error(codes.PermissionDenied, "no"), true},
-		"not known":                           {status.Error(codes.Unauthenticated, "who"), true},
-		"no leader":                           {rpctypes.ErrGRPCNoLeader, false},
-		"a request that is wrong":             {rpctypes.ErrGRPCEmptyKey, false},
-		"unavailable":                         {status.Error(codes.Unavailable, "gone"), false},
-		"no space: an answer, but to a write": {rpctypes.ErrGRPCNoSpace, false},
+		"no user":                               {rpctypes.ErrGRPCUserEmpty, true},
+		"a user without permission":             {rpctypes.ErrGRPCPermissionDenied, true},
+		"a token that is not valid any more":    {rpctypes.ErrGRPCInvalidAuthToken, true},
+		"a user that does not exist":            {rpctypes.ErrGRPCUserNotFound, true},
+		"PermissionDenied with another message": {status.Error(codes.PermissionDenied, "no"), true},
+		"gRPC Unauthenticated":                  {status.Error(codes.Unauthenticated, "who"), true},
+		"no leader":                             {rpctypes.ErrGRPCNoLeader, false},
+		"an invalid request":                    {rpctypes.ErrGRPCEmptyKey, false},
+		"unavailable":                           {status.Error(codes.Unavailable, "gone"), false},
+		"no space":                              {rpctypes.ErrGRPCNoSpace, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -45,7 +45,7 @@ func TestForbidden(t *testing.T) {
 	}
 	for _, err := range []error{nil, errors.New("any"), context.DeadlineExceeded} {
 		if Forbidden(err) {
-			t.Errorf("%v is taken for a refusal", err)
+			t.Errorf("%v counts as forbidden", err)
 		}
 	}
 }

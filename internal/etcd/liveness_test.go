@@ -23,7 +23,8 @@ func frozen(t *testing.T) net.Listener {
 	return l
 }
 
-func TestOnlyAProcessThatAcceptsAndNeverRepliesIsHung(t *testing.T) {
+// Only a process that accepts connections and never replies is hung.
+func TestReadLiveness_Hung(t *testing.T) {
 	t.Parallel()
 	l := frozen(t)
 	if got := etcd.ReadLiveness(t.Context(), l.Addr().String(), "/livez"); !got.Hung {
@@ -40,7 +41,7 @@ func TestOnlyAProcessThatAcceptsAndNeverRepliesIsHung(t *testing.T) {
 	}
 }
 
-func TestALiveProcessShowsWhatItIsBusyWith(t *testing.T) {
+func TestReadLiveness_Activity(t *testing.T) {
 	t.Parallel()
 	for sample, want := range map[string]etcd.Liveness{
 		"etcd_disk_defrag_inflight 0":                    {},
@@ -59,7 +60,7 @@ func TestALiveProcessShowsWhatItIsBusyWith(t *testing.T) {
 	}
 }
 
-func TestASnapshotIsAppliedOnceTheAppliedIndexHasMoved(t *testing.T) {
+func TestReadLiveness_SnapshotApplied(t *testing.T) {
 	t.Parallel()
 	for applied, want := range map[int]bool{0: false, 7: true} {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {

@@ -20,9 +20,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// More is written than the log has room for on the smallest volume without a warning. etcd deletes files of its log at
-// its start, and then every 30 s: so it is started again instead of waited for.
-func TestALogOfLargeWritesKeepsWithinItsRoom(t *testing.T) {
+// The test writes more than the WAL's share of the smallest volume that causes no warning. etcd purges WAL files at
+// startup and then every 30 s, so the test restarts it instead of waiting.
+func TestRealEtcd_WALFitsSmallestVolume(t *testing.T) {
 	t.Parallel()
 	w := newRealWorld(t, "3.7")
 	w.flags = logFlags("3.7.3")
@@ -41,7 +41,7 @@ func TestALogOfLargeWritesKeepsWithinItsRoom(t *testing.T) {
 	t.Errorf("with %q the log takes %d bytes, want at most %d", w.flags, log, room)
 }
 
-// writeLarge writes so many values of 1 MiB, several at a time.
+// writeLarge writes that many 1 MiB values concurrently.
 func writeLarge(t *testing.T, w *realWorld, values int) {
 	t.Helper()
 	c, err := clientv3.New(clientv3.Config{Endpoints: []string{w.clientURL("a")}})

@@ -16,7 +16,7 @@ import (
 	"google.golang.org/grpc/status"
 )
 
-// clientOf returns a client of the server, of a pool that ends with the test.
+// clientOf returns a client of the server. Its pool is closed after the test.
 func clientOf(t *testing.T, s *server) Client {
 	t.Helper()
 	pool := NewPool(PoolOptions{})
@@ -56,13 +56,13 @@ var calls = []struct {
 	{"MoveLeader", "MoveLeader", 7 * time.Second, func(ctx context.Context, c Client) error { return c.MoveLeader(ctx, 1) }},
 }
 
-func TestEveryCallHasADeadlineOfItsOwn(t *testing.T) {
+func TestClient_DeadlinePerCall(t *testing.T) {
 	for _, call := range calls {
 		t.Run(call.name, func(t *testing.T) { isGiven(t, call.timeout, call.do) })
 	}
 }
 
-func TestACallerMayWaitForLessThanTheDeadlineOfACall(t *testing.T) {
+func TestClient_ShorterCallerDeadline(t *testing.T) {
 	const less = 500 * time.Millisecond
 	isGiven(t, less, func(ctx context.Context, c Client) error {
 		ctx, cancel := context.WithTimeout(ctx, less)
@@ -85,7 +85,7 @@ func isGiven(t *testing.T, want time.Duration, call func(context.Context, Client
 	})
 }
 
-func TestAServerThatDoesNotAnswerCostsTheDeadlineAndNoMore(t *testing.T) {
+func TestClient_SilentServerTimesOut(t *testing.T) {
 	s := &server{block: true}
 	withFakeClock(t, s, func(t *testing.T, pool *Pool) {
 		c, start := mustClient(t, pool, targetOf(s, "pod-a")), time.Now()
@@ -98,8 +98,8 @@ func TestAServerThatDoesNotAnswerCostsTheDeadlineAndNoMore(t *testing.T) {
 	})
 }
 
-// A listener that accepts connections and says nothing is as good as an address at which nobody is.
-func TestAMemberThatCannotBeConnectedToIsWaitedForOnce(t *testing.T) {
+// A listener that accepts connections and stays silent is treated like an unreachable address.
+func TestClient_FullTimeoutOnlyOnceWhenUnreachable(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		silent := &inMemory{}
 		accept(t, silent.listen(), func(net.Conn) {})
@@ -115,7 +115,7 @@ func TestAMemberThatCannotBeConnectedToIsWaitedForOnce(t *testing.T) {
 		defer cancel()
 		asks(impatient)
 		if took := asks(t.Context()); took != statusTimeout {
-			t.Errorf("the first question that nobody gave up took %v, want %v", took, statusTimeout)
+			t.Errorf("the first uncanceled request took %v, want %v", took, statusTimeout)
 		}
 		if took := asks(t.Context()); took != absentTimeout {
 			t.Errorf("the next took %v, want %v", took, absentTimeout)
@@ -123,7 +123,7 @@ func TestAMemberThatCannotBeConnectedToIsWaitedForOnce(t *testing.T) {
 	})
 }
 
-// accept has each connection dealt with until the test ends.
+// accept handles each connection until the test ends.
 func accept(t *testing.T, listener net.Listener, each func(net.Conn)) {
 	t.Helper()
 	t.Cleanup(func() { _ = listener.Close() })
@@ -134,18 +134,18 @@ func accept(t *testing.T, listener net.Listener, each func(net.Conn)) {
 	}()
 }
 
-func TestADeadlineIsOneWhicheverSideMeetsItFirst(t *testing.T) {
+func TestClient_ServerDeadlineExceeded(t *testing.T) {
 	c := clientOf(t, startServer(t, &server{fail: rpctypes.ErrGRPCDeadlineExceeded}))
 	if err := c.Remove(context.Background(), 1); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("got error %v, want it to be %v", err, context.DeadlineExceeded)
 	}
 }
 
-func TestEveryCallIsSentOnceWhateverTheAnswer(t *testing.T) {
+func TestClient_NeverRetries(t *testing.T) {
 	for _, answer := range []error{
-		rpctypes.ErrGRPCCanceled, // the two for which clientv3 repeats a call of any kind
+		rpctypes.ErrGRPCCanceled, // clientv3 retries any call after these two
 		rpctypes.ErrGRPCDeadlineExceeded,
-		rpctypes.ErrGRPCTimeout, // the rest, for which it repeats what it holds for idempotent, MoveLeader too
+		rpctypes.ErrGRPCTimeout, // after the rest it retries calls that it considers idempotent, including MoveLeader
 		rpctypes.ErrGRPCLeaderChanged,
 		rpctypes.ErrGRPCUnhealthy,
 		status.Error(codes.Unavailable, "there is no connection available"),
@@ -165,7 +165,7 @@ func TestEveryCallIsSentOnceWhateverTheAnswer(t *testing.T) {
 	}
 }
 
-func TestAnswersOfEtcdAreGivenTheirMeaning(t *testing.T) {
+func TestClient_ClassifiesErrors(t *testing.T) {
 	meanings := []error{ErrLater, ErrNotFound, ErrExists, ErrNotLearner, ErrTooManyLearners, ErrNotLeader}
 	for _, test := range []struct {
 		name   string
@@ -215,14 +215,14 @@ func callNamed(t *testing.T, name string) func(context.Context, Client) error {
 	return nil
 }
 
-func TestAReadThatIsDeniedProvesAQuorum(t *testing.T) {
+func TestClientRead_PermissionDeniedProvesQuorum(t *testing.T) {
 	c := clientOf(t, startServer(t, &server{fail: rpctypes.ErrGRPCPermissionDenied}))
 	if err := c.Read(context.Background()); err != nil {
 		t.Errorf("got error %v, want none", err)
 	}
 }
 
-func TestAnswersAreReadInFull(t *testing.T) {
+func TestClient_DecodesResponses(t *testing.T) {
 	c := clientOf(t, startServer(t, &server{}))
 	ctx := context.Background()
 

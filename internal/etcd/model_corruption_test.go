@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-func TestCorruptDataInTheModel(t *testing.T) {
+func TestModel_CorruptData(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	w.model.Corrupt("b")
 	hashes := map[string]etcd.Hash{}
@@ -20,7 +20,7 @@ func TestCorruptDataInTheModel(t *testing.T) {
 		hashes[name] = h
 	}
 	if hashes["a"] != hashes["c"] || hashes["a"] == hashes["b"] {
-		t.Errorf("the hashes are %v, want that of b to be the only one that differs", hashes)
+		t.Errorf("got hashes %v, want only b's to differ", hashes)
 	}
 	w.model.SetAlarms(w.volumes["a"].ClusterID(), etcd.Alarm{MemberID: w.id("b"), Type: etcd.AlarmCorrupt})
 	if w.model.Put("a", "value") == nil || w.leader().Compact(t.Context(), 1) == nil {
@@ -35,7 +35,7 @@ func TestCorruptDataInTheModel(t *testing.T) {
 	}
 }
 
-func TestWhomTheModelNamesForCorruptData(t *testing.T) {
+func TestModel_CorruptAlarmMemberID(t *testing.T) {
 	for version, named := range map[string]bool{"3.5.35": false, "3.6.16": true, "3.7.3": true} {
 		w := newModelWorld(t)
 		w.version = version

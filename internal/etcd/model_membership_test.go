@@ -95,7 +95,7 @@ var (
 	five  = []string{"a", "b", "c", "d", "e"}
 )
 
-func TestAdditionsInTheModel(t *testing.T) {
+func TestModel_AddLearner(t *testing.T) {
 	runAll(t, []membershipTest{
 		{"a learner joins a single member at once", one, func(w *modelWorld) {
 			w.kill("a")
@@ -136,7 +136,7 @@ func TestAdditionsInTheModel(t *testing.T) {
 	})
 }
 
-func TestPromotionsInTheModel(t *testing.T) {
+func TestModel_Promote(t *testing.T) {
 	runAll(t, []membershipTest{
 		{"a learner that has not started is not promoted", three, nothing, func(w *modelWorld) error {
 			id, err := w.leader().AddLearner(w.t.Context(), w.peerURL("d"))
@@ -159,7 +159,7 @@ func TestPromotionsInTheModel(t *testing.T) {
 	})
 }
 
-func TestRemovalsInTheModel(t *testing.T) {
+func TestModel_Remove(t *testing.T) {
 	runAll(t, []membershipTest{
 		{"a healthy member of three is removed", three, nothing, remove("b"), nil},
 		{"a healthy member of three is not removed while another is down", three, killed("c"), remove("b"), etcd.ErrLater},
@@ -188,12 +188,12 @@ func TestRemovalsInTheModel(t *testing.T) {
 	})
 }
 
-func TestMovesOfTheLeadershipInTheModel(t *testing.T) {
+func TestModel_LeadershipTransfer(t *testing.T) {
 	runAll(t, []membershipTest{
-		{"the leadership moves to a voter", three, func(w *modelWorld) { lead(w, "b") }, moveLeader("a"), nil},
-		{"the leadership does not move to a member that is down", three, killed("b"), moveLeader("b"), errUnknown},
-		{"the leadership does not move to a learner", three, learner("d", three...), moveLeader("d"), errUnknown},
-		{"the leadership does not move at the request of a follower", three, nothing, func(w *modelWorld) error {
+		{"leadership is transferred to a voter", three, func(w *modelWorld) { lead(w, "b") }, moveLeader("a"), nil},
+		{"leadership is not transferred to a member that is down", three, killed("b"), moveLeader("b"), errUnknown},
+		{"leadership is not transferred to a learner", three, learner("d", three...), moveLeader("d"), errUnknown},
+		{"a follower cannot transfer leadership", three, nothing, func(w *modelWorld) error {
 			return w.client(w.follower()).MoveLeader(w.t.Context(), w.id("a"))
 		}, etcd.ErrNotLeader},
 		{"a learner answers nothing but its status", three, func(w *modelWorld) {
@@ -203,7 +203,7 @@ func TestMovesOfTheLeadershipInTheModel(t *testing.T) {
 	})
 }
 
-func TestAnIDDependsOnTheSecondOfTheAddition(t *testing.T) {
+func TestModel_MemberIDDependsOnTime(t *testing.T) {
 	w := newCluster(t, "a")
 	first, err := w.leader().AddLearner(t.Context(), w.peerURL("b"))
 	wantOutcome(t, nil, err)
@@ -218,8 +218,8 @@ func TestAnIDDependsOnTheSecondOfTheAddition(t *testing.T) {
 	}
 }
 
-// An addition at a leader that is cut off is written to its log only. What becomes of it depends on who leads next.
-func TestAnAdditionThatTimedOut(t *testing.T) {
+// A partitioned leader writes an addition only to its own log. The outcome depends on the next leader.
+func TestModel_AddLearnerTimeout(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		heal    time.Duration
@@ -248,7 +248,7 @@ func TestAnAdditionThatTimedOut(t *testing.T) {
 	}
 }
 
-func TestASecondChangeInFlightIsNotAnswered(t *testing.T) {
+func TestModel_SecondChangeInFlight(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	name := w.leaderName()
 	c := w.leader()
@@ -267,7 +267,7 @@ func TestASecondChangeInFlightIsNotAnswered(t *testing.T) {
 	}
 }
 
-func TestFaultsOfCalls(t *testing.T) {
+func TestModel_InjectedFaults(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		outcome etcdmodel.Outcome

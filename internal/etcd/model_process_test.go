@@ -40,7 +40,7 @@ func (test startTest) run(t *testing.T) {
 	}
 }
 
-func TestStartsWithALogInTheModel(t *testing.T) {
+func TestModel_StartWithLog(t *testing.T) {
 	for _, test := range []startTest{
 		{"with a log all initial flags are ignored", nothing, func(_ *modelWorld, c *etcdmodel.ProcessConfig) {
 			c.Name, c.InitialCluster, c.Token, c.Existing = "x", "nonsense", "other", true
@@ -56,7 +56,7 @@ func TestStartsWithALogInTheModel(t *testing.T) {
 	}
 }
 
-func TestJoinsInTheModel(t *testing.T) {
+func TestModel_Join(t *testing.T) {
 	for _, test := range []startTest{
 		{"a joiner without a peer that answers exits", func(w *modelWorld) { w.kill("a"); w.kill("b") },
 			func(_ *modelWorld, c *etcdmodel.ProcessConfig) { c.Existing, c.DataDir = true, nil }, 1, "cannot fetch cluster info"},
@@ -78,7 +78,7 @@ func TestJoinsInTheModel(t *testing.T) {
 	}
 }
 
-func TestBootstrapsInTheModel(t *testing.T) {
+func TestModel_Bootstrap(t *testing.T) {
 	for _, test := range []startTest{
 		{"a name that is not in the list exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) {
 			c.Name, c.DataDir = "x", nil
@@ -86,7 +86,7 @@ func TestBootstrapsInTheModel(t *testing.T) {
 		{"a URL that is twice in the list exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) {
 			c.InitialCluster, c.DataDir = "a=http://a:2380,b=http://a:2380,c=http://c:2380", nil
 		}, 1, "duplicate url"},
-		{"a list that is no list exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) {
+		{"a malformed list exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) {
 			c.InitialCluster, c.DataDir = "a", nil
 		}, 1, "invalid --initial-cluster"},
 		{"a bootstrap under another peer URL exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) {
@@ -101,13 +101,13 @@ func TestBootstrapsInTheModel(t *testing.T) {
 		{"a data directory that is in use exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) {
 			c.PodUID, c.DataDir = "second", w.volumes["a"]
 		}, 1, "locked"},
-		{"a version that is none exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) { c.Version = "latest" }, 1, "version"},
+		{"an invalid version exits", nothing, func(w *modelWorld, c *etcdmodel.ProcessConfig) { c.Version = "latest" }, 1, "version"},
 	} {
 		t.Run(test.name, test.run)
 	}
 }
 
-func TestTheClusterVersionRisesWhenAllMembersRunIt(t *testing.T) {
+func TestModel_ClusterVersionAfterUpgrade(t *testing.T) {
 	w := newModelWorld(t)
 	for _, name := range []string{"a", "b", "c"} {
 		w.volumes[name] = &etcdmodel.DataDir{}
@@ -129,7 +129,7 @@ func TestTheClusterVersionRisesWhenAllMembersRunIt(t *testing.T) {
 	w.wantViolations()
 }
 
-func TestAlarmsAreToldByAllMembers(t *testing.T) {
+func TestModel_AllMembersReportAlarms(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	w.model.SetAlarms(w.volumes["a"].ClusterID(), etcd.Alarm{MemberID: w.id("b"), Type: etcd.AlarmNoSpace})
 	for _, name := range []string{"a", "b"} {

@@ -12,7 +12,7 @@ import (
 )
 
 // Whatever happens to processes and networks, raft loses nothing: a model that reports otherwise is wrong.
-func TestWithoutLossOfDisksNoWriteIsLost(t *testing.T) {
+func TestModel_CrashesAndPartitionsLoseNoWrite(t *testing.T) {
 	acknowledged := 0
 	for seed := range uint64(300) {
 		w := newCluster(t, "a", "b", "c", "d", "e")
@@ -31,7 +31,7 @@ func TestWithoutLossOfDisksNoWriteIsLost(t *testing.T) {
 	}
 }
 
-func TestTheModelIsDeterministic(t *testing.T) {
+func TestModel_Deterministic(t *testing.T) {
 	trace := func() string {
 		w := newCluster(t, "a", "b", "c", "d", "e")
 		shake(w, 42, 300)
@@ -47,7 +47,7 @@ func TestTheModelIsDeterministic(t *testing.T) {
 	}
 }
 
-// shake lets random things happen: processes end and return, members are cut off, the leadership moves, writes go on.
+// shake applies random crashes, restarts, partitions, leadership transfers and writes.
 func shake(w *modelWorld, seed uint64, steps int) {
 	r := rand.New(rand.NewPCG(seed, seed))
 	names := []string{"a", "b", "c", "d", "e"}
@@ -83,8 +83,8 @@ func heal(w *modelWorld) {
 	w.pass(5 * time.Second)
 }
 
-// A member of three loses its disk and is replaced under a new ID, again and again.
-func TestReplacementsLoseNothing(t *testing.T) {
+// One of three members repeatedly loses its disk and is replaced under a new ID.
+func TestModel_ReplacementsLoseNoWrite(t *testing.T) {
 	for seed := range uint64(100) {
 		r := rand.New(rand.NewPCG(seed, 1))
 		w := newCluster(t, "a", "b", "c")

@@ -128,7 +128,7 @@ func wantOutcome(t *testing.T, want, got error) {
 
 var errUnknown = errors.New("an error after which the outcome is unknown")
 
-func TestElectionsOfTheModel(t *testing.T) {
+func TestModel_Elections(t *testing.T) {
 	for _, test := range []struct {
 		name    string
 		arrange func(w *modelWorld)
@@ -162,7 +162,7 @@ func TestElectionsOfTheModel(t *testing.T) {
 	}
 }
 
-func TestTheMemberWithTheBestLogIsElected(t *testing.T) {
+func TestModel_ElectsMostCompleteLog(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	leader := w.leaderName()
 	behind := w.follower()
@@ -175,12 +175,12 @@ func TestTheMemberWithTheBestLogIsElected(t *testing.T) {
 	w.model.Partition(behind, false)
 	w.pass(3 * time.Second)
 	if got := w.leaderName(); got != ahead {
-		t.Errorf("%q leads, want %q, the only one that runs with the write", got, ahead)
+		t.Errorf("%q leads, want %q, the only running member that has the write", got, ahead)
 	}
 	w.wantViolations()
 }
 
-func TestALeaderThatWasCutOffGivesWay(t *testing.T) {
+func TestModel_PartitionedLeaderStepsDown(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	old := w.leaderName()
 	w.model.Partition(old, true)
@@ -205,7 +205,7 @@ func TestALeaderThatWasCutOffGivesWay(t *testing.T) {
 	}
 }
 
-func TestALeaderTakesAsManyTicksAsAsked(t *testing.T) {
+func TestModel_ElectionTicks(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	w.kill(w.leaderName())
 	ticks := 0
@@ -217,7 +217,7 @@ func TestALeaderTakesAsManyTicksAsAsked(t *testing.T) {
 	}
 }
 
-func TestAMemberServesOnlyAfterItFoundAQuorum(t *testing.T) {
+func TestModel_ServesOnlyAfterQuorum(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	for _, name := range []string{"a", "b", "c"} {
 		w.kill(name)
@@ -239,7 +239,7 @@ func TestAMemberServesOnlyAfterItFoundAQuorum(t *testing.T) {
 	}
 }
 
-func TestTheOperatorAndTheMembersAreCutOffSeparately(t *testing.T) {
+func TestModel_UnreachableIsNotPartitioned(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	w.model.Unreachable("a", true)
 	if _, err := w.client("a").Status(t.Context()); err == nil {
@@ -261,7 +261,7 @@ func TestTheOperatorAndTheMembersAreCutOffSeparately(t *testing.T) {
 	}
 }
 
-func TestClustersThatEverHadALeaderAreKept(t *testing.T) {
+func TestModel_RemembersClustersThatHadALeader(t *testing.T) {
 	w := newCluster(t, "a")
 	first := w.volumes["a"].ClusterID()
 	w.wipe("a")
@@ -274,7 +274,7 @@ func TestClustersThatEverHadALeaderAreKept(t *testing.T) {
 	}
 }
 
-func TestADialerRefusesATargetWithoutAnAddress(t *testing.T) {
+func TestModel_DialerNeedsAddress(t *testing.T) {
 	w := newCluster(t, "a")
 	if _, err := w.model.Dialer().Client(etcd.Target{Cluster: "ns/demo", PodUID: "a"}); err == nil {
 		t.Error("got a client without an address")

@@ -24,7 +24,7 @@ func (test violationTest) run(t *testing.T) {
 	w.wantViolations(test.want...)
 }
 
-func TestAMemberWithoutItsMemoryIsSeen(t *testing.T) {
+func TestModel_DetectsAmnesia(t *testing.T) {
 	for _, test := range []violationTest{
 		{"a member joins on an empty volume under the ID that is listed", func(w *modelWorld) {
 			w.wipe("c")
@@ -75,7 +75,7 @@ func TestAMemberWithoutItsMemoryIsSeen(t *testing.T) {
 	}
 }
 
-func TestAProcessThatMustNotRunIsSeen(t *testing.T) {
+func TestModel_DetectsForbiddenStart(t *testing.T) {
 	for _, test := range []violationTest{
 		{"a member that was removed starts", func(w *modelWorld) {
 			w.pass(5 * time.Second)
@@ -116,9 +116,9 @@ func TestAProcessThatMustNotRunIsSeen(t *testing.T) {
 	}
 }
 
-// The danger for which a member must never start empty under its old ID: a write that a and b have acknowledged is gone
-// when b forgets it and elects c.
-func TestAmnesiaLosesAcknowledgedWrites(t *testing.T) {
+// Why a member must never start empty under its old ID: a write that a and b acknowledged is lost when b forgets it and
+// elects c.
+func TestModel_AmnesiaLosesWrites(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	lead(w, "a")
 	w.model.Partition("c", true)
@@ -138,13 +138,13 @@ func TestAmnesiaLosesAcknowledgedWrites(t *testing.T) {
 	if lost := w.model.AckedWritesSurvive(); len(lost) != 1 || !strings.Contains(lost[0].Detail, "precious") {
 		t.Errorf("lost %v, want the precious write", lost)
 	}
-	w.start("a", true, "a") // the only one that knows better
+	w.start("a", true, "a") // the only member that has the write
 	w.pass(time.Second)
 	w.wantViolations(etcdmodel.Amnesia, etcdmodel.LostWrite, etcdmodel.TwoLeaders)
 	w.wantRunning("b", "c")
 }
 
-func TestAWriteThatNoDiskHoldsIsLost(t *testing.T) {
+func TestModel_WriteOnNoDiskIsLost(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	if err := w.put("a", "precious"); err != nil {
 		t.Fatal(err)
@@ -162,7 +162,7 @@ func TestAWriteThatNoDiskHoldsIsLost(t *testing.T) {
 }
 
 // Two leaders of one term need a voter that forgot its vote.
-func TestAmnesiaMakesTwoLeadersOfOneTerm(t *testing.T) {
+func TestModel_AmnesiaElectsTwoLeaders(t *testing.T) {
 	w := newCluster(t, "a", "b", "c")
 	lead(w, "b")
 	w.model.Partition("c", true)

@@ -20,9 +20,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// etcd ends connections that ping more often than grpc-keepalive-min-time, but none with TLS. The operator's flag for 0
-// has it end none.
-func TestRealEtcdEndsConnectionsThatPingTooOften(t *testing.T) {
+// etcd closes connections that ping more often than grpc-keepalive-min-time, except with TLS. The flag that the
+// operator sets for 0 disables this.
+func TestRealEtcd_KeepaliveMinTime(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		minTime string
@@ -42,13 +42,13 @@ func TestRealEtcdEndsConnectionsThatPingTooOften(t *testing.T) {
 			}
 			w.start("a", false, "a")
 			if ended := endsPinged(t, w, c.tls); ended != c.ends {
-				t.Errorf("with %q it ended the connection: %t, want %t", w.flags, ended, c.ends)
+				t.Errorf("with %q it closed the connection: %t, want %t", w.flags, ended, c.ends)
 			}
 		})
 	}
 }
 
-// pingFlags are those that the operator gives for this minTime in the spec.
+// pingFlags are the operator's flags for this minTime in the spec.
 func pingFlags(minTime string) []string {
 	const flag = "grpc-keepalive-min-time"
 	c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Etcd: &v1alpha1.EtcdOptions{
@@ -58,7 +58,7 @@ func pingFlags(minTime string) []string {
 	return slices.DeleteFunc(flags, func(f string) bool { return !strings.HasPrefix(f, "--"+flag) })
 }
 
-// endsPinged reports whether the member ends a connection that watches and pings ten times within half a second.
+// endsPinged reports whether the member closes a watch connection that pings ten times in half a second.
 func endsPinged(t *testing.T, w *realWorld, withTLS bool) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
@@ -66,7 +66,7 @@ func endsPinged(t *testing.T, w *realWorld, withTLS bool) bool {
 	var conn net.Conn
 	untilReal(t, "the member listens", func() (listens bool) {
 		var err error
-		if withTLS { // its certificate is made up at its start
+		if withTLS { // its certificate is self-signed at startup
 			config := &tls.Config{InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, MinVersion: tls.VersionTLS12}
 			conn, err = (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", w.address("a"))
 		} else {

@@ -23,7 +23,7 @@ import (
 	"google.golang.org/grpc/credentials"
 )
 
-func TestAPodKeepsItsClientUntilItsAddressChanges(t *testing.T) {
+func TestPool_ReusesClientUntilAddressChanges(t *testing.T) {
 	first, second := startServer(t, &server{}), startServer(t, &server{})
 	pool := NewPool(PoolOptions{})
 	defer pool.Close()
@@ -47,16 +47,16 @@ func TestAPodKeepsItsClientUntilItsAddressChanges(t *testing.T) {
 	}
 }
 
-func TestATargetWithoutAnAddressIsRefused(t *testing.T) {
+func TestPool_TargetWithoutAddress(t *testing.T) {
 	pool := NewPool(PoolOptions{})
 	defer pool.Close()
 	_, err := pool.Client(Target{Cluster: "ns/demo", PodUID: "pod-a"})
 	if err == nil || !strings.Contains(err.Error(), "wait until the Pod has an IP address") {
-		t.Errorf("got error %v, want one that tells to wait for the address", err)
+		t.Errorf("got error %v, want advice to wait for the address", err)
 	}
 }
 
-func TestCallsShareOneConnection(t *testing.T) {
+func TestPool_CallsShareConnection(t *testing.T) {
 	s := startServer(t, &server{})
 	c := clientOf(t, s)
 	for range 3 {
@@ -71,33 +71,33 @@ func TestCallsShareOneConnection(t *testing.T) {
 	}
 }
 
-func TestAClientIsMadeWithoutTheNetwork(t *testing.T) {
+func TestPool_ClientDoesNotBlock(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		start, nobody := time.Now(), &inMemory{}
 		nobody.listen()
 		mustClient(t, poolOver(t, nobody), Target{Cluster: "ns/demo", PodUID: "pod-a", Address: "nobody"})
 		if took := time.Since(start); took > 0 {
-			t.Errorf("a client of an address where nobody answers took %v", took)
+			t.Errorf("creating a client for an unresponsive address took %v", took)
 		}
 	})
 }
 
-func TestALostAndARegainedConnectionIsTold(t *testing.T) {
+func TestPool_ReportsDisconnectAndReconnect(t *testing.T) {
 	s := &server{}
 	withFakeClock(t, s, func(t *testing.T, pool *Pool) {
 		if _, err := mustClient(t, pool, targetOf(s, "pod-a")).Status(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		nothingTold(t, pool, "whoever asked knows of the first connection")
+		nothingTold(t, pool, "the caller already knows of the first connection")
 		s.stop()
 		receive(t, pool, "the connection is lost")
 		s.start(t)
 		receive(t, pool, "the connection is established again")
-		nothingTold(t, pool, "the connection stands")
+		nothingTold(t, pool, "the connection is stable")
 	})
 }
 
-func TestAConnectionThatWasMissedIsTold(t *testing.T) {
+func TestPool_ReportsLateFirstConnection(t *testing.T) {
 	s := &server{}
 	withFakeClock(t, s, func(t *testing.T, pool *Pool) {
 		s.stop()
@@ -113,7 +113,7 @@ func nothingTold(t *testing.T, p *Pool, why string) {
 	t.Helper()
 	select {
 	case <-p.Changed():
-		t.Errorf("a change was told, but %s", why)
+		t.Errorf("a change was reported, but %s", why)
 	case <-time.After(time.Minute):
 	}
 }
@@ -123,19 +123,19 @@ func receive(t *testing.T, p *Pool, what string) {
 	select {
 	case cluster := <-p.Changed():
 		if cluster != "ns/demo" {
-			t.Errorf("%s: told for cluster %q, want ns/demo", what, cluster)
+			t.Errorf("%s: reported for cluster %q, want ns/demo", what, cluster)
 		}
 	case <-time.After(longEnough):
-		t.Fatalf("%s: not told", what)
+		t.Fatalf("%s: not reported", what)
 	}
 }
 
-func TestACallThatFoundNoConnectionTellsWhy(t *testing.T) {
+func TestClient_ReportsConnectionError(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, &server{})
 	c := clientOf(t, s)
 	s.stop()
-	eventually(t, func() error { // the first one may find the end of the former connection
+	eventually(t, func() error { // the first call may fail on the old connection
 		_, err := c.Status(context.Background())
 		if err == nil {
 			t.Fatal("a server that was stopped answers")
@@ -147,7 +147,7 @@ func TestACallThatFoundNoConnectionTellsWhy(t *testing.T) {
 	})
 }
 
-func TestAReadDoesNotWaitForAMemberThatHasStopped(t *testing.T) {
+func TestClient_FailFast(t *testing.T) {
 	t.Parallel()
 	s := startServer(t, &server{})
 	c := clientOf(t, s)
@@ -155,19 +155,19 @@ func TestAReadDoesNotWaitForAMemberThatHasStopped(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), readTimeout-time.Second)
 	defer cancel()
 	if _, err := c.Members(FailFast(ctx)); err == nil || ctx.Err() != nil {
-		t.Errorf("the member list ended with %v, and its context with %v", err, ctx.Err())
+		t.Errorf("Members returned %v with context error %v, want an error before the deadline", err, ctx.Err())
 	}
 }
 
-func TestAnAnswerThatWouldTakeAllMemoryIsRefused(t *testing.T) {
+func TestClient_ResponseSizeLimit(t *testing.T) {
 	t.Parallel()
 	c := clientOf(t, startServer(t, &server{version: strings.Repeat("3", maxAnswer)}))
 	if _, err := c.Status(context.Background()); err == nil || !strings.Contains(err.Error(), "received message larger than max") {
-		t.Errorf("got error %v, want that the answer is too large", err)
+		t.Errorf("got error %v, want a message size error", err)
 	}
 }
 
-func TestACallFindsAServerThatCameBackWithoutWaitingForTheBackOff(t *testing.T) {
+func TestClient_CallSkipsReconnectBackoff(t *testing.T) {
 	s := &server{}
 	withFakeClock(t, s, func(t *testing.T, pool *Pool) {
 		s.stop()
@@ -184,25 +184,25 @@ func TestACallFindsAServerThatCameBackWithoutWaitingForTheBackOff(t *testing.T) 
 	})
 }
 
-func TestAServerThatClosesEveryConnectionIsNotDialledInALoop(t *testing.T) {
+func TestPool_ReconnectRateLimit(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var accepted atomic.Int64
 		network := &inMemory{}
 		accept(t, network.listen(), func(conn net.Conn) {
 			accepted.Add(1)
-			// With its settings sent the server counts as connected; then it goes away.
+			// The server counts as connected once it has sent its settings. Then it disconnects.
 			_ = http2.NewFramer(conn, conn).WriteSettings()
 			time.AfterFunc(20*time.Millisecond, func() { _ = conn.Close() })
 		})
 		mustClient(t, poolOver(t, network), Target{Cluster: "ns/demo", PodUID: "pod-a", Address: "closing"})
 		time.Sleep(10*reconnectInterval - reconnectInterval/2)
 		if n := accepted.Load(); n != 10 {
-			t.Errorf("dialled %d times in ten seconds, want it again and again, once a second", n)
+			t.Errorf("dialed %d times in ten seconds, want once a second", n)
 		}
 	})
 }
 
-func TestRetainClosesTheClientsOfOtherPods(t *testing.T) {
+func TestPoolRetain_ClosesOtherClients(t *testing.T) {
 	s := startServer(t, &server{})
 	pool := NewPool(PoolOptions{})
 	defer pool.Close()
@@ -219,7 +219,7 @@ func TestRetainClosesTheClientsOfOtherPods(t *testing.T) {
 	pool.Retain("ns/demo", nil)
 	requireWorks(t, "a client of the cluster without Pods", kept, false)
 	requireWorks(t, "the client of another cluster", other, true)
-	requireWorks(t, "a client made anew", mustClient(t, pool, targetOf(s, "pod-a")), true)
+	requireWorks(t, "a recreated client", mustClient(t, pool, targetOf(s, "pod-a")), true)
 }
 
 func requireWorks(t *testing.T, what string, c Client, want bool) {
@@ -229,7 +229,7 @@ func requireWorks(t *testing.T, what string, c Client, want bool) {
 	}
 }
 
-func TestCloseLeavesNothingBehind(t *testing.T) {
+func TestPoolClose_LeaksNothing(t *testing.T) {
 	s := startServer(t, &server{})
 	before := runtime.NumGoroutine()
 	pool := NewPool(PoolOptions{})
@@ -257,7 +257,7 @@ func TestCloseLeavesNothingBehind(t *testing.T) {
 	}
 }
 
-func TestTLSVerifiesTheMembersNameThoughItsAddressIsDialled(t *testing.T) {
+func TestPool_TLSVerifiesServerName(t *testing.T) {
 	certificate, roots := selfSigned(t, "demo-0.demo-peers.ns.svc")
 	s := startServer(t, &server{options: []grpc.ServerOption{
 		grpc.Creds(credentials.NewServerTLSFromCert(&certificate)),

@@ -24,7 +24,7 @@ import (
 )
 
 // This is the worst that a rolling restart can meet: no two members have a TLS 1.2 cipher suite in common.
-func TestRealMembersWithDisjointTLSRestrictionsFormACluster(t *testing.T) {
+func TestRealEtcd_DisjointCipherSuites(t *testing.T) {
 	t.Parallel()
 	suites := func(key string) []string {
 		prefix := "TLS_ECDHE_" + key + "_WITH_"

@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-func TestRealEtcdAuthenticatesAsTheScenarioSays(t *testing.T) {
+func TestRealEtcd_Authentication(t *testing.T) {
 	t.Parallel()
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
@@ -29,7 +29,7 @@ func TestRealEtcdAuthenticatesAsTheScenarioSays(t *testing.T) {
 	}
 }
 
-// guardedWorld has a member that goes by certificates, and one of another cluster that speaks plain text.
+// guardedWorld has a member that authenticates by certificate, and a second cluster without TLS.
 type guardedWorld struct {
 	*realWorld
 	plain       *realWorld
@@ -38,7 +38,7 @@ type guardedWorld struct {
 	pool        *etcd.Pool
 }
 
-// names by which the certificates call the users.
+// names are the common names in the users' certificates.
 var names = map[etcdmodel.User]string{
 	etcdmodel.Root: "root", etcdmodel.Ordinary: "ordinary", etcdmodel.Stranger: "stranger",
 }
@@ -73,7 +73,7 @@ func (w *guardedWorld) file(name string, content []byte) string {
 	return path
 }
 
-// config is that of a client with the certificate of the user.
+// config returns a client TLS config with the user's certificate.
 func (w *guardedWorld) config(user etcdmodel.User) *tls.Config {
 	w.t.Helper()
 	pair := pkitest.Issue(w.t, w.ca, pki.Request{CommonName: names[user], Client: true, Lifetime: time.Hour}, time.Now())

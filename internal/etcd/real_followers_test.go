@@ -37,7 +37,7 @@ func untilItWorks(t *testing.T, what string, try func() error) {
 	}
 }
 
-func TestRealFollowersReportTheirLinkToEachOther(t *testing.T) {
+func TestRealEtcd_FollowerLinks(t *testing.T) {
 	forEachMinor(t, func(t *testing.T, minor string) {
 		w := newRealWorld(t, minor)
 		s, all := &scenario{T: t, world: w}, []string{"a", "b", "c"}
@@ -73,7 +73,8 @@ func (w *guardedWorld) rootTarget(name string) etcd.Target {
 	return etcd.Target{Cluster: "root", PodUID: name, Address: w.address(name), TLS: true, ServerName: "localhost"}
 }
 
-func TestRealEtcdReportsALockoutInAsManyEntriesAsCounted(t *testing.T) {
+// The reported number of raft entries must match what etcd committed.
+func TestRealEtcd_ReadLockout(t *testing.T) {
 	forEachMinor(t, func(t *testing.T, minor string) {
 		w := newGuardedWorld(t, minor)
 		s := &scenario{T: t, world: w}
@@ -87,7 +88,7 @@ func TestRealEtcdReportsALockoutInAsManyEntriesAsCounted(t *testing.T) {
 	})
 }
 
-func TestARealFollowerForwardsAPromotionOnlyWithAToken(t *testing.T) {
+func TestRealEtcd_FollowerForwardsPromotionOnlyWithToken(t *testing.T) {
 	forEachMinor(t, func(t *testing.T, minor string) {
 		w := newGuardedWorld(t, minor)
 		s := &scenario{T: t, world: w}

@@ -21,9 +21,9 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// These tests need the etcd servers under $QUORATE_CACHE (~/.cache/quorate), one directory a version.
+// These tests need the etcd binaries in $QUORATE_CACHE (~/.cache/quorate), one directory per version.
 
-func TestRealEtcdBehavesAsTheScenarioSays(t *testing.T) {
+func TestRealEtcd_Scenario(t *testing.T) {
 	t.Parallel()
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
@@ -33,7 +33,7 @@ func TestRealEtcdBehavesAsTheScenarioSays(t *testing.T) {
 	}
 }
 
-func TestRealEtcdFillsUpAsTheScenarioSays(t *testing.T) {
+func TestRealEtcd_QuotaExceeded(t *testing.T) {
 	t.Parallel()
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
@@ -45,7 +45,7 @@ func TestRealEtcdFillsUpAsTheScenarioSays(t *testing.T) {
 	}
 }
 
-func TestRealEtcdChangesVersionsAsTheScenarioSays(t *testing.T) {
+func TestRealEtcd_UpgradeAndDowngrade(t *testing.T) {
 	t.Parallel()
 	for _, minors := range [][2]string{{"3.5", "3.6"}, {"3.6", "3.7"}} {
 		t.Run("etcd "+minors[0]+" and "+minors[1], func(t *testing.T) {
@@ -55,14 +55,14 @@ func TestRealEtcdChangesVersionsAsTheScenarioSays(t *testing.T) {
 	}
 }
 
-func TestARealMembersDeathAndReturnAreTold(t *testing.T) {
+func TestPool_ReportsRealCrashAndRestart(t *testing.T) {
 	w := newRealWorld(t, "3.6")
 	told := func(what string) {
 		t.Helper()
 		select {
 		case <-w.pool.Changed():
 		case <-time.After(2 * time.Minute):
-			t.Fatalf("not told: %s\n%s", what, w.processes["a"].log.String())
+			t.Fatalf("not reported: %s\n%s", what, w.processes["a"].log.String())
 		}
 	}
 	w.start("a", false, "a")
@@ -138,11 +138,11 @@ func etcdBinary(t *testing.T, minor string) string {
 	return filepath.Join(etcdtest.Programs(t, minor), "etcd")
 }
 
-// givenPorts are those that a test has got, whether or not it listens on them yet.
+// givenPorts are the ports handed to tests, whether or not they are in use yet.
 var givenPorts sync.Map
 
-// freePort is below the ports from which the kernel takes those of outgoing connections (32768 and above), so that
-// nothing takes it before the server does.
+// freePort returns a port below the ephemeral range (32768 and above), so that no outgoing connection takes it before
+// the server does.
 func freePort(t *testing.T) int {
 	t.Helper()
 	for range 1000 {

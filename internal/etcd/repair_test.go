@@ -14,7 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-// metricsOfA are those of member a, which leads, holds b and d for connected, and c not. So many bytes came from b.
+// metricsOfA returns the metrics of leader a, with b and d connected, c not, and fromB bytes received.
 func metricsOfA(fromB int) string {
 	return fmt.Sprintf(`# TYPE etcd_server_id gauge
 etcd_server_id{server_id="a"} 1
@@ -40,7 +40,7 @@ etcd_network_peer_sent_failures_total{To="c"} 3
 `, fromB)
 }
 
-// read is what ReadPeers makes of metrics of member a.
+// read serves the metrics of member a to ReadPeers.
 func read(t *testing.T, status int, metrics string) (PeerReading, error) {
 	t.Helper()
 	s := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -54,7 +54,7 @@ func read(t *testing.T, status int, metrics string) (PeerReading, error) {
 	return ReadPeers(t.Context(), s.Listener.Addr().String(), 0xa)
 }
 
-func TestALeaderTellsWhatItHearsOfOthers(t *testing.T) {
+func TestReadPeers_Leader(t *testing.T) {
 	got, err := read(t, http.StatusOK, metricsOfA(300))
 	if err != nil {
 		t.Fatal(err)
@@ -69,13 +69,13 @@ func TestALeaderTellsWhatItHearsOfOthers(t *testing.T) {
 	}
 }
 
-func TestMetricsThatTellNothingOfPeers(t *testing.T) {
+func TestReadPeers_UnusableMetrics(t *testing.T) {
 	for name, test := range map[string]struct {
 		status         int
 		metrics, wrong string
 	}{
 		"of another process": {http.StatusOK, strings.ReplaceAll(metricsOfA(1), `server_id="a"`, `server_id="b"`), "belong to a different member"},
-		"of one that does not lead any more, to which nobody answers heartbeats": {
+		"of a former leader, which gets no heartbeat responses": {
 			http.StatusOK, strings.ReplaceAll(metricsOfA(1), "is_leader 1", "is_leader 0"), "is no longer the leader",
 		},
 		"of something else entirely": {http.StatusOK, "up 1\n", "belong to a different member"},
@@ -91,7 +91,7 @@ func TestMetricsThatTellNothingOfPeers(t *testing.T) {
 	}
 }
 
-func TestAMemberWhoseMetricsHangIsNotWaitedForLong(t *testing.T) {
+func TestReadPeers_Timeout(t *testing.T) {
 	t.Parallel()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -107,7 +107,7 @@ func TestAMemberWhoseMetricsHangIsNotWaitedForLong(t *testing.T) {
 	}
 }
 
-func TestOnlyAlarmsOfEtcdAreDisarmed(t *testing.T) {
+func TestDisarm_RejectsUnknownAlarmTypes(t *testing.T) {
 	s := startServer(t, &server{})
 	c := clientOf(t, s)
 	for _, kind := range []AlarmType{"", "NONE", "SMOKE"} {

@@ -14,10 +14,10 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// longEnough is more than a busy machine takes for anything: only a defect takes longer.
+// longEnough is a timeout that only a bug can reach, even on a busy machine.
 const longEnough = 2 * time.Minute
 
-// eventually repeats an attempt until it succeeds. A busy machine can spoil any one of them, a defect spoils them all.
+// eventually retries until an attempt succeeds. A busy machine can fail one attempt, but only a bug fails all.
 func eventually(t *testing.T, attempt func() error) {
 	t.Helper()
 	err := attempt()
@@ -43,7 +43,7 @@ type server struct {
 	// fail is what every call is answered with, when it is set. block makes every call wait for its deadline.
 	fail  error
 	block bool
-	// version that it tells; 3.6.16 when it is empty.
+	// version is the reported version; 3.6.16 if empty.
 	version string
 
 	mu       sync.Mutex

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestShortNamesOfASourceAreLookedUpInItsNamespace(t *testing.T) {
+func TestQualified_ShortNamesUseNamespace(t *testing.T) {
 	t.Parallel()
 	for host, want := range map[string][]string{
 		"old":                {"old.shop.svc"},
@@ -19,7 +19,7 @@ func TestShortNamesOfASourceAreLookedUpInItsNamespace(t *testing.T) {
 	}
 }
 
-func TestAMembersOwnURLIsNeverOneThatItShares(t *testing.T) {
+func TestCandidateURLs_SkipSharedURLs(t *testing.T) {
 	t.Parallel()
 	members := []Member{
 		{ID: 1, PeerURLs: []string{"https://old-0.peers:2380"}, ClientURLs: []string{"http://old:2379", "http://old-0:2379"}},

@@ -17,7 +17,7 @@ import (
 )
 
 // The operator does not read its own changes back, so rights.Store has to change exactly as etcd does.
-func TestTheStoreOfUsersChangesLikeEtcd(t *testing.T) {
+func TestUsersStore_MatchesEtcd(t *testing.T) {
 	read := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessRead}
 	write := rights.Range{Key: "/a/", End: "/a0", Access: v1alpha1.AccessWrite}
 	other := rights.Range{Key: "/b/", End: "/b0", Access: v1alpha1.AccessReadWrite}
@@ -50,7 +50,7 @@ func TestTheStoreOfUsersChangesLikeEtcd(t *testing.T) {
 					}
 				}
 				if again, _ := users.Read(t.Context(), store); again != store || len(store.Changes(wanted)) > 0 {
-					t.Errorf("at rest the users are read again, or changed: %v", store.Changes(wanted))
+					t.Errorf("the users are read again or changed, although nothing differs: %v", store.Changes(wanted))
 				}
 			}
 		})

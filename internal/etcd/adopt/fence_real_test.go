@@ -30,7 +30,7 @@ func eachMinor(t *testing.T, test func(t *testing.T, minor string)) {
 }
 
 // etcd did not design its alarm for this, so every minor version must prove it.
-func TestTheFenceStopsEveryChangeOfKeysUntilItIsLifted(t *testing.T) {
+func TestFence_BlocksWritesUntilLifted(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s, ctx, fence := newSource(t, minor, 1, nil), patiently(t), state.FenceID(1)
 		lease, err := s.root.Grant(ctx, 5)
@@ -88,8 +88,8 @@ func TestTheFenceStopsEveryChangeOfKeysUntilItIsLifted(t *testing.T) {
 	})
 }
 
-// This is why any other alarm ends a takeover, and why the revision is compared until the source stops.
-func TestBefore36AFullDatabaseLetsDeletionsPassTheFence(t *testing.T) {
+// This is why any other alarm aborts a takeover, and why the revision is compared until the source stops.
+func TestFence_FullDatabaseAllowsDeletesBefore36(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s, ctx := newSource(t, minor, 1, nil, "--quota-backend-bytes=1000000"), patiently(t)
 		s.put("key", "value")
@@ -104,7 +104,7 @@ func TestBefore36AFullDatabaseLetsDeletionsPassTheFence(t *testing.T) {
 	})
 }
 
-func TestAMemberAnswersUntilItsProcessHasExited(t *testing.T) {
+func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s, ctx := newSource(t, minor, 1, nil), patiently(t)
 		s.protect()

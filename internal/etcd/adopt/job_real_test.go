@@ -56,7 +56,7 @@ func (s *source) untouched(restore salvage.Job, alarms int) {
 	}))
 }
 
-func TestATakeoverKeepsKeysHistoryLeasesAndUsers(t *testing.T) {
+func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 	for _, tt := range []struct {
 		from, to string
 		size     int
@@ -150,7 +150,7 @@ func checkNewCluster(t *testing.T, minor string, restore salvage.Job, acknowledg
 	}
 }
 
-func TestACopyBehindMutualTLSIsRepeatedAfterAnInterruption(t *testing.T) {
+func TestTakeover_RetryWithMutualTLS(t *testing.T) {
 	for _, minor := range []string{"3.4", "3.6"} {
 		t.Run(minor, func(t *testing.T) {
 			t.Parallel()
@@ -172,7 +172,7 @@ func TestACopyBehindMutualTLSIsRepeatedAfterAnInterruption(t *testing.T) {
 	}
 }
 
-func TestARefusalLeavesTheSourceUntouched(t *testing.T) {
+func TestTakeover_RefusalLeavesSourceUntouched(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s := newSource(t, minor, 1, nil, "--quota-backend-bytes=1000000")
 		s.protect()
@@ -213,7 +213,7 @@ func TestARefusalLeavesTheSourceUntouched(t *testing.T) {
 	})
 }
 
-func TestNothingIsFencedWhileAMemberCannotBeReached(t *testing.T) {
+func TestTakeover_NoFenceWhileMemberUnreachable(t *testing.T) {
 	t.Parallel()
 	s := newSource(t, "3.6", 3, nil)
 	s.members[1].kill()
@@ -225,7 +225,7 @@ func TestNothingIsFencedWhileAMemberCannotBeReached(t *testing.T) {
 	s.untouched(restore, 0)
 }
 
-func TestTheOperatorSignsInAgainOnlyWhenItsTokenIsRejected(t *testing.T) {
+func TestSourcesAsk_ReusesTokenUntilRejected(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s, sources := newSource(t, minor, 1, nil), etcd.NewSources(nil)
 		s.protect()
@@ -240,7 +240,7 @@ func TestTheOperatorSignsInAgainOnlyWhenItsTokenIsRejected(t *testing.T) {
 			return after.RaftIndex - before.RaftIndex
 		}
 		if first, second := entries(), entries(); second >= first && minor != "3.4" { // 3.4 answers anyone
-			t.Errorf("the first question added %d entries, and the second %d", first, second)
+			t.Errorf("the first request added %d entries, and the second %d", first, second)
 		}
 		s.members[0].kill()
 		s.members[0].start()

@@ -51,7 +51,7 @@ func consented() (Move, *script) {
 		&script{now: etcd.SourceAnswer{ClusterID: 7, Version: "3.5.9", Revision: 10, AuthRevision: 2}}
 }
 
-func TestASourceIsCopiedAgainUntilTheCopyIsComplete(t *testing.T) {
+func TestTakeover_CopiesAgainUntilComplete(t *testing.T) {
 	t.Parallel()
 	const once, twice = "ask fence copy ask", "ask fence copy ask fence copy ask"
 	ours := []etcd.Alarm{etcd.Fence(state.FenceID(1))}
@@ -77,7 +77,7 @@ func TestASourceIsCopiedAgainUntilTheCopyIsComplete(t *testing.T) {
 	}
 }
 
-func TestAnAlarmThatFollowsTheFenceIsRefused(t *testing.T) {
+func TestTakeover_RefusesAlarmAfterFence(t *testing.T) {
 	t.Parallel()
 	for when, want := range map[string]string{"ask fence": "ask fence copy", "ask fence copy": "ask fence copy ask"} {
 		m, s := consented()
@@ -90,7 +90,8 @@ func TestAnAlarmThatFollowsTheFenceIsRefused(t *testing.T) {
 	}
 }
 
-func TestATrialIsNeverExactEvenIfTheSourceHasOurFence(t *testing.T) {
+// This holds even if the source already has our fence.
+func TestTakeover_TrialIsNeverExact(t *testing.T) {
 	t.Parallel()
 	m, s := consented()
 	m.Consent, s.now.Alarms = 0, []etcd.Alarm{etcd.Fence(m.Fence)}
@@ -99,7 +100,7 @@ func TestATrialIsNeverExactEvenIfTheSourceHasOurFence(t *testing.T) {
 	}
 }
 
-func TestRefusalsComeBeforeTheFence(t *testing.T) {
+func TestTakeover_RefusesBeforeFencing(t *testing.T) {
 	t.Parallel()
 	for want, change := range map[string]func(*Move, *script){
 		"its ID is 8, not 7":      func(_ *Move, s *script) { s.now.ClusterID = 8 },

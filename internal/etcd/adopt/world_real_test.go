@@ -234,7 +234,7 @@ func (s *source) fence(id uint64) {
 	must(s.t, c.Fence(patiently(s.t), id))
 }
 
-// move returns the jobs that take the source over, through its first member's URL.
+// move returns the jobs that take over the source through its first member's URL.
 func (s *source) move(minor string) (adopt.Job, salvage.Job) {
 	peer, access := freeURL("http"), s.access
 	access.URLs = access.URLs[:1]

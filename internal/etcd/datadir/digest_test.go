@@ -54,7 +54,7 @@ func digest(t *testing.T, records map[string]*mvccpb.KeyValue) state.DataDigest 
 	return d
 }
 
-func TestADigestIsOfTheNewestStateAlone(t *testing.T) {
+func TestDigest_IgnoresHistory(t *testing.T) {
 	t.Parallel()
 	kv := func(key, value string, lease int64) *mvccpb.KeyValue {
 		return &mvccpb.KeyValue{Key: []byte(key), Value: []byte(value), Lease: lease}
@@ -76,7 +76,7 @@ func TestADigestIsOfTheNewestStateAlone(t *testing.T) {
 		other := maps.Clone(newest)
 		other[at(4, false)] = change
 		if digest(t, other).Hash == want.Hash {
-			t.Errorf("the digest does not tell another %s", name)
+			t.Errorf("the digest ignores a changed %s", name)
 		}
 	}
 }

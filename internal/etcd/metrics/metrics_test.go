@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestMetricsAreReadByTheirNames(t *testing.T) {
+func TestRead_MetricsByName(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(to http.ResponseWriter, _ *http.Request) {
 		_, _ = to.Write([]byte("# TYPE etcd_server_is_leader gauge\netcd_server_is_leader 1\n"))
 	}))
@@ -21,7 +21,7 @@ func TestMetricsAreReadByTheirNames(t *testing.T) {
 	}
 }
 
-func TestAnAnswerWithoutMetricsIsAnError(t *testing.T) {
+func TestRead_ResponseWithoutMetrics(t *testing.T) {
 	for name, test := range map[string]struct {
 		answer http.HandlerFunc
 		want   string
@@ -41,7 +41,7 @@ func TestAnAnswerWithoutMetricsIsAnError(t *testing.T) {
 	}
 }
 
-func TestNoMoreIsReadThanMetricsEverAre(t *testing.T) {
+func TestParse_SizeLimit(t *testing.T) {
 	endless := &zeros{}
 	if _, err := Parse(endless); err == nil {
 		t.Error("an endless answer was accepted")
@@ -51,7 +51,7 @@ func TestNoMoreIsReadThanMetricsEverAre(t *testing.T) {
 	}
 }
 
-// zeros is a line of digits without an end.
+// zeros is an endless line of digits.
 type zeros struct{ read int }
 
 func (z *zeros) Read(into []byte) (int, error) {

@@ -15,7 +15,8 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-func TestOldDataBeginsWithTodaysAuthenticationAndWithoutFormerUsers(t *testing.T) {
+// Users that the operator managed in the old data are removed.
+func TestSalvage_AppliesCurrentAuthentication(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -45,7 +46,7 @@ func TestOldDataBeginsWithTodaysAuthenticationAndWithoutFormerUsers(t *testing.T
 					t.Errorf("the roles are %v: %v", list, err)
 				}
 				if _, err := c.Authenticate(ctx, "root", ""); err == nil {
-					t.Error("root gets in with an empty password")
+					t.Error("root can authenticate with an empty password")
 				}
 				return nil
 			}))
@@ -53,7 +54,8 @@ func TestOldDataBeginsWithTodaysAuthenticationAndWithoutFormerUsers(t *testing.T
 	}
 }
 
-func TestAnAuthenticationOfTheOperatorEndsWhereTheSpecHasNone(t *testing.T) {
+// The operator had enabled authentication, but the spec no longer does.
+func TestSalvage_DisablesManagedAuthentication(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a")
 	keys := w.write("a", 3)

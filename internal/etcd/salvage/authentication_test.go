@@ -13,7 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-func TestAUserOfOthersIsReplacedOnlyIfItIsARootWithoutRights(t *testing.T) {
+// An unmanaged user is replaced only if it is named root and lacks the root role.
+func TestAuthentication_UnmanagedUsers(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name, role string

@@ -15,10 +15,10 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// page is the size of bbolt's, which are read by their number.
+// page is bbolt's page size.
 const page = 4096
 
-func TestDamagedDataIsToldToBeDamaged(t *testing.T) {
+func TestInspect_ReportsDamage(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a")
 	w.write("a", 200)
@@ -29,7 +29,7 @@ func TestDamagedDataIsToldToBeDamaged(t *testing.T) {
 		damage  func(dir string) error
 		problem string
 	}{
-		"what is whole": {func(string) error { return nil }, ""},
+		"intact data": {func(string) error { return nil }, ""},
 		"a database that was cut short": {
 			func(dir string) error { return os.Truncate(filepath.Join(dir, db), 3*page) }, "its database",
 		},
@@ -64,7 +64,7 @@ func TestDamagedDataIsToldToBeDamaged(t *testing.T) {
 }
 
 // What docs/operate/copy-data.md advises where only the log is damaged.
-func TestTheDatabaseBesideADamagedLogCanBeRestoredByHand(t *testing.T) {
+func TestManualRestore_DamagedLog(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)

@@ -19,8 +19,8 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// etcdutl gets a database without its keys. What comes of it is what etcdutl makes of the whole one.
-func TestARestoreIsThatOfEtcdutl(t *testing.T) {
+// etcdutl gets the database without its keys. The result must equal its restore of the whole database.
+func TestRestore_MatchesEtcdutl(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -64,7 +64,7 @@ func TestARestoreIsThatOfEtcdutl(t *testing.T) {
 	}
 }
 
-// records are all of a data directory's database, by bucket and key.
+// records returns the whole database of a data directory, by bucket and key.
 func (w *world) records(dir string) map[string]string {
 	w.t.Helper()
 	found := map[string]string{}

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-func TestTheFirstIndexIsAboveThatOfEveryEarlierCluster(t *testing.T) {
+func TestFirstIndex_AboveEarlierClusters(t *testing.T) {
 	t.Parallel()
 	const backup, busy = 5000, 50_000 * 3600 // an hour of very heavy load
 	now := time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)

@@ -13,9 +13,9 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// Writes that a watcher has seen may be lost. If it merely went on, it would never notice; this error makes it read
-// everything anew.
-func TestWhoKnowsARevisionOfTheLostClusterIsToldThatItIsCompacted(t *testing.T) {
+// Writes that a watcher has seen may be lost. If it just continued, it would never notice. This error makes it read
+// everything again.
+func TestSalvage_OldRevisionsAreCompacted(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -30,13 +30,13 @@ func TestWhoKnowsARevisionOfTheLostClusterIsToldThatItIsCompacted(t *testing.T) 
 			}
 			event := <-c.Watch(w.ctx(), key, clientv3.WithRev(last.Header.Revision+1))
 			if !errors.Is(event.Err(), rpctypes.ErrCompacted) {
-				t.Errorf("a watcher that goes on from there: error %v, want %v", event.Err(), rpctypes.ErrCompacted)
+				t.Errorf("a watch that resumes from there: error %v, want %v", event.Err(), rpctypes.ErrCompacted)
 			}
 		})
 	}
 }
 
-func TestLeasesAndUsersAreSalvaged(t *testing.T) {
+func TestSalvage_KeepsLeasesAndUsers(t *testing.T) {
 	const hour = 3600
 	w := newWorld(t, "3.6")
 	w.start("a")
@@ -66,7 +66,7 @@ func TestLeasesAndUsersAreSalvaged(t *testing.T) {
 	}
 }
 
-// recovered ends the only member, and is a client of the cluster that its data was salvaged for.
+// recovered kills the only member, salvages its data, and returns a client of the new cluster.
 func (w *world) recovered(name string) *clientv3.Client {
 	w.t.Helper()
 	w.kill(name)

@@ -17,7 +17,7 @@ import (
 )
 
 // The client keeps its token, whose raft index is above any that the restored cluster would reach by its own writes.
-func TestARunningPasswordClientAuthenticatesAgain(t *testing.T) {
+func TestSalvage_PasswordClientReauthenticates(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -47,7 +47,7 @@ func TestARunningPasswordClientAuthenticatesAgain(t *testing.T) {
 	}
 }
 
-func TestABlankDatabaseStartsAnEmptyClusterThatOthersCanJoin(t *testing.T) {
+func TestBlank_StartsEmptyJoinableCluster(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -74,7 +74,7 @@ func TestABlankDatabaseStartsAnEmptyClusterThatOthersCanJoin(t *testing.T) {
 	}
 }
 
-func TestAuthenticationIsNotDisabledByDefault(t *testing.T) {
+func TestSalvage_NeverDisablesAuthenticationByDefault(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a")
 	keys := w.write("a", 3)

@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// These tests need the etcd servers under $QUORATE_CACHE (~/.cache/quorate), one directory a version.
+// These tests need the etcd binaries in $QUORATE_CACHE (~/.cache/quorate), one directory per version.
 
-func TestEverythingInTheLogOfTheSurvivorIsSalvaged(t *testing.T) {
+func TestSalvage_KeepsUncommittedEntries(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
@@ -23,14 +23,14 @@ func TestEverythingInTheLogOfTheSurvivorIsSalvaged(t *testing.T) {
 			job := w.job("a")
 			report := w.salvage(job)
 			if before.LastIndex != job.LastIndex || before.LastTerm != job.LastTerm {
-				t.Errorf("beside etcd the log was seen to end with %d/%d, without with %d/%d",
+				t.Errorf("the log ends at %d/%d while etcd runs, but at %d/%d after it stopped",
 					before.LastTerm, before.LastIndex, job.LastTerm, job.LastIndex)
 			}
 			if want := len(acked) + 1; report.Digest.Keys != want {
 				t.Errorf("%d keys were salvaged, want %d", report.Digest.Keys, want)
 			}
 			if again := w.salvage(job); again != report {
-				t.Errorf("run again it tells %+v, want %+v", again, report)
+				t.Errorf("a second run reports %+v, want %+v", again, report)
 			}
 			w.startRestored(job)
 			w.has(append(acked, "unconfirmed"))
@@ -38,8 +38,8 @@ func TestEverythingInTheLogOfTheSurvivorIsSalvaged(t *testing.T) {
 	}
 }
 
-// What docs/operate/copy-data.md advises for members that answer nobody.
-func TestEverythingInTheLogIsSalvagedByHand(t *testing.T) {
+// What docs/operate/copy-data.md advises for members that do not respond.
+func TestManualSalvage_KeepsUncommittedEntries(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
@@ -61,9 +61,8 @@ func TestEverythingInTheLogIsSalvagedByHand(t *testing.T) {
 	}
 }
 
-// survivor is member a, which is left of three. What reaches its log, and is not committed for all it knows, may have
-// been acknowledged by the others. A leader without a quorum soon resigns: on a slow machine it may not have written
-// before, and all begins anew.
+// survivor leaves member a alone of three, with an uncommitted log entry that the others might have acknowledged. A
+// leader without a quorum soon steps down, on a slow machine before the write. Then the setup is retried.
 func survivor(t *testing.T, minor string) (w *world, acked []string) {
 	t.Helper()
 	for range 10 {
@@ -81,7 +80,7 @@ func survivor(t *testing.T, minor string) (w *world, acked []string) {
 	return nil, nil
 }
 
-func TestTheDataOfALearnerIsSalvaged(t *testing.T) {
+func TestSalvage_Learner(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w := newWorld(t, minor)
@@ -97,7 +96,7 @@ func TestTheDataOfALearnerIsSalvaged(t *testing.T) {
 	}
 }
 
-func TestASalvageBeginsAnewAfterItWasStopped(t *testing.T) {
+func TestSalvage_RestartsAfterInterruption(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a", "b", "c")
 	acked := w.write("a", 10)
@@ -111,7 +110,7 @@ func TestASalvageBeginsAnewAfterItWasStopped(t *testing.T) {
 	w.has(acked)
 }
 
-func TestAnotherLogThanWasAgreedToIsNotTouched(t *testing.T) {
+func TestSalvage_RefusesLogWithoutConsent(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a", "b", "c")
 	w.write("a", 10)
@@ -130,7 +129,7 @@ func TestAnotherLogThanWasAgreedToIsNotTouched(t *testing.T) {
 			t.Errorf("the error is %v, want one that says %q", err, problem)
 		}
 		if _, err := os.Stat(job.Target); err == nil {
-			t.Errorf("%q: the target was made all the same", problem)
+			t.Errorf("%q: the target was created despite the error", problem)
 		}
 	}
 }

@@ -69,7 +69,7 @@ func (w *world) must(err error) {
 	}
 }
 
-// ctx is for anything that a busy machine may delay: only a defect takes as long.
+// ctx has a timeout that only a bug can reach, even on a busy machine.
 func (w *world) ctx() context.Context {
 	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
 	w.t.Cleanup(cancel)
@@ -128,7 +128,7 @@ func (w *world) learn(name, from string) {
 func (w *world) kill(names ...string) {
 	for _, name := range names {
 		if m := w.members[name]; m.cmd.ProcessState == nil {
-			_ = m.cmd.Process.Kill() // it may have ended
+			_ = m.cmd.Process.Kill() // it may have exited
 			_ = m.cmd.Wait()         // it was killed
 		}
 	}
@@ -181,7 +181,7 @@ func (w *world) lead(name string) {
 	for other := range w.members {
 		c := w.client(other)
 		if s, err := c.Status(ctx, w.address(other)); err == nil && s.Leader == s.Header.MemberId {
-			_, _ = c.MoveLeader(ctx, status.Header.MemberId) // writeWithoutQuorum tells
+			_, _ = c.MoveLeader(ctx, status.Header.MemberId) // writeWithoutQuorum detects a failure
 		}
 	}
 }
@@ -216,7 +216,7 @@ func (w *world) inspectRunning(name string) state.DataReport {
 	return r
 }
 
-// job is to salvage the member's data, as its inspection tells.
+// job returns a salvage job for the member's data, based on its inspection.
 func (w *world) job(name string) salvage.Job {
 	w.t.Helper()
 	r := w.inspectRunning(name)
@@ -247,7 +247,7 @@ func (w *world) startRestored(job salvage.Job) {
 	w.run("new", job.Target)
 }
 
-// has tells that exactly these keys are there, above the revisions that the lost cluster had used.
+// has checks that exactly these keys exist, at a revision above those of the lost cluster.
 func (w *world) has(keys []string) {
 	w.t.Helper()
 	ctx := w.ctx()
@@ -260,7 +260,7 @@ func (w *world) has(keys []string) {
 	}
 	for _, key := range keys {
 		if got[key] != key {
-			w.t.Errorf("%s is %q, want itself", key, got[key])
+			w.t.Errorf("%s is %q, want the key as its value", key, got[key])
 		}
 	}
 	if len(got) != len(keys) || r.Header.Revision < 1_000_000_000 {
@@ -273,11 +273,11 @@ func (w *world) has(keys []string) {
 	}
 }
 
-// lastPorts were given by freePorts.
+// lastPorts is the last result of freePorts.
 var lastPorts = 12_000 + rand.IntN(7_000)
 
-// freePorts is the first of three ports that nobody listens on. They are below those of the tests of internal/etcd, and
-// below those that the kernel takes for outgoing connections, so that nothing takes them before a server does.
+// freePorts returns the first of three unused ports. They are below those of the tests of internal/etcd and below the
+// ephemeral range, so that nothing takes them before a server does.
 func freePorts(t *testing.T) int {
 	t.Helper()
 	for range 100 {
