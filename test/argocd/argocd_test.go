@@ -21,7 +21,7 @@ const (
 	config = "../../config/argocd/argocd-cm.yaml"
 )
 
-var update = flag.Bool("update", false, "write argocd-cm.yaml anew instead of comparing with it")
+var update = flag.Bool("update", false, "rewrite argocd-cm.yaml instead of comparing with it")
 
 func text(t *testing.T, path ...string) string {
 	t.Helper()
@@ -81,7 +81,7 @@ func TestHealth(t *testing.T) {
 	}
 }
 
-func TestWhatNeedsAPersonIsDegraded(t *testing.T) {
+func TestHealth_DegradedWhenActionRequired(t *testing.T) {
 	t.Parallel()
 	source, err := os.ReadFile("../../api/v1alpha1/conditions.go")
 	if err != nil {
@@ -168,7 +168,7 @@ func expected(t *testing.T, kind, path string) any {
 	return list
 }
 
-// lasting takes away the time of a restart.
+// lasting replaces the restart time with a constant.
 func lasting(object any) any {
 	if fields, is := object.(map[string]any); is {
 		if spec, is := fields["spec"].(map[string]any); is && spec["restartedAt"] != nil {
@@ -178,8 +178,8 @@ func lasting(object any) any {
 	return object
 }
 
-// TestTheConfigurationHasAllScripts compares the patch for those whose Argo CD does not know the kinds yet.
-func TestTheConfigurationHasAllScripts(t *testing.T) {
+// argocd-cm.yaml, the patch for an Argo CD that does not know the kinds yet, must match the scripts.
+func TestConfigMap_HasAllScripts(t *testing.T) {
 	t.Parallel()
 	data := map[string]string{}
 	for _, kind := range []string{"EtcdCluster", "EtcdArchive", "EtcdBackup", "EtcdUser"} {
@@ -216,7 +216,7 @@ func TestTheConfigurationHasAllScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(strings.Split(want, "\n"), strings.Split(string(got), "\n")); diff != "" {
-		t.Errorf("argocd-cm.yaml is not what the scripts are (%v): run go test ./test/argocd -update\n%s",
+		t.Errorf("argocd-cm.yaml does not match the scripts (%v): run go test ./test/argocd -update\n%s",
 			slices.Sorted(maps.Keys(data)), diff)
 	}
 }

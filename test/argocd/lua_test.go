@@ -66,7 +66,7 @@ func toLua(l *lua.LState, value any) lua.LValue {
 	}
 }
 
-// fromLua makes a list of a table with a first item. An empty table is an object, since Lua knows no difference.
+// fromLua converts a table with a first item to a list. An empty table becomes an object: Lua has no difference.
 func fromLua(value lua.LValue) any {
 	switch v := value.(type) {
 	case *lua.LTable:
