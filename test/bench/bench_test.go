@@ -6,14 +6,14 @@ import (
 	"testing"
 )
 
-func TestOneBenchmarkAtATime(t *testing.T) {
+func TestLock_OneBenchmarkAtATime(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "bin")
 	unlock, err := lock(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, err := lock(dir); err == nil || !strings.Contains(err.Error(), "another benchmark is running") {
-		t.Errorf("a second benchmark: error is %v, want one that tells of the first", err)
+		t.Errorf("a second benchmark: got error %v, want it to mention the first", err)
 	}
 	unlock()
 	unlock, err = lock(dir)

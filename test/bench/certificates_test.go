@@ -22,7 +22,7 @@ func withTLS() options {
 	return options{version: "3.6.17", size: resource.MustParse("1Gi"), tls: true}
 }
 
-// mounted are the contents of all certificate files that the Pod's etcd is told to read, by flag.
+// mounted returns the contents of the certificate files in the Pod's etcd flags, by flag.
 func mounted(t *testing.T, pod *corev1.Pod, o objects) map[string]string {
 	t.Helper()
 	directories := map[string]map[string]string{}
@@ -65,7 +65,7 @@ func contentOf(v corev1.Volume, o objects) map[string]string {
 	return content
 }
 
-func TestFloorMountsCertificatesThatBelongTogether(t *testing.T) {
+func TestBaseline_MountsMatchingCertificates(t *testing.T) {
 	o := withTLS()
 	floor, err := manifestOf(t, o).bootstrap(3)
 	if err != nil {
@@ -106,7 +106,7 @@ func TestFloorMountsCertificatesThatBelongTogether(t *testing.T) {
 	}
 }
 
-func TestFloorWithoutTLSHasNoCertificates(t *testing.T) {
+func TestBaseline_NoCertificatesWithoutTLS(t *testing.T) {
 	o := withTLS()
 	o.tls = false
 	floor, err := manifestOf(t, o).bootstrap(3)
@@ -118,11 +118,11 @@ func TestFloorWithoutTLSHasNoCertificates(t *testing.T) {
 			len(floor.shared()), len(podsOf(floor)[0].Spec.Volumes))
 	}
 	if show, err := manifestOf(t, o).Certificates.credentials(t.Context()); err != nil || !show.plain() {
-		t.Errorf("its client shows certificates (%v)", err)
+		t.Errorf("its client presents certificates (%v)", err)
 	}
 }
 
-func TestCredentialsOpenTheMembers(t *testing.T) {
+func TestCredentials_Handshake(t *testing.T) {
 	m, other := manifestOf(t, withTLS()), manifestOf(t, withTLS())
 	for name, tc := range map[string]struct {
 		client, server *certificates
@@ -149,7 +149,7 @@ func TestCredentialsOpenTheMembers(t *testing.T) {
 	}
 }
 
-// handshake returns why client or server ended it.
+// handshake returns the client's or the server's handshake error.
 func handshake(t *testing.T, config *tls.Config, served *certificates) error {
 	t.Helper()
 	certificate, err := tls.X509KeyPair(served.Server.Cert, served.Server.Key)

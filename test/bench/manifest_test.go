@@ -37,7 +37,7 @@ func podsOf(o objects) []*corev1.Pod {
 	return pods
 }
 
-// essence strips what is a matter of names, how the operator passes the bootstrap's list to etcd, and the host alias.
+// essence strips names, the way that the initial cluster is passed to etcd, and the host alias.
 func essence(pod *corev1.Pod) corev1.PodSpec {
 	spec := pod.Spec.DeepCopy()
 	spec.Volumes[0].PersistentVolumeClaim.ClaimName = ""
@@ -68,7 +68,7 @@ func essence(pod *corev1.Pod) corev1.PodSpec {
 	return *spec
 }
 
-func TestFloorIsWhatTheOperatorMakes(t *testing.T) {
+func TestBaseline_MatchesOperatorObjects(t *testing.T) {
 	for name, o := range map[string]options{
 		"3.6 with TLS":      {version: "3.6.17", tls: true},
 		"3.6 with 500 MB":   {version: "3.6.17", tls: true, size: resource.MustParse(largeVolume)},
@@ -86,7 +86,7 @@ func TestFloorIsWhatTheOperatorMakes(t *testing.T) {
 			}
 			cluster := o.cluster("ns", "demo", 3)
 			if got := len(podsOf(floor)); got != 3 {
-				t.Fatalf("the floor has %d Pods, want 3", got)
+				t.Fatalf("the baseline has %d Pods, want 3", got)
 			}
 			start := state.Start{Voter: true}
 			if o.tls {
@@ -98,11 +98,11 @@ func TestFloorIsWhatTheOperatorMakes(t *testing.T) {
 				}
 				want := essence(resources.Pod(cluster, i, start))
 				if diff := cmp.Diff(want, essence(pod)); diff != "" {
-					t.Errorf("Pod %s (-operator +floor):\n%s", pod.Name, diff)
+					t.Errorf("Pod %s (-operator +baseline):\n%s", pod.Name, diff)
 				}
 				volume := resources.Volume(cluster, i).Spec
 				if diff := cmp.Diff(volume, floor.Set.Spec.VolumeClaimTemplates[0].Spec); diff != "" {
-					t.Errorf("volume of %s (-operator +floor):\n%s", pod.Name, diff)
+					t.Errorf("volume of %s (-operator +baseline):\n%s", pod.Name, diff)
 				}
 			}
 			for i, service := range []*corev1.Service{resources.PeerService(cluster), resources.ClientService(cluster)} {
@@ -126,11 +126,11 @@ func compareServices(t *testing.T, operator, floor *corev1.Service) {
 	if floor.Name != operator.Name || floor.Spec.ClusterIP != operator.Spec.ClusterIP ||
 		floor.Spec.PublishNotReadyAddresses != operator.Spec.PublishNotReadyAddresses ||
 		len(floor.Spec.Ports) != len(operator.Spec.Ports) {
-		t.Errorf("Service (-operator +floor):\n%s", cmp.Diff(operator.Spec, floor.Spec))
+		t.Errorf("Service (-operator +baseline):\n%s", cmp.Diff(operator.Spec, floor.Spec))
 	}
 }
 
-func TestFloorListsItsMembers(t *testing.T) {
+func TestBaseline_InitialCluster(t *testing.T) {
 	m := manifestOf(t, options{version: "3.6.17", size: resource.MustParse("1Gi"), tls: true})
 	first, err := m.bootstrap(1)
 	if err != nil {
@@ -159,7 +159,7 @@ func TestFloorListsItsMembers(t *testing.T) {
 	}
 }
 
-func TestTheStatefulSetStartsPodsAtOnceAndRestartsNone(t *testing.T) {
+func TestBaseline_StatefulSetPolicies(t *testing.T) {
 	o, err := manifestOf(t, withTLS()).existing(3)
 	if err != nil {
 		t.Fatal(err)
@@ -171,7 +171,7 @@ func TestTheStatefulSetStartsPodsAtOnceAndRestartsNone(t *testing.T) {
 	}
 }
 
-func TestTheLargeDatabaseFitsItsQuota(t *testing.T) {
+func TestManifest_LargeDatabaseFitsQuota(t *testing.T) {
 	o := withTLS()
 	o.size = resource.MustParse("1Gi")
 	if quota := manifestOf(t, o.sized(sizeLarge)).Quota; quota < 2*largeBytes {
@@ -182,7 +182,7 @@ func TestTheLargeDatabaseFitsItsQuota(t *testing.T) {
 	}
 }
 
-func TestOptionsAreRefused(t *testing.T) {
+func TestParseFlags_Invalid(t *testing.T) {
 	for args, want := range map[string]string{
 		"-repeats=0":           "-repeats",
 		"-version=3.5.36":      "-version",
@@ -213,7 +213,7 @@ func TestOptionsAreRefused(t *testing.T) {
 	}
 }
 
-func TestMilestonesAreReadFromObjects(t *testing.T) {
+func TestMilestones_ReadFromObjects(t *testing.T) {
 	sealed := map[string]string{resources.AnnotationInitialClusterState: "existing"}
 	p := picture{
 		pods: []corev1.Pod{

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-func TestSignsOfADecision(t *testing.T) {
+func TestRemovalBegun(t *testing.T) {
 	budget := func(least int) picture {
 		return picture{budgets: []policyv1.PodDisruptionBudget{
 			{Spec: policyv1.PodDisruptionBudgetSpec{MinAvailable: new(intstr.FromInt(least))}},
@@ -31,14 +31,14 @@ func TestSignsOfADecision(t *testing.T) {
 		picture picture
 		want    bool
 	}{
-		"nothing is there":                         {picture{}, false},
-		"the budget at rest":                       {budget(2), false},
-		"a budget that keeps all voters":           {budget(3), true},
-		"a budget without a number":                {picture{budgets: []policyv1.PodDisruptionBudget{{}}}, false},
-		"the volume, without a record of anything": {claim("abc", ""), false},
-		"its removal is about to be sent":          {claim("abc", resources.AnnotationRetiring), true},
-		"it is removed already":                    {claim("abc", resources.AnnotationRetired), true},
-		"another member retires":                   {claim("def", resources.AnnotationRetiring), false},
+		"nothing is there":                   {picture{}, false},
+		"the PDB at rest":                    {budget(2), false},
+		"a PDB that protects all voters":     {budget(3), true},
+		"a PDB without minAvailable":         {picture{budgets: []policyv1.PodDisruptionBudget{{}}}, false},
+		"a PVC without a removal annotation": {claim("abc", ""), false},
+		"its removal is about to be sent":    {claim("abc", resources.AnnotationRetiring), true},
+		"it is removed already":              {claim("abc", resources.AnnotationRetired), true},
+		"another member retires":             {claim("def", resources.AnnotationRetiring), false},
 	} {
 		if got := removalBegun(tc.picture, 0xabc); got != tc.want {
 			t.Errorf("%s: begun is %t, want %t", name, got, tc.want)
@@ -46,7 +46,7 @@ func TestSignsOfADecision(t *testing.T) {
 	}
 }
 
-func TestTheNodeOfTheOperatorIsNotLost(t *testing.T) {
+func TestAwayFrom_SparesOperatorNode(t *testing.T) {
 	on := func(nodes ...string) []member {
 		var members []member
 		for _, n := range nodes {
@@ -57,15 +57,15 @@ func TestTheNodeOfTheOperatorIsNotLost(t *testing.T) {
 	for _, followers := range [][]member{on("a", "b"), on("b", "a"), on("b", "c")} {
 		m, err := awayFrom("a", followers)
 		if err != nil || m.pod.Spec.NodeName != "b" {
-			t.Errorf("of %d followers the one on %q is lost, %v; want that on b", len(followers), m.pod.Spec.NodeName, err)
+			t.Errorf("of %d followers, chose the one on %q (%v), want b", len(followers), m.pod.Spec.NodeName, err)
 		}
 	}
 	if m, err := awayFrom("a", on("a", "a")); err == nil {
-		t.Errorf("with all on the operator's node the one on %q is lost, want an error", m.pod.Spec.NodeName)
+		t.Errorf("all followers are on the operator's node: chose the one on %q, want an error", m.pod.Spec.NodeName)
 	}
 }
 
-func TestMemberListsOnTheWayOfARepair(t *testing.T) {
+func TestMemberList_RepairStages(t *testing.T) {
 	voter := func(id uint64) *etcdserverpb.Member {
 		name := map[uint64]string{1: "bench-0", 2: "bench-1", 3: "bench-2", 9: "bench-2"}[id]
 		return &etcdserverpb.Member{

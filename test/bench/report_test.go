@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-// runs are samples of one side that took so many seconds.
+// runs returns samples of one side with the given durations in seconds.
 func runs(hand bool, name, size string, seconds ...float64) []sample {
 	var out []sample
 	for _, s := range seconds {
@@ -36,7 +36,7 @@ func compared(t *testing.T, samples ...[]sample) (*results, string) {
 	return r, strings.Join(strings.Fields(out.String()), " ")
 }
 
-func TestRatiosAreOfMediansOfOneSize(t *testing.T) {
+func TestCompare_RatioOfMediansPerSize(t *testing.T) {
 	r, _ := compared(t,
 		runs(true, leaderDeleted, sizeSmall, 2, 2, 2), runs(false, leaderDeleted, sizeSmall, 2, 60, 2),
 		runs(true, leaderDeleted, sizeLarge, 1, 1, 1), runs(false, leaderDeleted, sizeLarge, 0.1, 4, 4))
@@ -45,7 +45,7 @@ func TestRatiosAreOfMediansOfOneSize(t *testing.T) {
 	}
 }
 
-func TestDetailsHaveNoTarget(t *testing.T) {
+func TestCompare_DetailsHaveNoBaseline(t *testing.T) {
 	operator := runs(false, createVoters, sizeEmpty, 2)
 	operator[0].times[createReady] = 9
 	r, _ := compared(t, runs(true, createVoters, sizeEmpty, 2), operator)
@@ -54,19 +54,19 @@ func TestDetailsHaveNoTarget(t *testing.T) {
 	}
 }
 
-func TestWhoseWritesCount(t *testing.T) {
+func TestConcerning_CountsWrites(t *testing.T) {
 	const coordination, own = "coordination.k8s.io", framework.OperatorNamespace
 	for name, tc := range map[string]struct {
 		write            audit.Request
 		count, elsewhere int
 	}{
-		"the operator's Lease":               {audit.Request{Resource: "leases", Group: coordination, Namespace: own}, 0, 0},
-		"a Lease somewhere else":             {audit.Request{Resource: "leases", Group: coordination, Namespace: "ns"}, 1, 0},
-		"a member Pod":                       {audit.Request{Resource: "pods", Namespace: "ns"}, 1, 0},
-		"an event about leader election":     {audit.Request{Resource: "events", Namespace: own}, 1, 0},
-		"an object of no namespace":          {audit.Request{Resource: "nodes"}, 1, 0},
-		"a Pod of somebody else's cluster":   {audit.Request{Resource: "pods", Namespace: "default"}, 0, 1},
-		"a namespace that begins just alike": {audit.Request{Resource: "pods", Namespace: "ns-2"}, 0, 1},
+		"the operator's Lease":             {audit.Request{Resource: "leases", Group: coordination, Namespace: own}, 0, 0},
+		"a Lease somewhere else":           {audit.Request{Resource: "leases", Group: coordination, Namespace: "ns"}, 1, 0},
+		"a member Pod":                     {audit.Request{Resource: "pods", Namespace: "ns"}, 1, 0},
+		"an event about leader election":   {audit.Request{Resource: "events", Namespace: own}, 1, 0},
+		"a cluster-scoped object":          {audit.Request{Resource: "nodes"}, 1, 0},
+		"a Pod of an unrelated cluster":    {audit.Request{Resource: "pods", Namespace: "default"}, 0, 1},
+		"a namespace with the same prefix": {audit.Request{Resource: "pods", Namespace: "ns-2"}, 0, 1},
 	} {
 		writes, elsewhere := concerning([]audit.Request{tc.write}, "ns")
 		if len(writes) != tc.count || elsewhere != tc.elsewhere {
@@ -82,11 +82,11 @@ func TestCPUPerMinute(t *testing.T) {
 		want        float64
 		fails       bool
 	}{
-		"3 s in two minutes":                  {usage{"a", at(0), 10, 0, 0}, usage{"a", at(120), 13, 0, 0}, 1.5, false},
-		"nothing used":                        {usage{"a", at(0), 10, 0, 0}, usage{"a", at(60), 10, 0, 0}, 0, false},
-		"the container was restarted":         {usage{"a", at(0), 10, 0, 0}, usage{"b", at(60), 1, 0, 0}, 0, true},
-		"the kubelet measured only once":      {usage{"a", at(0), 10, 0, 0}, usage{"a", at(0), 10, 0, 0}, 0, true},
-		"less than a minute, told per minute": {usage{"a", at(0), 1, 0, 0}, usage{"a", at(30), 2, 0, 0}, 2, false},
+		"3 s in two minutes":                {usage{"a", at(0), 10, 0, 0}, usage{"a", at(120), 13, 0, 0}, 1.5, false},
+		"nothing used":                      {usage{"a", at(0), 10, 0, 0}, usage{"a", at(60), 10, 0, 0}, 0, false},
+		"the container was restarted":       {usage{"a", at(0), 10, 0, 0}, usage{"b", at(60), 1, 0, 0}, 0, true},
+		"the kubelet measured only once":    {usage{"a", at(0), 10, 0, 0}, usage{"a", at(0), 10, 0, 0}, 0, true},
+		"less than a minute, scaled to one": {usage{"a", at(0), 1, 0, 0}, usage{"a", at(30), 2, 0, 0}, 2, false},
 	} {
 		got, err := cpuPerMinute(tc.first, tc.last)
 		if got != tc.want || (err != nil) != tc.fails {
@@ -95,7 +95,7 @@ func TestCPUPerMinute(t *testing.T) {
 	}
 }
 
-func TestUsageIsThatOfTheOperatorsContainer(t *testing.T) {
+func TestUsageOf_OperatorContainer(t *testing.T) {
 	pod := func(uid string, working, rss, cpu int) string {
 		return fmt.Sprintf(`{"podRef":{"uid":%q},"containers":[{"name":"manager","startTime":"2026-01-01T00:00:00Z",`+
 			`"cpu":{"time":"2026-01-01T00:01:00Z","usageCoreNanoSeconds":%d},`+

@@ -22,7 +22,7 @@ func running3(leader uint64) []member {
 	return members
 }
 
-func TestFollowersAreChangedBeforeTheLeader(t *testing.T) {
+func TestNextToChange_FollowersBeforeLeader(t *testing.T) {
 	for name, tc := range map[string]struct {
 		leader     uint64
 		done       []uint64
@@ -31,8 +31,8 @@ func TestFollowersAreChangedBeforeTheLeader(t *testing.T) {
 		"a follower is the first":                         {leader: 1, next: 2},
 		"then the other one":                              {leader: 1, done: []uint64{2}, next: 3, heir: 2},
 		"the leader is the last, and a changed one leads": {leader: 1, done: []uint64{2, 3}, next: 1, heir: 3},
-		"the leadership has moved meanwhile":              {leader: 2, done: []uint64{2}, next: 1, heir: 2},
-		"nobody is left":                                  {leader: 2, done: []uint64{1, 2, 3}, heir: 2},
+		"leadership was transferred meanwhile":            {leader: 2, done: []uint64{2}, next: 1, heir: 2},
+		"no member is left":                               {leader: 2, done: []uint64{1, 2, 3}, heir: 2},
 		"without a leader all are followers":              {leader: 0, done: []uint64{1}, next: 2, heir: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -64,7 +64,7 @@ func memberPod(container string, ready bool) corev1.Pod {
 	}
 }
 
-func TestAMemberIsBackOnlyWithAnotherProcess(t *testing.T) {
+func TestBack_NeedsNewContainer(t *testing.T) {
 	ending := memberPod("new", true)
 	ending.DeletionTimestamp = new(metav1.Now())
 	other := memberPod("new", true)
@@ -83,12 +83,12 @@ func TestAMemberIsBackOnlyWithAnotherProcess(t *testing.T) {
 	} {
 		ask, missing := choose([]corev1.Pod{tc.pod})
 		if got := len(ask) == 1; got != tc.back || got == (missing != "") {
-			t.Errorf("%s: asked are %d Pods (%q), want that it counts: %t", name, len(ask), missing, tc.back)
+			t.Errorf("%s: %d Pods chosen (%q), want back = %t", name, len(ask), missing, tc.back)
 		}
 	}
 }
 
-func TestTheLongestGapIsBetweenAcknowledgements(t *testing.T) {
+func TestRecord_LongestGap(t *testing.T) {
 	start := time.Unix(1_700_000_000, 0)
 	at := func(milliseconds int) time.Time { return start.Add(time.Duration(milliseconds) * time.Millisecond) }
 	for name, tc := range map[string]struct {
@@ -118,7 +118,7 @@ func TestTheLongestGapIsBetweenAcknowledgements(t *testing.T) {
 	}
 }
 
-func TestAWriteThatIsNotAnsweredEndsWithTheWriter(t *testing.T) {
+func TestWriter_StopsDuringUnansweredWrite(t *testing.T) {
 	c, err := dialEtcd("127.0.0.1:1", credentials{}, "")
 	if err != nil {
 		t.Fatal(err)

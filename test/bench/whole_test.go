@@ -10,7 +10,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-func TestTheClusterIsNotWholeWithThePodsFromBefore(t *testing.T) {
+func TestWhole_CheckPods(t *testing.T) {
 	pod := func(uid types.UID, container string) corev1.Pod {
 		p := memberPod(container, false)
 		p.UID, p.Status.PodIP = uid, "10.0.0.1"
@@ -38,7 +38,7 @@ func TestTheClusterIsNotWholeWithThePodsFromBefore(t *testing.T) {
 	}
 }
 
-func TestTheClusterIsWholeWithStartedVotersOnly(t *testing.T) {
+func TestWhole_CheckList(t *testing.T) {
 	urls := []string{"https://demo:2379"}
 	w := whole{voters: 2, removed: running3(1)[2:]}
 	for name, tc := range map[string]struct {
@@ -57,7 +57,7 @@ func TestTheClusterIsWholeWithStartedVotersOnly(t *testing.T) {
 	}
 }
 
-func TestRoundsRepeatWhatCanBeRepeated(t *testing.T) {
+func TestPlan_RoundsRepeatOnlyRepeatableOperations(t *testing.T) {
 	o, err := parseFlags([]string{"-only=upgrade,leader,scale", "-rounds=2"})
 	if err != nil {
 		t.Fatal(err)

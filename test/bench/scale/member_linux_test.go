@@ -40,7 +40,7 @@ func startThree(t *testing.T) (*ensemble, []*member) {
 	return e, members
 }
 
-func TestMembersAnswerTheOperatorsClient(t *testing.T) {
+func TestMembers_AnswerOperatorClient(t *testing.T) {
 	e, members := startThree(t)
 	pool := etcd.NewPool(etcd.PoolOptions{})
 	defer pool.Close()
@@ -77,7 +77,7 @@ func TestMembersAnswerTheOperatorsClient(t *testing.T) {
 		}
 	}
 	if _, err := clients[ended].Status(t.Context()); err == nil {
-		t.Errorf("%s answers after its end", ended)
+		t.Errorf("%s answers after it was killed", ended)
 	}
 	ip, _, _ := strings.Cut(leader.config.Address, ":")
 	peers, err := etcd.ReadPeers(t.Context(), fmt.Sprintf("%s:%d", ip, resources.MetricsPort), s.Leader)
@@ -86,7 +86,7 @@ func TestMembersAnswerTheOperatorsClient(t *testing.T) {
 	}
 }
 
-func TestAClusterThatHangsAnswersNothing(t *testing.T) {
+func TestMembers_HungClusterTimesOut(t *testing.T) {
 	e, members := startThree(t)
 	e.hangs.Store(true)
 	pool := etcd.NewPool(etcd.PoolOptions{})
@@ -96,6 +96,6 @@ func TestAClusterThatHangsAnswersNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := c.Status(t.Context()); !errors.Is(err, context.DeadlineExceeded) {
-		t.Errorf("the answer is %v, want none in time", err)
+		t.Errorf("got %v, want a timeout", err)
 	}
 }
