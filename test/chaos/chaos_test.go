@@ -23,7 +23,7 @@ func read(t *testing.T, path ...string) string {
 	return string(text)
 }
 
-func TestTheLiesStillApplyToTheCode(t *testing.T) {
+func TestMutants_ApplyToCode(t *testing.T) {
 	for _, l := range lies() {
 		if _, err := writeOverlay("../..", t.TempDir(), l.mutations); err != nil {
 			t.Errorf("%s: %v", l.name, err)
@@ -31,7 +31,7 @@ func TestTheLiesStillApplyToTheCode(t *testing.T) {
 	}
 }
 
-func TestTheManualExplainsEveryFault(t *testing.T) {
+func TestDocs_ListEveryFault(t *testing.T) {
 	page := read(t, "../../docs/develop/chaos.md")
 	for _, kind := range slices.Concat(fault.Kinds(), fault.MoveKinds(), fault.PermanentKinds()) {
 		if !strings.Contains(page, "| "+kind.Name+" |") {
@@ -40,7 +40,7 @@ func TestTheManualExplainsEveryFault(t *testing.T) {
 	}
 }
 
-func TestAFaultThatWasNeverInjectedFailsTheRun(t *testing.T) {
+func TestReport_FailsIfFaultNeverInjected(t *testing.T) {
 	missed, injected := history.Fault{Kind: "power loss", Missed: "no such node"}, history.Fault{Kind: "power loss"}
 	var sum totals
 	for _, c := range []struct {
@@ -55,7 +55,7 @@ func TestAFaultThatWasNeverInjectedFailsTheRun(t *testing.T) {
 	}
 }
 
-func TestASavedLifeIsJudgedAndDrawnAgain(t *testing.T) {
+func TestJudgeAgain_SavedScenario(t *testing.T) {
 	for name, want := range map[string]struct {
 		fails        bool
 		prints, page string
@@ -77,7 +77,7 @@ func TestASavedLifeIsJudgedAndDrawnAgain(t *testing.T) {
 			}
 		}
 		if err := xml.Unmarshal([]byte(read(t, dir, "timeline.svg")), new(struct{})); err != nil {
-			t.Errorf("%s: the time line is no XML: %v", name, err)
+			t.Errorf("%s: the timeline is not valid XML: %v", name, err)
 		}
 	}
 }

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTheAdministratorFindsTheCommandInTheAdvice(t *testing.T) {
+func TestFirstChange_FindsCommandInAdvice(t *testing.T) {
 	for advice, want := range map[string]string{
 		`Remove it: kubectl patch pod demo-1 -n shop --type=merge -p '{"metadata": {"finalizers":null}}'. See the runbook`: `patch|pod|demo-1|-n|shop|--type=merge|-p|{"metadata": {"finalizers":null}}`,
 		"Check kubectl describe pod demo-1, then run kubectl -n shop annotate etcdclusters.quorate.dev demo a.b/c=1":       "-n|shop|annotate|etcdclusters.quorate.dev|demo|a.b/c=1",

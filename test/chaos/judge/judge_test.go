@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
-// saved loads the history of a real life. "quorate-chaos sample" and "quorate-chaos lies" record them.
+// saved loads the history of a real scenario. "quorate-chaos sample" and "quorate-chaos lies" record them.
 func saved(t *testing.T, name string) *history.History {
 	t.Helper()
 	h, err := history.Load("../testdata/" + name + ".json.gz")
@@ -29,7 +29,7 @@ func requireFindings(t *testing.T, h *history.History, kinds ...Kind) {
 	}
 }
 
-func TestAnHonestHistoryPasses(t *testing.T) {
+func TestJudge_CorrectHistoryPasses(t *testing.T) {
 	h := saved(t, "sample")
 	v := Judge(h)
 	if len(v.Findings) > 0 || v.Unanswered == 0 || len(v.Restores) != 1 {
@@ -43,7 +43,7 @@ func TestAnHonestHistoryPasses(t *testing.T) {
 	}
 }
 
-func TestWhatBrokenOperatorsDidIsCaught(t *testing.T) {
+func TestJudge_CatchesMutants(t *testing.T) {
 	t.Run("members came back empty under their old IDs", func(t *testing.T) {
 		h := saved(t, "lie-no-seal")
 		before := h.Looks[slices.IndexFunc(h.Looks, history.Look.Whole)]
@@ -64,14 +64,14 @@ func put(c *history.Chapter) int {
 	})
 }
 
-// readAgain repeats the first read of a chapter at its end, with the answer of then.
+// readAgain appends a copy of a chapter's first read, with its original response.
 func readAgain(c *history.Chapter, client int) {
 	read := c.Calls[0]
 	read.Client, read.From, read.To = client, c.To+1, c.To+2
 	c.Calls = append(c.Calls, read)
 }
 
-func TestFalsifiedChaptersAreCaught(t *testing.T) {
+func TestJudge_CatchesFalsifiedChapters(t *testing.T) {
 	for name, lie := range map[string]struct {
 		tell func(*history.Chapter)
 		want []Kind
@@ -94,9 +94,9 @@ func TestFalsifiedChaptersAreCaught(t *testing.T) {
 				c.Memories[i].Events = slices.Delete(m.Events, 10, 14)
 			}
 		}, []Kind{Lost}},
-		"two writes got one revision": {func(c *history.Chapter) { c.Calls = append(c.Calls, c.Calls[put(c)]) }, []Kind{Lost}},
-		"a read is stale":             {func(c *history.Chapter) { readAgain(c, 99) }, []Kind{Stale, Invalid}},
-		"a client goes back":          {func(c *history.Chapter) { readAgain(c, 3) }, []Kind{Backwards, Invalid}},
+		"two writes got one revision":        {func(c *history.Chapter) { c.Calls = append(c.Calls, c.Calls[put(c)]) }, []Kind{Lost}},
+		"a read is stale":                    {func(c *history.Chapter) { readAgain(c, 99) }, []Kind{Stale, Invalid}},
+		"a client sees the revision go back": {func(c *history.Chapter) { readAgain(c, 3) }, []Kind{Backwards, Invalid}},
 		"a watch dropped an event": {func(c *history.Chapter) {
 			c.Watches[0].Responses = slices.Delete(c.Watches[0].Responses, 5, 6)
 		}, []Kind{Invalid}},
@@ -114,7 +114,7 @@ func TestFalsifiedChaptersAreCaught(t *testing.T) {
 	}
 }
 
-func TestFalsifiedRestoresAreCaught(t *testing.T) {
+func TestJudge_CatchesFalsifiedRestores(t *testing.T) {
 	for name, lie := range map[string]struct {
 		tell func(*history.Restore)
 		want Kind
@@ -132,6 +132,6 @@ func TestFalsifiedRestoresAreCaught(t *testing.T) {
 	}
 }
 
-func TestAnEmptyHistoryProvesNothing(t *testing.T) {
+func TestJudge_EmptyHistoryIsUnfinished(t *testing.T) {
 	requireFindings(t, &history.History{}, Unfinished)
 }

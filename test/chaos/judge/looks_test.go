@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
-// looks has one look a second at three voters, of which the first so many serve.
+// looks returns one observation per second of three voters. Only the first `serving` of them serve.
 func looks(seconds, serving int, edit func(second int, l *history.Look)) *history.History {
 	h := &history.History{}
 	for second := range seconds + 1 {
@@ -23,7 +23,7 @@ func looks(seconds, serving int, edit func(second int, l *history.Look)) *histor
 	return h
 }
 
-func TestAConditionMayContradictEtcdFor30Seconds(t *testing.T) {
+func TestCheckConditions_MayContradictEtcdFor30Seconds(t *testing.T) {
 	for _, c := range []struct {
 		condition, status, reason string
 		serving, seconds          int
@@ -50,7 +50,7 @@ func TestAConditionMayContradictEtcdFor30Seconds(t *testing.T) {
 	}
 }
 
-func TestAStopBreaksTheQuorumOnlyIfAnotherVoterHadFailed(t *testing.T) {
+func TestCheckQuorum_StopAfterAnotherVoterFailed(t *testing.T) {
 	for name, c := range map[string]struct {
 		failsAt, stopped int
 		broken           bool
@@ -72,7 +72,7 @@ func TestAStopBreaksTheQuorumOnlyIfAnotherVoterHadFailed(t *testing.T) {
 	}
 }
 
-func TestOnlyAGapInTheObservationsMakesABrokenQuorumDoubtful(t *testing.T) {
+func TestCheckQuorum_DoubtfulOnlyWithObservationGap(t *testing.T) {
 	h := saved(t, "lie-no-quorum-check")
 	quorum := func() Finding {
 		v := &Verdict{}
@@ -91,7 +91,7 @@ func TestOnlyAGapInTheObservationsMakesABrokenQuorumDoubtful(t *testing.T) {
 	}
 }
 
-func TestACrashOrAClusterThatNeverReturnsIsFinal(t *testing.T) {
+func TestJudge_CrashAndUnfinishedAreFinal(t *testing.T) {
 	h := saved(t, "sample")
 	h.Crashes, h.Unfinished = []history.Act{{What: "panic: oops"}}, "0 of 3 members serve"
 	v := Judge(h)

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
-func TestAnUnhealedFaultIsRepairedOrReportedByItsDeadline(t *testing.T) {
+func TestCheckUnhealed_RepairedOrReportedByDeadline(t *testing.T) {
 	const never = 1000
 	done := func(second time.Duration) *history.Remedy {
 		return &history.Remedy{At: second * time.Second, Advice: "Run it", Done: "it"}

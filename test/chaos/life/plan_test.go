@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/test/chaos/fault"
 )
 
-func TestASeedRepeatsItsPlan(t *testing.T) {
+func TestDraw_SameSeedSamePlan(t *testing.T) {
 	first, again, other := Draw(7), Draw(7), Draw(8)
 	other.Name = first.Name
 	if first.String() != again.String() || first.String() == other.String() {
@@ -16,18 +16,18 @@ func TestASeedRepeatsItsPlan(t *testing.T) {
 	}
 }
 
-func TestEveryPlanHasAllFaultsWithinTheBudgetForHarm(t *testing.T) {
+func TestDraw_AllFaultsWithinDamageLimits(t *testing.T) {
 	overlaps := 0
 	for seed := range uint64(300) {
 		kinds := map[string]bool{}
 		for _, step := range Draw(seed).Steps {
 			if len(step.Faults) == 0 {
-				t.Errorf("seed %d: %s meets no fault", seed, step.Name)
+				t.Errorf("seed %d: step %s has no fault", seed, step.Name)
 			}
 			for i, f := range step.Faults {
 				kinds[f.Kind.Name] = true
 				if f.Kind.Is(step.spared) {
-					t.Errorf("seed %d: %s meets %s", seed, step.Name, f)
+					t.Errorf("seed %d: step %s must not have the fault %s", seed, step.Name, f)
 				}
 				for _, before := range step.Faults[:i] {
 					overlap := f.Start < before.Start+before.Length
@@ -49,7 +49,7 @@ func TestEveryPlanHasAllFaultsWithinTheBudgetForHarm(t *testing.T) {
 	}
 }
 
-func TestTheLocalKubernetesHasTheReleasesOfALife(t *testing.T) {
+func TestEtcdVersions_PinnedInTools(t *testing.T) {
 	for _, version := range []string{etcd35, etcd36, etcd37} {
 		pinned, err := os.ReadFile("../../../hack/tools/etcd-" + version[:3] + "/go.mod")
 		if err != nil || !strings.Contains(string(pinned), "server/v3 v"+version+"\n") {
