@@ -54,7 +54,8 @@ func (k *kustomization) podUID() string {
 	return k.kubectl("get", "pod/demo-0", "-o=jsonpath={.metadata.uid}{.metadata.deletionTimestamp}")
 }
 
-func TestFluxWaitsForEveryKindAndNotForHibernation(t *testing.T) {
+// Flux waits until each kind is ready, and accepts a paused or hibernated cluster.
+func TestFlux_WaitsForEveryKind(t *testing.T) {
 	t.Parallel()
 	k := newKustomization(t)
 	for _, early := range []string{archive, backup, user} {
@@ -85,7 +86,7 @@ func TestFluxWaitsForEveryKindAndNotForHibernation(t *testing.T) {
 	k.ready(map[string]string{clusters + "/demo": "AsSpecified"})
 }
 
-func TestARestartThatFluxRemovesHappensOnce(t *testing.T) {
+func TestFlux_RemovedRestartHappensOnce(t *testing.T) {
 	t.Parallel()
 	k, manifest := newKustomization(t), cluster("replicas: 1")
 	k.reconcile(manifest)
@@ -106,7 +107,7 @@ func TestARestartThatFluxRemovesHappensOnce(t *testing.T) {
 	}
 }
 
-func TestFluxCannotDeleteAProtectedCluster(t *testing.T) {
+func TestFlux_CannotDeleteProtectedCluster(t *testing.T) {
 	t.Parallel()
 	k, manifest := newKustomization(t), cluster("replicas: 1, deletionProtection: true")
 	k.force = true
@@ -134,7 +135,7 @@ func TestFluxCannotDeleteAProtectedCluster(t *testing.T) {
 	k.must(k.manager.WaitForTermination(k.objects(manifest), ssa.WaitOptions{Interval: time.Second, Timeout: timeout}))
 }
 
-func TestAProtectedClusterDoesNotBlockTheDeletionOfItsNamespace(t *testing.T) {
+func TestDeletionProtection_AllowsNamespaceDeletion(t *testing.T) {
 	t.Parallel()
 	k := newKustomization(t)
 	k.reconcile(cluster("replicas: 1, deletionProtection: true"))
@@ -144,7 +145,7 @@ func TestAProtectedClusterDoesNotBlockTheDeletionOfItsNamespace(t *testing.T) {
 	k.must(k.AwaitGone(ctx, k.namespaceObject()))
 }
 
-func TestTheHealthChecksOfTheManualFailEarly(t *testing.T) {
+func TestFlux_DocumentedHealthChecksFailEarly(t *testing.T) {
 	t.Parallel()
 	k, manifest := newKustomization(t), cluster(`replicas: 1, maintenance: {window: {schedule: "99 3 * * 6", duration: 1h}}`)
 	k.useHealthChecksOfTheManual()
