@@ -9,7 +9,7 @@ import (
 	"time"
 )
 
-func TestOperatorWritesCountsWhatTheOperatorChanged(t *testing.T) {
+func TestOperatorWrites(t *testing.T) {
 	since := time.Now().Add(-time.Hour).UTC()
 	line := func(offset time.Duration, user, verb, resource string) string {
 		return fmt.Sprintf(`{"stage":"ResponseComplete","verb":%q,"user":{"username":%q},"objectRef":{%s,"namespace":"ns"},`+
@@ -25,7 +25,7 @@ func TestOperatorWritesCountsWhatTheOperatorChanged(t *testing.T) {
 		"its Lease does not":                             {line(time.Second, OperatorUser, "update", lease), 0},
 		"reading does not":                               {line(time.Second, OperatorUser, "list", `"resource":"pods"`), 0},
 		"what happened before does not":                  {line(-time.Second, OperatorUser, "update", `"resource":"etcdclusters"`), 0},
-		"reviews of who reads its metrics do not":        {line(time.Second, OperatorUser, "create", `"resource":"tokenreviews"`), 0},
+		"token reviews for its metrics do not":           {line(time.Second, OperatorUser, "create", `"resource":"tokenreviews"`), 0},
 		"what others write does not":                     {line(time.Second, "system:kube-scheduler", "create", `"resource":"pods"`), 0},
 		"a line that is still being written is left out": {strings.TrimSpace(line(time.Second, OperatorUser, "update", `"resource":"pods"`)), 0},
 	}

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 )
 
-func TestARecoveredPanicIsFoundInTheLog(t *testing.T) {
+func TestReportsPanic_Recovered(t *testing.T) {
 	var out strings.Builder
 	ctx := log.IntoContext(context.Background(), zap.New(zap.WriteTo(&out)))
 	for _, handle := range utilruntime.PanicHandlers { // as controller-runtime does
@@ -22,7 +22,7 @@ func TestARecoveredPanicIsFoundInTheLog(t *testing.T) {
 	}
 }
 
-func TestOnlyTheOperatorsOwnPanicsCount(t *testing.T) {
+func TestReportsPanic_OnlyOperatorPanics(t *testing.T) {
 	for line, want := range map[string]bool{
 		"panic: runtime error: invalid memory address":                    true,
 		"fatal error: concurrent map writes":                              true,
@@ -34,7 +34,7 @@ func TestOnlyTheOperatorsOwnPanicsCount(t *testing.T) {
 	}
 }
 
-func TestAKillOrALostLeaseIsNotACrash(t *testing.T) {
+func TestCrashes_IgnoresKillAndLostLease(t *testing.T) {
 	for _, c := range []struct {
 		code    int32
 		reason  string

@@ -29,7 +29,7 @@ func (h held) Read(_ context.Context, _ string, serializable bool) (map[string]s
 	}
 }
 
-func TestCheckWritesFindsEveryLostWrite(t *testing.T) {
+func TestCheckWrites_FindsLostWrites(t *testing.T) {
 	acknowledged := map[string]string{"/a": "1", "/b": "2", "/c": "3"}
 	without := func(key string) map[string]string {
 		m := maps.Clone(acknowledged)

@@ -16,7 +16,7 @@ const operator = "system:serviceaccount:quorate-system:operator"
 
 var start = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 
-// line is an event at so many seconds after start.
+// line returns an audit event that many seconds after start.
 func line(second int, user, stage, verb, object string) string {
 	return fmt.Sprintf(`{"kind":"Event","stage":%q,"verb":%q,"user":{"username":%q},"objectRef":{%s},`+
 		`"requestReceivedTimestamp":%q}`+"\n", stage, verb, user, object,
@@ -29,26 +29,26 @@ const (
 	lease  = `"resource":"leases","apiGroup":"coordination.k8s.io","namespace":"quorate-system","name":"quorate"`
 )
 
-func TestRequestsAreCounted(t *testing.T) {
+func TestParse_CountsRequests(t *testing.T) {
 	for name, tc := range map[string]struct {
 		log  string
 		want []string
 	}{
-		"a write of the user":            {line(1, operator, "ResponseComplete", "patch", pod), []string{"patch pods"}},
-		"a write of a subresource":       {line(1, operator, "ResponseComplete", "update", status), []string{"update etcdclusters/status"}},
-		"a write that panicked":          {line(1, operator, "Panic", "create", pod), []string{"create pods"}},
-		"a deletion of many":             {line(1, operator, "ResponseComplete", "deletecollection", pod), []string{"deletecollection pods"}},
-		"the first moment belongs to it": {line(0, operator, "ResponseComplete", "patch", pod), []string{"patch pods"}},
-		"the last moment does not":       {line(10, operator, "ResponseComplete", "patch", pod), nil},
-		"an earlier write":               {line(-1, operator, "ResponseComplete", "patch", pod), nil},
-		"a read":                         {line(1, operator, "ResponseComplete", "get", pod), []string{"get pods"}},
-		"a watch that goes on":           {line(1, operator, "ResponseStarted", "watch", pod), []string{"watch pods"}},
+		"a write of the user":        {line(1, operator, "ResponseComplete", "patch", pod), []string{"patch pods"}},
+		"a write of a subresource":   {line(1, operator, "ResponseComplete", "update", status), []string{"update etcdclusters/status"}},
+		"a write that panicked":      {line(1, operator, "Panic", "create", pod), []string{"create pods"}},
+		"a deletion of many":         {line(1, operator, "ResponseComplete", "deletecollection", pod), []string{"deletecollection pods"}},
+		"the start time is included": {line(0, operator, "ResponseComplete", "patch", pod), []string{"patch pods"}},
+		"the end time is excluded":   {line(10, operator, "ResponseComplete", "patch", pod), nil},
+		"an earlier write":           {line(-1, operator, "ResponseComplete", "patch", pod), nil},
+		"a read":                     {line(1, operator, "ResponseComplete", "get", pod), []string{"get pods"}},
+		"a watch that is still open": {line(1, operator, "ResponseStarted", "watch", pod), []string{"watch pods"}},
 		"a watch that has ended": {
 			line(1, operator, "ResponseStarted", "watch", pod) + line(1, operator, "ResponseComplete", "watch", pod),
 			[]string{"watch pods"},
 		},
-		"a write of somebody else":      {line(1, "kubelet", "ResponseComplete", "patch", pod), nil},
-		"a name that only begins alike": {line(1, operator+"-2", "ResponseComplete", "patch", pod), nil},
+		"a write of another user":          {line(1, "kubelet", "ResponseComplete", "patch", pod), nil},
+		"a user name with the same prefix": {line(1, operator+"-2", "ResponseComplete", "patch", pod), nil},
 		"a user that is only mentioned": {
 			line(1, "kubelet", "ResponseComplete", "patch", `"resource":"pods","name":"`+operator+`"`), nil,
 		},
@@ -82,7 +82,7 @@ func short(requests []Request) []string {
 	return out
 }
 
-func TestABrokenLineOfTheUserIsAnError(t *testing.T) {
+func TestParse_MalformedLine(t *testing.T) {
 	log := line(1, "kubelet", "ResponseComplete", "patch", pod) + `{"user":{"username":"` + operator + "\"}\n"
 	_, err := parse(strings.NewReader(log), operator, start, start.Add(time.Hour))
 	if err == nil || !strings.Contains(err.Error(), `line "`) {
@@ -90,7 +90,7 @@ func TestABrokenLineOfTheUserIsAnError(t *testing.T) {
 	}
 }
 
-func TestOnlyLeasesAreLeases(t *testing.T) {
+func TestRequest_Lease(t *testing.T) {
 	for object, want := range map[string]bool{lease: true, pod: false, status: false} {
 		got, err := parse(strings.NewReader(line(1, operator, "ResponseComplete", "update", object)), operator, start,
 			start.Add(time.Hour))
@@ -103,7 +103,7 @@ func TestOnlyLeasesAreLeases(t *testing.T) {
 	}
 }
 
-func TestWhatIsForbiddenIsToldWithItsReason(t *testing.T) {
+func TestParse_ForbiddenReason(t *testing.T) {
 	refused := func(verb, status string) string {
 		return strings.Replace(line(1, operator, "ResponseComplete", verb, pod), `"user"`, `"responseStatus":{`+status+`},"user"`, 1)
 	}
@@ -126,7 +126,7 @@ func TestWhatIsForbiddenIsToldWithItsReason(t *testing.T) {
 	}
 }
 
-func TestRotatedFilesAreReadInOrder(t *testing.T) {
+func TestWrites_RotatedFilesInOrder(t *testing.T) {
 	dir := t.TempDir()
 	for name, content := range map[string]string{
 		"audit.log":                         line(4, operator, "ResponseComplete", "get", pod) + line(5, operator, "ResponseComplete", "delete", pod),

@@ -28,7 +28,7 @@ func refused(r Request, reason string) Request {
 	return r
 }
 
-func TestRightsAndRequestsAreCompared(t *testing.T) {
+func TestCompare_PermissionsAndRequests(t *testing.T) {
 	getPod := asked("get", "", "pods", "shop", "demo-0")
 	for name, tc := range map[string]struct {
 		// everywhere and inShop are the rules that hold in all namespaces, and in the namespace shop only.
@@ -56,18 +56,18 @@ func TestRightsAndRequestsAreCompared(t *testing.T) {
 			requests:   []Request{getPod},
 			unused:     []string{"get pods/status"},
 		},
-		"a group is not another one": {
+		"API groups are distinguished": {
 			everywhere: []rbacv1.PolicyRule{rule("create", "events.k8s.io", "events"), rule("create", "", "events")},
 			requests:   []Request{asked("create", "", "events", "shop", "demo")},
 			unused:     []string{"create events of events.k8s.io"},
 		},
-		"a right in a namespace is not used in another one": {
+		"a namespaced permission is not used by another namespace": {
 			everywhere: []rbacv1.PolicyRule{rule("get", "", "pods")},
 			inShop:     []rbacv1.PolicyRule{rule("get", "", "pods")},
 			requests:   []Request{asked("get", "", "pods", "other", "demo-0")},
 			unused:     []string{"get pods in namespace shop"},
 		},
-		"a right to one object is not used by another one": {
+		"a permission for one object is not used by another object": {
 			inShop:      []rbacv1.PolicyRule{named(rule("update", "", "pods"), "demo-0", "demo-1")},
 			requests:    []Request{asked("update", "", "pods", "shop", "demo-0"), asked("update", "", "pods", "shop", "demo-2")},
 			unused:      []string{"update pods named demo-1 in namespace shop"},
@@ -91,7 +91,7 @@ func TestRightsAndRequestsAreCompared(t *testing.T) {
 			requests: []Request{getPod, refused(asked("create", "", "pods", "shop", ""),
 				`pods "demo-0" is forbidden: unable to create new content in namespace shop because it is being terminated`)},
 		},
-		"a request that a quota refuses, and those for more than a storage class permits or a node has": {
+		"refusals by a quota, a priority class, a storage class or node capacity": {
 			everywhere: []rbacv1.PolicyRule{rule("get", "", "pods")},
 			requests: []Request{
 				getPod,
@@ -103,7 +103,7 @@ func TestRightsAndRequestsAreCompared(t *testing.T) {
 					`node didn't have enough allocatable resources: cpu, requested: 4000000, allocatable: 2000`),
 			},
 		},
-		"a request that comes while the API server does not know the kind of the owner yet": {
+		"a request before the API server knows the owner's kind": {
 			everywhere: []rbacv1.PolicyRule{rule("get", "", "pods")},
 			requests: []Request{getPod, refused(asked("create", "", "secrets", "shop", ""),
 				`secrets "demo-peer-ca" is forbidden: cannot set blockOwnerDeletion in this case because cannot find RESTMapping `+
@@ -114,7 +114,7 @@ func TestRightsAndRequestsAreCompared(t *testing.T) {
 			requests:    []Request{getPod, asked("list", "", "pods", "", "")},
 			unexplained: []string{"list pods /"},
 		},
-		"discovery, which everybody may do": {
+		"discovery, which is always allowed": {
 			everywhere: []rbacv1.PolicyRule{rule("get", "", "pods")},
 			requests:   []Request{getPod, asked("get", "", "", "", "")},
 		},
@@ -126,7 +126,7 @@ func TestRightsAndRequestsAreCompared(t *testing.T) {
 				unused = append(unused, r.String())
 			}
 			for what, diff := range map[string]string{
-				"unused rights":        cmp.Diff(tc.unused, unused),
+				"unused permissions":   cmp.Diff(tc.unused, unused),
 				"refused requests":     cmp.Diff(tc.refused, objects(f.Refused)),
 				"unexplained requests": cmp.Diff(tc.unexplained, objects(f.Unexplained)),
 			} {
@@ -155,20 +155,20 @@ func objects(requests []Request) []string {
 	return out
 }
 
-func TestRightsThatCannotBeComparedAreAnError(t *testing.T) {
+func TestPermissions_UnsupportedRules(t *testing.T) {
 	for name, tc := range map[string]struct {
 		rule rbacv1.PolicyRule
 		want string
 	}{
-		"all verbs":            {rule("*", "", "pods"), "wildcard"},
-		"all resources":        {rule("get", "", "*"), "wildcard"},
-		"all groups":           {rule("get", "*", "pods"), "wildcard"},
-		"a URL of no resource": {rbacv1.PolicyRule{Verbs: []string{"get"}, NonResourceURLs: []string{"/metrics"}}, "/metrics"},
+		"all verbs":          {rule("*", "", "pods"), "wildcard"},
+		"all resources":      {rule("get", "", "*"), "wildcard"},
+		"all groups":         {rule("get", "*", "pods"), "wildcard"},
+		"a non-resource URL": {rbacv1.PolicyRule{Verbs: []string{"get"}, NonResourceURLs: []string{"/metrics"}}, "/metrics"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, err := Rights([]rbacv1.PolicyRule{tc.rule}, "")
 			if err == nil || !strings.Contains(err.Error(), tc.want) {
-				t.Errorf("got %v, %v; want an error that tells %s", got, err, tc.want)
+				t.Errorf("got %v, %v; want an error that mentions %s", got, err, tc.want)
 			}
 		})
 	}

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestAPartIsReadAsAFraction(t *testing.T) {
+func TestParse_Fraction(t *testing.T) {
 	for text, want := range map[string]Part{"": {1, 1}, "1/1": {1, 1}, "2/3": {2, 3}} {
 		if got, err := Parse(text); err != nil || got != want {
 			t.Errorf("%q is read as %v (%v), want %v", text, got, err, want)

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestTheReportCountsWhatWasLost(t *testing.T) {
+func TestCompare_CountsLosses(t *testing.T) {
 	start := time.Now()
 	a, b, c := write{"a", 1, start}, write{"b", 2, start.Add(time.Second)}, write{"c", 3, start.Add(4 * time.Second)}
 	all, stored := []write{a, b, c}, map[string]int64{"a": 1, "b": 2, "c": 3}

@@ -46,7 +46,7 @@ func publish(endpoints ...string) *published {
 
 var demo = types.NamespacedName{Namespace: "ns", Name: "demo"}
 
-func TestFlagsFollowTheEndpoints(t *testing.T) {
+func TestDatastore_FlagsFollowEndpoints(t *testing.T) {
 	dir := t.TempDir()
 	for name, test := range map[string]struct {
 		endpoints []string
@@ -73,7 +73,7 @@ func TestFlagsFollowTheEndpoints(t *testing.T) {
 	}
 }
 
-func TestWhatIsNotPublishedIsRefused(t *testing.T) {
+func TestReadDatastore_IncompleteStatusOrSecret(t *testing.T) {
 	noSecret, noKey := publish("https://demo-0.ns.svc:2379"), publish("https://demo-0.ns.svc:2379")
 	noSecret.cluster.Status.TLS = nil
 	delete(noKey.secret.Data, "tls.key")
@@ -89,7 +89,7 @@ func TestWhatIsNotPublishedIsRefused(t *testing.T) {
 	}
 }
 
-func TestFilesFollowTheSecret(t *testing.T) {
+func TestDatastore_FilesFollowSecret(t *testing.T) {
 	from := publish("https://demo-0.ns.svc:2379")
 	d, err := ReadDatastore(t.Context(), from, demo, t.TempDir())
 	if err != nil {

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-func TestAWatchMustHaveSeenEachWriteOnceAndInItsTurn(t *testing.T) {
+func TestHistoryCheck_EachWriteSeenOnceInOrder(t *testing.T) {
 	a, b, c := Entry{10, "a", "1"}, Entry{12, "b", "2"}, Entry{15, "c", "3"}
 	later := Entry{14, "b", "2 again"}
 	tests := map[string]struct {
@@ -24,10 +24,10 @@ func TestAWatchMustHaveSeenEachWriteOnceAndInItsTurn(t *testing.T) {
 		"another value than the acknowledged one": {
 			history: History{Events: []Entry{a, {12, "b", "other"}, c}}, want: "{Revision:12 Name:b Value:2}",
 		},
-		"one that nobody wrote": {
+		"an event without a write": {
 			history: History{Events: []Entry{a, b, {13, "x", "?"}, c}}, want: "before {Revision:15 Name:c Value:3} these were seen",
 		},
-		"one that nobody wrote at the end": {
+		"an event without a write at the end": {
 			history: History{Events: []Entry{a, b, c, {16, "x", "?"}}}, want: "is no further write that was acknowledged",
 		},
 		"the last write took place without an acknowledgement": {
@@ -59,7 +59,7 @@ func TestAWatchMustHaveSeenEachWriteOnceAndInItsTurn(t *testing.T) {
 	}
 }
 
-func TestEventsOutOfOrderAreFound(t *testing.T) {
+func TestHistoryCheck_EventsOutOfOrder(t *testing.T) {
 	a, b := Entry{10, "a", "1"}, Entry{12, "b", "2"}
 	for name, events := range map[string][]Entry{"swapped": {b, a}, "twice": {a, b, b}} {
 		if faults := (History{Events: events}).Check([]Entry{a, b}, ""); len(faults) == 0 {
@@ -68,7 +68,7 @@ func TestEventsOutOfOrderAreFound(t *testing.T) {
 	}
 }
 
-func TestOnlyARestartExplainsTheEndOfAWatch(t *testing.T) {
+func TestHistoryUnexplained_WatchEndsOutsideRestarts(t *testing.T) {
 	at := func(second int) time.Time { return time.Unix(int64(second), 0) }
 	history := History{Ends: []End{{At: at(5)}, {At: at(10)}, {At: at(15)}, {At: at(25)}}}
 	restarts := []Window{{at(10), at(20)}}

@@ -6,7 +6,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestKeysOfTheStoredKindsAreFoundInTheOutputOfEtcdctl(t *testing.T) {
+func TestKeysIn_EtcdctlOutput(t *testing.T) {
 	const output = `/registry/pods/ns/b
 
 /registry/minions/node-1
