@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// People write days, or seconds without a unit, as other tools take them.
-func TestDurationsOfAnArchive(t *testing.T) {
+// Users write days, or seconds without a unit, because other tools accept them.
+func TestEtcdArchive_Durations(t *testing.T) {
 	namespace := newNamespace(t)
 	const interval, window, every = "interval: %q", "retention: {window: %q}", "rehearsal: {every: %q}"
 	for i, c := range []struct{ field, value, want string }{

@@ -12,14 +12,14 @@ const (
 	wantSamePlace = "the location of an archive cannot be changed"
 )
 
-// archiveChanges are destinations of an EtcdArchive, and others that take their place; the same twice is a creation.
+// archiveChanges are edits of an EtcdArchive's destination. A case without a change tests creation.
 func archiveChanges() []changeCase {
 	const s3, gcs = `{s3: {bucket: backups}}`, `{gcs: {bucket: backups, prefix: etcd}}`
 	const azure, volume = `{azure: {account: shop, container: backups}}`, `{volume: {claimName: archive}}`
 	return []changeCase{
 		{"S3", s3, s3, ""},
-		{"Google's store", gcs, gcs, ""},
-		{"Azure's store", azure, azure, ""},
+		{"Google Cloud Storage", gcs, gcs, ""},
+		{"Azure Blob Storage", azure, azure, ""},
 		{"a volume", volume, volume, ""},
 		{"other credentials", gcs, `{gcs: {bucket: backups, prefix: etcd, credentialsSecret: {name: new}}}`, ""},
 		{"another endpoint", azure,
@@ -32,13 +32,13 @@ func archiveChanges() []changeCase {
 		{"no folder any more", gcs, `{gcs: {bucket: backups}}`, wantSamePlace},
 		{"another account", azure, `{azure: {account: shops, container: backups}}`, wantSamePlace},
 		{"another container", azure, `{azure: {account: shop, container: others}}`, wantSamePlace},
-		{"another claim", volume, `{volume: {claimName: other}}`, wantSamePlace},
+		{"another PVC", volume, `{volume: {claimName: other}}`, wantSamePlace},
 		{"an account that is an address", azure, `{azure: {account: shop.example.com, container: backups}}`,
 			"account must be the name of a storage account"},
 	}
 }
 
-func TestThePlaceOfAnArchive(t *testing.T) {
+func TestEtcdArchive_DestinationChanges(t *testing.T) {
 	namespace := newNamespace(t)
 	for i, c := range archiveChanges() {
 		t.Run(c.name, func(t *testing.T) {
@@ -58,7 +58,7 @@ func TestThePlaceOfAnArchive(t *testing.T) {
 	}
 }
 
-func TestTheBucketOfARestoreCanBeCorrected(t *testing.T) {
+func TestRestore_DestinationCanBeCorrected(t *testing.T) {
 	from := func(destination string) string {
 		return `{restore: {from: {archive: {folder: shop/demo, destination: ` + destination + `}}}}`
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// refusedWith compares the answer of the API server with a part of what it is to say; empty when it is to accept.
+// refusedWith checks that the API server's error contains want. An empty want means no error.
 func refusedWith(t *testing.T, what string, err error, want string) {
 	t.Helper()
 	switch {
@@ -21,7 +21,7 @@ func refusedWith(t *testing.T, what string, err error, want string) {
 	}
 }
 
-func TestSchedulesOfSnapshots(t *testing.T) {
+func TestEtcdArchive_SnapshotSchedules(t *testing.T) {
 	namespace := newNamespace(t)
 	archive := &v1alpha1.EtcdArchive{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "demo"},
@@ -47,7 +47,7 @@ func TestSchedulesOfSnapshots(t *testing.T) {
 	refusedWith(t, "going back to a continuous archive", server.Client.Update(t.Context(), archive), "")
 }
 
-func TestAnEtcdBackupCannotBeChanged(t *testing.T) {
+func TestEtcdBackup_NameAndImmutability(t *testing.T) {
 	namespace := newNamespace(t)
 	backup := func(name string) *v1alpha1.EtcdBackup {
 		return &v1alpha1.EtcdBackup{

@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// The kinds of cert-manager are not known to this API server.
-func TestAMissingCertManagerIsTold(t *testing.T) {
+// This API server does not have cert-manager's CRDs.
+func TestRequestCertificates_CertManagerMissing(t *testing.T) {
 	stored := createCluster(t, newNamespace(t), "demo", `{tls: {mode: CertManager, `+issuers+`}}`)
 	cluster := &v1alpha1.EtcdCluster{}
 	if err := server.Client.Get(t.Context(), client.ObjectKeyFromObject(stored), cluster); err != nil {
@@ -26,6 +26,6 @@ func TestAMissingCertManagerIsTold(t *testing.T) {
 	}
 	err := executor.Do(t.Context(), &state.Cluster{Object: cluster, TLS: &state.TLS{}}, plan.RequestCertificates{})
 	if !errors.Is(err, act.ErrConflict) || !strings.Contains(err.Error(), "cert-manager is not installed: install it, or choose another tls.mode") {
-		t.Errorf("got error %v, want one that tells to install cert-manager", err)
+		t.Errorf("got error %v, want advice to install cert-manager", err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// changeCase is an edit of a stored spec, and what the API server must say to it: nothing when it is accepted.
+// changeCase is an edit of a stored spec, and the expected error: empty if it is accepted.
 type changeCase struct {
 	name   string
 	from   string
@@ -47,20 +47,20 @@ func acceptedChanges() []changeCase {
 			from: `{version: 3.6.16, image: {digest: "` + someDigest + `"}}`, to: `{}`},
 		{name: "the same volume in another unit", from: `{storage: {size: 1Gi}}`, to: `{storage: {size: 1024Mi}}`},
 		{name: "the same volume in bytes", from: `{storage: {size: 1Gi}}`, to: `{storage: {size: 1073741824}}`},
-		{name: "the default volume by its name", from: `{}`, to: `{storage: {size: 8Gi}}`},
-		{name: "the default volume without its name", from: `{storage: {size: 8Gi}}`, to: `{}`},
+		{name: "the default size made explicit", from: `{}`, to: `{storage: {size: 8Gi}}`},
+		{name: "the explicit default size removed", from: `{storage: {size: 8Gi}}`, to: `{}`},
 		{name: "a larger volume", from: `{storage: {size: 10Gi}}`, to: `{storage: {size: 20Gi}}`},
-		// It takes back an expansion that cannot take place; nothing is shrunk.
+		// This reverts an expansion that cannot happen. Nothing shrinks.
 		{name: "a smaller volume", from: `{storage: {size: 10Gi}}`, to: `{storage: {size: 9Gi}}`},
 		{name: "back to the default volume from a larger one", from: `{storage: {size: 10Gi}}`, to: `{}`},
 		{name: "automatic growth", from: `{}`, to: `{storage: {maxSize: 64Gi}}`},
 		{name: "no automatic growth any more", from: `{storage: {maxSize: 64Gi}}`, to: `{}`},
 		{name: "from a small volume to the default one", from: `{storage: {size: 1Gi}}`, to: `{}`},
-		{name: "the default medium by its name",
+		{name: "the default medium made explicit",
 			from: `{storage: {ephemeral: {}}}`, to: `{storage: {ephemeral: {medium: Disk}}}`},
 		{name: "the size limit of ephemeral storage",
 			from: `{storage: {ephemeral: {sizeLimit: 2Gi}}}`, to: `{storage: {ephemeral: {sizeLimit: 1Gi}}}`},
-		// Refused later, in the reconcile: running members must go on, and a mistake can be taken back.
+		// Refused later, in the reconcile: members must keep running, and a mistake can be reverted.
 		{name: "another storage class",
 			from: `{storage: {storageClassName: slow}}`, to: `{storage: {storageClassName: fast}}`},
 		{name: "the reclaim policy", from: `{}`, to: `{storage: {reclaimPolicy: Delete}}`},
@@ -68,7 +68,7 @@ func acceptedChanges() []changeCase {
 		{name: "fewer members", from: `{replicas: 7}`, to: `{replicas: 1}`},
 		{name: "the default number of members", from: `{replicas: 5}`, to: `{}`},
 		{name: "another version", from: `{version: 3.6.14}`, to: `{version: 3.6.16}`},
-		{name: "a version that was chosen until now", from: `{}`, to: `{version: 3.6.16}`},
+		{name: "an explicit version instead of the default", from: `{}`, to: `{version: 3.6.16}`},
 		{name: "no version any more", from: `{version: 3.6.16}`, to: `{}`},
 		{name: "etcd options", from: `{}`, to: `{etcd: {snapshotCount: 20000, quotaBackendBytes: 2Gi}}`},
 		{name: "no etcd options any more", from: `{etcd: {quotaBackendBytes: 2Gi}}`, to: `{}`},

@@ -21,7 +21,7 @@ const (
 	chart              = "charts/quorate"
 	operatorNamespace  = "quorate-system"
 	operatorDeployment = "Deployment " + operatorNamespace + "/quorate-controller-manager"
-	// maxChart in bytes leaves room in the Secret of at most 1 MiB in which Helm keeps the chart and what it rendered.
+	// maxChart (bytes) leaves room in the 1 MiB Secret in which Helm stores the chart and its output.
 	maxChart = 500_000
 )
 
@@ -46,7 +46,7 @@ func helm(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	program := os.Getenv("QUORATE_HELM")
 	if program == "" {
-		t.Fatal("QUORATE_HELM names no Helm: run make test")
+		t.Fatal("QUORATE_HELM is not set: run make test")
 	}
 	return run(t, program, args...)
 }
@@ -71,7 +71,7 @@ func packaged(t *testing.T) string {
 	return filepath.Join(dir, "quorate-0.0.0.tgz")
 }
 
-// byName also tells when two objects have one name, of which kubectl would apply both.
+// byName indexes objects, and reports duplicates, since kubectl would apply both.
 func byName(t *testing.T, origin, text string) map[string]any {
 	t.Helper()
 	named := map[string]any{}
@@ -85,7 +85,7 @@ func byName(t *testing.T, origin, text string) map[string]any {
 	return named
 }
 
-func TestTheChartInstallsWhatMakeDeployDoes(t *testing.T) {
+func TestChart_MatchesMakeDeploy(t *testing.T) {
 	chart := packaged(t)
 	for name, namespaces := range map[string][]string{"everywhere": {}, "in some namespaces": {"shop", "stock"}} {
 		t.Run(name, func(t *testing.T) {
@@ -117,7 +117,7 @@ func TestTheChartInstallsWhatMakeDeployDoes(t *testing.T) {
 	}
 }
 
-// takeReleaseLabels removes the labels by which people find what a release of Helm consists of. All have to be there.
+// takeReleaseLabels checks and removes the labels that identify the objects of a Helm release.
 func takeReleaseLabels(t *testing.T, name string, object any, path ...string) {
 	t.Helper()
 	content, _ := object.(map[string]any)
@@ -133,7 +133,7 @@ func takeReleaseLabels(t *testing.T, name string, object any, path ...string) {
 	}
 }
 
-func TestTheChartNamesAndMarksObjectsAsTheValuesSay(t *testing.T) {
+func TestChart_NamesLabelsAndAnnotations(t *testing.T) {
 	text := render(t, chart, operatorNamespace, "--set-json", `fullnameOverride="etcd"`,
 		"--set-json", `serviceAccount={"annotations": {"role": "a"}}`,
 		"--set-json", `deploymentAnnotations={"note": "b"}`,
@@ -164,12 +164,12 @@ func TestTheChartNamesAndMarksObjectsAsTheValuesSay(t *testing.T) {
 	subject := map[string]any{"kind": "ServiceAccount", "name": "etcd-controller-manager", "namespace": operatorNamespace}
 	binding, _ := objects["ClusterRoleBinding /etcd-manager"].(map[string]any)
 	if diff := cmp.Diff([]any{subject}, binding["subjects"]); diff != "" {
-		t.Errorf("who has the operator's rights (-want +got):\n%s", diff)
+		t.Errorf("subjects of the operator's ClusterRoleBinding (-want +got):\n%s", diff)
 	}
 }
 
-// With --reuse-values Helm gives the new chart the values of the former one, which lack what has been added since.
-func TestTheChartNeedsNoValueThatTheFirstReleaseLacked(t *testing.T) {
+// With --reuse-values, Helm gives the new chart the old chart's values, which lack newer keys.
+func TestChart_ValuesOfFirstRelease(t *testing.T) {
 	want := render(t, chart, operatorNamespace)
 	got := render(t, chart, operatorNamespace, "--set=nameOverride=null,fullnameOverride=null,serviceAccount=null,"+
 		"deploymentLabels=null,deploymentAnnotations=null,metrics=null")
@@ -178,7 +178,7 @@ func TestTheChartNeedsNoValueThatTheFirstReleaseLacked(t *testing.T) {
 	}
 }
 
-func TestTheChartAndTheCRDsStayBelowTheLimitsOfTheirTools(t *testing.T) {
+func TestChart_SizeLimits(t *testing.T) {
 	info, err := os.Stat(packaged(t))
 	if err != nil {
 		t.Fatal(err)
@@ -203,7 +203,7 @@ func TestTheChartAndTheCRDsStayBelowTheLimitsOfTheirTools(t *testing.T) {
 	}
 }
 
-func TestTheChartAcceptsKubernetes131AndNewerOfEveryVendor(t *testing.T) {
+func TestChart_KubernetesVersions(t *testing.T) {
 	for version, want := range map[string]bool{
 		"v1.30.14": false, "v1.30.14-eks-2d5f260": false, "v1.31.0": true, "v1.31.0-eks-2d5f260": true,
 		"v1.31.4-gke.1183000": true, "v1.31.4+k3s1": true, "v1.37.3": true,

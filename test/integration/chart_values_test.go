@@ -32,7 +32,7 @@ func tree(t *testing.T, file string) map[string]any {
 	return parsed
 }
 
-// leaves are the values that a person can set, by their paths: what holds no further names.
+// leaves returns the values that a user can set, by path.
 func leaves(path string, value any) map[string]any {
 	children, isMap := value.(map[string]any)
 	if !isMap || len(children) == 0 {
@@ -59,7 +59,7 @@ func schemaPaths(path string, schema map[string]any) []string {
 	return all
 }
 
-// at is what stands at the path; nil when nothing does.
+// at returns the value at the path, or nil.
 func at(values map[string]any, path string) any {
 	var value any = values
 	for _, name := range strings.Split(path, ".") {
@@ -89,7 +89,7 @@ func scalars(value any) []string {
 	}
 }
 
-func TestEachValueOfTheSchemaStandsInTheValues(t *testing.T) {
+func TestChartValues_CoverSchema(t *testing.T) {
 	values := tree(t, chart+"/values.yaml")
 	ofHelm := []string{"enabled", "global"} // for charts that depend on this one
 	for _, path := range schemaPaths("", tree(t, chart+"/values.schema.json")) {
@@ -100,7 +100,7 @@ func TestEachValueOfTheSchemaStandsInTheValues(t *testing.T) {
 }
 
 // Helm itself refuses values that the schema does not have, also those of values.yaml.
-func TestEachValueReachesTheOperator(t *testing.T) {
+func TestChartValues_AllAreRendered(t *testing.T) {
 	const file = "test/integration/testdata/chart_values.yaml"
 	namespace, watched := newNamespace(t), newNamespace(t)
 	byDefault := render(t, chart, namespace, "--set=crds.enabled=false")
@@ -120,11 +120,11 @@ func TestEachValueReachesTheOperator(t *testing.T) {
 		for _, word := range scalars(value) {
 			changes = changes || !strings.Contains(byDefault, word)
 			if !strings.Contains(text, word) {
-				t.Errorf("%s: %q does not reach what is rendered", path, word)
+				t.Errorf("%s: %q is missing from the rendered manifests", path, word)
 			}
 		}
 		if !changes {
-			t.Errorf("%s: all of %v stands in what is rendered by default: the test shows nothing", path, value)
+			t.Errorf("%s: the default output already has all of %v, so the test proves nothing", path, value)
 		}
 	}
 	strict := client.WithFieldValidation(server.Client, "Strict")
@@ -138,7 +138,7 @@ func TestEachValueReachesTheOperator(t *testing.T) {
 	}
 }
 
-func TestTheChartBringsTheMonitorsAlertsAndDashboardsThatAreAskedFor(t *testing.T) {
+func TestChart_Monitoring(t *testing.T) {
 	wanted := map[string]string{
 		"ServiceMonitor quorate-operator":       "monitoring.operator.enabled=true",
 		"PodMonitor quorate-members":            "monitoring.members.enabled=true",
@@ -172,11 +172,11 @@ func TestTheChartBringsTheMonitorsAlertsAndDashboardsThatAreAskedFor(t *testing.
 		delete(specs, name)
 	}
 	if len(wanted) > 0 || len(specs) > 0 {
-		t.Errorf("the chart does not have %v; config/prometheus has besides: %v", wanted, specs)
+		t.Errorf("the chart lacks %v; only config/prometheus has %v", wanted, specs)
 	}
 }
 
-func TestTheCRDsStayUnlessTheValuesSayOtherwise(t *testing.T) {
+func TestChart_KeepsCRDsByDefault(t *testing.T) {
 	const keep = "helm.sh/resource-policy: keep"
 	crds := len(manifests(t, "crd/bases"))
 	for value, want := range map[string]struct{ crds, kept int }{
@@ -194,12 +194,12 @@ func TestTheCRDsStayUnlessTheValuesSayOtherwise(t *testing.T) {
 	}
 }
 
-func TestValuesThatMeanNothingAreRefused(t *testing.T) {
+func TestChartValues_Invalid(t *testing.T) {
 	for value, mistake := range map[string]string{
 		"resource.limits.memory=1Gi":              "a misspelt name",
 		"image.name=registry.example/quorate":     "a name that image does not have",
 		"image.repository=registry.example/q:v1":  "a repository with a tag",
-		"namespaces=shop":                         "a text for a list",
+		"namespaces=shop":                         "a string instead of a list",
 		"etcdImage.repository=https://r.example/": "an address",
 
 		"metrics.tls.minVersion=TLS1.3":                                                 "etcd's spelling of a version",

@@ -118,7 +118,7 @@ func emptyValues(path []string, schema map[string]any, put func(any) map[string]
 }
 
 // An empty value must change nothing: neither the API server's answer, valid or not, nor what the operator decodes.
-func TestAnEmptyValueMeansNotSet(t *testing.T) {
+func TestEmptyValue_MeansUnset(t *testing.T) {
 	namespace, tried := newNamespace(t), 0
 	for _, crd := range manifests(t, "crd/bases") {
 		kind, _, _ := unstructured.NestedString(crd.Object, "spec", "names", "kind")
@@ -211,7 +211,7 @@ func TestManifestsAsChartsRenderThem(t *testing.T) {
 	}
 }
 
-func TestAnEmptyValueInAMapIsKept(t *testing.T) {
+func TestEmptyValue_KeptInMap(t *testing.T) {
 	spec := parseSpec(t, `{podTemplate: {spec: {priorityClassName: "", nodeSelector: {etcd: ""}}}}`)
 	c, _ := decoded(t, "EtcdCluster", spec).(*v1alpha1.EtcdCluster)
 	if diff := cmp.Diff(&v1alpha1.PodSpec{NodeSelector: map[string]string{"etcd": ""}}, c.Spec.PodTemplate.Spec); diff != "" {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// oddNumbers are what Go may refuse for a number or a quantity.
+// oddNumbers are values that Go may fail to decode as a number or a quantity.
 func oddNumbers() []any {
 	odd := []any{int64(50), int64(1) << 31, -(int64(1) << 31) - 1, 1e19, 1e30, 0.5, true, nil}
 	for _, text := range []string{
@@ -26,14 +26,14 @@ func oddNumbers() []any {
 	return odd
 }
 
-// oddTexts are what Go may refuse for a duration or a time.
+// oddTexts are values that Go may fail to decode as a duration or a time.
 func oddTexts() []any {
 	return []any{"1h", "", "one", "99999999999999999999h", "9999999h", "2026-01-01t00:00:00z", int64(1)}
 }
 
-// One EtcdCluster that the operator cannot decode is one that it cannot look after. One EtcdArchive or EtcdBackup would
-// even hide all others of its kind. So the API server has to refuse whatever Go does, in each field that there is.
-func TestWhatIsAcceptedCanBeDecoded(t *testing.T) {
+// The operator cannot manage an EtcdCluster that it cannot decode, and one such EtcdArchive or EtcdBackup would hide
+// all others of its kind. So the API server must refuse whatever Go refuses, in every field.
+func TestCRDs_AcceptOnlyDecodableValues(t *testing.T) {
 	for kind, row := range map[string]struct {
 		into  client.Object
 		least int // fields that take any of the values
@@ -70,7 +70,7 @@ func acceptedCanBeDecoded(t *testing.T, kind string, into client.Object, least i
 			}
 		}
 		if f.number && len(fields[name]) == 0 {
-			t.Errorf("%s: nothing at all is accepted, so that this test tells nothing of it", name)
+			t.Errorf("%s: no value is accepted, so this field is not tested", name)
 		}
 	}
 	if len(fields) < least {
@@ -78,8 +78,8 @@ func acceptedCanBeDecoded(t *testing.T, kind string, into client.Object, least i
 	}
 }
 
-// completed names what a restore is from, and where an archive is: that they need this is a rule, and not in the schema. Nor is
-// that a user has all rights.
+// completed adds what validation rules require beyond the schema: a restore's origin, an archive's destination, and a
+// user's permissions.
 func completed(kind string, spec map[string]any) map[string]any {
 	if destination, is := spec["destination"].(map[string]any); is && len(destination) == 0 {
 		destination["volume"] = map[string]any{"claimName": "demo"}
@@ -107,7 +107,7 @@ func decodes(object *unstructured.Unstructured, into client.Object) error {
 type specField struct {
 	path   []string
 	number bool
-	// with is a spec with this value, and what else its parents require.
+	// with returns a spec with this value and the fields that its parents require.
 	with func(value any) map[string]any
 }
 
@@ -131,7 +131,7 @@ func specFields(t *testing.T, kind string) []specField {
 	})
 }
 
-// fieldsOf are the fields below a schema; put makes a spec with a value at its place.
+// fieldsOf lists the fields below a schema. put places a value in a spec.
 func fieldsOf(path []string, schema map[string]any, put func(any) map[string]any) []specField {
 	var list []specField
 	below := func(name string, part any, wrap func(any) any) {
@@ -156,7 +156,7 @@ func fieldsOf(path []string, schema map[string]any, put func(any) map[string]any
 	return []specField{{path: path, number: number, with: put}}
 }
 
-// example is the least that a schema takes.
+// example returns the smallest value that a schema accepts.
 func example(schema map[string]any) any {
 	if choices, _ := schema["enum"].([]any); len(choices) > 0 {
 		return choices[0]

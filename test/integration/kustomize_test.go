@@ -11,11 +11,11 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 )
 
-// namesOfObjects are fields of our specs that name an object, which kustomize may give another name.
+// namesOfObjects matches spec fields that refer to an object, which kustomize may rename.
 var namesOfObjects = regexp.MustCompile(
 	`(Secrets?|Issuer)/name$|/tls/secrets/[a-z]+$|(Class|Account|claim|cluster|archive|backup)Name$`)
 
-func TestNamesFollowWhenKustomizeChangesThem(t *testing.T) {
+func TestKustomize_UpdatesNameReferences(t *testing.T) {
 	t.Parallel()
 	root, err := checkoutRoot()
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// manifests reads the objects below config/DIR, those for kustomize itself aside.
+// manifests reads the objects in config/DIR, except Kustomizations.
 func manifests(t *testing.T, dir string) []*unstructured.Unstructured {
 	t.Helper()
 	root, err := checkoutRoot()
@@ -43,7 +43,7 @@ func manifests(t *testing.T, dir string) []*unstructured.Unstructured {
 	return objects
 }
 
-// objectsIn reads the objects of a YAML text; origin tells where it comes from.
+// objectsIn parses the objects in a YAML text. origin is for error messages.
 func objectsIn(t *testing.T, origin, text string) []*unstructured.Unstructured {
 	t.Helper()
 	var objects []*unstructured.Unstructured
@@ -82,7 +82,7 @@ func TestManifestsAreValid(t *testing.T) {
 	}
 }
 
-func TestTheOperatorRunsUnderTheRestrictedPodSecurityStandard(t *testing.T) {
+func TestOperator_RestrictedPodSecurityStandard(t *testing.T) {
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
 		GenerateName: "restricted-",
 		Labels:       map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},

@@ -22,10 +22,10 @@ import (
 	"github.com/quorate/quorate/test/manual"
 )
 
-// ofOthers are kinds that are no part of Kubernetes itself, or no objects of an API server.
+// ofOthers are third-party kinds, and kinds that are not API objects.
 var ofOthers = []string{"Certificate", "Issuer", "Kustomization", "ClusterConfiguration"}
 
-func TestTheAPIServerTakesTheManifestsOfTheManual(t *testing.T) {
+func TestDocs_ManifestsAreAccepted(t *testing.T) {
 	t.Parallel()
 	blocks, err := manual.Blocks("yaml")
 	if err != nil {
@@ -49,8 +49,8 @@ func TestTheAPIServerTakesTheManifestsOfTheManual(t *testing.T) {
 	}
 }
 
-// objectsOf are the manifests of a block. A mere spec is one of an EtcdCluster, or what a page about archives shows of an
-// EtcdArchive; what else has no kind is left out.
+// objectsOf returns a block's manifests. A bare spec is an EtcdCluster, or an EtcdArchive on a page about archives.
+// Anything else without a kind is skipped.
 func objectsOf(t *testing.T, block manual.Block) []*unstructured.Unstructured {
 	t.Helper()
 	var objects []*unstructured.Unstructured
@@ -83,7 +83,7 @@ func objectsOf(t *testing.T, block manual.Block) []*unstructured.Unstructured {
 	}
 }
 
-func TestKubectlTakesTheCommandsOfTheManual(t *testing.T) {
+func TestDocs_KubectlCommandsParse(t *testing.T) {
 	t.Parallel()
 	root, err := checkoutRoot()
 	if err != nil {
@@ -122,11 +122,11 @@ func TestKubectlTakesTheCommandsOfTheManual(t *testing.T) {
 		}
 	}
 	if t.Logf("%d of %d calls were tried", run, len(calls)); run < 10 {
-		t.Error("these are too few")
+		t.Error("too few kubectl calls were tried")
 	}
 }
 
-func TestTheAPIServerTakesTheEditsOfTheManual(t *testing.T) {
+func TestDocs_PatchesAreAccepted(t *testing.T) {
 	t.Parallel()
 	cluster := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: newNamespace(t), Name: "demo"}}
 	cluster.Spec.Replicas = new(int32(3))
@@ -154,7 +154,7 @@ func TestTheAPIServerTakesTheEditsOfTheManual(t *testing.T) {
 	}
 }
 
-// callsOfTheManual are the arguments of kubectl in all pages, its plugins aside.
+// callsOfTheManual returns the arguments of every kubectl call in the docs, except plugin calls.
 var callsOfTheManual = sync.OnceValues(func() ([][]string, error) {
 	blocks, err := manual.Blocks("sh")
 	if err != nil {

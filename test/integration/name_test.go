@@ -38,8 +38,8 @@ func TestAcceptedNames(t *testing.T) {
 	}
 }
 
-func TestMisspelledFieldsAreRefusedUnderStrictValidation(t *testing.T) {
-	// kubectl asks for strict validation unless it is told otherwise.
+func TestStrictValidation_UnknownFields(t *testing.T) {
+	// kubectl requests strict validation by default.
 	strict := client.WithFieldValidation(server.Client, "Strict")
 	namespace := newNamespace(t)
 	for _, c := range []struct{ name, spec, wanted string }{

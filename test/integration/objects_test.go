@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// etcdCluster is an EtcdCluster with the spec that a person would write, in YAML. It is no typed object, so that the
-// API server gets what was written and nothing that Go types add, drop or rewrite.
+// etcdCluster returns an EtcdCluster with a YAML spec as a user would write it. It is unstructured, so that Go types
+// cannot add, drop or rewrite anything.
 func etcdCluster(t *testing.T, namespace, name, spec string) *unstructured.Unstructured {
 	t.Helper()
 	object := &unstructured.Unstructured{Object: map[string]any{"spec": parseSpec(t, spec)}}
@@ -29,7 +29,7 @@ func parseSpec(t *testing.T, spec string) map[string]any {
 	t.Helper()
 	parsed := map[string]any{}
 	if err := yaml.Unmarshal([]byte(spec), &parsed); err != nil {
-		t.Fatalf("the test's spec is no YAML: %v\n%s", err, spec)
+		t.Fatalf("the test's spec is not valid YAML: %v\n%s", err, spec)
 	}
 	return parsed
 }
@@ -43,7 +43,7 @@ func createCluster(t *testing.T, namespace, name, spec string) *unstructured.Uns
 	return object
 }
 
-// refused checks that the API server called the object invalid and said so with the expected words.
+// refused checks that the API server rejected the object as invalid, with the expected message.
 func refused(t *testing.T, err error, wanted string) {
 	t.Helper()
 	switch {

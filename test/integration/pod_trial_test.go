@@ -17,9 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-// The operator tries a member's next Pod while the former one has its name: that is told only of a Pod that Kubernetes
-// would accept.
-func TestADryRunOfAPodThatExistsTellsWhetherKubernetesWouldAcceptIt(t *testing.T) {
+// The operator dry-runs a member's next Pod while the old one still exists. Only a valid Pod gets AlreadyExists.
+func TestPodDryRun_ValidatesBeforeAlreadyExists(t *testing.T) {
 	namespace := newNamespace(t)
 	cluster := &v1alpha1.EtcdCluster{}
 	cluster.Namespace, cluster.Name, cluster.UID = namespace, "demo", "uid-demo"
@@ -50,7 +49,7 @@ func TestADryRunOfAPodThatExistsTellsWhetherKubernetesWouldAcceptIt(t *testing.T
 			`{affinity: {nodeAffinity: {requiredDuringSchedulingIgnoredDuringExecution: {nodeSelectorTerms: ` +
 				`[{matchExpressions: [{key: zone, operator: in, values: [a]}]}]}}}}`, apierrors.IsInvalid, "operator",
 		},
-		"a user that cannot be": {`{securityContext: {runAsUser: -5}}`, apierrors.IsInvalid, "runAsUser"},
+		"a negative user ID": {`{securityContext: {runAsUser: -5}}`, apierrors.IsInvalid, "runAsUser"},
 		"two equal spread constraints": {
 			`{topologySpreadConstraints: [{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}, ` +
 				`{maxSkew: 1, topologyKey: zone, whenUnsatisfiable: DoNotSchedule}]}`, apierrors.IsInvalid, "Duplicate value",
@@ -70,7 +69,7 @@ func TestADryRunOfAPodThatExistsTellsWhetherKubernetesWouldAcceptIt(t *testing.T
 			}
 			err := server.Client.Create(t.Context(), memberPod(edited), client.DryRunAll)
 			if !tc.answer(err) || !strings.Contains(err.Error(), tc.says) {
-				t.Errorf("it answers with reason %q: %v, want one that says %q", apierrors.ReasonForError(err), err, tc.says)
+				t.Errorf("got reason %q: %v, want it to contain %q", apierrors.ReasonForError(err), err, tc.says)
 			}
 		})
 	}

@@ -19,9 +19,9 @@ const ratchetGroup = "ratchet.quorate.dev"
 
 var replicasPath = []string{"schema", "openAPIV3Schema", "properties", "spec", "properties", "replicas"}
 
-// TestObjectsFromBeforeARuleStayEditable stores an object, adds the rule that it breaks, and edits it: a rule that a
-// later release adds must never lock people out of their clusters.
-func TestObjectsFromBeforeARuleStayEditable(t *testing.T) {
+// The test stores an object, adds a rule that it breaks, and edits it: a rule in a later release must never lock users
+// out of their clusters.
+func TestRatcheting_OldObjectsStayEditable(t *testing.T) {
 	strict := ratchetCRD(t)
 	relaxed := strict.DeepCopy()
 	dropReplicasRules(t, relaxed)

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-func TestANameThatCanNeverBeValidIsRefused(t *testing.T) {
+func TestReferences_InvalidNameIsRefused(t *testing.T) {
 	namespace := newNamespace(t)
 	for _, tc := range []struct{ kind, spec, advice string }{
 		{"EtcdUser", `{clusterName: %q, allRights: true}`, "put its namespace in clusterNamespace"},
@@ -33,7 +33,7 @@ func TestANameThatCanNeverBeValidIsRefused(t *testing.T) {
 	}
 }
 
-func TestAStoredObjectWithSuchANameStaysValid(t *testing.T) {
+func TestReferences_StoredInvalidNameStaysEditable(t *testing.T) {
 	const group, spec = "references.quorate.dev", `{clusterName: demo-client.storage.svc, allRights: true}`
 	var strict *unstructured.Unstructured
 	for _, crd := range manifests(t, "crd/bases") {

@@ -8,9 +8,9 @@ func refusedAdoptions() []specCase {
 		{"endpoints with two schemes", `{adopt: {endpoints: ["http://a:2379", "https://b:2379"], clientSecret: {name: a}}}`,
 			"endpoints must all use http or all use https"},
 		{"a TLS source without a CA", `{adopt: {endpoints: ["https://etcd:2379"]}}`, "https endpoints need a clientSecret"},
-		{"a consent that is no ID", `{adopt: {` + source + `, takeOver: "yes"}}`, "takeOver must be copied from status"},
-		{"a pause that no move fits in", `{adopt: {` + source + `, maxPause: 1s}}`, "maxPause must be a duration of at least 5s"},
-		{"a move into ephemeral storage", `{adopt: {` + source + `}, storage: {ephemeral: {}}}`, "cannot take over another one"},
-		{"a move and a restore", `{adopt: {` + source + `}, restore: {from: {archiveName: demo}}}`, "set only one of them"},
+		{"a consent that is not an ID", `{adopt: {` + source + `, takeOver: "yes"}}`, "takeOver must be copied from status"},
+		{"a maxPause too short for a takeover", `{adopt: {` + source + `, maxPause: 1s}}`, "maxPause must be a duration of at least 5s"},
+		{"a takeover into ephemeral storage", `{adopt: {` + source + `}, storage: {ephemeral: {}}}`, "cannot take over another one"},
+		{"a takeover and a restore", `{adopt: {` + source + `}, restore: {from: {archiveName: demo}}}`, "set only one of them"},
 	}
 }

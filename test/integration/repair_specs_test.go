@@ -17,8 +17,8 @@ func refusedRepairs() []specCase {
 
 func acceptedRepairs() []specCase {
 	return []specCase{
-		{name: "repair by itself", spec: `{repair: {mode: Automatic}}`},
-		{name: "repair by a person", spec: `{repair: {mode: Manual, after: 0s}}`},
+		{name: "automatic repair", spec: `{repair: {mode: Automatic}}`},
+		{name: "manual repair", spec: `{repair: {mode: Manual, after: 0s}}`},
 		{name: "repair after a while", spec: `{repair: {after: 1h30m0s}}`},
 	}
 }

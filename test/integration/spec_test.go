@@ -7,7 +7,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// specCase is a spec, and what the API server must say to it: nothing when it is accepted.
+// specCase is a spec and the expected error: empty if it is accepted.
 type specCase struct {
 	name   string
 	spec   string

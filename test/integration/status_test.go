@@ -117,7 +117,7 @@ func TestPrintColumns(t *testing.T) {
 	}
 }
 
-func TestTheStatusIsKeptAsItWasWritten(t *testing.T) {
+func TestStatus_RoundTrip(t *testing.T) {
 	cluster := createClusterWithStatus(t)
 	stored := &v1alpha1.EtcdCluster{}
 	if err := server.Client.Get(t.Context(), client.ObjectKeyFromObject(cluster), stored); err != nil {
@@ -128,7 +128,7 @@ func TestTheStatusIsKeptAsItWasWritten(t *testing.T) {
 	}
 }
 
-func TestAStatusWriteLeavesTheSpecAlone(t *testing.T) {
+func TestStatus_WriteLeavesSpec(t *testing.T) {
 	cluster := createClusterWithStatus(t)
 	changed := cluster.DeepCopy()
 	changed.Spec.Replicas = ptr.To[int32](5)
@@ -142,7 +142,7 @@ func TestAStatusWriteLeavesTheSpecAlone(t *testing.T) {
 	}
 }
 
-func TestASpecWriteLeavesTheStatusAlone(t *testing.T) {
+func TestSpec_WriteLeavesStatus(t *testing.T) {
 	cluster := createClusterWithStatus(t)
 	changed := cluster.DeepCopy()
 	changed.Status.Leader = ptr.To("demo-2")
@@ -154,7 +154,7 @@ func TestASpecWriteLeavesTheStatusAlone(t *testing.T) {
 	}
 }
 
-func TestDefaultsThatAreStored(t *testing.T) {
+func TestSpec_StoredDefaults(t *testing.T) {
 	namespace := newNamespace(t)
 	for name, c := range map[string]struct{ spec, stored string }{
 		"empty":           {`{}`, `{replicas: 3, storage: {}}`},
@@ -168,7 +168,7 @@ func TestDefaultsThatAreStored(t *testing.T) {
 			if err != nil {
 				t.Fatalf("read the spec: %v", err)
 			}
-			// Only constants are stored: computed defaults would hide what the person wanted.
+			// Only constants are stored: computed defaults would hide what the user asked for.
 			want, got := toJSON(t, parseSpec(t, c.stored)), toJSON(t, spec)
 			if want != got {
 				t.Errorf("stored %s, want %s", got, want)

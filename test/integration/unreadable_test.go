@@ -28,14 +28,14 @@ import (
 
 const (
 	oddSpec = `{replicas: 1, podTemplate: {spec: {resources: {requests: {cpu: "1e0.5"}}}}}`
-	// generatedQuantity and ownQuantity are how the CRD has the exponent of a quantity without and with `make generate`.
+	// generatedQuantity and ownQuantity are the CRD's pattern for an exponent before and after `make generate` fixes
+	// it.
 	generatedQuantity = `([eE](\+|-)?(([0-9]+(\.[0-9]*)?)|(\.[0-9]+)))`
 	ownQuantity       = `([eE](\+|-)?[0-9]{1,2})`
 )
 
-// A release before refused fewer specs than this one. What it stored may be more than Go can decode, and must hold up
-// nobody else.
-func TestAClusterThatCannotBeReadHoldsUpNoOther(t *testing.T) {
+// An earlier release accepted specs that Go cannot decode. Such a cluster must not block the others.
+func TestOperator_UndecodableClusterBlocksNoOther(t *testing.T) {
 	namespace := newNamespace(t)
 	refuse := admitOddQuantities(t)
 	operator := buildOperator(t, namespace)
@@ -59,16 +59,16 @@ func TestAClusterThatCannotBeReadHoldsUpNoOther(t *testing.T) {
 	}
 
 	refuse()
-	edit(t, odd, strings.Replace(oddSpec, "replicas: 1", "replicas: 3", 1)) // nobody is locked out of what is stored
+	edit(t, odd, strings.Replace(oddSpec, "replicas: 1", "replicas: 3", 1)) // the stored object stays editable
 	edit(t, odd, strings.Replace(oddSpec, "1e0.5", "100m", 1))
 	served(t, odd)
-	eventually(t, "the corrected cluster is looked after like any other", func(ctx context.Context) bool {
+	eventually(t, "the corrected cluster is reconciled again", func(ctx context.Context) bool {
 		return !strings.Contains(condition(ctx, odd, "Ready"), "InvalidSpec")
 	})
 }
 
-// admitOddQuantities has the API server take what it took before `make generate` mended the pattern of quantities,
-// until the test ends or the answer is called.
+// admitOddQuantities restores the quantity pattern from before `make generate` fixed it, until the test ends or refuse
+// is called.
 func admitOddQuantities(t *testing.T) (refuse func()) {
 	t.Helper()
 	probe := etcdCluster(t, newNamespace(t), "odd", oddSpec)
@@ -114,7 +114,7 @@ func replacePattern(ctx context.Context, t *testing.T, from, to string) {
 	}
 }
 
-// operator is the program itself: what it has in memory ends with it.
+// operator is the real binary, so a restart loses its in-memory state.
 type operator struct{ program, namespace string }
 
 func buildOperator(t *testing.T, namespace string) operator {
@@ -132,7 +132,7 @@ func buildOperator(t *testing.T, namespace string) operator {
 	return o
 }
 
-// start runs the operator until stop is called, or the test ends. Its log is told when the test fails.
+// start runs the operator until stop is called or the test ends. Its log is printed if the test fails.
 func (o operator) start(t *testing.T) (stop func()) {
 	t.Helper()
 	kubeconfig := filepath.Join(t.TempDir(), "kubeconfig")
@@ -166,7 +166,7 @@ func served(t *testing.T, cluster *unstructured.Unstructured) {
 	})
 }
 
-// leftAlone waits until the cluster's own status tells people what is wrong.
+// leftAlone waits until the cluster's status reports the undecodable spec.
 func leftAlone(t *testing.T, cluster *unstructured.Unstructured) {
 	t.Helper()
 	const want = `False InvalidSpec: the spec cannot be read: spec.podTemplate.spec.resources.requests.cpu is "1e0.5"`

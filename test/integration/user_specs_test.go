@@ -12,20 +12,20 @@ func TestEtcdUsers(t *testing.T) {
 	const all = `{clusterName: demo, allRights: true}`
 	secret := func(rest string) string { return `{clusterName: demo, allRights: true, secrets: [{` + rest + `}]}` }
 	for what, tt := range map[string]struct{ name, spec, want string }{
-		"the least":                         {"dns", all, ""},
-		"a name of the operator's own":      {"root", all, "names of the operator's own certificates"},
-		"another one":                       {"etcd-server", all, "names of the operator's own certificates"},
+		"a minimal spec":                    {"dns", all, ""},
+		"the reserved name root":            {"root", all, "names of the operator's own certificates"},
+		"the reserved name etcd-server":     {"etcd-server", all, "names of the operator's own certificates"},
 		"a name with a dot":                 {"web.dns", all, "metadata.name must have lower-case letters"},
 		"a name that is too long":           {strings.Repeat("a", 62), all, "at most 61"},
-		"no rights":                         {"dns", `{clusterName: demo}`, "exactly one of"},
-		"rights that are off":               {"dns", `{clusterName: demo, allRights: false}`, "exactly one of"},
-		"a misspelt field for fewer rights": {"dns", `{clusterName: demo, permission: [{prefix: /a/}]}`, "exactly one of"},
+		"no permissions":                    {"dns", `{clusterName: demo}`, "exactly one of"},
+		"allRights set to false":            {"dns", `{clusterName: demo, allRights: false}`, "exactly one of"},
+		"a misspelled permissions field":    {"dns", `{clusterName: demo, permission: [{prefix: /a/}]}`, "exactly one of"},
 		"a prefix":                          {"dns", `{clusterName: demo, permissions: [{prefix: /a/, access: Read}]}`, ""},
-		"a prefix and all rights":           {"dns", `{clusterName: demo, allRights: true, permissions: [{prefix: /a/, access: Read}]}`, "exactly one of"},
-		"a prefix that opens its siblings":  {"dns", `{clusterName: demo, permissions: [{prefix: /a, access: Read}]}`, "must end with '/'"},
+		"a prefix and allRights":            {"dns", `{clusterName: demo, allRights: true, permissions: [{prefix: /a/, access: Read}]}`, "exactly one of"},
+		"a prefix without a trailing slash": {"dns", `{clusterName: demo, permissions: [{prefix: /a, access: Read}]}`, "must end with '/'"},
 		"an empty prefix":                   {"dns", `{clusterName: demo, permissions: [{prefix: "", access: Read}]}`, "prefix"},
 		"neither name nor password":         {"dns", `{clusterName: demo, allRights: true, certificate: {withCommonName: false}}`, "does not identify a user"},
-		"a password that there is not":      {"dns", secret(`name: a, data: {c: Certificate, k: PrivateKey, p: Password}`), "no password to write"},
+		"a password key without a password": {"dns", secret(`name: a, data: {c: Certificate, k: PrivateKey, p: Password}`), "no password to write"},
 		"a certificate without its key":     {"dns", secret(`name: a, data: {c: Certificate}`), "a certificate and its key"},
 		"the Secret of root":                {"dns", secret(`name: demo-root-user`), "could collide with a Secret of an EtcdCluster"},
 		"the Secret of a cluster's CA":      {"dns", secret(`name: demo-client-ca`), "could collide with a Secret of an EtcdCluster"},
@@ -47,7 +47,7 @@ func TestEtcdUsers(t *testing.T) {
 	}
 }
 
-func TestAccessNamesNamespacesAndTheirRights(t *testing.T) {
+func TestAccess_NamespacesAndPermissions(t *testing.T) {
 	namespace := newNamespace(t)
 	for spec, want := range map[string]string{
 		`{access: {users: [{namespaces: [web], allRights: true}]}}`: "",
@@ -64,7 +64,7 @@ func TestAccessNamesNamespacesAndTheirRights(t *testing.T) {
 	}
 }
 
-func TestAuthenticationNeedsACAOfTheClusterAlone(t *testing.T) {
+func TestAuthentication_NeedsDedicatedCA(t *testing.T) {
 	namespace := newNamespace(t)
 	const alone = "a CA that serves this cluster alone"
 	for _, tt := range []struct{ tls, want string }{
