@@ -23,7 +23,7 @@ func alerts(t *testing.T) RuleFile {
 	return rules
 }
 
-func TestEachAlertSaysHowUrgentItIsAndWhatIsWrong(t *testing.T) {
+func TestAlerts_HaveSeverityAndDescription(t *testing.T) {
 	t.Parallel()
 	for _, a := range alerts(t).All() {
 		if !slices.Contains([]string{"critical", "warning", "info"}, a.Labels["severity"]) {
@@ -35,7 +35,7 @@ func TestEachAlertSaysHowUrgentItIsAndWhatIsWrong(t *testing.T) {
 	}
 }
 
-func TestEachAlertHasACaseThatFiresAndOneThatIsSilent(t *testing.T) {
+func TestAlerts_HaveFiringAndSilentCases(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile(casesFile)
 	if err != nil {
@@ -69,7 +69,7 @@ func TestEachAlertHasACaseThatFiresAndOneThatIsSilent(t *testing.T) {
 // casesFile has what promtool tests.
 const casesFile = "alerts_cases.yaml"
 
-func TestTheManualHasEachAlertAndEachMetric(t *testing.T) {
+func TestDocs_ListAlertsAndMetrics(t *testing.T) {
 	t.Parallel()
 	read := func(path string) string {
 		text, err := os.ReadFile(filepath.Join(Root, path))
@@ -82,7 +82,7 @@ func TestTheManualHasEachAlertAndEachMetric(t *testing.T) {
 	for _, a := range alerts(t).All() {
 		exprs += a.Expr + "\n"
 		if !strings.Contains(page, "| `"+a.Alert+"` |") {
-			t.Errorf("docs/operate/monitoring.md does not tell of %s", a.Alert)
+			t.Errorf("docs/operate/monitoring.md does not list %s", a.Alert)
 		}
 	}
 	queries, err := Queries(Root, "shop", "demo")

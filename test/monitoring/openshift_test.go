@@ -31,13 +31,13 @@ func readMonitor(t *testing.T, path string) monitor {
 	return monitor{}
 }
 
-// OpenShift's monitoring of user projects refuses monitors that name files, and passes over other namespaces and honorLabels.
-func TestTheMonitorsForOpenShiftSelectTheSameAndReadNoFile(t *testing.T) {
+// OpenShift's user workload monitoring refuses monitors that name files, and ignores other namespaces and honorLabels.
+func TestOpenShiftMonitors_SameTargetsWithoutFiles(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"operator_monitor.yaml", "member_monitor.yaml"} {
 		usual, there := readMonitor(t, "config/prometheus/"+name), readMonitor(t, "config/openshift/"+name)
 		if diff := cmp.Diff(usual.Spec.Selector, there.Spec.Selector); diff != "" {
-			t.Errorf("%s selects (-usually +there):\n%s", name, diff)
+			t.Errorf("selector of %s (-default +OpenShift):\n%s", name, diff)
 		}
 		if there.Spec.NamespaceSelector.Any {
 			t.Errorf("%s selects all namespaces, which OpenShift does not", name)
@@ -52,7 +52,7 @@ func TestTheMonitorsForOpenShiftSelectTheSameAndReadNoFile(t *testing.T) {
 		is[0].BearerTokenFile, is[0].HonorLabels, is[0].Authorization = want[0].BearerTokenFile, want[0].HonorLabels, nil
 		is[0].MetricRelabelings = is[0].MetricRelabelings[:len(want[0].MetricRelabelings)] // and those for the namespace
 		if diff := cmp.Diff(want, is); diff != "" {
-			t.Errorf("%s reads (-usually +there):\n%s", name, diff)
+			t.Errorf("endpoints of %s (-default +OpenShift):\n%s", name, diff)
 		}
 	}
 }

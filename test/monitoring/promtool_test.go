@@ -11,12 +11,12 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// TestAlertsFireWhenTheyShould runs the cases with promtool, which make test unpacks and names in QUORATE_PROMTOOL.
-func TestAlertsFireWhenTheyShould(t *testing.T) {
+// TestAlerts_Promtool runs the cases with promtool, which make test unpacks and names in QUORATE_PROMTOOL.
+func TestAlerts_Promtool(t *testing.T) {
 	t.Parallel()
 	promtool := os.Getenv("QUORATE_PROMTOOL")
 	if promtool == "" {
-		t.Fatal("QUORATE_PROMTOOL names no promtool: run make test")
+		t.Fatal("QUORATE_PROMTOOL is not set: run make test")
 	}
 	rules := alerts(t)
 	for _, group := range rules.Groups {
@@ -41,7 +41,7 @@ func TestAlertsFireWhenTheyShould(t *testing.T) {
 	}
 	run(t, promtool, dir, "check", "rules", "--lint-fatal", "alerts.yaml")
 	run(t, promtool, dir, "test", "rules", casesFile)
-	// The monitors as Prometheus itself would be told of them.
+	// The monitors, converted to Prometheus's own configuration.
 	config, err := Configuration(Root, Place{Targets: dir, TokenFile: casesFile, Rules: "alerts.yaml"})
 	if err != nil {
 		t.Fatal(err)

@@ -9,15 +9,15 @@ import (
 	"testing"
 )
 
-// runbooks is where those who are woken up find what to do.
+// runbooks is the base URL of the alerts' runbooks.
 const runbooks = "https://github.com/quorate/quorate/blob/main/docs/runbooks/"
 
-func TestEachAlertLeadsToWhatToDo(t *testing.T) {
+func TestAlerts_LinkToRunbooks(t *testing.T) {
 	t.Parallel()
 	for _, a := range alerts(t).All() {
 		page, anchor, _ := strings.Cut(strings.TrimPrefix(a.Annotations["runbook_url"], runbooks), "#")
 		if !slices.Contains(anchors(t, page), anchor) || anchor != strings.ToLower(a.Alert) {
-			t.Errorf("%s leads to %s, where nothing is about it", a.Alert, a.Annotations["runbook_url"])
+			t.Errorf("%s links to %s, which has no section for it", a.Alert, a.Annotations["runbook_url"])
 		}
 	}
 }
@@ -28,7 +28,7 @@ var (
 	notAnchors = regexp.MustCompile(`[^\p{L}\p{N} _-]`)
 )
 
-// anchors are those of a runbook: its headings, as GitHub makes anchors of them, and those that are written as such.
+// anchors returns a runbook's explicit anchors and those that GitHub derives from its headings.
 func anchors(t *testing.T, page string) []string {
 	t.Helper()
 	text, err := os.ReadFile(filepath.Join(Root, "docs/runbooks", page))
