@@ -42,7 +42,7 @@ func find(t *testing.T, file, pattern string) string {
 	return found[1]
 }
 
-func TestArtifactHubShowsEveryCRDWithItsSample(t *testing.T) {
+func TestArtifactHub_CRDsAndSamples(t *testing.T) {
 	type crd struct {
 		Metadata struct{ Name string }
 		Spec     struct {
@@ -79,7 +79,7 @@ func TestArtifactHubShowsEveryCRDWithItsSample(t *testing.T) {
 	}
 }
 
-func TestArtifactHubScansTheImagesThatRunByDefault(t *testing.T) {
+func TestArtifactHub_DefaultImages(t *testing.T) {
 	etcd := find(t, "internal/cluster/resources/pod_container.go", `DefaultImageRepository += "(.+)"`) + ":v" +
 		find(t, "main.go", `defaultEtcdVersion += "(.+)"`)
 	want := []map[string]string{
@@ -91,7 +91,7 @@ func TestArtifactHubScansTheImagesThatRunByDefault(t *testing.T) {
 	}
 }
 
-func TestTheChartLinksToTheProject(t *testing.T) {
+func TestChart_Links(t *testing.T) {
 	source, c := find(t, "hack/dist/address.mk", `SOURCE := (.+)`), chart(t)
 	if c.Home != source || !cmp.Equal(c.Sources, []string{source}) {
 		t.Errorf("home is %s and sources are %v, want %s", c.Home, c.Sources, source)

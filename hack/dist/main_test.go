@@ -49,7 +49,7 @@ func aRelease(t *testing.T) release {
 	return r
 }
 
-func TestAnArchiveHoldsThePluginAndTheLicense(t *testing.T) {
+func TestRelease_ArchiveHasPluginAndLicense(t *testing.T) {
 	r := aRelease(t)
 	file, err := os.Open(filepath.Join(r.dir, "kubectl-quorate-v0.2.0-windows-amd64.tar.gz"))
 	if err != nil {
@@ -80,7 +80,7 @@ func TestAnArchiveHoldsThePluginAndTheLicense(t *testing.T) {
 	}
 }
 
-func TestKrewFindsTheArchiveOfEachPlatform(t *testing.T) {
+func TestRelease_KrewManifest(t *testing.T) {
 	r := aRelease(t)
 	var manifest struct {
 		Spec struct {
@@ -112,7 +112,7 @@ func TestKrewFindsTheArchiveOfEachPlatform(t *testing.T) {
 	}
 }
 
-func TestTheChecksumsAreThoseOfAllOtherFiles(t *testing.T) {
+func TestRelease_Checksums(t *testing.T) {
 	r := aRelease(t)
 	var names []string
 	for line := range strings.Lines(read(t, filepath.Join(r.dir, "checksums.txt"))) {

@@ -17,7 +17,7 @@ func runMake(t *testing.T, args ...string) (string, error) {
 }
 
 // It is a dry run, which contacts no registry.
-func TestTheChartGoesWhereItsRegistryAcceptsIt(t *testing.T) {
+func TestMakePublish_ChartRepository(t *testing.T) {
 	for variables, charts := range map[string]string{
 		"REGISTRY=registry.invalid/team":                           "registry.invalid/team/charts",
 		"REGISTRY=registry.invalid/team CHARTS=registry.invalid/a": "registry.invalid/a",
@@ -38,7 +38,7 @@ func TestTheChartGoesWhereItsRegistryAcceptsIt(t *testing.T) {
 }
 
 // The make of macOS, 3.81, always runs the shell with only -c.
-func TestAFailedCommandStopsARecipeWithoutShellFlags(t *testing.T) {
+func TestMake_FailedCommandStopsRecipeWithoutShellFlags(t *testing.T) {
 	extra := filepath.Join(t.TempDir(), "extra.mk")
 	write(t, extra, "failing:\n\t@echo started; false | true; echo continued\n")
 	output, err := runMake(t, "--file=Makefile", "--file="+extra, ".SHELLFLAGS=-c", "failing")

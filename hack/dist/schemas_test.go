@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestEveryKindHasAStrictJSONSchema(t *testing.T) {
+func TestRelease_StrictJSONSchemas(t *testing.T) {
 	r := release{dir: t.TempDir(), crds: "../../config/crd/bases"}
 	if err := r.write(); err != nil {
 		t.Fatal(err)
