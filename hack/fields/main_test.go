@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestThePageStartsWithClustersAndListsTheDestinationOnce(t *testing.T) {
+func TestRender_ClustersFirstAndDestinationOnce(t *testing.T) {
 	storage := schema{Properties: map[string]schema{destination: {
 		Properties: map[string]schema{"bucket": {Type: "string", Description: "bucket is the name\nof the bucket."}},
 	}}}
