@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/build"
 )
 
-func TestRenderedManifestsAreObjects(t *testing.T) {
+func TestRender_ValidObjects(t *testing.T) {
 	rendered, err := Render(Values{DNSService: "10.96.0.10", CoreDNSImage: "coredns:1", DNSCache: 17})
 	if err != nil {
 		t.Fatal(err)
@@ -27,7 +27,7 @@ func TestRenderedManifestsAreObjects(t *testing.T) {
 	}
 }
 
-func TestCertManagerIsReplacedWhenItsImageHasChanged(t *testing.T) {
+func TestRenderCertManager_RestartsOnNewImage(t *testing.T) {
 	template := func(image string) map[string]string {
 		rendered, err := renderCertManager(build.CertManager{Image: image})
 		if err != nil {
@@ -49,7 +49,7 @@ func TestCertManagerIsReplacedWhenItsImageHasChanged(t *testing.T) {
 	const annotation = "quorate.dev/image-content"
 	one, other := template("/cache/image-1/image.tar"), template("/cache/image-2/image.tar")
 	if one[annotation] != "image-1" || other[annotation] != "image-2" {
-		t.Errorf("annotations of the Pods are %v and %v, want %s to tell image-1 from image-2", one, other, annotation)
+		t.Errorf("annotations of the Pods are %v and %v, want %s to distinguish image-1 from image-2", one, other, annotation)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/layout"
 )
 
-func TestACachedDirectoryIsFilledOnceAndNeverHalf(t *testing.T) {
+func TestCached_FillsOnceAndAtomically(t *testing.T) {
 	builder := &Builder{Layout: layout.Layout{Cache: filepath.Join(t.TempDir(), "cache")}}
 	broken := errors.New("broken")
 	_, err := builder.cached("key", func(dir string) error {

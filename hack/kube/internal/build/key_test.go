@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/image"
 )
 
-// checkout makes a pretended directory "hack" with one module of our own.
+// checkout creates a fake "hack" directory with one of our modules.
 func checkout(t *testing.T) (hack string, set binaries) {
 	t.Helper()
 	hack = t.TempDir()
@@ -32,7 +32,7 @@ func edit(t *testing.T, hack, name, content string) {
 	}
 }
 
-func TestTheCacheKeyChangesWithEverythingThatIsBuilt(t *testing.T) {
+func TestCacheKey_ChangesWithBuildInputs(t *testing.T) {
 	tests := []struct {
 		name    string
 		change  func(t *testing.T, hack string, set *binaries, goVersion, arch *string)
@@ -82,7 +82,7 @@ func TestTheCacheKeyChangesWithEverythingThatIsBuilt(t *testing.T) {
 	}
 }
 
-func TestTheCacheKeyDoesNotDependOnWhereTheCheckoutIs(t *testing.T) {
+func TestCacheKey_IgnoresCheckoutPath(t *testing.T) {
 	one, set := checkout(t)
 	other, _ := checkout(t)
 	first, err := set.cacheKey(one, "go1", "amd64")
@@ -98,7 +98,7 @@ func TestTheCacheKeyDoesNotDependOnWhereTheCheckoutIs(t *testing.T) {
 	}
 }
 
-func TestTheImageKeyDependsOnTheProgramsNotOnTheirPlace(t *testing.T) {
+func TestImageKey_DependsOnContentNotPath(t *testing.T) {
 	key := func(program string) string {
 		dir := t.TempDir()
 		if err := os.WriteFile(filepath.Join(dir, "etcd"), []byte(program), 0o755); err != nil {
@@ -122,7 +122,7 @@ func TestTheImageKeyDependsOnTheProgramsNotOnTheirPlace(t *testing.T) {
 	}
 }
 
-func TestEtcdImagesLookLikeTheOfficialOnes(t *testing.T) {
+func TestEtcdImage_MatchesOfficialLayout(t *testing.T) {
 	spec := etcdImage("3.6.17", "/cache/etcd")
 	if want := "gcr.io/etcd-development/etcd:v3.6.17"; spec.Reference != want {
 		t.Errorf("reference is %s, want %s", spec.Reference, want)

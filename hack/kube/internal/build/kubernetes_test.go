@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/progress"
 )
 
-func TestTheSourceOfKubernetesFollowsTheSettingsAndTheMachine(t *testing.T) {
+func TestChooseKubernetes(t *testing.T) {
 	yes, no := func(string) bool { return true }, func(string) bool { return false }
 	bare, withConda, warm := machine{no, no}, machine{no, yes}, machine{yes, yes}
 	const newest = KubernetesVersion
@@ -86,7 +86,7 @@ func finishKubernetes(t *testing.T, builder *Builder) Artifacts {
 	return artifacts
 }
 
-func TestKubernetesFromCondaForgeIsAnnouncedAndCached(t *testing.T) {
+func TestConda_AnnouncedAndCached(t *testing.T) {
 	builder, out := withMicromamba(t, installing("exit 0"))
 	builder.Source = Conda
 	artifacts := finishKubernetes(t, builder)
@@ -104,7 +104,7 @@ func TestKubernetesFromCondaForgeIsAnnouncedAndCached(t *testing.T) {
 	}
 }
 
-func TestAFailedInstallationFallsBackToTheCompilerUnlessCondaWasRequested(t *testing.T) {
+func TestConda_FallsBackToCompilingUnlessRequested(t *testing.T) {
 	for cause, script := range map[string]string{
 		"no such package": "echo no such package >&2; exit 1",
 		"GLIBC not found": installing("echo GLIBC not found >&2; exit 1"),
@@ -126,7 +126,7 @@ func TestAFailedInstallationFallsBackToTheCompilerUnlessCondaWasRequested(t *tes
 	}
 }
 
-func TestARunningClusterKeepsItsKubernetes(t *testing.T) {
+func TestKeeping_KubernetesOfRunningCluster(t *testing.T) {
 	builder, _ := withMicromamba(t, "exit 1")
 	running := Artifacts{KubernetesVersion: "v1.31.4", KubernetesDir: t.TempDir()}
 	got := finishKubernetes(t, builder.Keeping(running))

@@ -9,7 +9,7 @@ import (
 	"testing"
 )
 
-func TestTheManifestsOfAModuleAreKept(t *testing.T) {
+func TestCopyManifests(t *testing.T) {
 	hack := t.TempDir()
 	for name, content := range map[string]string{
 		"tool/go.mod": "module example.com/tool", "tool/crds/one.yaml": "1", "tool/crds/two.yaml": "2",
@@ -77,7 +77,7 @@ func contents(t *testing.T, dir string) map[string]string {
 	return found
 }
 
-func TestVersionsAreThoseThatTheModulesPin(t *testing.T) {
+func TestVersions_MatchModulePins(t *testing.T) {
 	pins := map[string]string{
 		"coredns":      "github.com/coredns/coredns v" + CoreDNSVersion,
 		"cert-manager": "github.com/cert-manager/cert-manager " + CertManagerVersion,
@@ -104,7 +104,7 @@ func TestVersionsAreThoseThatTheModulesPin(t *testing.T) {
 	}
 }
 
-func TestTheDefaultEtcdIsTheOneThatTheOperatorGivesNewClusters(t *testing.T) {
+func TestDefaultEtcdVersion_MatchesOperator(t *testing.T) {
 	operator, err := os.ReadFile(filepath.Join("..", "..", "..", "..", "main.go"))
 	if err != nil {
 		t.Fatal(err)

@@ -72,7 +72,7 @@ func archiveOf(t *testing.T, files map[string]string) []byte {
 	return packed.Bytes()
 }
 
-func TestProgramsComeFromTheReleasesOfTheirProjects(t *testing.T) {
+func TestOfficial_DownloadsReleases(t *testing.T) {
 	platform := "linux-" + runtime.GOARCH
 	files := map[string][]byte{
 		"github.com/etcd-io/etcd/releases/download/v3.6.17/etcd-v3.6.17-" + platform + ".tar.gz": archiveOf(t,
@@ -110,7 +110,7 @@ func TestProgramsComeFromTheReleasesOfTheirProjects(t *testing.T) {
 	}
 }
 
-func TestAReleaseThatLacksAProgramIsNotCached(t *testing.T) {
+func TestOfficial_IncompleteReleaseIsNotCached(t *testing.T) {
 	builder := releases(t, map[string][]byte{
 		"github.com/etcd-io/etcd/releases/download/v3.6.17/etcd-v3.6.17-linux-" + runtime.GOARCH + ".tar.gz": archiveOf(t,
 			map[string]string{"etcd/etcd": "etcd's"}),

@@ -40,7 +40,7 @@ func TestParseMounts(t *testing.T) {
 	}
 }
 
-// write makes files of a pretended hierarchy.
+// write creates files in a fake cgroup hierarchy.
 func write(t *testing.T, dir string, files map[string]string) {
 	t.Helper()
 	if err := os.MkdirAll(dir, 0o755); err != nil {
@@ -53,7 +53,7 @@ func write(t *testing.T, dir string, files map[string]string) {
 	}
 }
 
-func TestCreateCopiesTheCpusetOfVersion1FromTheParent(t *testing.T) {
+func TestCreate_CopiesV1CpusetFromParent(t *testing.T) {
 	root := t.TempDir()
 	write(t, root, map[string]string{"cpuset.cpus": "0-3\n", "cpuset.mems": "0\n"})
 	// The kernel makes these files, empty, when a directory is made; the second level has been filled already.
@@ -73,7 +73,7 @@ func TestCreateCopiesTheCpusetOfVersion1FromTheParent(t *testing.T) {
 	}
 }
 
-func TestProcessesAreListedFromAllHierarchiesAndLevels(t *testing.T) {
+func TestProcesses_AllHierarchiesAndLevels(t *testing.T) {
 	one, two := t.TempDir(), t.TempDir()
 	write(t, filepath.Join(one, "q"), map[string]string{"cgroup.procs": "7\n0\n"})
 	write(t, filepath.Join(one, "q/pods/x"), map[string]string{"cgroup.procs": "9\n"})
@@ -96,7 +96,7 @@ func TestIsMember(t *testing.T) {
 	}{
 		{"in the cgroup itself", "0::/quorate-kube\n", true},
 		{"below it, in one of several hierarchies", "3:cpu:/\n2:pids:/quorate-kube/worker-1/pods\n0::/\n", true},
-		{"in one whose name only begins alike", "0::/quorate-kube-2\n", false},
+		{"in a cgroup with the same prefix", "0::/quorate-kube-2\n", false},
 		{"elsewhere", "0::/user.slice\n", false},
 	}
 	for _, test := range tests {
@@ -108,13 +108,13 @@ func TestIsMember(t *testing.T) {
 	}
 }
 
-func TestWeightsAreSetInTheWordsOfEachHierarchy(t *testing.T) {
+func TestWeights_CgroupV1AndV2(t *testing.T) {
 	for name, test := range map[string]struct {
 		set            func(Cgroups, string)
 		shares, weight string
 	}{
-		"giving way":  {Cgroups.GiveWay, "20", "2"},
-		"going first": {Cgroups.GoFirst, "10240", "1000"},
+		"low priority":  {Cgroups.GiveWay, "20", "2"},
+		"high priority": {Cgroups.GoFirst, "10240", "1000"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			old, unified := t.TempDir(), t.TempDir()

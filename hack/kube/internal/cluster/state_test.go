@@ -27,7 +27,7 @@ func sample(t *testing.T) (*Cluster, State) {
 	}
 }
 
-func TestStateIsReadAsItWasSaved(t *testing.T) {
+func TestState_RoundTrip(t *testing.T) {
 	c, want := sample(t)
 	if err := c.saveState(want); err != nil {
 		t.Fatal(err)
@@ -41,7 +41,7 @@ func TestStateIsReadAsItWasSaved(t *testing.T) {
 	}
 }
 
-func TestOnlyAClusterThatCameUpOnThisBootRuns(t *testing.T) {
+func TestRunning_OnlyIfStartedSinceBoot(t *testing.T) {
 	tests := []struct {
 		name   string
 		change func(*State)
@@ -70,7 +70,7 @@ func TestOnlyAClusterThatCameUpOnThisBootRuns(t *testing.T) {
 	}
 }
 
-func TestADamagedStateSaysWhatToDo(t *testing.T) {
+func TestRunning_DamagedStateGivesAdvice(t *testing.T) {
 	c, _ := sample(t)
 	if err := os.WriteFile(c.Layout.StateFile(), []byte("{"), 0o600); err != nil {
 		t.Fatal(err)
@@ -80,7 +80,7 @@ func TestADamagedStateSaysWhatToDo(t *testing.T) {
 	}
 }
 
-func TestWithoutAClusterThereAreNoNodes(t *testing.T) {
+func TestNodes_WithoutCluster(t *testing.T) {
 	c := &Cluster{Layout: layout.Layout{Dir: t.TempDir()}}
 	if _, err := c.Nodes(); !errors.Is(err, ErrNotRunning) {
 		t.Errorf("got %v, want %v", err, ErrNotRunning)

@@ -37,7 +37,7 @@ func TestNoFlagIsGivenTwice(t *testing.T) {
 	}
 }
 
-func TestPreparedCertificatesAreGoodForTheirServers(t *testing.T) {
+func TestPrepare_ValidCertificates(t *testing.T) {
 	plane := sample(t)
 	if err := plane.Prepare(); err != nil {
 		t.Fatal(err)
@@ -48,7 +48,7 @@ func TestPreparedCertificatesAreGoodForTheirServers(t *testing.T) {
 	}
 	roots := x509.NewCertPool()
 	if !roots.AppendCertsFromPEM(authority) {
-		t.Fatal("the authority is no certificate")
+		t.Fatal("the CA file has no certificate")
 	}
 	for server, names := range map[string][]string{
 		"apiserver": {"10.244.0.1", "10.96.0.1", "127.0.0.1", "kubernetes.default.svc"},
@@ -60,7 +60,7 @@ func TestPreparedCertificatesAreGoodForTheirServers(t *testing.T) {
 		}
 		for _, name := range names {
 			if _, err := pair.Leaf.Verify(x509.VerifyOptions{Roots: roots, DNSName: name}); err != nil {
-				t.Errorf("the certificate of %s is no good for %s: %v", server, name, err)
+				t.Errorf("the certificate of %s is not valid for %s: %v", server, name, err)
 			}
 		}
 	}

@@ -19,10 +19,10 @@ func sumOf(text string) string {
 	return hex.EncodeToString(sum[:])
 }
 
-// silently answers nothing more until the client has gone.
+// silently sends nothing more until the client disconnects.
 func silently(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
 
-func TestOnlyWhatHasItsPublishedSumIsKept(t *testing.T) {
+func TestFetch_VerifiesChecksum(t *testing.T) {
 	answer := func(text string) http.HandlerFunc {
 		return func(w http.ResponseWriter, _ *http.Request) { _, _ = w.Write([]byte(text)) }
 	}
@@ -77,7 +77,7 @@ func TestOnlyWhatHasItsPublishedSumIsKept(t *testing.T) {
 	}
 }
 
-func TestWithoutAMirrorTheHostItselfIsMeant(t *testing.T) {
+func TestURL_WithoutMirror(t *testing.T) {
 	if got := (Client{}).url("dl.example/v1/kubelet"); got != "https://dl.example/v1/kubelet" {
 		t.Errorf("the address is %s", got)
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestOnlyOneHoldsTheLock(t *testing.T) {
+func TestAcquire_Exclusive(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "dir", "lock")
 	release, err := Acquire(file, func() { t.Error("waited for a free lock") })
 	if err != nil {

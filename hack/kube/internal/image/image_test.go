@@ -31,7 +31,7 @@ func sample(t *testing.T) Spec {
 	}
 }
 
-func TestWriteGivesTheSameBytesAgain(t *testing.T) {
+func TestWrite_Reproducible(t *testing.T) {
 	spec := sample(t)
 	var contents [2][]byte
 	for i := range contents {
@@ -53,7 +53,7 @@ func TestWriteGivesTheSameBytesAgain(t *testing.T) {
 	}
 }
 
-func TestWrittenImageHoldsWhatWasAsked(t *testing.T) {
+func TestWrite_MatchesSpec(t *testing.T) {
 	spec := sample(t)
 	file := filepath.Join(t.TempDir(), "image.tar")
 	if err := Write(spec, file); err != nil {
@@ -111,9 +111,9 @@ func TestWriteRefuses(t *testing.T) {
 		name   string
 		change func(*Spec)
 	}{
-		{"a reference that is none", func(s *Spec) { s.Reference = "A b" }},
+		{"an invalid reference", func(s *Spec) { s.Reference = "A b" }},
 		{"a relative target", func(s *Spec) { s.Files[0].Target = "bin/x" }},
-		{"a target that climbs", func(s *Spec) { s.Files[0].Target = "/bin/../../x" }},
+		{"a target with parent directories", func(s *Spec) { s.Files[0].Target = "/bin/../../x" }},
 		{"a missing source", func(s *Spec) { s.Files[0].Source = "/does/not/exist" }},
 		{"a directory as source", func(s *Spec) { s.Files[0].Source = "/" }},
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestFromEnvironmentRefusesDirectoriesThatMustNotBeRemoved(t *testing.T) {
+func TestFromEnvironment_RefusesUnsafeDirectories(t *testing.T) {
 	tests := []struct{ name, dir, complaint string }{
 		{"a relative one", "kube", "absolute"},
 		{"the root", "/", "two levels"},
@@ -24,7 +24,7 @@ func TestFromEnvironmentRefusesDirectoriesThatMustNotBeRemoved(t *testing.T) {
 	}
 }
 
-func TestClustersWithDifferentDirectoriesShareNothing(t *testing.T) {
+func TestLayout_ClustersShareNothing(t *testing.T) {
 	one, other := Layout{Dir: defaultDir}, Layout{Dir: "/var/lib/other"}
 	if one.CgroupRoot() == other.CgroupRoot() {
 		t.Errorf("both use cgroup %s", one.CgroupRoot())

@@ -93,7 +93,7 @@ func TestParseRoutes(t *testing.T) {
 	}
 }
 
-func TestANodeHasRoutesToTheOthersAndNoDefaultRoute(t *testing.T) {
+func TestNodeSetup_Routes(t *testing.T) {
 	ranges, err := ChooseRanges(nil)
 	if err != nil {
 		t.Fatal(err)

@@ -45,7 +45,7 @@ func TestKubeletConfig(t *testing.T) {
 	}
 }
 
-func TestCNIConfigGivesEachNodeItsOwnRange(t *testing.T) {
+func TestCNIConfig_RangePerNode(t *testing.T) {
 	seen := map[string]int{}
 	for number := 1; number <= 3; number++ {
 		var config struct {
@@ -72,7 +72,7 @@ func TestCNIConfigGivesEachNodeItsOwnRange(t *testing.T) {
 	}
 }
 
-func TestNoTwoNodesShareAFile(t *testing.T) {
+func TestConfigFiles_NotShared(t *testing.T) {
 	nodes := sample(t)
 	seen := map[string]int{}
 	for number := 1; number <= 3; number++ {

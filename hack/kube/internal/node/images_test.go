@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-func TestImagesAreImportedInTheOrderOfTheirLoading(t *testing.T) {
+func TestOldestFirst_ImageOrder(t *testing.T) {
 	dir := t.TempDir()
 	newer, older := filepath.Join(dir, "a.tar"), filepath.Join(dir, "b.tar")
 	for file, loaded := range map[string]time.Time{newer: time.Unix(200, 0), older: time.Unix(100, 0)} {

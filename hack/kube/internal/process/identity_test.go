@@ -53,21 +53,21 @@ func sleeper(t *testing.T) (Identity, <-chan struct{}) {
 	return identity, ended
 }
 
-func TestKillEndsTheVeryProcess(t *testing.T) {
+func TestKill_MatchingProcess(t *testing.T) {
 	identity, ended := sleeper(t)
 	if !identity.Alive() {
-		t.Fatal("a running process is said to be gone")
+		t.Fatal("a running process is reported as gone")
 	}
 	if err := identity.Kill(120); err != nil {
 		t.Fatal(err)
 	}
 	<-ended
 	if identity.Alive() {
-		t.Error("a killed process is said to run")
+		t.Error("a killed process is reported as alive")
 	}
 }
 
-func TestKillSparesAProcessThatHasOnlyThePID(t *testing.T) {
+func TestKill_SparesReusedPID(t *testing.T) {
 	identity, ended := sleeper(t)
 	earlier := Identity{PID: identity.PID, StartTicks: identity.StartTicks - 1}
 	if earlier.Alive() {
@@ -83,7 +83,7 @@ func TestKillSparesAProcessThatHasOnlyThePID(t *testing.T) {
 	}
 }
 
-func TestATableFindsOnlyRunningProcesses(t *testing.T) {
+func TestTableRunning_OnlyLiveProcesses(t *testing.T) {
 	table := Table{Records: t.TempDir(), Logs: t.TempDir()}
 	running, err := Identify(os.Getpid())
 	if err != nil {
@@ -116,10 +116,10 @@ func TestIsOurs(t *testing.T) {
 	}{
 		{"a kubelet of the cluster", []string{"/cache/kubelet", "--config=" + dir + "/nodes/worker-1/kubelet.yaml"}, true},
 		{"a program about to be launched", []string{"/bin/kube", "launch", `{"netns":"` + dir + `/netns/worker-1"}`, "kubelet"}, true},
-		{"an etcd of somebody else", []string{"etcd", "--data-dir=/var/lib/etcd"}, false},
+		{"an unrelated etcd", []string{"etcd", "--data-dir=/var/lib/etcd"}, false},
 		{"a cluster whose directory has a longer name", []string{"etcd", "--data-dir=" + dir + "-2/etcd"}, false},
-		{"somebody who reads a log", []string{"tail", "-f", dir + "/log/etcd.log"}, false},
-		{"somebody's kubectl", []string{"kubectl", "--kubeconfig", dir + "/kubeconfig", "get", "pods"}, false},
+		{"a user's tail of a log", []string{"tail", "-f", dir + "/log/etcd.log"}, false},
+		{"a user's kubectl", []string{"kubectl", "--kubeconfig", dir + "/kubeconfig", "get", "pods"}, false},
 		{"a kernel thread", []string{""}, false},
 	}
 	for _, test := range tests {

@@ -7,10 +7,10 @@ import (
 	"testing"
 )
 
-// launched tells this program that it is the one that the test starts.
+// launched is set in the environment of the test's child process.
 const launched = "QUORATE_TEST_LAUNCHED"
 
-func TestALaunchedProgramKeepsNoFileOfItsCaller(t *testing.T) {
+func TestLaunch_ClosesInheritedFiles(t *testing.T) {
 	if os.Getenv(launched) != "" {
 		t.Fatal(Launch("{}", []string{"ls", "-l", "/proc/self/fd"}))
 	}

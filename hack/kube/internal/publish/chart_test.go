@@ -32,7 +32,7 @@ func packChart(t *testing.T, dir, about string) string {
 	return file
 }
 
-func TestAChartGoesUnderItsNameAndVersion(t *testing.T) {
+func TestReadChart_TagAndMediaTypes(t *testing.T) {
 	tag, made, err := readChart(packChart(t, t.TempDir(), "version: 0.2.0+build.7"), "registry.example/charts")
 	if err != nil {
 		t.Fatal(err)
@@ -42,11 +42,11 @@ func TestAChartGoesUnderItsNameAndVersion(t *testing.T) {
 	}
 	if config, layers := made.manifest.Config, made.manifest.Layers; config.MediaType != chartConfig || len(layers) != 1 ||
 		layers[0].MediaType != chartContent {
-		t.Errorf("Helm does not know this for a chart: %+v", made.manifest)
+		t.Errorf("Helm would not recognize this as a chart: %+v", made.manifest)
 	}
 }
 
-func TestWhatIsNoChartIsRefused(t *testing.T) {
+func TestReadChart_InvalidArchive(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "chart.tgz")
 	if err := os.WriteFile(file, []byte("no archive"), 0o600); err != nil {
 		t.Fatal(err)

@@ -37,7 +37,7 @@ func quiet(options ...registry.Option) http.Handler {
 	return registry.New(append(options, registry.Logger(log.New(io.Discard, "", 0)))...)
 }
 
-// made is a release for a registry, whose program and chart have the content.
+// made returns a release for a registry, with the given program and chart content.
 func made(t *testing.T, host, program, chart string) Release {
 	t.Helper()
 	dir := t.TempDir()
@@ -66,15 +66,15 @@ func made(t *testing.T, host, program, chart string) Release {
 	}
 }
 
-// told collects what a release says.
+// told collects the messages of a release.
 type told []string
 
 func (s *told) say(format string, args ...any) { *s = append(*s, fmt.Sprintf(format, args...)) }
 
-func TestAReleaseIsPublishedOnceAndCanBeRepeated(t *testing.T) {
+func TestPublish_Idempotent(t *testing.T) {
 	for name, handler := range map[string]http.Handler{
-		"the registry lists what belongs to an image": quiet(registry.WithReferrersSupport(true)),
-		"the registry does not":                       quiet(),
+		"with the referrers API":    quiet(registry.WithReferrersSupport(true)),
+		"without the referrers API": quiet(),
 	} {
 		t.Run(name, func(t *testing.T) {
 			host := serve(t, handler)
@@ -117,7 +117,7 @@ func digestOf(t *testing.T, tag string) string {
 	return found.Digest.String()
 }
 
-// attached are the types of what belongs to an image.
+// attached returns the artifact types of an image's referrers.
 func attached(t *testing.T, published string) []string {
 	t.Helper()
 	image, err := name.NewDigest(published)
@@ -147,7 +147,7 @@ func attached(t *testing.T, published string) []string {
 	return found
 }
 
-func TestAVersionKeepsItsContent(t *testing.T) {
+func TestPublish_NeverOverwritesVersion(t *testing.T) {
 	for name, test := range map[string]struct{ program, chart, refused string }{
 		"another program": {"other", "version: 0.2.0", "/team/quorate:v0.2.0 exists with other content"},
 		"another chart": {
@@ -175,7 +175,7 @@ func TestAVersionKeepsItsContent(t *testing.T) {
 	}
 }
 
-func TestARegistryThatTakesNoBillOfMaterialsHasTheRelease(t *testing.T) {
+func TestPublish_RegistryRejectsSBOM(t *testing.T) {
 	images := quiet()
 	host := serve(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodPut && strings.Contains(r.URL.Path, "/team/quorate/manifests/sha256:") {
@@ -198,7 +198,7 @@ func TestARegistryThatTakesNoBillOfMaterialsHasTheRelease(t *testing.T) {
 	}
 }
 
-func TestNothingGoesToARegistryThatNobodyNamed(t *testing.T) {
+func TestPieces_RequireOneNamedRegistry(t *testing.T) {
 	r := made(t, "registry.invalid", "program", "version: 0.2.0")
 	for _, test := range []struct{ charts, refused string }{
 		{"team/charts", "names no registry"}, {"charts", "names no registry"},

@@ -127,7 +127,7 @@ func (h *hosted) digest(t *testing.T, repository, tag string) string {
 	return response.Header().Get("Docker-Content-Digest")
 }
 
-func TestAReleaseIsPublishedToANewAccountOfAHostedRegistry(t *testing.T) {
+func TestPublish_HostedRegistries(t *testing.T) {
 	for name, test := range map[string]struct {
 		registry *hosted
 		charts   string
@@ -173,7 +173,8 @@ func TestAReleaseIsPublishedToANewAccountOfAHostedRegistry(t *testing.T) {
 	}
 }
 
-func TestARejectedPushNamesBothRepositoriesAndChangesNothing(t *testing.T) {
+// The error names both repositories, and nothing is published.
+func TestPublish_RejectedPush(t *testing.T) {
 	const both = imageRepository + " and " + chartRepository
 	for name, test := range map[string]struct {
 		registry *hosted
@@ -201,7 +202,7 @@ func TestARejectedPushNamesBothRepositoriesAndChangesNothing(t *testing.T) {
 	}
 }
 
-func TestAVersionThatCannotBeReadIsNotOverwritten(t *testing.T) {
+func TestPublish_NeverOverwritesUnreadableVersion(t *testing.T) {
 	registry := &hosted{hidesAll: true}
 	host := registry.start(t)
 	var said told
@@ -215,7 +216,7 @@ func TestAVersionThatCannotBeReadIsNotOverwritten(t *testing.T) {
 	}
 }
 
-func TestTheCheckCanBeInterrupted(t *testing.T) {
+func TestCheck_Canceled(t *testing.T) {
 	host := (&hosted{}).start(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -225,7 +226,7 @@ func TestTheCheckCanBeInterrupted(t *testing.T) {
 }
 
 // It calls parseRepositories instead of Check, so that no registry is contacted.
-func TestImpossibleRepositoriesAreRejectedByName(t *testing.T) {
+func TestParseRepositories_InvalidNames(t *testing.T) {
 	for _, test := range []struct{ image, chart, rejected string }{
 		{"docker.io/team/quorate", "docker.io/team/quorate", ""},
 		{"docker.io/team/quorate", "docker.io/teamcharts/quorate", ""},

@@ -38,7 +38,7 @@ func tarballs(t *testing.T) []string {
 	return files
 }
 
-func TestAnArchiveHoldsTheImageOfEachArchitectureUnderTagAndDigest(t *testing.T) {
+func TestArchive_AllArchitecturesByTagAndDigest(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "image.tar")
 	digest, err := Archive("registry.example/program:v1", tarballs(t), file)
 	if err != nil {
@@ -78,7 +78,7 @@ func TestAnArchiveHoldsTheImageOfEachArchitectureUnderTagAndDigest(t *testing.T)
 	ordered := `{"schemaVersion":2,"mediaType":"application/vnd.oci.image.index.v1+json","manifests":[{"mediaType":` +
 		`"application/vnd.oci.image.manifest.v1+json","digest":"sha256:`
 	if !strings.HasPrefix(string(raw), ordered) {
-		t.Errorf("tools that write the index anew change its digest: %s", raw)
+		t.Errorf("tools that rewrite the index would change its digest: %s", raw)
 	}
 	images, err := index.IndexManifest()
 	if err != nil {
@@ -119,7 +119,7 @@ func programIn(t *testing.T, content io.ReadCloser) string {
 	}
 }
 
-func TestTheSameImagesGiveTheSameArchive(t *testing.T) {
+func TestArchive_Reproducible(t *testing.T) {
 	files := tarballs(t)
 	var contents [][]byte
 	for range 2 {

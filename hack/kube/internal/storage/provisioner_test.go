@@ -31,13 +31,13 @@ func options(node string, mode corev1.PersistentVolumeAccessMode) controller.Pro
 	}
 }
 
-func TestProvisionRefusesBeforeItTouchesAnything(t *testing.T) {
+func TestProvision_RefusesBeforeAnyChange(t *testing.T) {
 	tests := []struct {
 		name      string
 		options   controller.ProvisionOptions
 		complaint string
 	}{
-		{"a claim of an immediate class", options("", corev1.ReadWriteOnce), "WaitForFirstConsumer"},
+		{"a PVC with immediate binding", options("", corev1.ReadWriteOnce), "WaitForFirstConsumer"},
 		{"a shared volume", options("worker-1", corev1.ReadWriteMany), "ReadWriteMany is not possible"},
 	}
 	for _, test := range tests {
@@ -47,13 +47,13 @@ func TestProvisionRefusesBeforeItTouchesAnything(t *testing.T) {
 				t.Errorf("got error %v, want one that says %q", err, test.complaint)
 			}
 			if state != controller.ProvisioningFinished {
-				t.Errorf("state is %s, want that nothing goes on", state)
+				t.Errorf("state is %s, want ProvisioningFinished", state)
 			}
 		})
 	}
 }
 
-func TestThePersistentVolumeTellsTheTruth(t *testing.T) {
+func TestPersistentVolume_MatchesRealVolume(t *testing.T) {
 	provisioner := Provisioner{Store: volume.Store{Mounts: "/volumes"}}
 	pv := provisioner.persistentVolume(options("worker-2", corev1.ReadWriteOnce), volume.Size(10<<20))
 	if got := pv.Spec.Capacity[corev1.ResourceStorage]; got.String() != "32Mi" {
@@ -71,7 +71,7 @@ func TestThePersistentVolumeTellsTheTruth(t *testing.T) {
 	}
 }
 
-func TestDeleteRefusesAVolumeWithoutItsNode(t *testing.T) {
+func TestDelete_VolumeWithoutNode(t *testing.T) {
 	err := Provisioner{}.Delete(context.Background(), &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "x"}})
 	if err == nil || !strings.Contains(err.Error(), nodeAnnotation) {
 		t.Errorf("got error %v, want one that names the missing annotation", err)

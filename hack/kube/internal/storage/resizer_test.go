@@ -33,7 +33,7 @@ func boundClaim() (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
 	return claim, pv
 }
 
-func TestAClaimThatAsksForMoreGetsIt(t *testing.T) {
+func TestResize_Expands(t *testing.T) {
 	claim, pv := boundClaim()
 	client, grown := fake.NewClientset(claim, pv), int64(0)
 	r := &Resizer{Client: client, Grow: func(_ context.Context, node, name string, size int64) error {
@@ -52,17 +52,17 @@ func TestAClaimThatAsksForMoreGetsIt(t *testing.T) {
 	gotPV, _ := client.CoreV1().PersistentVolumes().Get(t.Context(), "pvc-1", metav1.GetOptions{})
 	got, _ := client.CoreV1().PersistentVolumeClaims("default").Get(t.Context(), "data", metav1.GetOptions{})
 	if gotPV.Spec.Capacity.Storage().String() != "2Gi" || got.Status.Capacity.Storage().String() != "2Gi" {
-		t.Errorf("the volume has %s and the claim's status says %s, want 2Gi in both",
+		t.Errorf("the volume has %s and the PVC's status says %s, want 2Gi in both",
 			gotPV.Spec.Capacity.Storage(), got.Status.Capacity.Storage())
 	}
 }
 
-func TestAnExpansionThatFailsIsToldInTheClaim(t *testing.T) {
+func TestResize_ReportsFailureInPVC(t *testing.T) {
 	claim, pv := boundClaim()
 	client := fake.NewClientset(claim, pv)
 	r := &Resizer{Client: client, Grow: func(context.Context, string, string, int64) error { return errors.New("disk full") }}
 	if err := r.resize(t.Context(), claim); err == nil {
-		t.Error("there is no error, so that it would not be tried again")
+		t.Error("got no error, so the expansion would not be retried")
 	}
 	got, _ := client.CoreV1().PersistentVolumeClaims("default").Get(t.Context(), "data", metav1.GetOptions{})
 	if len(got.Status.Conditions) != 1 || got.Status.Conditions[0].Message != "disk full" {
@@ -70,7 +70,7 @@ func TestAnExpansionThatFailsIsToldInTheClaim(t *testing.T) {
 	}
 }
 
-func TestOnlyOwnBoundVolumesAreExpanded(t *testing.T) {
+func TestResize_OnlyOwnBoundVolumes(t *testing.T) {
 	for name, change := range map[string]func(*corev1.PersistentVolumeClaim, *corev1.PersistentVolume){
 		"another provisioner's": func(_ *corev1.PersistentVolumeClaim, pv *corev1.PersistentVolume) {
 			pv.Annotations[provisionedBy] = "other"
@@ -85,7 +85,7 @@ func TestOnlyOwnBoundVolumesAreExpanded(t *testing.T) {
 		claim, pv := boundClaim()
 		change(claim, pv)
 		r := &Resizer{Client: fake.NewClientset(claim, pv), Grow: func(context.Context, string, string, int64) error {
-			t.Errorf("a volume grows that is %s", name)
+			t.Errorf("expanded a volume that is %s", name)
 			return nil
 		}}
 		if err := r.resize(t.Context(), claim); err != nil {
