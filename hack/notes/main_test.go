@@ -30,7 +30,7 @@ const presentFields = `## EtcdCluster
 | ` + "`quorate.dev/secret`" + ` | what nobody sets |
 `
 
-func TestTheNotesTellWhatUsersNotice(t *testing.T) {
+func TestNotes_ListUserVisibleChanges(t *testing.T) {
 	var got changes
 	got.add("field", read(formerFields), read(presentFields))
 	got.add("flag", read("| flag | default | meaning |\n| `--a` | `1` | x |\n"),
