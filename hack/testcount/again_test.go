@@ -23,13 +23,13 @@ func firstTime(name string) bool {
 }
 `
 
-func TestOnlyATimeoutIsRetried(t *testing.T) {
+func TestRetry_OnlyTimeouts(t *testing.T) {
 	for _, c := range []struct {
 		name string
 		// tests are the functions of the package.
 		tests string
 		last  string
-		// flaky is what the closing lines name, with words of the first failure.
+		// flaky are texts that the closing lines must have: the test's name and its first failure.
 		flaky []string
 		// runs is how often each test begins.
 		runs map[string]int

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestTheFirstPackageIsNamedOnlyInTheFirstModule(t *testing.T) {
+func TestArguments_FirstPackageOnlyInFirstModule(t *testing.T) {
 	o, err := parse([]string{"-first", "./slow", "-module", ".", "-module", "other", "--", "-p", "4", "./..."})
 	if err != nil {
 		t.Fatal(err)

@@ -96,7 +96,7 @@ func TestReport(t *testing.T) {
 	}
 }
 
-func TestAStreamedFailureIsShownAgainAtTheEnd(t *testing.T) {
+func TestReport_RepeatsStreamedFailure(t *testing.T) {
 	events := `{"Action":"output","Package":"p","Test":"TestA","Output":"=== RUN   TestA\n"}
 {"Action":"output","Package":"p","Test":"TestA","Output":"    a_test.go:1: want 1\n"}
 {"Action":"output","Package":"p","Test":"TestB","Output":"noise\n"}
@@ -134,7 +134,7 @@ func TestVerdict(t *testing.T) {
 	}
 }
 
-func TestSumAddsTheFilesThatExist(t *testing.T) {
+func TestSum_SkipsMissingFiles(t *testing.T) {
 	dir := t.TempDir()
 	one, two := filepath.Join(dir, "deep", "one.json"), filepath.Join(dir, "two.json")
 	for file, o := range map[string]outcome{
