@@ -20,10 +20,10 @@ import (
 //go:embed check.js
 var check string
 
-// pictures is where the pictures are put, for people to look at.
+// pictures is the directory for screenshots.
 const pictures = "../../../bin/pictures"
 
-// scenes are those that people have to understand at a glance, and those that are hard on a layout.
+// scenes are states that users must understand at a glance, and states that stress the layout.
 var scenes = []struct {
 	name, at string
 	known    *view.Known
@@ -76,7 +76,7 @@ func ask[T any](ctx context.Context, t *testing.T, question chromedp.Action[T]) 
 	return answer
 }
 
-// keep takes a picture of the whole page, however long.
+// keep saves a screenshot of the whole page.
 func keep(ctx context.Context, t *testing.T, name string) {
 	t.Helper()
 	if err := os.MkdirAll(pictures, 0o755); err != nil {
@@ -104,7 +104,7 @@ func says(text string) chromedp.Action[chromedp.Void] {
 
 const focused = "document.activeElement.id"
 
-func TestNothingOverlapsIsCutOffOrTooPale(t *testing.T) {
+func TestPage_LayoutAndContrast(t *testing.T) {
 	w, ctx, address := browse(t, nil)
 	for _, s := range scenes {
 		w.set(s.known)
@@ -123,11 +123,11 @@ func TestNothingOverlapsIsCutOffOrTooPale(t *testing.T) {
 	}
 }
 
-func TestTheCheckFindsFaults(t *testing.T) {
+func TestLayoutCheck_FindsFaults(t *testing.T) {
 	_, ctx, address := browse(t, viewtest.In("serving"))
 	run(ctx, t, look(1000, "light"), chromedp.Navigate(address+"shop/demo"), says("Members"))
 	const fault = `document.querySelector("h1").style.cssText = "position: fixed; left: -9px; top: 0; color: #eee";`
-	// At once: the next change of the page would mend it.
+	// In one step: the next update of the page would repair it.
 	complaints := strings.Join(ask(ctx, t, chromedp.Evaluate[[]string](fault+"\n"+check)), "\n")
 	for _, want := range []string{"contrast", "cut off", "lie on one another"} {
 		if !strings.Contains(complaints, want) {
@@ -136,7 +136,7 @@ func TestTheCheckFindsFaults(t *testing.T) {
 	}
 }
 
-func TestTheNodeOfAMemberDiesWhileThePageIsOpen(t *testing.T) {
+func TestPage_LiveUpdates(t *testing.T) {
 	w, ctx, address := browse(t, viewtest.In("serving"))
 	run(ctx, t, look(1000, "light"), chromedp.Navigate(address+"shop/demo"), says("Nothing to do"),
 		chromedp.Focus(chromedp.CSS("#all")))
@@ -155,7 +155,7 @@ func TestTheNodeOfAMemberDiesWhileThePageIsOpen(t *testing.T) {
 	run(ctx, t, says("Not updated since"), says("demo-0"))
 }
 
-func TestThePageSaysWhenItIsNotLive(t *testing.T) {
+func TestPage_ReportsLostConnection(t *testing.T) {
 	w := &world{known: viewtest.In("serving")}
 	address, end := w.serve()
 	ctx, stop, err := open(t.Context())
@@ -168,7 +168,7 @@ func TestThePageSaysWhenItIsNotLive(t *testing.T) {
 	run(ctx, t, until("document.getElementById('lost').innerText.startsWith('Not live')"), says("Nothing to do"))
 }
 
-func TestThePageNeedsNoScript(t *testing.T) {
+func TestPage_WorksWithoutScripts(t *testing.T) {
 	w, ctx, address := browse(t, viewtest.In("serving"))
 	run(ctx, t, withoutScripts(), chromedp.Navigate(address+"shop/demo"))
 	first := ask(ctx, t, chromedp.Title())
@@ -183,7 +183,7 @@ func TestThePageNeedsNoScript(t *testing.T) {
 	}
 }
 
-func TestTheKeyboardLeadsToACluster(t *testing.T) {
+func TestPage_KeyboardNavigation(t *testing.T) {
 	_, ctx, address := browse(t, viewtest.Many(12, "node-away"))
 	run(ctx, t, chromedp.Navigate(address), says("Degraded"))
 	for range 10 {
@@ -199,6 +199,6 @@ func TestTheKeyboardLeadsToACluster(t *testing.T) {
 		at = ask(ctx, t, chromedp.Location())
 	}
 	if !strings.HasSuffix(at, "/team-00/node-away") {
-		t.Errorf("the keyboard leads to %s, want the cluster in most trouble", at)
+		t.Errorf("the keyboard leads to %s, want the least healthy cluster", at)
 	}
 }
