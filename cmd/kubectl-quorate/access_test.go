@@ -11,15 +11,15 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestTheUserIsTheOneThatEtcdctlNames(t *testing.T) {
+func TestUserOf_ReadsEtcdctlVariables(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		environment map[string]string
 		want        [2]string
 	}{
-		"nobody":                    {nil, [2]string{}},
-		"with the password":         {map[string]string{userVariable: "root:se:cret"}, [2]string{"root", "se:cret"}},
-		"with a password by itself": {map[string]string{userVariable: "root", passwordVariable: "secret"}, [2]string{"root", "secret"}},
+		"nobody":                            {nil, [2]string{}},
+		"with the password":                 {map[string]string{userVariable: "root:se:cret"}, [2]string{"root", "se:cret"}},
+		"with a separate password variable": {map[string]string{userVariable: "root", passwordVariable: "secret"}, [2]string{"root", "secret"}},
 	} {
 		user, password := userOf(func(variable string) string { return c.environment[variable] })
 		if got := [2]string{user, password}; got != c.want {
@@ -28,7 +28,7 @@ func TestTheUserIsTheOneThatEtcdctlNames(t *testing.T) {
 	}
 }
 
-func TestARefusalByEtcdsAuthenticationTellsWhatHelps(t *testing.T) {
+func TestExplained_AuthErrorGetsAdvice(t *testing.T) {
 	t.Parallel()
 	if got := explained(rpctypes.ErrUserNotFound).Error(); !strings.Contains(got, userVariable+"=root:PASSWORD") {
 		t.Errorf("etcd does not know the user: %s", got)
@@ -38,7 +38,7 @@ func TestARefusalByEtcdsAuthenticationTellsWhatHelps(t *testing.T) {
 	}
 }
 
-func TestAUserNamesItsCluster(t *testing.T) {
+func TestEnv_ClusterOrUserArguments(t *testing.T) {
 	t.Parallel()
 	for line, want := range map[string]string{
 		"env demo -- bash": "", "env --user dns -- bash": "", "env --user dns": "",
@@ -59,7 +59,7 @@ func TestAUserNamesItsCluster(t *testing.T) {
 	}
 }
 
-func TestAClientSecretWithoutPermissionsGetsAHint(t *testing.T) {
+func TestPermissionsHint_ClientSecretWithoutAccess(t *testing.T) {
 	t.Parallel()
 	c := &v1alpha1.EtcdCluster{}
 	c.Namespace, c.Name, c.Status.Authentication = "shop", "demo", new(v1alpha1.AuthenticationEnabled)

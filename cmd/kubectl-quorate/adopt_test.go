@@ -58,7 +58,7 @@ func newMove(t *testing.T, endpoint string) moveTest {
 	return moveTest{T: t, api: kubetest.New(t, c, set, pod, bystander, svc)}
 }
 
-// scene is a state of the EtcdCluster that the operator reports.
+// scene is a state of the EtcdCluster, as the operator reports it.
 type scene func(*v1alpha1.EtcdCluster)
 
 func report(c *v1alpha1.EtcdCluster, reason string, act bool) {
@@ -193,7 +193,7 @@ func (m moveTest) expectText(text string, wants ...string) {
 
 const oldEndpoint = "http://old.shop.svc:2379"
 
-func TestAMoveStopsTheSourceAndSwitchesItsService(t *testing.T) {
+func TestAdopt_StopsSourceAndSwitchesService(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	said, err := m.run("demo\n", tried, fenced, copied, copied, switched)
@@ -204,12 +204,12 @@ func TestAMoveStopsTheSourceAndSwitchesItsService(t *testing.T) {
 	if !slices.Equal(m.api.Writes, want) {
 		t.Errorf("wrote %q, want %q", m.api.Writes, want)
 	}
-	m.expect("after the move", 0, true)
+	m.expect("after the takeover", 0, true)
 	m.expectText(said.String(), oldID, "about 6 s", "TTL of 5 s", `"takeOver":"`+oldID, "Helm release legacy",
 		"scale statefulset old --replicas=1", `"app":"old"`, `"targetPort":"grpc"`, "etcdctl alarm disarm")
 }
 
-func TestNothingChangesWithoutConsentOrPermissions(t *testing.T) {
+func TestAdopt_NeedsConsentAndPermissions(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	if _, err := m.run("no\n", tried); !errors.Is(err, errNotConfirmed) {
@@ -236,7 +236,7 @@ func TestNothingChangesWithoutConsentOrPermissions(t *testing.T) {
 	}
 }
 
-func TestASourceIsNotStoppedWhileItsFenceMayBeLifted(t *testing.T) {
+func TestAdopt_SourceNotStoppedWhileFenceMayLift(t *testing.T) {
 	t.Parallel()
 	for name, edit := range map[string]scene{
 		"the copy is not complete": fenced,
@@ -245,8 +245,8 @@ func TestASourceIsNotStoppedWhileItsFenceMayBeLifted(t *testing.T) {
 		"the status is outdated":   func(c *v1alpha1.EtcdCluster) { c.Status.ObservedGeneration = new(c.Generation - 1) },
 		"the cluster is paused":    func(c *v1alpha1.EtcdCluster) { c.Spec.Paused = new(true) },
 		"the cluster is deleted":   func(c *v1alpha1.EtcdCluster) { c.DeletionTimestamp = new(metav1.Now()) },
-		"the move is canceled":     canceling,
-		"the user has gone back":   switched,
+		"the takeover is canceled": canceling,
+		"the user has rolled back": switched,
 	} {
 		m := newMove(t, oldEndpoint)
 		if _, err := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); edit(c) }); err == nil || len(m.api.Writes) > 0 {
@@ -255,7 +255,7 @@ func TestASourceIsNotStoppedWhileItsFenceMayBeLifted(t *testing.T) {
 	}
 }
 
-func TestAnotherRunContinuesOrUndoesTheMove(t *testing.T) {
+func TestAdopt_RerunContinuesOrUndoes(t *testing.T) {
 	t.Parallel()
 	for name, rest := range map[string][]scene{"continues": {copied, switched}, "undoes": {canceling, cleaningUp, gaveUp}} {
 		m := newMove(t, oldEndpoint)
@@ -277,7 +277,7 @@ func TestAnotherRunContinuesOrUndoesTheMove(t *testing.T) {
 	}
 }
 
-func TestAStopThatFailsHalfwayIsRepeated(t *testing.T) {
+func TestAdopt_RetriesPartialStop(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	failures := 1
@@ -291,10 +291,10 @@ func TestAStopThatFailsHalfwayIsRepeated(t *testing.T) {
 	if said, err := m.run("", copied, switched); err != nil || failures > 0 {
 		t.Errorf("%v; said:\n%s", err, said)
 	}
-	m.expect("after the move", 0, true)
+	m.expect("after the takeover", 0, true)
 }
 
-func TestOnlyANewRunStartsACanceledMoveAgain(t *testing.T) {
+func TestAdopt_OnlyNewRunRestartsCanceledTakeover(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	// Someone else removes the consent, and the operator has made a new trial copy by the next read.
@@ -309,7 +309,7 @@ func TestOnlyANewRunStartsACanceledMoveAgain(t *testing.T) {
 	m.expectText(said.String(), `"takeOver":null`, `"takeOver":"`+oldID)
 }
 
-func TestASourceElsewhereIsStoppedByTheUser(t *testing.T) {
+func TestAdopt_ExternalSourceIsStoppedByUser(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, "http://192.0.2.10:2379")
 	said, _ := m.run("demo\n", tried, copied)
@@ -318,10 +318,10 @@ func TestASourceElsewhereIsStoppedByTheUser(t *testing.T) {
 	if said, err := m.run("", switched); err != nil {
 		t.Errorf("%v; said:\n%s", err, said)
 	}
-	m.expect("after the move", 1, true)
+	m.expect("after the takeover", 1, true)
 }
 
-func TestARefusedTrialEndsTheCommand(t *testing.T) {
+func TestAdopt_FailsOnRefusedTrial(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	_, err := m.run("", func(c *v1alpha1.EtcdCluster) { report(c, v1alpha1.ReasonTakeOverRefused, true) })
@@ -330,7 +330,7 @@ func TestARefusedTrialEndsTheCommand(t *testing.T) {
 	}
 }
 
-func TestConsentIsWithdrawnIfTheMoveCannotBegin(t *testing.T) {
+func TestAdopt_WithdrawsConsentIfTakeoverCannotStart(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	said, err := m.run("demo\n", tried, func(c *v1alpha1.EtcdCluster) { report(c, v1alpha1.ReasonTakeOverRefused, true) })
@@ -355,7 +355,7 @@ func (m moveTest) editSet(edit func(*appsv1.StatefulSet)) {
 	m.api.Writes = nil
 }
 
-func TestASourceWithoutVolumesIsNeverStartedAgain(t *testing.T) {
+func TestAdopt_SourceWithoutVolumesIsNeverRestarted(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	m.editSet(func(s *appsv1.StatefulSet) { s.Spec.VolumeClaimTemplates = nil })
@@ -369,7 +369,7 @@ func TestASourceWithoutVolumesIsNeverStartedAgain(t *testing.T) {
 	}
 }
 
-func TestASetThatBecomesUnsafeIsNotStopped(t *testing.T) {
+func TestAdopt_UnsafeStatefulSetIsNotStopped(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	said, _ := m.run("", fenced, func(c *v1alpha1.EtcdCluster) {
@@ -384,7 +384,8 @@ func TestASetThatBecomesUnsafeIsNotStopped(t *testing.T) {
 	}
 }
 
-func TestANamedSetMustRunTheSourceAndIsRemembered(t *testing.T) {
+// The named StatefulSet must run the source, and later runs remember it.
+func TestAdopt_StatefulSetFlag(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, "http://192.0.2.10:2379")
 	m.named = "old"
@@ -399,17 +400,17 @@ func TestANamedSetMustRunTheSourceAndIsRemembered(t *testing.T) {
 	m.expect("canceled", 1, false)
 }
 
-func TestOnlyAliasesOfAClusterThatServesAreSwitched(t *testing.T) {
+func TestAdopt_SwitchesOnlyAliasesOfServingCluster(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	said, _ := m.run("", func(c *v1alpha1.EtcdCluster) { copied(c); c.Spec.ClientService = nil })
 	m.expectText(said.String(), "Service old also leads to the source")
 	m.expect("without aliases", 0, false)
 	_, _ = m.run("", func(c *v1alpha1.EtcdCluster) { switched(c); c.Spec.Hibernated = new(true) })
-	m.expect("on the way back", 0, false)
+	m.expect("during a rollback", 0, false)
 }
 
-func TestImportPrintsAManifestAndChangesNothing(t *testing.T) {
+func TestImport_PrintsManifestAndChangesNothing(t *testing.T) {
 	t.Parallel()
 	m := newMove(t, oldEndpoint)
 	p, said := at(t, demo(), "")

@@ -30,7 +30,7 @@ import (
 // node runs each Pod as soon as it is created.
 type node struct {
 	client.WithWatch
-	// ends is the exit status; while it is nil the Pod runs on.
+	// ends is the exit code; if nil, the Pod keeps running.
 	ends *int32
 	// ran are the Pods that were created.
 	ran []*corev1.Pod
@@ -44,7 +44,7 @@ func (n *node) Create(ctx context.Context, obj client.Object, opts ...client.Cre
 	}
 	if pod, is := obj.(*corev1.Pod); is {
 		n.ran = append(n.ran, pod.DeepCopy())
-		pod.Status.Phase = corev1.PodRunning // what others put into it goes on
+		pod.Status.Phase = corev1.PodRunning // injected sidecars keep running
 		if n.ends != nil {
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: "mesh"}, {Name: "quorate", State: corev1.ContainerState{
 				Terminated: &corev1.ContainerStateTerminated{ExitCode: *n.ends},
@@ -94,7 +94,7 @@ spec:
 `
 )
 
-// stored is what the archive's program tells of two histories.
+// stored is the output of quorate-archive for two histories.
 func stored(t *testing.T) string {
 	t.Helper()
 	newest := func(revision int64) *contents.State {
@@ -110,7 +110,7 @@ func stored(t *testing.T) string {
 	return string(text)
 }
 
-// emptied is a new Kubernetes with an operator and the keys of the store, whose Pods print what is given.
+// emptied is a fresh Kubernetes with an operator, whose Pods print the given text.
 func emptied(t *testing.T, printed string, objects ...client.Object) (*plugin, *node, *bytes.Buffer) {
 	t.Helper()
 	logs := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -156,7 +156,7 @@ func fileOf(t *testing.T, content string) string {
 	return path
 }
 
-// nothingLeft fails where a Pod is left behind.
+// nothingLeft fails if a Pod is left behind.
 func nothingLeft(t *testing.T, p *plugin) {
 	t.Helper()
 	var pods corev1.PodList
@@ -165,7 +165,7 @@ func nothingLeft(t *testing.T, p *plugin) {
 	}
 }
 
-func TestWhenOnlyTheStoreIsLeftAPodReadsIt(t *testing.T) {
+func TestListArchive_FromObjectStorageAlone(t *testing.T) {
 	here := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo-archive"}}
 	if err := yaml.Unmarshal([]byte(strings.Split(archiveManifest, "---")[1]), here); err != nil {
 		t.Fatal(err)
@@ -174,7 +174,7 @@ func TestWhenOnlyTheStoreIsLeftAPodReadsIt(t *testing.T) {
 	for name, tt := range map[string]struct {
 		options archiveOptions
 		objects []client.Object
-		// back is in the outcome.
+		// back is expected in the output.
 		back []string
 	}{
 		"by the manifest of the EtcdArchive": {
@@ -185,14 +185,14 @@ func TestWhenOnlyTheStoreIsLeftAPodReadsIt(t *testing.T) {
 			options: archiveOptions{file: fileOf(t, clusterManifest)},
 			back:    []string{"name: demo\n", "replicas: 5", "folder: shop/demo-archive", "lineage: second"},
 		},
-		"by the manifests of both, of which the cluster keeps its spec": {
+		"by both manifests, keeping the cluster's spec": {
 			options: archiveOptions{file: fileOf(t, archiveManifest+"---"+gitManifest)},
 			back: []string{
 				"authentication: Enabled", "replicas: 5", "team: shop", "folder: shop/demo-archive", "lineage: first",
 				"lineage: second",
 			},
 		},
-		"by its place": {
+		"by destination and folder": {
 			options: archiveOptions{destination: destination, folder: "shop/demo-archive"},
 			back:    []string{"name: demo-archive\n", "folder: shop/demo-archive", "lineage: second"},
 		},
@@ -219,7 +219,7 @@ func TestWhenOnlyTheStoreIsLeftAPodReadsIt(t *testing.T) {
 				}
 			}
 			if strings.Contains(said.String(), "storage") || strings.Contains(said.String(), "ifEmpty") {
-				t.Errorf("the manifest has what nobody would write:\n%s", said)
+				t.Errorf("the manifest has needless fields:\n%s", said)
 			}
 			container := n.ran[0].Spec.Containers[0]
 			if container.Image != "registry.example.com/quorate:1" || container.EnvFrom[0].SecretRef.Name != "s3" ||
@@ -231,7 +231,7 @@ func TestWhenOnlyTheStoreIsLeftAPodReadsIt(t *testing.T) {
 	}
 }
 
-func TestWhatIsMissingToReadAStoreIsSaidAtOnce(t *testing.T) {
+func TestListArchive_ReportsMissingPrerequisite(t *testing.T) {
 	encrypted := archiveManifest + "  encryption: {identitySecret: {name: age}}\n"
 	for name, tt := range map[string]struct {
 		manifest, printed string
@@ -239,12 +239,12 @@ func TestWhatIsMissingToReadAStoreIsSaidAtOnce(t *testing.T) {
 		objects           []client.Object
 		want              string
 	}{
-		"the keys of the store": {manifest: archiveManifest, ends: 1, want: "kubectl -n shop create secret generic s3 --from-literal=AWS_"},
+		"the storage credentials": {manifest: archiveManifest, ends: 1, want: "kubectl -n shop create secret generic s3 --from-literal=AWS_"},
 		"the namespace": {
 			manifest: strings.ReplaceAll(archiveManifest, "namespace: shop", "namespace: gone"),
 			ends:     1, want: "kubectl create namespace gone",
 		},
-		"the identity, without which it can be listed": {
+		"the identity, which listing does not need": {
 			manifest: encrypted, objects: []client.Object{keys()}, printed: stored(t),
 			want: "create secret generic age --from-file=identity=FILE",
 		},
@@ -265,7 +265,7 @@ func TestWhatIsMissingToReadAStoreIsSaidAtOnce(t *testing.T) {
 	}
 }
 
-func TestAnInterruptedListingLeavesNoPod(t *testing.T) {
+func TestListArchive_InterruptLeavesNoPod(t *testing.T) {
 	p, n, _ := emptied(t, "", keys())
 	ctx, interrupt := context.WithCancel(t.Context())
 	n.ends, n.then = nil, interrupt
@@ -276,8 +276,8 @@ func TestAnInterruptedListingLeavesNoPod(t *testing.T) {
 	nothingLeft(t, p)
 }
 
-// TestTheArchiverIsAskedForItsOwnPlace looks at the command, which needs a kubelet to run.
-func TestTheArchiverIsAskedForItsOwnPlace(t *testing.T) {
+// This only checks the command, since running it needs a kubelet.
+func TestListLike_UsesArchiverFlags(t *testing.T) {
 	pod := &corev1.Pod{Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mesh", Command: []string{"--folder=x"}}, {
 		Name: "quorate", Command: []string{
 			"/quorate-archive", "run", "--destination={}", "--folder=shop/demo", "--work=/work", "--identity=/identity/identity",
@@ -289,7 +289,7 @@ func TestTheArchiverIsAskedForItsOwnPlace(t *testing.T) {
 	}
 }
 
-func TestAnArchiveHasToBeNamedWhereThereAreSeveral(t *testing.T) {
+func TestListArchive_NeedsNameIfSeveral(t *testing.T) {
 	two := []client.Object{keys()}
 	for _, name := range []string{"a", "b"} {
 		two = append(two, &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}})

@@ -39,7 +39,7 @@ func TestReportHoldsNoKey(t *testing.T) {
 		}
 	}
 	if _, err := newBundle(path, "demo"); err == nil {
-		t.Error("a report that exists was written over")
+		t.Error("an existing report was overwritten")
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestWhoRenewsCertificatesThatTheOperatorDoesNotIssue(t *testing.T) {
+func TestRenewCertificates_AdviceIfNotOperatorIssued(t *testing.T) {
 	for mode, want := range map[v1alpha1.TLSMode]string{
 		v1alpha1.TLSDisabled: "demo has no certificates",
 		v1alpha1.TLSSecrets:  "update the Secrets listed in spec.tls.secrets",
@@ -30,17 +30,17 @@ func TestWhoRenewsCertificatesThatTheOperatorDoesNotIssue(t *testing.T) {
 	}
 }
 
-func TestWhenCertificatesAreRenewed(t *testing.T) {
+func TestRenewedSince(t *testing.T) {
 	asked := time.Date(2026, 12, 22, 12, 0, 0, 0, time.UTC)
 	for name, c := range map[string]struct {
 		issued *metav1.Time
 		reason string
 		want   bool
 	}{
-		"an operator that does not tell":   {reason: v1alpha1.ReasonCertificatesValid},
-		"one certificate is older":         {issued: ptr.To(metav1.NewTime(asked.Add(-time.Minute))), reason: v1alpha1.ReasonCertificatesValid},
-		"members serve the former one yet": {issued: ptr.To(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificateRenewing},
-		"all is done":                      {issued: ptr.To(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificatesValid, want: true},
+		"the operator does not report the issue time":  {reason: v1alpha1.ReasonCertificatesValid},
+		"one certificate is older":                     {issued: ptr.To(metav1.NewTime(asked.Add(-time.Minute))), reason: v1alpha1.ReasonCertificatesValid},
+		"members still serve the previous certificate": {issued: ptr.To(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificateRenewing},
+		"all is done": {issued: ptr.To(metav1.NewTime(asked)), reason: v1alpha1.ReasonCertificatesValid, want: true},
 	} {
 		cluster := demo()
 		cluster.Status.TLS = &v1alpha1.TLSStatus{CertificatesIssued: c.issued}

@@ -23,7 +23,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// memberPod is that of demo-1, and keeps its data in the claim; without one its storage is ephemeral.
+// memberPod is the Pod of demo-1 with its data on the PVC, or ephemeral storage if none is given.
 func memberPod(uid types.UID, claim string) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
 		Namespace: "shop", Name: "demo-1", UID: uid, Labels: resources.Selector("demo"),
@@ -41,9 +41,8 @@ func claimOf(name string) *corev1.PersistentVolumeClaim {
 	return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
 }
 
-// TestAMemberRestartsOnceTheOthersCanSpareIt has a budget that refuses the first time, and an operator that starts the
-// member again.
-func TestAMemberRestartsOnceTheOthersCanSpareIt(t *testing.T) {
+// The PDB refuses the first eviction. After the second, the operator recreates the Pod.
+func TestRestartMember_WaitsForPDB(t *testing.T) {
 	p, said := at(t, demo(), "")
 	c := demo()
 	c.Status.ObservedGeneration = ptr.To[int64](0)
@@ -72,11 +71,11 @@ func TestAMemberRestartsOnceTheOthersCanSpareIt(t *testing.T) {
 		}
 	}
 	if asked != 2 {
-		t.Errorf("the eviction was asked for %d times, want 2", asked)
+		t.Errorf("the eviction was requested %d times, want 2", asked)
 	}
 }
 
-func TestAMemberIsNotRestartedWhenItWouldNotComeBack(t *testing.T) {
+func TestRestartMember_RefusedIfItWouldNotReturn(t *testing.T) {
 	paused := demo()
 	paused.Spec.Paused = ptr.To(true)
 	leaving := claimOf("data-1")
@@ -102,8 +101,8 @@ func TestAMemberIsNotRestartedWhenItWouldNotComeBack(t *testing.T) {
 	}
 }
 
-// TestKubernetesIsAskedForTheEviction has an API server that answers as Kubernetes does: with a Status.
-func TestKubernetesIsAskedForTheEviction(t *testing.T) {
+// The API server answers an eviction as Kubernetes does: with a Status.
+func TestRestartMember_SendsEviction(t *testing.T) {
 	evicted := make(chan policyv1.Eviction, 1)
 	answers := map[string]client.Object{
 		"/apis/quorate.dev/v1alpha1/namespaces/shop/etcdclusters/demo": demo(),
@@ -137,6 +136,6 @@ func TestKubernetesIsAskedForTheEviction(t *testing.T) {
 	}
 	e := <-evicted
 	if e.Name != "demo-1" || e.DeleteOptions == nil || *e.DeleteOptions.Preconditions.UID != "old" {
-		t.Errorf("asked for %+v", e)
+		t.Errorf("the eviction is %+v", e)
 	}
 }

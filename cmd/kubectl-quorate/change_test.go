@@ -57,7 +57,7 @@ func lost() *v1alpha1.EtcdCluster {
 	return c
 }
 
-// noWait has a command end with the change: no operator carries it out here.
+// noWait makes a command return after the edit, since no operator runs here.
 var noWait = changeOptions{noWait: true}
 
 func TestChanges(t *testing.T) {
@@ -120,7 +120,7 @@ func TestChanges(t *testing.T) {
 	}
 }
 
-func TestNothingHappensUnconfirmed(t *testing.T) {
+func TestChanges_NeedConfirmation(t *testing.T) {
 	for name, do := range map[string]func(context.Context, *plugin) error{
 		"replace": func(ctx context.Context, p *plugin) error { return p.replace(ctx, noWait, "demo", "demo-1") },
 		"recover": func(ctx context.Context, p *plugin) error { return p.recover(ctx, noWait, "demo") },

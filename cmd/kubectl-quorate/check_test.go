@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// TestCheckWaitsForTheOperator has an installation whose definitions come a moment later, and its operator after them.
+// The CRDs are installed a moment after the check starts, and the operator after them.
 func TestCheckWaitsForTheOperator(t *testing.T) {
 	for name, c := range map[string]struct {
 		limit   time.Duration
@@ -25,11 +25,11 @@ func TestCheckWaitsForTheOperator(t *testing.T) {
 		want    error
 		awaited bool
 	}{
-		"without --wait a missing operator is a doubt": {minor: "37"},
-		"without --wait an old Kubernetes fails":       {minor: "30", want: exit(1)},
-		"the oldest Kubernetes, as EKS reports it":     {minor: "31+"},
-		"the operator comes":                           {limit: 20 * time.Second, minor: "37", comes: true, awaited: true},
-		"the operator does not come":                   {limit: time.Second, minor: "37", want: exit(1), awaited: true},
+		"without --wait a missing operator is a warning": {minor: "37"},
+		"without --wait an old Kubernetes fails":         {minor: "30", want: exit(1)},
+		"the oldest Kubernetes, as EKS reports it":       {minor: "31+"},
+		"the operator starts":                            {limit: 20 * time.Second, minor: "37", comes: true, awaited: true},
+		"the operator never starts":                      {limit: time.Second, minor: "37", want: exit(1), awaited: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -64,13 +64,13 @@ func TestCheckWaitsForTheOperator(t *testing.T) {
 				t.Errorf("waiting %t, want %t:\n%s", got, c.awaited, said)
 			}
 			if strings.Count(said.String(), "Kubernetes v1."+c.minor) != 1 {
-				t.Errorf("the result is wanted once:\n%s", said)
+				t.Errorf("want the result exactly once:\n%s", said)
 			}
 		})
 	}
 }
 
-func TestCheckOnlyWarnsWhereNodesAreAddedOnDemand(t *testing.T) {
+func TestCheck_OnlyWarnsAboutAutoscaledNodes(t *testing.T) {
 	p, said := logging(t, func(w http.ResponseWriter, _ *http.Request) {
 		_, _ = w.Write([]byte(`{"gitVersion":"v1.31.4-gke.1183000","minor":"31"}`))
 	})

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// TestEveryReasonIsExplained holds the table of the manual to a form that the plugin can read.
-func TestEveryReasonIsExplained(t *testing.T) {
+// This keeps the table in the docs in a form that the plugin can parse.
+func TestExplain_EveryReason(t *testing.T) {
 	list := reasonsInManual()
 	if len(list) < 40 {
 		t.Fatalf("only %d reasons are found in %s", len(list), statusPage)
@@ -33,8 +33,8 @@ func TestEveryReasonIsExplained(t *testing.T) {
 	}
 }
 
-// TestWhateverWaitsForAPersonIsExplainedWithACommand has all words that ActionRequired can say.
-func TestWhateverWaitsForAPersonIsExplainedWithACommand(t *testing.T) {
+// Every reason that ActionRequired can have is explained with a command.
+func TestExplain_ActionRequiredHasCommand(t *testing.T) {
 	for _, word := range reasons.Words() {
 		text, err := explain(word, 80)
 		if err != nil || !strings.Contains(text, "kubectl ") {
@@ -46,8 +46,8 @@ func TestWhateverWaitsForAPersonIsExplainedWithACommand(t *testing.T) {
 	}
 }
 
-// TestWhatPeopleSeeIsExplainedInShort has words that stand in a Pod's status, in events and in etcd's errors.
-func TestWhatPeopleSeeIsExplainedInShort(t *testing.T) {
+// These words appear in a Pod's status, in events and in etcd's errors.
+func TestExplain_CommonSymptoms(t *testing.T) {
 	for word, want := range map[string]string{
 		"OOMKilled": "resources.limits.memory", "memory": "resources.limits.memory", "CrashLoopBackOff": "logs demo-1 --previous",
 		"Pending": "Insufficient cpu", "quota": "ResourceQuota", "StartingMember": "kubectl quorate status", "MemberLost": "Do not delete the member's PVC",
@@ -63,11 +63,11 @@ func TestWhatPeopleSeeIsExplainedInShort(t *testing.T) {
 	}
 }
 
-func TestWhatIsReferredToIsExplained(t *testing.T) {
+func TestExplain_ReferencesResolve(t *testing.T) {
 	reference := regexp.MustCompile(`\(explain ([^)]+)\)`)
 	seen := map[string]bool{}
 	for _, name := range slices.Concat(reasonsInManual(), wordsInManual(), pageNames()) {
-		text, _ := explain(name, 0) // another test looks at errors
+		text, _ := explain(name, 0) // another test checks errors
 		for _, found := range reference.FindAllStringSubmatch(strings.Join(strings.Fields(text), " "), -1) {
 			if seen[found[1]] {
 				continue

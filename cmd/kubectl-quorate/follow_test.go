@@ -8,11 +8,11 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-func TestWhatHappensIsToldOnce(t *testing.T) {
+func TestProgress_ReportsEachEventOnce(t *testing.T) {
 	var said strings.Builder
 	told := progress{out: &said, since: viewtest.Now, seen: map[string]bool{}}
 	c := view.Look(*viewtest.In("upgrading")).Clusters[0]
-	told.tell(c, viewtest.Now, false) // the status is of the former spec
+	told.tell(c, viewtest.Now, false) // the status describes the previous spec
 	if said.Len() > 0 {
 		t.Errorf("before the operator has seen the edit it says:\n%s", &said)
 	}

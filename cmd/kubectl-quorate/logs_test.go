@@ -40,7 +40,7 @@ func (b *buffer) String() string {
 	return b.text.String()
 }
 
-// logging is a plugin whose Kubernetes has three members, with these answers to questions for their logs.
+// logging is a plugin whose Kubernetes has three members, and answers log requests with the handler.
 func logging(t *testing.T, answer http.HandlerFunc) (*plugin, *buffer) {
 	t.Helper()
 	server := httptest.NewServer(answer)
@@ -64,12 +64,12 @@ func logging(t *testing.T, answer http.HandlerFunc) (*plugin, *buffer) {
 	return &plugin{streams: streams{out: said, err: said}, source: source, namespace: "shop"}, said
 }
 
-// podOf is the member whose log is asked for.
+// podOf returns the member whose log is requested.
 func podOf(r *http.Request) string {
 	return strings.TrimSuffix(strings.TrimPrefix(r.URL.Path, "/api/v1/namespaces/shop/pods/"), "/log")
 }
 
-func TestLogsOfAllMembersAreOneList(t *testing.T) {
+func TestLogs_MergesAllMembers(t *testing.T) {
 	logs := map[string]string{
 		"demo-0": `2026-12-22T12:00:01.5Z {"level":"info","ts":"2026-12-22T12:00:01Z","caller":"v3/raft.go:1",` +
 			`"msg":"8e9e05c521646940 elected leader 8e9e05c521646941 at term 2"}` + "\n" +
@@ -116,10 +116,10 @@ func TestLogsOfAllMembersAreOneList(t *testing.T) {
 	}
 }
 
-func TestTheContainerBeforeIsAskedForWhereThereIsOne(t *testing.T) {
+func TestLogs_Previous(t *testing.T) {
 	p, said := logging(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Query().Get("previous") != "true" {
-			t.Errorf("%s is asked for the container that runs", podOf(r))
+			t.Errorf("the log of the current container of %s was requested", podOf(r))
 		}
 		fmt.Fprintln(w, "2026-12-22T12:00:01Z the end of "+podOf(r))
 	})
@@ -137,8 +137,8 @@ func TestTheContainerBeforeIsAskedForWhereThereIsOne(t *testing.T) {
 	}
 }
 
-// A member restarts while its log is followed: its first log ends, and the next one begins with a line that was shown.
-func TestFollowingGoesOnWhenAMemberRestarts(t *testing.T) {
+// A member restarts while its log is followed: the first stream ends, and the next repeats a line.
+func TestLogs_FollowContinuesAfterRestart(t *testing.T) {
 	opened := 0
 	p, said := logging(t, func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintln(w, "2026-12-22T12:00:01.1Z first")
@@ -146,7 +146,7 @@ func TestFollowingGoesOnWhenAMemberRestarts(t *testing.T) {
 			return
 		}
 		if since := r.URL.Query().Get("sinceTime"); since != "2026-12-22T12:00:01Z" && opened == 0 {
-			t.Errorf("it goes on from %q", since)
+			t.Errorf("following resumes from %q", since)
 		}
 		if opened++; opened == 2 {
 			fmt.Fprintln(w, "2026-12-22T12:00:01.2Z second")
@@ -164,30 +164,30 @@ func TestFollowingGoesOnWhenAMemberRestarts(t *testing.T) {
 		t.Error(err)
 	}
 	if strings.Count(said.String(), "first") != 1 || strings.Count(said.String(), "second") != 1 {
-		t.Errorf("each line is wanted once:\n%s", said)
+		t.Errorf("want each line exactly once:\n%s", said)
 	}
 }
 
-func TestLogsThatNobodyCanShowAreRefused(t *testing.T) {
+func TestLogs_InvalidOptions(t *testing.T) {
 	for name, o := range map[string]logsOptions{
-		"unknown output":      {output: "yaml"},
-		"following the past":  {output: "text", follow: true, previous: true},
-		"the future":          {output: "text", since: -time.Minute},
-		"less than no lines":  {output: "text", tail: -2},
-		"one that is allowed": {output: "json", tail: -1},
+		"unknown output":       {output: "yaml"},
+		"follow with previous": {output: "text", follow: true, previous: true},
+		"negative since":       {output: "text", since: -time.Minute},
+		"negative tail":        {output: "text", tail: -2},
+		"one that is allowed":  {output: "json", tail: -1},
 	} {
 		if err := o.check(); (err == nil) != (name == "one that is allowed") {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	p, _ := logging(t, func(http.ResponseWriter, *http.Request) { t.Error("a log is asked for") })
+	p, _ := logging(t, func(http.ResponseWriter, *http.Request) { t.Error("a log was requested") })
 	err := p.logs(t.Context(), logsOptions{output: "text"}, "demo", "demo-7")
 	if err == nil || errors.Is(err, context.Canceled) || !strings.Contains(err.Error(), "no member demo-7") {
 		t.Errorf("a member that does not exist: %v", err)
 	}
 }
 
-func TestTheOnlyClusterNeedNotBeNamed(t *testing.T) {
+func TestOnlyCluster_NeedsNoName(t *testing.T) {
 	p, _ := at(t, demo(), "")
 	if name, err := p.onlyCluster(t.Context()); err != nil || name != "demo" {
 		t.Errorf("%q, %v; want demo", name, err)
@@ -198,6 +198,6 @@ func TestTheOnlyClusterNeedNotBeNamed(t *testing.T) {
 		t.Fatal(err)
 	}
 	if name, err := p.onlyCluster(t.Context()); err == nil {
-		t.Errorf("%q of two clusters is taken", name)
+		t.Errorf("%q was chosen, although there are two clusters", name)
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/test/manual"
 )
 
-// TestThePluginTakesTheCommandsOfTheManual parses them, and runs none.
-func TestThePluginTakesTheCommandsOfTheManual(t *testing.T) {
+// The commands in the docs are parsed, but not run.
+func TestManual_PluginCommandsParse(t *testing.T) {
 	blocks, err := manual.Blocks("sh")
 	if err != nil {
 		t.Fatal(err)

@@ -11,7 +11,7 @@ import (
 	"testing/iotest"
 )
 
-func TestSnapshotIsCheckedByItsSum(t *testing.T) {
+func TestSaveSnapshot_VerifiesChecksum(t *testing.T) {
 	database := bytes.Repeat([]byte("etcd"), 3*page/4)
 	sum := sha256.Sum256(database)
 	whole := append(bytes.Clone(database), sum[:]...)
@@ -29,7 +29,7 @@ func TestSnapshotIsCheckedByItsSum(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "demo.db")
-			// Small pieces: the sum at the end comes in parts.
+			// One byte at a time, so that the trailing checksum arrives in pieces.
 			size, _, err := saveSnapshot(io.NopCloser(iotest.OneByteReader(bytes.NewReader(c.sent))), path)
 			if c.want == "" {
 				if got, readErr := os.ReadFile(path); err != nil || readErr != nil || !bytes.Equal(got, whole) || size != int64(len(whole)) {

@@ -28,7 +28,7 @@ func TestPrefixOf(t *testing.T) {
 	}
 }
 
-func TestQuantileOfWhatCameBetweenTwoReadings(t *testing.T) {
+func TestPercentile_BetweenTwoReadings(t *testing.T) {
 	reading := func(fast, slow uint64) *dto.MetricFamily {
 		return &dto.MetricFamily{Metric: []*dto.Metric{{Histogram: &dto.Histogram{
 			SampleCount: ptr.To(fast + slow),
@@ -38,7 +38,7 @@ func TestQuantileOfWhatCameBetweenTwoReadings(t *testing.T) {
 			},
 		}}}}
 	}
-	// All that was slow before is of no interest now.
+	// Slow requests before the first reading do not count.
 	if got := percentile(reading(0, 1000), reading(500, 1000)); got != 0.001 {
 		t.Errorf("%v s, want 0.001", got)
 	}
@@ -46,6 +46,6 @@ func TestQuantileOfWhatCameBetweenTwoReadings(t *testing.T) {
 		t.Errorf("%v s, want 0.1", got)
 	}
 	if got := percentile(reading(7, 7), reading(7, 7)); !math.IsNaN(got) {
-		t.Errorf("%v s without any write, want no number", got)
+		t.Errorf("%v s without any write, want NaN", got)
 	}
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// TestThePageShowsTheNamespacesThatWereAskedFor reads it as a browser does.
-func TestThePageShowsTheNamespacesThatWereAskedFor(t *testing.T) {
+// This fetches the page as a browser does.
+func TestUI_ShowsRequestedNamespaces(t *testing.T) {
 	elsewhere := demo()
 	elsewhere.Namespace, elsewhere.Name = "storage", "other"
 	for name, all := range map[string]bool{"-n shop": false, "-n shop -A": true} {

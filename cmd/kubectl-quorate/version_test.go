@@ -13,14 +13,14 @@ import (
 
 func TestVersionsOfPluginAndOperator(t *testing.T) {
 	for name, c := range map[string]struct{ own, image, operator, hint string }{
-		"the same":         {own: "v0.4.0", image: "quorate.dev/quorate:v0.4.0@sha256:12", operator: "v0.4.0"},
-		"one minor apart":  {own: "v0.4.0", image: "registry:5000/quorate:v0.5.2", operator: "v0.5.2"},
-		"far apart":        {own: "v0.4.0", image: "quorate.dev/quorate:v0.6.0", operator: "v0.6.0", hint: "The versions are too far apart"},
-		"another major":    {own: "v1.0.0", image: "quorate.dev/quorate:v0.9.0", operator: "v0.9.0", hint: "The versions are too far apart"},
-		"of a checkout":    {own: "39f1ad8-dirty", image: "quorate.dev/quorate:dev", operator: "dev"},
-		"without a tag":    {own: "v0.4.0", image: "registry:5000/quorate@sha256:12", operator: "registry:5000/quorate@sha256:12"},
-		"not installed":    {own: "v0.4.0", operator: "unknown: the operator is not installed in namespace quorate-system"},
-		"of a Go checkout": {own: "v0.0.0-20261222120000-39f1ad8aaaaa", image: "quorate.dev/quorate:v0.6.0", operator: "v0.6.0"},
+		"the same":            {own: "v0.4.0", image: "quorate.dev/quorate:v0.4.0@sha256:12", operator: "v0.4.0"},
+		"one minor apart":     {own: "v0.4.0", image: "registry:5000/quorate:v0.5.2", operator: "v0.5.2"},
+		"far apart":           {own: "v0.4.0", image: "quorate.dev/quorate:v0.6.0", operator: "v0.6.0", hint: "The versions are too far apart"},
+		"another major":       {own: "v1.0.0", image: "quorate.dev/quorate:v0.9.0", operator: "v0.9.0", hint: "The versions are too far apart"},
+		"a development build": {own: "39f1ad8-dirty", image: "quorate.dev/quorate:dev", operator: "dev"},
+		"without a tag":       {own: "v0.4.0", image: "registry:5000/quorate@sha256:12", operator: "registry:5000/quorate@sha256:12"},
+		"not installed":       {own: "v0.4.0", operator: "unknown: the operator is not installed in namespace quorate-system"},
+		"a Go pseudo-version": {own: "v0.0.0-20261222120000-39f1ad8aaaaa", image: "quorate.dev/quorate:v0.6.0", operator: "v0.6.0"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, said := at(t, demo(), "")
