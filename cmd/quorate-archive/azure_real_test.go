@@ -38,17 +38,17 @@ func azureServer(t *testing.T) v1alpha1.AzureDestination {
 	return d
 }
 
-// TestAzure has one server for all: it takes seconds to start.
+// The subtests share one server, which takes seconds to start.
 func TestAzure(t *testing.T) {
 	d := azureServer(t)
 	keyed, err := openAzure(d, "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Run("a container is a store", func(t *testing.T) {
+	t.Run("a container works as a store", func(t *testing.T) {
 		storetest.KeepsPromises(t, archive.Within(keyed, "key"), partBytes)
 	})
-	t.Run("a signature opens it", func(t *testing.T) {
+	t.Run("a SAS token grants access", func(t *testing.T) {
 		rights := sas.ContainerPermissions{List: true, Read: true, Write: true, Delete: true}
 		client, err := keyed.client.get()
 		if err != nil {
@@ -60,7 +60,7 @@ func TestAzure(t *testing.T) {
 		}
 		_, signature, _ := strings.Cut(address, "?")
 		t.Setenv("AZURE_STORAGE_KEY", "")
-		t.Setenv("AZURE_STORAGE_SAS_TOKEN", signature+"\n") // as a file has it
+		t.Setenv("AZURE_STORAGE_SAS_TOKEN", signature+"\n") // with a newline, as in a file
 		signed, err := openAzure(d, "")
 		if err != nil {
 			t.Fatal(err)

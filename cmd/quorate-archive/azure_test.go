@@ -27,7 +27,7 @@ func TestAzureNeedsCredentials(t *testing.T) {
 	}
 }
 
-func TestNoMessageHasTheSignatureForAzure(t *testing.T) {
+func TestAzure_ErrorsHideSASToken(t *testing.T) {
 	gone := httptest.NewServer(nil)
 	gone.Close()
 	answer, err := http.Get(gone.URL + "/backups?sv=2025-01-05&sig=secret")
@@ -40,7 +40,7 @@ func TestNoMessageHasTheSignatureForAzure(t *testing.T) {
 	}
 }
 
-// azureAnswers runs a container that answers as the function says, and opens it with a signature.
+// azureAnswers serves a container with the handler, and opens it with a SAS token.
 func azureAnswers(t *testing.T, secret keys, answer http.HandlerFunc) *azureContainer {
 	t.Helper()
 	server := httptest.NewServer(answer)
@@ -57,9 +57,9 @@ func refusesAzure(w http.ResponseWriter, status int, code string) {
 	w.WriteHeader(status)
 }
 
-// With a hierarchical namespace a listing has directories (github.com/MicrosoftDocs/azure-docs/issues/57754), and tells
-// them by their ResourceType (learn.microsoft.com/rest/api/storageservices/list-blobs).
-func TestDirectoriesOfAzureAreNoObjects(t *testing.T) {
+// With a hierarchical namespace a listing includes directories (github.com/MicrosoftDocs/azure-docs/issues/57754),
+// marked by their ResourceType (learn.microsoft.com/rest/api/storageservices/list-blobs).
+func TestAzure_ListSkipsDirectories(t *testing.T) {
 	t.Parallel()
 	const entry = "<Blob><Name>%s</Name><Properties><Content-Length>%d</Content-Length><ResourceType>%s</ResourceType>" +
 		"</Properties></Blob>"
@@ -76,7 +76,7 @@ func TestDirectoriesOfAzureAreNoObjects(t *testing.T) {
 	}
 }
 
-func TestARenewedSignatureForAzureIsUsedWithoutARestart(t *testing.T) {
+func TestAzure_ReloadsSASToken(t *testing.T) {
 	t.Parallel()
 	secret := secretFiles(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=old"})
 	c := azureAnswers(t, secret, func(w http.ResponseWriter, r *http.Request) {
@@ -97,7 +97,7 @@ func TestARenewedSignatureForAzureIsUsedWithoutARestart(t *testing.T) {
 	}
 }
 
-func TestAzureKeepsWhatItDoesNotLetGo(t *testing.T) {
+func TestAzure_UndeletableAndArchivedBlobs(t *testing.T) {
 	t.Parallel()
 	secret := secretFiles(t, map[string]string{"AZURE_STORAGE_SAS_TOKEN": "sig=x"})
 	for code, status := range map[string]int{

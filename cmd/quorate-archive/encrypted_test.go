@@ -51,7 +51,7 @@ func readAll(ctx context.Context, store archive.Store, name string) (string, err
 	return string(content), errors.Join(err, object.Close())
 }
 
-func TestAnArchiveIsReadWithEachOfItsIdentities(t *testing.T) {
+func TestEncrypt_ReadableWithEachIdentity(t *testing.T) {
 	t.Parallel()
 	classic, hybrid := identities(t)
 	plain := openBucket(t, storetest.NewS3(t, storetest.Habits{}))
@@ -80,7 +80,7 @@ func TestAnArchiveIsReadWithEachOfItsIdentities(t *testing.T) {
 	}
 }
 
-func TestWhyAnEncryptedObjectCannotBeRead(t *testing.T) {
+func TestEncrypt_ReadErrors(t *testing.T) {
 	t.Parallel()
 	classic, hybrid := identities(t)
 	s := storetest.NewS3(t, storetest.Habits{})
@@ -131,7 +131,7 @@ func TestWhyAnEncryptedObjectCannotBeRead(t *testing.T) {
 	}
 }
 
-func TestAnotherIdentityIsUsedWithoutARestart(t *testing.T) {
+func TestEncrypt_ReloadsIdentity(t *testing.T) {
 	t.Parallel()
 	classic, hybrid := identities(t)
 	plain := openBucket(t, storetest.NewS3(t, storetest.Habits{}))

@@ -34,7 +34,7 @@ func googleServer(t *testing.T) v1alpha1.GCSDestination {
 	return v1alpha1.GCSDestination{Bucket: "backups", Endpoint: &address}
 }
 
-func TestABucketOfGCSIsAStore(t *testing.T) {
+func TestGCS_StoreContract(t *testing.T) {
 	store, err := openGCS(googleServer(t))
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestABucketOfGCSIsAStore(t *testing.T) {
 	storetest.KeepsPromises(t, store, partBytes)
 }
 
-func TestWhatGCSRefusesIsExplained(t *testing.T) {
+func TestGCS_ErrorsAreExplained(t *testing.T) {
 	d := googleServer(t)
 	elsewhere := d
 	elsewhere.Bucket = "missing"
@@ -61,11 +61,11 @@ func TestWhatGCSRefusesIsExplained(t *testing.T) {
 	}
 	refusals{
 		"another bucket": {at: v1alpha1.ArchiveDestination{GCS: &elsewhere}, want: "there is no bucket missing"},
-		"an account without rights": {
+		"an account without permissions": {
 			at:   v1alpha1.ArchiveDestination{GCS: &v1alpha1.GCSDestination{Bucket: "backups", Endpoint: &strict.URL}},
 			want: "the store rejected the credentials",
 		},
-		"no key of an account": {
+		"an invalid service account key": {
 			at:          v1alpha1.ArchiveDestination{GCS: &d},
 			environment: map[string]string{"GOOGLE_APPLICATION_CREDENTIALS": other},
 			want:        "the credentials for bucket backups",

@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/archive/storetest"
 )
 
-// The key of a service account signs the tokens, so that nobody is asked for one.
-func TestARenewedKeyOfGoogleIsUsedWithoutARestart(t *testing.T) {
+// The service account key signs the tokens locally, so no token server is contacted.
+func TestGCS_ReloadsKey(t *testing.T) {
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		parts := strings.Split(r.Header.Get("Authorization"), ".")
 		if len(parts) != 3 {
@@ -28,7 +28,7 @@ func TestARenewedKeyOfGoogleIsUsedWithoutARestart(t *testing.T) {
 			w.WriteHeader(http.StatusUnauthorized)
 			return
 		}
-		if r.Method == http.MethodDelete { // an account without that right, or a retention policy
+		if r.Method == http.MethodDelete { // a missing permission, or a retention policy
 			w.WriteHeader(http.StatusForbidden)
 			return
 		}

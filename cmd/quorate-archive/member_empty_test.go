@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestAClusterStartsEmptyOnlyIfTheStoreAnswersThatItHasNoHistory(t *testing.T) {
+func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 	t.Parallel()
 	const lineage = "20260101-120000-ab12cd34"
 	for name, tt := range map[string]struct {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-func TestARunningArchiverIsReportedOnceAndThenAwaited(t *testing.T) {
+func TestAwaitQuiet_ReportsRunningArchiverOnceThenWaits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		store, err := archive.NewDirectory(t.TempDir())

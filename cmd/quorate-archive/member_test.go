@@ -8,19 +8,19 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// An etcd crashes on what a newer minor has written, and the status told of a lost quorum.
-func TestDataOfANewerEtcdIsRefused(t *testing.T) {
+// etcd crashes on data from a newer minor version, which the status would report as quorum loss.
+func TestStarts_RefusesDataOfNewerEtcd(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct{ storage, cluster, version, want string }{
-		"of the next minor":                       {"3.7.0", "3.7.0", "3.6.17", "set spec.version to a release of 3.7"},
-		"of the same minor":                       {"3.6.0", "3.6.0", "3.6.17", ""},
-		"of the last minor":                       {"3.6.0", "3.6.0", "3.7.4", ""},
-		"of 3.5 for 3.6":                          {"", "3.5.0", "3.6.17", ""},
-		"of 3.6 for 3.5":                          {"3.6.0", "3.6.0", "3.5.36", ""},
-		"of 3.7 for 3.5, which 3.6 refuses later": {"3.7.0", "3.7.0", "3.5.36", "set spec.version to a release of 3.7"},
-		"of a first 3.7 member":                   {"3.7.0", "3.6.0", "3.6.17", "set spec.version to a release of 3.7"},
-		"without a word of it":                    {"", "", "3.5.36", ""},
-		"for a person, by hand":                   {"3.7.0", "3.7.0", "", ""},
+		"data from the next minor":                      {"3.7.0", "3.7.0", "3.6.17", "set spec.version to a release of 3.7"},
+		"data from the same minor":                      {"3.6.0", "3.6.0", "3.6.17", ""},
+		"data from the previous minor":                  {"3.6.0", "3.6.0", "3.7.4", ""},
+		"3.5 data on 3.6":                               {"", "3.5.0", "3.6.17", ""},
+		"3.6 data on 3.5":                               {"3.6.0", "3.6.0", "3.5.36", ""},
+		"3.7 data on 3.5, which 3.6 would refuse later": {"3.7.0", "3.7.0", "3.5.36", "set spec.version to a release of 3.7"},
+		"data from the first member upgraded to 3.7":    {"3.7.0", "3.6.0", "3.6.17", "set spec.version to a release of 3.7"},
+		"data that records no version":                  {"", "", "3.5.36", ""},
+		"no target version, as in a manual restore":     {"3.7.0", "3.7.0", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -33,7 +33,7 @@ func TestDataOfANewerEtcdIsRefused(t *testing.T) {
 	}
 }
 
-func TestAVolumeWithoutRoomForTwoCopiesGetsOnlyTheLast(t *testing.T) {
+func TestHasRoom(t *testing.T) {
 	t.Parallel()
 	if !hasRoom(t.TempDir(), 1<<10) {
 		t.Error("there is no room for a kilobyte")
@@ -46,7 +46,7 @@ func TestAVolumeWithoutRoomForTwoCopiesGetsOnlyTheLast(t *testing.T) {
 	}
 }
 
-// database is one as far as etcd writes its versions into it.
+// database creates a database that holds only etcd's version keys.
 func database(t *testing.T, path, storage, cluster string) string {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, nil)

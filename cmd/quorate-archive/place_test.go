@@ -46,7 +46,7 @@ func names(t *testing.T, store archive.Store) []string {
 	return all
 }
 
-func TestSlashesOfAPrefixDoNotMatter(t *testing.T) {
+func TestPrefix_SlashesDoNotMatter(t *testing.T) {
 	t.Parallel()
 	for _, habits := range []storetest.Habits{{}, {RefusesEmptyFolders: true}, {Rights: "etcd/shop/"}} {
 		s := storetest.NewS3(t, habits)
@@ -63,8 +63,8 @@ func TestSlashesOfAPrefixDoNotMatter(t *testing.T) {
 	}
 }
 
-// Former releases made etcd//shop/demo of the prefix etcd/.
-func TestAnArchiveOfAFormerReleaseGoesOnWhereItIs(t *testing.T) {
+// Former releases turned the prefix etcd/ into etcd//shop/demo.
+func TestPrefix_LegacyArchiveContinuesInPlace(t *testing.T) {
 	t.Parallel()
 	for _, prefix := range []string{"etcd/", "etcd", "/etcd"} {
 		s := storetest.NewS3(t, storetest.Habits{})
@@ -97,8 +97,8 @@ func TestAnArchiveOfAFormerReleaseGoesOnWhereItIs(t *testing.T) {
 	}
 }
 
-// With wrong keys nothing can be said about the former place. It is looked at again when they are right.
-func TestTheFormerPlaceIsFoundOnceTheKeysAreRight(t *testing.T) {
+// With wrong credentials the legacy path cannot be checked. It is checked again once they are right.
+func TestPrefix_LegacyPathFoundAfterCredentialsAreFixed(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{Keys: []string{"later"}})
 	s.Put("etcd//shop/demo/first/log/1", []byte("one"))
@@ -113,7 +113,7 @@ func TestTheFormerPlaceIsFoundOnceTheKeysAreRight(t *testing.T) {
 	}
 }
 
-func TestASnapshotIsFoundBelowThePrefixAndFromTheTop(t *testing.T) {
+func TestPrefix_SnapshotPathIsRelativeOrAbsolute(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{})
 	s.Put("etcd/old.db", []byte("old"))

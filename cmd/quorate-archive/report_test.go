@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// slowStore takes its time to tell that it has something, or fails then.
+// slowStore returns its report, or an error, after a delay.
 type slowStore struct {
 	takes    time.Duration
 	again    bool
@@ -29,7 +29,7 @@ func (s *slowStore) survey(ctx context.Context) (archive.Report, bool, error) {
 }
 
 // With very many objects a listing takes longer than the operator waits for an answer.
-func TestASlowListingGoesOnWhileTheArchiverAnswers(t *testing.T) {
+func TestReporter_AnswersDuringSlowListing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		store := &slowStore{takes: 40 * time.Second}
@@ -38,12 +38,12 @@ func TestASlowListingGoesOnWhileTheArchiverAnswers(t *testing.T) {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 			got := r.report(ctx, time.Time{})
-			cancel() // who asked has gone
+			cancel() // the caller is gone
 			if took := time.Since(began); took > surveyWait || got.Revision != 7 {
 				t.Errorf("the answer %d took %s and is %+v", asked, took, got)
 			}
 			if known := !got.From.IsZero(); known != (asked == 3) || got.Problem != "" {
-				t.Errorf("the answer %d knows the store: %t; its problem is %q", asked, known, got.Problem)
+				t.Errorf("answer %d includes the listing: %t; its problem is %q", asked, known, got.Problem)
 			}
 			time.Sleep(15*time.Second - time.Since(began))
 		}
@@ -53,7 +53,7 @@ func TestASlowListingGoesOnWhileTheArchiverAnswers(t *testing.T) {
 	})
 }
 
-func TestTheStoreIsListedAgainWhenItMayHaveChanged(t *testing.T) {
+func TestReporter_ListsAgainWhenStorageMayHaveChanged(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		store, lineage := &slowStore{takes: time.Second}, "l"
@@ -69,8 +69,8 @@ func TestTheStoreIsListedAgainWhenItMayHaveChanged(t *testing.T) {
 		}{
 			{what: "at first", listings: 1},
 			{what: "soon after", pass: time.Minute, listings: 1},
-			{what: "after a rehearsal that ended before", after: began.Add(-time.Second), listings: 1},
-			{what: "after a rehearsal that has just ended", after: began.Add(time.Minute), again: true, listings: 2},
+			{what: "after an earlier restore test", after: began.Add(-time.Second), listings: 1},
+			{what: "after a restore test that just finished", after: began.Add(time.Minute), again: true, listings: 2},
 			{what: "when something seemed to be missing", listings: 3},
 			{what: "soon after that", listings: 3},
 			{what: "six minutes later", pass: 6 * time.Minute, fails: errors.New("no route"), listings: 4},
@@ -88,7 +88,7 @@ func TestTheStoreIsListedAgainWhenItMayHaveChanged(t *testing.T) {
 		}
 		store.err, lineage = errors.New("no route"), "another"
 		if got := r.report(t.Context(), time.Time{}); !got.From.IsZero() {
-			t.Errorf("of a new lineage it tells what the former one had: %+v", got)
+			t.Errorf("a new lineage reports the listing of the previous one: %+v", got)
 		}
 	})
 }

@@ -34,7 +34,7 @@ func gateway(t *testing.T) v1alpha1.S3Destination {
 	return d
 }
 
-func TestABucketOfS3IsAStore(t *testing.T) {
+func TestS3_StoreContract(t *testing.T) {
 	store, err := openS3(gateway(t), "")
 	if err != nil {
 		t.Fatal(err)
@@ -42,7 +42,7 @@ func TestABucketOfS3IsAStore(t *testing.T) {
 	storetest.KeepsPromises(t, store, partBytes)
 }
 
-func TestWhatS3RefusesIsExplained(t *testing.T) {
+func TestS3_ErrorsAreExplained(t *testing.T) {
 	d := gateway(t)
 	elsewhere := d
 	elsewhere.Bucket = "missing"
@@ -56,8 +56,8 @@ func TestWhatS3RefusesIsExplained(t *testing.T) {
 	}.explained(t)
 }
 
-// Where a store keeps files on a disk, the name of an object cannot have an empty part.
-func TestThePrefixOfAFormerReleaseInFiles(t *testing.T) {
+// In a store that is backed by a file system, an object name cannot have an empty segment.
+func TestPrefix_LegacyOnFileBackedStore(t *testing.T) {
 	d := gateway(t)
 	b, err := openS3(d, "")
 	if err != nil {

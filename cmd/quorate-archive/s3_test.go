@@ -54,7 +54,7 @@ func write(t *testing.T, store archive.Store, name, content string) {
 	}
 }
 
-func TestStoresWithHabitsOfTheirOwnKeepAnArchive(t *testing.T) {
+func TestS3_ProviderQuirks(t *testing.T) {
 	t.Parallel()
 	for name, habits := range map[string]storetest.Habits{
 		"Amazon S3":    {},
@@ -69,7 +69,7 @@ func TestStoresWithHabitsOfTheirOwnKeepAnArchive(t *testing.T) {
 	}
 }
 
-func TestAStoreIsAskedOnceWhetherItKnowsConditions(t *testing.T) {
+func TestS3_ProbesConditionalWritesOnce(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{RefusesConditions: http.StatusNotImplemented})
 	b := openBucket(t, s)
@@ -81,7 +81,7 @@ func TestAStoreIsAskedOnceWhetherItKnowsConditions(t *testing.T) {
 	}
 }
 
-func TestAStoreThatForbidsToDeleteKeepsAll(t *testing.T) {
+func TestS3_DeleteForbidden(t *testing.T) {
 	t.Parallel()
 	for _, code := range []string{"AccessDenied", "ObjectLocked", "InvalidAccessKeyId"} {
 		s := storetest.NewS3(t, storetest.Habits{RefusesDeletion: code})
@@ -92,7 +92,7 @@ func TestAStoreThatForbidsToDeleteKeepsAll(t *testing.T) {
 	}
 }
 
-func TestAnObjectInColdStorageIsUnreadable(t *testing.T) {
+func TestS3_ColdObjectIsUnreadable(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{Cold: ".db.zst"})
 	b := openBucket(t, s)
@@ -102,8 +102,8 @@ func TestAnObjectInColdStorageIsUnreadable(t *testing.T) {
 	}
 }
 
-// A listing that comes late hides what was just written, and never what a name leads to.
-func TestWhatAListingDoesNotTellYetCanBeRead(t *testing.T) {
+// An eventually consistent listing omits new objects, but they can be read by name.
+func TestS3_ReadsObjectNotYetListed(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{Late: time.Now().Add(-time.Hour)})
 	b := openBucket(t, s)
@@ -121,7 +121,7 @@ func TestWhatAListingDoesNotTellYetCanBeRead(t *testing.T) {
 	}
 }
 
-func TestACorrectedSecretIsUsedWithoutARestart(t *testing.T) {
+func TestS3_ReloadsCredentials(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{Keys: []string{"right"}})
 	secret := keysOfS3(t, "wrong")
@@ -148,7 +148,7 @@ func TestACorrectedSecretIsUsedWithoutARestart(t *testing.T) {
 	}
 }
 
-func TestKeysOfTheEnvironmentCountWithoutASecret(t *testing.T) {
+func TestS3_CredentialsFromEnvironment(t *testing.T) {
 	s := storetest.NewS3(t, storetest.Habits{Keys: []string{"mine"}})
 	t.Setenv("AWS_ACCESS_KEY_ID", "mine\n")
 	t.Setenv("AWS_SECRET_ACCESS_KEY", "secret\n")
@@ -161,8 +161,8 @@ func TestKeysOfTheEnvironmentCountWithoutASecret(t *testing.T) {
 	}
 }
 
-// Former releases took an endpoint with a path, and only its host counted.
-func TestThePathOfAnEndpointIsNamedWhereTheStoreFails(t *testing.T) {
+// Former releases accepted an endpoint with a path, and used only its host.
+func TestS3_ErrorMentionsIgnoredEndpointPath(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{})
 	d := bucketOf(s)
@@ -179,8 +179,8 @@ func TestThePathOfAnEndpointIsNamedWhereTheStoreFails(t *testing.T) {
 	}
 }
 
-// Nothing is sent here: a signed address tells where a request would go.
-func TestInterfaceEndpointsOfAmazonAreUsed(t *testing.T) {
+// Nothing is sent here: a presigned URL shows where a request would go.
+func TestS3_AmazonInterfaceEndpoints(t *testing.T) {
 	t.Parallel()
 	for endpoint, want := range map[string]string{
 		"":                                      "backups.s3.eu-central-1.amazonaws.com",

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// These tests need servers of stores, which make builds and names in the environment.
+// These tests need object storage servers, which make builds and names in the environment.
 
 // server runs the program that a variable names, and returns its address. Arguments have HOST, PORT and DATA replaced.
 func server(t *testing.T, variable string, env []string, args ...string) string {
@@ -40,12 +40,12 @@ func server(t *testing.T, variable string, env []string, args ...string) string 
 		t.Fatal(err)
 	}
 	t.Cleanup(func() {
-		_ = process.Process.Kill() // it may have ended
+		_ = process.Process.Kill() // it may have exited
 		_ = process.Wait()         // it was killed
 	})
 	for end := time.Now().Add(time.Minute); ; time.Sleep(50 * time.Millisecond) {
 		if c, err := net.Dial("tcp", address); err == nil {
-			_ = c.Close() // nothing was said
+			_ = c.Close() // nothing was sent
 			return "http://" + address
 		}
 		if time.Now().After(end) {
@@ -54,7 +54,7 @@ func server(t *testing.T, variable string, env []string, args ...string) string 
 	}
 }
 
-// refusals are places with mistakes in them, and what the program has to say about each.
+// refusals are misconfigured destinations, with the error that each must produce.
 type refusals map[string]struct {
 	at          v1alpha1.ArchiveDestination
 	environment map[string]string
