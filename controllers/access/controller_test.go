@@ -14,7 +14,8 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestAuthenticationIsNotSwitchedOffOnACacheThatLacksTheTenantsCA(t *testing.T) {
+// The cache lacks the CA that signed a tenant's certificate.
+func TestConfirm_StaleCacheDoesNotDisableAuthentication(t *testing.T) {
 	t.Parallel()
 	o := world()
 	o.settled()

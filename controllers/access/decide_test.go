@@ -9,23 +9,23 @@ import (
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
-func TestNobodyGetsMoreThanSpecAccessGives(t *testing.T) {
+func TestDecide_LimitsUsersToSpecAccess(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		user v1alpha1.EtcdUser
 		want string
 	}{
-		"its prefix":                     {user("web.a", "/web/"), "/web/"},
-		"a prefix below it":              {user("web.a", "/web/a/"), "/web/a/"},
-		"any prefix, where all is given": {user("admin.a", "/x/"), "/x/"},
-		"all, where all is given":        {user("admin.a"), "all"},
-		"all, where a prefix is given":   {user("web.a"), "/web/"},
-		"a prefix above its own":         {user("web.a", "/"), "/web/"},
-		"a sibling":                      {user("web.a", "/website/"), ""},
-		"its prefix without the slash":   {user("web.a", "/web"), ""},
-		"the empty prefix":               {user("web.a", ""), ""},
-		"its prefix and another":         {user("web.a", "/web/", "/shop/"), "/web/"},
-		"the prefix of a neighbour":      {user("other.a", "/web/"), ""},
+		"its prefix":                            {user("web.a", "/web/"), "/web/"},
+		"a prefix below it":                     {user("web.a", "/web/a/"), "/web/a/"},
+		"any prefix, with full access allowed":  {user("admin.a", "/x/"), "/x/"},
+		"full access, with full access allowed": {user("admin.a"), "all"},
+		"full access, with a prefix allowed":    {user("web.a"), "/web/"},
+		"a prefix above its own":                {user("web.a", "/"), "/web/"},
+		"a sibling":                             {user("web.a", "/website/"), ""},
+		"its prefix without the slash":          {user("web.a", "/web"), ""},
+		"the empty prefix":                      {user("web.a", ""), ""},
+		"its prefix and another":                {user("web.a", "/web/", "/shop/"), "/web/"},
+		"the prefix of another namespace":       {user("other.a", "/web/"), ""},
 	} {
 		o := world(tt.user)
 		granted := len(o.grants(o.settled())) > 0
@@ -35,7 +35,7 @@ func TestNobodyGetsMoreThanSpecAccessGives(t *testing.T) {
 	}
 }
 
-func TestWhatEtcdHoldsDoesNotChangeAUsersPermissions(t *testing.T) {
+func TestDecide_PermissionsDoNotDependOnEtcdState(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/a/", "/web/b/"))
 	o.settled()
@@ -50,7 +50,7 @@ func TestWhatEtcdHoldsDoesNotChangeAUsersPermissions(t *testing.T) {
 	}
 }
 
-func TestUsersOfOthersAreNeverChanged(t *testing.T) {
+func TestDecide_LeavesForeignUsersAlone(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"))
 	o.store.Enabled, o.store.Users = true, map[string][]string{"root": {"root"}, "client": {"reader"}, "web.a": {"root"}}
@@ -60,12 +60,12 @@ func TestUsersOfOthersAreNeverChanged(t *testing.T) {
 	}
 	for _, g := range o.grants(d) {
 		if !g.Taken {
-			t.Error("the EtcdUser gets a certificate for somebody else's user")
+			t.Error("the EtcdUser gets a certificate for an etcd user that the operator does not own")
 		}
 	}
 }
 
-func TestAuthenticationStaysOffWhileSomebodyWouldLoseAccess(t *testing.T) {
+func TestDecide_AuthenticationStaysOffIfClientsWouldLoseAccess(t *testing.T) {
 	t.Parallel()
 	gateway := func(generation int64, confirmed bool) func(*observation) {
 		return func(o *observation) {
@@ -77,11 +77,11 @@ func TestAuthenticationStaysOffWhileSomebodyWouldLoseAccess(t *testing.T) {
 		change func(*observation)
 		want   string
 	}{
-		"clients of the gateway":         {gateway(2, false), "gatewayClientsHavePasswords: true"},
-		"who have passwords":             {gateway(2, true), ""},
-		"a new cluster with the gateway": {gateway(1, false), ""},
-		"a client without rights":        {func(o *observation) { o.store.Users["client"] = nil }, "user delete client"},
-		"a namesake of an EtcdUser":      {func(o *observation) { o.store.Users["admin.a"] = nil }, "user delete admin.a"},
+		"clients of the gateway":                    {gateway(2, false), "gatewayClientsHavePasswords: true"},
+		"gateway clients with passwords":            {gateway(2, true), ""},
+		"a new cluster with the gateway":            {gateway(1, false), ""},
+		"a client user without permissions":         {func(o *observation) { o.store.Users["client"] = nil }, "user delete client"},
+		"an etcd user with the name of an EtcdUser": {func(o *observation) { o.store.Users["admin.a"] = nil }, "user delete admin.a"},
 	} {
 		o := world(user("admin.a"))
 		tt.change(o)
@@ -91,7 +91,7 @@ func TestAuthenticationStaysOffWhileSomebodyWouldLoseAccess(t *testing.T) {
 	}
 }
 
-func TestAuthenticationEndsOnlyWhenNoCertificateOfATenantIsAccepted(t *testing.T) {
+func TestDecide_AuthenticationStaysOnWhileTenantCertificatesAreValid(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"))
 	o.settled()
@@ -121,7 +121,7 @@ func TestAuthenticationEndsOnlyWhenNoCertificateOfATenantIsAccepted(t *testing.T
 	}
 }
 
-func TestAnAuthenticationByHandIsLeftAlone(t *testing.T) {
+func TestDecide_LeavesManualAuthenticationAlone(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.cluster.Spec.Access.Authentication, o.store.Enabled = new(v1alpha1.AuthenticationDisabled), true
@@ -130,7 +130,7 @@ func TestAnAuthenticationByHandIsLeftAlone(t *testing.T) {
 	}
 }
 
-func TestTheClientSecretLosesItsRightsOnRequest(t *testing.T) {
+func TestDecide_RevokesClientSecretOnRequest(t *testing.T) {
 	t.Parallel()
 	o := world()
 	o.settled()
@@ -140,7 +140,7 @@ func TestTheClientSecretLosesItsRightsOnRequest(t *testing.T) {
 	}
 }
 
-func TestSwitchingOffGivesARemovedUserNothingBack(t *testing.T) {
+func TestDecide_DisablingDoesNotReadmitRemovedUser(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.settled()

@@ -11,7 +11,7 @@ import (
 )
 
 // Never change these values: clusters hold them, and applications hold the password.
-func TestUsersOfStoredFormat3StayAsTheyAre(t *testing.T) {
+func TestStoredFormat3_UsersAreUnchanged(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"))
 	o.users[0].Spec.Password = &v1alpha1.UserPassword{}

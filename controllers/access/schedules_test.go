@@ -11,8 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
-// People edit users and spec.access, CAs are rotated, and the operator crashes between any two calls to etcd.
-func TestNoScheduleOpensEverythingToATenantOrShutsTheOwnerOut(t *testing.T) {
+// Users and spec.access are edited, CAs are rotated, and the operator crashes between any two calls to etcd. No tenant
+// may get full access, and the owner is never locked out.
+func TestDecide_RandomSchedules(t *testing.T) {
 	t.Parallel()
 	prefixes := rapid.SliceOfNDistinct(rapid.SampledFrom([]v1alpha1.KeyPrefix{"/web/", "/web/a/", "/x/"}), 0, 2, rapid.ID)
 	rapid.Check(t, func(t *rapid.T) {
@@ -46,7 +47,7 @@ func TestNoScheduleOpensEverythingToATenantOrShutsTheOwnerOut(t *testing.T) {
 					t.Fatal("authentication is off, and members accept the certificate of a tenant")
 				}
 				if o.store.Enabled && (o.has(rights.Root) != "all" || o.has(rights.Client) != "all") {
-					t.Fatal("authentication is on, and root or client lacks rights")
+					t.Fatal("authentication is on, and root or client lacks permissions")
 				}
 				for name := range o.store.Users {
 					if o.store.Foreign(name) {

@@ -17,7 +17,8 @@ func names(list []v1alpha1.UserNotice) string {
 	return strings.Join(all, " ")
 }
 
-func TestAUserWithdrawnWithoutAuthenticationIsShownAndThenKeptOut(t *testing.T) {
+// The user is shown in the status, and kept out once authentication is enabled.
+func TestWithdrawal_WithoutAuthentication(t *testing.T) {
 	t.Parallel()
 	for name, withdraw := range map[string]func(*observation){
 		"its namespace is removed": func(o *observation) { o.cluster.Spec.Access.Users = nil },
@@ -48,7 +49,7 @@ func TestAUserWithdrawnWithoutAuthenticationIsShownAndThenKeptOut(t *testing.T) 
 	}
 }
 
-func TestDisablingNeedsNoRotationIfNoUserWasRestricted(t *testing.T) {
+func TestDecide_DisablingNeedsNoRotationWithoutRestrictedUsers(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.settled()
@@ -58,7 +59,7 @@ func TestDisablingNeedsNoRotationIfNoUserWasRestricted(t *testing.T) {
 	}
 }
 
-func TestAUserWithACertificateExistsBeforeAuthenticationIsEnabled(t *testing.T) {
+func TestDecide_CreatesExistingUsersBeforeEnabling(t *testing.T) {
 	t.Parallel()
 	o := world(user("admin.a"))
 	o.cluster.Spec.Access.Authentication = nil
@@ -72,7 +73,7 @@ func TestAUserWithACertificateExistsBeforeAuthenticationIsEnabled(t *testing.T) 
 	}
 }
 
-func TestTheStatusShowsWhatCannotBeRevokedDuringAPause(t *testing.T) {
+func TestNotices_UnrevokedAccessDuringPause(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"), user("web.b", "/web/b/"))
 	if o.settled(); o.notices(true) != nil {
@@ -86,7 +87,7 @@ func TestTheStatusShowsWhatCannotBeRevokedDuringAPause(t *testing.T) {
 	}
 }
 
-func TestStrangersDoNotCrowdOutARefusedApplication(t *testing.T) {
+func TestNotices_UnknownNamespacesDoNotHideRefusedUser(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.app", "/"))
 	for i := range 40 {
@@ -98,7 +99,7 @@ func TestStrangersDoNotCrowdOutARefusedApplication(t *testing.T) {
 	}
 }
 
-func TestAReleaseWithABypassKeepsItsUsersAndAdmitsNoTenant(t *testing.T) {
+func TestDecide_VersionWithBypassAdmitsNoNewTenant(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.old", "/web/"))
 	o.settled()
@@ -108,7 +109,7 @@ func TestAReleaseWithABypassKeepsItsUsersAndAdmitsNoTenant(t *testing.T) {
 	}
 }
 
-func TestARestartedOperatorKeepsShowingWithdrawnUsersUntilItHasReadEtcd(t *testing.T) {
+func TestNotices_SurviveOperatorRestart(t *testing.T) {
 	t.Parallel()
 	o := world()
 	o.settled()

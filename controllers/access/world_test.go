@@ -30,7 +30,7 @@ func world(users ...v1alpha1.EtcdUser) *observation {
 
 func ca(name string) state.CA { return state.CA{ID: name, Certificates: []string{name}} }
 
-// user is NAMESPACE.NAME. Without a prefix it asks for all rights.
+// user is NAMESPACE.NAME. Without a prefix it asks for full access.
 func user(name string, prefixes ...v1alpha1.KeyPrefix) v1alpha1.EtcdUser {
 	u := v1alpha1.EtcdUser{ObjectMeta: metav1.ObjectMeta{UID: types.UID(name)}}
 	u.Namespace, u.Name, _ = strings.Cut(name, ".")
@@ -44,7 +44,7 @@ func user(name string, prefixes ...v1alpha1.KeyPrefix) v1alpha1.EtcdUser {
 	return u
 }
 
-// step carries out at most so many changes of a decision.
+// step applies at most this many changes of a decision.
 func (o *observation) step(most int) decision {
 	d := decide(*o)
 	if d.record != nil {
@@ -70,7 +70,7 @@ func (o *observation) settled() decision {
 	panic("the users never come to rest")
 }
 
-// has are the rights of a user in etcd.
+// has returns the permissions of a user in etcd.
 func (o *observation) has(name string) string {
 	u := o.store.User(name)
 	if u.All {
