@@ -14,7 +14,7 @@ import (
 )
 
 // The fake client refuses to select by a field that has no index.
-func TestObjectsOfOneClusterAreListedByTheIndex(t *testing.T) {
+func TestClusterClient_ListsByIndex(t *testing.T) {
 	builder := fake.NewClientBuilder()
 	for _, kind := range indexed() {
 		builder = builder.WithIndex(kind, clusterIndex, clusterNamed)

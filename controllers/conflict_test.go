@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// interruptWatch lets the cache show the EtcdCluster as it is now, until the returned function is called.
+// interruptWatch freezes the cached EtcdCluster until the returned function is called.
 func (r *recorded) interruptWatch() (resume func()) {
 	seen := r.cluster()
 	r.reconciler.Client = interceptor.NewClient(r.api, interceptor.Funcs{Get: func(
@@ -28,7 +28,7 @@ func (r *recorded) interruptWatch() (resume func()) {
 	return func() { r.reconciler.Client = r.api }
 }
 
-// annotate edits the EtcdCluster as a person would.
+// annotate edits the EtcdCluster as a user would.
 func (r *recorded) annotate(value string) {
 	r.t.Helper()
 	obj := r.cluster()
@@ -38,7 +38,7 @@ func (r *recorded) annotate(value string) {
 	}
 }
 
-func TestAStatusThatConflictsIsTriedLessAndLessOften(t *testing.T) {
+func TestStatus_ConflictBacksOff(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconcile(3)
 	resume := r.interruptWatch()
@@ -54,7 +54,7 @@ func TestAStatusThatConflictsIsTriedLessAndLessOften(t *testing.T) {
 	}
 	resume()
 	if next, _ := r.reconcile(1); next.RequeueAfter < poll {
-		t.Errorf("once the cache is up to date it looks again after %s, want at least %s", next.RequeueAfter, poll)
+		t.Errorf("once the cache is up to date the requeue is after %s, want at least %s", next.RequeueAfter, poll)
 	}
 	r.interruptWatch()
 	r.annotate("two")
@@ -64,7 +64,7 @@ func TestAStatusThatConflictsIsTriedLessAndLessOften(t *testing.T) {
 	}
 }
 
-func TestAStatusIsTakenBackBeforeTheCacheShowsIt(t *testing.T) {
+func TestStatus_RevertedWhileCacheIsStale(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconcile(3)
 	r.interruptWatch()
@@ -77,7 +77,7 @@ func TestAStatusIsTakenBackBeforeTheCacheShowsIt(t *testing.T) {
 	}
 }
 
-func TestTheCacheIsBelievedAgainAfterItsLag(t *testing.T) {
+func TestWritten_TrustsCacheAgainAfterLag(t *testing.T) {
 	var w written
 	cached := &v1alpha1.EtcdCluster{}
 	cached.Name, cached.ResourceVersion, cached.UID = "demo", "7", "one"

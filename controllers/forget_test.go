@@ -12,8 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
-// memories finds every memory.PerCluster in a struct and in what it points to. They are kept by their addresses, with
-// the fields that lead there.
+// memories finds every memory.PerCluster in a struct and in what it points to, keyed by address, with its field path.
 func memories(at string, v reflect.Value, into map[unsafe.Pointer]memoryAt) {
 	if v.Kind() == reflect.Pointer {
 		v = v.Elem()
@@ -24,7 +23,7 @@ func memories(at string, v reflect.Value, into map[unsafe.Pointer]memoryAt) {
 	}
 	if strings.HasPrefix(v.Type().Name(), "PerObject[") {
 		address := unsafe.Pointer(v.UnsafeAddr())
-		into[address] = memoryAt{at, reflect.NewAt(v.Type(), address)} // a field that is not exported allows no calls
+		into[address] = memoryAt{at, reflect.NewAt(v.Type(), address)} // reflect cannot call methods on an unexported field
 		return
 	}
 	for i := range v.NumField() {
@@ -37,7 +36,7 @@ type memoryAt struct {
 	value reflect.Value
 }
 
-func TestNothingIsRememberedOfAClusterThatIsGone(t *testing.T) {
+func TestReconcile_ForgetsDeletedCluster(t *testing.T) {
 	o := newOperator(t)
 	found := map[unsafe.Pointer]memoryAt{}
 	memories("reconciler", reflect.ValueOf(o.reconciler), found)

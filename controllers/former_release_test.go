@@ -34,12 +34,11 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// Directories of testdata hold the Kubernetes objects of clusters that an earlier release had made: at rest, or in the
-// middle of a rolling restart. One with a file for each kind is from a real Kubernetes, as "kubectl get KIND -o yaml"
-// gave it. The others are what the operator of commit 10411e4 (2026-11-22) made in its own simulation, with the
-// defaults that an API server adds.
+// The testdata directories hold the Kubernetes objects of clusters that an earlier release created, at rest or during a
+// rolling restart. A directory with one file per kind is "kubectl get KIND -o yaml" from a real Kubernetes. The others
+// come from the simulation of commit 10411e4 (2026-11-22), with the defaults that an API server adds.
 
-func TestTheClustersOfAFormerReleaseAreLeftAsTheyAre(t *testing.T) {
+func TestFormerRelease_ClustersAreLeftUnchanged(t *testing.T) {
 	releases, err := filepath.Glob(filepath.Join("testdata", "release-*"))
 	if err != nil || len(releases) == 0 {
 		t.Fatalf("no recorded releases: %v", err)
@@ -60,7 +59,7 @@ func TestTheClustersOfAFormerReleaseAreLeftAsTheyAre(t *testing.T) {
 			}
 			obj.Spec.RestartedAt = new("now")
 			if d := plan.Next(c); d.Step == nil && len(d.Blocked) == 0 {
-				t.Error("nor do they follow an edit: the test proves nothing")
+				t.Error("an edit causes no step either, so the test proves nothing")
 			}
 			r.reconcile(3)
 			r.requireOnlyRecords()
@@ -68,15 +67,15 @@ func TestTheClustersOfAFormerReleaseAreLeftAsTheyAre(t *testing.T) {
 	}
 }
 
-// requireOnlyRecords fails when anything but the status was written, apart from what claims record since, and from the
-// label that claims and the latch lose.
+// requireOnlyRecords fails if anything but the status was written, except for newer PVC annotations and the label that
+// is removed from PVCs and the latch.
 func (r *recorded) requireOnlyRecords() {
 	r.t.Helper()
 	for _, kind := range []string{"Pod", "PersistentVolumeClaim", "Secret", "PodDisruptionBudget", "ConfigMap", "Service"} {
 		for _, wrote := range r.api.Writes {
 			unlabelled := kind == "PersistentVolumeClaim" || strings.HasSuffix(wrote, "-latch")
 			if strings.Contains(wrote, " "+kind+" ") && !unlabelled {
-				r.t.Errorf("it wrote: %s", wrote)
+				r.t.Errorf("unexpected write: %s", wrote)
 			}
 		}
 	}
@@ -86,16 +85,16 @@ func (r *recorded) requireOnlyRecords() {
 	}
 	for _, now := range claims.Items {
 		before := r.claims[now.Name].DeepCopy()
-		delete(before.Labels, resources.InstanceLabel) // nobody owns it
+		delete(before.Labels, resources.InstanceLabel) // the PVC has no owner
 		resources.RecordSizeInSpec(before, before.Spec.Resources.Requests.Storage().Value())
 		before.TypeMeta, before.ResourceVersion = now.TypeMeta, now.ResourceVersion
 		if diff := cmp.Diff(before, &now, cmpopts.EquateEmpty()); diff != "" {
-			r.t.Errorf("claim %s has changed (-before +now):\n%s", now.Name, diff)
+			r.t.Errorf("PVC %s has changed (-before +now):\n%s", now.Name, diff)
 		}
 	}
 }
 
-// recorded is a Kubernetes with what was recorded, whose members run and are healthy.
+// recorded is a Kubernetes with the recorded objects, and healthy members.
 type recorded struct {
 	t          *testing.T
 	api        *kubetest.API
@@ -121,7 +120,7 @@ func newRecorded(t *testing.T, dir string) *recorded {
 			r.pods = append(r.pods, *o)
 		case *corev1.PersistentVolumeClaim:
 			r.claims[o.Name] = o.DeepCopy()
-			// Volumes belong to no namespace, and were not recorded.
+			// PVs are cluster-scoped, and were not recorded.
 			objects = append(objects, &corev1.PersistentVolume{
 				ObjectMeta: metav1.ObjectMeta{Name: o.Spec.VolumeName},
 				Spec: corev1.PersistentVolumeSpec{ClaimRef: &corev1.ObjectReference{
@@ -221,9 +220,9 @@ func (r *recorded) Client(target etcd.Target) (etcd.Client, error) {
 	return nil, fmt.Errorf("nobody is at %s", target.Address)
 }
 
-// recordedMember answers as a healthy member of its cluster, which the first one leads at the beginning.
+// recordedMember answers as a healthy member. The first member starts as the leader.
 type recordedMember struct {
-	etcd.Client // what is not implemented must not be asked of a cluster at rest
+	etcd.Client // unimplemented methods must not be called at rest
 	*recorded
 	pod corev1.Pod
 }
@@ -249,7 +248,7 @@ func (m recordedMember) clusterID() uint64 {
 func (m recordedMember) Status(context.Context) (etcd.Status, error) {
 	version, storage := m.pod.Annotations[resources.AnnotationVersion], "3.6.0"
 	if strings.HasPrefix(version, "3.5.") {
-		storage = "" // it records none
+		storage = "" // 3.5 has no storage version
 	}
 	return etcd.Status{
 		ClusterID: m.clusterID(), MemberID: idOf(m.pod), Version: version, Leader: m.leader, Term: 2, Committed: 9,

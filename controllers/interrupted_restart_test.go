@@ -14,7 +14,7 @@ import (
 )
 
 // A former release had restarted demo-2 when the cluster was paused; the leader is demo-0.
-func TestARestartThatAFormerReleaseBeganGoesOn(t *testing.T) {
+func TestFormerRelease_RollingRestartContinues(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "restarting-2026-11"))
 	if _, writes := r.reconcile(3); len(writes) > 0 {
 		t.Errorf("while it is paused it wrote %v", writes)
@@ -38,7 +38,7 @@ func TestARestartThatAFormerReleaseBeganGoesOn(t *testing.T) {
 	}
 }
 
-// startPods has Pods that were created since run as their predecessors did.
+// startPods gives new Pods the node and status of their predecessors.
 func (r *recorded) startPods() {
 	r.t.Helper()
 	for _, was := range r.pods {

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/pages"
 )
 
-func TestWhoeverIsAskedForSomethingFindsThePageAndItIsWrittenOnce(t *testing.T) {
+func TestStatus_LinksToRunbookAndIsWrittenOnce(t *testing.T) {
 	t.Parallel()
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconciler.Manual = pages.Of("v0.2.0")

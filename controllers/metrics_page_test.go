@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcduser"
 )
 
-var updatePages = flag.Bool("update-pages", false, "write the table of docs/reference/metrics.md anew instead of comparing it")
+var updatePages = flag.Bool("update-pages", false, "rewrite the table of docs/reference/metrics.md instead of comparing it")
 
 // registered is a registry that only remembers what it was given.
 type registered struct{ prometheus.Registerer }
@@ -35,8 +35,8 @@ func (registered) MustRegister(collectors ...prometheus.Collector) {
 	}
 }
 
-// TestThePageOfMetricsIsWhatTheOperatorRegisters compares names, labels and meanings.
-func TestThePageOfMetricsIsWhatTheOperatorRegisters(t *testing.T) {
+// The page must match the registered metrics in names, labels and help text.
+func TestPageOfMetrics_MatchesRegistry(t *testing.T) {
 	NewMetrics(registered{})
 	etcdarchive.NewMetrics(registered{})
 	etcdbackup.NewMetrics(registered{})

@@ -22,8 +22,7 @@ import (
 
 var demo = client.ObjectKey{Namespace: statetest.Namespace, Name: statetest.Name}
 
-// gathered are the series of the metrics whose names begin with a prefix: without the labels of the cluster, which each
-// has to have.
+// gathered returns the series of the metrics with this prefix. It checks and strips the cluster's labels.
 func gathered(t *testing.T, registry *prometheus.Registry, prefix string) map[string]float64 {
 	t.Helper()
 	families, err := registry.Gather()
@@ -41,7 +40,7 @@ func gathered(t *testing.T, registry *prometheus.Registry, prefix string) map[st
 				labels[l.GetName()] = l.GetValue()
 			}
 			if labels["namespace"] != demo.Namespace || labels["name"] != demo.Name {
-				t.Errorf("a series of %s is of the cluster %s/%s", family.GetName(), labels["namespace"], labels["name"])
+				t.Errorf("a series of %s belongs to the cluster %s/%s", family.GetName(), labels["namespace"], labels["name"])
 			}
 			got[strings.TrimPrefix(family.GetName(), prefix)+own(labels)] = valueOf(m)
 		}
@@ -69,7 +68,7 @@ func observed(m *Metrics, b *statetest.Builder) {
 	m.observe(c, &s, d.Blocked)
 }
 
-func TestTheMetricsTellWhichMemberLeadsAndWhichIsUnhealthy(t *testing.T) {
+func TestMetrics_LeaderAndHealth(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	observed(NewMetrics(registry), statetest.Formed(3).Leader(1).Crash(2))
 	want := map[string]float64{
@@ -85,7 +84,7 @@ func TestTheMetricsTellWhichMemberLeadsAndWhichIsUnhealthy(t *testing.T) {
 	}
 }
 
-func TestTheMetricsTellConditionsAndWhoIsWaitedFor(t *testing.T) {
+func TestMetrics_ConditionsAndBlocked(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	m := NewMetrics(registry)
 	for _, tt := range []struct {
@@ -94,7 +93,7 @@ func TestTheMetricsTellConditionsAndWhoIsWaitedFor(t *testing.T) {
 		blocked, you map[string]float64
 		ready        string
 	}{
-		{"a person decides", statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual),
+		{"the user has to decide", statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual),
 			map[string]float64{" MemberLost": 1}, map[string]float64{" MemberLost": 1}, " Ready False"},
 		{"the operator waits by itself", statetest.Formed(3).Crash(1),
 			map[string]float64{" StartingMember": 1}, map[string]float64{}, " Ready False"},
@@ -105,7 +104,7 @@ func TestTheMetricsTellConditionsAndWhoIsWaitedFor(t *testing.T) {
 			t.Errorf("%s: blocked (-want +got):\n%s", tt.name, diff)
 		}
 		if diff := cmp.Diff(tt.you, gathered(t, registry, "quorate_cluster_needs_person")); diff != "" {
-			t.Errorf("%s: needs a person (-want +got):\n%s", tt.name, diff)
+			t.Errorf("%s: quorate_cluster_needs_person (-want +got):\n%s", tt.name, diff)
 		}
 		if got := gathered(t, registry, "quorate_cluster_condition"); got[tt.ready] != 1 || len(got) != 5 {
 			t.Errorf("%s: the conditions are %v, want five with%s", tt.name, got, tt.ready)
@@ -113,7 +112,7 @@ func TestTheMetricsTellConditionsAndWhoIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestTheMetricsTellWhatAClusterIs(t *testing.T) {
+func TestMetrics_ClusterInfo(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	b := statetest.Formed(3).TLS()
 	observed(NewMetrics(registry), b)
@@ -126,7 +125,7 @@ func TestTheMetricsTellWhatAClusterIs(t *testing.T) {
 	}
 }
 
-func TestTwoMembersOfOneNameDoNotSpoilTheMetrics(t *testing.T) {
+func TestMetrics_DuplicateMemberName(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	observed(NewMetrics(registry), statetest.Formed(3).With(func(c *state.Cluster) {
 		c.Members = append(c.Members, c.Members[0])
@@ -136,22 +135,22 @@ func TestTwoMembersOfOneNameDoNotSpoilTheMetrics(t *testing.T) {
 	}
 }
 
-func TestTheHeartbeatOfAClusterStopsWithItsObservations(t *testing.T) {
+func TestMetrics_ObservedTimestamp(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	m, met := NewMetrics(registry), time.Unix(1000, 0)
 	beat := func() float64 { return gathered(t, registry, "quorate_cluster_observed_timestamp_seconds")[""] }
 	m.meet(demo, met)
 	m.meet(demo, met.Add(time.Hour))
 	if got := beat(); got != 1000 {
-		t.Errorf("a cluster that was never observed has the time %v, want that of its first sight", got)
+		t.Errorf("a cluster that was never observed has the timestamp %v, want the time it was first seen", got)
 	}
 	m.told(demo, met.Add(time.Minute))
 	if got := beat(); got != 1060 {
-		t.Errorf("the observation is of %v, want 1060", got)
+		t.Errorf("the timestamp is %v, want 1060", got)
 	}
 }
 
-func TestTheSeriesOfADeletedClusterGo(t *testing.T) {
+func TestMetrics_RemovedWithCluster(t *testing.T) {
 	o := newOperator(t)
 	registry := prometheus.NewRegistry()
 	m := NewMetrics(registry)
@@ -165,6 +164,6 @@ func TestTheSeriesOfADeletedClusterGo(t *testing.T) {
 		t.Fatal(err)
 	}
 	if left := gathered(t, registry, "quorate_"); len(left) > 0 {
-		t.Errorf("left are %v", left)
+		t.Errorf("series left after the deletion: %v", left)
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestInANamespaceThatIsBeingDeletedNothingIsCreated(t *testing.T) {
+func TestReconcile_CreatesNothingInTerminatingNamespace(t *testing.T) {
 	obj := statetest.Fresh().Build().Object.DeepCopy()
 	obj.Namespace, obj.Name = "shop", "demo"
 	for name, deleting := range map[string]bool{"it stays": false, "it is being deleted": true} {

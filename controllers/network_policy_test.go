@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestANewClusterStartsOnlyBehindItsNetworkPolicy(t *testing.T) {
+func TestBootstrap_WaitsForNetworkPolicy(t *testing.T) {
 	obj := statetest.Fresh().Build().Object.DeepCopy()
 	obj.Namespace, obj.Name, obj.Spec.NetworkPolicy = "shop", "demo", &v1alpha1.NetworkPolicySpec{}
 	o := newOperator(t, obj)
@@ -34,7 +34,7 @@ func TestANewClusterStartsOnlyBehindItsNetworkPolicy(t *testing.T) {
 	}
 	o.reconcile(10)
 	if started() {
-		t.Errorf("members run that anybody can reach: %v", o.api.Writes)
+		t.Errorf("members were started without the NetworkPolicy: %v", o.api.Writes)
 	}
 	var now v1alpha1.EtcdCluster
 	if err := o.api.Get(t.Context(), client.ObjectKeyFromObject(obj), &now); err != nil {
@@ -42,7 +42,7 @@ func TestANewClusterStartsOnlyBehindItsNetworkPolicy(t *testing.T) {
 	}
 	ready := meta.FindStatusCondition(now.Status.Conditions, v1alpha1.ConditionReady)
 	if ready == nil || !strings.Contains(ready.Message, "invalid CIDR address") {
-		t.Errorf("Ready is %+v, want it to tell why", ready)
+		t.Errorf("Ready is %+v, want the cause", ready)
 	}
 	now.Spec.NetworkPolicy = nil
 	if err := o.api.Update(t.Context(), &now); err != nil {
@@ -50,6 +50,6 @@ func TestANewClusterStartsOnlyBehindItsNetworkPolicy(t *testing.T) {
 	}
 	o.reconcile(10)
 	if !started() {
-		t.Errorf("no member runs although none is asked for any more: %v", o.api.Writes)
+		t.Errorf("no member was started after spec.networkPolicy was removed: %v", o.api.Writes)
 	}
 }

@@ -26,7 +26,8 @@ func waited(obj client.Object) bool {
 	})
 }
 
-func TestObjectsAreMadeWhileTheAPIServerDoesNotKnowTheirOwnersKind(t *testing.T) {
+// Objects are still written while the API server does not know the kind of their owner.
+func TestOwnerClient_OwnerKindUnknown(t *testing.T) {
 	cluster := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo", UID: "1"}}
 	owned := func() *corev1.Service {
 		return &corev1.Service{

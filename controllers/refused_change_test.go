@@ -33,7 +33,7 @@ func (s stubborn) Client(target etcd.Target) (etcd.Client, error) {
 func (m stubbornMember) AddLearner(context.Context, string) (uint64, error) { return 0, m.answer }
 func (m stubbornMember) Remove(context.Context, uint64) error               { return m.answer }
 
-// scale asks for so many voters.
+// scale sets spec.replicas.
 func (r *recorded) scale(replicas int32) {
 	r.t.Helper()
 	obj := r.cluster()
@@ -52,7 +52,7 @@ func (r *recorded) cluster() *v1alpha1.EtcdCluster {
 	return &obj
 }
 
-// told are the messages of Ready and Progressing.
+// told returns the messages of Ready and Progressing.
 func (r *recorded) told() [2]string {
 	r.t.Helper()
 	conditions := r.cluster().Status.Conditions
@@ -62,7 +62,7 @@ func (r *recorded) told() [2]string {
 	}
 }
 
-// aMinute reconciles each second, and tells what was said each time and how often the status was written.
+// aMinute reconciles every second, and returns the messages each time and the number of status writes.
 func (r *recorded) aMinute() (said [][2]string, writes int) {
 	r.t.Helper()
 	now, version := r.reconciler.Observer.Now(), r.cluster().ResourceVersion
@@ -80,7 +80,7 @@ func (r *recorded) aMinute() (said [][2]string, writes int) {
 	return said, writes
 }
 
-func TestAChangeThatEtcdKeepsRefusingIsToldOnceWithItsReason(t *testing.T) {
+func TestStatus_PersistentEtcdRefusalIsWrittenOnce(t *testing.T) {
 	unhealthy := fmt.Errorf("at 10.0.0.1:2379: %w: etcdserver: unhealthy cluster", etcd.ErrLater)
 	learners := fmt.Errorf("%w: etcdserver: too many learner members in cluster", etcd.ErrTooManyLearners)
 	for name, row := range map[string]struct {

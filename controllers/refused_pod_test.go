@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// validatingTolerations refuses what the API server refuses of a Pod, stored or not.
+// validatingTolerations validates tolerations like the API server, in dry runs too.
 func validatingTolerations(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
 	pod, isPod := obj.(*corev1.Pod)
 	if !isPod || !strings.HasSuffix(verb, "create") {
@@ -50,7 +50,7 @@ func (r *recorded) tolerate(effect corev1.TaintEffect) {
 	}
 }
 
-// reconcile reconciles a few times, and tells what was written since the last call.
+// reconcile reconciles a few times, and returns the writes that this caused.
 func (r *recorded) reconcile(times int) (last ctrl.Result, writes []string) {
 	r.t.Helper()
 	ctx := logr.NewContext(r.t.Context(), logr.Discard())
@@ -64,7 +64,7 @@ func (r *recorded) reconcile(times int) (last ctrl.Result, writes []string) {
 	return last, slices.Clone(r.api.Writes)
 }
 
-func TestATypoInThePodTemplateStopsNoMemberAndIsTold(t *testing.T) {
+func TestReconcile_InvalidPodTemplateStopsNoMember(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconcile(3)
 	r.api.Before = validatingTolerations
@@ -94,12 +94,12 @@ func TestATypoInThePodTemplateStopsNoMemberAndIsTold(t *testing.T) {
 	}
 	r.tolerate(corev1.TaintEffectNoExecute)
 	if _, writes = r.reconcile(1); !slices.Contains(writes, "delete Pod demo-2") {
-		t.Errorf("after it was mended it wrote %v, want that demo-2 restarts", writes)
+		t.Errorf("after the fix it wrote %v, want a restart of demo-2", writes)
 	}
 }
 
-// The finalizer of a load balancer keeps its Service for minutes, or until somebody repairs the cloud controller.
-func TestAServiceThatIsBeingDeletedIsToldAndPolledSlowly(t *testing.T) {
+// A load balancer's finalizer keeps its Service for minutes, or until the cloud controller is repaired.
+func TestReconcile_TerminatingServiceIsReportedAndPolledSlowly(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconcile(3)
 	var service corev1.Service
@@ -118,6 +118,6 @@ func TestAServiceThatIsBeingDeletedIsToldAndPolledSlowly(t *testing.T) {
 	}
 	told := meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionProgressing)
 	if told == nil || !strings.Contains(told.Message, service.Name+" is being deleted") || next.RequeueAfter != poll {
-		t.Errorf("Progressing is %+v, and it is looked at again in %s", told, next.RequeueAfter)
+		t.Errorf("Progressing is %+v, and the requeue is in %s", told, next.RequeueAfter)
 	}
 }

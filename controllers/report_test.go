@@ -14,14 +14,14 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// eventKeys counts events by type, action and reason. By these and the object the recorder tells events apart.
+// eventKeys counts events by type, action and reason. The recorder merges an object's events that share these.
 type eventKeys map[string]int
 
 func (k eventKeys) Eventf(_, _ runtime.Object, kind, reason, action, _ string, _ ...any) {
 	k[kind+" "+action+" "+reason]++
 }
 
-func TestEventsOfOneLookAreToldApart(t *testing.T) {
+func TestEvents_OfOneReconcileHaveDistinctKeys(t *testing.T) {
 	keys := eventKeys{}
 	r := &EtcdClusterReconciler{Events: keys}
 	c := statetest.Formed(3).TLS().Build()
@@ -48,8 +48,8 @@ func TestEventsOfOneLookAreToldApart(t *testing.T) {
 	}
 }
 
-// Who reads the status finds what the operator waits for. What it did a moment ago is told by events.
-func TestAStatusThatIsOutdatedAtOnceIsNotWritten(t *testing.T) {
+// The status shows what the operator waits for. Events show what it just did.
+func TestStatus_WriteIsDeferredAfterAStep(t *testing.T) {
 	obj := statetest.Fresh().Build().Object.DeepCopy()
 	obj.Namespace, obj.Name = "shop", "demo"
 	o := newOperator(t, obj)
@@ -62,7 +62,7 @@ func TestAStatusThatIsOutdatedAtOnceIsNotWritten(t *testing.T) {
 		return len(now.Status.Conditions) > 0
 	}
 	if told() || len(o.api.Writes) == 0 {
-		t.Errorf("a first step was to be done and not to be told by the status: %v", o.api.Writes)
+		t.Errorf("want a first step without a status write, got the writes %v", o.api.Writes)
 	}
 	o.reconciler.Observer.Now = func() time.Time { return statetest.Now.Add(statusLag) }
 	if !told() {

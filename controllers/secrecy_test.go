@@ -32,7 +32,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// operator is a whole operator whose words are kept: logs at every level, events, decisions and errors.
+// operator is a whole operator whose output is captured: logs at every level, events, decisions and errors.
 type operator struct {
 	t          *testing.T
 	api        *kubetest.API
@@ -47,7 +47,7 @@ func (o *operator) Eventf(regarding, _ runtime.Object, kind, reason, action, not
 	fmt.Fprintf(&o.words, "event about %T: %s %s %s: %s\n", regarding, kind, reason, action, fmt.Sprintf(note, args...))
 }
 
-// noMembers answers for no member.
+// noMembers cannot reach any member.
 type noMembers struct{}
 
 func (noMembers) Client(etcd.Target) (etcd.Client, error) { return nil, errors.New("no member runs") }
@@ -74,7 +74,7 @@ func newOperator(t *testing.T, objects ...client.Object) *operator {
 	return o
 }
 
-// reconcile reconciles a few times, and keeps what was said meanwhile, also what is only ever said in a debugger.
+// reconcile reconciles a few times, and captures all output, including what only a debugger would show.
 func (o *operator) reconcile(times int) {
 	o.t.Helper()
 	log := funcr.New(func(prefix, args string) { fmt.Fprintln(&o.words, "log", prefix, args) }, funcr.Options{Verbosity: 99})
@@ -90,7 +90,7 @@ func (o *operator) reconcile(times int) {
 	o.rememberKeys(ctx)
 }
 
-// think says what the operator has in mind: the observation, the decision, and the steps, in every notation.
+// think prints the observation, the decision and the steps in every format.
 func (o *operator) think(ctx context.Context, key client.ObjectKey) {
 	o.t.Helper()
 	var obj v1alpha1.EtcdCluster
@@ -145,7 +145,7 @@ func (o *operator) public() string {
 	return all.String()
 }
 
-// requireSecrecy fails when a private key was said or stored where others may read it.
+// requireSecrecy fails if a private key was printed, or stored outside of Secrets.
 func (o *operator) requireSecrecy() {
 	o.t.Helper()
 	if len(o.keys) == 0 {
@@ -153,7 +153,7 @@ func (o *operator) requireSecrecy() {
 	}
 	for key, whose := range o.keys {
 		if how := pkitest.Leak(o.words.String(), []byte(key)); how != "" {
-			o.t.Errorf("%s was said (%s)", whose, how)
+			o.t.Errorf("%s was printed (%s)", whose, how)
 		}
 		if how := pkitest.Leak(o.public(), []byte(key)); how != "" {
 			o.t.Errorf("%s is stored outside of Secrets (%s)", whose, how)
@@ -165,12 +165,12 @@ func (o *operator) requireSaid(parts ...string) {
 	o.t.Helper()
 	for _, part := range parts {
 		if !strings.Contains(o.words.String()+o.public(), part) {
-			o.t.Errorf("nobody was told %q", part)
+			o.t.Errorf("the output lacks %q", part)
 		}
 	}
 }
 
-func TestANewClusterGetsItsCertificatesBeforeItsMembers(t *testing.T) {
+func TestBootstrap_CertificatesBeforeMembers(t *testing.T) {
 	o := newOperator(t, kubetest.Cluster(v1alpha1.TLSManaged))
 	o.reconcile(15)
 	position := func(write string) int {
@@ -199,8 +199,8 @@ func TestANewClusterGetsItsCertificatesBeforeItsMembers(t *testing.T) {
 	o.requireSecrecy()
 }
 
-// Whatever goes wrong, and however it is told: nothing shows a private key.
-func TestNoPrivateKeyIsEverShown(t *testing.T) {
+// No log, event, status or error shows a private key, whatever goes wrong.
+func TestSecrecy_NoPrivateKeyIsShown(t *testing.T) {
 	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "x", errors.New("no right"))
 	for name, tc := range map[string]struct {
 		mode   v1alpha1.TLSMode
@@ -210,11 +210,11 @@ func TestNoPrivateKeyIsEverShown(t *testing.T) {
 	}{
 		"all is well":    {mode: v1alpha1.TLSManaged, said: []string{"all certificates are valid"}},
 		"the CA is lost": {mode: v1alpha1.TLSManaged, change: []func(client.Object) client.Object{kubetest.Without("demo-peer-ca")}},
-		"the key of a CA is one of another": {
+		"a CA has the wrong key": {
 			mode: v1alpha1.TLSManaged, change: []func(client.Object) client.Object{kubetest.Changing("demo-peer-ca", exchangedKey(t))},
 			said: []string{"the private key does not belong to the certificate"},
 		},
-		"a certificate has the key of another": {
+		"a certificate has the wrong key": {
 			mode: v1alpha1.TLSManaged, change: []func(client.Object) client.Object{kubetest.Changing("demo-server-tls", exchangedKey(t))},
 			said: []string{"the private key does not belong to the certificate"},
 		},
@@ -242,14 +242,14 @@ func TestNoPrivateKeyIsEverShown(t *testing.T) {
 				return nil
 			}, said: []string{"no right"},
 		},
-		"a source is damaged": {
+		"an external Secret is damaged": {
 			mode: v1alpha1.TLSSecrets, change: []func(client.Object) client.Object{
 				kubetest.Changing("my-peer", exchangedKey(t)),
 				kubetest.Changing("my-server", func(s *corev1.Secret) { s.Data["ca.crt"] = s.Data["tls.key"] }),
 			},
 			said: []string{"Secret my-peer has an invalid tls.crt or tls.key: the private key does not belong", "Secret my-server has an invalid ca.crt"},
 		},
-		"cert-manager's are taken": {mode: v1alpha1.TLSCertManager, said: []string{"all certificates are valid"}},
+		"certificates from cert-manager": {mode: v1alpha1.TLSCertManager, said: []string{"all certificates are valid"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(tc.mode), statetest.Now)
@@ -265,7 +265,7 @@ func TestNoPrivateKeyIsEverShown(t *testing.T) {
 	}
 }
 
-// exchangedKey is a key that belongs to nothing.
+// exchangedKey replaces the private key with an unrelated one.
 func exchangedKey(t *testing.T) func(*corev1.Secret) {
 	t.Helper()
 	other := pkitest.CA(t, "other", statetest.Now)

@@ -42,9 +42,9 @@ func (c expiring) Err() error {
 	}
 }
 
-// A webhook that does not answer (10 s each time) takes all the time that a reconcile has. The members' IDs would stay
-// on record, for which nothing was created, and a bootstrap whose data is gone begins again, for ever.
-func TestAWebhookThatTakesAllTheTimeIsToldAndCostsNoBootstrap(t *testing.T) {
+// An unresponsive webhook (10 s per call) uses up the reconcile's time. If members without a PVC stayed in the latch,
+// their data would count as lost, and the bootstrap would restart forever.
+func TestBootstrap_WebhookTimeout(t *testing.T) {
 	obj := statetest.Fresh().Build().Object.DeepCopy()
 	obj.Namespace, obj.Name, obj.Spec.Replicas = "shop", "demo", new(int32(5))
 	o := newOperator(t, obj)
@@ -73,7 +73,7 @@ func TestAWebhookThatTakesAllTheTimeIsToldAndCostsNoBootstrap(t *testing.T) {
 		}
 	}
 	if claims == 0 {
-		t.Fatal("no claim was tried")
+		t.Fatal("no PVC creation was attempted")
 	}
 	var latch corev1.ConfigMap
 	if err := o.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: resources.LatchName("demo")}, &latch); err != nil {
@@ -108,7 +108,8 @@ func silentForServices(asked *int) func(context.Context, client.WithWatch, strin
 	}
 }
 
-func TestASilentWebhookIsAskedOnceAndLeavesTheTimeToStartAVoter(t *testing.T) {
+// The webhook is called only once, which leaves time to start a voter.
+func TestReconcile_ServiceWebhookTimeout(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r, asked := newRecorded(t, filepath.Join("testdata", "release-2026-11")), 0
 		r.reconcile(3)
@@ -123,10 +124,10 @@ func TestASilentWebhookIsAskedOnceAndLeavesTheTimeToStartAVoter(t *testing.T) {
 		}
 		deadline, _ := ctx.Deadline()
 		if left := time.Until(deadline); asked != 1 || left < stepTime {
-			t.Errorf("the webhook was asked %d times, which left %s", asked, left)
+			t.Errorf("the webhook was called %d times, which left %s", asked, left)
 		}
 		if !slices.Contains(r.api.Writes, "create Pod "+r.pods[2].Name) {
-			t.Errorf("it wrote %v, want that %s is started", r.api.Writes, r.pods[2].Name)
+			t.Errorf("it wrote %v, want %s to be started", r.api.Writes, r.pods[2].Name)
 		}
 		var obj v1alpha1.EtcdCluster
 		if err := r.api.Get(t.Context(), r.key, &obj); err != nil {

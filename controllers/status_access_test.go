@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAuthenticationDecidesReadyAndActionRequired(t *testing.T) {
+func TestStatus_Authentication(t *testing.T) {
 	for name, tt := range map[string]struct {
 		change        func(*state.Cluster)
 		ready, action string

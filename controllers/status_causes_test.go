@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAKnownCauseRequiresActionAfterAMinute(t *testing.T) {
+func TestStatus_KnownCauseRequiresActionAfterAMinute(t *testing.T) {
 	t.Parallel()
 	rejected := plan.Blocked{
 		Reason:  v1alpha1.ReasonActionFailed,

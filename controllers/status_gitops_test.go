@@ -17,7 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAPausedClusterIsReadyUnlessThePauseHoldsSomethingBack(t *testing.T) {
+// A paused cluster is Ready unless the pause blocks a change.
+func TestStatus_Paused(t *testing.T) {
 	authentication := func(s *v1alpha1.EtcdClusterSpec) {
 		s.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
 	}
@@ -41,7 +42,7 @@ func TestAPausedClusterIsReadyUnlessThePauseHoldsSomethingBack(t *testing.T) {
 	}
 }
 
-func TestDeletionProtectionThatNothingEnforcesIsReported(t *testing.T) {
+func TestProtection_NotEnforcedIsReported(t *testing.T) {
 	policy := &admissionv1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: "renamed"}}
 	binding := func(action admissionv1.ValidationAction) client.Object {
 		return &admissionv1.ValidatingAdmissionPolicyBinding{

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAFullVolumeIsReportedUntilItsMemberRunsSteadily(t *testing.T) {
+func TestStatus_FullVolumeReportedUntilMemberIsStable(t *testing.T) {
 	full := &state.Exit{Code: 1, Message: "write wal: no space left on device", At: statetest.Now}
 	healthy := func() *statetest.Builder { return statetest.Formed(3).Volumes("2Gi").Database("10Mi", "10Mi", 0, 1, 2) }
 	restarted := func(b *statetest.Builder, since time.Duration) *statetest.Builder {
@@ -28,7 +28,7 @@ func TestAFullVolumeIsReportedUntilItsMemberRunsSteadily(t *testing.T) {
 		v1alpha1.EtcdClusterStatus{})
 	want := meta.FindStatusCondition(crashed.Conditions, v1alpha1.ConditionActionRequired)
 	if want.Reason != v1alpha1.ReasonVolumeFull || !strings.Contains(want.Message, "Look for files on PVC") {
-		t.Fatalf("it is %s: %s", want.Reason, want.Message)
+		t.Fatalf("ActionRequired is %s: %s", want.Reason, want.Message)
 	}
 	for name, test := range map[string]struct {
 		cluster *statetest.Builder

@@ -13,7 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAMajorityOnOneNodeIsReportedAlsoWhileAMemberIsDown(t *testing.T) {
+// It is also reported while a member is down.
+func TestStatus_MajorityOnOneNode(t *testing.T) {
 	together := func() *statetest.Builder {
 		return statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Node, m.Volume.Node = "node-0", "node-0" })
 	}
@@ -37,7 +38,7 @@ func TestAMajorityOnOneNodeIsReportedAlsoWhileAMemberIsDown(t *testing.T) {
 	}
 }
 
-func TestAuthenticationThatWasEnabledByHandAsksForAnAction(t *testing.T) {
+func TestStatus_AuthEnabledManuallyRequiresAction(t *testing.T) {
 	c := statetest.Formed(3).TLS().With(func(c *state.Cluster) { c.Etcd.ClientsLockedOut = true }).Build()
 	s := status(c, plan.Next(c), outcome{})
 	action := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionActionRequired)

@@ -9,7 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestTheStartAfterAMoveIsNoLostQuorumUnlessItTakesTooLong(t *testing.T) {
+// The start after a takeover is not reported as quorum loss unless it takes too long.
+func TestStatus_StartAfterTakeover(t *testing.T) {
 	for since, want := range map[time.Duration]string{
 		time.Second: v1alpha1.ReasonTakingOver, time.Minute: v1alpha1.ReasonQuorumLost,
 	} {

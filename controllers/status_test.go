@@ -24,7 +24,7 @@ var conditionTypes = conditions{
 	v1alpha1.ConditionReady, v1alpha1.ConditionAvailable, v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded,
 }
 
-// replacementAsked asks for the replacement of a member that is there no more.
+// replacementAsked requests the replacement of a member that no longer exists.
 func replacementAsked(c *state.Cluster) {
 	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: "8e9e05c52164694d"}
 }
@@ -57,10 +57,10 @@ func TestConditions(t *testing.T) {
 			"True AsSpecified: all 3 voters are healthy", quorate,
 			"False AsSpecified: the annotation quorate.dev/replace-member names 8e9e05c52164694d, but no member has this ID now", fine,
 		}},
-		"a single member at rest tells what it cannot stand": {statetest.Formed(1).Replicas(1), outcome{}, conditions{
+		"a single member reports that it tolerates no failure": {statetest.Formed(1).Replicas(1), outcome{}, conditions{
 			"True AsSpecified: the only member is healthy", "True SingleMember: no failure is tolerated", asSpecified, fine,
 		}},
-		"a policy that lets no client in": {statetest.Formed(3).Spec(closed), outcome{}, conditions{
+		"a NetworkPolicy that allows no clients": {statetest.Formed(3).Spec(closed), outcome{}, conditions{
 			"True AsSpecified: all 3 voters are healthy", "True Quorate: spec.networkPolicy lists no clients", asSpecified, fine,
 		}},
 		"a new cluster": {statetest.Fresh(), outcome{}, conditions{
@@ -79,7 +79,7 @@ func TestConditions(t *testing.T) {
 			"False StartingMember: demo-1 is unreachable", quorate, "True StartingMember: demo-1",
 			"True MemberUnhealthy: demo-1",
 		}},
-		"all members that the operator cannot reach may well serve": {statetest.Formed(3).Unreachable(0, 1, 2).Unlisted(),
+		"members that the operator cannot reach may still be serving": {statetest.Formed(3).Unreachable(0, 1, 2).Unlisted(),
 			outcome{},
 			conditions{
 				"False ObservationFailed: may be serving", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
@@ -94,7 +94,7 @@ func TestConditions(t *testing.T) {
 			"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
 			"True QuorumLost: the cluster has no quorum", "True QuorumLost: the cluster has no quorum",
 		}},
-		"two of three ephemeral Pods gone are no cluster of one that the operator cannot reach": {
+		"losing two of three ephemeral Pods is quorum loss, not an unreachable single member": {
 			statetest.Ephemeral(3).NoPod(1, 2).Unlisted().Unreachable(0), outcome{}, conditions{
 				"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients", "True QuorumLost: ", "True QuorumLost: ",
 			}},
@@ -120,7 +120,7 @@ func TestConditions(t *testing.T) {
 			"False ReplacingMember: demo-1 is being replaced: its PVC was deleted", quorate, "True ReplacingMember: demo-1",
 			"True ReplacingMember: demo-1 is being replaced",
 		}},
-		"a lost volume that a person has to decide on": {statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual), outcome{},
+		"a lost volume that needs the user's decision": {statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual), outcome{},
 			conditions{"False MemberLost: demo-1 is lost: its PVC was deleted", quorate, "True MemberLost: demo-1",
 				"True MemberLost: demo-1 is lost"}},
 		"a wiped volume": {statetest.Formed(3).Wipe(1).Spec(manual), outcome{}, conditions{
@@ -131,7 +131,7 @@ func TestConditions(t *testing.T) {
 			"False Paused: spec.paused is set", quorate, "False Paused: the operator changes nothing until it is removed",
 			"True MemberUnhealthy: demo-1",
 		}},
-		"a cluster whose members are stopped, with the majority there still": {
+		"a hibernating cluster that still has quorum": {
 			statetest.Formed(3).Spec(hibernated).NoPod(2), outcome{}, conditions{
 				"False Hibernating: spec.hibernated is set", quorate, "True Hibernating: delete Pod demo-1", "False Quorate",
 			}},
@@ -147,7 +147,7 @@ func TestConditions(t *testing.T) {
 			statetest.Formed(3).Spec(hibernated).Spec(paused).NoPod(0, 1, 2).Unlisted(), outcome{}, conditions{
 				"False Paused: spec.paused is set", stopped, "False Paused", stopped,
 			}},
-		"a quorum that was lost while a cluster that is to hibernate is paused": {
+		"quorum lost while hibernation is paused": {
 			statetest.Formed(3).Spec(hibernated).Spec(paused).Crash(0, 1, 2).Unlisted(), outcome{}, conditions{
 				"False Paused: spec.paused is set", "False QuorumLost", "False Paused", "True MemberUnhealthy",
 			}},
@@ -165,17 +165,17 @@ func TestConditions(t *testing.T) {
 				With(func(c *state.Cluster) { c.Now = c.Now.Add(6 * time.Minute) }), outcome{}, conditions{
 				"False QuorumLost", "False QuorumLost", "True QuorumLost", "True QuorumLost",
 			}},
-		"a member that restarts for a rollout is no trouble": {
+		"a member that stops for a rollout is not a problem": {
 			statetest.Formed(3).Terminate(1), outcome{}, conditions{
 				"False StartingMember: demo-1 is stopping", quorate, "True StartingMember: demo-1 is stopping",
 				"False AllMembersHealthy: within the time allowed for a restart: demo-1 is stopping",
 			}},
-		"nor is one that starts again": {
+		"a member whose Pod is being recreated is not a problem": {
 			statetest.Formed(3).NoPod(1), outcome{}, conditions{
 				"False StartingMember: it has no Pod", quorate, "True StartingMember: start the member in slot 1: it has no Pod",
 				"False AllMembersHealthy: demo-1 has no Pod",
 			}},
-		"until its time is over": {
+		"a restart that takes too long is a problem": {
 			statetest.Formed(3).Terminate(1).Member(1, func(m *state.Member) {
 				m.Pod.NotReadySince = statetest.Now.Add(-3 * time.Minute)
 			}), outcome{}, conditions{
@@ -186,7 +186,7 @@ func TestConditions(t *testing.T) {
 				Message: "create Pod: forbidden"}}},
 			conditions{"False ActionFailed: create Pod: forbidden", quorate, "True ActionFailed: create Pod: forbidden", fine},
 		},
-		"what failed comes before what is waited for": {
+		"failures are listed before waits": {
 			statetest.Formed(3).Crash(1), outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed,
 				Message: "forbidden"}}},
 			conditions{
@@ -194,7 +194,7 @@ func TestConditions(t *testing.T) {
 				"True MemberUnhealthy: demo-1",
 			},
 		},
-		"a list that was read while the read failed leaves it open whether a majority serves": {
+		"quorum is unknown if listing members works but reading fails": {
 			statetest.Formed(3).NotServing(), outcome{}, conditions{
 				"False ObservationFailed: ", "Unknown ObservationFailed: etcd does not respond: context deadline exceeded",
 				"True ObservationFailed: ", "Unknown ObservationFailed: ",
@@ -203,7 +203,7 @@ func TestConditions(t *testing.T) {
 			"False ReplacingMember: demo-1 is being replaced: its Pod was deleted", quorate, "True ReplacingMember: demo-1",
 			"True ReplacingMember: demo-1 is being replaced: its Pod was deleted",
 		}},
-		"a bootstrapped member that is late is no degradation": {
+		"a bootstrapped member that starts late does not degrade the cluster": {
 			statetest.Formed(3).Crash(2).Member(2,
 				func(m *state.Member) { m.Volume.Started, m.Started, m.Pod.Sealed = false, false, false }),
 			outcome{}, conditions{"False StartingMember: demo-2", quorate, "True StartingMember: demo-2", "False"},
@@ -221,14 +221,14 @@ func TestConditions(t *testing.T) {
 					t.Errorf("%s is %s: %s\nwant %s", kind, got, cond.Message, test.want[i])
 				}
 				if cond.ObservedGeneration != c.Object.Generation {
-					t.Errorf("%s speaks of generation %d, want %d", kind, cond.ObservedGeneration, c.Object.Generation)
+					t.Errorf("%s has observedGeneration %d, want %d", kind, cond.ObservedGeneration, c.Object.Generation)
 				}
 			}
 		})
 	}
 }
 
-// settled is the status after a reconcile of a cluster whose former status was empty.
+// settled returns the status after one reconcile, starting from an empty status.
 func settled(b *statetest.Builder) (*state.Cluster, v1alpha1.EtcdClusterStatus) {
 	c := b.Build()
 	return c, status(c, plan.Next(c), outcome{})
@@ -274,10 +274,10 @@ func TestStatusHoldsNothingVolatile(t *testing.T) {
 			known := func(s v1alpha1.EtcdClusterStatus) *statetest.Builder {
 				return b().With(func(c *state.Cluster) { c.Object.Status = s }).With(later)
 			}
-			_, before := settled(known(early)) // by now it is known who has to act
+			_, before := settled(known(early)) // by now ActionRequired is decided
 			_, after := settled(known(before).With(later))
 			if !equality.Semantic.DeepEqual(before, after) {
-				t.Errorf("the status changed although nothing of substance did (-before +after):\n%s", cmp.Diff(before, after))
+				t.Errorf("the status changed although only volatile values did (-before +after):\n%s", cmp.Diff(before, after))
 			}
 		})
 	}
@@ -304,7 +304,7 @@ func TestStatusOfMembership(t *testing.T) {
 		"at rest": {statetest.Formed(3), 3, 3, "3/3", 1, "demo-0", url("0", "1", "2")},
 		"a member down keeps its endpoint": {statetest.Formed(3).Crash(1), 3, 2, "2/3", 0, "demo-0",
 			url("0", "1", "2")},
-		"a learner has none and is no replica": {statetest.Formed(3).Replicas(5).Learner(3), 3, 3, "3/3", 1, "demo-0",
+		"a learner has no endpoint and is not a replica": {statetest.Formed(3).Replicas(5).Learner(3), 3, 3, "3/3", 1, "demo-0",
 			url("0", "1", "2")},
 		"an unmanaged voter counts for the quorum": {statetest.Formed(3).With(unmanaged), 3, 3, "3/4", 0, "demo-0",
 			url("0", "1", "2")},
@@ -328,8 +328,8 @@ func unmanaged(c *state.Cluster) {
 	c.Etcd.Unmanaged = []state.UnmanagedMember{{ID: 0xbeef, PeerURLs: []string{"http://10.0.0.9:2380"}}}
 }
 
-// While the members cannot be listed, what the list told last stays: kube-apiserver's list of endpoints depends on it.
-func TestStatusKeepsTheMembershipWhileItCannotBeListed(t *testing.T) {
+// The last known membership is kept: kube-apiserver's list of endpoints depends on it.
+func TestStatus_KeepsMembershipWhileListFails(t *testing.T) {
 	_, known := settled(statetest.Formed(3))
 	for name, b := range map[string]*statetest.Builder{
 		"volumes are left":     statetest.Formed(3).Crash(1).NoPod(2).NoVolume(2).Unlisted(),
@@ -350,7 +350,7 @@ func TestStatusKeepsTheMembershipWhileItCannotBeListed(t *testing.T) {
 	}
 }
 
-func TestTheTransitionTimeOfAConditionStaysWhileItsStatusDoes(t *testing.T) {
+func TestStatus_TransitionTimeChangesOnlyWithStatus(t *testing.T) {
 	_, before := settled(statetest.Formed(3))
 	for i := range before.Conditions {
 		before.Conditions[i].LastTransitionTime = metav1.NewTime(statetest.Now)
@@ -369,7 +369,7 @@ func manual(s *v1alpha1.EtcdClusterSpec) {
 }
 
 // Each attempt fails with another port, and at another time.
-func TestWhatFailsTheSameWayAgainIsToldInTheSameWords(t *testing.T) {
+func TestStatus_RepeatedFailureHasStableMessage(t *testing.T) {
 	told := func(port, at string) string {
 		c := statetest.Formed(3).Build()
 		s := status(c, plan.Next(c), outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed, Message: "remove " +
@@ -379,14 +379,14 @@ func TestWhatFailsTheSameWayAgainIsToldInTheSameWords(t *testing.T) {
 	}
 	first := told("43210", "2026-11-21T12:00:01Z")
 	if again := told("43222", "2026-11-21T12:00:07Z"); first != again {
-		t.Errorf("first it is\n%s\nthen\n%s", first, again)
+		t.Errorf("the message changed from\n%s\nto\n%s", first, again)
 	}
 	if want := "at 192.0.2.2:2379: read tcp 192.0.2.1->192.0.2.2:2379: reset"; !strings.Contains(first, want) {
-		t.Errorf("it lacks %q: %s", want, first)
+		t.Errorf("the message lacks %q: %s", want, first)
 	}
 }
 
-func TestWhoeverPausedAClusterIsToldToResumeIt(t *testing.T) {
+func TestStatus_PausedClusterAdvisesResume(t *testing.T) {
 	t.Parallel()
 	paused := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
 	_, status := settled(statetest.Formed(3).NoPod(1, 2).Unlisted().Spec(paused))

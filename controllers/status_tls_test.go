@@ -36,14 +36,14 @@ func TestCertificatesValid(t *testing.T) {
 		"at rest while something else is pending": {
 			statetest.Formed(3).TLS().With(replacementAsked), outcome{}, "True CertificatesValid", []string{"all certificates are valid"},
 		},
-		"from sources": {
+		"external certificates": {
 			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets), outcome{}, "True CertificatesValid", nil,
 		},
-		"a new cluster names what is not there yet": {
+		"a new cluster lists the missing certificates": {
 			statetest.Fresh().TLS(), outcome{}, "False CertificateProblem",
 			[]string{"not issued yet: Secret demo-peer-tls, Secret demo-server-tls, Secret demo-client-tls, Secret demo-operator-tls"},
 		},
-		"a damaged certificate is named with what is wrong": {
+		"a damaged certificate is reported with the cause": {
 			statetest.Formed(3).TLS().DamageCertificate(state.ServerCertificate, "lacks the key tls.key"), outcome{},
 			"False CertificateProblem", []string{"Secret demo-server-tls lacks the key tls.key"},
 		},
@@ -51,7 +51,7 @@ func TestCertificatesValid(t *testing.T) {
 			statetest.Formed(3).TLS().DamageCertificate(state.PeerCertificate, resources.BelongsToOther), outcome{},
 			"False CertificateProblem", []string{"Secret demo-peer-tls belongs to something else"},
 		},
-		"a source that cannot be used is named with its key, although the former certificate is valid": {
+		"an unusable external Secret is reported with its key, although the previous certificate is valid": {
 			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).
 				SourceProblem(state.PeerCertificate, "Secret my-peer: lacks the key tls.key"), outcome{},
 			"False CertificateProblem", []string{"Secret my-peer: lacks the key tls.key", "The previous certificate remains in use until"},
@@ -64,11 +64,11 @@ func TestCertificatesValid(t *testing.T) {
 			shorter(statetest.Formed(3).TLS()).Later(time.Hour), outcome{}, "False CertificateExpired",
 			[]string{"the peer CA (2026-11-21T13:00:00Z)"},
 		},
-		"certificates of a clock that was ahead": {
+		"certificates issued while the clock was ahead": {
 			statetest.Formed(3).TLS().Later(-lifetime), outcome{}, "False CertificateProblem",
 			[]string{"not valid yet, because the clock of the operator", "Secret demo-peer-tls (2026-11-21T"},
 		},
-		"just before the end everything is valid still": {
+		"everything is still valid just before expiry": {
 			shorter(statetest.Formed(3).TLS()).Later(time.Hour - time.Second), outcome{}, "True RotatingCA", nil,
 		},
 		"renewed certificates that are not served yet": {
@@ -78,12 +78,12 @@ func TestCertificatesValid(t *testing.T) {
 		"a rotation": {
 			rotating(), outcome{}, "True RotatingCA", []string{"the client CA is being rotated"},
 		},
-		"what has nothing to do with certificates does not count": {
+		"unrelated failures are ignored": {
 			statetest.Formed(3).TLS(),
 			outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed, Message: "create Pod: forbidden"}}},
 			"True CertificatesValid", nil,
 		},
-		"a problem that the API server told of": {
+		"a problem reported by the API server": {
 			statetest.Formed(3).TLS(),
 			outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonCertificateProblem, Message: "Secret x: lacks y"}}},
 			"False CertificateProblem", []string{"Secret x: lacks y"},
@@ -95,10 +95,10 @@ func TestCertificatesValid(t *testing.T) {
 			s := status(c, plan.Next(c), test.outcome)
 			cond := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionCertificatesValid)
 			if cond == nil {
-				t.Fatal("there is no such condition")
+				t.Fatal("the CertificatesValid condition is missing")
 			}
 			if got := string(cond.Status) + " " + cond.Reason; got != test.want {
-				t.Errorf("it is %s: %s\nwant %s", got, cond.Message, test.want)
+				t.Errorf("CertificatesValid is %s: %s\nwant %s", got, cond.Message, test.want)
 			}
 			for _, part := range test.parts {
 				if !strings.Contains(cond.Message, part) {
@@ -106,13 +106,13 @@ func TestCertificatesValid(t *testing.T) {
 				}
 			}
 			if cond.ObservedGeneration != c.Object.Generation {
-				t.Errorf("it speaks of generation %d, want %d", cond.ObservedGeneration, c.Object.Generation)
+				t.Errorf("observedGeneration is %d, want %d", cond.ObservedGeneration, c.Object.Generation)
 			}
 		})
 	}
 }
 
-// rotating is a cluster whose client CA is rotated: everybody trusts the next one, and clients get the time to load it.
+// rotating is in a client CA rotation: all members trust the next CA, and clients are given time to load it.
 func rotating() *statetest.Builder {
 	b := statetest.Formed(3).TLS()
 	b.BeginRotation(state.ClientSide, b.CA("client 2")).PublishTrust().Load(0, 1, 2)
@@ -124,7 +124,7 @@ func TestTLSStatus(t *testing.T) {
 	d := plan.Next(c)
 	got := status(c, d, outcome{}).TLS
 	if got == nil || ptr.Deref(got.ClientSecret, "") != "demo-client-tls" {
-		t.Fatalf("it is %+v", got)
+		t.Fatalf("status.tls is %+v", got)
 	}
 	client := c.TLS.Certificates[state.ClientCertificate]
 	if want := resources.ClientsLoad(client.Bundle, client.Issuer); ptr.Deref(got.ClientsMustLoad, "") != want {
@@ -153,37 +153,37 @@ func TestTLSStatus(t *testing.T) {
 	}
 }
 
-func TestTheFirstExpiryIsTold(t *testing.T) {
+func TestTLSStatus_EarliestExpiry(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*state.Cluster)
 		want   time.Duration
 	}{
-		"of equal certificates": {func(*state.Cluster) {}, 365 * 24 * time.Hour},
-		"of a certificate that ends before the others": {func(c *state.Cluster) {
+		"all certificates expire together": {func(*state.Cluster) {}, 365 * 24 * time.Hour},
+		"one certificate expires before the others": {func(c *state.Cluster) {
 			cert := c.TLS.Certificates[state.OperatorCertificate]
 			cert.NotAfter = c.Now.Add(time.Hour + 300*time.Millisecond)
 			c.TLS.Certificates[state.OperatorCertificate] = cert
 		}, time.Hour},
-		"of a CA that ends before its certificates": {func(c *state.Cluster) {
+		"a CA expires before its certificates": {func(c *state.Cluster) {
 			c.TLS.Peer.Signer.NotAfter = c.Now.Add(2 * time.Hour)
 		}, 2 * time.Hour},
-		"without one that cannot be read": {func(c *state.Cluster) {
+		"an unreadable certificate is ignored": {func(c *state.Cluster) {
 			c.TLS.Certificates[state.OperatorCertificate] = state.Certificate{Problem: "lacks the key tls.key"}
 		}, 365 * 24 * time.Hour},
 	} {
 		c := statetest.Formed(3).TLS().With(tc.change).Build()
 		got := status(c, plan.Decision{}, outcome{}).TLS.CertificatesExpire
 		if got == nil || !got.Time.Equal(c.Now.Add(tc.want)) {
-			t.Errorf("%s: it is %v, want %s", name, got, c.Now.Add(tc.want))
+			t.Errorf("%s: certificatesExpire is %v, want %s", name, got, c.Now.Add(tc.want))
 		}
 	}
 }
 
-func TestAPlainTextClusterSaysNothingOfCertificates(t *testing.T) {
+func TestTLSStatus_AbsentWithoutTLS(t *testing.T) {
 	_, former := settled(statetest.Formed(3).TLS())
 	_, s := settled(statetest.Formed(3).With(func(c *state.Cluster) { c.Object.Status = former }))
 	if s.TLS != nil || meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionCertificatesValid) != nil {
-		t.Errorf("it says %+v, %+v", s.TLS, s.Conditions)
+		t.Errorf("got status.tls %+v and conditions %+v, want nothing about certificates", s.TLS, s.Conditions)
 	}
 	for _, url := range s.Endpoints {
 		if !strings.HasPrefix(url, "http://") {
@@ -197,13 +197,13 @@ func TestAPlainTextClusterSaysNothingOfCertificates(t *testing.T) {
 	}
 }
 
-func TestTheTLSStatusHoldsNothingVolatile(t *testing.T) {
+func TestTLSStatus_HoldsNothingVolatile(t *testing.T) {
 	for name, b := range map[string]func() *statetest.Builder{
 		"at rest":                 func() *statetest.Builder { return statetest.Formed(3).TLS() },
-		"from sources":            func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSCertManager) },
+		"external certificates":   func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSCertManager) },
 		"waiting for clients":     rotating,
 		"waiting for the kubelet": func() *statetest.Builder { return statetest.Formed(3).TLS().Issue(state.ServerCertificate) },
-		"a damaged source": func() *statetest.Builder {
+		"a damaged external Secret": func() *statetest.Builder {
 			return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).SourceProblem(state.PeerCertificate, "Secret x: lacks the key y")
 		},
 	} {
@@ -211,7 +211,7 @@ func TestTheTLSStatusHoldsNothingVolatile(t *testing.T) {
 			_, before := settled(b())
 			_, after := settled(b().With(func(c *state.Cluster) { c.Object.Status = before }).Later(time.Minute))
 			if !equality.Semantic.DeepEqual(before, after) {
-				t.Errorf("the status changed although nothing of substance did (-before +after):\n%s", cmp.Diff(before, after))
+				t.Errorf("the status changed although only volatile values did (-before +after):\n%s", cmp.Diff(before, after))
 			}
 		})
 	}
@@ -232,7 +232,7 @@ func TestTheExpiryMetric(t *testing.T) {
 		}},
 		{"after two were lost", statetest.Formed(3).TLS().LoseCertificates(state.ServerCertificate).LoseAuthority(state.PeerSide),
 			map[string]float64{"peer": year, "client": year, "operator": year, "client-ca": decade}},
-		{"of a cluster that speaks plain text", statetest.Formed(3), map[string]float64{}},
+		{"without TLS", statetest.Formed(3), map[string]float64{}},
 	} {
 		m.observe(tc.cluster.Build(), &v1alpha1.EtcdClusterStatus{}, nil)
 		if diff := cmp.Diff(tc.want, expiryMetric(t, registry)); diff != "" {
@@ -242,7 +242,7 @@ func TestTheExpiryMetric(t *testing.T) {
 	m.observe(statetest.Formed(3).TLS().Build(), &v1alpha1.EtcdClusterStatus{}, nil)
 	m.forget(client.ObjectKey{Namespace: statetest.Namespace, Name: statetest.Name})
 	if left := expiryMetric(t, registry); len(left) > 0 {
-		t.Errorf("of a cluster that is gone there is %v", left)
+		t.Errorf("a deleted cluster still has the series %v", left)
 	}
 }
 

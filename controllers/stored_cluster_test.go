@@ -22,7 +22,8 @@ func stored(t *testing.T, text string) *unstructured.Unstructured {
 	return u
 }
 
-func TestAClusterIsDecodedUnlessItsSpecCannotBe(t *testing.T) {
+// Only an invalid spec makes decoding fail.
+func TestDecodeCluster(t *testing.T) {
 	const (
 		path   = "spec.podTemplate.spec.resources."
 		status = `status: {clusterID: "1", endpoints: [a], version: 3.6.16, leader: demo-0, `
@@ -31,14 +32,14 @@ func TestAClusterIsDecodedUnlessItsSpecCannotBe(t *testing.T) {
 		text, wrong string
 	}{
 		"nothing but a name":             {text: `metadata: {name: demo}`},
-		"amounts of every kind":          {text: `spec: {podTemplate: {spec: {resources: {requests: {cpu: 4, memory: 1.2Gi}, limits: {cpu: "1e1"}}}}}`},
+		"quantities of every form":       {text: `spec: {podTemplate: {spec: {resources: {requests: {cpu: 4, memory: 1.2Gi}, limits: {cpu: "1e1"}}}}}`},
 		"a status with an odd time":      {text: status + `tls: {certificatesExpire: 2026-01-01t00:00:00z}}`},
 		"a status with a number too big": {text: status + `replicas: 3000000000}`},
-		"an exponent that is no whole number": {
+		"a fractional exponent": {
 			text:  `spec: {podTemplate: {spec: {resources: {requests: {cpu: "1e0.5"}}}}}`,
 			wrong: path + `requests.cpu is "1e0.5", which is no quantity`,
 		},
-		"an exponent that Go would compute with for hours": {
+		"an exponent that would take hours to evaluate": {
 			text:  `spec: {podTemplate: {spec: {resources: {limits: {example.com/a: "1e-999999999"}}}}}`,
 			wrong: path + `limits.example.com/a is "1e-999999999", which is no quantity`,
 		},
@@ -59,7 +60,7 @@ func TestAClusterIsDecodedUnlessItsSpecCannotBe(t *testing.T) {
 					t.Fatal(err)
 				}
 				if c.Status.ClusterID != nil && (c.Status.Leader != nil || len(c.Status.Endpoints) != 1 || c.Status.Version == nil) {
-					t.Errorf("what lasts of a status that cannot be decoded is %+v", c.Status)
+					t.Errorf("the fields kept from an undecodable status are %+v", c.Status)
 				}
 				return
 			}
@@ -71,8 +72,8 @@ func TestAClusterIsDecodedUnlessItsSpecCannotBe(t *testing.T) {
 	}
 }
 
-// A tenant's cluster that is left alone has a status like any other: all conditions speak of the present spec.
-func TestEveryConditionOfAClusterThatIsLeftAloneSpeaksOfItsSpec(t *testing.T) {
+// A cluster whose spec cannot be decoded still gets a full status: all conditions describe the current spec.
+func TestUnreadableConditions(t *testing.T) {
 	u := stored(t, `{metadata: {name: demo, namespace: shop, generation: 7}, spec: {replicas: 3000000000}, status: {conditions: [`+
 		`{type: Ready, status: "True", reason: AsSpecified, message: ""}, {type: CertificatesValid, status: "True", reason: CertificatesValid, message: ""}]}}`)
 	obj, err := withoutSpec(u)

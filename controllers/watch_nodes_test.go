@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
-func TestTheCacheKeepsOfANodeWhatIsObserved(t *testing.T) {
+func TestStripNode_KeepsObservedFields(t *testing.T) {
 	node := &corev1.Node{
 		ObjectMeta: metav1.ObjectMeta{Name: "worker-1", Labels: map[string]string{corev1.LabelTopologyZone: "a"}},
 		Spec: corev1.NodeSpec{
@@ -34,27 +34,27 @@ func TestTheCacheKeepsOfANodeWhatIsObserved(t *testing.T) {
 	}
 	slim, ok := obj.(*corev1.Node)
 	if !ok {
-		t.Fatalf("it keeps a %T", obj)
+		t.Fatalf("stripNode returned a %T", obj)
 	}
 	if diff := cmp.Diff(observe.NodeState(node), observe.NodeState(slim)); diff != "" {
 		t.Errorf("the node's state (-full +cached):\n%s", diff)
 	}
 	if diff := cmp.Diff(node.Status.Allocatable, slim.Status.Allocatable); diff != "" {
-		t.Errorf("where there is room for a larger Pod (-full +cached):\n%s", diff)
+		t.Errorf("allocatable resources (-full +cached):\n%s", diff)
 	}
 	if diff := cmp.Diff(node.Labels, slim.Labels); diff != "" {
 		t.Errorf("the labels that volumes and specs select (-full +cached):\n%s", diff)
 	}
 	if slim.Status.Images != nil {
-		t.Errorf("it keeps the images %v", slim.Status.Images)
+		t.Errorf("the cached node keeps the images %v", slim.Status.Images)
 	}
 }
 
-func TestANodeIsLookedIntoWhenItJoinsAndNotWhenTheOperatorStarts(t *testing.T) {
+func TestNodeChanged_IgnoresInitialList(t *testing.T) {
 	for atStart, want := range map[bool]bool{true: false, false: true} {
 		e := event.CreateEvent{Object: &corev1.Node{}, IsInInitialList: atStart}
 		if got := nodeChanged().Create(e); got != want {
-			t.Errorf("a node that is listed at the start (%t) is looked into: %t, want %t", atStart, got, want)
+			t.Errorf("in the initial list: %t; triggers a reconcile: %t, want %t", atStart, got, want)
 		}
 	}
 }

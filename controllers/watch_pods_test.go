@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-func TestAPodThatIsGoneInAMomentIsNotLookedAt(t *testing.T) {
+func TestUntilGone_IgnoresPodAboutToDisappear(t *testing.T) {
 	ending := func(grace *int64, finalizers ...string) metav1.ObjectMeta {
 		deleted := metav1.NewTime(time.Unix(1e9, 0))
 		return metav1.ObjectMeta{DeletionTimestamp: &deleted, DeletionGracePeriodSeconds: grace, Finalizers: finalizers}
@@ -25,31 +25,31 @@ func TestAPodThatIsGoneInAMomentIsNotLookedAt(t *testing.T) {
 		pod  metav1.ObjectMeta
 		want bool
 	}{
-		"one that runs":                 {metav1.ObjectMeta{}, true},
-		"one that ends in its own time": {ending(ptr.To[int64](30)), true},
-		"one whose end is not told":     {ending(nil), true},
-		"one that a finalizer may keep": {ending(ptr.To[int64](0), "a/b"), true},
-		"one whose deletion comes next": {ending(ptr.To[int64](0)), false},
+		"running":                                  {metav1.ObjectMeta{}, true},
+		"terminating with a grace period":          {ending(ptr.To[int64](30)), true},
+		"terminating with an unknown grace period": {ending(nil), true},
+		"held by a finalizer":                      {ending(ptr.To[int64](0), "a/b"), true},
+		"about to be removed":                      {ending(ptr.To[int64](0)), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			update := event.UpdateEvent{ObjectOld: &corev1.Pod{}, ObjectNew: &corev1.Pod{ObjectMeta: row.pod}}
 			if got := untilGone().Update(update); got != row.want {
-				t.Errorf("it is looked at: %t, want %t", got, row.want)
+				t.Errorf("triggers a reconcile: %t, want %t", got, row.want)
 			}
 		})
 	}
 }
 
-func TestAPodThatHasYetToRunWakesTheOperatorALittleLater(t *testing.T) {
+func TestPodEvents_PendingPodDelaysReconcile(t *testing.T) {
 	cluster := reconcile.Request{NamespacedName: client.ObjectKey{Namespace: "ns", Name: "demo"}}
 	for name, row := range map[string]struct {
 		phase    corev1.PodPhase
 		deletion *metav1.Time
 		want     wakes
 	}{
-		"on its way": {phase: corev1.PodPending, want: wakes{later: []reconcile.Request{cluster}}},
-		"running":    {phase: corev1.PodRunning, want: wakes{now: []reconcile.Request{cluster}}},
-		"ending":     {corev1.PodPending, &metav1.Time{Time: time.Unix(1e9, 0)}, wakes{now: []reconcile.Request{cluster}}},
+		"pending": {phase: corev1.PodPending, want: wakes{later: []reconcile.Request{cluster}}},
+		"running": {phase: corev1.PodRunning, want: wakes{now: []reconcile.Request{cluster}}},
+		"ending":  {corev1.PodPending, &metav1.Time{Time: time.Unix(1e9, 0)}, wakes{now: []reconcile.Request{cluster}}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod := &corev1.Pod{
@@ -61,13 +61,13 @@ func TestAPodThatHasYetToRunWakesTheOperatorALittleLater(t *testing.T) {
 			var got wakes
 			podEvents().Update(t.Context(), event.UpdateEvent{ObjectOld: &corev1.Pod{}, ObjectNew: pod}, &got)
 			if !slices.Equal(got.now, row.want.now) || !slices.Equal(got.later, row.want.later) {
-				t.Errorf("wakes %v at once and %v later, want %v and %v", got.now, got.later, row.want.now, row.want.later)
+				t.Errorf("enqueued %v at once and %v later, want %v and %v", got.now, got.later, row.want.now, row.want.later)
 			}
 		})
 	}
 }
 
-// wakes is a queue that notes what is added to it.
+// wakes is a queue that records what is added to it.
 type wakes struct {
 	workqueue.TypedRateLimitingInterface[reconcile.Request]
 	now, later []reconcile.Request

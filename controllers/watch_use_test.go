@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 )
 
-func TestABudgetThatOnlyCountsPodsIsNotLookedAt(t *testing.T) {
+func TestPDBChanged_IgnoresPodCounts(t *testing.T) {
 	for name, row := range map[string]struct {
 		change func(*policyv1.PodDisruptionBudget)
 		want   bool
@@ -17,12 +17,12 @@ func TestABudgetThatOnlyCountsPodsIsNotLookedAt(t *testing.T) {
 		"Pods were counted": {change: func(b *policyv1.PodDisruptionBudget) {
 			b.Status.CurrentHealthy, b.Status.DisruptionsAllowed = 2, 0
 		}},
-		"it was changed": {want: true, change: func(b *policyv1.PodDisruptionBudget) { b.Generation = 3 }},
+		"the spec changed": {want: true, change: func(b *policyv1.PodDisruptionBudget) { b.Generation = 3 }},
 		"an eviction was granted": {want: true, change: func(b *policyv1.PodDisruptionBudget) {
 			b.Status.DisruptedPods = map[string]metav1.Time{"demo-0": {}}
 		}},
-		"its label was taken": {want: true, change: func(b *policyv1.PodDisruptionBudget) { b.Labels = nil }},
-		"its owner was taken": {want: true, change: func(b *policyv1.PodDisruptionBudget) { b.OwnerReferences = nil }},
+		"the label was removed": {want: true, change: func(b *policyv1.PodDisruptionBudget) { b.Labels = nil }},
+		"the owner was removed": {want: true, change: func(b *policyv1.PodDisruptionBudget) { b.OwnerReferences = nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			before := &policyv1.PodDisruptionBudget{
@@ -34,13 +34,13 @@ func TestABudgetThatOnlyCountsPodsIsNotLookedAt(t *testing.T) {
 			after := before.DeepCopy()
 			row.change(after)
 			if got := budgetChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != row.want {
-				t.Errorf("it is looked at: %t, want %t", got, row.want)
+				t.Errorf("triggers a reconcile: %t, want %t", got, row.want)
 			}
 		})
 	}
 }
 
-func TestAClaimThatOnlyTellsWhoUsesItIsNotLookedAt(t *testing.T) {
+func TestPVCChanged_IgnoresUnusedCondition(t *testing.T) {
 	add := func(c *corev1.PersistentVolumeClaim, kind corev1.PersistentVolumeClaimConditionType) {
 		c.Status.Conditions = append(c.Status.Conditions, corev1.PersistentVolumeClaimCondition{Type: kind})
 	}
@@ -55,8 +55,8 @@ func TestAClaimThatOnlyTellsWhoUsesItIsNotLookedAt(t *testing.T) {
 		"its file system has to grow": {want: true, change: func(c *corev1.PersistentVolumeClaim) {
 			add(c, corev1.PersistentVolumeClaimFileSystemResizePending)
 		}},
-		"it is bound":     {want: true, change: func(c *corev1.PersistentVolumeClaim) { c.Spec.VolumeName = "pv" }},
-		"it has a record": {want: true, change: func(c *corev1.PersistentVolumeClaim) { c.Annotations = map[string]string{"a": "b"} }},
+		"it is bound":      {want: true, change: func(c *corev1.PersistentVolumeClaim) { c.Spec.VolumeName = "pv" }},
+		"it was annotated": {want: true, change: func(c *corev1.PersistentVolumeClaim) { c.Annotations = map[string]string{"a": "b"} }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			before := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1"}}
@@ -64,7 +64,7 @@ func TestAClaimThatOnlyTellsWhoUsesItIsNotLookedAt(t *testing.T) {
 			after := before.DeepCopy()
 			row.change(after)
 			if got := claimChanged().Update(event.UpdateEvent{ObjectOld: before, ObjectNew: after}); got != row.want {
-				t.Errorf("it is looked at: %t, want %t", got, row.want)
+				t.Errorf("triggers a reconcile: %t, want %t", got, row.want)
 			}
 		})
 	}
