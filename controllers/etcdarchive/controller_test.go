@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// byName answers as the API server does, which finds objects by their names.
+// byName adds the name index that the API server has.
 func byName(b *fake.ClientBuilder) *fake.ClientBuilder {
 	name := func(o client.Object) []string { return []string{o.GetName()} }
 	return b.WithIndex(&appsv1.Deployment{}, metav1.ObjectNameField, name)
@@ -38,7 +38,7 @@ func cached(ctx context.Context, c client.WithWatch, key client.ObjectKey, o cli
 }
 
 // An object with the name of the archiver is ours when we own it. It is also ours when it has no owner but our labels.
-func TestADeploymentOfSomebodyElseIsLeftAlone(t *testing.T) {
+func TestArchiver_LeavesForeignDeploymentAlone(t *testing.T) {
 	t.Parallel()
 	a := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo", UID: "archive"}}
 	scheme := runtime.NewScheme()
@@ -55,11 +55,11 @@ func TestADeploymentOfSomebodyElseIsLeftAlone(t *testing.T) {
 	for name, tt := range map[string]struct {
 		owners  []metav1.OwnerReference
 		labels  map[string]string
-		foreign string // what is said about it; empty when it is ours
+		foreign string // the expected error; empty if it is ours
 	}{
 		"ours":                           {owners: owner(*a, a.UID), labels: labels("demo")},
 		"restored without its owner":     {labels: labels("demo")},
-		"somebody else's":                {foreign: "does not belong to this EtcdArchive"},
+		"not ours":                       {foreign: "does not belong to this EtcdArchive"},
 		"another archive's":              {labels: labels("other"), foreign: "does not belong to this EtcdArchive"},
 		"restored with its former owner": {owners: owner(*a, "former"), labels: labels("demo"), foreign: "is about to delete it"},
 	} {
@@ -83,7 +83,7 @@ func TestADeploymentOfSomebodyElseIsLeftAlone(t *testing.T) {
 				t.Fatal(err)
 			}
 			if taken := d.Spec.Replicas != nil && metav1.IsControlledBy(d, a); taken != (tt.foreign == "") {
-				t.Errorf("the edit has arrived, and it is the archive's: %t", taken)
+				t.Errorf("the Deployment was updated and is owned by the archive: %t", taken)
 			}
 			if err := r.endArchiver(t.Context(), a); err != nil {
 				t.Fatal(err)

@@ -11,12 +11,12 @@ import (
 	"github.com/quorate/quorate/internal/archive"
 )
 
-// hole began and ended so long before now.
+// hole began and ended this long before now.
 func hole(from, to time.Duration, first, last int64) archive.Hole {
 	return archive.Hole{From: now.Add(-from), To: now.Add(-to), First: first, Last: last}
 }
 
-func TestMomentsThatCannotBeRestoredAreTold(t *testing.T) {
+func TestStatus_ReportsGaps(t *testing.T) {
 	t.Parallel()
 	before := func(ago time.Duration) *metav1.Time { return new(metav1.NewTime(now.Add(-ago))) }
 	known := v1alpha1.EtcdArchiveStatus{Lineage: new("l"), RecoverableFrom: before(72 * time.Hour)}
@@ -38,30 +38,30 @@ func TestMomentsThatCannotBeRestoredAreTold(t *testing.T) {
 		noticed          *metav1.Time
 		fresh            int
 	}{
-		"a new one": {
+		"a new gap": {
 			was: known, holes: ended, noticed: before(0), fresh: 1, archiving: "True Archived: " + told,
 			ready: "True Archived: " + told,
 		},
-		"one of this morning": {
+		"a gap noticed an hour ago": {
 			was: had(before(time.Hour)), holes: ended, noticed: before(time.Hour), fresh: 1, archiving: "True Archived: " + told,
 			ready: "True Archived: " + told,
 		},
-		"one of yesterday": {
+		"a gap noticed yesterday": {
 			was: had(before(24 * time.Hour)), holes: ended, noticed: before(24 * time.Hour), archiving: "True Archived: " + told,
 			ready: "True Archived: " + told,
 		},
-		"one that a former operator knew": {was: had(nil), holes: ended, archiving: "True Archived", ready: "True Archived: " + told},
-		"one that has not ended": {
+		"a gap recorded by a former release": {was: had(nil), holes: ended, archiving: "True Archived", ready: "True Archived: " + told},
+		"an open gap": {
 			was: had(before(48 * time.Hour)), holes: []archive.Hole{open}, noticed: before(48 * time.Hour), fresh: 1,
 			archiving: "True Archived: Points in time since 2026-01-31T10:00:00Z (revisions 8 to 9) cannot be restored until the next full copy is stored",
 			ready:     "False RevisionsMissing: until the next full copy is stored",
 		},
-		"one in which nothing was written": {
+		"a gap without writes": {
 			was: known, holes: []archive.Hole{hole(2*time.Hour, time.Hour, 8, 7)}, noticed: before(0),
 			archiving: "True Archived: every revision is stored now", ready: "True Archived",
 		},
-		"one between the snapshots that there were": {was: snapshots, holes: ended, archiving: "True Archived", ready: "True Archived"},
-		"one that an archive begins with":           {holes: ended, archiving: "True Archived", ready: "True Archived"},
+		"a gap between earlier snapshots":   {was: snapshots, holes: ended, archiving: "True Archived", ready: "True Archived"},
+		"a gap at the start of the archive": {holes: ended, archiving: "True Archived", ready: "True Archived"},
 		"several": {
 			was: known, holes: []archive.Hole{hole(9*time.Hour, 8*time.Hour, 2, 3), hole(2*time.Hour, time.Hour, 8, 9)}, noticed: before(0),
 			fresh: 2, archiving: "True Archived: cannot be restored; status.gaps has 1 more", ready: "True Archived",
@@ -87,7 +87,7 @@ func TestMomentsThatCannotBeRestoredAreTold(t *testing.T) {
 }
 
 // An archiver that has just started has not listed the store yet.
-func TestWhatIsKnownOfTheStoreStaysUntilItIsListed(t *testing.T) {
+func TestStatus_KeepsGapsUntilStorageIsListed(t *testing.T) {
 	t.Parallel()
 	was := v1alpha1.EtcdArchiveStatus{
 		Lineage: new("l"), RecoverableFrom: new(metav1.NewTime(now)), Gaps: []v1alpha1.ArchiveGap{{From: new(metav1.NewTime(now)), To: new(metav1.NewTime(now))}},
@@ -96,7 +96,7 @@ func TestWhatIsKnownOfTheStoreStaysUntilItIsListed(t *testing.T) {
 		report := &archive.Report{State: archive.State{Lineage: lineage, Until: now}}
 		s := status(&v1alpha1.EtcdArchive{Status: was}, observation{now: now, cluster: &v1alpha1.EtcdCluster{}, report: report})
 		if len(s.Gaps) != want || (s.RecoverableFrom != nil) != (want == 1) {
-			t.Errorf("of lineage %s the status has %d gaps, and the beginning %v", lineage, len(s.Gaps), s.RecoverableFrom)
+			t.Errorf("lineage %s: the status has %d gaps, and recoverableFrom %v", lineage, len(s.Gaps), s.RecoverableFrom)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func countSeries(t *testing.T, registry *prometheus.Registry, metric string) (al
 	return all, sum
 }
 
-func TestTheMetricsOfAnArchiveAreThoseOfNowAndGoWithIt(t *testing.T) {
+func TestMetrics_FollowArchive(t *testing.T) {
 	t.Parallel()
 	registry := prometheus.NewRegistry()
 	m := NewMetrics(registry)
@@ -48,10 +48,10 @@ func TestTheMetricsOfAnArchiveAreThoseOfNowAndGoWithIt(t *testing.T) {
 		t.Errorf("the interval is %v s, want 60", interval)
 	}
 	if _, rehearsal := countSeries(t, registry, "quorate_archive_rehearsal_interval_seconds"); rehearsal != 24*60*60 {
-		t.Errorf("a restore is tried every %v s, want each day", rehearsal)
+		t.Errorf("the restore test interval is %v s, want one day", rehearsal)
 	}
 	m.forget(types.NamespacedName{Namespace: "shop", Name: "nightly"})
 	if left, _ := countSeries(t, registry, ""); left > 0 {
-		t.Errorf("of a deleted archive %d series are left", left)
+		t.Errorf("a deleted archive still has %d series", left)
 	}
 }

@@ -19,9 +19,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// A quota, a policy or a webhook refuses Pods. If a Pod belongs to a Deployment or a Job, only that object learns of
-// it.
-func TestWhyKubernetesMakesNoPodIsTold(t *testing.T) {
+// A quota, a policy or a webhook rejects Pods. Only the Pod's Deployment or Job sees the error.
+func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 	t.Parallel()
 	a := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
 	const quota = "exceeded quota: small"
@@ -49,21 +48,21 @@ func TestWhyKubernetesMakesNoPodIsTold(t *testing.T) {
 		answer               error
 		waiting, unrehearsed string
 	}{
-		"the archiver":                    {object: archiver, answer: refuses, waiting: refused},
-		"a rehearsal":                     {object: job(func(*batchv1.Job) {}), answer: refuses, unrehearsed: refused},
-		"an archiver that will be made":   {object: archiver},
-		"one that Kubernetes would make":  {object: job(func(*batchv1.Job) {})},
-		"one that nobody can tell of now": {object: job(func(*batchv1.Job) {}), answer: apierrors.NewInternalError(errors.New("x"))},
-		"one that is there":               {object: job(func(*batchv1.Job) {}), answer: refuses, pods: []corev1.Pod{ofJob}},
-		"one that is about to be seen":    {object: job(func(j *batchv1.Job) { j.Status.Active = 1 }), answer: refuses},
-		"one that was not tried yet":      {object: job(func(j *batchv1.Job) { j.Status.StartTime = nil }), answer: refuses},
+		"the archiver":                             {object: archiver, answer: refuses, waiting: refused},
+		"a restore test":                           {object: job(func(*batchv1.Job) {}), answer: refuses, unrehearsed: refused},
+		"an archiver Pod that would be accepted":   {object: archiver},
+		"a Job Pod that would be accepted":         {object: job(func(*batchv1.Job) {})},
+		"the dry run fails with an internal error": {object: job(func(*batchv1.Job) {}), answer: apierrors.NewInternalError(errors.New("x"))},
+		"the Job has a Pod":                        {object: job(func(*batchv1.Job) {}), answer: refuses, pods: []corev1.Pod{ofJob}},
+		"the Job has a Pod that is not cached yet": {object: job(func(j *batchv1.Job) { j.Status.Active = 1 }), answer: refuses},
+		"the Job has not started":                  {object: job(func(j *batchv1.Job) { j.Status.StartTime = nil }), answer: refuses},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			r := &Reconciler{Client: fake.NewClientBuilder().WithObjects(row.object).WithInterceptorFuncs(interceptor.Funcs{
 				Create: func(_ context.Context, _ client.WithWatch, _ client.Object, opts ...client.CreateOption) error {
 					if len(opts) != 1 || opts[0] != client.DryRunAll {
-						t.Error("it is created, and not only tried")
+						t.Error("the Pod is created without a dry run")
 					}
 					return row.answer
 				},
@@ -73,7 +72,7 @@ func TestWhyKubernetesMakesNoPodIsTold(t *testing.T) {
 				t.Fatal(err)
 			}
 			if seen.waiting != row.waiting || seen.unrehearsed != row.unrehearsed {
-				t.Errorf("the archiver waits for %q and the rehearsal for %q, want %q and %q",
+				t.Errorf("the archiver waits for %q and the restore test for %q, want %q and %q",
 					seen.waiting, seen.unrehearsed, row.waiting, row.unrehearsed)
 			}
 		})

@@ -30,7 +30,7 @@ func shopArchive(supersedes string) *v1alpha1.EtcdArchive {
 	}
 }
 
-func TestAnotherHistoryInTheFolderRequiresAction(t *testing.T) {
+func TestStatus_OtherHistoryRequiresAction(t *testing.T) {
 	t.Parallel()
 	lost := archive.Rival{Lineage: "lost", Began: "the original data", Earlier: true, Revision: 602, Time: now}
 	holed, other := lost, lost
@@ -53,12 +53,12 @@ func TestAnotherHistoryInTheFolderRequiresAction(t *testing.T) {
 		"the stanza stops before a hole": {
 			seen: rivaled("beef", true, holed), reason: "StartedEmpty", contains: "{lineage: lost, revision: 500}",
 		},
-		"of several, none is chosen": {
+		"with several histories, none is chosen": {
 			seen: rivaled("beef", true, lost, other), reason: "StartedEmpty", contains: "{lineage: ONE-OF-THESE}",
 		},
-		"the empty start was meant":         {seen: rivaled("beef", true, lost), supersedes: "x, lost", reason: "None"},
-		"the confirmation is for another":   {seen: rivaled("beef", true, lost), supersedes: "x", reason: "StartedEmpty"},
-		"the report is of the last cluster": {seen: rivaled("cafe", true, lost), reason: "None"},
+		"the empty start was confirmed":            {seen: rivaled("beef", true, lost), supersedes: "x, lost", reason: "None"},
+		"the confirmation is for another":          {seen: rivaled("beef", true, lost), supersedes: "x", reason: "StartedEmpty"},
+		"the report is about the previous cluster": {seen: rivaled("cafe", true, lost), reason: "None"},
 		"a running archiver cannot be dismissed": {
 			seen: rivaled("beef", false, drill), supersedes: "drill", reason: "SeveralHistories",
 			contains: "lineage drill is still being written by a second archiver",
@@ -78,7 +78,7 @@ func TestAnotherHistoryInTheFolderRequiresAction(t *testing.T) {
 	}
 }
 
-func TestAnEmptyStartStaysReportedWhileTheArchiverRestarts(t *testing.T) {
+func TestStatus_EmptyStartSurvivesArchiverRestart(t *testing.T) {
 	t.Parallel()
 	a := shopArchive("")
 	a.Status = status(a, rivaled("beef", true, archive.Rival{Lineage: "lost", Earlier: true}))

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestTheAdviceBlamesTheDestinationOnlyWhileEtcdIsAvailable(t *testing.T) {
+func TestStatus_BlamesDestinationOnlyWhileEtcdIsAvailable(t *testing.T) {
 	t.Parallel()
 	const destination, cluster = "spec.destination", "the cluster's status"
 	for available, tt := range map[metav1.ConditionStatus]struct{ want, not string }{

@@ -19,7 +19,7 @@ import (
 
 var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
 
-// reported is an archive that was complete so long ago, and waits for something.
+// reported is the report of an archive that was complete this long ago, with a problem if one is given.
 func reported(ago time.Duration, problem string) *archive.Report {
 	return &archive.Report{
 		State: archive.State{Lineage: "l", Until: now.Add(-ago), Revision: 7, Problem: problem}, From: now.Add(-time.Hour),
@@ -46,35 +46,35 @@ func TestStatusOfAnArchive(t *testing.T) {
 			observation{cluster: serving, waiting: "ErrImagePull"}, "False ArchiverNotRunning: ErrImagePull", "Unknown NotRehearsed",
 		},
 		"all is stored": {observation{cluster: serving, report: reported(time.Second, "")}, "True Archived", "Unknown NotRehearsed"},
-		"the store is away for a moment": {
+		"object storage is briefly unreachable": {
 			observation{cluster: serving, report: reported(time.Minute, "no route")}, "True Archived", "Unknown NotRehearsed",
 		},
-		"the store is away": {
+		"object storage is unreachable": {
 			observation{cluster: serving, report: reported(time.Hour, "no route")}, "False NotStored: no route", "Unknown NotRehearsed",
 		},
-		"the store's certificate has expired, which Go tells with the present time": {
+		"the current time is dropped from a certificate expiry error": {
 			observation{cluster: serving, report: reported(time.Hour, "current time 2026-01-31T12:00:00Z is after 2026-01-30")},
 			"False NotStored: current time is after 2026-01-30", "Unknown NotRehearsed",
 		},
 		"the cluster sleeps": {
 			observation{cluster: asleep, report: reported(time.Hour, "no members")}, "True Archived: is hibernated", "Unknown NotRehearsed",
 		},
-		"a restore was tried": {
+		"a restore test passed": {
 			observation{cluster: serving, report: proven(reported(0, ""))}, "True Archived", "True Rehearsed: revision 5 passed a restore test",
 		},
-		"the next one is refused": {
+		"the next restore test is rejected": {
 			observation{cluster: serving, report: proven(reported(0, "")), unrehearsed: "exceeded quota"},
 			"True Archived", "True Rehearsed: The next restore test cannot run, because Kubernetes rejects its Pod: exceeded quota",
 		},
-		"the last one failed": {
+		"the last restore test failed": {
 			observation{cluster: serving, report: proven(reported(0, "")), failed: "damaged", failedAt: now.Add(-time.Minute)},
 			"False RehearsalFailed: damaged", "False RehearsalFailed: No backups expire",
 		},
-		"an edit does not arrive": {
+		"an edit cannot be applied": {
 			observation{cluster: serving, report: proven(reported(0, "")), refused: "exceeded quota"},
 			"False NotApplied: exceeded quota", "True Rehearsed",
 		},
-		"one succeeded since": {
+		"a later restore test passed": {
 			observation{cluster: serving, report: proven(reported(0, "")), failed: "damaged", failedAt: now.Add(-2 * time.Hour)},
 			"True Archived", "True Rehearsed",
 		},
@@ -90,7 +90,7 @@ func TestStatusOfAnArchive(t *testing.T) {
 	}
 }
 
-func TestTheLastWordsOfARehearsalAreTold(t *testing.T) {
+func TestRestoreTest_ReportsNewestFailure(t *testing.T) {
 	t.Parallel()
 	ended := func(code int32, message string, ago time.Duration) corev1.Pod {
 		return corev1.Pod{Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
@@ -104,11 +104,11 @@ func TestTheLastWordsOfARehearsalAreTold(t *testing.T) {
 		o.rehearsed(pod)
 	}
 	if o.failed != "newer" || !o.kept.Equal(now.Add(-time.Minute)) {
-		t.Errorf("the last failure is %q, and the last end %s", o.failed, o.kept)
+		t.Errorf("the last failure is %q, and the last success at %s", o.failed, o.kept)
 	}
 }
 
-// tookSnapshot is a Pod that has ended with a message.
+// tookSnapshot is a Pod that exited with a termination message.
 func tookSnapshot(code int32, message string, ago time.Duration) corev1.Pod {
 	return corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{resources.ComponentLabel: resources.ComponentArchiveSnapshot}},
@@ -144,14 +144,14 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 		"a schedule that never comes": {
 			schedule: "0 0 30 2 *", cluster: serving, ready: "False BadSchedule: it never occurs", proven: "Unknown NotRehearsed",
 		},
-		"no cluster":                          {ready: "False NoCluster: EtcdCluster demo does not exist", proven: "Unknown NotRehearsed"},
-		"the first one is taken":              {cluster: serving, ready: "False Starting: is being taken", proven: "Unknown NotRehearsed"},
-		"none before the cluster went asleep": {cluster: asleep, ready: "False Starting: when it wakes up", proven: "Unknown NotRehearsed"},
-		"the first one failed": {
+		"no cluster":                        {ready: "False NoCluster: EtcdCluster demo does not exist", proven: "Unknown NotRehearsed"},
+		"the first snapshot is being taken": {cluster: serving, ready: "False Starting: is being taken", proven: "Unknown NotRehearsed"},
+		"no snapshot before hibernation":    {cluster: asleep, ready: "False Starting: when it wakes up", proven: "Unknown NotRehearsed"},
+		"the first snapshot failed": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(1, "no route", time.Minute)},
 			ready: "False NotStored: The last attempt failed: no route", proven: "Unknown NotRehearsed",
 		},
-		"one was taken": {
+		"a snapshot was taken": {
 			cluster: serving, pods: []corev1.Pod{tookSnapshot(0, made(time.Hour, ""), time.Hour)}, newest: 7,
 			ready: "True Archived: due at 2026-01-31T12:00:00Z. Only snapshots", proven: "True Rehearsed: revision 7",
 		},
@@ -162,7 +162,7 @@ func TestStatusOfAnArchiveOfSnapshots(t *testing.T) {
 			cluster: serving, known: known, pods: []corev1.Pod{tookSnapshot(0, made(time.Minute, ""), 0)}, newest: 7,
 			ready: "True Archived: is from 2026-01-31T11:59:00Z", proven: "True Rehearsed: revision 7",
 		},
-		"one is missing": {
+		"a snapshot is missing": {
 			cluster: serving, newest: 7,
 			pods:  []corev1.Pod{tookSnapshot(0, made(7*time.Hour, ""), 7*time.Hour), tookSnapshot(1, "no route", time.Hour)},
 			ready: "False SnapshotMissing: due at 2026-01-31T06:00:00Z is missing", proven: "True Rehearsed",
