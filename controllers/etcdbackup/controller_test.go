@@ -44,7 +44,7 @@ func kubernetes(t *testing.T, objects ...client.Object) client.Client {
 		WithStatusSubresource(&v1alpha1.EtcdBackup{}, &batchv1.Job{}).Build()
 }
 
-// ready reconciles, and is the condition Ready after that.
+// ready reconciles, and returns the Ready condition.
 func ready(t *testing.T, c client.Client) string {
 	t.Helper()
 	r := &Reconciler{Client: c, Live: c, Image: "quorate:dev"}
@@ -86,7 +86,7 @@ func serving() *v1alpha1.EtcdCluster {
 	}}
 }
 
-func TestWhatACopyNeedsIsNamed(t *testing.T) {
+func TestBackup_ReportsMissingPrerequisite(t *testing.T) {
 	t.Parallel()
 	empty, asleep := begun(), serving()
 	empty.Status = v1alpha1.EtcdArchiveStatus{Conditions: []metav1.Condition{{Type: v1alpha1.ConditionReady, Message: "no bucket"}}}
@@ -115,7 +115,7 @@ func TestWhatACopyNeedsIsNamed(t *testing.T) {
 	}
 }
 
-// ends has a Pod of the Job end with a message, and the Job if it says so.
+// ends creates a Pod of the Job that exited with a message, and sets the Job's condition if one is given.
 func ends(t *testing.T, c client.Client, pod string, code int32, message string, job batchv1.JobConditionType) {
 	t.Helper()
 	j := &batchv1.Job{}
@@ -142,14 +142,14 @@ func ends(t *testing.T, c client.Client, pod string, code int32, message string,
 	}
 }
 
-func TestACopyIsMadeOnce(t *testing.T) {
+func TestBackup_RunsOnce(t *testing.T) {
 	t.Parallel()
 	c := kubernetes(t, begun(), serving())
 	expect(t, ready(t, c), "False Storing: is running")
 	ends(t, c, "first", 1, "no route to the store", "")
 	expect(t, ready(t, c), "False Retrying: no route to the store")
 
-	// The Job has succeeded, but its Pod went with a node.
+	// The Job has succeeded, but its Pod was lost with its node.
 	ends(t, c, "", 0, "", batchv1.JobComplete)
 	ready(t, c)
 	job := client.ObjectKey{Namespace: namespace, Name: resources.BackupJobName(key.Name)}
@@ -175,11 +175,11 @@ func TestACopyIsMadeOnce(t *testing.T) {
 	}
 	expect(t, ready(t, c), "True Stored: revision 7")
 	if err := c.Get(t.Context(), job, &batchv1.Job{}); !apierrors.IsNotFound(err) {
-		t.Errorf("the Job that has ended is still there: %v", err)
+		t.Errorf("the finished Job is still there: %v", err)
 	}
 }
 
-func TestACopyIsGivenUp(t *testing.T) {
+func TestBackup_JobFails(t *testing.T) {
 	t.Parallel()
 	c := kubernetes(t, begun(), serving())
 	ready(t, c)
@@ -187,8 +187,8 @@ func TestACopyIsGivenUp(t *testing.T) {
 	expect(t, ready(t, c), "False NothingStored: access denied. Fix the cause, then delete this EtcdBackup")
 }
 
-// An EtcdBackup that is made again, as from a backup of Kubernetes' objects, means the state of now.
-func TestTheJobOfAFormerEtcdBackupGoes(t *testing.T) {
+// A recreated EtcdBackup, for example from a backup of Kubernetes objects, backs up the current state.
+func TestBackup_DeletesJobOfFormerEtcdBackup(t *testing.T) {
 	t.Parallel()
 	job := func(change func(*batchv1.Job)) *batchv1.Job {
 		j := &batchv1.Job{ObjectMeta: inShop(resources.BackupJobName(key.Name))}
@@ -201,7 +201,7 @@ func TestTheJobOfAFormerEtcdBackupGoes(t *testing.T) {
 		gone bool
 	}{
 		"left without an owner": {job(func(*batchv1.Job) {}), true},
-		"somebody else's":       {job(func(j *batchv1.Job) { j.Labels = nil }), false},
+		"not ours":              {job(func(j *batchv1.Job) { j.Labels = nil }), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-func TestABackupHasOneSeriesPerConditionUntilItIsDeleted(t *testing.T) {
+func TestMetrics_OneSeriesPerCondition(t *testing.T) {
 	registry := prometheus.NewRegistry()
 	m, backup := NewMetrics(registry), types.NamespacedName{Namespace: "shop", Name: "before-upgrade"}
 	for _, want := range [][]string{{"False"}, {"True"}, nil} {
