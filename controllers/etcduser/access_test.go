@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// attempts are EtcdUsers that ask for more than spec.access gives.
-func TestNobodyGetsMoreThanTheClusterPermits(t *testing.T) {
+// These EtcdUsers ask for more than spec.access allows.
+func TestAccess_NotPermitted(t *testing.T) {
 	t.Parallel()
 	managed := func(change ...func(*v1alpha1.EtcdCluster)) *v1alpha1.EtcdCluster {
 		return kubetest.Cluster(v1alpha1.TLSManaged, change...)
@@ -28,13 +28,13 @@ func TestNobodyGetsMoreThanTheClusterPermits(t *testing.T) {
 		cluster *v1alpha1.EtcdCluster
 		user    *v1alpha1.EtcdUser
 	}{
-		"a namespace that is not named":                {managed(permitting("web")), user("other", "dns")},
-		"a cluster that permits nobody":                {managed(func(*v1alpha1.EtcdCluster) {}), user("web", "dns")},
-		"the cluster's own namespace, if it is not":    {managed(permitting("web")), user("shop", "dns")},
-		"a namespace whose name begins like a named":   {managed(permitting("web")), user("web-2", "dns")},
-		"a permission that does not give all rights":   {managed(permitting("web"), notTrue), user("web", "dns")},
-		"a cluster that is being deleted":              {managed(permitting("web"), deleting), user("web", "dns")},
-		"a cluster that does not exist, told the same": {managed(permitting("web")), user("web", "dns", of("absent"))},
+		"a namespace that is not named":                           {managed(permitting("web")), user("other", "dns")},
+		"a cluster without spec.access":                           {managed(func(*v1alpha1.EtcdCluster) {}), user("web", "dns")},
+		"the cluster's own namespace, if it is not listed":        {managed(permitting("web")), user("shop", "dns")},
+		"a namespace that only shares a prefix with a listed one": {managed(permitting("web")), user("web-2", "dns")},
+		"an entry without allRights":                              {managed(permitting("web"), notTrue), user("web", "dns")},
+		"a cluster that is being deleted":                         {managed(permitting("web"), deleting), user("web", "dns")},
+		"a missing cluster gets the same message":                 {managed(permitting("web")), user("web", "dns", of("absent"))},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -61,7 +61,7 @@ func of(cluster string) func(*v1alpha1.EtcdUserSpec) {
 	return func(s *v1alpha1.EtcdUserSpec) { s.ClusterName = cluster }
 }
 
-func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
+func TestStatus_ProblemsComeWithAdvice(t *testing.T) {
 	t.Parallel()
 	asleep := func(c *v1alpha1.EtcdCluster) { c.Spec.Hibernated = new(true) }
 	restoring := func(c *v1alpha1.EtcdCluster) {
@@ -74,7 +74,7 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 		user   *v1alpha1.EtcdUser
 		want   string
 	}{
-		"a name that no certificate takes": {
+		"a name too long for a certificate": {
 			user: user("web", strings.Repeat("n", 61)), want: "False NameTooLong: has 65 characters",
 		},
 		"a cluster that is restored": {
@@ -86,7 +86,7 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 		"a prefix without authentication": {
 			user: user("web", "dns", onPrefix), want: "False AuthenticationDisabled: Set spec.access.authentication",
 		},
-		"a prefix with certificates of you": {
+		"a prefix with user-provided certificates": {
 			mode: v1alpha1.TLSSecrets, user: user("web", "dns", onPrefix), want: "False NoCertificate: tls.mode Secrets",
 		},
 		"a prefix while the quorum is lost": {
@@ -97,12 +97,12 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 			change: unavailable(v1alpha1.ReasonRestoring), user: user("web", "dns", onPrefix),
 			want: "False Starting: it is unavailable (Restoring)",
 		},
-		"an issuer for all namespaces": {
+		"a ClusterIssuer": {
 			mode: v1alpha1.TLSCertManager, want: "False NoCertificate: a dedicated Issuer",
 			change: func(c *v1alpha1.EtcdCluster) { c.Spec.TLS.CertManager.ClientIssuer.Kind = new("ClusterIssuer") },
 		},
-		"a cluster without TLS":              {mode: v1alpha1.TLSDisabled, want: "False NoCertificate: tls.mode Disabled"},
-		"a cluster with certificates of you": {mode: v1alpha1.TLSSecrets, want: "False NoCertificate: that CA's administrator"},
+		"a cluster without TLS":                     {mode: v1alpha1.TLSDisabled, want: "False NoCertificate: tls.mode Disabled"},
+		"a cluster with user-provided certificates": {mode: v1alpha1.TLSSecrets, want: "False NoCertificate: that CA's administrator"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -121,7 +121,7 @@ func TestWhatIsWrongIsSaidWithWhatToDo(t *testing.T) {
 	}
 }
 
-func TestASecretOfSomebodyElseIsLeftAsItIs(t *testing.T) {
+func TestSecret_ForeignIsLeftAlone(t *testing.T) {
 	t.Parallel()
 	theirs := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "dns-etcd"}, Data: map[string][]byte{"password": []byte("x")},
@@ -129,10 +129,10 @@ func TestASecretOfSomebodyElseIsLeftAsItIs(t *testing.T) {
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns"), theirs)
 	w.expect("False OwnershipConflict: Secret dns-etcd does not belong to this EtcdUser")
 	if s := w.secret("dns-etcd"); string(s.Data["password"]) != "x" || len(s.Data) != 1 {
-		t.Errorf("the Secret of somebody else has %d keys now", len(s.Data))
+		t.Errorf("the foreign Secret has %d keys now", len(s.Data))
 	}
 	if w.get().Status.Issuer != nil {
-		t.Error("a rotation would wait for a user that has got nothing")
+		t.Error("a rotation would wait for a user that has no certificate")
 	}
 	if err := w.Delete(t.Context(), theirs); err != nil {
 		t.Fatal(err)
@@ -140,8 +140,9 @@ func TestASecretOfSomebodyElseIsLeftAsItIs(t *testing.T) {
 	w.expect("True AccessGiven: Secret dns-etcd")
 }
 
-// A permission may be gone by mistake: applications go on until their certificate expires, and nobody gets a new one.
-func TestWithoutPermissionSecretsStayButAreNotRenewed(t *testing.T) {
+// Access may have been removed by mistake: applications keep working until their certificate expires, but get no new
+// one.
+func TestAccess_WithdrawnSecretsStayWithoutRenewal(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns"))
 	w.expect("True AccessGiven: Secret dns-etcd")
@@ -152,13 +153,13 @@ func TestWithoutPermissionSecretsStayButAreNotRenewed(t *testing.T) {
 	w.now = w.now.Add(5 * time.Minute)
 	w.reconcile()
 	if !meta.IsStatusConditionTrue(w.get().Status.Conditions, v1alpha1.ConditionActionRequired) {
-		t.Error("after five minutes nobody is told that a person has to act")
+		t.Error("ActionRequired is not True after five minutes")
 	}
 	if after := w.pair(); string(after.Cert) != string(before.Cert) {
 		t.Error("a user without permission got another certificate")
 	}
 	if users, err := Of(t.Context(), w, kubetest.Cluster(v1alpha1.TLSManaged, permitting("other"))); err != nil || users != nil {
-		t.Errorf("a rotation waits for %v (%v), want nobody", users, err)
+		t.Errorf("a rotation waits for %v (%v), want no users", users, err)
 	}
 }
 
@@ -174,17 +175,17 @@ func unavailable(reason string) func(*v1alpha1.EtcdCluster) {
 	}
 }
 
-func TestAStatusThatAUserWroteItselfBringsNoCertificate(t *testing.T) {
+func TestAccess_ForgedStatusGetsNoCertificate(t *testing.T) {
 	t.Parallel()
 	u := user("web", "dns", onPrefix)
 	u.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionReady, Status: metav1.ConditionTrue, ObservedGeneration: 1}}
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web"), unavailable(v1alpha1.ReasonWaking)), u)
 	if w.reconcile(); w.secret("dns-etcd") != nil {
-		t.Error("it got a certificate, and nobody knows whether etcd checks rights")
+		t.Error("the user got a certificate, although it is unknown whether etcd enforces permissions")
 	}
 }
 
-func TestAnIssuerOfTwoClustersSignsForNoUser(t *testing.T) {
+func TestCertManager_SharedIssuerIsRefused(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSCertManager, permitting("web")), user("web", "dns"))
 	w.tls.Cluster.Name = "neighbour"
@@ -194,7 +195,7 @@ func TestAnIssuerOfTwoClustersSignsForNoUser(t *testing.T) {
 	w.expect("False NoCertificate: is shared")
 }
 
-func TestAPasswordChangesOnRequestOnly(t *testing.T) {
+func TestPassword_ChangesOnlyOnRequest(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns", func(s *v1alpha1.EtcdUserSpec) {
 		s.Password = &v1alpha1.UserPassword{}
@@ -217,7 +218,7 @@ func TestAPasswordChangesOnRequestOnly(t *testing.T) {
 	}
 }
 
-func TestARunningUserIsRenewedAlthoughTheRecordOfUsersCannotBeWritten(t *testing.T) {
+func TestRenewal_ContinuesIfUserRecordIsUnwritable(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	w.reconcile()
@@ -233,7 +234,7 @@ func TestARunningUserIsRenewedAlthoughTheRecordOfUsersCannotBeWritten(t *testing
 	}
 }
 
-func TestARefusedUserThatLostItsStatusStillCountsAsHavingACertificate(t *testing.T) {
+func TestStatus_RefusedUserKeepsIssuerAfterStatusLoss(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	w.reconcile()

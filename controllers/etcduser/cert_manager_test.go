@@ -20,8 +20,8 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// A request is left when the operator dies, or the answer to its creation is lost. Nobody has its key then.
-func TestOnlyTheClustersOwnCertificateRequestIsDeleted(t *testing.T) {
+// A request is left behind if the operator crashes, or the response to its creation is lost. Its key is then gone.
+func TestCertManager_DeletesOnlyOwnRequest(t *testing.T) {
 	t.Parallel()
 	for _, own := range []bool{true, false} {
 		c := kubetest.Cluster(v1alpha1.TLSCertManager, permitting("web"))
@@ -67,7 +67,7 @@ func (o *running) sign() {
 	o.put(asked)
 }
 
-func TestASlowIssuerIsReportedAndItsCertificateIsUsed(t *testing.T) {
+func TestCertManager_SlowIssuer(t *testing.T) {
 	t.Parallel()
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSCertManager, permitting("web")), user("web", "dns")).run()
 	o.flood(time.Minute)

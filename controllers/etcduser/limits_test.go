@@ -31,7 +31,7 @@ type running struct {
 	*world
 
 	r *Reconciler
-	// admit may change or reject each write of a Secret. written counts the writes that are no dry runs.
+	// admit may change or reject each write of a Secret. written counts the writes that are not dry runs.
 	admit   func(*corev1.Secret) error
 	written int
 }
@@ -69,7 +69,7 @@ func (o *running) writing(obj client.Object, dryRun bool, write func() error) er
 	return write()
 }
 
-// pass reconciles once, and returns when the operator wants to do so again.
+// pass reconciles once, and returns the requeue delay.
 func (o *running) pass() time.Duration {
 	o.t.Helper()
 	users := &access.Reconciler{
@@ -118,7 +118,7 @@ func rejecting(name string) func(*corev1.Secret) error {
 	}
 }
 
-func TestASecretGetsItsLabelsBackAndKeepsItsCertificate(t *testing.T) {
+func TestSecret_LabelsRestoredWithoutReissue(t *testing.T) {
 	t.Parallel()
 	o := served(t).run()
 	before, s := o.pair(), o.secret("dns-etcd")
@@ -131,7 +131,8 @@ func TestASecretGetsItsLabelsBackAndKeepsItsCertificate(t *testing.T) {
 	o.says(v1alpha1.ConditionReady, "True AccessGiven")
 }
 
-func TestAPolicyThatChangesEveryWriteIsReportedAndStopsNoRenewal(t *testing.T) {
+// A policy that changes every write is reported, and does not stop renewals.
+func TestSecret_MutatingPolicy(t *testing.T) {
 	t.Parallel()
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns")).run()
 	o.admit = func(s *corev1.Secret) error { s.Labels[resources.ManagedByLabel] = "policy"; return nil }
@@ -147,7 +148,7 @@ func TestAPolicyThatChangesEveryWriteIsReportedAndStopsNoRenewal(t *testing.T) {
 	}
 }
 
-func TestASecretOfADeletedUserThatStaysIsReported(t *testing.T) {
+func TestSecret_OfDeletedUserIsReported(t *testing.T) {
 	t.Parallel()
 	former := user("web", "dns")
 	former.UID = "uid-former"
@@ -157,7 +158,7 @@ func TestASecretOfADeletedUserThatStaysIsReported(t *testing.T) {
 	o.says(v1alpha1.ConditionReady, "False SecretNotWritten: Secret dns-etcd belongs to a deleted EtcdUser")
 }
 
-func TestAFailingUserIsRetriedWithBackoff(t *testing.T) {
+func TestReconcile_RetriesWithBackoff(t *testing.T) {
 	t.Parallel()
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns")).run()
 	o.admit = func(*corev1.Secret) error { return apierrors.NewInternalError(errors.New("failed calling webhook")) }
@@ -182,7 +183,7 @@ func TestAFailingUserIsRetriedWithBackoff(t *testing.T) {
 	o.says(v1alpha1.ConditionReady, "True AccessGiven: Secret other")
 }
 
-func TestNoCertificateIsWrittenWithoutItsKey(t *testing.T) {
+func TestSecret_NoCertificateWithoutItsKey(t *testing.T) {
 	t.Parallel()
 	theirs := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: "web", Name: "key"}}
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns", split), theirs).run()
@@ -192,7 +193,7 @@ func TestNoCertificateIsWrittenWithoutItsKey(t *testing.T) {
 	o.says(v1alpha1.ConditionReady, "False OwnershipConflict: Secret key does not belong")
 }
 
-func TestASplitPairIsRenewedTogetherOrNotAtAll(t *testing.T) {
+func TestRenewal_SplitPairIsAllOrNothing(t *testing.T) {
 	t.Parallel()
 	for _, blocked := range []string{"cert", "key"} {
 		o := served(t, split).run()
@@ -213,7 +214,7 @@ func TestASplitPairIsRenewedTogetherOrNotAtAll(t *testing.T) {
 	}
 }
 
-func TestABlockedSecretDoesNotHoldBackACompleteOne(t *testing.T) {
+func TestRenewal_BlockedSecretDoesNotBlockOthers(t *testing.T) {
 	t.Parallel()
 	o := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Secrets = []v1alpha1.UserSecret{{Name: "blocked"}, {Name: "dns-etcd"}}
@@ -231,7 +232,7 @@ func TestABlockedSecretDoesNotHoldBackACompleteOne(t *testing.T) {
 }
 
 // It counts allocations instead of time, and so cannot run in parallel.
-func TestTheWorkForAUserDoesNotGrowWithItsSecrets(t *testing.T) {
+func TestReconcile_WorkDoesNotGrowWithSecretSize(t *testing.T) {
 	w := served(t)
 	seen, err := w.run().r.observe(t.Context(), w.get())
 	if err != nil {
@@ -253,7 +254,7 @@ func TestTheWorkForAUserDoesNotGrowWithItsSecrets(t *testing.T) {
 	}
 }
 
-func TestAStalledNamespaceLeavesWorkersToOthers(t *testing.T) {
+func TestShares_StalledNamespaceLeavesWorkersToOthers(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
 		var s shares

@@ -29,7 +29,7 @@ func served(t *testing.T, change ...func(*v1alpha1.EtcdUserSpec)) *world {
 	return w
 }
 
-// opens checks that the members accept the certificate in the Secret, and that whoever reads it accepts theirs.
+// opens checks that the members accept the certificate in the Secret, and that the user accepts theirs.
 func (w *world) opens() {
 	w.t.Helper()
 	if err := w.tls.Bundle(state.ClientSide).Verify(w.pair().Cert, x509.ExtKeyUsageClientAuth, w.now); err != nil {
@@ -45,7 +45,7 @@ func (w *world) opens() {
 	}
 }
 
-func TestAUserGetsASecretThatOpensTheCluster(t *testing.T) {
+func TestSecret_GrantsAccess(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	w.opens()
@@ -70,7 +70,7 @@ func TestAUserGetsASecretThatOpensTheCluster(t *testing.T) {
 	}
 }
 
-func TestSecretsHaveTheFormThatConsumersExpect(t *testing.T) {
+func TestSecret_Formats(t *testing.T) {
 	t.Parallel()
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Certificate = &v1alpha1.UserCertificate{Algorithm: new(v1alpha1.KeyRSA), Encoding: new(v1alpha1.KeyTraditional)}
@@ -105,7 +105,7 @@ func TestSecretsHaveTheFormThatConsumersExpect(t *testing.T) {
 	}
 }
 
-func TestAtRestAUserCostsNoRequest(t *testing.T) {
+func TestReconcile_NoWritesAtRest(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	w.now = w.now.Add(200 * day)
@@ -114,7 +114,7 @@ func TestAtRestAUserCostsNoRequest(t *testing.T) {
 	}
 }
 
-func TestACertificateIsRenewedAfterTwoThirdsOfItsLife(t *testing.T) {
+func TestRenewal_AfterTwoThirdsOfLifetime(t *testing.T) {
 	t.Parallel()
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Certificate = &v1alpha1.UserCertificate{Lifetime: &metav1.Duration{Duration: 30 * day}}
@@ -136,17 +136,17 @@ func TestACertificateIsRenewedAfterTwoThirdsOfItsLife(t *testing.T) {
 	}
 }
 
-func TestNoCertificateOutlivesWhatTheClusterPermits(t *testing.T) {
+func TestCertificate_LifetimeCappedByCluster(t *testing.T) {
 	t.Parallel()
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) {
 		s.Certificate = &v1alpha1.UserCertificate{Lifetime: &metav1.Duration{Duration: 10000 * day}}
 	})
 	if c := pkitest.Certificate(t, w.pair()); c.NotAfter.After(w.now.Add(365 * day)) {
-		t.Errorf("the certificate lives until %s, and the cluster's for a year", c.NotAfter)
+		t.Errorf("the certificate expires at %s, but the cluster allows one year", c.NotAfter)
 	}
 }
 
-func TestWhatIsLostOrNoLongerWantedFollowsTheSpec(t *testing.T) {
+func TestSecret_RepairedAndPrunedToMatchSpec(t *testing.T) {
 	t.Parallel()
 	two := []v1alpha1.UserSecret{{Name: "dns-etcd"}, {Name: "second"}}
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) { s.Secrets = two })
@@ -178,8 +178,8 @@ func TestWhatIsLostOrNoLongerWantedFollowsTheSpec(t *testing.T) {
 	}
 }
 
-// The steps are those of a rotation: both are trusted, the new one signs, the former one goes.
-func TestARotationReachesTheSecretsBeforeItGoesOn(t *testing.T) {
+// The rotation has three steps: both CAs are trusted, the new one signs, and the old one is dropped.
+func TestRotation_WaitsForUserSecrets(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	holds := func() string {
@@ -229,8 +229,8 @@ func TestARotationReachesTheSecretsBeforeItGoesOn(t *testing.T) {
 	}
 }
 
-// With the key of the CA lost nobody can sign, but what there is stays good.
-func TestWhileTheKeyOfTheCAIsLostTheCertificateStays(t *testing.T) {
+// Without the CA key nothing can be signed, but the existing certificate stays valid.
+func TestCertificate_KeptWhileCAKeyIsLost(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	before := w.pair()

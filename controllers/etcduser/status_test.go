@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestOnlyAnAllowedNamespaceLearnsTheAddresses(t *testing.T) {
+func TestStatus_AddressesOnlyForAllowedNamespace(t *testing.T) {
 	t.Parallel()
 	c := kubetest.Cluster(v1alpha1.TLSManaged, permitting("web"))
 	c.Status.Version = new("3.6.17")
@@ -36,7 +36,8 @@ func TestOnlyAnAllowedNamespaceLearnsTheAddresses(t *testing.T) {
 	}
 }
 
-func TestAWithdrawnUserShowsItsAccessUntilTheCertificateStopsWorking(t *testing.T) {
+// The status shows the access until the certificate stops working.
+func TestStatus_WithdrawnUser(t *testing.T) {
 	t.Parallel()
 	for name, end := range map[string]func(*world){
 		"it expires": func(w *world) { w.now = w.now.Add(366 * day) },
@@ -56,7 +57,7 @@ func TestAWithdrawnUserShowsItsAccessUntilTheCertificateStopsWorking(t *testing.
 	}
 }
 
-func TestWithAuthenticationTheStatusShowsTheIntersection(t *testing.T) {
+func TestStatus_ShowsEffectivePermissions(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	r, u := w.run().r, w.get()
@@ -81,7 +82,7 @@ func TestWithAuthenticationTheStatusShowsTheIntersection(t *testing.T) {
 	}
 }
 
-func TestARenewalThatCannotStartIsReported(t *testing.T) {
+func TestRenewal_BlockedIsReported(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	if err := w.Delete(t.Context(), w.tls.Authority(state.ClientSide)); err != nil {
@@ -92,7 +93,7 @@ func TestARenewalThatCannotStartIsReported(t *testing.T) {
 	w.expect("False NoCertificate: a certificate is due")
 }
 
-func TestARenewalCanBeRequestedOnTheClusterOrTheUser(t *testing.T) {
+func TestRenewal_RequestedOnClusterOrUser(t *testing.T) {
 	t.Parallel()
 	asked := map[string]string{v1alpha1.AnnotationRenewCertificates: start.Add(time.Hour).Format(time.RFC3339)}
 	for on, annotate := range map[string]func(*world){
@@ -112,7 +113,7 @@ func TestARenewalCanBeRequestedOnTheClusterOrTheUser(t *testing.T) {
 	}
 }
 
-func TestARenewalRequestThatIsNoTimestampIsReported(t *testing.T) {
+func TestRenewal_InvalidRequestIsReported(t *testing.T) {
 	t.Parallel()
 	w := served(t)
 	u := w.get()
@@ -121,7 +122,7 @@ func TestARenewalRequestThatIsNoTimestampIsReported(t *testing.T) {
 	w.expect("True AccessGiven: is ignored: set it to a timestamp")
 }
 
-func TestLabelsAndAnnotationsFollowTheSpec(t *testing.T) {
+func TestSecret_MetadataFollowsSpec(t *testing.T) {
 	t.Parallel()
 	mine := map[string]string{"example.com/mine": "true"}
 	w := served(t, func(s *v1alpha1.EtcdUserSpec) {

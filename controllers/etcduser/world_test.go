@@ -37,7 +37,7 @@ type world struct {
 	writes int
 }
 
-// permitting gives the namespaces all rights.
+// permitting gives the namespaces full access.
 func permitting(namespaces ...string) func(*v1alpha1.EtcdCluster) {
 	return func(c *v1alpha1.EtcdCluster) {
 		c.Status.Endpoints = []string{"https://demo-0.shop.svc:2379", "https://demo-1.shop.svc:2379"}
@@ -168,7 +168,7 @@ func (w *world) put(obj client.Object) {
 	}
 }
 
-// rotate changes the client CA as a step of a rotation does, and publishes it for the cluster's own clients.
+// rotate changes the client CA like a rotation step, and publishes it for the cluster's own clients.
 func (w *world) rotate(change func(*resources.Authority)) {
 	w.t.Helper()
 	a := w.tls.Authorities[state.ClientSide]
