@@ -93,7 +93,7 @@ func TestEveryStepHasAnExecutor(t *testing.T) {
 	for _, step := range everyStep() {
 		names = append(names, reflect.TypeOf(step).Name())
 		err := func() error {
-			defer func() { _ = recover() }() // an empty step may lack what its executor needs: it has one
+			defer func() { _ = recover() }() // an empty step may make its executor panic, which proves that it has one
 			return e.execute(t.Context(), b.Build(), step)
 		}()
 		if errors.Is(err, errNoExecutor) {
@@ -105,8 +105,8 @@ func TestEveryStepHasAnExecutor(t *testing.T) {
 	}
 }
 
-// A step that is forgotten somewhere would else count as done, and be proposed again at once, for ever.
-func TestAStepWithoutAnExecutorIsNotDone(t *testing.T) {
+// Otherwise a step missing from a switch would count as done, and be planned again in an endless loop.
+func TestExecute_UnknownStepFails(t *testing.T) {
 	type forgotten struct{ plan.Step }
 	e, b := idle(t)
 	ctx, c, w, step := t.Context(), b.Build(), &writer{}, forgotten{plan.FormLatch{}}
@@ -116,7 +116,7 @@ func TestAStepWithoutAnExecutorIsNotDone(t *testing.T) {
 		"maintenance": e.maintain(ctx, c, step), "records": record(ctx, w, step),
 	} {
 		if !errors.Is(err, errNoExecutor) {
-			t.Errorf("%s: error %v, want one that says that nobody does the step", where, err)
+			t.Errorf("%s: error %v, want errNoExecutor", where, err)
 		}
 	}
 }

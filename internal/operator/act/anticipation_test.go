@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 )
 
-// distant is an API server that answers two questions only when both are asked.
+// distant is an API server that answers only once two requests are in flight.
 type distant struct {
 	client.Reader
 	open  atomic.Int32
@@ -28,7 +28,8 @@ func (d *distant) Get(ctx context.Context, key client.ObjectKey, o client.Object
 	return d.Reader.Get(ctx, key, o, options...)
 }
 
-func TestTheQuestionsOfTheLastObservationAreAskedAtOnce(t *testing.T) {
+// The reads of the last observation are sent in parallel.
+func TestAnticipation_PrefetchesConcurrently(t *testing.T) {
 	object := func(name, is string) *corev1.ConfigMap {
 		return &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: name}, Data: map[string]string{"is": is}}
 	}
@@ -47,21 +48,21 @@ func TestTheQuestionsOfTheLastObservationAreAskedAtOnce(t *testing.T) {
 		return found
 	}
 	if got := observe(server); got[0] != "1" || got[1] != "1" {
-		t.Fatalf("at first the answers are %v, want 1 and 1", got)
+		t.Fatalf("the first observation read %v, want 1 and 1", got)
 	}
 	if err := server.Update(t.Context(), object("b", "2")); err != nil {
 		t.Fatal(err)
 	}
 	d := &distant{Reader: server}
 	if got := observe(d); got[0] != "1" || got[1] != "2" {
-		t.Errorf("then the answers are %v, want 1 and 2: those of now", got)
+		t.Errorf("the second observation read %v, want the current values 1 and 2", got)
 	}
 	if asked := d.asked.Load(); asked != 2 {
-		t.Errorf("%d questions were asked, want 2", asked)
+		t.Errorf("%d requests were sent, want 2", asked)
 	}
 }
 
-func TestWhoAsksTwiceIsAnsweredAnew(t *testing.T) {
+func TestAnticipation_SecondReadIsFresh(t *testing.T) {
 	key := client.ObjectKey{Namespace: "ns", Name: "a"}
 	server := fake.NewClientBuilder().WithObjects(&corev1.ConfigMap{
 		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},

@@ -21,7 +21,7 @@ import (
 
 const peerCA = "demo-peer-ca"
 
-// unpublished takes all certificates away.
+// unpublished removes all certificate Secrets.
 func unpublished() func(client.Object) client.Object {
 	return kubetest.Without("demo-peer-tls", "demo-server-tls", "demo-client-tls", "demo-operator-tls")
 }
@@ -30,7 +30,7 @@ func change(side state.Side, what plan.AuthorityChange) plan.SetAuthority {
 	return plan.SetAuthority{Side: side, Change: what, Why: "the test wants it"}
 }
 
-func TestTheFirstAuthorityIsMade(t *testing.T) {
+func TestCreateCA_Managed(t *testing.T) {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged, func(c *v1alpha1.EtcdCluster) {
 			c.Spec.TLS.CALifetime, c.Spec.TLS.CARotation = &metav1.Duration{Duration: time.Hour}, new("2026")
@@ -56,7 +56,7 @@ func TestTheFirstAuthorityIsMade(t *testing.T) {
 	}
 }
 
-func TestTheAuthorityOfASourceIsTakenWithoutAKey(t *testing.T) {
+func TestCreateCA_ExternalHasNoKey(t *testing.T) {
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(mode), now)
@@ -66,7 +66,7 @@ func TestTheAuthorityOfASourceIsTakenWithoutAKey(t *testing.T) {
 			}
 			a := w.authority(side)
 			if len(a.Signer.Key) > 0 || !bytes.Equal(a.Signer.Cert, kept.CAs[side].Cert) {
-				t.Errorf("mode %s: the %s CA that was taken is %s, want %s", mode, side, a.Signer, kept.CAs[side])
+				t.Errorf("mode %s: the recorded %s CA is %s, want %s", mode, side, a.Signer, kept.CAs[side])
 			}
 		}
 	}
@@ -79,19 +79,19 @@ func TestTheAuthorityOfASourceIsTakenWithoutAKey(t *testing.T) {
 	}
 }
 
-// What exists already is never written over, unless it is the cluster's own and damaged.
-func TestAnExistingAuthorityIsNotWrittenOver(t *testing.T) {
+// An existing Secret is overwritten only if it belongs to the cluster and is damaged.
+func TestSetCA_KeepsExistingSecret(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change  func(*corev1.Secret)
 		failure failure
 	}{
-		"of another controller":                     {somebodyElses, conflict},
-		"of somebody who has nothing to do with us": {unlabelled, conflict},
-		"of another cluster": {
+		"owned by another controller": {somebodyElses, conflict},
+		"unrelated to the operator":   {unlabelled, conflict},
+		"owned by another cluster": {
 			func(s *corev1.Secret) { s.Labels[resources.LabelCluster] = "other" }, conflict,
 		},
-		"about to be deleted":                               {beingDeleted, waits},
-		"whole, made by another operator since it was seen": {func(*corev1.Secret) {}, observeAgain},
+		"about to be deleted": {beingDeleted, waits},
+		"intact, created by another operator since the observation": {func(*corev1.Secret) {}, observeAgain},
 	} {
 		for _, what := range []plan.AuthorityChange{plan.CreateAuthority, plan.RestoreAuthority} {
 			t.Run(name+", "+string(what), func(t *testing.T) {
@@ -109,7 +109,7 @@ func TestAnExistingAuthorityIsNotWrittenOver(t *testing.T) {
 	}
 }
 
-func TestADamagedAuthorityOfAClusterWithoutMembersIsMadeAnew(t *testing.T) {
+func TestCreateCA_ReplacesDamagedCAWithoutMembers(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Changing(peerCA, garbage("tls.crt")), unpublished())
 	if err := w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority)); err != nil {
@@ -121,16 +121,16 @@ func TestADamagedAuthorityOfAClusterWithoutMembersIsMadeAnew(t *testing.T) {
 	}
 }
 
-// Whoever looked before there was one must not make another: what is published would be worthless.
-func TestBesideCertificatesThatArePublishedNoFirstAuthorityIsMade(t *testing.T) {
+// An operator with a stale observation must not create a second CA: it would invalidate the published certificates.
+func TestCreateCA_RefusedWhileCertificatesExist(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Without(peerCA))
 	w.unchanged(w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority)), observeAgain)
 	w.unchanged(w.do(w.observe(), change(state.ClientSide, plan.CreateAuthority)), observeAgain)
 }
 
-// Such as one of a deleted EtcdCluster of the same name, that is about to go.
-func TestSomebodyElsesCertificateIsNoReasonToMakeNoAuthority(t *testing.T) {
+// For example, a Secret of a deleted EtcdCluster of the same name that awaits garbage collection.
+func TestCreateCA_IgnoresForeignCertificate(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Without(peerCA), kubetest.Changing("demo-peer-tls", somebodyElses))
 	if err := w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority)); err != nil {
 		t.Fatal(err)
@@ -138,7 +138,7 @@ func TestSomebodyElsesCertificateIsNoReasonToMakeNoAuthority(t *testing.T) {
 	requireWrites(t, w.api, "create Secret "+peerCA)
 }
 
-func TestOfTwoOperatorsThatMakeTheFirstAuthorityOneLoses(t *testing.T) {
+func TestCreateCA_RaceBetweenOperators(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Without(peerCA), unpublished())
 	c := w.observe()

@@ -25,7 +25,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// request is the Certificate of cert-manager.
+// request returns a cert-manager Certificate.
 func (w *world) request(name string) *unstructured.Unstructured {
 	w.t.Helper()
 	u := &unstructured.Unstructured{}
@@ -54,7 +54,7 @@ func setField(t *testing.T, value any, path ...string) func(*unstructured.Unstru
 	}
 }
 
-// asked is a world in which cert-manager was asked for everything.
+// asked returns a world in which all cert-manager Certificates exist.
 func asked(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now))
@@ -64,11 +64,11 @@ func asked(t *testing.T) *world {
 	requireWrites(t, w.api, "create Certificate demo-peer", "create Certificate demo-server",
 		"create Certificate demo-client", "create Certificate demo-operator")
 	w.api.Writes = nil
-	w.operator.Forget("shop/demo") // or it would not look at them again for a while
+	w.operator.Forget("shop/demo") // or it would not read them again for a while
 	return w
 }
 
-func TestCertManagerIsAskedOnce(t *testing.T) {
+func TestRequestCertificates_Idempotent(t *testing.T) {
 	w := asked(t)
 	for _, name := range state.CertificateNames() {
 		got := w.request("demo-" + string(name))
@@ -86,31 +86,31 @@ func TestCertManagerIsAskedOnce(t *testing.T) {
 	requireWrites(t, w.api)
 }
 
-func TestWhatIsAskedOfCertManagerIsKept(t *testing.T) {
+func TestRequestCertificates_RepairsDrift(t *testing.T) {
 	const server = "demo-server"
 	for name, tc := range map[string]struct {
 		changed func(*testing.T) func(*unstructured.Unstructured)
 		mended  bool
 	}{
-		"somebody took the names away": {func(t *testing.T) func(*unstructured.Unstructured) {
+		"the DNS names were replaced": {func(t *testing.T) func(*unstructured.Unstructured) {
 			return setField(t, []any{"localhost"}, "spec", "dnsNames")
 		}, true},
-		"somebody added a name": {func(*testing.T) func(*unstructured.Unstructured) {
+		"a DNS name was added": {func(*testing.T) func(*unstructured.Unstructured) {
 			return func(u *unstructured.Unstructured) {
 				names, _, _ := unstructured.NestedStringSlice(u.Object, "spec", "dnsNames")
 				_ = unstructured.SetNestedStringSlice(u.Object, append(names, "more.example"), "spec", "dnsNames")
 			}
 		}, true},
-		"somebody chose another issuer": {func(t *testing.T) func(*unstructured.Unstructured) {
+		"the issuer was changed": {func(t *testing.T) func(*unstructured.Unstructured) {
 			return setField(t, "theirs", "spec", "issuerRef", "name")
 		}, true},
-		"somebody made it a CA's": {func(t *testing.T) func(*unstructured.Unstructured) {
+		"the usages were changed to those of a CA": {func(t *testing.T) func(*unstructured.Unstructured) {
 			return setField(t, []any{"cert sign"}, "spec", "usages")
 		}, true},
 		"cert-manager filled in a default": {func(t *testing.T) func(*unstructured.Unstructured) {
 			return setField(t, int64(1), "spec", "revisionHistoryLimit")
 		}, false},
-		"cert-manager reported": {func(t *testing.T) func(*unstructured.Unstructured) {
+		"cert-manager updated the status": {func(t *testing.T) func(*unstructured.Unstructured) {
 			return setField(t, "2026-11-21T12:00:00Z", "status", "notAfter")
 		}, false},
 	} {
@@ -127,13 +127,13 @@ func TestWhatIsAskedOfCertManagerIsKept(t *testing.T) {
 			}
 			requireWrites(t, w.api, "patch Certificate "+server)
 			if diff := cmp.Diff(want, w.request(server).Object["spec"]); diff != "" {
-				t.Errorf("it was mended to (-want +got):\n%s", diff)
+				t.Errorf("spec after the repair (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestTheClientsCertificateGetsNoNames(t *testing.T) {
+func TestRequestCertificates_ClientHasNoDNSNames(t *testing.T) {
 	w := asked(t)
 	w.updateRequest("demo-client", setField(t, []any{"demo-0.shop.svc"}, "spec", "dnsNames"))
 	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
@@ -141,11 +141,11 @@ func TestTheClientsCertificateGetsNoNames(t *testing.T) {
 	}
 	requireWrites(t, w.api, "patch Certificate demo-client")
 	if names, found, _ := unstructured.NestedFieldNoCopy(w.request("demo-client").Object, "spec", "dnsNames"); found {
-		t.Errorf("it is asked for the names %v", names)
+		t.Errorf("the client Certificate has the DNS names %v", names)
 	}
 }
 
-func TestAChangeOfTheSpecIsAsked(t *testing.T) {
+func TestRequestCertificates_FollowsSpec(t *testing.T) {
 	w := asked(t)
 	w.kept.Cluster.Spec.TLS.ExtraSANs = []string{"etcd.example.com"}
 	w.kept.Cluster.Spec.TLS.CertManager.PeerIssuer.Name = "others"
@@ -155,14 +155,14 @@ func TestAChangeOfTheSpecIsAsked(t *testing.T) {
 	requireWrites(t, w.api, "patch Certificate demo-peer", "patch Certificate demo-server")
 }
 
-func TestSomebodyElsesRequestIsLeftAlone(t *testing.T) {
+func TestRequestCertificates_KeepsForeignCertificate(t *testing.T) {
 	for name, theirs := range map[string]func(*unstructured.Unstructured){
-		"of another controller": func(u *unstructured.Unstructured) {
+		"owned by another controller": func(u *unstructured.Unstructured) {
 			refs := u.GetOwnerReferences()
 			refs[0].UID = "uid-somebody"
 			u.SetOwnerReferences(refs)
 		},
-		"that somebody wrote by hand": func(u *unstructured.Unstructured) {
+		"created by hand": func(u *unstructured.Unstructured) {
 			u.SetOwnerReferences(nil)
 			u.SetLabels(nil)
 		},
@@ -174,24 +174,24 @@ func TestSomebodyElsesRequestIsLeftAlone(t *testing.T) {
 			err := w.do(w.observe(), plan.RequestCertificates{})
 			w.unchanged(err, conflict)
 			if err != nil && !strings.Contains(err.Error(), "Certificate demo-peer belongs to something else: delete or rename it") {
-				t.Errorf("the error does not name it: %v", err)
+				t.Errorf("the error does not name the Certificate: %v", err)
 			}
 		})
 	}
 }
 
-func TestARequestThatAPredecessorLeftIsTakenOver(t *testing.T) {
+func TestRequestCertificates_AdoptsOrphan(t *testing.T) {
 	w := asked(t)
 	w.updateRequest("demo-peer", func(u *unstructured.Unstructured) { u.SetOwnerReferences(nil) })
 	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	if got := w.request("demo-peer"); !metav1.IsControlledBy(got, w.kept.Cluster) {
-		t.Errorf("it stays when the cluster is deleted: its owners are %v", got.GetOwnerReferences())
+		t.Errorf("the Certificate would outlive the cluster: its owners are %v", got.GetOwnerReferences())
 	}
 }
 
-func TestAConcurrentChangeOfARequestWins(t *testing.T) {
+func TestRequestCertificates_ConcurrentChangeWins(t *testing.T) {
 	w := asked(t)
 	w.updateRequest("demo-peer", setField(t, "theirs", "spec", "commonName"))
 	w.meanwhile(func(ctx context.Context, behind client.WithWatch) error {
@@ -217,19 +217,19 @@ func (r withoutCertManager) Get(ctx context.Context, key client.ObjectKey, into 
 	return r.Reader.Get(ctx, key, into, opts...)
 }
 
-func TestAMissingCertManagerIsTold(t *testing.T) {
+func TestRequestCertificates_CertManagerMissing(t *testing.T) {
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now))
 	c, e := w.observe(), w.operator
 	e.Live = withoutCertManager{w.api}
 	err := e.Do(t.Context(), c, plan.RequestCertificates{})
 	w.unchanged(err, conflict)
 	if err != nil && !strings.Contains(err.Error(), "cert-manager is not installed: install it, or choose another tls.mode") {
-		t.Errorf("the error does not tell what to do: %v", err)
+		t.Errorf("the error does not say what to do: %v", err)
 	}
 }
 
-// The client remembers the kinds that there were when it first asked.
-func TestCertManagerThatIsUninstalledIsTold(t *testing.T) {
+// The client caches the kinds from its first discovery.
+func TestRequestCertificates_CertManagerUninstalled(t *testing.T) {
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now))
 	w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
 		if _, certificate := obj.(*unstructured.Unstructured); !certificate {
@@ -242,13 +242,13 @@ func TestCertManagerThatIsUninstalledIsTold(t *testing.T) {
 }
 
 // cert-manager does not delete what it has issued, private keys included.
-func TestWhatWasIssuedGoesWithItsRequest(t *testing.T) {
+func TestRequestCertificates_CertificateOwnsIssuedSecret(t *testing.T) {
 	issued := func(s *corev1.Secret) {
 		s.Annotations = map[string]string{issuedFor: "demo-peer"}
 		s.OwnerReferences = []metav1.OwnerReference{{APIVersion: "v1", Kind: "ConfigMap", Name: "theirs", UID: "uid-theirs"}}
 	}
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now), kubetest.Changing("demo-peer-issued", issued))
-	for range 3 { // the first creates the requests, and the last has nothing to do
+	for range 3 { // the first round creates the Certificates, and the last has nothing to do
 		if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
 			t.Fatal(err)
 		}
@@ -258,15 +258,15 @@ func TestWhatWasIssuedGoesWithItsRequest(t *testing.T) {
 	}
 	owners := w.secret("demo-peer-issued").OwnerReferences
 	if len(owners) != 2 || owners[1].UID != w.request("demo-peer").GetUID() || owners[1].Controller != nil {
-		t.Errorf("the owners are %v, want the one that was there, and the Certificate, which must leave room for a controller", owners)
+		t.Errorf("the owners are %v, want the existing owner and the Certificate, which must not be the controller", owners)
 	}
 	if got := w.secret("demo-server-issued").OwnerReferences; len(got) > 0 {
 		t.Errorf("a Secret that was not issued for the Certificate is owned by %v", got)
 	}
 }
 
-// With a thousand clusters, four questions at each look are more than all else that the operator asks at rest.
-func TestCertManagerIsLeftAloneWhileNothingChanges(t *testing.T) {
+// With a thousand clusters, four reads per reconcile would exceed all other requests of an idle operator.
+func TestRequestCertificates_ThrottlesReads(t *testing.T) {
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now))
 	clock := now
 	w.operator.Observer.Now = func() time.Time { return clock }
@@ -287,6 +287,6 @@ func TestCertManagerIsLeftAloneWhileNothingChanges(t *testing.T) {
 	}
 	clock = clock.Add(time.Second)
 	if !mends() {
-		t.Error("what somebody changed is never mended")
+		t.Error("the edited Certificate is never repaired")
 	}
 }

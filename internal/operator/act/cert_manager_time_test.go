@@ -24,9 +24,9 @@ import (
 
 const day = 24 * time.Hour
 
-// An intermediate of 90 days is renewed at day 60, and the certificates that it signs are asked for a year. No person
-// has to do anything, nobody is ever shown a certificate that has ended, and no member restarts.
-func TestCertificatesAreIssuedAgainBeforeTheirIntermediateEnds(t *testing.T) {
+// A 90-day intermediate is renewed on day 60, and certificates are requested for a year. The user has to do nothing, no
+// expired certificate is ever served, and no member restarts.
+func TestCertManager_ReissuesBeforeIntermediateExpires(t *testing.T) {
 	t.Parallel()
 	c := kubetest.Cluster(v1alpha1.TLSCertManager)
 	w := newWorld(t, kubetest.NewTLS(t, c, now), func(obj client.Object) client.Object {
@@ -49,7 +49,7 @@ func TestCertificatesAreIssuedAgainBeforeTheirIntermediateEnds(t *testing.T) {
 			trust = seen.TLS.Trust
 		}
 		if trust == "" || seen.TLS.Trust != trust {
-			t.Fatalf("day %d: members are to trust %q, after %q", days, seen.TLS.Trust, trust)
+			t.Fatalf("day %d: the trust bundle is %q, was %q", days, seen.TLS.Trust, trust)
 		}
 		for _, name := range state.CertificateNames() {
 			s := w.secret(resources.CertificateSecretName("demo", name))
@@ -58,7 +58,7 @@ func TestCertificatesAreIssuedAgainBeforeTheirIntermediateEnds(t *testing.T) {
 				err = bundle.Verify(s.Data[corev1.TLSCertKey], x509.ExtKeyUsageClientAuth, issuer.now.Add(day))
 			}
 			if err != nil {
-				t.Fatalf("day %d: the %s certificate does not last for another day: %v", days, name, err)
+				t.Fatalf("day %d: the %s certificate is not valid for another day: %v", days, name, err)
 			}
 		}
 		issuer.now = issuer.now.Add(day)
@@ -69,7 +69,7 @@ func TestCertificatesAreIssuedAgainBeforeTheirIntermediateEnds(t *testing.T) {
 	}
 }
 
-// keepCertificates does once what the operator does about certificates, and fails when it asks a person for anything.
+// keepCertificates runs the certificate steps once, and fails if they need action from the user.
 func (w *world) keepCertificates() *state.Cluster {
 	w.t.Helper()
 	c := w.observe()
@@ -85,20 +85,20 @@ func (w *world) keepCertificates() *state.Cluster {
 	for _, said := range slices.Concat(d.Blocked, d.Pending) {
 		if certificates := said.Reason == v1alpha1.ReasonCertificateProblem; c.TLS.Usable() && certificates ||
 			strings.Contains(said.Message, "expires at") {
-			w.t.Fatalf("%s: a person is told %s", c.Now, said.Message)
+			w.t.Fatalf("%s: reported to the user: %s", c.Now, said.Message)
 		}
 	}
 	return c
 }
 
-// companyIssuer plays cert-manager with an issuer of type ca, whose CA is an intermediate of a company's root. As the
-// real one does, it puts the root into ca.crt and the intermediate behind the certificate, lets certificates outlive
-// the intermediate, and does not issue them again because that was renewed.
+// companyIssuer simulates cert-manager with a ca issuer whose CA is an intermediate of a company's root. Like the real
+// one, it puts the root into ca.crt and the intermediate after the certificate, lets certificates outlive the
+// intermediate, and does not reissue them when it is renewed.
 type companyIssuer struct {
 	*world
 	now      time.Time
 	root, ca pki.Pair
-	asked    map[string]string // the lifetimes for which was issued
+	asked    map[string]string // the lifetime last issued, by Secret
 	issued   int
 }
 
@@ -151,7 +151,7 @@ func (i *companyIssuer) issue(secret string, request *unstructured.Unstructured,
 	})
 }
 
-// store keeps the owners that others have named.
+// store preserves existing owner references.
 func (i *companyIssuer) store(secret string, request *unstructured.Unstructured, data map[string][]byte) {
 	labels, _, _ := unstructured.NestedStringMap(request.Object, "spec", "secretTemplate", "labels")
 	s := &corev1.Secret{Type: corev1.SecretTypeTLS, Data: data}

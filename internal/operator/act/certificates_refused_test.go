@@ -20,14 +20,14 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestASourceThatDoesNotFitIsNotCopied(t *testing.T) {
+func TestPublishCertificate_RejectsUnusableExternalSecret(t *testing.T) {
 	other := pkitest.CA(t, "other", now)
 	for name, tc := range map[string]struct {
 		change  func(client.Object) client.Object
 		failure failure
 		tells   string
 	}{
-		"of an authority that not everybody trusts yet": {
+		"signed by a CA that not all members trust yet": {
 			kubetest.Changing("my-server", func(s *corev1.Secret) {
 				leaf := pkitest.Leaf(t, other, now, "localhost")
 				s.Data["tls.crt"], s.Data["tls.key"], s.Data["ca.crt"] = leaf.Cert, leaf.Key, other.Cert
@@ -48,7 +48,7 @@ func TestASourceThatDoesNotFitIsNotCopied(t *testing.T) {
 	}
 }
 
-func TestACertificateIsNotPublishedWhen(t *testing.T) {
+func TestPublishCertificate_Refused(t *testing.T) {
 	secretExists := func(change func(*corev1.Secret)) func(*world) error {
 		return func(w *world) error {
 			s := w.kept.Certificate(state.ServerCertificate)
@@ -77,7 +77,7 @@ func TestACertificateIsNotPublishedWhen(t *testing.T) {
 			secretExists(somebodyElses), []plan.PublishCertificate{renewal, republication}, conflict,
 			"Secret demo-server-tls belongs to something else: delete or rename it",
 		},
-		"its Secret is somebody's who has nothing to do with us": {
+		"its Secret is unrelated to the operator": {
 			secretExists(unlabelled), []plan.PublishCertificate{renewal, republication}, conflict,
 			"Secret demo-server-tls belongs to something else",
 		},
@@ -93,11 +93,11 @@ func TestACertificateIsNotPublishedWhen(t *testing.T) {
 			func(w *world) error { return w.api.Delete(w.t.Context(), w.secret(serverTLS)) },
 			[]plan.PublishCertificate{republication}, observeAgain, "the server certificate no longer exists",
 		},
-		"the authority is gone": {
+		"the CA is gone": {
 			func(w *world) error { return w.api.Delete(w.t.Context(), w.secret("demo-client-ca")) },
 			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA no longer exists",
 		},
-		"the authority is damaged": {
+		"the CA is damaged": {
 			func(w *world) error {
 				s := w.secret("demo-client-ca")
 				garbage("tls.key")(s)
@@ -109,14 +109,14 @@ func TestACertificateIsNotPublishedWhen(t *testing.T) {
 			authority(func(w *world, a *resources.Authority) { a.Next = pkitest.CA(w.t, "next", now) }),
 			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA",
 		},
-		"the key of the authority was lost meanwhile, and the last certificate is not remembered": {
+		"the CA key was lost meanwhile, and the last certificate is not cached": {
 			authority(func(w *world, a *resources.Authority) {
 				a.Signer.Key = nil
 				w.operator.Observer.Forget("shop/demo")
 			}),
 			[]plan.PublishCertificate{renewal}, failed, "issue the server certificate: CA: private key",
 		},
-		"the authority has expired": {
+		"the CA has expired": {
 			authority(func(w *world, a *resources.Authority) {
 				expired, err := pki.NewCA("expired", now.Add(-2*time.Hour), time.Hour)
 				if err != nil {
@@ -144,7 +144,7 @@ func TestACertificateIsNotPublishedWhen(t *testing.T) {
 	}
 }
 
-func TestAConcurrentChangeOfACertificateWins(t *testing.T) {
+func TestPublishCertificate_ConcurrentChangeWins(t *testing.T) {
 	for _, step := range []plan.PublishCertificate{renewal, republication} {
 		kept := managed(t)
 		w := newWorld(t, kept)
@@ -153,7 +153,7 @@ func TestAConcurrentChangeOfACertificateWins(t *testing.T) {
 		w.unchanged(w.do(c, step), observeAgain)
 		pair, _ := w.publishedIn(serverTLS)
 		if !bytes.Equal(pair.Key, kept.Certificates[state.ServerCertificate].Key) || w.secret(serverTLS).Annotations["touched"] != "yes" {
-			t.Error("it went over the change of somebody else")
+			t.Error("a concurrent change was overwritten")
 		}
 	}
 	kept := managed(t)

@@ -26,7 +26,7 @@ var (
 	republication = plan.PublishCertificate{Name: state.ServerCertificate, Why: "the test wants it"}
 )
 
-// publishedIn is what a Secret holds, which must be whole.
+// publishedIn returns the contents of a Secret, which must be intact.
 func (w *world) publishedIn(name string) (pki.Pair, pki.Bundle) {
 	w.t.Helper()
 	pair, _, bundle, err := resources.CertificateIn(w.secret(name))
@@ -36,14 +36,14 @@ func (w *world) publishedIn(name string) (pki.Pair, pki.Bundle) {
 	return pair, bundle
 }
 
-func TestACertificateIsIssuedAsItIsWanted(t *testing.T) {
+func TestPublishCertificate_Issues(t *testing.T) {
 	for _, name := range state.CertificateNames() {
 		secret := resources.CertificateSecretName("demo", name)
 		for what, change := range map[string]func(client.Object) client.Object{
-			"when there is none":           kubetest.Without(secret),
-			"when it is damaged":           kubetest.Changing(secret, garbage("tls.key")),
-			"in place of the former":       kubetest.Without(),
-			"when a predecessor's is left": kubetest.Changing(secret, func(s *corev1.Secret) { s.OwnerReferences = nil }),
+			"when there is none":              kubetest.Without(secret),
+			"when it is damaged":              kubetest.Changing(secret, garbage("tls.key")),
+			"when one exists":                 kubetest.Without(),
+			"when a deleted cluster left one": kubetest.Changing(secret, func(s *corev1.Secret) { s.OwnerReferences = nil }),
 		} {
 			t.Run(string(name)+" "+what, func(t *testing.T) {
 				kept := managed(t)
@@ -55,14 +55,14 @@ func TestACertificateIsIssuedAsItIsWanted(t *testing.T) {
 				pair, bundle := w.publishedIn(secret)
 				cert := pkitest.Certificate(t, pair)
 				if differs := pki.Differs(cert, c.TLS.Certificates[name].Wanted); differs != "" {
-					t.Errorf("it differs from what is wanted: %s", differs)
+					t.Errorf("the certificate differs from the request: %s", differs)
 				}
 				ca := pkitest.Bundle(t, kept.CAs[name.Side()])
 				if ca.Issuer(cert) == nil || bundle.Hash() != ca.Hash() {
-					t.Errorf("it is of %s and comes with %s, want %s", cert.Issuer, bundle, ca)
+					t.Errorf("issued by %s with the bundle %s, want %s", cert.Issuer, bundle, ca)
 				}
 				if bytes.Equal(pair.Key, kept.Certificates[name].Key) {
-					t.Error("it has the key of the former one")
+					t.Error("the previous key was reused")
 				}
 				s := w.secret(secret)
 				if s.Type != corev1.SecretTypeTLS || !metav1.IsControlledBy(s, kept.Cluster) || len(s.Data) != 3 {
@@ -73,7 +73,7 @@ func TestACertificateIsIssuedAsItIsWanted(t *testing.T) {
 	}
 }
 
-func TestACertificateIsPublishedAgainWithOtherCAs(t *testing.T) {
+func TestPublishCertificate_UpdatesOnlyCABundle(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept)
 	next := pkitest.CA(t, "next", now)
@@ -95,7 +95,7 @@ func TestACertificateIsPublishedAgainWithOtherCAs(t *testing.T) {
 	}
 }
 
-func TestAfterASwitchTheNewAuthoritySigns(t *testing.T) {
+func TestPublishCertificate_NewCASignsAfterSwitch(t *testing.T) {
 	kept := managed(t)
 	former, signer := kept.CAs[state.ClientSide], pkitest.CA(t, "new", now)
 	kept.Authorities[state.ClientSide] = resources.Authority{
@@ -107,12 +107,12 @@ func TestAfterASwitchTheNewAuthoritySigns(t *testing.T) {
 	}
 	pair, bundle := w.publishedIn(serverTLS)
 	if pkitest.Bundle(t, signer).IssuerOf(pair.Cert) == nil {
-		t.Error("the former authority signed")
+		t.Error("the previous CA signed")
 	}
 	requireBundle(t, "published", bundle, former, signer)
 }
 
-func TestACertificateIsCopiedFromItsSource(t *testing.T) {
+func TestPublishCertificate_CopiesExternalSecret(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 	renewed := kept.Issue(state.ServerCertificate, now)
 	source := kept.Source("my-server", renewed, kept.CAs[state.ClientSide])
@@ -132,9 +132,8 @@ func TestACertificateIsCopiedFromItsSource(t *testing.T) {
 	}
 }
 
-// Clients get the time of clientGrace from then on: a renewal must not begin it anew, and anything that they have to
-// load must.
-func TestSinceWhenClientsCouldLoadWhatIsPublished(t *testing.T) {
+// clientGrace counts from this time. A renewal must not reset it, but anything that clients have to load must.
+func TestPublishCertificate_PublishedSince(t *testing.T) {
 	hourAgo := now.Add(-time.Hour)
 	recorded := func(s *corev1.Secret) {
 		s.Annotations = map[string]string{"quorate.dev/since": hourAgo.Format(time.RFC3339)}
@@ -148,7 +147,7 @@ func TestSinceWhenClientsCouldLoadWhatIsPublished(t *testing.T) {
 	}{
 		"a renewal":        {change: recorded, step: renewal, want: hourAgo},
 		"not recorded yet": {change: func(s *corev1.Secret) { s.Annotations = nil }, step: renewal, want: now},
-		"recorded as what is no time": {
+		"an invalid timestamp": {
 			change: func(s *corev1.Secret) { s.Annotations = map[string]string{"quorate.dev/since": "soon"} }, step: renewal, want: now,
 		},
 		"damaged before": {
@@ -186,14 +185,14 @@ func TestSinceWhenClientsCouldLoadWhatIsPublished(t *testing.T) {
 			}
 			got, recorded := resources.PublishedSince(w.secret(serverTLS))
 			if !recorded || !got.Equal(tc.want) {
-				t.Errorf("it is recorded since %s, %t; want %s", got, recorded, tc.want)
+				t.Errorf("PublishedSince returns %s, %t; want %s", got, recorded, tc.want)
 			}
 		})
 	}
 }
 
 // All Secrets were deleted at once: the key of the CA is gone with the certificates that it signed.
-func TestTheLastCertificateIsPublishedAgainWhileNobodyCanIssueOne(t *testing.T) {
+func TestPublishCertificate_RepublishesLastWithoutCAKey(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept)
 	w.observe()
@@ -216,8 +215,8 @@ func TestTheLastCertificateIsPublishedAgainWhileNobodyCanIssueOne(t *testing.T) 
 	requireBundle(t, "published", bundle, kept.CAs[state.ClientSide], kept.Authorities[state.ClientSide].Next)
 }
 
-// The API server keeps the type of a Secret for ever.
-func TestASecretOfAnotherTypeMakesRoomFirst(t *testing.T) {
+// The type of a Secret is immutable.
+func TestPublishCertificate_RecreatesSecretOfWrongType(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Changing(serverTLS, func(s *corev1.Secret) { s.Type = corev1.SecretTypeOpaque }))
 	for range 2 {
 		if err := w.do(w.observe(), renewal); err != nil {
@@ -226,11 +225,11 @@ func TestASecretOfAnotherTypeMakesRoomFirst(t *testing.T) {
 	}
 	requireWrites(t, w.api, "delete Secret "+serverTLS, "create Secret "+serverTLS)
 	if s := w.secret(serverTLS); s.Type != corev1.SecretTypeTLS {
-		t.Errorf("it is of type %s", s.Type)
+		t.Errorf("the Secret has type %s", s.Type)
 	}
 }
 
-func TestLabelsAndAnnotationsOfOthersStay(t *testing.T) {
+func TestPublishCertificate_KeepsForeignMetadata(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Changing(serverTLS, func(s *corev1.Secret) {
 		s.Labels["team"], s.Annotations = "a", map[string]string{"note": "b"}
 		delete(s.Labels, resources.ComponentLabel)
@@ -245,7 +244,7 @@ func TestLabelsAndAnnotationsOfOthersStay(t *testing.T) {
 }
 
 // Until the cache shows it, nothing else is decided.
-func TestAWrittenSecretIsWaitedFor(t *testing.T) {
+func TestExpectations_WaitForWrittenSecret(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Without(peerCA), unpublished())
 	e := w.operator
 	stale := kubetest.New(t) // the cache before the write

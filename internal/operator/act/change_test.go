@@ -59,7 +59,7 @@ func (w *world) patch(c *state.Cluster, version string) error {
 		})
 }
 
-func TestTheVersionIsRecordedOnTheVolumeBeforeItRuns(t *testing.T) {
+func TestPatchPod_RecordsVersionOnVolumeFirst(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	if err := w.patch(c, "3.7.3"); err != nil {
@@ -76,7 +76,7 @@ func TestTheVersionIsRecordedOnTheVolumeBeforeItRuns(t *testing.T) {
 	}
 }
 
-func TestAPodThatChangedSinceItWasObservedIsNotPatched(t *testing.T) {
+func TestPatchPod_PodChangedSinceObservation(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	pod := w.pod()
@@ -90,7 +90,7 @@ func TestAPodThatChangedSinceItWasObservedIsNotPatched(t *testing.T) {
 	}
 }
 
-func TestAnImageThatTheSpecNoLongerNamesIsNotGiven(t *testing.T) {
+func TestPatchPod_ImageNoLongerInSpec(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	c.Object.Spec.Image = &v1alpha1.ImageSpec{Repository: new("other")}
@@ -99,8 +99,8 @@ func TestAnImageThatTheSpecNoLongerNamesIsNotGiven(t *testing.T) {
 		plan.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: "former:v3.7.3"}), observeAgain)
 }
 
-// TestAPodThatIsDeletedForANewVersionLeavesItRecorded: whoever creates the Pod again finds the version on the volume.
-func TestAPodThatIsDeletedForANewVersionLeavesItRecorded(t *testing.T) {
+// The Pod is later recreated with the version that is recorded on the volume.
+func TestDeletePod_RecordsNewVersion(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	e := w.operator
@@ -115,7 +115,7 @@ func TestAPodThatIsDeletedForANewVersionLeavesItRecorded(t *testing.T) {
 	}
 }
 
-// resizing is a cluster that asks for more cpu, and the step that gives it to demo-0.
+// resizing returns a cluster that requests more CPU, and the step that resizes demo-0.
 func resizing(c *state.Cluster) (*state.Cluster, plan.Step) {
 	c.Object.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{
@@ -128,7 +128,7 @@ func resizing(c *state.Cluster) (*state.Cluster, plan.Step) {
 	}
 }
 
-func TestCPUIsChangedThroughTheSubresourceAndThenRecorded(t *testing.T) {
+func TestResizePod_ResizesThenRecords(t *testing.T) {
 	w := memberWorld(t)
 	c, step := resizing(w.observe())
 	if err := w.do(c, step); err != nil {
@@ -145,22 +145,22 @@ func TestCPUIsChangedThroughTheSubresourceAndThenRecorded(t *testing.T) {
 	}
 }
 
-func TestAResizeThatKubernetesRefusesForGoodIsRecorded(t *testing.T) {
+func TestResizePod_RecordsPermanentRefusal(t *testing.T) {
 	pods := schema.GroupKind{Kind: "Pod"}
 	for name, tc := range map[string]struct {
 		answer   error
-		recorded string // behind the template
+		recorded string // follows the template hash
 		refused  bool
 		want     failure
 	}{
 		"the QoS class would change": {answer: apierrors.NewInvalid(pods, "demo-0", nil), refused: true, want: observeAgain},
-		"it knows no resize": {
+		"there is no resize subresource": {
 			answer: apierrors.NewNotFound(schema.GroupResource{Resource: "pods"}, "demo-0"), refused: true, want: observeAgain,
 		},
-		"its node does not have so much": {
+		"the node is too small": {
 			answer: forbidden("NodeCapacity"), recorded: " too-large", refused: true, want: observeAgain,
 		},
-		"its node is of a kind that cannot do it": {answer: forbidden("UnsupportedPlatform"), refused: true, want: observeAgain},
+		"the node's platform does not support it": {answer: forbidden("UnsupportedPlatform"), refused: true, want: observeAgain},
 		"a quota, which would refuse the new Pod too": {
 			answer: forbidden(""), want: failed,
 		},
@@ -180,13 +180,14 @@ func TestAResizeThatKubernetesRefusesForGoodIsRecorded(t *testing.T) {
 				want = resources.TemplateHash(resources.Applied(c.Object, statetest.Version)) + tc.recorded
 			}
 			if got := w.pod().Annotations[resources.AnnotationResizeRefused]; got != want {
-				t.Errorf("it records %q, want %q", got, want)
+				t.Errorf("the Pod records %q, want %q", got, want)
 			}
 		})
 	}
 }
 
-func TestWithoutTheResizeSubresourceAPodThatFitsNoNodeIsRecordedAsTooLarge(t *testing.T) {
+// Without the resize subresource, a Pod that fits no node is still recorded as too large.
+func TestResizePod_TooLargeWithoutSubresource(t *testing.T) {
 	for _, room := range []bool{false, true} {
 		w := memberWorld(t)
 		c, step := resizing(w.observe())
@@ -206,7 +207,7 @@ func TestWithoutTheResizeSubresourceAPodThatFitsNoNodeIsRecordedAsTooLarge(t *te
 	}
 }
 
-// forbidden is the answer of an admission plugin that names this cause.
+// forbidden returns an admission error with this cause.
 func forbidden(cause metav1.CauseType) error {
 	err := apierrors.NewForbidden(schema.GroupResource{Resource: "pods"}, "demo-0", errors.New("refused"))
 	if cause != "" {
@@ -215,7 +216,7 @@ func forbidden(cause metav1.CauseType) error {
 	return err
 }
 
-func TestLabelsAreChangedOnceOnly(t *testing.T) {
+func TestApplyPodMetadata_Idempotent(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	c.Object.Spec.PodTemplate = &v1alpha1.PodTemplate{Metadata: &v1alpha1.PodMetadata{Labels: map[string]string{"team": "a"}}}
@@ -231,7 +232,7 @@ func TestLabelsAreChangedOnceOnly(t *testing.T) {
 	}
 }
 
-// undoing is an API server with a webhook that gives every Pod this image, and a cache that shows no write yet.
+// undoing is an API server with a webhook that forces this image on every Pod, and a stale cache.
 type undoing struct {
 	client.Client
 	image  string
@@ -258,7 +259,7 @@ func (u undoing) Patch(ctx context.Context, obj client.Object, patch client.Patc
 	return u.Update(ctx, pod)
 }
 
-func TestAnImageThatAWebhookUndoesEndsNoContainer(t *testing.T) {
+func TestPatchPod_WebhookRevertsImage(t *testing.T) {
 	w := memberWorld(t)
 	pod := w.pod()
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
@@ -276,9 +277,9 @@ func TestAnImageThatAWebhookUndoesEndsNoContainer(t *testing.T) {
 	}
 	pod = w.pod()
 	if got := pod.Annotations[resources.AnnotationPatchedContainer]; got != "" {
-		t.Errorf("it waits for the end of %s, which the kubelet does not end", got)
+		t.Errorf("the operator waits for %s to exit, but the kubelet will not restart it", got)
 	}
 	if applied := pod.Annotations[resources.AnnotationApplied]; !strings.Contains(applied, "mirror.example/etcd") {
-		t.Errorf("it would be changed again and again, because it records %s", applied)
+		t.Errorf("the Pod would be patched forever, because it records %s", applied)
 	}
 }

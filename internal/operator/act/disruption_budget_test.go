@@ -25,15 +25,15 @@ func (w *world) minAvailable() int {
 	return budget.Spec.MinAvailable.IntValue()
 }
 
-// Three voters' Pods are there, of which the cache of a second operator may show none.
-func TestABudgetThatIsMadeOrLoweredCountsThePodsThatAreThere(t *testing.T) {
+// Three voters have Pods, which a second operator's cache may not show.
+func TestApplyPDB_CountsLivePods(t *testing.T) {
 	tests := []struct {
 		name                  string
 		before, planned, want int
 	}{
-		{name: "made anew for fewer voters than have Pods", planned: 1, want: 2},
-		{name: "made anew for more voters", planned: 3, want: 3},
-		{name: "lowered to what fewer voters can spare", before: 3, planned: 1, want: 2},
+		{name: "created for fewer voters than have Pods", planned: 1, want: 2},
+		{name: "created for more voters", planned: 3, want: 3},
+		{name: "lowered for fewer voters than have Pods", before: 3, planned: 1, want: 2},
 		{name: "lowered to a majority", before: 3, planned: 2, want: 2},
 		{name: "raised", before: 1, planned: 2, want: 2},
 		{name: "left as it is", before: 1, planned: 1, want: 1},
@@ -56,8 +56,9 @@ func TestABudgetThatIsMadeOrLoweredCountsThePodsThatAreThere(t *testing.T) {
 	}
 }
 
-// Three voters run, and the budget was raised for a fourth one.
-func TestALearnerLabelledForItsPromotionThatStaysDownLetsNodesBeDrained(t *testing.T) {
+// Three voters run, and the PDB was raised for a fourth. A learner that is labeled as a voter but stays down must not
+// block drains.
+func TestApplyPDB_LearnerDownDuringPromotion(t *testing.T) {
 	exited := func(ago time.Duration) corev1.ContainerState {
 		return corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{FinishedAt: metav1.NewTime(now.Add(-ago))}}
 	}

@@ -54,25 +54,25 @@ func TestUnsettled(t *testing.T) {
 		after   time.Duration
 		settled bool
 	}{
-		"a created object that the cache lacks":     {wrote, pod("a", "10"), nil, pod("a", "10"), 0, false},
-		"a created object that the cache shows":     {wrote, pod("a", "10"), pod("a", "10"), nil, 0, true},
-		"an updated object, before the update":      {wrote, pod("a", "10"), pod("a", "9"), nil, 0, false},
-		"an updated object, after a later update":   {wrote, pod("a", "10"), pod("a", "11"), nil, 0, true},
-		"resource versions compare as numbers":      {wrote, pod("a", "10"), pod("a", "9999999999"), nil, 0, true},
-		"a predecessor of the created object":       {wrote, pod("b", "10"), pod("a", "5"), nil, 0, false},
-		"a successor of the created object":         {wrote, pod("a", "10"), pod("b", "15"), nil, 0, true},
-		"a deleted object that the cache shows":     {deleted, pod("a", "10"), pod("a", "10"), nil, 0, false},
-		"a deleted object that is terminating":      {deleted, pod("a", "10"), terminating(pod("a", "11")), nil, 0, true},
-		"a deleted object that is gone":             {deleted, pod("a", "10"), nil, nil, 0, true},
-		"a successor of the deleted object":         {deleted, pod("a", "10"), pod("b", "15"), nil, 0, true},
-		"a predecessor of the deleted object":       {deleted, pod("b", "10"), pod("a", "5"), nil, 0, false},
-		"somebody else deleted it unseen":           {wrote, pod("a", "10"), nil, nil, 3 * time.Second, true},
-		"somebody else replaced it, cache too":      {wrote, pod("a", "10"), pod("b", "7"), pod("b", "7"), 3 * time.Second, true},
-		"it lost the label that the cache needs":    {wrote, pod("a", "10"), nil, pod("a", "12"), 3 * time.Second, true},
-		"the cache has yet to show it":              {wrote, pod("a", "10"), nil, labelled(pod("a", "12")), 3 * time.Second, false},
-		"the control plane went back in time":       {wrote, pod("a", "10"), pod("a", "7"), pod("a", "7"), 3 * time.Second, true},
-		"the cache is merely slow":                  {wrote, pod("a", "10"), pod("a", "9"), pod("a", "10"), 3 * time.Second, false},
-		"the cache still shows what is deleted now": {wrote, pod("a", "10"), pod("a", "9"), nil, 3 * time.Second, false},
+		"a created object that the cache lacks":             {wrote, pod("a", "10"), nil, pod("a", "10"), 0, false},
+		"a created object that the cache shows":             {wrote, pod("a", "10"), pod("a", "10"), nil, 0, true},
+		"an updated object, before the update":              {wrote, pod("a", "10"), pod("a", "9"), nil, 0, false},
+		"an updated object, after a later update":           {wrote, pod("a", "10"), pod("a", "11"), nil, 0, true},
+		"resource versions compare as numbers":              {wrote, pod("a", "10"), pod("a", "9999999999"), nil, 0, true},
+		"a predecessor of the created object":               {wrote, pod("b", "10"), pod("a", "5"), nil, 0, false},
+		"a successor of the created object":                 {wrote, pod("a", "10"), pod("b", "15"), nil, 0, true},
+		"a deleted object that the cache shows":             {deleted, pod("a", "10"), pod("a", "10"), nil, 0, false},
+		"a deleted object that is terminating":              {deleted, pod("a", "10"), terminating(pod("a", "11")), nil, 0, true},
+		"a deleted object that is gone":                     {deleted, pod("a", "10"), nil, nil, 0, true},
+		"a successor of the deleted object":                 {deleted, pod("a", "10"), pod("b", "15"), nil, 0, true},
+		"a predecessor of the deleted object":               {deleted, pod("b", "10"), pod("a", "5"), nil, 0, false},
+		"another client deleted it before the cache saw it": {wrote, pod("a", "10"), nil, nil, 3 * time.Second, true},
+		"another client replaced it, cache too":             {wrote, pod("a", "10"), pod("b", "7"), pod("b", "7"), 3 * time.Second, true},
+		"it lost the label that the cache needs":            {wrote, pod("a", "10"), nil, pod("a", "12"), 3 * time.Second, true},
+		"the cache has yet to show it":                      {wrote, pod("a", "10"), nil, labelled(pod("a", "12")), 3 * time.Second, false},
+		"the control plane went back in time":               {wrote, pod("a", "10"), pod("a", "7"), pod("a", "7"), 3 * time.Second, true},
+		"the cache is merely slow":                          {wrote, pod("a", "10"), pod("a", "9"), pod("a", "10"), 3 * time.Second, false},
+		"the cache still shows what is deleted now":         {wrote, pod("a", "10"), pod("a", "9"), nil, 3 * time.Second, false},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -95,11 +95,11 @@ func TestUnsettledOfAnotherCluster(t *testing.T) {
 	e := NewExpectations(&view{}, &view{}, func() time.Time { return time.Unix(0, 0) })
 	e.Wrote(client.ObjectKey{Name: "demo"}, pod("a", "10"))
 	if unsettled, _ := e.Unsettled(context.Background(), client.ObjectKey{Name: "other"}); unsettled != "" {
-		t.Errorf("a write for demo holds up another cluster: %s", unsettled)
+		t.Errorf("a write for demo blocks another cluster: %s", unsettled)
 	}
 }
 
-func TestWritesForAClusterThatIsGone(t *testing.T) {
+func TestExpectations_DeletedCluster(t *testing.T) {
 	demo := client.ObjectKey{Name: "demo"}
 	cached := &view{}
 	e := NewExpectations(cached, &view{}, func() time.Time { return time.Unix(0, 0) })
@@ -108,13 +108,13 @@ func TestWritesForAClusterThatIsGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	if unsettled, _ := e.Unsettled(context.Background(), demo); unsettled == "" {
-		t.Error("nothing is waited for: a cluster of the same name would be decided on without a write for the former one")
+		t.Error("nothing is awaited: a new cluster of the same name would be reconciled before the cache shows this write")
 	}
 	cached.pod = pod("a", "10")
 	if err := e.Forget(context.Background(), demo); err != nil {
 		t.Fatal(err)
 	}
 	if len(e.pending) != 0 {
-		t.Errorf("%v is remembered of a cluster that is gone, although the cache shows all of it", e.pending)
+		t.Errorf("%v is still pending for a deleted cluster, although the cache shows all writes", e.pending)
 	}
 }

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// withoutBudgets is a cache whose watch of budgets stands still since before there was one.
+// withoutBudgets is a stale cache that has not seen any PDB.
 type withoutBudgets struct{ client.Client }
 
 func (c withoutBudgets) Get(ctx context.Context, key client.ObjectKey, into client.Object, o ...client.GetOption) error {
@@ -30,14 +30,14 @@ func (c withoutBudgets) Get(ctx context.Context, key client.ObjectKey, into clie
 	return c.Client.Get(ctx, key, into, o...)
 }
 
-func TestABudgetThatTheCacheDoesNotKnowYetIsNotLowered(t *testing.T) {
+func TestApplyPDB_NotLoweredWhileMissingFromCache(t *testing.T) {
 	w := memberWorld(t)
 	w.create(resources.DisruptionBudget(w.kept.Cluster, 3))
 	w.operator.Client = withoutBudgets{w.api}
 	w.unchanged(w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 2}), observeAgain)
 }
 
-func TestABudgetWithoutItsLabelIsMended(t *testing.T) {
+func TestApplyPDB_RestoresLabel(t *testing.T) {
 	w := memberWorld(t)
 	budget := resources.DisruptionBudget(w.kept.Cluster, 3)
 	budget.Labels = nil
@@ -51,13 +51,13 @@ func TestABudgetWithoutItsLabelIsMended(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got.Labels[resources.LabelCluster] != "demo" || got.Spec.MinAvailable.IntValue() != 2 {
-		t.Errorf("the budget has the labels %v and asks for %s", got.Labels, got.Spec.MinAvailable)
+		t.Errorf("the PDB has the labels %v and minAvailable %s", got.Labels, got.Spec.MinAvailable)
 	}
 }
 
-// The EtcdCluster was deleted without its dependents, and another of its name exists by now: a reference to the former
-// would have them collected.
-func TestWhatAPredecessorLeftIsNotAdoptedForAnEtcdClusterThatIsGone(t *testing.T) {
+// The EtcdCluster was deleted without its dependents and then recreated. An owner reference to the deleted one would
+// get them garbage collected.
+func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 	orphaned := func(o client.Object) client.Object {
 		if o.GetName() == "demo" {
 			o.SetUID("uid-successor")
@@ -70,8 +70,8 @@ func TestWhatAPredecessorLeftIsNotAdoptedForAnEtcdClusterThatIsGone(t *testing.T
 	budget.OwnerReferences = nil
 	for name, step := range map[string]plan.Step{
 		"a certificate": plan.PublishCertificate{Name: state.PeerCertificate, Renew: true},
-		"an authority":  plan.SetAuthority{Side: state.PeerSide, Change: plan.BeginRotation},
-		"a budget":      plan.ApplyDisruptionBudget{MinAvailable: 3},
+		"a CA":          plan.SetAuthority{Side: state.PeerSide, Change: plan.BeginRotation},
+		"a PDB":         plan.ApplyDisruptionBudget{MinAvailable: 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kept := managed(t)
@@ -84,7 +84,7 @@ func TestWhatAPredecessorLeftIsNotAdoptedForAnEtcdClusterThatIsGone(t *testing.T
 	}
 }
 
-func TestAChangeOfTheLatchGivesItToNobody(t *testing.T) {
+func TestFormLatch_SetsNoOwner(t *testing.T) {
 	kept := managed(t)
 	kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
 	latch := resources.Latch(kept.Cluster, resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
@@ -118,8 +118,8 @@ func (c asBefore) Get(ctx context.Context, key client.ObjectKey, into client.Obj
 	return nil
 }
 
-// Nobody can forbid that a person deletes the EtcdCluster, and keeps its data, in the middle of it.
-func TestDataIsNotGivenToAnEtcdClusterThatIsDeletedMeanwhile(t *testing.T) {
+// Nothing stops a user from deleting the EtcdCluster, and keeping its data, in the middle of the step.
+func TestApplyOwners_ClusterDeletedMeanwhile(t *testing.T) {
 	for _, write := range []int{1, 2} {
 		t.Run(fmt.Sprintf("just before write %d", write), func(t *testing.T) {
 			kept := managed(t)
@@ -145,14 +145,14 @@ func TestDataIsNotGivenToAnEtcdClusterThatIsDeletedMeanwhile(t *testing.T) {
 					t.Fatal(err)
 				}
 				if owners := o.GetOwnerReferences(); len(owners) > 0 {
-					t.Errorf("%s belongs to %v, and is collected with it", o.GetName(), owners)
+					t.Errorf("%s is owned by %v, and would be garbage collected", o.GetName(), owners)
 				}
 			}
 		})
 	}
 }
 
-// stale is a cache that holds the budget as it was.
+// stale is a cache that holds an old version of the PDB.
 type stale struct {
 	client.Client
 	budget *policyv1.PodDisruptionBudget
@@ -166,7 +166,7 @@ func (c stale) Get(ctx context.Context, key client.ObjectKey, into client.Object
 	return c.Client.Get(ctx, key, into, o...)
 }
 
-func TestABudgetThatWasRaisedUnseenIsNotLowered(t *testing.T) {
+func TestApplyPDB_StaleCacheDoesNotLowerIt(t *testing.T) {
 	w := memberWorld(t)
 	w.create(resources.DisruptionBudget(w.kept.Cluster, 2))
 	var before policyv1.PodDisruptionBudget
@@ -181,11 +181,11 @@ func TestABudgetThatWasRaisedUnseenIsNotLowered(t *testing.T) {
 	observeAgain.check(t, w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 3}))
 	var after policyv1.PodDisruptionBudget
 	if err := w.api.Get(t.Context(), key, &after); err != nil || after.Spec.MinAvailable.IntValue() != 4 {
-		t.Errorf("the budget is %v (%v), want it as it was raised", after.Spec.MinAvailable, err)
+		t.Errorf("minAvailable is %v (%v), want the raised value", after.Spec.MinAvailable, err)
 	}
 }
 
-func TestAServiceThatIsBeingDeletedHidesNothingThatIsWrongWithAnother(t *testing.T) {
+func TestApplyServices_TerminatingServiceHidesNoConflict(t *testing.T) {
 	w := memberWorld(t)
 	going, foreign := resources.ClientService(w.kept.Cluster), resources.PeerService(w.kept.Cluster)
 	going.Finalizers, foreign.OwnerReferences, foreign.Labels = []string{"example.com/hold"}, nil, nil
@@ -196,18 +196,18 @@ func TestAServiceThatIsBeingDeletedHidesNothingThatIsWrongWithAnother(t *testing
 	err, waits := w.do(w.observe(), plan.ApplyServices{Clients: true}), (*RefusedError)(nil)
 	conflict.check(t, err)
 	if errors.As(err, &waits) {
-		t.Errorf("only this is told: %v", waits)
+		t.Errorf("only this is reported: %v", waits)
 	}
 }
 
-// With it members see the addresses of clients behind a load balancer, so that a NetworkPolicy can tell them apart.
-func TestTheTrafficPolicyThatAPersonHasSetStays(t *testing.T) {
+// With Local, members see client addresses behind a load balancer, so a NetworkPolicy can match them.
+func TestApplyServices_KeepsUserTrafficPolicy(t *testing.T) {
 	w := memberWorld(t)
 	svc := resources.ClientService(w.kept.Cluster)
 	svc.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicyLocal
-	svc.Spec.Ports[0].Port++ // which is mended
+	svc.Spec.Ports[0].Port++ // which is repaired
 	w.create(svc)
-	for range 2 { // the first time what the operator wants is added, and then what else there is goes
+	for range 2 { // the first round adds the wanted port, and the second removes the other
 		if err := w.do(w.observe(), plan.ApplyServices{Clients: true}); err != nil {
 			t.Fatal(err)
 		}
@@ -222,7 +222,7 @@ func TestTheTrafficPolicyThatAPersonHasSetStays(t *testing.T) {
 	}
 }
 
-func TestAPodIsNotGivenToAnEtcdClusterThatIsDeletedMeanwhile(t *testing.T) {
+func TestAdopt_ClusterDeletedMeanwhile(t *testing.T) {
 	w := memberWorld(t)
 	pod := &corev1.Pod{}
 	if err := w.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: "demo-0"}, pod); err != nil {
@@ -246,6 +246,6 @@ func TestAPodIsNotGivenToAnEtcdClusterThatIsDeletedMeanwhile(t *testing.T) {
 		t.Fatal(err)
 	}
 	if owners := pod.GetOwnerReferences(); len(owners) > 0 || !deleted {
-		t.Errorf("the Pod belongs to %v, and is collected with the data in it", owners)
+		t.Errorf("the Pod is owned by %v, and would be garbage collected with its data", owners)
 	}
 }

@@ -26,7 +26,7 @@ func (w *world) launched() []uint64 {
 	return latch.Launched
 }
 
-func TestARemovedMemberIsTakenOffTheLatch(t *testing.T) {
+func TestTrimLaunched_DropsRemovedMember(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	removed := c.Latch.Launched[0]
@@ -39,7 +39,7 @@ func TestARemovedMemberIsTakenOffTheLatch(t *testing.T) {
 }
 
 // Another operator may have launched a member since.
-func TestOnALatchThatChangedMeanwhileNobodyIsForgotten(t *testing.T) {
+func TestTrimLaunched_LatchChangedMeanwhile(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	w.meanwhile(func(ctx context.Context, behind client.WithWatch) error {
@@ -56,8 +56,8 @@ func TestOnALatchThatChangedMeanwhileNobodyIsForgotten(t *testing.T) {
 	}
 }
 
-// Deleted, it could not keep an empty cluster from starting.
-func TestALatchThatLostItsLabelIsToGetItBack(t *testing.T) {
+// The advice must not be to delete it: the latch keeps an empty cluster from starting.
+func TestCreateLatch_AdvisesRestoringLabel(t *testing.T) {
 	w := memberWorld(t)
 	c, e := w.observe(), w.operator
 	w.changeLatch(func(cm *corev1.ConfigMap) { cm.Labels = nil })
@@ -65,7 +65,7 @@ func TestALatchThatLostItsLabelIsToGetItBack(t *testing.T) {
 	again.UID, again.ResourceVersion = "", ""
 	err := createLatch(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, again)
 	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), "is missing the label quorate.dev/cluster=demo: restore it") {
-		t.Errorf("error %v, want a conflict that tells to restore the label", err)
+		t.Errorf("error %v, want a conflict that says to restore the label", err)
 	}
 }
 

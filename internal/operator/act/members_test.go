@@ -26,19 +26,20 @@ func launchedWorld(t *testing.T) *world {
 	return newWorld(t, kept).create(resources.PeerService(kept.Cluster), resources.Latch(kept.Cluster, latch))
 }
 
-// What is on record without a volume counts as lost: a bootstrap would begin again, for ever.
-func TestAVolumeThatIsRefusedOrSlowHoldsUpNoOtherMemberAndIsRecordedWhenItIsThere(t *testing.T) {
+// A rejected PVC does not block other members, and a member is recorded only once its PVC exists. Otherwise it would
+// count as lost, and the bootstrap would restart forever.
+func TestStartMembers_PVCRejectedOrSlow(t *testing.T) {
 	webhook := apierrors.NewInternalError(errors.New(`failed calling webhook "policy": no answer`))
 	for name, tc := range map[string]struct {
 		answer error
 		after  time.Duration
-		over   bool // the time for the reconcile is, meanwhile
+		over   bool // the reconcile times out meanwhile
 		want   []string
 	}{
-		"a webhook fails at once for one of them":              {answer: webhook, want: []string{"demo-1", "demo-2"}},
-		"a webhook is silent, as it would be for the next one": {answer: webhook, after: 10 * time.Second},
-		"its webhook takes all the time, and accepts it":       {over: true, want: []string{"demo-0"}},
-		"its webhook takes all the time, and fails":            {answer: webhook, over: true},
+		"a webhook fails at once for one of them":                 {answer: webhook, want: []string{"demo-1", "demo-2"}},
+		"a webhook times out, as it would for the next PVC":       {answer: webhook, after: 10 * time.Second},
+		"a webhook accepts the PVC after the reconcile timed out": {over: true, want: []string{"demo-0"}},
+		"a webhook fails after the reconcile timed out":           {answer: webhook, over: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			w, clock := launchedWorld(t), now
@@ -57,23 +58,23 @@ func TestAVolumeThatIsRefusedOrSlowHoldsUpNoOtherMemberAndIsRecordedWhenItIsTher
 			c := w.observe()
 			step, starts := plan.Next(c).Step.(plan.StartMembers)
 			if !starts || len(step.Members) != 3 {
-				t.Fatalf("planned is %v, want the start of three members", plan.Next(c).Step)
+				t.Fatalf("the plan is %v, want the start of three members", plan.Next(c).Step)
 			}
 			if err := w.operator.Do(ctx, c, step); err == nil {
-				t.Error("it is not told that some were not started")
+				t.Error("no error, although some members were not started")
 			}
 			w.requireStarted(tc.want)
 		})
 	}
 }
 
-func TestNoMemberStartsOnAVolumeOfAClusterThatWasGivenUp(t *testing.T) {
+func TestStartMembers_RejectsVolumeFromBeforeRecovery(t *testing.T) {
 	w := memberWorld(t)
 	c, e := w.observe(), w.operator
 	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}
 	launch := plan.Launch{Volume: c.Members[0].Volume.Name, VolumeUID: c.Members[0].Volume.UID}
 	if err := usable(t.Context(), writer, launch); err != nil {
-		t.Errorf("its own volume is refused: %v", err)
+		t.Errorf("the member's own volume is rejected: %v", err)
 	}
 	recovered := resources.Latch(c.Object, resources.NewLatch(c.Object, 2, "recovered-2", 3, statetest.Version))
 	recovered.ResourceVersion = c.Latch.ResourceVersion
@@ -81,18 +82,18 @@ func TestNoMemberStartsOnAVolumeOfAClusterThatWasGivenUp(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := usable(t.Context(), writer, launch); !errors.Is(err, errChanged) {
-		t.Errorf("by an operator that has not seen the recovery it is started: %v", err)
+		t.Errorf("an operator that has not seen the recovery would start the member: %v", err)
 	}
 }
 
-// requireStarted fails unless exactly these members have a volume and a Pod, and are on record.
+// requireStarted fails unless exactly these members have a volume and a Pod, and are in the latch.
 func (w *world) requireStarted(want []string) {
 	w.t.Helper()
 	var started []string
 	recorded := w.launched()
 	for _, m := range w.observe().Members {
 		if (m.Volume != nil) != (m.Pod != nil) || (m.Volume != nil) != slices.Contains(recorded, m.ID) {
-			w.t.Errorf("%s has the volume %v and the Pod %v; on record are %x", m.Name, m.Volume, m.Pod, recorded)
+			w.t.Errorf("%s has the volume %v and the Pod %v; the latch records %x", m.Name, m.Volume, m.Pod, recorded)
 		}
 		if m.Pod != nil {
 			started = append(started, m.Name)
@@ -103,8 +104,8 @@ func (w *world) requireStarted(want []string) {
 	}
 }
 
-// It may be the cluster's, and hold its data: nobody is told to delete it without a look.
-func TestAnObjectOfAMembersNameWithoutTheLabelIsLeftAloneAndTold(t *testing.T) {
+// The PVC may hold the cluster's data, so the advice must not simply be to delete it.
+func TestStartMembers_ReportsUnlabeledPVC(t *testing.T) {
 	w := launchedWorld(t)
 	c := w.observe()
 	step := plan.Next(c).Step.(plan.StartMembers) //nolint:forcetypeassert // the test above requires it
@@ -114,9 +115,9 @@ func TestAnObjectOfAMembersNameWithoutTheLabelIsLeftAloneAndTold(t *testing.T) {
 	err := w.operator.Do(t.Context(), c, step)
 	want := "is missing the label quorate.dev/cluster=demo: restore it if the object belongs to this cluster, otherwise delete or rename it"
 	if !errors.Is(err, ErrConflict) || !strings.Contains(err.Error(), want) {
-		t.Errorf("got error %v, want one that tells that the claim %s", err, want)
+		t.Errorf("got error %v, want it to say that the PVC %s", err, want)
 	}
 	if live := w.observe(); live.Members[0].Pod != nil {
-		t.Errorf("%s was started beside the claim", live.Members[0].Name)
+		t.Errorf("%s was started despite the conflicting PVC", live.Members[0].Name)
 	}
 }

@@ -11,12 +11,12 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// remembered hands out clients that list the cluster's members and remember who was asked for a change.
+// remembered returns clients that list the cluster's members and record which member got a request.
 type remembered struct {
 	etcd.Dialer
 	cluster *state.Cluster
 	asked   []string
-	// foreign are listed besides: learners of somebody else.
+	// foreign are additional learners that the operator did not add.
 	foreign []uint64
 }
 
@@ -50,7 +50,7 @@ func (c *rememberedClient) Remove(context.Context, uint64) error {
 	return nil
 }
 
-func TestWhoIsAskedToRemoveAMember(t *testing.T) {
+func TestRemoveMember_ChoosesEndpoint(t *testing.T) {
 	for name, test := range map[string]struct {
 		silent, removed int
 		gone            []int
@@ -58,8 +58,8 @@ func TestWhoIsAskedToRemoveAMember(t *testing.T) {
 	}{
 		"the leader, whose view of who is connected counts":                        {silent: 1, removed: 2, want: "demo-0"},
 		"a healthy follower, when the leader itself is removed: it may not answer": {silent: 1, removed: 0, want: "demo-2"},
-		"and when the leader runs on where its Pod was deleted":                    {silent: 1, removed: 4, gone: []int{0}, want: "demo-2"},
-		"and when the leader does not let the operator in":                         {silent: 0, removed: 2, want: "demo-1"},
+		"a follower, when the leader still runs after its Pod was deleted":         {silent: 1, removed: 4, gone: []int{0}, want: "demo-2"},
+		"a follower, when the operator cannot reach the leader":                    {silent: 0, removed: 2, want: "demo-1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := statetest.Formed(5).Unreachable(test.silent).Leader(0).NoPod(test.gone...)
@@ -67,7 +67,7 @@ func TestWhoIsAskedToRemoveAMember(t *testing.T) {
 			dialer := &remembered{cluster: c}
 			err := (&Executor{Etcd: dialer}).membership(t.Context(), c, plan.RemoveMember{ID: b.ID(test.removed)})
 			if err != nil || !slices.Equal(dialer.asked, []string{test.want}) {
-				t.Errorf("asked are %v (%v), want %s alone", dialer.asked, err, test.want)
+				t.Errorf("the request went to %v (%v), want only %s", dialer.asked, err, test.want)
 			}
 		})
 	}
@@ -78,15 +78,15 @@ func (c *rememberedClient) MoveLeader(_ context.Context, to uint64) error {
 	return nil
 }
 
-// Somebody's own learner forbids changes of the membership, but not to take the leader off a node that is drained.
-func TestTheLeadershipMovesAlsoWhileAMemberIsNotOurs(t *testing.T) {
+// An unmanaged learner blocks membership changes, but not a leadership transfer off a node that is being drained.
+func TestTransferLeadership_WithUnmanagedMember(t *testing.T) {
 	for name, row := range map[string]struct {
 		planned, listed []uint64
 		want            []string
 	}{
-		"that was there before":  {[]uint64{0xbeef}, []uint64{0xbeef}, []string{"demo-1"}},
-		"but not when it is new": {nil, []uint64{0xbeef}, nil},
-		"nor when it is gone":    {[]uint64{0xbeef}, nil, nil},
+		"allowed if the plan knew the member": {[]uint64{0xbeef}, []uint64{0xbeef}, []string{"demo-1"}},
+		"postponed if the member is new":      {nil, []uint64{0xbeef}, nil},
+		"postponed if the member is gone":     {[]uint64{0xbeef}, nil, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b := statetest.Formed(3).Leader(0)

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestWhatHoldsDataAndKeysFollowsTheInheritedMetadata(t *testing.T) {
+func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 	kept := managed(t)
 	latch := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
 	claim := resources.Volume(kept.Cluster, resources.LatchMembers(kept.Cluster, latch)[0])
@@ -45,8 +45,8 @@ func TestWhatHoldsDataAndKeysFollowsTheInheritedMetadata(t *testing.T) {
 	}
 }
 
-// A certificate that is published anew takes nothing along that the spec no longer has.
-func TestAPublishedCertificateHasTheMetadataOfNow(t *testing.T) {
+// A republished certificate drops metadata that is no longer in the spec.
+func TestPublishCertificate_UsesCurrentMetadata(t *testing.T) {
 	kept := managed(t)
 	kept.Cluster.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: map[string]string{"team": "a"}}
 	w := newWorld(t, kept)
@@ -58,6 +58,6 @@ func TestAPublishedCertificateHasTheMetadataOfNow(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s := w.secret(resources.ClientSecretName("demo")); s.Labels["team"] != "" {
-		t.Errorf("it has the labels %v", s.Labels)
+		t.Errorf("the Secret has the labels %v", s.Labels)
 	}
 }

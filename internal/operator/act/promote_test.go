@@ -18,7 +18,8 @@ func (c *rememberedClient) Promote(context.Context, uint64) error {
 	return nil
 }
 
-func TestAPromotionThroughAFollowerSignsInIfAuthenticationIsEnabled(t *testing.T) {
+// The operator signs in as root only if authentication is enabled and it cannot reach the leader.
+func TestPromote_ThroughFollowerUsesPassword(t *testing.T) {
 	enabled := new(v1alpha1.AuthenticationEnabled)
 	for name, test := range map[string]struct {
 		silent int
@@ -37,7 +38,7 @@ func TestAPromotionThroughAFollowerSignsInIfAuthenticationIsEnabled(t *testing.T
 			Etcd: dialer, Client: kubetest.New(t, resources.RootUserSecret(c.Object, resources.RootUser{Password: "secret"})),
 			PromoteAs: func(_ context.Context, to etcd.Target, user, password string, _ uint64) error {
 				if to.PodUID != string(c.Members[1].Pod.UID) {
-					t.Errorf("%s: Pod %s is asked, want demo-1", name, to.PodUID)
+					t.Errorf("%s: the request went to Pod %s, want demo-1", name, to.PodUID)
 				}
 				dialer.asked = append(dialer.asked, user+":"+password)
 				return nil

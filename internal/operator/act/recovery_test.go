@@ -68,14 +68,14 @@ func newLostWorld(t *testing.T, crash int) *lostWorld {
 			return errCrash
 		}
 		if _, claim := obj.(*corev1.PersistentVolumeClaim); claim && verb == "delete" {
-			t.Errorf("the claim %s is deleted", obj.GetName())
+			t.Errorf("PVC %s was deleted", obj.GetName())
 		}
 		return nil
 	}
 	return w
 }
 
-// reconcile observes, plans and acts once, as the operator does. A crash ends it.
+// reconcile observes, plans and acts once, as the operator does. It returns early on a crash.
 func (w *lostWorld) reconcile() plan.Decision {
 	w.t.Helper()
 	c, err := w.operator.Observer.Observe(w.t.Context(), w.api, w.object())
@@ -90,7 +90,7 @@ func (w *lostWorld) reconcile() plan.Decision {
 	for _, s := range steps {
 		switch s.(type) {
 		case plan.ApplyServices, plan.ApplyDisruptionBudget, plan.ApplyNetworkPolicy:
-			continue // they have nothing to do with it, and applying is slow in memory
+			continue // irrelevant here, and slow with the fake client
 		}
 		err := w.operator.Do(w.t.Context(), c, s)
 		if errors.Is(err, errCrash) {
@@ -113,7 +113,7 @@ func (w *lostWorld) object() *v1alpha1.EtcdCluster {
 	return &obj
 }
 
-// kubelet lets the Pods of inspections and of the salvage end well.
+// kubelet completes the inspection and salvage Pods successfully.
 func (w *lostWorld) kubelet(lossID string) {
 	w.t.Helper()
 	var pods corev1.PodList
@@ -149,7 +149,7 @@ func (w *lostWorld) kubelet(lossID string) {
 	}
 }
 
-// recover goes on until the first member of the new cluster has a Pod, and tells the loss.
+// recover reconciles until the first member of the new cluster has a Pod, and returns the quorum loss.
 func (w *lostWorld) recover() state.QuorumLoss {
 	w.t.Helper()
 	var loss *state.QuorumLoss
@@ -179,7 +179,7 @@ func (w *lostWorld) recover() state.QuorumLoss {
 	return state.QuorumLoss{}
 }
 
-// former are the volumes of the lost cluster that are not marked as kept aside.
+// former returns the volumes of the lost cluster that are not marked as retired.
 func (w *lostWorld) former() []string {
 	w.t.Helper()
 	var claim corev1.PersistentVolumeClaim
@@ -204,7 +204,7 @@ func (w *lostWorld) agree(loss state.QuorumLoss) {
 	}
 }
 
-func TestARecoveryIsTheSameWhereverTheOperatorCrashes(t *testing.T) {
+func TestRecovery_OperatorCrashesAtEveryWrite(t *testing.T) {
 	whole := newLostWorld(t, 0)
 	whole.recover()
 	if whole.writes < 12 {
@@ -214,7 +214,7 @@ func TestARecoveryIsTheSameWhereverTheOperatorCrashes(t *testing.T) {
 	for crash := begun; crash <= whole.writes; crash++ {
 		w := newLostWorld(t, crash)
 		loss := w.recover()
-		w.reconcile() // what the crash kept from being done in the last round
+		w.reconcile() // finishes what the crash interrupted in the last round
 		c, err := w.operator.Observer.Observe(t.Context(), w.api, w.object())
 		if err != nil {
 			t.Fatal(err)
@@ -228,7 +228,7 @@ func TestARecoveryIsTheSameWhereverTheOperatorCrashes(t *testing.T) {
 		}
 		for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 			if a := w.authority(side); a.Recovery != loss.ID || !a.Previous.Empty() {
-				t.Errorf("crash before write %d: the %s CA was not made anew", crash, side)
+				t.Errorf("crash before write %d: the %s CA was not replaced", crash, side)
 			}
 		}
 		for _, done := range w.api.Writes {
@@ -239,7 +239,8 @@ func TestARecoveryIsTheSameWhereverTheOperatorCrashes(t *testing.T) {
 	}
 }
 
-func TestAnInspectionAsksForWhatMembersDoWhereLessIsForbidden(t *testing.T) {
+// A LimitRange may reject the inspection Pod's smaller requests.
+func TestInspectVolume_RetriesWithMemberResources(t *testing.T) {
 	w := newLostWorld(t, 0)
 	asked := 0
 	w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
@@ -259,11 +260,11 @@ func TestAnInspectionAsksForWhatMembersDoWhereLessIsForbidden(t *testing.T) {
 		}}}
 	}).Build()
 	if err := w.operator.Do(t.Context(), c, plan.InspectVolume{Volume: "demo-0-a"}); err != nil || asked != 2 {
-		t.Errorf("after %d requests: %v, want that the second is granted", asked, err)
+		t.Errorf("after %d requests: %v, want the second to succeed", asked, err)
 	}
 }
 
-func TestWithoutConsentNothingIsChanged(t *testing.T) {
+func TestRecovery_ChangesNothingWithoutConsent(t *testing.T) {
 	w := newLostWorld(t, 0)
 	for range 10 {
 		w.reconcile()
@@ -277,11 +278,11 @@ func TestWithoutConsentNothingIsChanged(t *testing.T) {
 	}
 	before := len(w.api.Writes)
 	if w.reconcile(); len(w.api.Writes) > before {
-		t.Errorf("while consent is waited for: %v", w.api.Writes[before:])
+		t.Errorf("writes while waiting for consent: %v", w.api.Writes[before:])
 	}
 }
 
-// closedInCache reads Services as a former attempt left them, though they have been opened since.
+// closedInCache is a stale cache that shows Services as an earlier attempt closed them.
 type closedInCache struct {
 	client.Client
 	selector map[string]string
@@ -295,7 +296,8 @@ func (c closedInCache) Get(ctx context.Context, key client.ObjectKey, into clien
 	return err
 }
 
-func TestNobodyWritesToAnEmptyClusterBeforeItHasFormed(t *testing.T) {
+// No client may write to the empty cluster before it has formed.
+func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 	w := memberWorld(t)
 	cluster := w.kept.Cluster
 	copied, orphaned := resources.ClientService(cluster), resources.MemberService(cluster, 0)

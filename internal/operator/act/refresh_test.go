@@ -10,7 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestTheKubeletIsToldOfARenewalByAChangeOfThePod(t *testing.T) {
+// The change makes the kubelet update the mounted certificates.
+func TestRefreshCertificates_AnnotatesPod(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept).create(podOf(kept.Cluster, 0, kept.Trust().Name))
 	step := plan.RefreshCertificates{Member: "demo-0", PodUID: "uid-demo-0", Revision: "revision-2"}
@@ -23,11 +24,11 @@ func TestTheKubeletIsToldOfARenewalByAChangeOfThePod(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := pod.Annotations[resources.AnnotationCertificates]; got != "revision-2" {
-		t.Errorf("the Pod was told %q", got)
+		t.Errorf("the annotation is %q", got)
 	}
 	w.api.Writes = nil
 	if err := w.do(w.observe(), step); err != nil || len(w.api.Writes) > 0 {
-		t.Errorf("told again it wrote %q, %v", w.api.Writes, err)
+		t.Errorf("repeating the step wrote %q, %v", w.api.Writes, err)
 	}
 	step.PodUID = "uid-of-another"
 	w.unchanged(w.do(w.observe(), step), observeAgain)

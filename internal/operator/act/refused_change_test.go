@@ -27,7 +27,7 @@ func (behindClient) Promote(context.Context, uint64) error {
 	return fmt.Errorf("%w: etcdserver: can only promote a learner member which is in sync with leader", etcd.ErrLater)
 }
 
-// promoteAt tries to promote demo-3 at these seconds, and returns what came of the last.
+// promoteAt tries to promote demo-3 at these seconds, and returns the last error.
 func promoteAt(t *testing.T, seconds []int, forget bool) (err error) {
 	t.Helper()
 	b := statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3)
@@ -43,7 +43,7 @@ func promoteAt(t *testing.T, seconds []int, forget bool) (err error) {
 	return err
 }
 
-func TestHowLongEtcdRefusesAChangeBeforeItIsTold(t *testing.T) {
+func TestPromote_ReportsPersistentRefusal(t *testing.T) {
 	const want = `etcd temporarily rejects the request to promote demo-3 to a voter ` +
 		`("can only promote a learner member which is in sync with leader")`
 	for name, row := range map[string]struct {
@@ -51,26 +51,26 @@ func TestHowLongEtcdRefusesAChangeBeforeItIsTold(t *testing.T) {
 		forget  bool
 		told    bool
 	}{
-		"a learner that catches up within seconds is not worth a word": {seconds: []int{0, 1, 29}},
-		"one that does not is told":                                    {seconds: []int{0, 1, 29, 30}, told: true},
-		"also when etcd is not asked for some seconds":                 {seconds: []int{0, 20, 40}, told: true},
-		"a refusal long after another one is a new one":                {seconds: []int{0, 1, 600}},
-		"nothing is known of a cluster that is gone":                   {seconds: []int{0, 20, 40}, forget: true},
+		"a learner that catches up within seconds is not reported": {seconds: []int{0, 1, 29}},
+		"a learner that stays behind is reported":                  {seconds: []int{0, 1, 29, 30}, told: true},
+		"it is also reported with gaps between attempts":           {seconds: []int{0, 20, 40}, told: true},
+		"a refusal long after another one is a new one":            {seconds: []int{0, 1, 600}},
+		"refusals are forgotten when the cluster is deleted":       {seconds: []int{0, 20, 40}, forget: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			err := promoteAt(t, row.seconds, row.forget)
 			var refused *RefusedError
 			if told := errors.As(err, &refused); told != row.told || told && refused.Blocked[0].Message != want {
-				t.Errorf("it is told: %t (%v), want %t", told, err, row.told)
+				t.Errorf("reported: %t (%v), want %t", told, err, row.told)
 			}
 			if after, later := Later(err); !later || after != etcdRetry {
-				t.Errorf("it is tried again after %s (%t), want %s", after, later, etcdRetry)
+				t.Errorf("retried after %s (%t), want %s", after, later, etcdRetry)
 			}
 		})
 	}
 }
 
-// forgetful is an etcd in which one member takes a connection for lost that is back.
+// forgetful is an etcd in which one member still considers a restored connection lost.
 type forgetful struct {
 	remembered
 	wrong string
@@ -101,7 +101,7 @@ func (c forgetfulClient) Remove(context.Context, uint64) error {
 	return fmt.Errorf("%w: etcdserver: unhealthy cluster", etcd.ErrLater)
 }
 
-func TestARemovalThatTheLeaderRefusesIsAskedOfNobodyElse(t *testing.T) {
+func TestRemoveMember_RefusalIsRetriedOnLeaderOnly(t *testing.T) {
 	b := statetest.Formed(3).Replicas(1)
 	c := b.Build()
 	leader := string(c.MemberByID(c.Etcd.Leader).Pod.UID)
@@ -112,20 +112,20 @@ func TestARemovalThatTheLeaderRefusesIsAskedOfNobodyElse(t *testing.T) {
 		_ = e.membership(t.Context(), c, plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
 	}
 	if len(d.asked) != 20 || slices.ContainsFunc(d.asked, func(pod string) bool { return pod != leader }) {
-		t.Errorf("asked were %v, want the leader 20 times", d.asked)
+		t.Errorf("the requests went to %v, want the leader 20 times", d.asked)
 	}
 }
 
-func TestALearnerThatTheLeaderRefusesIsAskedOfOthersAtOnce(t *testing.T) {
+func TestAddLearner_RefusalIsRetriedOnFollower(t *testing.T) {
 	c := statetest.Formed(3).Replicas(5).Build()
 	leader := string(c.MemberByID(c.Etcd.Leader).Pod.UID)
 	d := &forgetful{remembered: remembered{cluster: c}, wrong: leader}
 	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
 	add := plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: "https://demo-3:2380"}
 	if err := e.Do(t.Context(), c, add); err != nil {
-		t.Errorf("it is not added: %v", err)
+		t.Errorf("the learner was not added: %v", err)
 	}
 	if len(d.asked) != 2 || d.asked[0] != leader || d.asked[1] == leader {
-		t.Errorf("asked were %v, want the leader %s and then one other", d.asked, leader)
+		t.Errorf("the requests went to %v, want the leader %s and then one other", d.asked, leader)
 	}
 }

@@ -19,8 +19,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// answering hands out clients that list the members, and answer every change with the same after noting what
-// Kubernetes had been told by then.
+// answering returns clients that give a fixed answer to every change, and record the Kubernetes writes made before it.
 type answering struct {
 	*remembered
 	api    *kubetest.API
@@ -46,9 +45,9 @@ func (c *answeringClient) change() error {
 	return c.dialer.answer
 }
 
-// Invariants: a Pod that may belong to a voter counts in the disruption budget, and neither a volume nor a Pod is given
-// up before etcd has confirmed that its member is removed.
-func TestWhatKubernetesIsToldBesideAChangeOfTheMembership(t *testing.T) {
+// Invariants: a Pod that may belong to a voter counts in the PDB, and neither a volume nor a Pod is given up before
+// etcd has confirmed that its member is removed.
+func TestMembership_OrderOfKubernetesWrites(t *testing.T) {
 	b := statetest.Formed(3)
 	remove := plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}
 	promote := plan.Promote{Name: "demo-2", ID: b.ID(2), PodUID: "uid-demo-2"}
@@ -63,11 +62,11 @@ func TestWhatKubernetesIsToldBesideAChangeOfTheMembership(t *testing.T) {
 		"a removed member's volume is retired, then its Pod deleted": {
 			step: remove, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
 		},
-		"so is a rebound volume": {
+		"a rebound volume is retired too": {
 			step: remove, rebound: true, inAll: []string{"patch PersistentVolumeClaim " + claim, "delete Pod demo-2"},
 		},
-		"one that etcd does not remove is left as it is": {step: remove, answer: refused},
-		"a learner's Pod counts as a voter's before it may be one": {
+		"nothing is written if etcd refuses the removal": {step: remove, answer: refused},
+		"a learner's Pod is labeled as a voter before the promotion": {
 			step: promote, before: []string{"patch Pod demo-2"}, inAll: []string{"patch Pod demo-2"},
 		},
 	} {
@@ -82,17 +81,17 @@ func TestWhatKubernetesIsToldBesideAChangeOfTheMembership(t *testing.T) {
 			e := &Executor{Client: api, Live: api, Etcd: dialer,
 				Expect: NewExpectations(api, api, func() time.Time { return statetest.Now })}
 			if err := e.execute(t.Context(), c, row.step); !errors.Is(err, row.answer) {
-				t.Errorf("the step ended with %v, want %v", err, row.answer)
+				t.Errorf("the step returned %v, want %v", err, row.answer)
 			}
 			if !slices.Equal(dialer.before, row.before) || !slices.Equal(api.Writes, row.inAll) {
-				t.Errorf("Kubernetes was told %q before and %q in all, want %q and %q",
+				t.Errorf("Kubernetes writes: %q before the change and %q in total, want %q and %q",
 					dialer.before, api.Writes, row.before, row.inAll)
 			}
 		})
 	}
 }
 
-func TestARemovalIsRecordedBeforeItIsConfirmed(t *testing.T) {
+func TestRemoveMember_RecordedBeforeConfirmation(t *testing.T) {
 	b := statetest.Formed(3)
 	c := b.Build()
 	api := withMember(t, c.Members[2])
@@ -102,16 +101,16 @@ func TestARemovalIsRecordedBeforeItIsConfirmed(t *testing.T) {
 	recorded.Record = plan.Retire{Name: "demo-2", Volume: c.Members[2].Volume.Name}
 	left, err := e.recordRemoval(t.Context(), c, recorded)
 	if err != nil || left != removal {
-		t.Errorf("what is left to do is %#v (%v), want %#v", left, err, removal)
+		t.Errorf("the remaining step is %#v (%v), want %#v", left, err, removal)
 	}
 	var claim corev1.PersistentVolumeClaim
 	key := client.ObjectKey{Namespace: statetest.Namespace, Name: c.Members[2].Volume.Name}
 	if err := api.Get(t.Context(), key, &claim); err != nil || claim.Annotations[resources.AnnotationRetiring] == "" {
-		t.Errorf("the claim has %v (%v), want that it is about to be removed", claim.Annotations, err)
+		t.Errorf("the PVC has the annotations %v (%v), want it marked as retiring", claim.Annotations, err)
 	}
 }
 
-// withMember is an API server that has the Pod and claim of a member, as they were observed.
+// withMember is an API server that has the Pod and PVC of a member, as they were observed.
 func withMember(t *testing.T, m state.Member) *kubetest.API {
 	t.Helper()
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: statetest.Namespace, Name: m.Pod.Name, UID: m.Pod.UID}}

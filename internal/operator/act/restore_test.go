@@ -17,13 +17,13 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestALostAuthorityIsRestoredFromWhatMembersTrust(t *testing.T) {
+func TestRestoreCA_FromTrustBundle(t *testing.T) {
 	old, next := pkitest.CA(t, "old", now.Add(-2*time.Hour)), pkitest.CA(t, "next", now)
 	for name, tc := range map[string]struct {
 		rotating func(*resources.Authority)
 		change   []func(client.Object) client.Object
 		noPods   bool
-		// signs is who signed the certificate that is published; trusted is what the members trust.
+		// signs is the signer of the published certificate; trusted is what the members trust.
 		signs   func(signer pki.Pair) pki.Pair
 		trusted func(signer pki.Pair) []pki.Pair
 	}{
@@ -32,24 +32,24 @@ func TestALostAuthorityIsRestoredFromWhatMembersTrust(t *testing.T) {
 			signs:   func(s pki.Pair) pki.Pair { return s },
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
-		"whose Secret is damaged": {
+		"the CA Secret is damaged": {
 			change:  []func(client.Object) client.Object{kubetest.Changing(peerCA, garbage("tls.key"))},
 			signs:   func(s pki.Pair) pki.Pair { return s },
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
-		"while the next one was introduced": {
+		"while the next CA was being introduced": {
 			rotating: func(a *resources.Authority) { a.Next = next },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			signs:    func(s pki.Pair) pki.Pair { return s },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, next} },
 		},
-		"while the previous one was trusted still": {
+		"while the previous CA was still trusted": {
 			rotating: func(a *resources.Authority) { a.Previous = pkitest.Bundle(t, old) },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			signs:    func(s pki.Pair) pki.Pair { return s },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, old} },
 		},
-		"not from a certificate that somebody else put in the place of the published one": {
+		"a foreign certificate in the published Secret is ignored": {
 			change: []func(client.Object) client.Object{
 				kubetest.Without(peerCA), kubetest.Changing("demo-peer-tls", func(s *corev1.Secret) {
 					foreign := pkitest.CA(t, "foreign", now)
@@ -60,13 +60,13 @@ func TestALostAuthorityIsRestoredFromWhatMembersTrust(t *testing.T) {
 			signs:   func(s pki.Pair) pki.Pair { return s },
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
-		"of a cluster without Pods, from what is published": {
+		"without Pods, from the published certificate": {
 			change:  []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			noPods:  true,
 			signs:   func(s pki.Pair) pki.Pair { return s },
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
-		"together with the certificate": {
+		"the certificate is lost too": {
 			rotating: func(a *resources.Authority) { a.Previous = pkitest.Bundle(t, old) },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA, "demo-peer-tls")},
 			signs:    func(pki.Pair) pki.Pair { return old },
@@ -93,15 +93,15 @@ func TestALostAuthorityIsRestoredFromWhatMembersTrust(t *testing.T) {
 				t.Errorf("%s signs, want %s without its key", a.Signer, tc.signs(signer))
 			}
 			if len(a.Next.Key) == 0 || bytes.Equal(a.Next.Cert, next.Cert) || bytes.Equal(a.Next.Cert, signer.Cert) {
-				t.Errorf("%s takes its place, want a new one with its key", a.Next)
+				t.Errorf("the next CA is %s, want a new CA with its key", a.Next)
 			}
 			requireBundle(t, "trusted", trustedIn(t, a), append(tc.trusted(signer), a.Next)...)
 		})
 	}
 }
 
-// The source still has the authority that signed, so that there is nothing to rotate to.
-func TestTheAuthorityOfASourceIsRestoredWithoutARotation(t *testing.T) {
+// The external Secret still has the signing CA, so there is nothing to rotate to.
+func TestRestoreCA_ExternalNeedsNoRotation(t *testing.T) {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 		w := newWorld(t, kept, kubetest.Without(resources.AuthorityName("demo", side))).
@@ -116,7 +116,7 @@ func TestTheAuthorityOfASourceIsRestoredWithoutARotation(t *testing.T) {
 	}
 }
 
-func TestWhatAnyMemberTrustsIsTrustedAfterARestore(t *testing.T) {
+func TestRestoreCA_MergesTrustOfAllMembers(t *testing.T) {
 	kept := managed(t)
 	first := kept.Trust()
 	a := kept.Authorities[state.PeerSide]
@@ -132,11 +132,11 @@ func TestWhatAnyMemberTrustsIsTrustedAfterARestore(t *testing.T) {
 	requireBundle(t, "trusted", trustedIn(t, restored), kept.CAs[state.PeerSide], a.Next, restored.Next)
 }
 
-func TestNothingIsRestoredFromNothing(t *testing.T) {
+func TestRestoreCA_NothingLeft(t *testing.T) {
 	kept := managed(t)
 	for name, w := range map[string]*world{
 		"no Pod and no certificate is left": newWorld(t, kept, kubetest.Without(peerCA, "demo-peer-tls")),
-		"the Pods trust what is gone": newWorld(t, kept, kubetest.Without(peerCA, "demo-peer-tls", kept.Trust().Name)).
+		"the trust ConfigMap of the Pods is gone": newWorld(t, kept, kubetest.Without(peerCA, "demo-peer-tls", kept.Trust().Name)).
 			create(podOf(kept.Cluster, 0, kept.Trust().Name)),
 	} {
 		t.Run(name, func(t *testing.T) {

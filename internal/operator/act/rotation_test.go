@@ -25,7 +25,7 @@ func trustedIn(t *testing.T, a resources.Authority) pki.Bundle {
 	return bundle
 }
 
-func TestARotationStepByStep(t *testing.T) {
+func TestRotateCA_StepByStep(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged, func(c *v1alpha1.EtcdCluster) {
 		c.Spec.TLS.CARotation = new("before")
 	}), now.Add(-time.Hour))
@@ -57,7 +57,7 @@ func TestARotationStepByStep(t *testing.T) {
 	requireBundle(t, "trusted after the switch", trustedIn(t, switched), old, next)
 	for key, value := range w.secret(peerCA).Data {
 		if bytes.Contains(value, old.Key) {
-			t.Errorf("the key of the CA that signs no more is kept in %s", key)
+			t.Errorf("the key of the previous CA is still in %s", key)
 		}
 	}
 
@@ -72,10 +72,10 @@ func TestARotationStepByStep(t *testing.T) {
 	requireBundle(t, "the other side", trustedIn(t, w.authority(state.ClientSide)), kept.CAs[state.ClientSide])
 }
 
-func TestARotationTakesTheSourcesNewAuthority(t *testing.T) {
+func TestRotateCA_TakesNewExternalCA(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 	w := newWorld(t, kept)
-	for i := range 2 { // the second one comes while the first is introduced, and takes its place
+	for i := range 2 { // the second CA arrives while the first is being introduced, and replaces it
 		next := pkitest.CA(t, "theirs", now)
 		replaced := kept.Source("my-peer", pkitest.Leaf(t, next, now, "*.demo-peers.shop.svc"), next)
 		if err := w.api.Update(t.Context(), replaced); err != nil {
@@ -92,7 +92,7 @@ func TestARotationTakesTheSourcesNewAuthority(t *testing.T) {
 	}
 }
 
-func TestAStepOfARotationThatCameTooLateChangesNothing(t *testing.T) {
+func TestRotateCA_StaleStepChangesNothing(t *testing.T) {
 	steps := []plan.AuthorityChange{plan.BeginRotation, plan.SwitchAuthority, plan.FinishRotation}
 	for name, tc := range map[string]struct {
 		since func(*world) error
@@ -104,7 +104,7 @@ func TestAStepOfARotationThatCameTooLateChangesNothing(t *testing.T) {
 			s.Data["tls.key"] = []byte("garbage")
 			return w.api.Update(w.t.Context(), s)
 		}, steps},
-		"another operator went on": {func(w *world) error {
+		"another operator advanced the rotation": {func(w *world) error {
 			a := w.kept.Authorities[state.PeerSide]
 			a.Next = pkitest.CA(w.t, "another", now)
 			w.kept.Authorities[state.PeerSide] = a
@@ -136,7 +136,7 @@ func TestAStepOfARotationThatCameTooLateChangesNothing(t *testing.T) {
 	}
 }
 
-func TestAConcurrentChangeOfAnAuthorityWins(t *testing.T) {
+func TestRotateCA_ConcurrentChangeWins(t *testing.T) {
 	for _, step := range []plan.AuthorityChange{plan.BeginRotation, plan.SwitchAuthority, plan.FinishRotation} {
 		kept := managed(t)
 		a := kept.Authorities[state.PeerSide]
@@ -148,19 +148,19 @@ func TestAConcurrentChangeOfAnAuthorityWins(t *testing.T) {
 		w.unchanged(w.do(c, change(state.PeerSide, step)), observeAgain)
 		after := w.secret(peerCA)
 		if after.Annotations["touched"] != "yes" || !bytes.Equal(before.Data["tls.key"], after.Data["tls.key"]) {
-			t.Errorf("%s: it went over the change of somebody else", step)
+			t.Errorf("%s: a concurrent change was overwritten", step)
 		}
 	}
 }
 
-// What cannot be taken back is confirmed by a live look: here at Pods that the cache does not show.
-func TestASwitchIsDoneOnlyWhenTheLiveStateAsksForIt(t *testing.T) {
+// An irreversible step is confirmed by a live read, here of Pods that the cache does not show.
+func TestRotateCA_SwitchIsConfirmedLive(t *testing.T) {
 	for name, tc := range map[string]struct {
 		live    func(*kubetest.TLS) []client.Object
 		refused bool
 	}{
-		"nobody is left who does not trust the new one": {func(*kubetest.TLS) []client.Object { return nil }, false},
-		"a member trusts the old one only": {func(kept *kubetest.TLS) []client.Object {
+		"all members trust the new CA": {func(*kubetest.TLS) []client.Object { return nil }, false},
+		"a member trusts only the old CA": {func(kept *kubetest.TLS) []client.Object {
 			old := managed(t)
 			old.CAs, old.Authorities[state.ClientSide] = kept.CAs, kept.Authorities[state.ClientSide]
 			old.Authorities[state.PeerSide] = resources.Authority{Signer: kept.CAs[state.PeerSide], Since: now}
@@ -185,12 +185,12 @@ func TestASwitchIsDoneOnlyWhenTheLiveStateAsksForIt(t *testing.T) {
 			err := w.operator.Do(t.Context(), c, step)
 			if !tc.refused {
 				if err != nil || !bytes.Equal(w.authority(state.PeerSide).Signer.Key, a.Next.Key) {
-					t.Errorf("it was not done: %v", err)
+					t.Errorf("the CA was not switched: %v", err)
 				}
 				return
 			}
 			if err == nil || len(w.api.Writes) > 0 {
-				t.Errorf("it was done, and the member is cut off: %v, %v", w.api.Writes, err)
+				t.Errorf("the CA was switched, which cuts off the member: %v, %v", w.api.Writes, err)
 			}
 		})
 	}

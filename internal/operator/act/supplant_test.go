@@ -11,9 +11,9 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// Somebody may have put the Secret of another CA into the place of the one that members trust. To an operator whose
-// cache is behind, that of a rotation looks like this: its key would be lost for ever.
-func TestAnAuthorityIsSupplantedOnlyWhenNoPodTrustsItNow(t *testing.T) {
+// The CA Secret may have been replaced with a CA that no member trusts. With a stale cache a rotation looks the same,
+// and supplanting its CA would lose the key forever.
+func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 	kept := managed(t)
 	former := kept.Trust()
 	a := kept.Authorities[state.PeerSide]
@@ -31,7 +31,7 @@ func TestAnAuthorityIsSupplantedOnlyWhenNoPodTrustsItNow(t *testing.T) {
 		Side: state.PeerSide, Change: plan.SupplantAuthority, Why: "no member trusts the recorded CA",
 	}
 	if d := plan.Next(seen); !d.Proposes(supplant) {
-		t.Fatalf("planned are %v, want %v", d.Ensures, supplant)
+		t.Fatalf("the plan is %v, want %v", d.Ensures, supplant)
 	}
 
 	current := trusting(kept.Trust().Name)

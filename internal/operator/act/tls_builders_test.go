@@ -37,7 +37,7 @@ type world struct {
 	operator *Executor
 }
 
-// newWorld holds a cluster that speaks TLS, its objects changed by the functions.
+// newWorld holds a TLS cluster, with the functions applied to its objects.
 func newWorld(t *testing.T, kept *kubetest.TLS, change ...func(client.Object) client.Object) *world {
 	t.Helper()
 	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: kept.Cluster.Namespace}}
@@ -58,7 +58,7 @@ func managed(t *testing.T) *kubetest.TLS {
 	return kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), now)
 }
 
-// noPeers answers for no member.
+// noPeers cannot reach any member.
 type noPeers struct{}
 
 func (noPeers) Client(etcd.Target) (etcd.Client, error) { return nil, errors.New("no member runs") }
@@ -74,7 +74,7 @@ func (w *world) observe() *state.Cluster {
 	return c
 }
 
-// do executes a step on the cluster as it was observed, without the confirmation of what is irreversible.
+// do executes a step on the observed cluster, without the live confirmation of a CA change.
 func (w *world) do(c *state.Cluster, step plan.Step) error {
 	w.t.Helper()
 	e := w.operator
@@ -103,12 +103,12 @@ func (w *world) authority(side state.Side) resources.Authority {
 	return a
 }
 
-// unchanged fails when the step wrote anything, or when its error is not of the kind.
+// unchanged fails if the step wrote anything, or did not fail as wanted.
 func (w *world) unchanged(err error, want failure) {
 	w.t.Helper()
 	want.check(w.t, err)
 	if len(w.api.Writes) > 0 {
-		w.t.Errorf("it wrote: %v", w.api.Writes)
+		w.t.Errorf("unexpected writes: %v", w.api.Writes)
 	}
 	w.requireNoLeak(err)
 }
@@ -132,11 +132,11 @@ type failure string
 const (
 	// observeAgain: the world is no longer as it was observed.
 	observeAgain failure = "observe again"
-	// conflict: a person has to make room.
+	// conflict: the user has to remove an object that is in the way.
 	conflict failure = "conflict of owners"
-	// waits: the person is told for what.
+	// waits: the status reports what the step waits for.
 	waits failure = "waits"
-	// failed: it is tried again, and told.
+	// failed: the step is retried, and the error is reported.
 	failed failure = "failed"
 )
 
@@ -184,13 +184,13 @@ func (w *world) meanwhile(do func(context.Context, client.WithWatch) error) {
 	w.api.Before = func(ctx context.Context, behind client.WithWatch, _ string, _ client.Object) error {
 		w.api.Before = nil
 		if err := do(ctx, behind); err != nil {
-			w.t.Errorf("the other one: %v", err)
+			w.t.Errorf("the concurrent write: %v", err)
 		}
 		return nil
 	}
 }
 
-// touch is a change by somebody else.
+// touch is a change by another client.
 func touch(name string) func(context.Context, client.WithWatch) error {
 	return func(ctx context.Context, behind client.WithWatch) error {
 		var s corev1.Secret

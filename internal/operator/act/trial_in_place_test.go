@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAnImageThatOnlyANewPodCanGetIsRecorded(t *testing.T) {
+func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
 	const official = resources.DefaultImageRepository + ":v" + statetest.Version
 	const mirrored = "mirror.example:5000/etcd:v" + statetest.Version
 	denied := forbidden("")
@@ -53,7 +53,7 @@ func TestAnImageThatOnlyANewPodCanGetIsRecorded(t *testing.T) {
 			err := w.operator.tryImage(t.Context(), c, step)
 			var refused *RefusedError
 			if errors.As(err, &refused) != row.refused || errors.Is(err, errChanged) != row.recorded {
-				t.Errorf("the trial ended with %v", err)
+				t.Errorf("the dry run returned %v", err)
 			}
 			pod = w.pod()
 			if got := pod.Annotations[resources.AnnotationImageRefused]; (got == step.Image) != row.recorded || pod.Spec.Containers[0].Image != row.has {
@@ -63,7 +63,8 @@ func TestAnImageThatOnlyANewPodCanGetIsRecorded(t *testing.T) {
 	}
 }
 
-func TestAResizeThatAPolicyDeniesGetsANewPod(t *testing.T) {
+// The refusal is recorded, so that the Pod is replaced instead.
+func TestResizePod_DeniedByPolicy(t *testing.T) {
 	w := editedWorld(t)
 	c, step := resizing(w.observe())
 	w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
@@ -78,7 +79,8 @@ func TestAResizeThatAPolicyDeniesGetsANewPod(t *testing.T) {
 	}
 }
 
-func TestOnlyALearnerIsRestartedAndADenialIsNoFailure(t *testing.T) {
+// Only a learner is restarted, and a denial by admission is not a failure.
+func TestRestartLearner(t *testing.T) {
 	const alias = resources.DefaultImageRepository + ":v" + statetest.Version + "@sha256:a"
 	for name, row := range map[string]struct {
 		role              string
@@ -107,7 +109,7 @@ func TestOnlyALearnerIsRestartedAndADenialIsNoFailure(t *testing.T) {
 		pod = w.pod()
 		if errors.Is(err, errChanged) == row.restarts || resources.HasImage(pod, alias) != row.restarts ||
 			(pod.Annotations[resources.AnnotationImageRefused] == alias) != row.records {
-			t.Errorf("%s: it ended with %v, the image %s and %v", name, err, pod.Spec.Containers[0].Image, pod.Annotations)
+			t.Errorf("%s: got error %v, image %s and annotations %v", name, err, pod.Spec.Containers[0].Image, pod.Annotations)
 		}
 	}
 }

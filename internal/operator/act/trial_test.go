@@ -29,11 +29,11 @@ import (
 
 // healthyPeer is the only member of its cluster, and healthy.
 type healthyPeer struct {
-	etcd.Client // what is not implemented must not be asked
+	etcd.Client // unimplemented methods must not be called
 	member      state.Incarnation
 }
 
-// onlyPeer leads to it.
+// onlyPeer is a dialer for healthyPeer.
 type onlyPeer struct{ healthyPeer }
 
 func (p onlyPeer) Client(etcd.Target) (etcd.Client, error) { return p.healthyPeer, nil }
@@ -104,12 +104,12 @@ func (w *world) restart() (*state.Cluster, plan.Step) {
 	c := w.observe()
 	d := plan.Next(c)
 	if s, ok := d.Step.(plan.DeletePod); !ok || s.UID != "uid-demo-0" {
-		w.t.Fatalf("planned is %v, want a restart of demo-0; blocked by %v", d.Step, d.Blocked)
+		w.t.Fatalf("the plan is %v, want a restart of demo-0; blocked by %v", d.Step, d.Blocked)
 	}
 	return c, d.Step
 }
 
-// answering gives the answer to each dry run, and keeps what was tried.
+// answering gives this answer to each dry run, and records the Pods.
 func (w *world) answering(answer error) (tried *[]*corev1.Pod) {
 	tried = new([]*corev1.Pod)
 	w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, obj client.Object) error {
@@ -122,7 +122,8 @@ func (w *world) answering(answer error) (tried *[]*corev1.Pod) {
 	return tried
 }
 
-func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
+// A healthy member is not stopped if Kubernetes would reject its new Pod.
+func TestDeletePod_DryRunsReplacement(t *testing.T) {
 	const deleted, kept = true, false
 	pods, kind := schema.GroupResource{Resource: "pods"}, schema.GroupKind{Kind: "Pod"}
 	forbiddenFor := func(why string) error { return apierrors.NewForbidden(pods, "demo-0", errors.New(why)) }
@@ -133,9 +134,9 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 		answer  error
 		deleted bool
 		says    []string // to the user
-		fails   failure  // instead of telling the user what to do
+		fails   failure  // instead of advice for the user
 	}{
-		"it would accept the Pod, were its name free": {answer: nil, deleted: deleted},
+		"the Pod would be accepted once its name is free": {answer: nil, deleted: deleted},
 		"a field has a value that does not exist": {
 			answer: apierrors.NewInvalid(kind, "demo-0", field.ErrorList{
 				field.NotSupported(field.NewPath("spec", "tolerations").Index(0).Child("effect"), "NoExec", []string{"NoExecute"}),
@@ -143,13 +144,13 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 			says: []string{`rejects the new Pod for demo-0: Pod "demo-0" is invalid: spec.tolerations[0].effect: Unsupported value: ` +
 				`"NoExec": supported values: "NoExecute". Nothing is stopped`, "Fix the spec"},
 		},
-		"several fields are wrong, which it tells in any order": {
+		"several invalid fields, reported in any order": {
 			answer: apierrors.NewInvalid(kind, "demo-0", field.ErrorList{
 				field.Invalid(requests.Key("memroy"), "memroy", "no resource"), field.Invalid(requests.Key("cup"), "cup", "no resource"),
 			}), deleted: kept, says: []string{`is invalid: spec.containers[0].resources.requests[cup]: Invalid value: "cup": ` +
 				`no resource, spec.containers[0].resources.requests[memroy]`},
 		},
-		"it cannot read the Pod": {
+		"the API server cannot parse the Pod": {
 			answer: apierrors.NewBadRequest("unable to parse"), deleted: kept, says: []string{"unable to parse"},
 		},
 		"its priority class does not exist": {
@@ -175,18 +176,18 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 		"the quota is exceeded while the Pod that runs is counted": {
 			answer: forbiddenFor("exceeded quota: small, requested: pods=1, used: pods=1, limited: pods=1"), deleted: deleted,
 		},
-		"a webhook cannot be asked in a dry run": {
+		"a webhook does not support dry runs": {
 			answer:  apierrors.NewBadRequest(`admission webhook "injector" does not support dry run`),
 			deleted: deleted,
 		},
-		"it has no time":       {answer: apierrors.NewTimeoutError("try again", 1), deleted: kept, fails: failed},
-		"it has a failure":     {answer: apierrors.NewInternalError(errors.New("leader changed")), deleted: kept, fails: failed},
-		"it is asked too much": {answer: apierrors.NewTooManyRequests("later", 1), deleted: kept, fails: failed},
-		"a webhook cannot be reached, without which nothing is created": {
+		"the API server times out":             {answer: apierrors.NewTimeoutError("try again", 1), deleted: kept, fails: failed},
+		"the API server has an internal error": {answer: apierrors.NewInternalError(errors.New("leader changed")), deleted: kept, fails: failed},
+		"the API server throttles the request": {answer: apierrors.NewTooManyRequests("later", 1), deleted: kept, fails: failed},
+		"a required webhook is unreachable": {
 			answer:  apierrors.NewInternalError(errors.New(`failed calling webhook "policy": connection refused`)),
 			deleted: kept, fails: failed,
 		},
-		"it cannot be reached": {
+		"the API server is unreachable": {
 			answer: errors.New("connection refused"), deleted: kept, fails: failed,
 		},
 		"the namespace is being deleted": {answer: terminating, deleted: kept, fails: observeAgain},
@@ -204,13 +205,13 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 			case tc.fails != "":
 				tc.fails.check(t, err)
 			case told != !tc.deleted || err != nil && !told:
-				t.Errorf("it ended with %v", err)
+				t.Errorf("the step returned %v", err)
 			case told && refused.Blocked[0].Reason != v1alpha1.ReasonInvalidSpec:
 				t.Errorf("the reason is %s, want %s", refused.Blocked[0].Reason, v1alpha1.ReasonInvalidSpec)
 			}
 			for _, part := range tc.says {
 				if err == nil || !strings.Contains(err.Error(), part) {
-					t.Errorf("it lacks %q: %v", part, err)
+					t.Errorf("the error lacks %q: %v", part, err)
 				}
 			}
 			if tc.deleted {
@@ -222,8 +223,8 @@ func TestAHealthyMemberIsNotStoppedForAPodThatKubernetesRefuses(t *testing.T) {
 	}
 }
 
-// What is tried would prove nothing if another Pod were created afterwards.
-func TestThePodThatIsTriedIsTheOneThatIsCreated(t *testing.T) {
+// The dry run would prove nothing if a different Pod were created afterwards.
+func TestDeletePod_DryRunMatchesCreatedPod(t *testing.T) {
 	w := editedWorld(t)
 	tried := w.answering(nil)
 	if err := w.do(w.restart()); err != nil {
@@ -232,7 +233,7 @@ func TestThePodThatIsTriedIsTheOneThatIsCreated(t *testing.T) {
 	c := w.observe()
 	d := plan.Next(c)
 	if _, starts := d.Step.(plan.StartMembers); !starts {
-		t.Fatalf("planned is %v, want that demo-0 is started; blocked by %v", d.Step, d.Blocked)
+		t.Fatalf("the plan is %v, want the start of demo-0; blocked by %v", d.Step, d.Blocked)
 	}
 	if err := w.do(c, d.Step); err != nil {
 		t.Fatal(err)
@@ -249,7 +250,7 @@ func TestThePodThatIsTriedIsTheOneThatIsCreated(t *testing.T) {
 	}
 }
 
-func TestAnEditSinceThePodWasTriedIsTriedFirst(t *testing.T) {
+func TestDeletePod_SpecEditedAfterDryRun(t *testing.T) {
 	w := editedWorld(t)
 	c, step := w.restart()
 	w.meanwhile(func(ctx context.Context, behind client.WithWatch) error {
@@ -264,7 +265,7 @@ func TestAnEditSinceThePodWasTriedIsTriedFirst(t *testing.T) {
 	requireWrites(t, w.api)
 }
 
-func TestAPodThatDoesNotRunIsReplacedWithoutATrial(t *testing.T) {
+func TestDeletePod_NoDryRunIfNotRunning(t *testing.T) {
 	w := editedWorld(t)
 	pod := w.pod()
 	pod.Status.Conditions = nil
@@ -282,11 +283,11 @@ func TestAPodThatDoesNotRunIsReplacedWithoutATrial(t *testing.T) {
 	}
 	requireWrites(t, w.api, "delete Pod demo-0")
 	if len(*tried) > 0 {
-		t.Errorf("%s was tried", (*tried)[0].Name)
+		t.Errorf("unexpected dry run of %s", (*tried)[0].Name)
 	}
 }
 
-func TestAVersionThatKubernetesRefusesIsNotRecorded(t *testing.T) {
+func TestPatchPod_RejectedVersionIsNotRecorded(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	before := w.recordedVersion(c)
@@ -303,7 +304,7 @@ func TestAVersionThatKubernetesRefusesIsNotRecorded(t *testing.T) {
 	})
 	var refused *RefusedError
 	if !errors.As(err, &refused) || !strings.Contains(err.Error(), "etcd:v3.7.3") {
-		t.Errorf("it ended with %v, want that the image is refused", err)
+		t.Errorf("got %v, want the image to be rejected", err)
 	}
 	if got := w.recordedVersion(c); got != before {
 		t.Errorf("the volume records %s, want %s as before", got, before)

@@ -32,7 +32,7 @@ func (w *world) trustMap(name string) *corev1.ConfigMap {
 	return &cm
 }
 
-func TestWhatMembersTrustIsPublished(t *testing.T) {
+func TestPublishTrust(t *testing.T) {
 	kept := managed(t)
 	want := kept.Trust()
 	w := newWorld(t, kept, kubetest.Without(want.Name))
@@ -48,20 +48,20 @@ func TestWhatMembersTrustIsPublished(t *testing.T) {
 		t.Errorf("its owners are %v, immutable: %v", got.OwnerReferences, got.Immutable)
 	}
 	if leak, err := w.api.LeakOf(t.Context(), strings.Join([]string{got.Data["peer-ca.crt"], got.Data["client-ca.crt"]}, "")); leak != "" || err != nil {
-		t.Errorf("everybody who may read ConfigMaps sees %s (%v)", leak, err)
+		t.Errorf("the ConfigMap leaks %s (%v)", leak, err)
 	}
 }
 
-// What a Pod demands of its peers is part of what it trusts: after mode Secrets nothing, as long as theirs is
-// published.
-func TestWhatIsTrustedWhileTheModeChangesDemandsNoCommonName(t *testing.T) {
+// The required peer name is part of the trust bundle. After leaving mode Secrets, none is required while the user's
+// certificate is still published.
+func TestPublishTrust_NoCommonNameDuringModeChange(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 	before := kept.Trust()
 	kept.Cluster.Spec.TLS = kubetest.Cluster(v1alpha1.TLSManaged).Spec.TLS
 	w := newWorld(t, kept, kubetest.Without(kept.Trust().Name))
 	c := w.observe()
 	if !c.TLS.AnyPeerName || c.TLS.Trust != before.Name {
-		t.Fatalf("any name %t; what is to be trusted is %s, want %s as before", c.TLS.AnyPeerName, c.TLS.Trust, before.Name)
+		t.Fatalf("AnyPeerName is %t and the trust bundle is %s, want %s as before", c.TLS.AnyPeerName, c.TLS.Trust, before.Name)
 	}
 	if err := w.do(c, plan.PublishTrust{Name: before.Name}); err != nil {
 		t.Fatal(err)
@@ -72,7 +72,7 @@ func TestWhatIsTrustedWhileTheModeChangesDemandsNoCommonName(t *testing.T) {
 	}
 }
 
-func TestAnotherTrustThanIsWantedByNowIsNotPublished(t *testing.T) {
+func TestPublishTrust_StalePlan(t *testing.T) {
 	for name, since := range map[string]func(*world) error{
 		"a rotation began meanwhile": func(w *world) error {
 			a := w.kept.Authorities[state.PeerSide]
@@ -80,7 +80,7 @@ func TestAnotherTrustThanIsWantedByNowIsNotPublished(t *testing.T) {
 			w.kept.Authorities[state.PeerSide] = a
 			return w.api.Update(w.t.Context(), w.kept.Authority(state.PeerSide))
 		},
-		"the authority was lost": func(w *world) error {
+		"the CA was lost": func(w *world) error {
 			return w.api.Delete(w.t.Context(), w.secret(peerCA))
 		},
 	} {
@@ -98,18 +98,18 @@ func TestAnotherTrustThanIsWantedByNowIsNotPublished(t *testing.T) {
 	}
 }
 
-func TestATrustOfTheNameExistsAlready(t *testing.T) {
+func TestPublishTrust_ConfigMapExists(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*corev1.ConfigMap)
-		// failure that is wanted; without one it makes room, and is published at the next attempt.
+		// failure is the expected failure. If empty, the ConfigMap is deleted and the next attempt publishes it.
 		failure failure
 	}{
 		"published by another operator since it was observed": {func(*corev1.ConfigMap) {}, observeAgain},
-		"somebody's who has nothing to do with us":            {func(cm *corev1.ConfigMap) { cm.Labels = nil }, conflict},
-		"of another controller": {
+		"unrelated to the operator":                           {func(cm *corev1.ConfigMap) { cm.Labels = nil }, conflict},
+		"owned by another controller": {
 			func(cm *corev1.ConfigMap) { cm.OwnerReferences[0].UID = "uid-somebody" }, conflict,
 		},
-		"with a content that is not what the name says": {
+		"with content that does not match its name": {
 			func(cm *corev1.ConfigMap) { cm.Data["peer-ca.crt"] = cm.Data["client-ca.crt"] }, "",
 		},
 		"without the label by which it is found": {
@@ -129,7 +129,7 @@ func TestATrustOfTheNameExistsAlready(t *testing.T) {
 				return
 			}
 			if err != nil {
-				t.Fatalf("it does not make room: %v", err)
+				t.Fatalf("the ConfigMap was not deleted: %v", err)
 			}
 			if err := w.do(c, plan.PublishTrust{Name: wanted.Name}); err != nil {
 				t.Fatal(err)
@@ -142,7 +142,7 @@ func TestATrustOfTheNameExistsAlready(t *testing.T) {
 	}
 }
 
-func TestATrustThatIsBeingDeletedIsWaitedFor(t *testing.T) {
+func TestPublishTrust_WaitsForDeletion(t *testing.T) {
 	kept := managed(t)
 	wanted := kept.Trust()
 	c := newWorld(t, kept, kubetest.Without(wanted.Name)).observe()
@@ -156,7 +156,7 @@ func TestATrustThatIsBeingDeletedIsWaitedFor(t *testing.T) {
 	w.unchanged(w.do(c, plan.PublishTrust{Name: wanted.Name}), waits)
 }
 
-func TestTrustsThatNobodyNeedsAreDeleted(t *testing.T) {
+func TestPruneTrust_DeletesUnused(t *testing.T) {
 	kept := managed(t)
 	other := managed(t)
 	unused := other.Trust()
@@ -170,8 +170,8 @@ func TestTrustsThatNobodyNeedsAreDeleted(t *testing.T) {
 	}
 }
 
-// A damaged one that no Pod names: it would never be looked at again.
-func TestADamagedTrustIsDeleted(t *testing.T) {
+// No Pod refers to it, so it would never be read again.
+func TestPruneTrust_DeletesDamaged(t *testing.T) {
 	damaged := managed(t).Trust()
 	damaged.Data = nil
 	w := newWorld(t, managed(t)).create(damaged)
@@ -181,7 +181,7 @@ func TestADamagedTrustIsDeleted(t *testing.T) {
 	requireWrites(t, w.api, "delete ConfigMap "+damaged.Name)
 }
 
-func TestATrustThatChangedSinceItWasObservedStays(t *testing.T) {
+func TestPruneTrust_ChangedSinceObservation(t *testing.T) {
 	for name, tc := range map[string]struct {
 		since func(*world, *corev1.ConfigMap) error
 		stays bool
@@ -191,7 +191,7 @@ func TestATrustThatChangedSinceItWasObservedStays(t *testing.T) {
 			metav1.SetMetaDataAnnotation(&cm.ObjectMeta, "touched", "yes")
 			return w.api.Update(w.t.Context(), cm)
 		}, true},
-		"it was made anew": {func(w *world, cm *corev1.ConfigMap) error {
+		"it was recreated": {func(w *world, cm *corev1.ConfigMap) error {
 			if err := w.api.Delete(w.t.Context(), w.trustMap(cm.Name)); err != nil {
 				return err
 			}
@@ -217,7 +217,7 @@ func TestATrustThatChangedSinceItWasObservedStays(t *testing.T) {
 			w.api.Writes = nil
 			w.unchanged(w.do(c, plan.PruneTrust{Names: []string{unused.Name}}), observeAgain)
 			if stays := w.trustMap(unused.Name) != nil; stays != tc.stays {
-				t.Errorf("it is there: %t", stays)
+				t.Errorf("the ConfigMap exists: %t", stays)
 			}
 		})
 	}

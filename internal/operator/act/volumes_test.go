@@ -41,7 +41,7 @@ func (r *refusing) patch(
 	return c.Patch(ctx, obj, patch, opts...)
 }
 
-func TestARefusedSizeIsNotAskedForInEveryReconcile(t *testing.T) {
+func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 	cluster := statetest.Formed(1).Volumes("8Gi").Build()
 	claim := resources.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
 	claim.UID = "uid"
@@ -60,19 +60,19 @@ func TestARefusedSizeIsNotAskedForInEveryReconcile(t *testing.T) {
 			refused.Blocked[0].Reason != v1alpha1.ReasonVolumeGrowthRefused ||
 			!strings.Contains(refused.Blocked[0].Message, "from 8Gi to 16Gi") ||
 			!strings.Contains(refused.Blocked[0].Message, "set storage.size back to 8Gi") {
-			t.Fatalf("got %v, want that it is refused and what to do", err)
+			t.Fatalf("got %v, want a refusal with advice", err)
 		}
 	}
 	if server.patches != 1 {
-		t.Errorf("the API server was asked %d times, want once", server.patches)
+		t.Errorf("the API server got %d patches, want 1", server.patches)
 	}
 	_ = grow(12 << 30)
 	if server.patches != 2 {
-		t.Error("another size was not asked for")
+		t.Error("a different size was not requested")
 	}
 	server.refuse, now = false, now.Add(refusedRetry)
 	if err := grow(16 << 30); err != nil {
-		t.Errorf("after %s the size was not asked for again: %v", refusedRetry, err)
+		t.Errorf("after %s the size was not requested again: %v", refusedRetry, err)
 	}
 	got := &corev1.PersistentVolumeClaim{}
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), got); err != nil {
@@ -80,11 +80,11 @@ func TestARefusedSizeIsNotAskedForInEveryReconcile(t *testing.T) {
 	}
 	if size := got.Spec.Resources.Requests[corev1.ResourceStorage]; size.Cmp(resource.MustParse("16Gi")) != 0 ||
 		got.Annotations[resources.AnnotationGrownFull] == "" {
-		t.Errorf("the claim asks for %s with annotations %v, want 16Gi and when it was full", size.String(), got.Annotations)
+		t.Errorf("the PVC requests %s with annotations %v, want 16Gi and the time when it was full", size.String(), got.Annotations)
 	}
 }
 
-func TestWhatKubernetesRefusesComesWithAdvice(t *testing.T) {
+func TestGrowthRefused_Advice(t *testing.T) {
 	step := plan.ResizeVolumes{Size: 16 << 30}
 	for name, tc := range map[string]struct {
 		maxSize *resource.Quantity
@@ -94,11 +94,11 @@ func TestWhatKubernetesRefusesComesWithAdvice(t *testing.T) {
 	}{
 		"a class without expansion": {nil, 8 << 30, "only dynamically provisioned", "allowVolumeExpansion: true"},
 		"a ResourceQuota":           {nil, 8 << 30, "exceeded quota: x", "Set storage.size back to 8Gi, or raise the ResourceQuota"},
-		"taking back":               {nil, 32 << 30, "can not be less than status.capacity", "Set storage.size to 32Gi"},
-		"taking back on Kubernetes 1.31": {
+		"reverting an expansion":    {nil, 32 << 30, "can not be less than status.capacity", "Set storage.size to 32Gi"},
+		"reverting an expansion on Kubernetes 1.31": {
 			nil, 32 << 30, "field can not be less than previous value", "Replace the members one at a time",
 		},
-		"growth that storage.size did not ask for": {
+		"automatic growth beyond storage.size": {
 			resource.NewQuantity(64<<30, resource.BinarySI), 12 << 30, "exceeded quota: x", "Set storage.maxSize back to 12Gi",
 		},
 	} {
@@ -113,7 +113,7 @@ func TestWhatKubernetesRefusesComesWithAdvice(t *testing.T) {
 	}
 }
 
-// slowMember is one whose defragmentation ends when it is told to.
+// slowMember defragments until the test lets it finish.
 type slowMember struct {
 	etcd.Client
 	begun chan int64
@@ -131,7 +131,8 @@ func (s slowMember) Defragment(_ context.Context, dbSize int64) error {
 	return <-s.end
 }
 
-func TestADefragmentationHoldsUpNothingAndWakesAtItsEnd(t *testing.T) {
+// It does not block the reconcile, and triggers another when it finishes.
+func TestDefragment_RunsInBackground(t *testing.T) {
 	cluster := statetest.Formed(3).Volumes("8Gi").Database("3Gi", "1Gi", 1).Build()
 	m := cluster.Members[1]
 	woken := make(chan string, 1)
@@ -150,7 +151,7 @@ func TestADefragmentationHoldsUpNothingAndWakesAtItsEnd(t *testing.T) {
 		t.Errorf("the size is %d, want that of the database", got)
 	}
 	if !ops.Of("default/demo", string(m.Pod.UID)).Running {
-		t.Error("it is not known that it goes on")
+		t.Error("the defragmentation is not recorded as running")
 	}
 	member.end <- errors.New("refused")
 	if got := <-woken; got != "default/demo" {
@@ -158,18 +159,19 @@ func TestADefragmentationHoldsUpNothingAndWakesAtItsEnd(t *testing.T) {
 	}
 	o := ops.Of("default/demo", string(m.Pod.UID))
 	if o.Running || o.Err == nil || !o.Ended.Equal(statetest.Now) {
-		t.Errorf("remembered is %+v, want that it failed and when", o)
+		t.Errorf("the operation is %+v, want its error and end time", o)
 	}
 	if len(member.begun) != 0 {
-		t.Error("it was begun twice")
+		t.Error("the defragmentation was started twice")
 	}
 	e.Forget("default/demo")
 	if o := ops.Of("default/demo", string(m.Pod.UID)); !o.Ended.IsZero() {
-		t.Errorf("remembered is %+v of a cluster that is gone", o)
+		t.Errorf("the operation %+v is kept for a deleted cluster", o)
 	}
 }
 
-func TestAGrowthIsNotRecordedBeforeTheEndThatAskedForIt(t *testing.T) {
+// The growth must not be dated before the crash that caused it.
+func TestResizeVolumes_KubeletClockAhead(t *testing.T) {
 	cluster := statetest.Formed(1).Volumes("8Gi").Crash(0).Build()
 	ahead := statetest.Now.Add(time.Hour) // by its kubelet's clock
 	cluster.Members[0].Pod.LastExit.At = ahead
@@ -184,11 +186,12 @@ func TestAGrowthIsNotRecordedBeforeTheEndThatAskedForIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := claim.Annotations[resources.AnnotationGrownFull]; got != ahead.Format(time.RFC3339) {
-		t.Errorf("it is recorded as grown at %s, want %s: the same end would have it grow again", got, ahead)
+		t.Errorf("the growth is recorded at %s, want %s: the same crash would cause another expansion", got, ahead)
 	}
 }
 
-func TestACopyThatMayBeLeftIsRecordedBeforeItIsMade(t *testing.T) {
+// A defragmentation that may leave a copy of the database behind is recorded before it starts.
+func TestRecordCopy(t *testing.T) {
 	cluster := statetest.Formed(3).Volumes("8Gi").Database("3Gi", "1Gi", 1).Build()
 	m := &cluster.Members[1]
 	m.Volume.Copies, m.Pod.ContainerID = state.Copies{Left: 1, Begun: 2, Container: "former"}, "now"
@@ -206,14 +209,14 @@ func TestACopyThatMayBeLeftIsRecordedBeforeItIsMade(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got.Annotations[resources.AnnotationCopies] != want {
-			t.Errorf("etcd %s: the claim records %q, want %q", version, got.Annotations[resources.AnnotationCopies], want)
+			t.Errorf("etcd %s: the PVC records %q, want %q", version, got.Annotations[resources.AnnotationCopies], want)
 		}
 	}
 }
 
-// TestTheVolumeOfARestoreIsDeletedOnlyBeforeItsClusterHasItsPlace takes a restore back before and after the latch is
-// that of the new cluster, whose data the volume holds then.
-func TestTheVolumeOfARestoreIsDeletedOnlyBeforeItsClusterHasItsPlace(t *testing.T) {
+// A restore is canceled before and after the latch switches to the new cluster. After the switch, the volume holds the
+// cluster's data.
+func TestDeleteVolume_RestoreVolumeOnlyBeforeSwitch(t *testing.T) {
 	for name, switched := range map[string]bool{"before": false, "after": true} {
 		t.Run(name, func(t *testing.T) {
 			cluster := statetest.Formed(3).Restoring(&state.Restore{ID: "1"}).Salvaged().Build()
