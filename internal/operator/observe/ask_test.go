@@ -26,25 +26,25 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestChooseWhomToAskAboutTheCluster(t *testing.T) {
+func TestChoose_MemberToQuery(t *testing.T) {
 	tests := map[string]struct {
 		cluster *statetest.Builder
 		want    types.UID
 	}{
 		"the leader": {statetest.Formed(3).Leader(2), "uid-demo-2"},
 		"a follower while the leader does not answer": {statetest.Formed(3).Crash(0), "uid-demo-1"},
-		"nobody when nobody answers":                  {statetest.Formed(3).Crash(0, 1, 2), ""},
-		"nobody that knows no leader":                 {statetest.Formed(3).Leader(0).Unlisted(), ""},
-		"no learner, which cannot list": {
+		"none if no member answers":                   {statetest.Formed(3).Crash(0, 1, 2), ""},
+		"not a member that knows no leader":           {statetest.Formed(3).Leader(0).Unlisted(), ""},
+		"not a learner, which cannot list members": {
 			statetest.Formed(1).Learner(1).Launch(1).Run(1).Crash(0), "",
 		},
-		"no member of another cluster": {
+		"not a member of another cluster": {
 			statetest.Formed(1).Member(0, func(m *state.Member) { m.Probe.ClusterID = 0xbad }), "",
 		},
-		"no process that is another than its Pod was made for": {
+		"not a process whose member ID differs from its Pod's": {
 			statetest.Formed(1).Member(0, func(m *state.Member) { m.Probe.MemberID, m.Probe.Leader = 0xbad, 0xbad }), "",
 		},
-		"of two that claim to lead the one with the higher term": {
+		"the higher term if two members claim to lead": {
 			statetest.Formed(3).Member(2, func(m *state.Member) { m.Probe.Leader, m.Probe.Term = m.ID, 3 }), "uid-demo-2",
 		},
 	}
@@ -52,13 +52,13 @@ func TestChooseWhomToAskAboutTheCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			_, o, a := read(test.cluster)
 			if got := choose(o.pods, a); got != test.want {
-				t.Errorf("asks %q, want %q", got, test.want)
+				t.Errorf("chose %q, want %q", got, test.want)
 			}
 		})
 	}
 }
 
-// speaker answers about the cluster as it is told to.
+// speaker is an etcd client with fixed answers.
 type speaker struct {
 	etcd.Client
 	status                       etcd.Status
@@ -89,24 +89,24 @@ func TestAskCluster(t *testing.T) {
 		listed     int
 	}{
 		"lists and serves": {speaker{list: list}, nil, state.Etcd{ClusterID: id, Listed: true, Serving: true}, 2},
-		"a list of another cluster is none": {
+		"a member list from another cluster is ignored": {
 			speaker{list: etcd.MemberList{ClusterID: 0xbad}}, nil,
 			state.Etcd{ClusterID: id, Serving: true, Err: "the member list came from cluster bad"}, 0,
 		},
-		"a list without a read does not serve": {
+		"not serving if the read fails": {
 			speaker{list: list, readErr: lost}, nil, state.Etcd{ClusterID: id, Listed: true, Err: etcd.Reason(lost)}, 2,
 		},
-		"a read without a list lists nothing": {
+		"not listed if the member list fails": {
 			speaker{listErr: lost}, nil, state.Etcd{ClusterID: id, Serving: true, Err: etcd.Reason(lost)}, 0,
 		},
-		"serves, and lets the operator change nothing": {
+		"serving, but the operator lacks permissions": {
 			speaker{list: list, rights: rpctypes.ErrPermissionDenied}, nil,
 			state.Etcd{ClusterID: id, Listed: true, Serving: true, Forbidden: true}, 2,
 		},
-		"that the rights cannot be asked for is no refusal": {
+		"a failed permission check is not a denial": {
 			speaker{list: list, rights: lost}, nil, state.Etcd{ClusterID: id, Listed: true, Serving: true}, 2,
 		},
-		"alarms are not asked for while no member complains: each question is an entry of the log": {
+		"alarms are not listed unless a member reports one, since each request is a Raft log entry": {
 			speaker{list: list, alarms: []etcd.Alarm{{MemberID: 1, Type: etcd.AlarmNoSpace}}}, nil,
 			state.Etcd{ClusterID: id, Listed: true, Serving: true}, 2,
 		},
@@ -119,7 +119,7 @@ func TestAskCluster(t *testing.T) {
 				{Type: "CORRUPT", Member: "an unknown member"},
 			}, Hashing: true}, 2,
 		},
-		"an alarm for which the operator's client has only a number is called what the members call it": {
+		"an alarm unknown to the client gets the name that the members report": {
 			speaker{list: list, alarms: []etcd.Alarm{{MemberID: 1, Type: etcd.AlarmNoSpace}, {MemberID: 1, Type: "3"}}},
 			[]string{"memberID:1 alarm:NOSPACE ", "memberID:1 alarm:NEW "},
 			state.Etcd{ClusterID: id, Listed: true, Serving: true, Alarms: []state.Alarm{
@@ -148,7 +148,7 @@ func TestEveryAlarmOfTheEtcdClientIsKnown(t *testing.T) {
 	}
 }
 
-func TestAlarmsThatCannotBeReadAreNotNone(t *testing.T) {
+func TestAsk_UnreadableAlarmsBlockChanges(t *testing.T) {
 	one := speaker{
 		status: etcd.Status{ClusterID: 1, MemberID: 1, Leader: 1, Errors: []string{"memberID:1 alarm:NOSPACE "}},
 		list:   etcd.MemberList{ClusterID: 1}, alarmError: errors.New("lost"),
@@ -156,7 +156,7 @@ func TestAlarmsThatCannotBeReadAreNotNone(t *testing.T) {
 	pods := []state.Pod{{UID: "a", MemberID: 1, IP: "192.0.2.1", Running: true}}
 	got := observerOf(map[string]etcd.Client{"a": one}).ask(t.Context(), clusterOf(1), pods).etcd
 	if got.Listed && len(got.Alarms) == 0 {
-		t.Errorf("a member tells of an alarm, it cannot be read, and changes of the membership go on: %+v", got)
+		t.Errorf("a member reports an alarm that cannot be read, but membership changes are not blocked: %+v", got)
 	}
 }
 
@@ -176,7 +176,7 @@ func clusterOf(id uint64) *state.Cluster {
 	return &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{ClusterID: id}}
 }
 
-// hanging never says anything about itself.
+// hanging never answers a status request.
 type hanging struct{ etcd.Client }
 
 func (hanging) Status(ctx context.Context) (etcd.Status, error) {
@@ -184,18 +184,18 @@ func (hanging) Status(ctx context.Context) (etcd.Status, error) {
 	return etcd.Status{}, ctx.Err()
 }
 
-func TestAMemberThatAnswersLateIsToldFromOneThatIsAway(t *testing.T) {
+func TestProbe_DistinguishesLateFromUnreachable(t *testing.T) {
 	soon, cancel := context.WithTimeout(t.Context(), time.Millisecond)
 	defer cancel()
 	if p := probe(soon, hanging{}); !p.Late || p.Err != "request timed out" {
 		t.Errorf("a member that is connected and silent gives %+v", p)
 	}
 	if p := probe(t.Context(), away{}); p.Late {
-		t.Errorf("a member whose connection will tell of its return gives %+v", p)
+		t.Errorf("an unreachable member counts as late: %+v", p)
 	}
 }
 
-// away cannot be connected to.
+// away refuses connections.
 type away struct{ etcd.Client }
 
 func (away) Status(context.Context) (etcd.Status, error) {
@@ -223,7 +223,7 @@ func TestAskWaitsForListedMembersOnly(t *testing.T) {
 	}
 }
 
-func TestAskTurnsToTheRealLeaderWhenAFormerOneStillClaimsToLead(t *testing.T) {
+func TestAsk_PrefersRealLeaderOverStaleOne(t *testing.T) {
 	former := speaker{
 		status:  etcd.Status{ClusterID: 1, MemberID: 1, Leader: 1, Term: 2},
 		listErr: errors.New("no majority"), readErr: errors.New("no majority"),
@@ -302,16 +302,16 @@ func TestReadNodes(t *testing.T) {
 	}
 }
 
-func TestARemovedMemberThatIsEndingIsNotAsked(t *testing.T) {
+func TestObserve_SkipsRemovedTerminatingMember(t *testing.T) {
 	c := kubetest.Cluster(v1alpha1.TLSDisabled)
 	for name, tc := range map[string]struct {
 		ending, retired, ephemeral, want bool
 	}{
-		"it runs":                             {want: true},
-		"it is restarted":                     {ending: true, want: true},
-		"it was removed":                      {ending: true, retired: true},
-		"it was removed, without a volume":    {ending: true, retired: true, ephemeral: true},
-		"it was removed, and is not told yet": {retired: true, want: true},
+		"it runs":                          {want: true},
+		"it is restarted":                  {ending: true, want: true},
+		"it was removed":                   {ending: true, retired: true},
+		"it was removed, without a volume": {ending: true, retired: true, ephemeral: true},
+		"it was removed, and its Pod is not deleted yet": {retired: true, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			member := resources.LatchMembers(c, resources.NewLatch(c, 1, "token-1", 1, statetest.Version))[0]
@@ -343,7 +343,7 @@ func TestARemovedMemberThatIsEndingIsNotAsked(t *testing.T) {
 	}
 }
 
-// noting notes that it was asked, and does not answer.
+// noting records the status request, and fails it.
 type noting struct {
 	etcd.Client
 	status bool

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// remembering has a list of the members of its own, beside the one that the cluster agrees on.
+// remembering has its own member list, which may differ from the cluster's.
 type remembering struct {
 	speaker
 	own []etcd.Member
@@ -22,9 +22,9 @@ func (r remembering) OwnMembers(context.Context) (etcd.MemberList, error) {
 	return etcd.MemberList{Members: r.own}, r.err
 }
 
-// etcd 3.5 did not always store that a learner was promoted. A member that has such data takes the voter for a learner
-// once it runs 3.6 (etcd issue 19557), and the upgrade must not go on to the next.
-func TestAnUpgradeLearnsWhoseListOfMembersDiffers(t *testing.T) {
+// etcd 3.5 did not always persist a learner's promotion. On 3.6, a member with such data sees the voter as a learner
+// (etcd issue 19557), and the upgrade must not continue to the next member.
+func TestAsk_DetectsDifferingMemberLists(t *testing.T) {
 	urls := []string{"https://demo-1:2380"}
 	demo1 := []string{"demo-1"}
 	first, second := etcd.Member{ID: 1}, etcd.Member{ID: 2, PeerURLs: urls}
@@ -38,12 +38,12 @@ func TestAnUpgradeLearnsWhoseListOfMembersDiffers(t *testing.T) {
 		"the same in another order":    {own: []etcd.Member{second, first}},
 		"a voter is still a learner":   {own: []etcd.Member{{ID: 1, Learner: true}, second}, want: demo1},
 		"a member has another address": {own: []etcd.Member{first, {ID: 2}}, want: demo1},
-		"a member is another":          {own: []etcd.Member{first, {ID: 3, PeerURLs: urls}}, want: demo1},
+		"a member has another ID":      {own: []etcd.Member{first, {ID: 3, PeerURLs: urls}}, want: demo1},
 		"a member is missing":          {own: []etcd.Member{second}, want: demo1},
-		"it takes itself for a learner": {
+		"it sees itself as a learner": {
 			own: []etcd.Member{first, {ID: 2, PeerURLs: urls, Learner: true}}, learner: true, want: demo1,
 		},
-		"it does not tell its list": {own: []etcd.Member{first, second}, err: errors.New("lost"), want: demo1},
+		"it does not return its list": {own: []etcd.Member{first, second}, err: errors.New("lost"), want: demo1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

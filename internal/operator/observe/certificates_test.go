@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestTheStatesOfACertificate(t *testing.T) {
+func TestCertificate_States(t *testing.T) {
 	const secret = "demo-server-tls"
 	reissued := func(t *testing.T, kept *kubetest.TLS, change func(*pki.Request)) func(client.Object) client.Object {
 		r := resources.CertificateRequest(kept.Cluster, state.ServerCertificate, nil, 0)
@@ -46,7 +46,7 @@ func TestTheStatesOfACertificate(t *testing.T) {
 				return kubetest.Changing(secret, garbage("tls.crt"))
 			}, problem: "has an invalid tls.crt or tls.key: certificate: no PEM block",
 		},
-		"with the key of another": {
+		"with the key of another certificate": {
 			change: func(_ *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return kubetest.Changing(secret, func(s *corev1.Secret) {
 					s.Data["tls.key"] = kept.Certificates[state.ClientCertificate].Key
@@ -68,22 +68,22 @@ func TestTheStatesOfACertificate(t *testing.T) {
 				return kubetest.Changing(secret, ownerless)
 			}, exists: true,
 		},
-		"with a name less": {
+		"with a missing DNS name": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.DNSNames = r.DNSNames[1:] })
 			}, exists: true, differs: `is missing the DNS name "*.demo-peers.shop.svc"`,
 		},
-		"with a name more": {
+		"with an extra DNS name": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.DNSNames = append(r.DNSNames, "gone.example") })
 			}, exists: true, differs: `has the unexpected DNS name "gone.example"`,
 		},
-		"that lives longer than is wanted by now": {
+		"with a lifetime longer than configured": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.Lifetime += time.Hour })
 			}, exists: true, differs: "it is valid for longer than the configured lifetime",
 		},
-		"that lives shorter is renewed soon enough": {
+		"with a shorter lifetime, which is accepted": {
 			change: func(t *testing.T, kept *kubetest.TLS) func(client.Object) client.Object {
 				return reissued(t, kept, func(r *pki.Request) { r.Lifetime = time.Hour })
 			}, exists: true,
@@ -101,14 +101,14 @@ func TestTheStatesOfACertificate(t *testing.T) {
 				t.Errorf("members can start: %t", got.Usable())
 			}
 			if !cert.Exists && (cert.Fingerprint != "" || !cert.NotAfter.IsZero() || got.Revision() != "") {
-				t.Errorf("a certificate that cannot be read is told as %+v", cert)
+				t.Errorf("an unreadable certificate is observed as %+v", cert)
 			}
 		})
 	}
 }
 
-// A certificate that was just issued must not be due for renewal: the operator would issue without end.
-func TestAFreshCertificateIsAsWantedWhateverItsLifetime(t *testing.T) {
+// A certificate that was just issued must not be due for renewal: the operator would reissue it forever.
+func TestCertificate_FreshIsNotDueForRenewal(t *testing.T) {
 	for _, lifetime := range []time.Duration{
 		2 * time.Minute, 2*time.Minute + 300*time.Millisecond, 5 * time.Minute, 6*time.Minute + time.Millisecond, 8760 * time.Hour,
 	} {
@@ -131,7 +131,7 @@ func TestAFreshCertificateIsAsWantedWhateverItsLifetime(t *testing.T) {
 	}
 }
 
-func TestWhatDecidesOnTheNamesOfTheServerCertificate(t *testing.T) {
+func TestCertificate_ServerNames(t *testing.T) {
 	service := func(kind corev1.ServiceType) *corev1.Service {
 		return &corev1.Service{
 			ObjectMeta: metav1.ObjectMeta{
@@ -164,7 +164,7 @@ func TestWhatDecidesOnTheNamesOfTheServerCertificate(t *testing.T) {
 		"no address yet": {
 			kubetest.Cluster(v1alpha1.TLSManaged, wanted(corev1.ServiceTypeLoadBalancer)), nil, "",
 		},
-		"a Service that is no load balancer any more": {
+		"a Service that is no longer a load balancer": {
 			kubetest.Cluster(v1alpha1.TLSManaged, wanted(corev1.ServiceTypeClusterIP)),
 			[]client.Object{service(corev1.ServiceTypeClusterIP)}, "",
 		},

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestAStorageClassThatDoesNotExistIsFoundWhileAPodWaitsForIt(t *testing.T) {
+func TestReadClasses_MissingStorageClass(t *testing.T) {
 	wants := func(class, node string) func(*state.Member) {
 		return func(m *state.Member) {
 			m.Volume.PersistentVolume, m.Volume.ActualStorageClass = "", class

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestTheOperatorUsesItsCertificate(t *testing.T) {
+func TestCredentials_OperatorCertificate(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
 	const secret = "demo-operator-tls"
 	before := kept.Certificates[state.OperatorCertificate]
@@ -37,15 +37,15 @@ func TestTheOperatorUsesItsCertificate(t *testing.T) {
 		change changes
 		want   pki.Pair
 	}{
-		"a renewed one takes effect":                               {changes{renew}, renewed},
-		"in place of a damaged one the members' serves":            {changes{renew, kubetest.Changing(secret, garbage("tls.key"))}, server},
-		"in place of a deleted one the members' serves":            {changes{kubetest.Without(secret)}, server},
-		"in place of somebody else's the members' serves":          {changes{renew, kubetest.Changing(secret, somebodyElses)}, server},
-		"in place of one that lost its label the members' serves":  {changes{renew, kubetest.Changing(secret, unlabelled)}, server},
-		"in place of one of another CA the members' serves":        {changes{ofAnotherCA}, server},
-		"in place of both the clients' serves":                     {changes{kubetest.Without(secret, "demo-server-tls")}, clients},
-		"without any the former stays in use":                      {changes{kubetest.Without(secret, "demo-server-tls", "demo-client-tls")}, before},
-		"while the CA is lost nobody knows which is of another CA": {changes{renew, kubetest.Without("demo-client-ca")}, renewed},
+		"a renewed one takes effect":                          {changes{renew}, renewed},
+		"damaged: falls back to the server certificate":       {changes{renew, kubetest.Changing(secret, garbage("tls.key"))}, server},
+		"deleted: falls back to the server certificate":       {changes{kubetest.Without(secret)}, server},
+		"foreign owner: falls back to the server certificate": {changes{renew, kubetest.Changing(secret, somebodyElses)}, server},
+		"label removed: falls back to the server certificate": {changes{renew, kubetest.Changing(secret, unlabelled)}, server},
+		"other CA: falls back to the server certificate":      {changes{ofAnotherCA}, server},
+		"both deleted: falls back to the client certificate":  {changes{kubetest.Without(secret, "demo-server-tls")}, clients},
+		"all deleted: keeps using the previous certificate":   {changes{kubetest.Without(secret, "demo-server-tls", "demo-client-tls")}, before},
+		"CA lost: the issuer cannot be checked":               {changes{renew, kubetest.Without("demo-client-ca")}, renewed},
 	} {
 		t.Run(name, func(t *testing.T) {
 			o := tlsObserver(kubetest.New(t))
@@ -64,7 +64,7 @@ func TestTheOperatorUsesItsCertificate(t *testing.T) {
 }
 
 // An observation goes into logs and messages: no value of it may hold a private key.
-func TestAnObservationHasNoRoomForAPrivateKey(t *testing.T) {
+func TestObserve_HoldsNoPrivateKey(t *testing.T) {
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSManaged, v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(mode), statetest.Now)
 		api := kubetest.New(t, kept.Objects()...)

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-// disks is a reader of PersistentVolumes, by the UIDs of the claims to which they are bound.
+// disks serves PVs that are bound to the PVCs with these UIDs.
 type disks struct {
 	client.Reader
 	boundTo map[string]types.UID
@@ -30,8 +30,8 @@ func (d disks) Get(_ context.Context, key client.ObjectKey, into client.Object, 
 	return nil
 }
 
-// A claim may be seen bound before its new PersistentVolume is: the two are watched apart.
-func TestAPersistentVolumeIsGoneOnlyWhenTheAPIServerSaysSo(t *testing.T) {
+// The cache may show a PVC as bound before it shows the new PV: they have separate watches.
+func TestReadDisk_ConfirmsMissingPVLive(t *testing.T) {
 	volume := func() *state.Volume { return statetest.Formed(3).Build().Members[1].Volume }
 	bound := func(to types.UID) disks {
 		return disks{boundTo: map[string]types.UID{volume().PersistentVolume: to}}
@@ -40,11 +40,11 @@ func TestAPersistentVolumeIsGoneOnlyWhenTheAPIServerSaysSo(t *testing.T) {
 		cached, live disks
 		gone         bool
 	}{
-		"it is cached":         {cached: bound(volume().UID)},
-		"it is not cached yet": {live: bound(volume().UID)},
-		"the cache has one of the name for another claim": {cached: bound("other"), live: bound(volume().UID)},
-		"it is not there":       {gone: true},
-		"it is another claim's": {cached: bound("other"), live: bound("other"), gone: true},
+		"it is cached":                          {cached: bound(volume().UID)},
+		"it is not cached yet":                  {live: bound(volume().UID)},
+		"the cached PV is bound to another PVC": {cached: bound("other"), live: bound(volume().UID)},
+		"it is not there":                       {gone: true},
+		"it is bound to another PVC":            {cached: bound("other"), live: bound("other"), gone: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			v := volume()

@@ -65,25 +65,25 @@ func TestReadDisks(t *testing.T) {
 		disk    *corev1.PersistentVolume // of demo-1
 		want    *state.Disk
 	}{
-		"of a healthy member the nodes are not looked for": {three(), disk(three(), 1, "a"), &state.Disk{}},
-		"of a healthy member whose node is gone they are": {
+		"nodes are not searched for a healthy member": {three(), disk(three(), 1, "a"), &state.Disk{}},
+		"nodes are searched for a healthy member whose node is gone": {
 			three().With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }), disk(three(), 1, "b"),
 			&state.Disk{Searched: true, Zonal: true, Hosts: []string{"node-2"}},
 		},
-		"one in a zone goes to the nodes of that zone, ready or not": {
+		"a zonal PV attaches to the nodes of its zone, ready or not": {
 			crashed(), disk(three(), 1, "a"), &state.Disk{Searched: true, Zonal: true, Hosts: []string{"node-0", "node-1"}},
 		},
-		"one without an affinity goes to any node": {
+		"a PV without affinity attaches to any node": {
 			crashed(), disk(three(), 1, ""), &state.Disk{Searched: true, Zonal: true, Hosts: []string{"node-0", "node-1", "node-2"}},
 		},
-		"one of a zone without nodes goes nowhere":    {crashed(), disk(three(), 1, "c"), &state.Disk{Searched: true, Zonal: true}},
-		"one on a node's own disk is none of a zone":  {crashed(), change(disk(three(), 1, "a"), local), &state.Disk{Searched: true}},
-		"nor one whose driver has a label of its own": {crashed(), disk(three(), 1, "node-1"), &state.Disk{Searched: true}},
-		"one that is gone":                            {crashed(), nil, &state.Disk{Gone: true}},
-		"one that another claim is bound to": {
+		"a PV in a zone without nodes attaches nowhere":       {crashed(), disk(three(), 1, "c"), &state.Disk{Searched: true, Zonal: true}},
+		"a local PV is not zonal":                             {crashed(), change(disk(three(), 1, "a"), local), &state.Disk{Searched: true}},
+		"a PV with a driver-specific node label is not zonal": {crashed(), disk(three(), 1, "node-1"), &state.Disk{Searched: true}},
+		"the PV is gone":                                      {crashed(), nil, &state.Disk{Gone: true}},
+		"the PV is bound to another PVC": {
 			crashed(), change(disk(three(), 1, "a"), anothers), &state.Disk{Gone: true},
 		},
-		"one that is being deleted": {three(), change(disk(three(), 1, "a"), terminating), &state.Disk{Terminating: true}},
+		"the PV is being deleted": {three(), change(disk(three(), 1, "a"), terminating), &state.Disk{Terminating: true}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -101,15 +101,15 @@ func TestReadDisks(t *testing.T) {
 			}
 			for _, host := range c.Members[1].Volume.Disk.Hosts {
 				if _, known := c.Nodes[host]; !known {
-					t.Errorf("nothing is told of %s, to which the volume can be attached", host)
+					t.Errorf("node %s was not observed, although the volume can attach to it", host)
 				}
 			}
 		})
 	}
 }
 
-// What was seen of a node when Kubernetes was read counts; its clock may be another.
-func TestNodesThatAreKnownStayAsTheyWereSeen(t *testing.T) {
+// The time when the operator saw the node's state counts, since the node's clock may differ.
+func TestReadDisks_KeepsKnownNodes(t *testing.T) {
 	b := statetest.Formed(3).Crash(1).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{NotReadySince: c.Now} })
 	down := nodeIn("node-1", "a", corev1.ConditionFalse)
 	down.Status.Conditions[0].LastTransitionTime = metav1.NewTime(statetest.Now.Add(-12 * time.Hour))
@@ -122,7 +122,7 @@ func TestNodesThatAreKnownStayAsTheyWereSeen(t *testing.T) {
 	}
 }
 
-func TestADiskThatCannotBeReadDoesNotPassForGone(t *testing.T) {
+func TestReadDisks_ErrorDoesNotMeanGone(t *testing.T) {
 	refused := errors.New("forbidden")
 	c := statetest.Formed(3).Build()
 	api := nodesUnreadable{err: refused}
@@ -154,7 +154,7 @@ func TestReadMemberServices(t *testing.T) {
 	}
 }
 
-func TestTheLeaderIsAskedForAMemberThatDoesNotAnswer(t *testing.T) {
+func TestReadPeers_AsksLeaderAboutUnreachableMember(t *testing.T) {
 	id := func(slot int) uint64 { return statetest.Formed(3).ID(slot) }
 	lost := errors.New("connection refused")
 	runs := func() *statetest.Builder {
@@ -168,18 +168,18 @@ func TestTheLeaderIsAskedForAMemberThatDoesNotAnswer(t *testing.T) {
 		want    state.Peer // of demo-1
 		health  state.Health
 	}{
-		"nobody is asked while all members answer": {
+		"no request while all members answer": {
 			cluster: statetest.Formed(3), active: map[uint64]bool{id(1): true}, health: state.Healthy,
 		},
-		"nobody is asked before the cluster has formed": {
+		"no request before the cluster has formed": {
 			cluster: runs().With(func(c *state.Cluster) { c.Latch.Formed = false }),
 		},
-		"nobody is asked when there is no leader": {cluster: runs().Unlisted()},
+		"no request without a leader": {cluster: runs().Unlisted()},
 		"a member that the leader hears from is not blamed": {
 			cluster: runs(), active: map[uint64]bool{id(1): true, id(2): true}, asked: true, want: state.PeerActive,
 			health: state.Unknown,
 		},
-		"one that it does not hear from is": {
+		"a member that the leader does not hear from is inactive": {
 			cluster: runs(), active: map[uint64]bool{id(2): true}, asked: true, want: state.PeerInactive,
 		},
 		"when the leader cannot be asked nothing is known": {

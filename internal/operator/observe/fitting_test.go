@@ -35,16 +35,16 @@ func TestUnfit(t *testing.T) {
 		hosts []string
 		want  bool
 	}{
-		"a spec that admits every node":                    {v1alpha1.PodSpec{}, []string{"a-1"}, false},
-		"a selector of the volume's zone":                  {selector("a"), []string{"a-1", "a-2"}, false},
-		"a selector of another zone":                       {selector("b"), []string{"a-1", "a-2"}, true},
-		"a volume that can go to both zones":               {selector("b"), []string{"a-1", "b-1"}, false},
-		"an affinity to another zone":                      {required(term("In", "b")), []string{"a-1"}, true},
-		"an affinity that excludes the volume's zone":      {required(term("NotIn", "a")), []string{"a-1"}, true},
-		"one of two terms admits it":                       {required(term("In", "b"), term("In", "a")), []string{"a-1"}, false},
-		"a mere preference":                                {preferred, []string{"a-1"}, false},
-		"a volume without any node is another rule's":      {selector("b"), nil, false},
-		"an affinity that nobody understands is no reason": {required(term("Odd", "b")), []string{"a-1"}, false},
+		"a spec that admits every node":                     {v1alpha1.PodSpec{}, []string{"a-1"}, false},
+		"a selector of the volume's zone":                   {selector("a"), []string{"a-1", "a-2"}, false},
+		"a selector of another zone":                        {selector("b"), []string{"a-1", "a-2"}, true},
+		"a volume that can go to both zones":                {selector("b"), []string{"a-1", "b-1"}, false},
+		"an affinity to another zone":                       {required(term("In", "b")), []string{"a-1"}, true},
+		"an affinity that excludes the volume's zone":       {required(term("NotIn", "a")), []string{"a-1"}, true},
+		"one of two terms admits it":                        {required(term("In", "b"), term("In", "a")), []string{"a-1"}, false},
+		"a mere preference":                                 {preferred, []string{"a-1"}, false},
+		"a volume without any node is left to another rule": {selector("b"), nil, false},
+		"an invalid affinity is ignored":                    {required(term("Odd", "b")), []string{"a-1"}, false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{PodTemplate: &v1alpha1.PodTemplate{Spec: &row.spec}}}

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestUncompactedHistoryIsFoundAfterARestoreToo(t *testing.T) {
+func TestHistoryGrows_AfterRestore(t *testing.T) {
 	const restored = 1_000_000_000
 	o, c := &Observer{}, statetest.Formed(1).Build()
 	for _, step := range []struct {

@@ -36,7 +36,7 @@ type hashed struct {
 	alarms  []etcd.Alarm
 	errors  []string
 	reads   int
-	restart string // is the container of the first member
+	restart string // the container ID of the first member
 }
 
 func newHashed() *hashed {
@@ -77,7 +77,7 @@ func (h *hashed) finish() {
 	h.begun = nil
 }
 
-func TestHashesAreMadeInTheBackgroundWhileAnAlarmSaysThatDataIsCorrupt(t *testing.T) {
+func TestHashes_ComputedInBackgroundDuringCorruptAlarm(t *testing.T) {
 	h := newHashed()
 	wait := func(what string, known map[types.UID]state.Hash, hashing bool, reads int) {
 		t.Helper()
@@ -93,21 +93,21 @@ func TestHashesAreMadeInTheBackgroundWhileAnAlarmSaysThatDataIsCorrupt(t *testin
 		"a": {Value: 77, Revision: 8, Compacted: 3}, "b": {Value: 77, Revision: 8, Compacted: 3},
 		"c": {Value: 78, Revision: 8, Compacted: 3},
 	}
-	wait("the first look waits for nobody", map[types.UID]state.Hash{}, true, 0)
-	wait("nor does the next, which begins nothing anew", map[types.UID]state.Hash{}, true, 0)
+	wait("the first observation does not wait", map[types.UID]state.Hash{}, true, 0)
+	wait("the second neither waits nor starts new hashes", map[types.UID]state.Hash{}, true, 0)
 	h.finish()
-	wait("all have hashed up to the revision that those have whose data is right", all, false, 4)
+	wait("all members hashed up to the revision of the intact ones", all, false, 4)
 	h.finish()
-	wait("what is known is not made again, and what failed not at once", all, false, 4)
+	wait("known hashes are reused, and failures are not retried at once", all, false, 4)
 	h.now = h.now.Add(hashRetry)
-	wait("what failed is tried again in a while", all, true, 4)
+	wait("failures are retried later", all, true, 4)
 	h.finish()
 	h.restart = "another"
 	wait("a process that was restarted may read other data from its volume",
 		map[types.UID]state.Hash{"b": all["b"], "c": all["c"]}, true, 5)
 	h.finish()
 	h.errors = append(h.errors, "memberID:0 alarm:CORRUPT ")
-	wait("another alarm says that data has changed since", map[types.UID]state.Hash{}, true, 6)
+	wait("a new alarm invalidates the hashes", map[types.UID]state.Hash{}, true, 6)
 	h.finish()
 	h.alarms = []etcd.Alarm{{Type: etcd.AlarmNoSpace, MemberID: 3}}
 	wait("without such an alarm nothing is hashed", nil, false, 10)

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestAMissingCertificateComesWithTheReasonOfCertManager(t *testing.T) {
+func TestReadIssuance_AddsCertManagerReason(t *testing.T) {
 	object := func(kind, name string, conditions ...[3]string) client.Object {
 		var list []any
 		for _, c := range conditions {

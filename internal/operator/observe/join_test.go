@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// read is what Kubernetes and etcd would have told of the built cluster, and the cluster before they were joined.
+// read returns what Kubernetes and etcd would report for the built cluster, and the cluster before the join.
 func read(b *statetest.Builder) (*state.Cluster, objects, answers) {
 	c := b.Build()
 	o := objects{pods: c.Leftovers.Pods, volumes: c.Leftovers.Volumes}
@@ -46,8 +46,8 @@ func listed(m state.Member) etcd.Member {
 	return l
 }
 
-// drawing shows how a cluster was joined: of each member its slot, what etcd says (V voter, L learner, capital when
-// started, - unlisted), then v for its volume, p for its Pod and ! for an answer; and the leftovers.
+// drawing summarizes a joined cluster. For each member: its slot, its role in etcd (V voter, L learner, capital once
+// started, - unlisted), and which parts were found. Then the leftovers.
 func drawing(c *state.Cluster) string {
 	var parts []string
 	for _, m := range c.Members {
@@ -93,15 +93,15 @@ func TestJoin(t *testing.T) {
 		change  func(*objects, *answers)
 		want    string
 	}{
-		"nothing of a new cluster exists": {cluster: statetest.Fresh(), want: ""},
-		"members of a bootstrap are the latch's, also without volume, Pod and list": {
+		"a new cluster has no members": {cluster: statetest.Fresh(), want: ""},
+		"bootstrap members come from the latch, even without volume, Pod and list": {
 			cluster: statetest.Bootstrap(3).Launch(0), want: "0:- volume pod launched, 1:-, 2:-",
 		},
-		"of which the list tells who has started": {
+		"during bootstrap the list shows who has started": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1).Serving(),
 			want:    "0:V" + full + ", 1:V" + full + ", 2:v volume pod launched",
 		},
-		"and somebody else's member in the list is none of them": {
+		"during bootstrap a foreign member is ignored": {
 			cluster: statetest.Bootstrap(1).Launch(0).Run(0).Serving(),
 			change: func(_ *objects, a *answers) {
 				a.list = append(a.list, etcd.Member{ID: 9, PeerURLs: []string{"http://x:2380"}})
@@ -115,7 +115,7 @@ func TestJoin(t *testing.T) {
 		"members of a formed cluster are those that etcd lists": {
 			cluster: statetest.Formed(2).Learner(2), want: "0:V" + full + ", 1:V" + full + ", 2:l",
 		},
-		"also one of which nothing else exists": {
+		"a listed member needs no Pod or volume": {
 			cluster: statetest.Formed(2).NoPod(1).NoVolume(1), want: "0:V" + full + ", 1:V launched",
 		},
 		"what etcd does not list is left over, retired or not": {
@@ -127,19 +127,19 @@ func TestJoin(t *testing.T) {
 			cluster: statetest.Formed(1).LeftoverPod(0).LeftoverVolume(0, false).NoPod(0).NoVolume(0),
 			want:    "0:V launched, leftover pod demo-0, leftover volume demo-0-00000000000000f0",
 		},
-		"a member at somebody else's peer URL is foreign": {
+		"a member with an unknown peer URL is foreign": {
 			cluster: statetest.Formed(1),
 			change: func(_ *objects, a *answers) {
 				a.list = append(a.list, etcd.Member{ID: 9, PeerURLs: []string{"http://x:2380"}})
 			},
 			want: "0:V" + full + ", foreign 9",
 		},
-		"a member that was moved to another peer URL keeps its Pod and volume: they are no leftovers": {
+		"the Pod and volume of a member whose peer URL was changed are not leftovers": {
 			cluster: statetest.Formed(2),
 			change:  func(_ *objects, a *answers) { a.list[1].PeerURLs = []string{"https://10.0.0.9:2380"} },
 			want:    fmt.Sprintf("0:V%s, foreign %x", full, statetest.Formed(2).ID(1)),
 		},
-		"one that was moved to another slot's peer URL too": {
+		"nor are they if it was changed to another slot's URL": {
 			cluster: statetest.Formed(1),
 			change: func(_ *objects, a *answers) {
 				a.list[0].PeerURLs = []string{statetest.PeerURL(5)}
@@ -151,27 +151,27 @@ func TestJoin(t *testing.T) {
 			change:  func(_ *objects, a *answers) { a.list[0].PeerURLs = append(a.list[0].PeerURLs, "http://x:2380") },
 			want:    fmt.Sprintf("foreign %x", statetest.Formed(1).ID(0)),
 		},
-		"without a list the members are those whose volume is there": {
+		"without a list, members come from volumes": {
 			cluster: statetest.Formed(3).NoPod(1).NoVolume(2).NoPod(2).Unlisted(), want: "0:-" + full + ", 1:- volume launched",
 		},
-		"and not retired": {
+		"without a list, a retired volume is left over": {
 			cluster: statetest.Formed(1).LeftoverVolume(1, true).Unlisted(),
 			want:    "0:-" + full + ", leftover volume demo-1-00000000000000f1",
 		},
-		"or, when ephemeral, whose Pod is": {
+		"without a list, ephemeral members come from Pods": {
 			cluster: statetest.Ephemeral(3).NoPod(1).Unlisted(), want: "0:- pod answer launched, 2:- pod answer launched",
 		},
-		"and of the latch's generation": {
+		"without a list, a volume of another generation is left over": {
 			cluster: statetest.Formed(1).LeftoverVolume(1, false).Unlisted(),
 			change:  func(o *objects, _ *answers) { o.volumes[0].Generation = 0 },
 			want:    "0:-" + full + ", leftover volume demo-1-00000000000000f1",
 		},
-		"without a latch those of the newest generation": {
+		"without a latch, the newest generation counts": {
 			cluster: statetest.Formed(2).LatchLost(),
 			change:  func(o *objects, _ *answers) { o.volumes[1].Generation, o.pods = 2, nil },
 			want:    "1:- volume, leftover volume demo-0-" + resources.VolumeName("", 0, statetest.Formed(2).ID(0))[len("-0-"):],
 		},
-		"of volumes, not of Pods that merely use one": {
+		"without a latch, the generation comes from volumes, not Pods": {
 			cluster: statetest.Formed(1).LatchLost(),
 			change:  func(o *objects, _ *answers) { o.pods[0].Generation = 7 },
 			want:    "0:- volume pod answer",
@@ -201,8 +201,8 @@ func TestJoin(t *testing.T) {
 	}
 }
 
-// What the builder makes is what an observation would be: else the tables of the planner prove nothing.
-func TestJoinMakesWhatTheBuilderMakes(t *testing.T) {
+// The builder must produce what an observation would, or the planner's tests prove nothing.
+func TestJoin_MatchesBuilder(t *testing.T) {
 	builders := map[string]func() *statetest.Builder{
 		"bootstrap": func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) },
 		"serving bootstrap": func() *statetest.Builder {

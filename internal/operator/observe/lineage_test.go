@@ -9,9 +9,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// A restore brings back claims with their records but with data of another bootstrap: no list of this cluster can
-// speak of their members, so they are neither started, nor retired, nor deleted.
-func TestDataOfAnotherBootstrapIsReportedAndLeftAlone(t *testing.T) {
+// A restore of Kubernetes objects can bring back PVCs from another bootstrap. This cluster's member list says nothing
+// about them, so they are not started, retired or deleted.
+func TestJoin_DataOfAnotherBootstrap(t *testing.T) {
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Generation: 2, Token: "mine-2", Formed: true}}
 	join(c, objects{volumes: []state.Volume{
 		{Name: "restored", Generation: 1, Token: "theirs-1", Started: true},
@@ -19,20 +19,20 @@ func TestDataOfAnotherBootstrapIsReportedAndLeftAlone(t *testing.T) {
 		{Name: "of an earlier generation", Generation: 1, Token: "mine-1"},
 	}}, answers{})
 	if len(c.Leftovers.Foreign) != 1 || c.Leftovers.Foreign[0].Name != "restored" {
-		t.Errorf("foreign %v, want the restored claim", c.Leftovers.Foreign)
+		t.Errorf("foreign %v, want the restored PVC", c.Leftovers.Foreign)
 	}
 	if problem := c.Leftovers.Foreign[0].Problem; !strings.Contains(problem, "remove its label") || strings.Contains(problem, "delete") {
-		t.Errorf("people are told %q, want them to keep the data aside", problem)
+		t.Errorf("the advice is %q, want it to keep the data", problem)
 	}
 	if len(c.Leftovers.Volumes) != 1 || c.Leftovers.Volumes[0].Name != "of an earlier generation" {
-		t.Errorf("leftovers %v, want the claim of the earlier generation of this lineage", c.Leftovers.Volumes)
+		t.Errorf("leftovers %v, want the PVC of the earlier generation of this lineage", c.Leftovers.Volumes)
 	}
 	if len(c.Members) != 0 {
 		t.Errorf("members %v, want none", c.Members)
 	}
 }
 
-func TestWithoutTheLatchTheDataOfEveryBootstrapCounts(t *testing.T) {
+func TestJoin_WithoutLatchEveryBootstrapCounts(t *testing.T) {
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}}
 	join(c, objects{volumes: []state.Volume{
 		{Name: "of a recovery that was given up", Generation: 3, Token: "theirs-3", MemberID: 0xa, Started: true},
@@ -46,6 +46,6 @@ func TestWithoutTheLatchTheDataOfEveryBootstrapCounts(t *testing.T) {
 	}
 	slices.Sort(names)
 	if want := []string{"of a recovery that was given up", "of the cluster"}; !slices.Equal(names, want) {
-		t.Errorf("members on the volumes %q, want %q, of which a person chooses", names, want)
+		t.Errorf("members on the volumes %q, want %q for the user to choose from", names, want)
 	}
 }

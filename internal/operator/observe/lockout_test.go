@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-func TestAuthenticationIsCheckedOnlyAfterSomethingWasWritten(t *testing.T) {
+func TestReadLockout_ChecksOnlyAfterWrites(t *testing.T) {
 	index, checks, locked, now := uint64(100), 0, false, time.Now()
 	o := &Observer{ReadLockout: func(context.Context, etcd.Target, string) (etcd.Lockout, error) {
 		checks++

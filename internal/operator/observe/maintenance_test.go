@@ -25,7 +25,7 @@ func (c compactable) Compacted(_ context.Context, revision int64) (bool, error) 
 	return revision <= c.compacted, c.err
 }
 
-func TestTheHistoryIsAskedForOnlyToCompactIt(t *testing.T) {
+func TestAskHistory_OnlyForCompaction(t *testing.T) {
 	full := []state.Alarm{{Type: "NOSPACE"}}
 	permitted := &v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(true), KeepRevisions: ptr.To[int64](100)}
 	for name, tc := range map[string]struct {
@@ -36,7 +36,7 @@ func TestTheHistoryIsAskedForOnlyToCompactIt(t *testing.T) {
 	}{
 		"older history is there":    {permitted, full, compactable{compacted: 899}, state.History{Known: true, Revision: 1000}},
 		"nothing older is there":    {permitted, full, compactable{compacted: 900}, state.History{Known: true, Revision: 1000, Compacted: true}},
-		"etcd does not say":         {permitted, full, compactable{err: errors.New("lost")}, state.History{}},
+		"the request fails":         {permitted, full, compactable{err: errors.New("lost")}, state.History{}},
 		"the quota is not reached":  {permitted, nil, compactable{}, state.History{}},
 		"the spec does not permit":  {nil, full, compactable{}, state.History{}},
 		"another alarm is raised":   {permitted, []state.Alarm{{Type: "CORRUPT"}}, compactable{}, state.History{}},
@@ -52,7 +52,7 @@ func TestTheHistoryIsAskedForOnlyToCompactIt(t *testing.T) {
 	}
 }
 
-func TestOperationsInTheBackgroundAreObserved(t *testing.T) {
+func TestRecallOperations(t *testing.T) {
 	c := statetest.Formed(3).Build()
 	ops := &etcd.Operations{Now: func() time.Time { return statetest.Now }, Go: func(func()) {}, Ended: func(string) {}}
 	ops.Start("default/demo", string(c.Members[1].Pod.UID), nil)

@@ -25,7 +25,7 @@ func (r *counting) Get(ctx context.Context, key client.ObjectKey, obj client.Obj
 	return r.Reader.Get(ctx, key, obj, opts...)
 }
 
-func TestWhetherTheNamespaceIsBeingDeletedIsAskedWhenSomethingIsWrong(t *testing.T) {
+func TestReadNamespace_OnlyWhenSomethingIsWrong(t *testing.T) {
 	served := func(c *state.Cluster) { c.PeerService = &state.PeerService{} }
 	complete := func() *statetest.Builder { return statetest.Formed(3).Budget(2).With(served) }
 	alone := func() *statetest.Builder { return statetest.Formed(1).Budget(1).With(served) }
@@ -34,16 +34,16 @@ func TestWhetherTheNamespaceIsBeingDeletedIsAskedWhenSomethingIsWrong(t *testing
 		cluster *statetest.Builder
 		asked   bool
 	}{
-		"nobody asks at rest":      {complete(), false},
+		"no request at rest":       {complete(), false},
 		"one member is gone":       {complete().NoPod(1), false},
 		"members do not answer":    {complete().Crash(0, 1), true},
 		"a certificate is gone":    {complete().TLS().LoseCertificates(state.PeerCertificate), true},
 		"a Pod is being deleted":   {complete().Terminate(0), true},
 		"Pods are gone":            {complete().NoPod(0, 1), true},
 		"the only Pod is gone":     {alone().NoPod(0), true},
-		"a claim is being deleted": {complete().Member(0, leaving), true},
+		"a PVC is being deleted":   {complete().Member(0, leaving), true},
 		"the peer Service is gone": {complete().With(func(c *state.Cluster) { c.PeerService = nil }), true},
-		"the budget is gone":       {complete().With(func(c *state.Cluster) { c.Disruption = nil }), true},
+		"the PDB is gone":          {complete().With(func(c *state.Cluster) { c.Disruption = nil }), true},
 		"the latch is gone":        {complete().LatchLost(), true},
 		"a new cluster":            {statetest.Fresh(), true},
 	} {
@@ -62,7 +62,7 @@ func TestWhetherTheNamespaceIsBeingDeletedIsAskedWhenSomethingIsWrong(t *testing
 					t.Errorf("the namespace is being deleted: %t, want %t", got, want)
 				}
 				if got := api.reads > 0; got != row.asked {
-					t.Errorf("it was asked for: %t, want %t", got, row.asked)
+					t.Errorf("the namespace was read: %t, want %t", got, row.asked)
 				}
 			})
 		}

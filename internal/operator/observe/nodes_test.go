@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-// manyNodes is an API server with so many nodes, each with a list of images, that gives no more than it is asked for;
-// or a cache, which says that it cannot continue (sigs.k8s.io/controller-runtime pkg/cache/internal, CacheReader.List).
+// manyNodes is an API server that paginates its nodes, each with a list of images; or a cache, which does not support
+// pagination (sigs.k8s.io/controller-runtime pkg/cache/internal, CacheReader.List).
 type manyNodes struct {
 	client.Reader
 	nodes  int
@@ -30,7 +30,7 @@ func (m manyNodes) List(_ context.Context, into client.ObjectList, opts ...clien
 	if m.cached && o.Continue != "" {
 		return errors.New("continue list option is not supported by the cache")
 	}
-	first, _ := strconv.Atoi(o.Continue) // none is the first page
+	first, _ := strconv.Atoi(o.Continue) // empty for the first page
 	end := m.nodes
 	if o.Limit > 0 {
 		end = min(end, first+int(o.Limit))
@@ -54,13 +54,13 @@ func (m manyNodes) List(_ context.Context, into client.ObjectList, opts ...clien
 	return nil
 }
 
-func TestNodesAreReadLiveInPages(t *testing.T) {
+func TestListNodes_Paginates(t *testing.T) {
 	for name, row := range map[string]struct {
 		live bool
 		want string
 	}{
 		"from the API server": {live: true, want: "[250 250 100]"},
-		"not from a cache, which would leave out all but the first": {want: "[600]"},
+		"not from a cache, which would return only the first page": {want: "[600]"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var pages []int
@@ -87,20 +87,20 @@ func TestNodesAreReadLiveInPages(t *testing.T) {
 	}
 }
 
-func TestANodeThatIsAboutToBeDrainedTakesNoMembers(t *testing.T) {
+func TestNodeState_AboutToBeDrainedIsUnschedulable(t *testing.T) {
 	for name, row := range map[string]struct {
 		taint    string
 		cordoned bool
 		want     bool
 	}{
-		"a cordoned one":                           {taint: corev1.TaintNodeUnschedulable, cordoned: true, want: true},
-		"one that Karpenter disrupts":              {taint: "karpenter.sh/disrupted", want: true},
-		"one that Karpenter before 1.0 disrupts":   {taint: "karpenter.sh/disruption", want: true},
-		"one that the cluster-autoscaler removes":  {taint: "ToBeDeletedByClusterAutoscaler", want: true},
-		"not one that it merely thinks of":         {taint: "DeletionCandidateOfClusterAutoscaler"},
-		"not one that is reserved for other Pods":  {taint: "dedicated"},
-		"not one that is starting":                 {taint: "karpenter.sh/unregistered"},
-		"not one that the kubelet has not renewed": {taint: corev1.TaintNodeUnreachable},
+		"cordoned":                                   {taint: corev1.TaintNodeUnschedulable, cordoned: true, want: true},
+		"disrupted by Karpenter":                     {taint: "karpenter.sh/disrupted", want: true},
+		"disrupted by Karpenter before 1.0":          {taint: "karpenter.sh/disruption", want: true},
+		"being removed by the cluster-autoscaler":    {taint: "ToBeDeletedByClusterAutoscaler", want: true},
+		"only a candidate of the cluster-autoscaler": {taint: "DeletionCandidateOfClusterAutoscaler"},
+		"reserved for other Pods":                    {taint: "dedicated"},
+		"starting":                                   {taint: "karpenter.sh/unregistered"},
+		"unreachable":                                {taint: corev1.TaintNodeUnreachable},
 	} {
 		node := &corev1.Node{Spec: corev1.NodeSpec{Unschedulable: row.cordoned, Taints: []corev1.Taint{{Key: row.taint}}}}
 		if got := NodeState(node).Unschedulable; got != row.want {

@@ -21,7 +21,7 @@ func (p *proposer) Alarms(context.Context) ([]etcd.Alarm, error) {
 	return nil, nil
 }
 
-func TestAnIdleClusterGetsAnEntryOnlyWhileAMemberMayNeedOne(t *testing.T) {
+func TestNudge_OnlyWhileAMemberMayNeedAnEntry(t *testing.T) {
 	t.Parallel()
 	for name, tt := range map[string]struct {
 		committed uint64

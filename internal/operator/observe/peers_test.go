@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// look is one observation: when, what the leader's metrics are, and what is made of them for demo-1.
+// look is one observation: its time, the leader's metrics, and the expected result for demo-1.
 type look struct {
 	after      time.Duration // since the first
 	leadership etcd.Leadership
@@ -30,35 +30,36 @@ type look struct {
 	stuck time.Duration
 }
 
-// A silence of a second is proven by two readings a second apart, of one leadership. The last of them is of now.
-func TestThatALeaderHearsNothingIsProvenByTwoReadings(t *testing.T) {
+// One second of silence is proven by two readings a second apart, under the same leadership. The second must be
+// current.
+func TestReadPeers_SilenceNeedsTwoReadings(t *testing.T) {
 	const second, half = time.Second, 500 * time.Millisecond
 	active, inactive := state.PeerActive, state.PeerInactive
 	for name, looks := range map[string][]look{
-		"the first reading proves nothing; one a second later does, and so does each one after it": {
+		"the first reading proves nothing, and later ones do": {
 			{want: active, again: second}, {after: second, want: inactive, again: second, stuck: 29 * second},
 			{after: 30 * second, want: inactive},
 		},
-		"a reading in between tells how long is to be listened still": {
+		"an early reading returns the time left to wait": {
 			{want: active, again: second}, {after: half, want: active, again: half},
 			{after: second, want: inactive, again: second, stuck: 29 * second},
 		},
-		"something has come in between": {
+		"traffic arrives between the readings": {
 			{want: active, again: second}, {after: second, received: 1, want: active},
 			{after: 2*second - 1, received: 1, want: active, again: 1}, {
 				after: 2 * second, received: 1, want: inactive, again: second, stuck: 29 * second,
 			},
 		},
-		"a silence from before something came does not count": {
+		"new traffic resets the silence": {
 			{want: active, again: second}, {after: second, want: inactive, again: second, stuck: 29 * second},
 			{after: 2 * second, received: 1, want: active},
 			{after: 2*second + half, received: 1, want: active, again: half},
 		},
-		"less was received than before: another count": {
+		"a counter reset starts over": {
 			{received: 5, want: active, again: second}, {after: second, received: 3, want: active, again: second},
 			{after: 2 * second, received: 3, want: inactive, again: second, stuck: 29 * second},
 		},
-		"another leader was answered": {
+		"the leader changed": {
 			{leadership: etcd.Leadership{Member: 1}, want: active, again: second},
 			{after: second, leadership: etcd.Leadership{Member: 2}, want: active, again: second},
 		},
@@ -66,19 +67,19 @@ func TestThatALeaderHearsNothingIsProvenByTwoReadings(t *testing.T) {
 			{leadership: etcd.Leadership{Process: 1}, want: active, again: second},
 			{after: second, leadership: etcd.Leadership{Process: 2}, want: active, again: second},
 		},
-		"the leader did not lead all the time: nobody answers one that does not": {
+		"the leader lost leadership in between": {
 			{leadership: etcd.Leadership{Changes: 1}, want: active, again: second},
 			{after: second, leadership: etcd.Leadership{Changes: 2}, want: active, again: second},
 		},
-		"the leader says itself that the connection is lost": {{gone: true, want: inactive, again: second, stuck: 30 * second}},
-		"a connection that is back counts from then on": {
+		"the leader reports the connection as lost": {{gone: true, want: inactive, again: second, stuck: 30 * second}},
+		"silence counts from when the connection is restored": {
 			{want: active, again: second}, {after: half, gone: true, want: inactive, again: second, stuck: 30 * second},
 			{after: second, want: active, again: second},
 		},
 		"a member that answered in between was not silent": {
 			{want: active, again: second}, {after: half, answers: true}, {after: second, want: active, again: second},
 		},
-		"the leader could not be asked in between: nothing came all the time": {
+		"a failed reading in between does not reset the silence": {
 			{want: active, again: second}, {after: half, err: errors.New("lost"), want: state.PeerUnknown},
 			{after: second, want: inactive, again: second, stuck: 29 * second},
 		},
@@ -87,11 +88,11 @@ func TestThatALeaderHearsNothingIsProvenByTwoReadings(t *testing.T) {
 			{after: 5 * second, gone: true, sent: 1e6, failures: 6, want: inactive, again: second, stuck: 25 * second},
 			{after: 10 * second, gone: true, sent: 2e6, failures: 7, want: inactive},
 		},
-		"a leader that has nothing to send waits for nothing": {
+		"an idle leader is not stuck": {
 			{want: active, again: second}, {after: 9 * second, sent: 5e3, want: inactive, again: second, stuck: 21 * second},
 			{after: 10 * second, sent: 5e3, want: inactive},
 		},
-		"a leader that sends is waited for": {
+		"a leader that is sending may be stuck": {
 			{want: active, again: second}, {after: 10 * second, sent: 5e4, want: inactive, again: second, stuck: 20 * second},
 		},
 	} {
@@ -116,7 +117,7 @@ func TestThatALeaderHearsNothingIsProvenByTwoReadings(t *testing.T) {
 				c := b.Build()
 				o.readPeers(t.Context(), c)
 				if m := c.Members[1]; m.Peer != l.want || m.PeerStuck != l.stuck || c.Etcd.ListenAgain != l.again {
-					t.Errorf("look %d: peer %d, stuck for %v, again after %v; want %d, %v, %v", i, m.Peer, m.PeerStuck,
+					t.Errorf("observation %d: peer %d, stuck for %v, again after %v; want %d, %v, %v", i, m.Peer, m.PeerStuck,
 						c.Etcd.ListenAgain, l.want, l.stuck, l.again)
 				}
 			}
@@ -125,7 +126,7 @@ func TestThatALeaderHearsNothingIsProvenByTwoReadings(t *testing.T) {
 }
 
 // A member that is known not to run gets a new Pod without delay.
-func TestALeaderIsNotAskedOfMembersThatAreKnownNotToRun(t *testing.T) {
+func TestSilent_SkipsMembersKnownToBeDown(t *testing.T) {
 	for name, tt := range map[string]struct {
 		change func(b *statetest.Builder)
 		want   bool
@@ -137,7 +138,7 @@ func TestALeaderIsNotAskedOfMembersThatAreKnownNotToRun(t *testing.T) {
 				c.Members[1].Volume, c.Members[1].Launched, c.Members[1].Started = nil, false, false
 			})
 		}},
-		"it is not on record, and ran on a node that is not ready": {want: true, change: func(b *statetest.Builder) {
+		"it is not in the latch, and ran on a node that is not ready": {want: true, change: func(b *statetest.Builder) {
 			b.NoPod(1).With(func(c *state.Cluster) {
 				c.Members[1].Launched, c.Nodes[c.Members[1].Volume.Node] = false, state.Node{}
 			})
@@ -147,7 +148,7 @@ func TestALeaderIsNotAskedOfMembersThatAreKnownNotToRun(t *testing.T) {
 				c.Members[1].Pod.Node, c.Members[1].Volume.Node, c.Members[1].Pod.Unused = "", "", true
 			})
 		}},
-		"its next Pod waits for a node, and its last one's is not ready": {want: true, change: func(b *statetest.Builder) {
+		"its new Pod is unscheduled, and its previous node is not ready": {want: true, change: func(b *statetest.Builder) {
 			b.Crash(1).With(func(c *state.Cluster) {
 				c.Members[1].Pod.Node, c.Members[1].Pod.Unused = "", true
 				c.Nodes[c.Members[1].Volume.Node] = state.Node{}
@@ -174,7 +175,7 @@ func TestALeaderIsNotAskedOfMembersThatAreKnownNotToRun(t *testing.T) {
 	}
 }
 
-func TestPeersAreListenedToForSeveralHeartbeats(t *testing.T) {
+func TestWindow_SpansSeveralHeartbeats(t *testing.T) {
 	c := statetest.Formed(3).Build()
 	if got := window(c); got != time.Second {
 		t.Errorf("%v with etcd's own heartbeat of 100ms, want 1s", got)

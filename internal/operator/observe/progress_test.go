@@ -23,7 +23,7 @@ func lastProgress(history ...*statetest.Builder) int {
 	return int(p.at.Sub(began) / time.Minute)
 }
 
-func TestProgressIsAStateThatWasNotReachedBefore(t *testing.T) {
+func TestProgress_NeedsNewState(t *testing.T) {
 	crashed := func() *statetest.Builder { return statetest.Formed(3).Crash(1) }
 	pause := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
 	behind := func(entries uint64) *statetest.Builder {
@@ -41,19 +41,19 @@ func TestProgressIsAStateThatWasNotReachedBefore(t *testing.T) {
 		history []*statetest.Builder
 		minute  int
 	}{
-		"nothing changes":     {[]*statetest.Builder{crashed(), crashed(), crashed()}, 0},
-		"a loop is none":      {[]*statetest.Builder{statetest.Formed(3).NoPod(1), crashed(), statetest.Formed(3).NoPod(1), crashed()}, 1},
-		"a member catches up": {[]*statetest.Builder{behind(80000), behind(30000), behind(9000), behind(9001)}, 2},
+		"nothing changes":        {[]*statetest.Builder{crashed(), crashed(), crashed()}, 0},
+		"a loop is not progress": {[]*statetest.Builder{statetest.Formed(3).NoPod(1), crashed(), statetest.Formed(3).NoPod(1), crashed()}, 1},
+		"a member catches up":    {[]*statetest.Builder{behind(80000), behind(30000), behind(9000), behind(9001)}, 2},
 		"a known cause stops the clock": {
 			[]*statetest.Builder{crashed(), reported(crashed(), "ImageNotFound", "False"), crashed()}, 1,
 		},
-		"but not one that was there while it was Ready": {[]*statetest.Builder{
+		"a cause that predates losing Ready does not stop the clock": {[]*statetest.Builder{
 			reported(statetest.Formed(3), "Warning", "True"), reported(crashed(), "Warning", "False"), reported(crashed(), "Warning", "False"),
 		}, 1},
 		"a pause in good health stops the clock": {[]*statetest.Builder{
 			crashed().Spec(pause), statetest.Formed(3).Spec(pause), statetest.Formed(3).Spec(pause), crashed().Spec(pause),
 		}, 3},
-		"a restart of the operator is none": {[]*statetest.Builder{reported(crashed(), "NoProgress", "False"), crashed()}, -60},
+		"an operator restart is not progress": {[]*statetest.Builder{reported(crashed(), "NoProgress", "False"), crashed()}, -60},
 	} {
 		if got := lastProgress(row.history...); got != row.minute {
 			t.Errorf("%s: the last progress was in minute %d, want %d", name, got, row.minute)

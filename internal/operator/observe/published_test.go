@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// restored is the record of the peers' authority, made anew without its key after all Secrets were deleted.
+// restored is the peer CA Secret, recreated without its key after all Secrets were deleted.
 func restored(t *testing.T, kept *kubetest.TLS) client.Object {
 	t.Helper()
 	after := kubetest.NewTLS(t, kept.Cluster, statetest.Now)
@@ -27,7 +27,7 @@ func restored(t *testing.T, kept *kubetest.TLS) client.Object {
 	return after.Authority(state.PeerSide)
 }
 
-func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
+func TestLastPublished_RemembersLostCertificate(t *testing.T) {
 	const peerCA, peerTLS = "demo-peer-ca", "demo-peer-tls"
 	allLost := kubetest.Without(peerCA, peerTLS)
 	type objects = func(*testing.T, *kubetest.TLS) []client.Object
@@ -38,7 +38,7 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 		later  time.Duration
 		want   bool
 	}{
-		"all Secrets were deleted at once, and the record of the authority was restored": {
+		"all Secrets were deleted at once, and the CA Secret was restored": {
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects() },
 			now: func(t *testing.T, kept *kubetest.TLS) []client.Object {
 				return append(kept.Objects(allLost), restored(t, kept))
@@ -50,7 +50,7 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 				return append(kept.Objects(kubetest.Without(peerCA), kubetest.Changing(peerTLS, garbage("tls.key"))), restored(t, kept))
 			}, want: true,
 		},
-		"one of a foreign authority is in its place": {
+		"it was replaced with a certificate from a foreign CA": {
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects() },
 			now: func(t *testing.T, kept *kubetest.TLS) []client.Object {
 				foreign := kubetest.NewTLS(t, kept.Cluster, statetest.Now).Certificates[state.PeerCertificate]
@@ -68,7 +68,7 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 				return append(kept.Objects(allLost), restored(t, kept))
 			},
 		},
-		"its Secret was never whole": {
+		"its Secret was never intact": {
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object {
 				return kept.Objects(kubetest.Changing(peerTLS, garbage("tls.key")))
 			},
@@ -76,7 +76,7 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 				return append(kept.Objects(allLost), restored(t, kept))
 			},
 		},
-		"somebody else's Secret is in its place": {
+		"it was replaced with a foreign Secret": {
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects() },
 			now: func(t *testing.T, kept *kubetest.TLS) []client.Object {
 				return append(kept.Objects(kubetest.Without(peerCA), kubetest.Changing(peerTLS, somebodyElses)), restored(t, kept))
@@ -88,14 +88,14 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 				return append(kept.Objects(allLost), restored(t, kept))
 			}, later: 366 * 24 * time.Hour,
 		},
-		"another authority signs by now": {
+		"another CA signs now": {
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects() },
 			now: func(t *testing.T, kept *kubetest.TLS) []client.Object {
 				other := kubetest.NewTLS(t, kept.Cluster, statetest.Now)
 				return append(kept.Objects(allLost), other.Authority(state.PeerSide))
 			},
 		},
-		"it is of the previous authority": {
+		"it was signed by the previous CA": {
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects() },
 			now: func(t *testing.T, kept *kubetest.TLS) []client.Object {
 				other := kubetest.NewTLS(t, kept.Cluster, statetest.Now)
@@ -105,7 +105,7 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 				return append(kept.Objects(allLost), other.Authority(state.PeerSide))
 			},
 		},
-		"it is somebody else's, who has it still": {
+		"it is external, so it can be copied again": {
 			mode:   v1alpha1.TLSSecrets,
 			before: func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects() },
 			now:    func(_ *testing.T, kept *kubetest.TLS) []client.Object { return kept.Objects(kubetest.Without(peerTLS)) },
@@ -135,11 +135,11 @@ func TestALostCertificateIsRememberedWhileItIsGood(t *testing.T) {
 			}
 			if last, known := o.LastPublished(got, state.PeerCertificate); tc.want &&
 				(!known || !bytes.Equal(last.Key, kept.Certificates[state.PeerCertificate].Key)) {
-				t.Errorf("the last one is %s, %t", last, known)
+				t.Errorf("LastPublished returns %s, %t", last, known)
 			}
 			o.Forget("shop/demo")
 			if last, known := o.LastPublished(got, state.PeerCertificate); known {
-				t.Errorf("of a cluster that is gone %s is known", last)
+				t.Errorf("%s is still remembered for a deleted cluster", last)
 			}
 		})
 	}

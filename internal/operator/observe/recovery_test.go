@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestVolumesOfARecoveryBelongToIt(t *testing.T) {
+func TestJoin_RecoveryVolumes(t *testing.T) {
 	volumes := []state.Volume{
 		{Name: "lost", Token: "lost-1", Generation: 1, Started: true},
 		{Name: "lost and kept", Token: "lost-1", Generation: 1, Retired: true},
@@ -24,13 +24,13 @@ func TestVolumesOfARecoveryBelongToIt(t *testing.T) {
 		volume           string
 		former           int
 	}{
-		"before the new cluster takes the lost one's place its volume is no member's": {
+		"before the switch, the new volume is not a member's": {
 			latch: &state.Latch{Token: "lost-1", Generation: 1, Formed: true}, members: 1, foreign: 1, volume: "new",
 		},
-		"after it the lost one's are no members', until they are marked": {
+		"after the switch, unmarked old volumes are former volumes": {
 			latch: &state.Latch{Token: "new-2", Generation: 2, Formed: true}, members: 1, foreign: 1, former: 1,
 		},
-		"without a latch nothing tells": {members: 1},
+		"without a latch, no volume is assigned to the recovery": {members: 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -52,7 +52,7 @@ func TestVolumesOfARecoveryBelongToIt(t *testing.T) {
 	}
 }
 
-func TestVolumesOfASecondLossBelongToTheSecondRecovery(t *testing.T) {
+func TestJoin_VolumesOfSecondRecovery(t *testing.T) {
 	for name, first := range map[string]int{"recorded first": 1, "recorded last": 0} {
 		t.Run(name, func(t *testing.T) {
 			second := &state.Recovery{From: "b-2", To: "c-3"}
@@ -67,15 +67,15 @@ func TestVolumesOfASecondLossBelongToTheSecondRecovery(t *testing.T) {
 	}
 }
 
-func TestPodsOfAClusterThatWasGivenUpAreStrays(t *testing.T) {
+func TestJoin_PodsOfLostClusterAreStrays(t *testing.T) {
 	tests := map[string]struct {
 		latch, volume   string
 		strays, foreign int
 	}{
-		"once the new one has taken its place":      {latch: "new-2", volume: "demo-0-a", strays: 1},
-		"not before":                                {latch: "lost-1", volume: "demo-0-a"},
-		"not when their data would go with them":    {latch: "new-2", foreign: 1},
-		"not when another one than agreed is there": {latch: "strange-1", volume: "demo-0-a", foreign: 1},
+		"after the switch":                             {latch: "new-2", volume: "demo-0-a", strays: 1},
+		"not before the switch":                        {latch: "lost-1", volume: "demo-0-a"},
+		"not if deleting them would lose data":         {latch: "new-2", foreign: 1},
+		"not if the latch is of an unexpected cluster": {latch: "strange-1", volume: "demo-0-a", foreign: 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -91,14 +91,14 @@ func TestPodsOfAClusterThatWasGivenUpAreStrays(t *testing.T) {
 	}
 }
 
-func TestAPodThatReadsAVolumeIsWaitedForOnlyIfItIsAnothers(t *testing.T) {
+func TestTakeHelper_InspectionPodOwner(t *testing.T) {
 	tests := map[string]struct {
 		owner                types.UID
 		inspections, foreign int
 	}{
-		"its own":                    {owner: "own", inspections: 1},
-		"an orphan's":                {inspections: 1},
-		"that of a former cluster's": {owner: "former", foreign: 1},
+		"owned by the cluster":       {owner: "own", inspections: 1},
+		"no owner":                   {inspections: 1},
+		"owned by a deleted cluster": {owner: "former", foreign: 1},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -110,7 +110,7 @@ func TestAPodThatReadsAVolumeIsWaitedForOnlyIfItIsAnothers(t *testing.T) {
 			}
 			c := &state.Cluster{Object: object}
 			if !takeHelper(c, pod, &objects{}) {
-				t.Fatal("it is taken for a member's")
+				t.Fatal("the Pod is mistaken for a member's")
 			}
 			if len(c.Inspections) != test.inspections || len(c.Leftovers.Foreign) != test.foreign {
 				t.Errorf("%d inspections, foreign %v; want %d, %d", len(c.Inspections), c.Leftovers.Foreign, test.inspections,
@@ -120,7 +120,7 @@ func TestAPodThatReadsAVolumeIsWaitedForOnlyIfItIsAnothers(t *testing.T) {
 	}
 }
 
-func TestAPodThatSalvagesForNobodyIsGivenUp(t *testing.T) {
+func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
 	name := resources.SalvageName("", "1")
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"}, Recoveries: []*state.Recovery{
 		{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},

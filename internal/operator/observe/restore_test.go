@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestANamedPointIsFoundByItsEtcdBackup(t *testing.T) {
+func TestReadRestore_BackupName(t *testing.T) {
 	t.Parallel()
 	named := func(archive string, ready metav1.ConditionStatus) client.Object {
 		return &v1alpha1.EtcdBackup{
@@ -28,10 +28,10 @@ func TestANamedPointIsFoundByItsEtcdBackup(t *testing.T) {
 		backup  client.Object
 		problem string
 	}{
-		"it is stored":            {backup: named("demo", metav1.ConditionTrue)},
-		"it is not stored":        {backup: named("demo", metav1.ConditionFalse), problem: "is not in object storage"},
-		"it is elsewhere":         {backup: named("other", metav1.ConditionTrue), problem: "is in the EtcdArchive other"},
-		"only the store knows it": {},
+		"it is stored":                     {backup: named("demo", metav1.ConditionTrue)},
+		"it is not stored":                 {backup: named("demo", metav1.ConditionFalse), problem: "is not in object storage"},
+		"it is in another EtcdArchive":     {backup: named("other", metav1.ConditionTrue), problem: "is in the EtcdArchive other"},
+		"it exists only in object storage": {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

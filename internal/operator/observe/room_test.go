@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestRoomIsLookedForWhereANodeIsTooSmall(t *testing.T) {
+func TestReadRoom(t *testing.T) {
 	node := func(name, zone, cpu string, change ...func(*corev1.Node)) *corev1.Node {
 		n := nodeIn(name, zone, corev1.ConditionTrue)
 		n.Status.Allocatable = corev1.ResourceList{
@@ -45,11 +45,11 @@ func TestRoomIsLookedForWhereANodeIsTooSmall(t *testing.T) {
 	down := func(n *corev1.Node) { n.Status.Conditions[0].Status = corev1.ConditionFalse }
 	tainted := func(n *corev1.Node) {
 		n.Spec.Taints = []corev1.Taint{
-			{Key: "node.kubernetes.io/unschedulable", Effect: corev1.TaintEffectNoSchedule}, // of a moment ago
+			{Key: "node.kubernetes.io/unschedulable", Effect: corev1.TaintEffectNoSchedule}, // stale: the node was just uncordoned
 			{Key: "node-role.kubernetes.io/control-plane", Effect: corev1.TaintEffectNoSchedule},
 		}
 	}
-	leaving := func(n *corev1.Node) { // as Karpenter marks it, which cordons no node
+	leaving := func(n *corev1.Node) { // Karpenter taints a node, and does not cordon it
 		n.Spec.Taints = []corev1.Taint{{Key: "karpenter.sh/disrupted", Effect: corev1.TaintEffectNoSchedule}}
 	}
 	windows := func(n *corev1.Node) { n.Labels[corev1.LabelOSStable] = "windows" }
@@ -75,35 +75,35 @@ func TestRoomIsLookedForWhereANodeIsTooSmall(t *testing.T) {
 		nodes   []client.Object
 		want    bool
 	}{
-		"no node has so much":                                        {infeasible(), "", []client.Object{small, node("node-2", "a", "7900m")}, false},
-		"another one has":                                            {infeasible(), "", []client.Object{small, node("node-2", "a", "8")}, true},
-		"also when the API server refused it":                        {refused(), "", []client.Object{small, node("node-2", "a", "8")}, true},
-		"its own has, and cannot do it for other reasons":            {infeasible(), "", []client.Object{node("node-1", "a", "8")}, true},
-		"another one has, where its volume cannot be":                {infeasible(), "a", []client.Object{small, node("node-2", "b", "8")}, false},
-		"another one has, where its volume can be":                   {infeasible(), "b", []client.Object{small, node("node-2", "b", "8")}, true},
-		"another one has, that is cordoned":                          {infeasible(), "", []client.Object{small, node("node-2", "a", "8", cordoned)}, false},
-		"another one has, that an autoscaler removes":                {infeasible(), "", []client.Object{small, node("node-2", "a", "8", leaving)}, false},
-		"another one has, that runs Windows":                         {infeasible(), "", []client.Object{small, node("node-2", "a", "8", windows)}, false},
-		"another one has, that runs Linux":                           {infeasible(), "", []client.Object{small, node("node-2", "a", "8", linux)}, true},
-		"another one has, that is not ready":                         {infeasible(), "", []client.Object{small, node("node-2", "a", "8", down)}, false},
-		"another one has, that the spec does not admit":              {infeasible().Spec(selects), "", []client.Object{small, node("node-2", "a", "8")}, false},
-		"another one has, that the spec admits":                      {infeasible().Spec(selects), "", []client.Object{small, node("node-2", "b", "8")}, true},
-		"another one has, with a taint that members do not tolerate": {infeasible(), "", []client.Object{small, node("node-2", "a", "8", tainted)}, false},
-		"another one has, with a taint that members tolerate":        {infeasible().Spec(tolerates), "", []client.Object{small, node("node-2", "a", "8", tainted)}, true},
-		"another one has, with a taint that admission lets members tolerate": {
+		"no node is large enough":                             {infeasible(), "", []client.Object{small, node("node-2", "a", "7900m")}, false},
+		"another node is large enough":                        {infeasible(), "", []client.Object{small, node("node-2", "a", "8")}, true},
+		"the API server rejected the resize, and a node fits": {refused(), "", []client.Object{small, node("node-2", "a", "8")}, true},
+		"its own node fits, but cannot resize":                {infeasible(), "", []client.Object{node("node-1", "a", "8")}, true},
+		"the volume cannot attach to the large node":          {infeasible(), "a", []client.Object{small, node("node-2", "b", "8")}, false},
+		"the volume can attach to the large node":             {infeasible(), "b", []client.Object{small, node("node-2", "b", "8")}, true},
+		"the large node is cordoned":                          {infeasible(), "", []client.Object{small, node("node-2", "a", "8", cordoned)}, false},
+		"the large node is being removed by an autoscaler":    {infeasible(), "", []client.Object{small, node("node-2", "a", "8", leaving)}, false},
+		"the large node runs Windows":                         {infeasible(), "", []client.Object{small, node("node-2", "a", "8", windows)}, false},
+		"the large node runs Linux":                           {infeasible(), "", []client.Object{small, node("node-2", "a", "8", linux)}, true},
+		"the large node is not ready":                         {infeasible(), "", []client.Object{small, node("node-2", "a", "8", down)}, false},
+		"the node selector excludes the large node":           {infeasible().Spec(selects), "", []client.Object{small, node("node-2", "a", "8")}, false},
+		"the node selector matches the large node":            {infeasible().Spec(selects), "", []client.Object{small, node("node-2", "b", "8")}, true},
+		"the large node has an untolerated taint":             {infeasible(), "", []client.Object{small, node("node-2", "a", "8", tainted)}, false},
+		"the large node has a tolerated taint":                {infeasible().Spec(tolerates), "", []client.Object{small, node("node-2", "a", "8", tainted)}, true},
+		"the large node has a taint whose toleration admission added": {
 			infeasible().Member(0, admitted), "", []client.Object{small, node("node-2", "a", "8", tainted)}, true,
 		},
-		"a limit alone is asked for as well": {
+		"a limit without a request counts as the request": {
 			statetest.Formed(3).Spec(limits), "", []client.Object{small, node("node-2", "a", "7900m")}, false,
 		},
-		"a claim that is not bound yet is bound to no node": {
+		"an unbound PVC does not restrict the node": {
 			infeasible().Member(1, unbound), "a", []client.Object{small, node("node-2", "b", "8")}, true,
 		},
-		"data in a Pod binds it to no node": {ephemeral(), "", []client.Object{small, node("node-2", "b", "8")}, true},
-		"one that is to have more is asked for before it is tried": {
+		"ephemeral storage does not restrict the node": {ephemeral(), "", []client.Object{small, node("node-2", "b", "8")}, true},
+		"room is checked before the resize is tried": {
 			statetest.Formed(3).Spec(asks), "", []client.Object{small, node("node-2", "a", "8")}, true,
 		},
-		"one that is to have no more needs no other node": {
+		"no search without larger requests": {
 			statetest.Formed(3), "", []client.Object{small, node("node-2", "a", "8")}, false,
 		},
 	} {

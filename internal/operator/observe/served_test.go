@@ -26,7 +26,7 @@ type processes struct {
 	serve  map[string]string
 	asked  map[string]int
 	shown  map[string]*tls.Certificate
-	noLine []string // addresses that were asked without a deadline
+	noLine []string // addresses that were dialed without a deadline
 }
 
 func newProcesses(serve map[string]string) *processes {
@@ -83,7 +83,7 @@ func everywhere(peer, server string) map[string]string {
 	return serve
 }
 
-func TestAtRestNobodyIsAskedWhatItServes(t *testing.T) {
+func TestReadServed_NoHandshakesAtRest(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
 	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
 	all := []string{
@@ -91,7 +91,7 @@ func TestAtRestNobodyIsAskedWhatItServes(t *testing.T) {
 	}
 	c := renewedTo("peer-1", "server-1")
 	if diff := cmp.Diff(all, p.asks(t, o, c)); diff != "" {
-		t.Errorf("asked at first (-want +got):\n%s", diff)
+		t.Errorf("first handshakes (-want +got):\n%s", diff)
 	}
 	for _, m := range c.Members {
 		if want := (state.Serves{Peer: "peer-1", Server: "server-1"}); m.Serves != want || !c.TLS.Served(m) {
@@ -104,15 +104,15 @@ func TestAtRestNobodyIsAskedWhatItServes(t *testing.T) {
 	}
 	for _, m := range again.Members {
 		if !again.TLS.Served(m) {
-			t.Errorf("%s was forgotten to serve what is published: %+v", m.Name, m.Serves)
+			t.Errorf("the certificates that %s serves were not remembered: %+v", m.Name, m.Serves)
 		}
 	}
 	if len(p.noLine) > 0 {
-		t.Errorf("a process that hangs holds up the observation: %v had no deadline", p.noLine)
+		t.Errorf("a hung process would block the observation: %v had no deadline", p.noLine)
 	}
 }
 
-func TestAfterARenewalAMemberIsAskedUntilItServesIt(t *testing.T) {
+func TestReadServed_PollsUntilRenewalIsServed(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
 	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
 	p.asks(t, o, renewedTo("peer-1", "server-1"))
@@ -130,23 +130,23 @@ func TestAfterARenewalAMemberIsAskedUntilItServesIt(t *testing.T) {
 	}
 	want := []string{"10.0.0.2:2379", "10.0.0.2:2380"}
 	if diff := cmp.Diff(want, p.asks(t, o, renewedTo("peer-2", "server-1"))); diff != "" {
-		t.Errorf("asked then (-want +got):\n%s", diff)
+		t.Errorf("second handshakes (-want +got):\n%s", diff)
 	}
 	p.serve["10.0.0.2:2380"] = "peer-2"
 	c = renewedTo("peer-2", "server-1")
 	if asked := p.asks(t, o, c); len(asked) != 2 || !c.TLS.Served(c.Members[2]) {
-		t.Errorf("it brought the certificate, %v were asked, and it serves %+v", asked, c.Members[2].Serves)
+		t.Errorf("after the kubelet's update, %v were asked, and the member serves %+v", asked, c.Members[2].Serves)
 	}
 	if asked := p.asks(t, o, renewedTo("peer-2", "server-1")); len(asked) != 0 {
-		t.Errorf("in the end %v are asked still", asked)
+		t.Errorf("%v are still asked after all serve the renewal", asked)
 	}
 }
 
-func TestWhatAProcessServedIsForgottenWithIt(t *testing.T) {
+func TestReadServed_ForgetsExitedProcess(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
 	for name, change := range map[string]func(*statetest.Builder){
-		"a Pod that is gone":         func(b *statetest.Builder) { b.NoPod(1) },
-		"a container that has ended": func(b *statetest.Builder) { b.Crash(1) },
+		"a Pod that is gone":          func(b *statetest.Builder) { b.NoPod(1) },
+		"a container that has exited": func(b *statetest.Builder) { b.Crash(1) },
 		"a Pod without an address": func(b *statetest.Builder) {
 			b.Member(1, func(m *state.Member) { m.Pod.IP = "" })
 		},
@@ -159,7 +159,7 @@ func TestWhatAProcessServedIsForgottenWithIt(t *testing.T) {
 				t.Errorf("%v were asked", asked)
 			}
 			if c.Members[1].Serves != (state.Serves{}) || c.TLS.Served(c.Members[1]) {
-				t.Errorf("it is said to serve %+v", c.Members[1].Serves)
+				t.Errorf("the member is observed to serve %+v", c.Members[1].Serves)
 			}
 			back := []string{"10.0.0.1:2379", "10.0.0.1:2380"}
 			if diff := cmp.Diff(back, p.asks(t, o, renewedTo("peer-1", "server-1"))); diff != "" {
@@ -167,7 +167,7 @@ func TestWhatAProcessServedIsForgottenWithIt(t *testing.T) {
 			}
 		})
 	}
-	t.Run("a Pod in the place of another", func(t *testing.T) {
+	t.Run("a replaced Pod", func(t *testing.T) {
 		o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
 		p.asks(t, o, renewedTo("peer-1", "server-1"))
 		asked := p.asks(t, o, renewedTo("peer-1", "server-1", func(b *statetest.Builder) {
@@ -186,12 +186,12 @@ func TestWhatAProcessServedIsForgottenWithIt(t *testing.T) {
 		}
 		o.Forget(statetest.Namespace + "/" + statetest.Name)
 		if asked := p.asks(t, o, renewedTo("peer-1", "server-1")); len(asked) != 6 {
-			t.Errorf("its successor is believed to serve what it served: %v were asked", asked)
+			t.Errorf("a recreated cluster reuses the results of the deleted one: %v were asked", asked)
 		}
 	})
 }
 
-func TestAProcessThatDoesNotAnswerServesNothing(t *testing.T) {
+func TestReadServed_FailedHandshake(t *testing.T) {
 	p := newProcesses(everywhere("peer-1", "server-1"))
 	delete(p.serve, "10.0.0.1:2379") // no quorum yet: the client port is not served
 	o := &Observer{Handshake: p.handshake, Credentials: &etcd.Credentials{}}
@@ -202,8 +202,8 @@ func TestAProcessThatDoesNotAnswerServesNothing(t *testing.T) {
 	}
 }
 
-// A process logs a complaint about a certificate that it does not accept.
-func TestAProcessIsAskedWithCertificatesThatItAccepts(t *testing.T) {
+// etcd logs a warning for each certificate that it rejects.
+func TestReadServed_PresentsAcceptedCertificates(t *testing.T) {
 	ca := pkitest.CA(t, "demo", statetest.Now)
 	asPeer, asClient := pkitest.Leaf(t, ca, statetest.Now), pkitest.Leaf(t, ca, statetest.Now)
 	p := newProcesses(nil)
@@ -232,7 +232,7 @@ func TestAProcessIsAskedWithCertificatesThatItAccepts(t *testing.T) {
 	}
 }
 
-func TestMembersAreAskedAtOnce(t *testing.T) {
+func TestReadServed_Concurrent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const each = 100 * time.Millisecond
 		slow := func(context.Context, string, *tls.Certificate) (string, error) {
@@ -243,12 +243,12 @@ func TestMembersAreAskedAtOnce(t *testing.T) {
 		start := time.Now()
 		o.readServed(t.Context(), renewedTo("peer-1", "peer-1"))
 		if took := time.Since(start); took != 2*each { // for the two ports of a member
-			t.Errorf("one waited for the other: %s", took)
+			t.Errorf("the handshakes were not concurrent: they took %s", took)
 		}
 	})
 }
 
-func TestPlainTextMembersAreNotAsked(t *testing.T) {
+func TestReadServed_SkippedWithoutTLS(t *testing.T) {
 	p := newProcesses(nil)
 	o := &Observer{Handshake: p.handshake}
 	if asked := p.asks(t, o, statetest.Formed(3).Build()); len(asked) != 0 {
@@ -256,7 +256,7 @@ func TestPlainTextMembersAreNotAsked(t *testing.T) {
 	}
 }
 
-func TestAMemberThatIsStillStartingDelaysNoObservation(t *testing.T) {
+func TestReadServed_SkipsStartingMember(t *testing.T) {
 	for age, asked := range map[time.Duration]bool{time.Second: false, time.Minute: true} {
 		p := newProcesses(everywhere("peer-1", "server-1"))
 		c := renewedTo("peer-1", "server-1")

@@ -9,7 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestWhatIsNotReadyCountsFromWhenItWasSeen(t *testing.T) {
+// The time counts from when the operator first saw it, by its own clock.
+func TestSightings_NotReadySince(t *testing.T) {
 	const ahead = 10 * time.Minute // is how far the operator's clock is ahead of the others
 	written := statetest.Now
 	observed := func(s *sightings, after time.Duration, since time.Time) *state.Cluster {
@@ -39,7 +40,7 @@ func TestWhatIsNotReadyCountsFromWhenItWasSeen(t *testing.T) {
 	seen("after the cluster was gone", observed(s, 6*time.Minute, written), first.Add(6*time.Minute))
 }
 
-func TestANodeThatIsGoneCountsFromWhenThatWasSeen(t *testing.T) {
+func TestSightings_NodeGoneSince(t *testing.T) {
 	s := &sightings{}
 	observed := func(after time.Duration) time.Time {
 		c := statetest.Formed(3).With(func(c *state.Cluster) {
@@ -59,13 +60,13 @@ func TestANodeThatIsGoneCountsFromWhenThatWasSeen(t *testing.T) {
 	}
 }
 
-func TestSightingsKeepTheMonotonicClock(t *testing.T) {
+func TestSightings_KeepMonotonicClock(t *testing.T) {
 	c := statetest.Formed(1).Member(0, func(m *state.Member) { m.Pod.NotReadySince = statetest.Now }).Build()
 	c.Now = time.Now()
 	sightings{}.apply(c)
 	for what, at := range map[string]time.Time{"not ready": c.Members[0].Pod.NotReadySince, "known": c.Members[0].Pod.Seen} {
 		if !strings.Contains(at.String(), " m=") { // see time.Time.String
-			t.Errorf("the Pod is %s since %s, which a clock that is set would move", what, at)
+			t.Errorf("the Pod is %s since %s, which has no monotonic clock reading", what, at)
 		}
 	}
 }

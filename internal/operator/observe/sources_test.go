@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestASourceWithoutTheLabelIsReadLive(t *testing.T) {
+func TestExternalSecret_ReadLiveWithoutLabel(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), statetest.Now)
 	label := func(s *corev1.Secret) { s.Labels = map[string]string{resources.LabelCluster: "demo"} }
 	sources := []string{"my-peer", "my-server", "my-client"}
@@ -66,17 +66,17 @@ func TestASourceWithoutTheLabelIsReadLive(t *testing.T) {
 	}
 }
 
-// A source that cannot be read must not pass for one that is gone.
-func TestKubernetesErrorsAreTold(t *testing.T) {
+// An unreadable Secret must not be mistaken for a deleted one.
+func TestExternalSecret_ReadErrorsAreReturned(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), statetest.Now)
 	api := kubetest.New(t, kept.Objects()...)
 	forbidden := apierrors.NewForbidden(schema.GroupResource{Resource: "secrets"}, "my-peer", errors.New("no right"))
 	_, err := tlsObserver(&counted{Reader: api, err: forbidden}).Observe(t.Context(), labelled{Reader: api}, kept.Cluster)
 	if !errors.Is(err, forbidden) || !strings.Contains(err.Error(), "my-peer") {
-		t.Errorf("a source that must not be read: error %v", err)
+		t.Errorf("reading the Secret is forbidden: error %v", err)
 	}
 	_, err = tlsObserver(api).Observe(t.Context(), labelled{Reader: api, listErr: forbidden}, kept.Cluster)
 	if !errors.Is(err, forbidden) {
-		t.Errorf("Secrets that must not be listed: error %v", err)
+		t.Errorf("listing Secrets is forbidden: error %v", err)
 	}
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestASpareNodeIsLookedForWhereVotersShareOne(t *testing.T) {
+func TestReadSpare_VotersShareANode(t *testing.T) {
 	together := func(slots ...int) *statetest.Builder {
 		b := statetest.Formed(3)
 		for _, slot := range slots {
@@ -34,11 +34,11 @@ func TestASpareNodeIsLookedForWhereVotersShareOne(t *testing.T) {
 		other   *corev1.Node
 		want    string
 	}{
-		"another one has no member": {together(1), node("node-1", corev1.ConditionTrue), "node-1"},
-		"it takes no Pods":          {together(1), cordoned, ""},
-		"it is not ready":           {together(1), node("node-1", corev1.ConditionFalse), ""},
-		"all others have members":   {together(1), node("node-2", corev1.ConditionTrue), ""},
-		"the user decides who is apart": {
+		"another node has no member": {together(1), node("node-1", corev1.ConditionTrue), "node-1"},
+		"the free node is cordoned":  {together(1), cordoned, ""},
+		"the free node is not ready": {together(1), node("node-1", corev1.ConditionFalse), ""},
+		"all others have members":    {together(1), node("node-2", corev1.ConditionTrue), ""},
+		"the user set an anti-affinity": {
 			together(1).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Affinity: &corev1.Affinity{
 					PodAntiAffinity: &corev1.PodAntiAffinity{
@@ -47,7 +47,7 @@ func TestASpareNodeIsLookedForWhereVotersShareOne(t *testing.T) {
 				}}}
 			}), node("node-1", corev1.ConditionTrue), "",
 		},
-		"the members are apart, as is good": {together(), node("node-3", corev1.ConditionTrue), ""},
+		"the members are already spread": {together(), node("node-3", corev1.ConditionTrue), ""},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -62,7 +62,7 @@ func TestASpareNodeIsLookedForWhereVotersShareOne(t *testing.T) {
 	}
 }
 
-func TestZonesAreCountedWhereOneHoldsAMajority(t *testing.T) {
+func TestCountZones_MajorityInOneZone(t *testing.T) {
 	for want, zones := range map[string][]string{"a": {"a", "a", "b", "c"}, "": {"a", "a", "b", ""}} {
 		api := kubetest.New(t)
 		for i, zone := range zones {

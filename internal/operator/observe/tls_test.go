@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestACompleteSetOfCertificatesAsItIsObserved(t *testing.T) {
+func TestTLS_CompleteSet(t *testing.T) {
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSManaged, v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		t.Run(string(mode), func(t *testing.T) {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(mode), statetest.Now)
@@ -31,12 +31,12 @@ func TestACompleteSetOfCertificatesAsItIsObserved(t *testing.T) {
 				t.Errorf("managed %t, usable %t, revision %q", got.Managed, got.Usable(), got.Revision())
 			}
 			if _, published := got.Trusts[got.Trust]; !published || got.Trust != kept.Trust().Name || len(got.Trusts) != 1 {
-				t.Errorf("members are to trust %q, of %v", got.Trust, got.Trusts)
+				t.Errorf("the trust bundle is %q, among %v", got.Trust, got.Trusts)
 			}
 			for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 				a := got.Authority(side)
 				if !a.Recorded || !a.Exists || a.Problem != "" || a.Signer.Key != managed || a.Bundle != kept.Bundle(side).Hash() {
-					t.Errorf("the %s CA is told as %+v", side, a)
+					t.Errorf("the %s CA is observed as %+v", side, a)
 				}
 				if !slices.Equal(got.Trusts[got.Trust].Of(side), a.Signer.Certificates) {
 					t.Errorf("members trust %v on the %s side, want %v", got.Trusts[got.Trust].Of(side), side, a.Signer.Certificates)
@@ -72,7 +72,7 @@ func requireComplete(t *testing.T, got *state.TLS, kept *kubetest.TLS, name stat
 }
 
 // A certificate of a year is signed by an intermediate of 90 days, whose root lives for ten years.
-func TestACertificateEndsWithTheFirstCAAboveIt(t *testing.T) {
+func TestTLS_CertificateExpiresWithItsChain(t *testing.T) {
 	const day = 24 * time.Hour
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(mode), statetest.Now)
@@ -87,16 +87,16 @@ func TestACertificateEndsWithTheFirstCAAboveIt(t *testing.T) {
 		got := observedTLS(t, kept.Cluster, kept.Objects()).Certificates[state.PeerCertificate]
 		end := statetest.Now.Add(90 * day)
 		if got.Source.Problem != "" || !got.Source.IssuersEnd.Equal(end) {
-			t.Errorf("%s: the CAs above the source end at %s, want %s (%s)", mode, got.Source.IssuersEnd, end, got.Source.Problem)
+			t.Errorf("%s: the issuing CAs expire at %s, want %s (%s)", mode, got.Source.IssuersEnd, end, got.Source.Problem)
 		}
 		if !got.NotAfter.Equal(end) || !got.RenewAt.Equal(statetest.Now.Add(60*day)) || got.Issuer == "" {
-			t.Errorf("%s: it is told as %+v, want one that ends at %s", mode, got, end)
+			t.Errorf("%s: the certificate is observed as %+v, want it to expire at %s", mode, got, end)
 		}
 	}
 }
 
 // There may be a thousand of them, and only a rotation depends on what their Secrets hold.
-func TestUsersAreReadDuringARotationOnly(t *testing.T) {
+func TestTLS_UsersReadOnlyDuringRotation(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
 	users := []state.User{{Name: "web/dns", Holds: "former"}}
 	observed := func() []state.User {
@@ -120,7 +120,7 @@ func TestUsersAreReadDuringARotationOnly(t *testing.T) {
 	}
 }
 
-func TestAClusterThatSpeaksPlainTextHasNoCertificates(t *testing.T) {
+func TestTLS_Disabled(t *testing.T) {
 	api := kubetest.New(t)
 	reader := labelled{Reader: api, listErr: errors.New("nobody may list Secrets")}
 	got, err := tlsObserver(api).Observe(t.Context(), reader, kubetest.Cluster(v1alpha1.TLSDisabled))
@@ -129,11 +129,11 @@ func TestAClusterThatSpeaksPlainTextHasNoCertificates(t *testing.T) {
 	}
 }
 
-func TestANewClusterHasNothingYet(t *testing.T) {
+func TestTLS_NewCluster(t *testing.T) {
 	c := kubetest.Cluster(v1alpha1.TLSManaged)
 	got := observedTLS(t, c, nil)
 	if got.Usable() || got.Trust != "" || got.Revision() != "" || !got.Managed {
-		t.Errorf("it is told as %+v", got)
+		t.Errorf("TLS is observed as %+v", got)
 	}
 	if diff := cmp.Diff(state.Authority{}, got.Peer); diff != "" {
 		t.Errorf("the peer CA:\n%s", diff)
@@ -148,24 +148,24 @@ func TestANewClusterHasNothingYet(t *testing.T) {
 	}
 }
 
-func TestTheStatesOfAnAuthority(t *testing.T) {
+func TestTLS_CAStates(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change           func(client.Object) client.Object
 		exists, recorded bool
 		key              bool
 		problem          string
 	}{
-		"deleted":                          {change: kubetest.Without("demo-peer-ca")},
-		"without the label":                {change: kubetest.Changing("demo-peer-ca", unlabelled)},
-		"whose key was lost":               {kubetest.Changing("demo-peer-ca", keyLost), true, true, false, ""},
-		"left by a deleted predecessor":    {kubetest.Changing("demo-peer-ca", ownerless), true, true, true, ""},
-		"whose key is garbage":             {kubetest.Changing("demo-peer-ca", garbage("tls.key")), true, false, false, "key tls.crt: private key: no PEM block"},
-		"whose certificate is garbage":     {kubetest.Changing("demo-peer-ca", garbage("tls.crt")), true, false, false, "key tls.crt: no PEM block"},
-		"whose bundle is another":          {kubetest.Changing("demo-peer-ca", garbage("ca.crt")), true, false, false, "key ca.crt does not match the other certificates in the Secret"},
-		"that belongs to something else":   {kubetest.Changing("demo-peer-ca", somebodyElses), true, false, false, resources.BelongsToOther},
-		"that is about to be deleted":      {kubetest.Changing("demo-peer-ca", beingDeleted), true, false, false, resources.BeingDeleted},
-		"that nobody touched, to compare":  {kubetest.Without(), true, true, true, ""},
-		"of the other side does not count": {kubetest.Changing("demo-client-ca", garbage("ca.crt")), true, true, true, ""},
+		"deleted":                        {change: kubetest.Without("demo-peer-ca")},
+		"without the label":              {change: kubetest.Changing("demo-peer-ca", unlabelled)},
+		"whose key was lost":             {kubetest.Changing("demo-peer-ca", keyLost), true, true, false, ""},
+		"left by a deleted predecessor":  {kubetest.Changing("demo-peer-ca", ownerless), true, true, true, ""},
+		"whose key is garbage":           {kubetest.Changing("demo-peer-ca", garbage("tls.key")), true, false, false, "key tls.crt: private key: no PEM block"},
+		"whose certificate is garbage":   {kubetest.Changing("demo-peer-ca", garbage("tls.crt")), true, false, false, "key tls.crt: no PEM block"},
+		"whose bundle does not match":    {kubetest.Changing("demo-peer-ca", garbage("ca.crt")), true, false, false, "key ca.crt does not match the other certificates in the Secret"},
+		"that belongs to something else": {kubetest.Changing("demo-peer-ca", somebodyElses), true, false, false, resources.BelongsToOther},
+		"that is about to be deleted":    {kubetest.Changing("demo-peer-ca", beingDeleted), true, false, false, resources.BeingDeleted},
+		"unchanged":                      {kubetest.Without(), true, true, true, ""},
+		"only the client CA is damaged":  {kubetest.Changing("demo-client-ca", garbage("ca.crt")), true, true, true, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
@@ -176,7 +176,7 @@ func TestTheStatesOfAnAuthority(t *testing.T) {
 			}
 			complete := got.Peer.Recorded && got.Client.Recorded
 			if (got.Trust != "") != complete || got.Usable() != complete {
-				t.Errorf("both are recorded: %t, but members are to trust %q, and can start: %t", complete, got.Trust, got.Usable())
+				t.Errorf("both CAs are recorded: %t, but the trust bundle is %q, and members can start: %t", complete, got.Trust, got.Usable())
 			}
 			if issuer := got.Certificates[state.PeerCertificate].Issuer; (issuer != "") != tc.recorded {
 				t.Errorf("the issuer of the peers' certificate is %q", issuer)
@@ -185,7 +185,7 @@ func TestTheStatesOfAnAuthority(t *testing.T) {
 	}
 }
 
-func TestARotationAsItIsObserved(t *testing.T) {
+func TestTLS_DuringRotation(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
 	old, next := pkitest.CA(t, "old", statetest.Now.Add(-time.Hour)), pkitest.CA(t, "next", statetest.Now)
 	a := kept.Authorities[state.PeerSide]
@@ -198,11 +198,11 @@ func TestARotationAsItIsObserved(t *testing.T) {
 	got := observedTLS(t, kept.Cluster, kept.Objects())
 	if got.Peer.Next == nil || got.Peer.Next.ID != pkitest.Bundle(t, next).Hash() || !got.Peer.Next.Key ||
 		got.Peer.Previous == nil || got.Peer.Previous.ID != pkitest.Bundle(t, old).Hash() || got.Peer.Rotation != "2026" {
-		t.Errorf("the peer CA is told as %+v", got.Peer)
+		t.Errorf("the peer CA is observed as %+v", got.Peer)
 	}
 	cert := got.Certificates[state.PeerCertificate]
 	if cert.Issuer != got.Peer.Previous.ID || !strings.Contains(cert.Differs, "is missing the DNS name") {
-		t.Errorf("a certificate of the previous CA, for another name, is told as %+v", cert)
+		t.Errorf("a certificate from the previous CA, for another name, is observed as %+v", cert)
 	}
 	trusted := got.Trusts[got.Trust].Peer
 	for _, ca := range []state.CA{got.Peer.Signer, *got.Peer.Next, *got.Peer.Previous} {
@@ -212,20 +212,20 @@ func TestARotationAsItIsObserved(t *testing.T) {
 	}
 }
 
-func TestTrustsThatAreNone(t *testing.T) {
+func TestTLS_UnusableTrustConfigMaps(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged), statetest.Now)
 	name := kept.Trust().Name
 	for what, tc := range map[string]struct {
 		change  func(*corev1.ConfigMap)
-		damaged bool // as ours that may be deleted
+		damaged bool // owned by the cluster, so it may be deleted
 	}{
 		"its content was exchanged": {
 			func(cm *corev1.ConfigMap) { cm.Data["peer-ca.crt"] = cm.Data["client-ca.crt"] }, true,
 		},
-		"its content is gone":            {func(cm *corev1.ConfigMap) { cm.Data = nil }, true},
-		"it is a copy of another's name": {func(cm *corev1.ConfigMap) { cm.Name = "demo-trust-0000000000000000" }, true},
-		"its label is gone":              {func(cm *corev1.ConfigMap) { delete(cm.Labels, resources.LabelCluster) }, false},
-		"it belongs to something else":   {func(cm *corev1.ConfigMap) { cm.OwnerReferences[0].UID = "uid-x" }, false},
+		"its content is gone":             {func(cm *corev1.ConfigMap) { cm.Data = nil }, true},
+		"it is a copy under another name": {func(cm *corev1.ConfigMap) { cm.Name = "demo-trust-0000000000000000" }, true},
+		"its label is gone":               {func(cm *corev1.ConfigMap) { delete(cm.Labels, resources.LabelCluster) }, false},
+		"it belongs to something else":    {func(cm *corev1.ConfigMap) { cm.OwnerReferences[0].UID = "uid-x" }, false},
 	} {
 		objects := kept.Objects(func(obj client.Object) client.Object {
 			if cm, ok := obj.(*corev1.ConfigMap); ok {

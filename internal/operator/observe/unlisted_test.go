@@ -12,9 +12,9 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-// While etcd's list is not known, members come from the claims that carry the cluster's label. Of one that lost it, and
-// of its data, nobody may say that it is gone: a lost quorum would be declared on that.
-func TestAClaimThatLostItsLabelIsNoLostData(t *testing.T) {
+// Without etcd's member list, members come from the PVCs with the cluster's label. A PVC that lost the label must not
+// count as lost data: that could lead to a quorum loss being declared.
+func TestLookForUnlisted_PVCWithoutLabel(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	claimOf := func(name string, labels map[string]string) *corev1.PersistentVolumeClaim {
 		return &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{
@@ -28,12 +28,12 @@ func TestAClaimThatLostItsLabelIsNoLostData(t *testing.T) {
 		listed bool
 		found  bool
 	}{
-		"it is found by its name":                       {claim: claimOf(volume, nil), found: true},
-		"also with the label of another cluster":        {claim: claimOf(volume, map[string]string{resources.LabelCluster: "x"}), found: true},
-		"not when it is listed, if later":               {claim: claimOf(volume, own)},
-		"not one that merely ends like it":              {claim: claimOf("other-"+volume, nil)},
-		"nor another member's":                          {claim: claimOf(resources.VolumeName(statetest.Name, 1, 0xabc), nil)},
-		"and etcd's list, where it is known, is enough": {claim: claimOf(volume, nil), listed: true},
+		"it is found by its name":                             {claim: claimOf(volume, nil), found: true},
+		"also with the label of another cluster":              {claim: claimOf(volume, map[string]string{resources.LabelCluster: "x"}), found: true},
+		"not if it has the label, and the cache is only late": {claim: claimOf(volume, own)},
+		"not a PVC whose name only has the same suffix":       {claim: claimOf("other-"+volume, nil)},
+		"not another member's PVC":                            {claim: claimOf(resources.VolumeName(statetest.Name, 1, 0xabc), nil)},
+		"not needed if the member list is known":              {claim: claimOf(volume, nil), listed: true},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
