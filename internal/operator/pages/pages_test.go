@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestTheManualIsThatOfTheVersion(t *testing.T) {
+func TestOf_Version(t *testing.T) {
 	t.Parallel()
 	for version, want := range map[string]string{
 		"v0.2.0":                  "v0.2.0",
@@ -27,7 +27,7 @@ func TestTheManualIsThatOfTheVersion(t *testing.T) {
 	}
 }
 
-func TestMessagesNamePagesThatCanBeOpened(t *testing.T) {
+func TestExplain_LinksToPages(t *testing.T) {
 	t.Parallel()
 	const url = URL("https://wiki.example/quorate/")
 	for name, test := range map[string]struct{ reason, message, want string }{
@@ -35,16 +35,16 @@ func TestMessagesNamePagesThatCanBeOpened(t *testing.T) {
 			v1alpha1.ReasonMemberLost, "run x=1",
 			"run x=1; see https://wiki.example/quorate/runbooks/member-lost.md#memberlost",
 		},
-		"a reason that asks nothing": {v1alpha1.ReasonQuorate, "a majority serves", "a majority serves"},
+		"a reason without a runbook": {v1alpha1.ReasonQuorate, "a majority serves", "a majority serves"},
 		"a message with a page of its own": {
 			v1alpha1.ReasonQuorumLost, "save it (docs/operate/copy-data.md#damaged-data)",
 			"save it (https://wiki.example/quorate/operate/copy-data.md#damaged-data)",
 		},
-		"the alarm about data that differs": {
+		"the CORRUPT alarm": {
 			v1alpha1.ReasonAlarm, "etcd reports CORRUPT.",
 			"etcd reports CORRUPT; see https://wiki.example/quorate/runbooks/alarm-corrupt.md#corrupt",
 		},
-		"a volume with data that differed": {
+		"a volume with corrupt data": {
 			v1alpha1.ReasonAlarm, "the volume is kept, because its data is corrupt",
 			"the volume is kept, because its data is corrupt; see https://wiki.example/quorate/runbooks/alarm-corrupt.md#corrupt",
 		},
@@ -68,7 +68,7 @@ func TestMessagesNamePagesThatCanBeOpened(t *testing.T) {
 	}
 }
 
-func TestALongMessageKeepsItsAdviceAndItsURL(t *testing.T) {
+func TestShorten_KeepsAdviceAndURL(t *testing.T) {
 	t.Parallel()
 	url, long := Of("v0.2.0"), strings.Repeat("demo-1 is lost. ", 100)+"Replace it"
 	got := url.Shorten(url.Explain(v1alpha1.ReasonMemberLost, long, 800), 500)
