@@ -33,7 +33,7 @@ func TestOpens(t *testing.T) {
 		"it has just closed, and opens a week later": {window("0 11 * * 6", "", time.Hour), saturday.Add(7*24*time.Hour - time.Hour)},
 		"it opens at night":                          {window("30 2 * * *", "", time.Hour), saturday.Add(14*time.Hour + 30*time.Minute)},
 		"the time zone counts":                       {window("0 13 * * *", berlin, time.Hour), saturday},
-		"so does summer time": {
+		"daylight saving time counts": {
 			window("0 3 1 7 *", berlin, time.Hour), time.Date(2027, 7, 1, 1, 0, 0, 0, time.UTC),
 		},
 		"a window of a week is open for days": {window("@weekly", "", 168*time.Hour), saturday.Add(-6*24*time.Hour - 12*time.Hour)},
