@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 )
 
-func TestASwitchedServiceLeadsToTheMembersAndCanBePutBack(t *testing.T) {
+func TestSwitched_SelectsMembersAndIsReversible(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"bitnami", "script", "server-tls"} {
 		s := sample(t, name)
@@ -36,7 +36,7 @@ func TestASwitchedServiceLeadsToTheMembersAndCanBePutBack(t *testing.T) {
 	}
 }
 
-func TestAStoppedSetRemembersItsSize(t *testing.T) {
+func TestStopped_RemembersReplicas(t *testing.T) {
 	t.Parallel()
 	stopped := Stopped(Stopped(sample(t, "bitnami").StatefulSet, "new"), "new")
 	if *stopped.Spec.Replicas != 0 || !ChangedFor(stopped, "new") || ChangedFor(stopped, "other") {
@@ -47,7 +47,7 @@ func TestAStoppedSetRemembersItsSize(t *testing.T) {
 	}
 }
 
-func TestOnlyTheSetBehindTheEndpointsIsTheSource(t *testing.T) {
+func TestBehind_MatchesEndpointsToStatefulSet(t *testing.T) {
 	t.Parallel()
 	s := sample(t, "bitnami")
 	s.Services[0].Spec.ClusterIPs = []string{"192.0.2.7"}
@@ -63,7 +63,7 @@ func TestOnlyTheSetBehindTheEndpointsIsTheSource(t *testing.T) {
 	}
 }
 
-func TestTheClientPortOfAnUnknownSource(t *testing.T) {
+func TestGuessPort(t *testing.T) {
 	t.Parallel()
 	svc := &corev1.Service{Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{
 		{Port: 2380, TargetPort: intstr.FromInt32(2380)}, {Port: 2379, TargetPort: intstr.FromString("grpc")},

@@ -86,7 +86,7 @@ func preStop(s Source, command ...string) {
 	etcdOf(s).Lifecycle = &corev1.Lifecycle{PreStop: &corev1.LifecycleHandler{Exec: &corev1.ExecAction{Command: command}}}
 }
 
-func TestTheManifestsOfTheSamples(t *testing.T) {
+func TestTranslate_Samples(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"bitnami", "script", "mutual-tls", "server-tls"} {
 		t.Run(name, func(t *testing.T) {
@@ -112,7 +112,7 @@ func TestTheManifestsOfTheSamples(t *testing.T) {
 	}
 }
 
-func TestASourceThatCannotBeMovedSafelyIsRefused(t *testing.T) {
+func TestTranslate_RefusesUnsafeTakeover(t *testing.T) {
 	t.Parallel()
 	for want, edit := range map[string]func(Source){
 		"disasterRecovery.enabled=false":     func(s Source) { setEnv(s, "ETCD_DISASTER_RECOVERY", "yes") },
@@ -142,7 +142,7 @@ func TestASourceThatCannotBeMovedSafelyIsRefused(t *testing.T) {
 	}
 }
 
-func TestTheVersionIsSupportedAndNotOlderThanTheSource(t *testing.T) {
+func TestTranslate_VersionIsSupportedAndNotOlder(t *testing.T) {
 	t.Parallel()
 	for image, want := range map[string]string{
 		"etcd:v3.4.37": "3.6.17", "etcd:3.5.9-0": "3.5.36", "etcd:3.5": "3.5.36", "etcd:v3.6.99": "3.6.99",
@@ -157,7 +157,7 @@ func TestTheVersionIsSupportedAndNotOlderThanTheSource(t *testing.T) {
 	}
 }
 
-func TestTheNameCollidesWithNothing(t *testing.T) {
+func TestTranslate_NameAvoidsCollisions(t *testing.T) {
 	t.Parallel()
 	s := sample(t, "bitnami")
 	s.Taken = []string{"shop-etcd-quorate-0", "taken"}
@@ -178,7 +178,7 @@ func TestTheNameCollidesWithNothing(t *testing.T) {
 	}
 }
 
-func TestAFlagIsFoundHoweverItIsWritten(t *testing.T) {
+func TestTranslate_FindsFlagInAnyForm(t *testing.T) {
 	t.Parallel()
 	for _, command := range [][]string{
 		{"etcd", "--snapshot-count=500"},
@@ -208,7 +208,7 @@ func TestAFlagIsFoundHoweverItIsWritten(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeReadIsPointedOut(t *testing.T) {
+func TestTranslate_NotesUnreadableFlags(t *testing.T) {
 	t.Parallel()
 	for script, want := range map[string]string{
 		"/in/the/image.sh":              "the flags that sh passes to etcd",
@@ -224,7 +224,7 @@ func TestWhatCannotBeReadIsPointedOut(t *testing.T) {
 	}
 }
 
-func TestThePasswordOfOlderChartsIsFoundToo(t *testing.T) {
+func TestTranslate_PasswordOfOlderCharts(t *testing.T) {
 	t.Parallel()
 	s := sample(t, "bitnami")
 	etcdOf(s).Env = []corev1.EnvVar{{Name: "ETCD_ROOT_PASSWORD", ValueFrom: &corev1.EnvVarSource{
@@ -236,7 +236,8 @@ func TestThePasswordOfOlderChartsIsFoundToo(t *testing.T) {
 	}
 }
 
-func TestHTTPOnAnotherPortDoesNotOpenTheClientPort(t *testing.T) {
+// It must not allow plain text on the client port.
+func TestTranslate_HTTPOnAnotherPort(t *testing.T) {
 	t.Parallel()
 	for port, want := range map[string]bool{"2379": true, "4001": false} {
 		s := sample(t, "server-tls")
@@ -249,7 +250,7 @@ func TestHTTPOnAnotherPortDoesNotOpenTheClientPort(t *testing.T) {
 	}
 }
 
-func TestTLSRestrictionsOfTheSourceAreKeptOrPointedOut(t *testing.T) {
+func TestTranslate_TLSRestrictions(t *testing.T) {
 	t.Parallel()
 	for flag, want := range map[string]string{
 		"--tls-min-version=TLS1.3":                              "minVersion: TLS1.3",
