@@ -12,7 +12,7 @@ import (
 )
 
 // A member's certificate lives for a day, and the intermediate CA that has signed it for a minute.
-func TestACertificateIsAcceptedUntilTheFirstCAAboveItEnds(t *testing.T) {
+func TestServed_ExpiresWithItsChain(t *testing.T) {
 	t.Parallel()
 	now := time.Now()
 	root := pkitest.Root(t, "root", now, 24*time.Hour)
@@ -49,7 +49,7 @@ func TestACertificateIsAcceptedUntilTheFirstCAAboveItEnds(t *testing.T) {
 			credentials := Credentials{CA: row.trusted.Cert, Certificate: leaf.Cert, Key: leaf.Key}
 			got := served(t.Context(), member.Addr().String(), credentials)
 			if want := pkitest.Certificate(t, row.want).NotAfter; !got.Equal(want) {
-				t.Errorf("it is told as accepted until %s, want %s", got, want)
+				t.Errorf("the reported expiry is %s, want %s", got, want)
 			}
 		})
 	}

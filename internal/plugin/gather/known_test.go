@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// stingy is an API server whose clock is an hour ahead, and that lets one EtcdCluster be read and nothing else.
+// stingy is an API server whose clock is an hour ahead, and that only allows reading one EtcdCluster.
 func stingy(t *testing.T) *Source {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -49,7 +49,7 @@ func stingy(t *testing.T) *Source {
 	return s
 }
 
-func TestWhatMayNotBeReadIsNamed(t *testing.T) {
+func TestKnown_ListsForbiddenResources(t *testing.T) {
 	s := stingy(t)
 	known, err := s.Known(t.Context(), Scope{Namespace: "shop", Name: "demo", Members: true})
 	if err != nil || len(known.Clusters) != 1 {
@@ -73,13 +73,13 @@ func TestWhatMayNotBeReadIsNamed(t *testing.T) {
 	}
 }
 
-func TestWithoutTheClustersThereIsNothingToSee(t *testing.T) {
+func TestKnown_FailsIfClustersAreForbidden(t *testing.T) {
 	if _, err := stingy(t).Known(t.Context(), Scope{Namespace: "shop"}); !apierrors.IsForbidden(err) {
-		t.Errorf("error %v, want that clusters may not be listed", err)
+		t.Errorf("error %v, want Forbidden", err)
 	}
 }
 
-func TestWhyAPortIsNotForwarded(t *testing.T) {
+func TestWhy_PortForwardForbidden(t *testing.T) {
 	err := errors.New(`reach Pod demo-0: error upgrading connection: unable to upgrade connection: pods "demo-0" is ` +
 		`forbidden: User "ann" cannot create resource "pods/portforward" in API group "" in the namespace "shop"`)
 	if got, want := Why(err), "you do not have permission to create pods/portforward"; got != want {
@@ -87,11 +87,11 @@ func TestWhyAPortIsNotForwarded(t *testing.T) {
 	}
 }
 
-// A connection to a member that is gone ends with the question, in either of these words.
-func TestSilenceIsToldAsSuch(t *testing.T) {
+// A request to a member that is gone fails with either of these errors.
+func TestWhy_Timeout(t *testing.T) {
 	for _, err := range []error{context.DeadlineExceeded, fmt.Errorf("forward: %w", context.Canceled)} {
 		if got, want := Why(err), "the request timed out"; got != want {
-			t.Errorf("%q is told as %q, want %q", err, got, want)
+			t.Errorf("%q is reported as %q, want %q", err, got, want)
 		}
 	}
 }
