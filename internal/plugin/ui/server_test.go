@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-// serve serves the scene that the pointer names, as one cluster and as all. An empty name has nothing be readable.
+// serve serves the named scene, for one cluster and for all. With an empty name, every read fails.
 func serve(t *testing.T, scene *atomic.Value) (*httptest.Server, string) {
 	t.Helper()
 	s := &ui.Server{
@@ -55,7 +55,7 @@ func get(t *testing.T, address, host string) (status int, body string, header ht
 	return resp.StatusCode, string(text), resp.Header
 }
 
-func TestOnlyWhoKnowsTheAddressSeesThePage(t *testing.T) {
+func TestServer_RequiresTokenAndLocalHost(t *testing.T) {
 	var scene atomic.Value
 	scene.Store("serving")
 	server, address := serve(t, &scene)
@@ -80,17 +80,17 @@ func TestOnlyWhoKnowsTheAddressSeesThePage(t *testing.T) {
 				t.Errorf("status %d, want %d with %q:\n%.500s", status, tt.status, tt.says, body)
 			}
 			if status != 200 && strings.Contains(body, "demo") {
-				t.Errorf("a stranger is told of a cluster:\n%s", body)
+				t.Errorf("a rejected request reveals a cluster:\n%s", body)
 			}
 			if header.Get("Referrer-Policy") != "no-referrer" ||
 				!strings.HasPrefix(header.Get("Content-Security-Policy"), "default-src 'none'") {
-				t.Errorf("headers %v do not keep the address and the page to themselves", header)
+				t.Errorf("headers %v lack a strict Referrer-Policy or Content-Security-Policy", header)
 			}
 		})
 	}
 }
 
-func TestTheBrowserIsSentToThePageOnce(t *testing.T) {
+func TestServer_OneTimeURLRedirectsOnce(t *testing.T) {
 	s := &ui.Server{}
 	handler := s.Handler()
 	open := s.Once()
@@ -104,7 +104,7 @@ func TestTheBrowserIsSentToThePageOnce(t *testing.T) {
 	}
 }
 
-func TestAnOpenPageHearsOfChanges(t *testing.T) {
+func TestServer_StreamsChanges(t *testing.T) {
 	var scene atomic.Value
 	scene.Store("serving")
 	_, address := serve(t, &scene)
