@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-func TestTheStatusShowsHowFarAMoveIs(t *testing.T) {
+func TestText_TakeoverProgress(t *testing.T) {
 	for want, status := range map[string]v1alpha1.TakeOverStatus{
 		"pause for about 6 s: kubectl quorate adopt": {ExpectedPause: &metav1.Duration{Duration: 6 * time.Second}},
 		"for the final copy":                         {FenceID: new("f")},
@@ -31,7 +31,7 @@ func TestTheStatusShowsHowFarAMoveIs(t *testing.T) {
 	}
 }
 
-func TestAClusterThatWaitsForItsMoveIsNotDown(t *testing.T) {
+func TestText_PendingTakeoverIsNotAnOutage(t *testing.T) {
 	c := v1alpha1.EtcdCluster{}
 	c.Status.Conditions = []metav1.Condition{
 		{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonTrialCopy},

@@ -13,7 +13,7 @@ func stored(revision int64, day int) contents.State {
 	return contents.State{Revision: revision, Time: time.Date(2026, 1, day, 12, 0, 0, 0, time.UTC)}
 }
 
-func TestAPersonSeesWhatCanBeRestored(t *testing.T) {
+func TestContents_ShowsWhatCanBeRestored(t *testing.T) {
 	t.Parallel()
 	a := contents.Archive{Bytes: 3 << 20, Histories: []contents.History{
 		{
@@ -47,7 +47,7 @@ Lineage 20260106-120000-bbbbbbbb, 2.0 MiB (being written)
 	}
 }
 
-func TestOfManySnapshotsTheNewestAreShown(t *testing.T) {
+func TestContents_ListsOnlyNewestSnapshots(t *testing.T) {
 	t.Parallel()
 	h := contents.History{Lineage: "a", Newest: new(stored(24, 24))}
 	for day := range 24 {
@@ -76,7 +76,7 @@ The latest state is revision 24, from 2026-01-24T12:00:00Z (0 s ago).
 	}
 }
 
-func TestWhatCannotBeRestoredIsSaid(t *testing.T) {
+func TestContents_ShowsWhatCannotBeRestored(t *testing.T) {
 	t.Parallel()
 	a := contents.Archive{Histories: []contents.History{{
 		Lineage: "a", Newest: new(stored(20, 2)), Stretches: []contents.Stretch{{From: stored(1, 1), To: stored(20, 2)}},

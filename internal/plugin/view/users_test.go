@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-func TestUsersAreShownWithTheirRightsAndThoseInTroubleFirst(t *testing.T) {
+func TestUsers_ShowPermissionsAndProblemsFirst(t *testing.T) {
 	t.Parallel()
 	k := viewtest.World()
 	c := &k.Clusters[0]
@@ -37,7 +37,7 @@ func TestUsersAreShownWithTheirRightsAndThoseInTroubleFirst(t *testing.T) {
 	}
 }
 
-func TestAUserOfARemovedNamespaceIsShownWithTheAccessThatItKeeps(t *testing.T) {
+func TestUsers_WithdrawnUserShowsRemainingAccess(t *testing.T) {
 	t.Parallel()
 	k := viewtest.In("users")
 	c, u := &k.Clusters[0], &k.Users[1]

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew instead of comparing with them")
+var update = flag.Bool("update", false, "rewrite the golden files instead of comparing with them")
 
 func TestTextOfACluster(t *testing.T) {
 	for name, s := range viewtest.Scenes {
@@ -58,6 +58,6 @@ func compare(t *testing.T, name, got string) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(got, "\n")); diff != "" {
-		t.Errorf("text of %s (-want, +got; write it anew with -update):\n%s", name, diff)
+		t.Errorf("text of %s (-want, +got; rewrite it with -update):\n%s", name, diff)
 	}
 }
