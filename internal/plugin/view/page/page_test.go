@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/plugin/view/viewtest"
 )
 
-var update = flag.Bool("update", false, "write the golden files anew instead of comparing with them")
+var update = flag.Bool("update", false, "rewrite the golden files instead of comparing with them")
 
 func TestPageOfACluster(t *testing.T) {
 	for name := range viewtest.Scenes {
@@ -51,7 +51,7 @@ func TestPageNamesWhatCannotBeRead(t *testing.T) {
 	}
 }
 
-func TestTextOfUsersStaysText(t *testing.T) {
+func TestPage_EscapesUserText(t *testing.T) {
 	k := viewtest.In("serving")
 	k.Unread = []view.Gap{{What: "<img src=x onerror=alert(1)>", Why: "</main><script>alert(2)</script>"}}
 	html, err := page.Page{Overview: view.Look(*k), Context: `"><script>alert(3)</script>`}.Document()
@@ -80,11 +80,11 @@ func compare(t *testing.T, name string, render func() ([]byte, error)) {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(strings.Split(string(want), "\n"), strings.Split(string(got), "\n")); diff != "" {
-		t.Errorf("page of %s (-want, +got; write it anew with -update):\n%s", name, diff)
+		t.Errorf("page of %s (-want, +got; rewrite it with -update):\n%s", name, diff)
 	}
 }
 
-func TestAddressesAndCommandsOfAMessageStandApart(t *testing.T) {
+func TestSay_SeparatesLinksAndCommands(t *testing.T) {
 	const manual = "https://github.com/quorate/quorate/blob/main/docs/runbooks/member-lost.md#memberlost"
 	for message, want := range map[string][]page.Part{
 		"it is lost: run kubectl annotate etcdclusters.quorate.dev demo a=b; see " + manual: {
