@@ -2,7 +2,7 @@ package main
 
 import "testing"
 
-func TestTheRepositoryOfEtcdIsAnImageName(t *testing.T) {
+func TestFlags_EtcdImageRepository(t *testing.T) {
 	t.Parallel()
 	for name, accepted := range map[string]bool{
 		"registry.example:5000/mirror/etcd": true,

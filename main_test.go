@@ -15,13 +15,13 @@ import (
 	"k8s.io/client-go/rest"
 )
 
-func TestTheKubernetesAPIIsWaitedFor(t *testing.T) {
+func TestAwaitAPI(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		answers []int
 	}{
-		"until it is back":         {answers: []int{http.StatusServiceUnavailable, http.StatusOK}},
-		"not where it is not open": {answers: []int{http.StatusForbidden}},
+		"retries until the API is back": {answers: []int{http.StatusServiceUnavailable, http.StatusOK}},
+		"does not retry if forbidden":   {answers: []int{http.StatusForbidden}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -40,32 +40,32 @@ func TestTheKubernetesAPIIsWaitedFor(t *testing.T) {
 	}
 }
 
-func TestTheWaitForTheKubernetesAPIEndsWithTheProgram(t *testing.T) {
+func TestAwaitAPI_Canceled(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
 	if err := awaitAPI(ctx, &rest.Config{Host: "http://127.0.0.1:1"}); !errors.Is(err, context.Canceled) {
-		t.Errorf("it ends with %v, want that it was cancelled", err)
+		t.Errorf("got %v, want context.Canceled", err)
 	}
 }
 
-func TestOpenShiftChoosesTheUserOfPods(t *testing.T) {
+func TestChoosesIDs_DetectsOpenShift(t *testing.T) {
 	t.Parallel()
 	for name, row := range map[string]struct {
 		answer int
 		want   bool
 		fails  bool
 	}{
-		"where its API group is served":     {answer: http.StatusOK, want: true},
-		"not where it is not":               {answer: http.StatusNotFound},
-		"not where nobody may look":         {answer: http.StatusForbidden},
-		"and that is not guessed at errors": {answer: http.StatusBadGateway, fails: true},
+		"the API group is served":    {answer: http.StatusOK, want: true},
+		"the API group is not found": {answer: http.StatusNotFound},
+		"discovery is forbidden":     {answer: http.StatusForbidden},
+		"other errors are returned":  {answer: http.StatusBadGateway, fails: true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				if r.URL.Path != "/apis/security.openshift.io" {
-					t.Errorf("it asks for %s", r.URL.Path)
+					t.Errorf("unexpected request for %s", r.URL.Path)
 				}
 				w.Header().Set("Content-Type", "application/json")
 				w.WriteHeader(row.answer)
@@ -74,13 +74,13 @@ func TestOpenShiftChoosesTheUserOfPods(t *testing.T) {
 			defer api.Close()
 			got, err := choosesIDs(t.Context(), &rest.Config{Host: api.URL})
 			if got != row.want || (err != nil) != row.fails {
-				t.Errorf("it says %t and %v, want %t", got, err, row.want)
+				t.Errorf("got %t and %v, want %t", got, err, row.want)
 			}
 		})
 	}
 }
 
-func TestThePageOfFlagsHasAll(t *testing.T) {
+func TestFlags_AllDocumented(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("docs/reference/flags.md")
 	if err != nil {
@@ -94,6 +94,6 @@ func TestThePageOfFlagsHasAll(t *testing.T) {
 		}
 	}
 	if diff := cmp.Diff(want, got); diff != "" || !slices.IsSorted(got) {
-		t.Errorf("flags (-of the program, +on the page), from a to z:\n%s", diff)
+		t.Errorf("flags, in alphabetical order (-program +page):\n%s", diff)
 	}
 }

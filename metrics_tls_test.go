@@ -19,7 +19,7 @@ const (
 	rsaSuite   = "TLS_ECDHE_RSA_WITH_AES_256_GCM_SHA384"
 )
 
-func TestTheMetricsEndpointNegotiatesOnlyWhatTheFlagsAllow(t *testing.T) {
+func TestMetricsTLS_FollowsFlags(t *testing.T) {
 	t.Parallel()
 	for flag, want := range map[string][]string{
 		"--tls-min-version=VersionTLS13":                     {etcdtest.TLS13},
@@ -69,7 +69,7 @@ func negotiableWith(t *testing.T, args ...string) []string {
 	return accepted
 }
 
-func TestUnusableTLSFlagsAreRejectedWithAdvice(t *testing.T) {
+func TestFlags_InvalidTLSIsRejectedWithAdvice(t *testing.T) {
 	t.Parallel()
 	for args, want := range map[string]string{
 		"--tls-min-version=VersionTLS11":                                 "must be VersionTLS12 or VersionTLS13",

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func TestTheOperatorKnowsItsOwnPullSecretsButNotOpenShifts(t *testing.T) {
+func TestOwnImage_SkipsOpenShiftPullSecret(t *testing.T) {
 	t.Setenv("POD_NAMESPACE", "system")
 	t.Setenv("POD_NAME", "operator")
 	t.Setenv("CONTAINER_NAME", "manager")
