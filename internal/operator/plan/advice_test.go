@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// What people are told to do.
+// Fragments of the advice that users get.
 const (
 	restartAll  = "delete all member Pods"
 	save        = "etcdctl snapshot save"
@@ -21,7 +21,7 @@ const (
 	replace     = v1alpha1.AnnotationReplaceMember + "="
 )
 
-// everythingTold is all that a decision has people read.
+// everythingTold joins all user-facing messages of a decision.
 func everythingTold(d plan.Decision) string {
 	var messages []string
 	for _, b := range slices.Concat(d.Blocked, d.Pending) {
@@ -33,7 +33,7 @@ func everythingTold(d plan.Decision) string {
 	return strings.Join(messages, "\n")
 }
 
-// advice is a state of a cluster, and what people must be told in it, and never: they do it to the letter.
+// advice is a cluster state, with what its messages must and must not say: users follow them literally.
 type advice struct {
 	cluster     *statetest.Builder
 	says, never []string
@@ -54,12 +54,12 @@ func (a advices) run(t *testing.T) {
 			}
 			for _, words := range row.says {
 				if !strings.Contains(text, words) {
-					t.Errorf("people are not told %q, but:\n%s", words, text)
+					t.Errorf("the messages lack %q:\n%s", words, text)
 				}
 			}
 			for _, words := range row.never {
 				if strings.Contains(text, words) {
-					t.Errorf("people are told %q:\n%s", words, text)
+					t.Errorf("the messages must not contain %q:\n%s", words, text)
 				}
 			}
 		})
@@ -71,7 +71,7 @@ func nodeOf(slot int, n state.Node) func(*state.Cluster) {
 	return func(c *state.Cluster) { c.Nodes[c.Members[slot].Pod.Node] = n }
 }
 
-// distrust takes away all that could tell what the peers of the members trust.
+// distrust removes every record of which peer CA the members trust.
 func distrust(c *state.Cluster) {
 	cert := c.TLS.Certificates[state.PeerCertificate]
 	c.TLS.Certificates[state.PeerCertificate] = state.Certificate{Secret: cert.Secret, Wanted: cert.Wanted, Source: cert.Source}
@@ -79,7 +79,8 @@ func distrust(c *state.Cluster) {
 	clear(c.TLS.Trusts)
 }
 
-func TestAllMembersAreRestartedOnlyWhereTheyComeBack(t *testing.T) {
+// Restarting all members at once is advised only if all of them can start again.
+func TestAdvice_RestartAllMembers(t *testing.T) {
 	lost := func(change func(*state.Member)) *statetest.Builder {
 		return formed(3)().With(distrust).Member(1, change)
 	}
@@ -97,26 +98,26 @@ func TestAllMembersAreRestartedOnlyWhereTheyComeBack(t *testing.T) {
 		return advice{b, []string{"wait until all members can restart together, which gives them a new CA: " + why}, []string{restartAll}}
 	}
 	advices{
-		"they do":                             {formed(3)().With(distrust), []string{restartAll + " at once"}, nil},
-		"a claim is being deleted":            inPods(lost(func(m *state.Member) { m.Volume.Terminating = true })),
-		"a claim is gone":                     inPods(lost(func(m *state.Member) { m.Volume = nil })),
+		"all members can start again":         {formed(3)().With(distrust), []string{restartAll + " at once"}, nil},
+		"a PVC is being deleted":              inPods(lost(func(m *state.Member) { m.Volume.Terminating = true })),
+		"a PVC is gone":                       inPods(lost(func(m *state.Member) { m.Volume = nil })),
 		"a PersistentVolume is gone":          inPods(lost(disk(state.Disk{Gone: true}))),
 		"a PersistentVolume is lost":          inPods(lost(func(m *state.Member) { m.Volume.DiskGone = true })),
 		"a PersistentVolume is being deleted": inPods(lost(disk(state.Disk{Terminating: true}))),
 		"no node is left for a volume":        inPods(lost(disk(state.Disk{Searched: true}))),
 		"the data is in the Pods":             inPods(statetest.Ephemeral(3).TLS().With(distrust)),
-		"a claim is gone, and etcd lists nobody": inPods(formed(3)().With(distrust).With(func(c *state.Cluster) {
+		"a PVC is gone, and there is no member list": inPods(formed(3)().With(distrust).With(func(c *state.Cluster) {
 			p := *c.Members[1].Pod
 			c.Leftovers.Pods = append(c.Leftovers.Pods, p)
 		}).NoPod(1).NoVolume(1).Unlisted()),
 		"a node is not ready": waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{})), "demo-1 runs on node node-1"),
 		"a node is cordoned": waits(formed(3)().With(distrust).With(nodeOf(1, state.Node{Ready: true, Unschedulable: true})),
 			"node node-1 of demo-1 is cordoned"),
-		"a node is out of service: its Pods end": {
+		"a node is out of service, so its Pods terminate": {
 			formed(3)().With(distrust).With(nodeOf(1, state.Node{OutOfService: true})), []string{restartAll}, nil,
 		},
-		"a claim cannot be read": waits(formed(3)().With(distrust).With(claim("no version")), "an object that demo-1 needs"),
-		"a claim is bound to another volume": waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }),
+		"a PVC cannot be read": waits(formed(3)().With(distrust).With(claim("no version")), "an object that demo-1 needs"),
+		"a PVC is bound to another volume": waits(lost(func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }),
 			"the PVC demo-1-"),
 		"no node that the spec admits can have the volume": waits(
 			lost(disk(state.Disk{Excluded: true, Hosts: []string{"node-1"}})),
@@ -124,33 +125,33 @@ func TestAllMembersAreRestartedOnlyWhereTheyComeBack(t *testing.T) {
 	}.run(t)
 }
 
-func TestLostRecordsAreRestored(t *testing.T) {
+func TestAdvice_LostRecords(t *testing.T) {
 	unreadable := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "ConfigMap", Name: "demo-latch", Problem: "size is missing; restore it"}}
 	}
 	deletes := []string{"delete those", "delete the latch", "delete the volumes", "delete the PVC", "or delete"}
 	loss := lossOf(t, lostQuorum())
 	advices{
-		"a latch that cannot be read is made anew from volumes": {
+		"an unreadable latch can be recreated from the volumes": {
 			statetest.Formed(3).LatchLost().With(unreadable),
 			[]string{"do not delete anything, because data could be lost", "only the ConfigMap demo-latch can be deleted: it is recreated from the metadata of demo-0-"},
 			deletes,
 		},
-		"but from nothing only an empty cluster starts": {
+		"an unreadable latch without volumes must not be deleted": {
 			statetest.Fresh().With(unreadable), []string{"do not delete anything, because data could be lost"}, append([]string{"it is recreated"}, deletes...),
 		},
-		"and during a recovery the volumes of two clusters are there": {
+		"an unreadable latch must not be deleted during a recovery": {
 			lostQuorum().Recover(loss).LatchLost().With(unreadable), []string{"do not delete anything, because data could be lost"}, append([]string{"it is recreated"}, deletes...),
 		},
-		"claims without their label are not gone": {
+		"PVCs may only have lost their label": {
 			statetest.Fresh().LeftoverPod(0),
 			[]string{"lost the label quorate.dev/cluster=demo, restore it", save, "then delete and recreate the EtcdCluster"}, deletes,
 		},
-		"data of another bootstrap is kept aside": {
+		"data of another bootstrap is set aside": {
 			statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
 			[]string{"Restore the ConfigMap demo-latch", "remove the label quorate.dev/cluster from"}, deletes,
 		},
-		"volumes are kept aside from a cluster without any": {
+		"the volumes of a cluster that is now ephemeral are kept": {
 			statetest.Formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Ephemeral = &v1alpha1.EphemeralStorage{} }),
 			[]string{"Recreate it without storage.ephemeral", "which keeps their data"}, deletes,
 		},
@@ -161,7 +162,8 @@ func TestLostRecordsAreRestored(t *testing.T) {
 	}.run(t)
 }
 
-func TestThePodsOfEphemeralMembersAreDeletedLast(t *testing.T) {
+// Deleting the Pod of an ephemeral member is the last resort, because it holds the data.
+func TestAdvice_EphemeralPods(t *testing.T) {
 	left := func(change func(*state.Pod)) *statetest.Builder {
 		return statetest.Ephemeral(3).Lose(1, 2).Member(0, func(m *state.Member) {
 			change(m.Pod)
@@ -179,22 +181,22 @@ func TestThePodsOfEphemeralMembersAreDeletedLast(t *testing.T) {
 	}
 	empty := lossOf(t, statetest.Ephemeral(3).Lose(0, 1, 2))
 	advices{
-		"one that crashes again and again may come back": {left(crashing(4 * time.Minute)), []string{"may start serving soon"}, []string{podDeletion}},
-		"but not for ever":                       {left(crashing(6 * time.Minute)), []string{save, "then " + podDeletion}, nil},
-		"one that was just killed may come back": {left(killed(2 * time.Second)), []string{"may start serving soon"}, []string{podDeletion}},
-		"one that did not is saved before":       {left(killed(time.Minute)), []string{save, "then " + podDeletion}, nil},
-		"one on a node that is not ready comes back with it": {
+		"a member that keeps crashing may recover":       {left(crashing(4 * time.Minute)), []string{"may start serving soon"}, []string{podDeletion}},
+		"a member has been crashing for too long":        {left(crashing(6 * time.Minute)), []string{save, "then " + podDeletion}, nil},
+		"a member that was just killed may recover":      {left(killed(2 * time.Second)), []string{"may start serving soon"}, []string{podDeletion}},
+		"a killed member that stays down is saved first": {left(killed(time.Minute)), []string{save, "then " + podDeletion}, nil},
+		"a member on a NotReady node may return with the node": {
 			left(func(p *state.Pod) { p.Node = "node-0" }).With(nodeOf(0, state.Node{})), []string{"Wait until it is serving again on node node-0"},
 			[]string{podDeletion},
 		},
-		"also when an empty cluster is to start": {
+		"an empty restart waits for a member that may recover": {
 			left(killed(2 * time.Second)).Recover(empty), []string{"may still start"}, []string{podDeletion},
 		},
-		"which waits until it was saved": {left(killed(time.Minute)).Recover(empty), []string{save, "then " + podDeletion}, nil},
+		"an empty restart waits until the data is saved": {left(killed(time.Minute)).Recover(empty), []string{save, "then " + podDeletion}, nil},
 	}.run(t)
 }
 
-func TestAdviceLeadsSomewhere(t *testing.T) {
+func TestAdvice_Actionable(t *testing.T) {
 	full := func(size string) *statetest.Builder {
 		return statetest.Formed(3).Volumes(size).Database("7Gi", "7Gi", 1).NoSpace(1)
 	}
@@ -202,17 +204,17 @@ func TestAdviceLeadsSomewhere(t *testing.T) {
 	elsewhere := func(m *state.Member) { m.Volume.PersistentVolume = "pv-x" }
 	differs := func(m *state.Member) { m.Pod.LastExit.Message = state.DiffersFromPeers }
 	advices{
-		"volumes that have grown by themselves heed only a larger size": {
+		"volumes that grew automatically need a size above their current one": {
 			full("12Gi").Spec(sizeOf("8Gi")), []string{"raise storage.size to more than 12Gi"}, nil,
 		},
 		"no volume gives a quota above 8Gi": {
 			full("32Gi"), []string{"set etcd.quotaBackendBytes to more than 8Gi"}, []string{"raise storage"},
 		},
-		"nobody taints a node twice": {
+		"no advice to taint a node that is already tainted": {
 			statetest.Formed(3).Terminate(1).With(nodeOf(1, state.Node{OutOfService: true})), []string{"which is out of service"},
 			[]string{"taint it"},
 		},
-		"repair by hand is asked for": {
+		"manual repair of a hibernated cluster": {
 			statetest.Formed(3).Spec(hibernated).Spec(manual).Member(1, terminating),
 			[]string{"Remove spec.hibernated and, to replace the member, run ", replace}, []string{"until the member is replaced"},
 		},
@@ -220,31 +222,31 @@ func TestAdviceLeadsSomewhere(t *testing.T) {
 			statetest.Formed(3).NoPod(1).Member(1, elsewhere).Spec(repairedManually),
 			[]string{"To replace it, run ", replace + resources.FormatID(statetest.Formed(3).ID(1))}, nil,
 		},
-		"a single member that is not healthy is replaced by nobody": {
+		"no advice to replace an unhealthy single member": {
 			statetest.Formed(1).Replicas(1).NoPod(0).Member(0, elsewhere), nil, []string{replace},
 		},
-		"data that differs from a peer's is deleted where the member is replaced then": {
+		"with a quorum, the member whose data differs can be deleted": {
 			statetest.Formed(3).Crash(1).Member(1, differs), []string{"delete the PVC and the Pod of the member whose data is wrong"}, nil,
 		},
-		"and while no majority serves only after all others are back": {
+		"without a quorum, differing data must not be deleted yet": {
 			statetest.Formed(3).Crash(1, 2).Member(1, differs).Unlisted(),
 			[]string{"before you delete anything: the member that runs may be the wrong one"},
 			[]string{"is replaced then"},
 		},
-		"nor is who is lost removed by the operator while nobody knows whose data is right": {
+		"during a CORRUPT alarm, lost members must be removed by hand": {
 			statetest.Formed(3).NoPod(2).NoVolume(2).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", Member: "demo-1"}}
 			}),
 			[]string{"First remove the members whose data is lost (etcdctl member remove): demo-2"}, []string{replace},
 		},
-		"corrupt data of which no majority tells is settled with etcdctl": {
+		"corruption without a majority of hashes is resolved with etcdctl": {
 			statetest.Formed(3).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", Member: "demo-1"}} }),
 			[]string{"for m in demo-0 demo-1 demo-2; do kubectl -n default exec $m -- etcdctl endpoint hashkv; done", save, "etcdctl member remove", "etcdctl alarm disarm"}, []string{replace},
 		},
 	}.run(t)
 }
 
-func TestWhatKeepsAVolumeFromAMember(t *testing.T) {
+func TestAdvice_VolumeNotMounted(t *testing.T) {
 	const events = "kubectl -n default describe pod demo-1"
 	creating := func(created, notReady time.Duration) *statetest.Builder {
 		return statetest.Formed(3).Crash(1).Member(1, func(m *state.Member) {
@@ -261,25 +263,25 @@ func TestWhatKeepsAVolumeFromAMember(t *testing.T) {
 	none := func(*state.Volume) {}
 	const former = "delete the PVCs of removed members"
 	advices{
-		"a node may take a while to mount a volume":                         {creating(time.Minute, time.Minute), nil, []string{events}},
-		"also for a Pod that is old":                                        {creating(time.Hour, time.Minute), nil, []string{events}},
-		"why it does not at all is only told in events":                     {long(), []string{events}, nil},
-		"while no majority serves, a person may know that the disk is gone": {long().Crash(2).Unlisted().NotServing(), []string{events, "#lost-local-disks"}, nil},
-		"while one does, the member is replaced on request":                 {long(), nil, []string{"#lost-local-disks"}},
-		"so it is when the operator merely cannot ask":                      {long().Unlisted(), nil, []string{"#lost-local-disks"}},
-		"nor does a node that is off":                                       {long().With(nodeOf(1, state.Node{})), nil, []string{events}},
-		"a former member may hold the only disk of a node":                  {joining(none), []string{former + " (the other members have all their data): demo-5-"}, nil},
-		"whose data is kept until all others are healthy":                   {joining(none).Crash(0), nil, []string{former}},
-		"and while it may be the right one": {
+		"a node may take a while to mount a volume":                   {creating(time.Minute, time.Minute), nil, []string{events}},
+		"an old Pod also gets time to mount its volume":               {creating(time.Hour, time.Minute), nil, []string{events}},
+		"a mount that takes too long points to the events":            {long(), []string{events}, nil},
+		"without a quorum, it links to the runbook for lost disks":    {long().Crash(2).Unlisted().NotServing(), []string{events, "#lost-local-disks"}, nil},
+		"with a quorum, there is no link to that runbook":             {long(), nil, []string{"#lost-local-disks"}},
+		"no link if the operator only lacks the member list":          {long().Unlisted(), nil, []string{"#lost-local-disks"}},
+		"a node that is down does not point to the events":            {long().With(nodeOf(1, state.Node{})), nil, []string{events}},
+		"a former member may hold the only disk of a node":            {joining(none), []string{former + " (the other members have all their data): demo-5-"}, nil},
+		"a former member's data is kept until all others are healthy": {joining(none).Crash(0), nil, []string{former}},
+		"a former member's data is kept during a CORRUPT alarm": {
 			joining(none).With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }), nil, []string{former},
 		},
-		"or is kept to be examined": {joining(func(v *state.Volume) { v.Evidence = true }), nil, []string{former}},
-		"or is not what it was":     {joining(func(v *state.Volume) { v.RecordedPersistentVolume = "pv-x" }), nil, []string{former}},
+		"a former member's data is kept as evidence":      {joining(func(v *state.Volume) { v.Evidence = true }), nil, []string{former}},
+		"a former member's PVC is kept if it was rebound": {joining(func(v *state.Volume) { v.RecordedPersistentVolume = "pv-x" }), nil, []string{former}},
 	}.run(t)
 }
 
-// TestNoClusterIsToldToLoseItsData looks at random clusters, of many of which the certificates are lost.
-func TestNoClusterIsToldToLoseItsData(t *testing.T) {
+// No advice may lose data. This checks random clusters, many of which have lost their certificates.
+func TestAdvice_NeverLosesData(t *testing.T) {
 	seen := map[string]int{}
 	for seed := range 3000 {
 		c, story := randomCluster(seed)
@@ -288,7 +290,7 @@ func TestNoClusterIsToldToLoseItsData(t *testing.T) {
 		}
 		d := plan.Next(c)
 		if long := wordy(d); len(long) > 0 {
-			t.Errorf("seed %d (%s): too long to be read at night: %q", seed, story, long)
+			t.Errorf("seed %d (%s): messages are too long: %q", seed, story, long)
 		}
 		text := everythingTold(d)
 		for _, words := range []string{restartAll, save} {
@@ -297,14 +299,14 @@ func TestNoClusterIsToldToLoseItsData(t *testing.T) {
 			}
 		}
 		if strings.Contains(text, restartAll) && (c.Ephemeral() || slices.ContainsFunc(c.Members, onlyInItsPod)) {
-			t.Errorf("seed %d (%s): data goes with the Pods, and people are told:\n%s", seed, story, text)
+			t.Errorf("seed %d (%s): the advice deletes Pods that hold the only copy of data:\n%s", seed, story, text)
 		}
 		if c.Ephemeral() && strings.Contains(text, "raise storage") {
-			t.Errorf("seed %d (%s): there is no volume, and people are told:\n%s", seed, story, text)
+			t.Errorf("seed %d (%s): the advice is to raise storage, but there is no volume:\n%s", seed, story, text)
 		}
 	}
 	if seen[restartAll] == 0 || seen[save] == 0 {
-		t.Errorf("the random clusters prove nothing: %v", seen)
+		t.Errorf("the random clusters did not trigger each kind of advice: %v", seen)
 	}
 }
 

@@ -18,10 +18,10 @@ func set(side state.Side, change plan.AuthorityChange, why string) plan.Step {
 	return plan.SetAuthority{Side: side, Change: change, Why: why}
 }
 
-// noChange are the ensures that change an authority.
+// noChange are the ensures that change a CA.
 var noChange = []plan.Step{plan.SetAuthority{}}
 
-func TestAuthorityIsMade(t *testing.T) {
+func TestCA_Create(t *testing.T) {
 	bootstrap := func() *statetest.Builder { return statetest.Bootstrap(3).TLS() }
 	trusting := func() *statetest.Builder { return formed(3)() }
 	create := func(side state.Side, why string) plan.Step { return set(side, plan.CreateAuthority, why) }
@@ -42,48 +42,48 @@ func TestAuthorityIsMade(t *testing.T) {
 			ensures: []plan.Step{create(state.PeerSide, none), create(state.ClientSide, none)},
 			absent:  []plan.Step{plan.PublishCertificate{}, plan.PublishTrust{}},
 		},
-		"and no member is started before its certificates are there": {
+		"no member starts before its certificates exist": {
 			cluster: bootstrap().LoseAuthority(statetest.Sides()...).LoseCertificates(state.CertificateNames()...).LoseTrusts(),
 			ensures: []plan.Step{create(state.PeerSide, none), create(state.ClientSide, none)}, blocked: notYet,
 		},
-		"in the place of one that is damaged and that nobody knew": {
+		"replaces a damaged CA that was never trusted": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, "key tls.crt is missing").LoseCertificates(state.PeerCertificate),
 			ensures: []plan.Step{create(state.PeerSide, "its Secret is damaged: key tls.crt is missing")}, blocked: notYet,
 		},
-		"from what Pods trust when its Secret is lost: another would cut them off from each other": {
+		"restored from what Pods trust if its Secret is lost: a new CA would partition them": {
 			cluster: trusting().LoseAuthority(state.PeerSide), ensures: []plan.Step{restore(state.PeerSide, none)},
 			absent: []plan.Step{plan.PublishTrust{}, plan.PruneTrust{}},
 		},
-		"from what is published when no Pod is left": {
+		"restored from the published bundle if no Pod is left": {
 			cluster: bootstrap().LoseAuthority(state.ClientSide), ensures: []plan.Step{restore(state.ClientSide, none)},
 			blocked: notYet,
 		},
-		"from what Pods trust when its Secret is damaged": {
+		"restored from what Pods trust if its Secret is damaged": {
 			cluster: trusting().DamageAuthority(state.ClientSide, "key tls.key: no PEM"),
 			ensures: []plan.Step{restore(state.ClientSide, "its Secret is damaged: key tls.key: no PEM")},
 		},
-		"anew when no Pod trusts the one that somebody put in its place": {
+		"replaced if it was overwritten with a CA that no Pod trusts": {
 			cluster: trusting().Record(state.PeerSide, func(a *state.Authority) { a.Signer = statetest.Fresh().CA("other") }),
 			ensures: []plan.Step{set(state.PeerSide, plan.SupplantAuthority, "no member trusts the recorded CA")},
 			absent:  []plan.Step{plan.PublishTrust{}, plan.PruneTrust{}, plan.PublishCertificate{}},
 			blocked: []string{"CertificateProblem: no member trusts the CA in Secret demo-peer-ca, which was overwritten. The Secret",
 				"RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
-		"not while the Secret's name is taken by somebody else's": {
+		"not while a Secret of that name has another owner": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BelongsToOther), absent: noChange,
 			blocked: append([]string{"OwnershipConflict: Secret demo-peer-ca belongs to something else. Delete or rename it"},
 				notYet...),
 		},
-		"not while its Secret is being deleted, which a person need not do": {
+		"not while its Secret is being deleted, which needs no user action": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BeingDeleted), absent: noChange,
 			blocked: append([]string{"CertificateProblem: Secret demo-peer-ca is being deleted and will be recreated"},
 				notYet...),
 		},
-		"not while Pods run that trust one of which nothing is left": {
+		"not while running Pods trust a CA that is completely lost": {
 			cluster: everything(trusting()).LoseTrusts(), absent: noChange,
 			blocked: []string{"CertificateProblem: Secret demo-peer-ca and the ConfigMaps with the CAs that members trust are lost. Restore them, or delete all member Pods at once"},
 		},
-		"not while such Pods run, whose data a person must not delete": {
+		"not while ephemeral Pods, which must not be deleted, trust a lost CA": {
 			cluster: everything(statetest.Ephemeral(3).TLS()).LoseTrusts(), absent: noChange,
 			blocked: []string{"CertificateProblem: Secret demo-peer-ca and the ConfigMaps with the CAs that members trust are lost. Restore them, or copy the data into a new cluster with etcdctl snapshot save"},
 		},
@@ -103,7 +103,7 @@ func TestAuthorityIsMade(t *testing.T) {
 	}.run(t)
 }
 
-func TestRotationBegins(t *testing.T) {
+func TestCARotation_Begin(t *testing.T) {
 	begin := func(side state.Side, why string) []plan.Step { return []plan.Step{set(side, plan.BeginRotation, why)} }
 	rotated := func(side, why string) []string {
 		return []string{"RotatingCA: the " + side + " CA is being rotated: " + why}
@@ -121,7 +121,7 @@ func TestRotationBegins(t *testing.T) {
 		"when the private key is lost": {
 			cluster: formed(3)().LoseKey(state.ClientSide), ensures: begin(state.ClientSide, key), pending: rotated("client", key),
 		},
-		"when two thirds of its life are over": {
+		"when two thirds of its lifetime have passed": {
 			cluster: due(formed(3)()), ensures: begin(state.PeerSide, over), pending: rotated("peer", over),
 		},
 		"of both sides when the spec asks for it": {
@@ -129,15 +129,15 @@ func TestRotationBegins(t *testing.T) {
 			ensures: append(begin(state.PeerSide, asked), begin(state.ClientSide, asked)...),
 			pending: append(rotated("peer", asked), rotated("client", asked)...),
 		},
-		"not again for what was asked": {
+		"not twice for the same request": {
 			cluster: formed(3)().TLSSpec(wants).Record(state.PeerSide, honoured).Record(state.ClientSide, honoured), absent: noChange,
 			wake: 365 * 24 * time.Hour / 3 * 2,
 		},
-		"when its source brings another": {
+		"when its source has a new CA": {
 			cluster: sourced().SourceCA(state.PeerSide, another), ensures: begin(state.PeerSide, source),
 			pending: rotated("peer", source),
 		},
-		"not while the sources disagree, which is told": {
+		"not while the sources disagree, which is reported": {
 			cluster: sourced().Renew(state.OperatorCertificate, another), absent: noChange,
 			blocked: []string{"CertificateProblem: Secret my-client has a different ca.crt than the other Secrets"},
 		},
@@ -154,7 +154,7 @@ func TestRotationBegins(t *testing.T) {
 
 func honoured(a *state.Authority) { a.Rotation = "2026" }
 
-// introduced is a cluster in which all trust the side's next authority, and have its certificates at hand.
+// introduced is a cluster in which all members trust the side's next CA, and the Secrets include it.
 func introduced(side state.Side) *statetest.Builder {
 	b := formed(3)()
 	former := b.Build().TLS.Trust
@@ -178,7 +178,8 @@ func grace(d time.Duration) func(*v1alpha1.TLSSpec) {
 	return func(s *v1alpha1.TLSSpec) { s.ClientGrace = &metav1.Duration{Duration: d} }
 }
 
-func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
+// The next CA starts signing once all members and clients trust it.
+func TestCARotation_Switch(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
 	take := func(side state.Side) plan.Step {
 		return set(side, plan.SwitchAuthority, "all members and clients trust the new CA")
@@ -201,16 +202,16 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 	expired := func(ca *state.CA) { ca.NotAfter = statetest.Now }
 	const restarting = "RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has"
 	scenarios{
-		"peers need nobody else": {cluster: introduced(peer), step: take(peer)},
-		"not while a Pod does not": {
+		"the peer CA does not wait for clients": {cluster: introduced(peer), step: take(peer)},
+		"not while a Pod does not trust it": {
 			cluster: introduced(peer).Member(1, before(1)), blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 			pending: waits("peer", "demo-1"),
 		},
-		"not while a Pod trusts nobody knows what": {
+		"not while a Pod's trust bundle is unknown": {
 			cluster: introduced(peer).Member(1, func(m *state.Member) { m.Pod.Trust = "demo-trust-lost" }),
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}, pending: waits("peer", "demo-1"),
 		},
-		"not while a Pod of a removed member does not": {
+		"not while the Pod of a removed member does not trust it": {
 			cluster: introduced(peer).LeftoverPod(4).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Trust, c.Leftovers.Pods[0].Terminating = "demo-trust-lost", true
 			}),
@@ -229,13 +230,13 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 			cluster: introduced(client).TLSSpec(grace(time.Hour)), pending: mustLoad("2026-11-21T13:00:00Z"),
 			mustLoad: load(introduced(client)), wake: time.Hour,
 		},
-		"clients get less when what signs now expires before": {
+		"clients get less time if the current CA expires sooner": {
 			cluster: introduced(client).Record(client, signer(func(ca *state.CA) {
 				ca.RenewAt, ca.NotAfter = statetest.Now, statetest.Now.Add(20*time.Hour)
 			})),
 			pending: mustLoad("2026-11-21T22:00:00Z"), mustLoad: load(introduced(client)), wake: 10 * time.Hour,
 		},
-		"clients get less when certificates expire that nobody can renew": {
+		"clients get less time if certificates expire that cannot be renewed": {
 			cluster: introduced(client).LoseKey(client).With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ServerCertificate]
 				cert.RenewAt, cert.NotAfter = statetest.Now, statetest.Now.Add(10*time.Hour)
@@ -243,15 +244,15 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 			}),
 			pending: mustLoad("2026-11-21T17:00:00Z"), mustLoad: load(introduced(client)), wake: 5 * time.Hour,
 		},
-		"it is enough that somebody vouches for them": {
+		"the user confirms that clients have loaded it": {
 			cluster: introduced(client).With(loaded(load(introduced(client)))), step: take(client),
 		},
-		"but not that somebody once did": {
+		"an outdated confirmation does not count": {
 			cluster: introduced(client).With(loaded("former")), pending: mustLoad("2026-11-22T12:00:00Z"),
 			mustLoad: load(introduced(client)), wake: 24 * time.Hour,
 		},
-		"or that their time is over": {cluster: introduced(client).Later(24 * time.Hour), step: take(client)},
-		"their time does not count before their Secret holds it": {
+		"the clients' grace period is over": {cluster: introduced(client).Later(24 * time.Hour), step: take(client)},
+		"the grace period does not start before the client Secret has the new CA": {
 			cluster: introduced(client).Later(24 * time.Hour).With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ClientCertificate]
 				cert.Bundle = "former"
@@ -260,24 +261,24 @@ func TestNextAuthoritySignsWhenEverybodyTrustsIt(t *testing.T) {
 			pending: []string{"RotatingCA: the client CA is being rotated: Secret demo-client-tls has not been updated yet"},
 			ensures: []plan.Step{plan.PublishCertificate{Name: state.ClientCertificate, Why: "the CA bundle has changed"}},
 		},
-		"nobody can load a Secret that is lost and cannot be made before": {
+		"no wait for a client Secret that is lost and cannot be reissued yet": {
 			cluster: introduced(client).LoseKey(client).LoseCertificates(state.ClientCertificate), step: take(client),
 		},
-		"nobody is waited for when nothing is accepted any more": {
+		"no wait if the old CA has expired": {
 			cluster: introduced(peer).Member(1, before(1)).Record(peer, signer(expired)),
 			step: set(peer, plan.SwitchAuthority,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
-		"another takes its place when its key is lost": {
+		"the next CA is replaced if its key is lost": {
 			cluster: introduced(peer).Record(peer, next(func(ca *state.CA) { ca.Key = false })),
 			ensures: []plan.Step{set(peer, plan.BeginRotation, "the private key of the new CA is missing")},
 		},
-		"another takes its place when it has expired": {
+		"the next CA is replaced if it has expired": {
 			cluster: introduced(peer).Record(peer, next(expired)),
 			ensures: []plan.Step{set(peer, plan.BeginRotation, "the new CA has expired")},
 		},
-		"another takes its place when its source brings yet another": {
+		"the next CA is replaced if its source changes again": {
 			cluster: introduced(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, statetest.Fresh().CA("another")),
 			ensures: []plan.Step{set(peer, plan.BeginRotation, "the CA of the certificate source changed again")},
 		},

@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// One operator decides about a thousand clusters at rest some 70 times a second.
+// An operator with a thousand idle clusters plans about 70 times a second.
 func BenchmarkNextAtRest(b *testing.B) {
 	c := statetest.Formed(3).Build()
 	for b.Loop() {

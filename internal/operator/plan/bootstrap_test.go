@@ -35,38 +35,38 @@ func TestLatch(t *testing.T) {
 		"with the size and version of its spec": {
 			cluster: statetest.Fresh().Replicas(5).Spec(version), step: plan.CreateLatch{Size: 5, Version: "3.5.35"},
 		},
-		"retired volumes of a former cluster hinder none": {
+		"retired volumes of a former cluster do not block it": {
 			cluster: statetest.Fresh().LeftoverVolume(0, true), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
 		},
 		"a lost latch is restored from volumes that never ran, not formed": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).LatchLost(), step: latchOf(statetest.Fresh(), 3, false),
 		},
-		"from a single volume that ran, formed, whatever spec.replicas says now": {
+		"a lost latch is restored as formed from one volume that ran, whatever spec.replicas says": {
 			cluster: statetest.Formed(5).Replicas(1).NoPod(0, 1, 2, 3, 4).NoVolume(0, 1, 2, 4).LatchLost(),
 			step:    latchOf(statetest.Fresh(), 5, true),
 		},
-		"from ephemeral Pods that ran": {
+		"a lost latch is restored from ephemeral Pods that ran": {
 			cluster: statetest.Ephemeral(3).LatchLost(), step: latchOf(statetest.Bootstrap(3).MakeEphemeral(), 3, true),
 		},
-		"with the lowest version, above which etcd's own never was": {
+		"a restored latch gets the lowest version, which the cluster version never exceeded": {
 			cluster: statetest.Formed(3).RunVersion("3.7.3", 1, 2).LatchLost(), step: latchOf(statetest.Fresh(), 3, true),
 		},
-		"and where nothing is found of one that has served, a person decides": {
+		"a cluster that has served but left no trace requires user action": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Object.Status.Endpoints = []string{"https://demo-0:2379"} }),
 			blocked: []string{"Resuming: this cluster has run before, but neither its PVCs nor ConfigMap demo-latch can be found."},
 		},
-		"and meanwhile no Service, above all no member's, is taken away": {
+		"no Service is deleted while the latch is lost": {
 			cluster: statetest.Formed(3).LatchLost(), step: latchOf(statetest.Fresh(), 3, true),
 			absent: []plan.Step{plan.ApplyServices{}, plan.ApplyDisruptionBudget{}},
 		},
-		"data of two different bootstraps is not decided on": {
+		"the operator does not choose between data of two bootstraps": {
 			cluster: statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
 			blocked: []string{"WrongClusterID: found data from several clusters: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 / demo-1-30f2dc217cfdb1fb. Restore the ConfigMap demo-latch, or choose one"},
 		},
 		"an unretired volume that fits no member is never bootstrapped over": {
 			cluster: statetest.Fresh().LeftoverVolume(0, false), blocked: []string{resumedHint},
 		},
-		"nor is a Pod that runs without its claim": {
+		"a Pod that runs without its PVC is never bootstrapped over": {
 			cluster: statetest.Fresh().LeftoverPod(0), blocked: []string{resumedHint},
 		},
 	}.run(t)
@@ -82,7 +82,7 @@ func TestBootstrap(t *testing.T) {
 			blocked: []string{waiting + "demo-0 has no Pod (demo-1, demo-2 too)"},
 			ensures: []plan.Step{budget(2)},
 		},
-		"a single member too, without a budget": {
+		"starts a single member, without a PDB": {
 			cluster: statetest.Bootstrap(1), step: start(launchOf(1, 0)), ensures: []plan.Step{budget(0)},
 			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod"},
 		},
@@ -99,7 +99,7 @@ func TestBootstrap(t *testing.T) {
 			cluster: started().NoPod(1).With(func(c *state.Cluster) { c.PeerService.IPv6 = true }),
 			step:    start(onIPv6(again3(1))), blocked: []string{waiting},
 		},
-		"shows the client Services to nobody": {
+		"creates no client Services yet": {
 			cluster: started().Run(0, 1, 2).Serving(), ensures: []plan.Step{plan.ApplyServices{}}, blocked: []string{waiting},
 		},
 		"seals each member that is listed as started": {
@@ -130,7 +130,7 @@ func TestBootstrap(t *testing.T) {
 		"a member that ran is started again sealed": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(1).NoPod(1), step: start(resumed(3, 1)), blocked: []string{waiting},
 		},
-		"a Pod that cannot start is made anew from a newer spec": {
+		"a Pod that cannot start is recreated from a newer spec": {
 			cluster: started().Crash(0, 1, 2).Outdate(0, 1, 2), blocked: []string{waiting}, step: plan.DeletePod{
 				Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 			},
@@ -163,7 +163,7 @@ func TestFailedBootstrap(t *testing.T) {
 		return b.With(func(c *state.Cluster) { c.Latch.Generation = 2 })
 	}
 	scenarios{
-		"goes on with a majority when one volume is lost, which never starts empty": {
+		"continues with a majority if one volume is lost, and never starts that member empty": {
 			cluster: started().NoPod(1).NoVolume(1),
 			blocked: []string{"Bootstrapping: demo-1 cannot start: its data is lost", waiting},
 		},
@@ -174,46 +174,46 @@ func TestFailedBootstrap(t *testing.T) {
 		"starts again under a new identity when a majority of the volumes is lost": {
 			cluster: started().NoPod(0, 1).NoVolume(0, 1), step: restart,
 		},
-		"or wiped after it was recorded that their members ran": {
+		"starts again if a majority of the volumes is lost or wiped after its members ran": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1, 2).NotServing().NoPod(0).NoVolume(0).Wipe(1), step: restart,
 		},
-		"or waits for volumes of a storage class that the spec no longer names": {
+		"starts again if a majority waits for a storage class that the spec no longer names": {
 			cluster: started().Spec(class("fast")).Member(0, waitsFor("slow")).Member(1, waitsFor("")), step: restart,
 		},
-		"or when the spec names none any more": {
+		"starts again if the spec no longer names any storage class": {
 			cluster: started().Member(0, waitsFor("slow")).Member(1, waitsFor("slow")), step: restart,
 		},
-		"but not for volumes that are there, from which members are moved later": {
+		"continues with existing volumes of another class, whose members are relocated later": {
 			cluster: started().Spec(class("fast")).Member(0, relabelled("slow")).Member(1, waitsFor("slow")),
 			blocked: []string{waiting},
 		},
-		"nor for one of the class that the spec names, which may be yet to come": {
+		"keeps waiting for volumes of the class in the spec": {
 			cluster: started().Spec(class("fast")).Member(0, waitsFor("fast")).Member(1, waitsFor("fast")),
 			blocked: []string{waiting + "demo-0 is not running: no volume was provisioned for PVC demo-0-459d40b101f9d5c9"},
 		},
-		"but not when a majority is left, and tells what is wrong with the others": {
+		"continues if a majority is left, and reports the problems of the others": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1).NotServing().Wipe(1),
 			ensures: []plan.Step{sealOf(started(), 3, 2)},
 			blocked: []string{waiting + "demo-1 refuses to start because its volume was wiped; demo-2 has just started"},
 		},
-		"with the size that is wanted by then": {
+		"starts again with the current spec.replicas": {
 			cluster: started().NoPod(0, 1).NoVolume(0, 1).Replicas(5), step: plan.RestartBootstrap{
 				Generation: 2, Size: 5, Version: statetest.Version,
 			},
 		},
-		"so does a single member that lost its volume": {
+		"starts again if a single member lost its volume": {
 			cluster: statetest.Bootstrap(1).Launch(0).NoPod(0).NoVolume(0), step: plan.RestartBootstrap{
 				Generation: 2, Size: 1, Version: statetest.Version,
 			},
 		},
-		"so does an ephemeral one that lost a majority of its Pods": {
+		"starts again if an ephemeral cluster lost a majority of its Pods": {
 			cluster: statetest.Bootstrap(3).MakeEphemeral().Launch(0, 1, 2).NoPod(1, 2), step: restart,
 		},
 		"an ephemeral member that was never launched is launched, though others run": {
 			cluster: statetest.Bootstrap(3).MakeEphemeral().Launch(0, 1).Run(0, 1), blocked: []string{waiting},
 			step: start(ephemeral(launchOf(3, 2))),
 		},
-		"is never given up in the moment in which it forms": {
+		"is not abandoned just as it forms": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1, 2).
 				Member(0, func(m *state.Member) { m.Volume.Terminating = true }).
 				NoPod(2).NoVolume(2),
@@ -226,11 +226,11 @@ func TestFailedBootstrap(t *testing.T) {
 			},
 			blocked: []string{waiting},
 		},
-		"and its volumes, once no Pod holds them": {
+		"starts new members while the failed generation's Pod terminates": {
 			cluster: next(statetest.Bootstrap(3).Leftover(0, false)).With(terminateLeftovers), blocked: []string{waiting},
 			step: start(second(launchOf(3, 1)), second(launchOf(3, 2))),
 		},
-		"even before the new members start": {
+		"deletes the failed generation's volumes before new members start": {
 			cluster: next(statetest.Bootstrap(3).LeftoverVolume(0, false)), blocked: []string{waiting},
 			step: plan.DeleteVolume{Name: "demo-0-00000000000000f0", UID: "uid-volume-f0"},
 		},

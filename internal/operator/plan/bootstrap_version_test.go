@@ -42,53 +42,53 @@ func TestVersionEditsDuringABootstrap(t *testing.T) {
 	turn := func(version string) plan.Step { return plan.SwitchVersion{Version: version} }
 	unrecorded := []plan.Step{plan.RecordVersion{}, plan.SwitchVersion{}}
 	scenarios{
-		"another minor is taken up at once before any member is launched": {
+		"another minor is adopted at once if no member was launched": {
 			cluster: statetest.Bootstrap(3).Spec(wanting("3.7.3")), step: turn("3.7.3"), blocked: []string{waiting},
 		},
-		"with which they are launched then": {
+		"members are then launched with the new minor": {
 			cluster: statetest.Bootstrap(3).Spec(wanting("3.7.3")).With(latched("3.7.3")), blocked: []string{waiting},
 			step: start(at(launchOf(3, 0), "3.7.3"), at(launchOf(3, 1), "3.7.3"), at(launchOf(3, 2), "3.7.3")),
 		},
-		"and while none of them can have run, because the image does not exist for example": {
+		"another minor is adopted if no member can have run, as with a missing image": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2), step: turn("3.5.35"), blocked: []string{waiting},
 		},
-		"whose Pods are made anew then": {
+		"the unused Pods are then recreated": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2).With(latched("3.5.35")), step: remake, blocked: []string{waiting},
 		},
-		"not while a member that was launched is not to be seen: it may run": {
+		"not while a launched member is missing: it may be running": {
 			cluster: unused(launched("3.5.35"), 0, 1).NoPod(2).NoVolume(2), absent: unrecorded,
 			blocked: []string{held + "3.5.35", "Bootstrapping: demo-2 cannot start", waiting},
 		},
-		"Pods that were deleted for that are made anew at once, on volumes that are as unused as before": {
+		"the deleted Pods are recreated at once, and their volumes stay unused": {
 			cluster: launched("3.5.35").NoPod(0, 1, 2).With(latched("3.5.35")),
 			step: start(untouched(at(reused(0), "3.5.35")), untouched(at(reused(1), "3.5.35")),
 				untouched(at(reused(2), "3.5.35"))),
 			blocked: []string{waiting}, absent: unrecorded,
 		},
-		"an older minor would refuse the data of a member that runs: it is taken up when the cluster has formed": {
+		"an older minor waits until the cluster has formed if a member runs: it would refuse the data": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2).Run(0), blocked: []string{held + "3.5.35", waiting}, absent: unrecorded,
 		},
-		"so would it that of one that its kubelet may be about to start": {
+		"an older minor waits if a kubelet may be about to start a member": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2).Member(1, func(m *state.Member) {
 				m.Pod.Waiting, m.Pod.Node = "ContainerCreating", "node-1"
 			}),
 			blocked: []string{held + "3.5.35", waiting}, absent: unrecorded,
 		},
-		"when one runs the former minor after all, it is taken back": {
+		"the switch is reverted if a member runs the former minor after all": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2).Run(0).With(latched("3.5.35")), step: turn(statetest.Version),
 			blocked: []string{held + "3.5.35", waiting},
 		},
-		"so would it that of one that crashed": {
+		"an older minor waits if a member has crashed": {
 			cluster: unused(launched("3.5.35"), 0, 1, 2).Member(1, func(m *state.Member) {
 				m.Pod.Restarts, m.Pod.LastExit = 1, &state.Exit{Code: 1, Message: "?"}
 			}),
 			blocked: []string{held + "3.5.35", waiting}, absent: unrecorded,
 		},
-		"that of one whose Pod is gone, of which nobody knows whether it ran": {
+		"an older minor waits if a Pod is gone and may have run": {
 			cluster: unused(launched("3.5.35"), 1, 2).NoPod(0), step: start(reused(0)),
 			blocked: []string{held + "3.5.35", waiting}, absent: unrecorded,
 		},
-		"and that of one whose Pod is not the first on its volume": {
+		"an older minor waits if a Pod is not the first on its volume": {
 			cluster: unused(launched("3.5.35"), 1, 2), blocked: []string{held + "3.5.35", waiting}, absent: unrecorded,
 		},
 		"a later minor waits, too": {
@@ -98,7 +98,7 @@ func TestVersionEditsDuringABootstrap(t *testing.T) {
 			cluster: launched("3.6.15").Run(0, 2).NoPod(1), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.15"}}, step: start(at(reused(1), "3.6.15")),
 			blocked: []string{waiting},
 		},
-		"once a quorum is seen it is recorded first, with the version that it has": {
+		"a quorum is recorded first, with the version that it runs": {
 			cluster: launched("3.5.35").Run(0, 1, 2).Serving().Seal(0, 1), ensures: []plan.Step{plan.FormLatch{}},
 			absent: unrecorded, blocked: []string{held + "3.5.35", waiting + "demo-2"},
 		},

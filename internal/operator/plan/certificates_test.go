@@ -18,7 +18,7 @@ import (
 // noCertificates are the ensures of a cluster whose certificates need nothing.
 var noCertificates = append([]plan.Step{plan.SetAuthority{}}, certificateEnsures...)
 
-func TestAtRestCertificatesNeedNothing(t *testing.T) {
+func TestCertificates_AtRest(t *testing.T) {
 	for _, voters := range []int{1, 3, 5} {
 		for kind, plain := range map[string]func() *statetest.Builder{
 			"":           func() *statetest.Builder { return statetest.Formed(voters).Replicas(voters) },
@@ -63,19 +63,19 @@ func TestCertificate(t *testing.T) {
 			cluster: formed(3)().LoseCertificates(state.ServerCertificate),
 			ensures: []plan.Step{publish(state.ServerCertificate, "it does not exist yet")},
 		},
-		"that is damaged is issued anew": {
+		"that is damaged is reissued": {
 			cluster: formed(3)().DamageCertificate(state.OperatorCertificate, "lacks the key tls.key"),
 			ensures: []plan.Step{publish(state.OperatorCertificate, "its Secret lacks the key tls.key")},
 		},
-		"that lacks what is wanted is issued anew": {
+		"that lacks a wanted name is reissued": {
 			cluster: formed(3)().Differ(state.ServerCertificate, "lacks the DNS name etcd.example.com"),
 			ensures: []plan.Step{publish(state.ServerCertificate, "lacks the DNS name etcd.example.com")},
 		},
-		"is renewed when two thirds of its life are over, and not before": {
+		"is renewed after two thirds of its lifetime, and not before": {
 			cluster: formed(3)().With(longer).Later(2 * third),
 			ensures: []plan.Step{publish(state.ClientCertificate, "two thirds of its lifetime have passed")},
 		},
-		"that a clock ahead has issued, and nobody accepts yet, is renewed": {
+		"that is not valid yet because the issuing clock was ahead is renewed": {
 			cluster: formed(3)().With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ServerCertificate]
 				cert.NotBefore = c.Now.Add(time.Hour)
@@ -83,7 +83,7 @@ func TestCertificate(t *testing.T) {
 			}),
 			ensures: []plan.Step{publish(state.ServerCertificate, "it is not valid yet: the clock was ahead when it was issued")},
 		},
-		"is kept where it is the operator's clock that is behind: another would end before it": {
+		"is kept if the operator's clock is behind: a new one would expire sooner": {
 			cluster: formed(3)().With(func(c *state.Cluster) {
 				cert := c.TLS.Certificates[state.ServerCertificate]
 				cert.NotBefore = c.Now.Add(2 * cert.Wanted.Lifetime)
@@ -92,41 +92,41 @@ func TestCertificate(t *testing.T) {
 			}),
 			absent: noCertificates,
 		},
-		"is renewed when a person asks for newer ones": {
+		"is renewed on request": {
 			cluster: formed(3)().Later(time.Hour).With(askedAt(time.Hour)),
 			ensures: []plan.Step{
 				publish(state.PeerCertificate, asked), publish(state.ServerCertificate, asked),
 				publish(state.ClientCertificate, asked), publish(state.OperatorCertificate, asked),
 			},
 		},
-		"is not renewed again for the same wish": {
+		"is not renewed twice for the same request": {
 			cluster: formed(3)().Later(time.Hour).Issue(state.CertificateNames()...).Serve(0, 1, 2).With(askedAt(time.Hour)).
 				Later(time.Hour),
 			absent: noCertificates,
 		},
-		"is renewed at the time that a person gave, and not before": {
+		"is renewed at the requested time, and not before": {
 			cluster: formed(3)().With(askedAt(time.Hour)), absent: noCertificates, wake: time.Hour,
 			pending: []string{"AsSpecified: certificate renewal is scheduled for " + when(time.Hour)},
 		},
-		"is not renewed for what is no time": {
+		"is not renewed for an invalid timestamp": {
 			cluster: formed(3)().With(annotated(v1alpha1.AnnotationRenewCertificates, "now")), absent: noCertificates,
 			blocked: []string{`InvalidSpec: the annotation quorate.dev/renew-certificates is invalid: "now" is not a timestamp`},
 		},
-		"is looked at again when it is to be renewed": {
+		"is checked again when its renewal is due": {
 			cluster: formed(3)().With(longer).Later(2*third - time.Minute), absent: noCertificates, wake: time.Minute,
 		},
-		"is published with the CAs that are trusted by now, as it is": {
+		"is republished unchanged with the current CA bundle": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")),
 			ensures: []plan.Step{plan.PublishCertificate{Name: state.PeerCertificate, Why: bundle}},
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
-		"that nobody can issue is used until the rotation has come so far": {
+		"that cannot be reissued stays in use until the next CA signs": {
 			cluster: introduced(state.PeerSide).LoseKey(state.PeerSide).Differ(state.PeerCertificate, "lacks the DNS name x"),
 			step:    set(state.PeerSide, plan.SwitchAuthority, "all members and clients trust the new CA"),
 			absent:  []plan.Step{plan.PublishCertificate{}},
 		},
-		"is not issued by an authority that has expired": {
+		"is not issued by an expired CA": {
 			cluster: formed(3)().Differ(state.PeerCertificate, "lacks the DNS name x").Record(state.PeerSide, func(a *state.Authority) {
 				a.Signer.RenewAt = statetest.Now
 				expired(a)
@@ -135,7 +135,7 @@ func TestCertificate(t *testing.T) {
 			absent:  []plan.Step{plan.PublishCertificate{}},
 			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
 		},
-		"that nobody can issue is published again as the operator remembers it": {
+		"that cannot be reissued is republished from the operator's memory": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().With(remembered),
 			ensures: []plan.Step{publish(state.PeerCertificate,
@@ -143,39 +143,39 @@ func TestCertificate(t *testing.T) {
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
-		"that members need and nobody can issue is told, and no running member is touched": {
+		"that is lost and cannot be reissued is reported, and no running member is touched": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			blocked: []string{lost, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
-		"that members need which keep their data in Pods: these must not be deleted": {
+		"that is lost and cannot be reissued: ephemeral Pods must not be deleted": {
 			cluster: statetest.Ephemeral(3).TLS().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			blocked: []string{lost + " copy the data into a new cluster with etcdctl snapshot save", "RotatingCA: will be replaced by a new member",
 				"RotatingCA: demo-2 will be replaced by a new member because it must load the new CA bundle. The certificates"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
-		"that members need and nobody can issue makes the next authority sign when no majority serves": {
+		"that is lost and cannot be reissued makes the next CA sign if there is no quorum": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
 			step: set(state.PeerSide, plan.SwitchAuthority,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
-		"that is of a foreign authority is as good as none: the one that is remembered is published again": {
+		"from a foreign CA counts as lost: the remembered one is republished": {
 			cluster: rotatingWithoutKey().With(foreign).With(remembered),
 			ensures: []plan.Step{publish(state.PeerCertificate,
 				"it was lost along with the key of its CA")},
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
-		"that is of a foreign authority is as good as none: it is told": {
+		"from a foreign CA counts as lost: it is reported": {
 			cluster: rotatingWithoutKey().With(foreign),
 			blocked: []string{lost, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
-		"that is of a foreign authority is as good as none: the next one signs when no majority serves": {
+		"from a foreign CA counts as lost: the next CA signs if there is no quorum": {
 			cluster: rotatingWithoutKey().With(foreign).Unlisted(),
 			step: set(state.PeerSide, plan.SwitchAuthority,
 				"the old CA has expired, or its certificates are lost"),
@@ -187,7 +187,7 @@ func TestCertificate(t *testing.T) {
 // asked is why a certificate is renewed that was not due.
 const asked = "renewal was requested"
 
-// askedAt has a person ask for certificates that are no older than a time after the beginning.
+// askedAt requests the renewal of certificates issued before this offset from the start.
 func askedAt(after time.Duration) func(*state.Cluster) {
 	return annotated(v1alpha1.AnnotationRenewCertificates, when(after))
 }
@@ -211,7 +211,7 @@ func remembered(c *state.Cluster) {
 	c.TLS.Certificates[state.PeerCertificate] = cert
 }
 
-func TestCertificateOfASource(t *testing.T) {
+func TestCertificate_External(t *testing.T) {
 	sourced := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSSecrets) }
 	managed := func() *statetest.Builder { return formed(3)().From(v1alpha1.TLSCertManager) }
 	another := statetest.Fresh().CA("another")
@@ -226,16 +226,16 @@ func TestCertificateOfASource(t *testing.T) {
 			cluster: renewed(sourced(), state.ServerCertificate),
 			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
 		},
-		"is asked of cert-manager each time": {cluster: managed(), ensures: []plan.Step{plan.RequestCertificates{}}},
+		"is requested from cert-manager each time": {cluster: managed(), ensures: []plan.Step{plan.RequestCertificates{}}},
 		"is taken from what cert-manager issued": {
 			cluster: renewed(managed(), state.ClientCertificate), ensures: []plan.Step{plan.RequestCertificates{},
 				publish(state.ClientCertificate, "its source demo-client-issued has a new certificate")},
 		},
-		"is taken anew when what was published is lost": {
+		"is copied again if the published one is lost": {
 			cluster: sourced().LoseCertificates(state.PeerCertificate),
 			ensures: []plan.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")},
 		},
-		"of another authority is not taken before everybody trusts that": {
+		"from another CA is not taken before all members trust that CA": {
 			cluster: sourced().SourceCA(state.PeerSide, another), absent: []plan.Step{plan.PublishCertificate{}},
 			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
@@ -244,12 +244,12 @@ func TestCertificateOfASource(t *testing.T) {
 			cluster: renewed(sourced(), state.PeerCertificate).Member(1, demanding), absent: []plan.Step{plan.PublishCertificate{}},
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
-		"for clients does not wait for that": {
+		"for clients does not wait for members to restart": {
 			cluster: renewed(sourced(), state.ServerCertificate).Member(1, outdated),
 			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
-		"that cannot be used is told, with the end of what is used meanwhile": {
+		"that is unusable is reported, with the expiry of the one still in use": {
 			cluster: sourced().SourceProblem(state.ServerCertificate, "Secret my-server: key tls.crt: has expired"),
 			blocked: []string{"CertificateProblem: Secret my-server: key tls.crt: has expired. The previous certificate remains in use until 2027-11-21 12:00"},
 		},
@@ -259,18 +259,18 @@ func TestCertificateOfASource(t *testing.T) {
 			blocked: []string{"CertificateProblem: Secret my-peer does not exist. No member can start without it",
 				"Bootstrapping: demo-0 cannot start: its certificates are not ready yet", "Bootstrapping: "},
 		},
-		"is asked for when what there is is about to expire": {
+		"that is about to expire is reported": {
 			cluster: sourced().Later(350 * day), absent: noCertificates, pending: []string{
 				"AsSpecified: the certificate in Secret demo-peer-tls, or a CA in its chain, expires at",
 				"AsSpecified: Secret demo-server-tls", "AsSpecified: Secret demo-client-tls", "AsSpecified: Secret demo-operator-tls",
 			},
 		},
-		"or a CA above it is": {
+		"is reported if a CA in its chain is about to expire": {
 			cluster: mortal(sourced()).Later(85 * day), absent: noCertificates, pending: []string{
 				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-02-19T12:00:00Z",
 			},
 		},
-		"or its CA is, which ends later": {
+		"is reported if its CA is near the end of its lifetime, even though it expires later": {
 			cluster: sourced().Record(state.PeerSide, func(a *state.Authority) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-1000*day), statetest.Now.Add(400*day)
 			}),
@@ -278,24 +278,24 @@ func TestCertificateOfASource(t *testing.T) {
 				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-12-26T12:00:00Z",
 			},
 		},
-		"but a new one is enough while its CA lives": {
+		"is not reported while its CA is still valid for long": {
 			cluster: sourced().Record(state.PeerSide, func(a *state.Authority) { a.Signer.RenewAt = statetest.Now }),
 			absent:  noCertificates,
 		},
-		"that cannot be used, while a CA above what is used ends first": {
+		"that is unusable, while a CA in the current chain expires first": {
 			cluster: mortal(sourced()).SourceProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
 			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate remains in use until 2027-02-19"},
 		},
-		"that cannot be used, when what is used has ended": {
+		"that is unusable, after the one in use has expired": {
 			cluster: mortal(sourced()).Later(91*day).SourceProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
 			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate expired at 2027-02-19"},
 		},
-		"that cert-manager should have renewed is told with where to look": {
+		"that cert-manager should have renewed is reported with where to look": {
 			cluster: mortal(managed()).Later(85 * day), pending: []string{
 				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-02-19T12:00:00Z. Check Certificate demo-peer, or the Certificate of its issuer's CA, to see why cert-manager is not renewing it",
 			},
 		},
-		"of cert-manager is of the former CA until somebody has it issued again": {
+		"from cert-manager keeps the former CA until the user has it reissued": {
 			cluster: managed().Renew(state.ServerCertificate, another), absent: []plan.Step{plan.PublishCertificate{}},
 			blocked: []string{"CertificateProblem: Secret demo-client-issued has a different ca.crt than the other Secrets. To make cert-manager reissue the others, delete the Secrets demo-client-issued, demo-operator-issued"},
 		},
@@ -304,7 +304,7 @@ func TestCertificateOfASource(t *testing.T) {
 
 const day = 24 * time.Hour
 
-// mortal has a CA above the peers' certificate end after 90 days, before that itself.
+// mortal makes a CA in the peer certificate's chain expire after 90 days, before the certificate does.
 func mortal(b *statetest.Builder) *statetest.Builder {
 	return b.With(func(c *state.Cluster) {
 		cert := c.TLS.Certificates[state.PeerCertificate]
@@ -354,7 +354,7 @@ func TestTrust(t *testing.T) {
 		},
 	}.run(t)
 	if former == name(introduced(state.PeerSide)) {
-		t.Error("another authority does not change the name of what is trusted")
+		t.Error("a new CA does not change the name of the trust bundle")
 	}
 }
 
@@ -370,7 +370,7 @@ func secured(l plan.Launch, b *statetest.Builder) plan.Launch {
 	return l
 }
 
-func TestRenewedCertificatesAreBroughtToTheMembers(t *testing.T) {
+func TestCertificates_RefreshMembers(t *testing.T) {
 	fresh := func() *statetest.Builder { return formed(3)().Issue(state.ServerCertificate) }
 	bring := func(slot int) plan.Step {
 		return plan.RefreshCertificates{Member: member(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
@@ -378,31 +378,32 @@ func TestRenewedCertificatesAreBroughtToTheMembers(t *testing.T) {
 	told := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
 	const waiting = "CertificateRenewing: members are loading renewed certificates: "
 	scenarios{
-		"each Pod is told, and each member is watched": {
+		"each Pod is refreshed, and each member is watched": {
 			cluster: fresh(), ensures: []plan.Step{bring(0), bring(1), bring(2)}, pending: []string{waiting + "demo-0, demo-1, demo-2"},
 			wake: time.Second,
 		},
-		"a Pod is told once": {
+		"a Pod is refreshed once": {
 			cluster: fresh().Member(0, told).Member(1, told).Member(2, told), absent: []plan.Step{plan.RefreshCertificates{}},
 			pending: []string{waiting + "demo-0, demo-1, demo-2"}, wake: time.Second,
 		},
-		"until it is seen to serve them": {cluster: fresh().Serve(0, 1), ensures: []plan.Step{bring(2)},
+		"a member is watched until it serves the new certificates": {cluster: fresh().Serve(0, 1), ensures: []plan.Step{bring(2)},
 			pending: []string{waiting + "demo-2"}, wake: time.Second},
-		"a member that does not run is told, and not watched": {
+		"a member that does not run is refreshed, but not watched": {
 			cluster: fresh().Serve(0, 2).Crash(1), ensures: []plan.Step{bring(1)}, blocked: []string{"StartingMember: demo-1"},
 		},
 		"a Pod that is being deleted is left alone": {
 			cluster: fresh().Serve(0, 2).Terminate(1), absent: []plan.Step{plan.RefreshCertificates{}},
 			blocked: []string{"StartingMember: demo-1"},
 		},
-		"and all is done when all serve them": {cluster: fresh().Serve(0, 1, 2), absent: noCertificates},
+		"nothing is left to do when all serve them": {cluster: fresh().Serve(0, 1, 2), absent: noCertificates},
 		"not while a certificate is missing": {
 			cluster: formed(3)().LoseCertificates(state.PeerCertificate), absent: []plan.Step{plan.RefreshCertificates{}},
 		},
 	}.run(t)
 }
 
-func TestTheOperatorWakesUpToWarnOfAnExpiringCertificateThatItDoesNotIssue(t *testing.T) {
+// The operator wakes up to warn about an expiring certificate that it does not issue.
+func TestCertificate_ExternalExpiryWake(t *testing.T) {
 	sourced := func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets) }
 	before := plan.Next(sourced().Build())
 	if len(before.Pending) > 0 || before.Wake == 0 {

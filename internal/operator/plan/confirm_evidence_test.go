@@ -11,7 +11,7 @@ import (
 )
 
 // Three of five are lost; the logs of the others were read long ago.
-func TestTheNewestLogIsStillTheNewest(t *testing.T) {
+func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 	lost := func() *statetest.Builder {
 		return statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Inspect(1, 4, 110)
 	}
@@ -36,41 +36,41 @@ func TestTheNewestLogIsStillTheNewest(t *testing.T) {
 	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
 	reading := "Recovering: these PVCs are being inspected again: "
 	scenarios{
-		"what was read while etcd ran is read anew": {
+		"inspections made while etcd ran are discarded": {
 			cluster: begun().NoPod(0, 1),
 			ensures: []plan.Step{
 				plan.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}, plan.DeleteHelper{Name: old[1].Pod, UID: old[1].UID},
 			},
 			absent: []plan.Step{plan.InspectVolume{}}, blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
 		},
-		"once no Pod is left": {
+		"volumes are inspected again once no Pod is left": {
 			cluster: begun().NoPod(0, 1).With(func(c *state.Cluster) { c.Inspections = nil }),
 			ensures: []plan.Step{again(0), again(1)}, blocked: []string{reading + old[0].Volume},
 		},
-		"which is waited for": {
+		"a pending inspection is waited for": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
 			blocked: []string{reading + old[1].Volume + " (unschedulable). To cancel the recovery, remove spec.recovery and delete the ConfigMap " + resources.RecoveryName(statetest.Name, loss.ID)},
 		},
-		"and made anew when it was evicted": {
+		"an evicted inspection is recreated": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Finished = nil, true }),
 			ensures: []plan.Step{plan.DeleteHelper{Name: old[1].Pod, UID: old[1].UID}}, blocked: []string{reading},
 		},
-		"a log that went on stops the recovery": {
+		"a log that has grown stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report.LastTerm, i.Report.LastIndex = 5, 300 }),
 			blocked: []string{"QuorumLost: the log of demo-1 now ends at entry 300 instead of 110"},
 		},
-		"and so does one that cannot be read any more": {
+		"a log that is no longer readable stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
 			blocked: []string{"QuorumLost: the recovery has stopped without losing any data: the data of demo-1 can no longer be read"},
 		},
-		"else the data is salvaged": {
+		"unchanged logs let the salvage start": {
 			cluster: confirmed(func(*state.Inspection) {}), step: plan.Salvage{LossID: loss.ID, Volume: volume},
 		},
-		"also when one that was older is gone": {
+		"the salvage also starts if the volume of an older log is gone": {
 			cluster: confirmed(func(*state.Inspection) {}).NoVolume(1), step: plan.Salvage{LossID: loss.ID, Volume: volume},
 		},
-		"what confirmed another consent to the same is worth nothing once a member has run again": {
+		"inspections that confirmed an earlier consent do not count: a member may have run since": {
 			cluster: confirmed(func(*state.Inspection) {}).Recovery(func(r *state.Recovery) { r.To = "other-3" }),
 			ensures: []plan.Step{plan.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}},
 			blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
@@ -79,6 +79,6 @@ func TestTheNewestLogIsStillTheNewest(t *testing.T) {
 	pod := resources.InspectionPod(lost().Build(), "demo-1-b", "u", "")
 	resources.RecordConfirms(pod, statetest.NewToken)
 	if got := resources.ParseInspection(pod).Confirms; got != statetest.NewToken {
-		t.Errorf("what it confirms is read back as %q", got)
+		t.Errorf("Confirms is parsed as %q", got)
 	}
 }

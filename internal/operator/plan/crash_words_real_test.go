@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// gone are words that a minor does not use any more, or not yet.
+// gone are the phrases that a minor no longer uses, or does not use yet.
 var gone = map[string][]string{
 	"3.5": {
 		"is out of range [prevapplying(", "non-freelist page: ", "free page id: ", "etcdserver.recoversnapshot(",
@@ -25,22 +25,22 @@ var gone = map[string][]string{
 	"3.7": {"wal: crc mismatch"},
 }
 
-// What etcd says of damaged data is known by its words only: each has to stand in the source of the servers that
-// clusters in tests run (hack/tools).
-func TestWordsAboutDamagedDataAreEtcdsOwn(t *testing.T) {
+// Damaged data is recognized only by etcd's messages, so each must occur in the source of the etcd releases that tests run
+// (hack/tools).
+func TestDamagedData_MessagesInEtcdSource(t *testing.T) {
 	for minor, absent := range gone {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			source := etcdSource(t, filepath.Join("..", "..", "..", "hack", "tools", "etcd-"+minor))
 			for _, words := range slices.Concat(damaged, opening, []string{state.DiffersFromPeers}) {
 				if says := saysItself(source, words); says == slices.Contains(absent, words) {
-					t.Errorf("etcd %s says %q: %t, want %t", minor, words, says, !says)
+					t.Errorf("the source of etcd %s contains %q: %t, want %t", minor, words, says, !says)
 				}
 			}
 		})
 	}
 }
 
-// saysItself reports whether the source, in lower case, has the words, of a message with its error or of a trace.
+// saysItself reports whether the lowercased source contains the words of a log message or a stack trace.
 func saysItself(source, words string) bool {
 	if function, is := strings.CutSuffix(words, "("); is && strings.Contains(words, ".") {
 		return strings.Contains(source, declaration(function))
@@ -53,7 +53,7 @@ func saysItself(source, words string) bool {
 	return true
 }
 
-// declaration of a function as a trace names it, such as "bbolt.(*tx).check", without what its receiver is called.
+// declaration turns a stack trace's name, such as "bbolt.(*tx).check", into its declaration without the receiver name.
 func declaration(function string) string {
 	name := function[strings.LastIndex(function, ".")+1:]
 	if _, method, is := strings.Cut(function, "(*"); is {
@@ -63,8 +63,7 @@ func declaration(function string) string {
 	return "func " + name + "("
 }
 
-// etcdSource is all that etcd, its raft and its database consist of, in the versions that the module requires, in lower
-// case.
+// etcdSource is the lowercased source of etcd, raft and bbolt, in the versions that the module requires.
 func etcdSource(t *testing.T, module string) string {
 	t.Helper()
 	cmd := exec.Command("go", "list", "-m", "-e", "-f", "{{if not .Error}}{{.Dir}}{{end}}", // without what a minor does not use

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAReleaseThatCrashesIsTakenBack(t *testing.T) {
+func TestVersion_RevertsCrashingRelease(t *testing.T) {
 	// crashing is a single member that was given a release that crashes, in a cluster that had settled on another.
 	crashing := func(release, settled string) *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).RunVersion(release, 0).With(established(settled)).Crash(0).Unlisted().
@@ -23,24 +23,24 @@ func TestAReleaseThatCrashesIsTakenBack(t *testing.T) {
 		"when a downgrade to it is no longer wanted": {
 			cluster: crashing("3.5.99", "3.6.16"), step: remade, blocked: lost,
 		},
-		"which starts with the version that the cluster had settled on": {
+		"the member restarts with the version that the cluster had settled on": {
 			cluster: crashing("3.5.99", "3.6.16").NoPod(0), step: start(resumed(1, 0)), blocked: lost[:1],
 		},
-		"when another minor is wanted, which comes after that": {
+		"also when the spec wants another minor, which is applied afterward": {
 			cluster: crashing("3.6.99", "3.6.16").Spec(version("3.5.35")).NoPod(0), step: start(resumed(1, 0)), blocked: lost[:1],
 		},
-		"not to a minor that may not be able to read the logs: a person is told what to do": {
+		"not to a minor that may not read the logs: the user gets advice": {
 			cluster: crashing("3.6.99", "3.7.3").Spec(version("3.7.3")).With(func(c *state.Cluster) { c.Latch.LogSince = "3.5" }),
 			blocked: append(lost, "VersionRefused: demo-0 crashes with etcd 3.6.99, and version 3.7.3 is refused until the cluster has quorum. Set spec.version to another release of 3.6"),
 		},
-		"in its Pod where its data is there, also when more was edited since": {
+		"in place for an ephemeral member, even if other fields were edited": {
 			cluster: statetest.Ephemeral(1).Replicas(1).RunVersion("3.6.99", 0).Crash(0).Unlisted().With(established("3.7.3")).
 				Spec(version("3.7.3")).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))}
 			}),
 			step: patched(statetest.Ephemeral(1), 0, "3.7.3"), blocked: lost,
 		},
-		"nor while the others serve": {
+		"not to such a minor while the others serve, either": {
 			cluster: statetest.Formed(3).RunVersion("3.6.99", 2).RunVersion("3.7.3", 0, 1).Spec(version("3.7.3")).Crash(2).
 				ClusterVersion("3.6").With(established("3.6.99")).With(func(c *state.Cluster) { c.Latch.LogSince = "3.5" }).
 				Member(2, func(m *state.Member) { m.Pod.Restarts = 3 }),

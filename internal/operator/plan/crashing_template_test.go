@@ -24,13 +24,13 @@ func memoryLimit(limit string) func(*v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-// killed says that etcd was killed again and again because it took more memory than its limit.
+// killed marks etcd as repeatedly OOM-killed.
 func killed(m *state.Member) {
 	m.Pod.LastExit, m.Pod.Restarts = &state.Exit{Code: 137, At: ago(time.Minute)}, 9
 	m.Pod.NotReadySince, m.Pod.Resize.Room = ago(time.Hour), true
 }
 
-func TestMoreMemoryReachesAMemberWhoseDataIsInItsPod(t *testing.T) {
+func TestResize_OOMKilledEphemeralMember(t *testing.T) {
 	enlarged := func(size int) *statetest.Builder {
 		b := statetest.Ephemeral(size).Replicas(size).Spec(memoryLimit("2Gi"))
 		for slot := range size {
@@ -46,17 +46,17 @@ func TestMoreMemoryReachesAMemberWhoseDataIsInItsPod(t *testing.T) {
 		}
 	}
 	scenarios{
-		"also when it is the only one": {
+		"the only member is resized": {
 			cluster: enlarged(1), step: resized(enlarged(1)), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
-		"also when no other serves": {
+		"a member is resized while no other serves": {
 			cluster: enlarged(3), step: resized(enlarged(3)),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 	}.run(t)
 }
 
-func TestAMemberThatCrashesAndNeedsAnotherPodWithItsDataInTheOldOne(t *testing.T) {
+func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	// The memory limit was taken away, and no Pod can lose one in place.
 	voter := statetest.Ephemeral(3).Budget(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed)
 	learner := statetest.Ephemeral(3).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).
@@ -67,16 +67,16 @@ func TestAMemberThatCrashesAndNeedsAnotherPodWithItsDataInTheOldOne(t *testing.T
 		m.Pod.Resize.Refused = resources.TemplateHash(resources.Applied(refused.Build().Object, statetest.Version))
 	})
 	scenarios{
-		"a voter is replaced when a person asks for it, and is told how": {
+		"a voter is replaced only on request, and the user is shown how": {
 			cluster: voter, blocked: []string{
 				"StartingMember: demo-2 is not running: CrashLoopBackOff. To replace it, run kubectl -n", "RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;",
 				"RollingOut: demo-2 will be replaced by a new member because"},
 		},
-		"so it is when Kubernetes refuses to give its Pod more memory": {
+		"the same if Kubernetes refuses to give its Pod more memory": {
 			cluster: refused, blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff. To replace it, run kubectl -n",
 				"Resizing: CPU and memory of demo-1 will be resized once demo-2 is healthy and ready", "RollingOut: demo-2 will be", "RollingOut: demo-2 will be replaced by a new member because"},
 		},
-		"a learner, which counts for nothing yet, is replaced at once": {
+		"a learner, which has no vote yet, is replaced at once": {
 			cluster: learner, step: plan.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{
 				"ScalingDown: learner demo-3 is being removed because it is not running, and the spec has changed",
 				"RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;"},
@@ -84,17 +84,17 @@ func TestAMemberThatCrashesAndNeedsAnotherPodWithItsDataInTheOldOne(t *testing.T
 	}.run(t)
 }
 
-func TestNobodyIsToldToGiveUpACopyWhileItIsUnknownWhoseDataIsRight(t *testing.T) {
+func TestAdvice_NoReplacementDuringCorruptAlarm(t *testing.T) {
 	d := plan.Next(statetest.Ephemeral(3).Budget(3).Template(memoryLimit("512Mi"), 0, 1, 2).Crash(2).Member(2, killed).
 		With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: c.Members[1].ID, Member: "demo-1"}}
 		}).Build())
 	if told := everythingTold(d); strings.Contains(told, v1alpha1.AnnotationReplaceMember) {
-		t.Errorf("it is told: %s", told)
+		t.Errorf("the advice is to replace a member: %s", told)
 	}
 }
 
-func TestTheRightDigestReachesTheOnlyMember(t *testing.T) {
+func TestDigest_SingleMember(t *testing.T) {
 	pinned := func(version, digest string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) {
 			s.Version, s.Image = &version, &v1alpha1.ImageSpec{Digest: new("sha256:" + digest)}
@@ -112,9 +112,9 @@ func TestTheRightDigestReachesTheOnlyMember(t *testing.T) {
 		spec   func(*v1alpha1.EtcdClusterSpec)
 		gets   string
 	}{
-		"when the digest follows the version":         {"3.6.17", pinned("3.6.17", "17"), "3.6.17"},
-		"when the version is taken back to it":        {"3.6.17", version("3.6.16"), "3.6.16"},
-		"when a minor is withdrawn that it never ran": {"3.7.3", version("3.6.16"), "3.6.16"},
+		"when the digest follows the version":              {"3.6.17", pinned("3.6.17", "17"), "3.6.17"},
+		"when the version is reverted to match the digest": {"3.6.17", version("3.6.16"), "3.6.16"},
+		"when a minor that never ran is reverted":          {"3.7.3", version("3.6.16"), "3.6.16"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
+func TestDamagedData_CrashingMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	crashed := func(message string, change ...func(*state.Pod)) *statetest.Builder {
 		return three().Crash(1).Member(1, func(m *state.Member) {
@@ -48,75 +48,74 @@ func TestAMemberThatCrashesOnItsOwnData(t *testing.T) {
 			blocked: []string{"MemberUnhealthy: demo-1 is down: " + why, starting},
 		},
 		"is given several attempts": {cluster: crashed(crash, func(p *state.Pod) { p.Restarts = 2 }), blocked: waits},
-		"is not while it runs and may have overcome it": {
+		"is not replaced while it runs and may have recovered": {
 			cluster: crashed(crash, func(p *state.Pod) { p.Running, p.Waiting = true, "" }), blocked: waits,
 		},
-		"is not for a full volume": {
+		"is not replaced for a full volume": {
 			cluster: crashed("panic: write /var/lib/etcd/member/snap/db: no space left on device"),
 			blocked: append([]string{"VolumeFull: demo-1 stopped because its volume is full. Raise storage.size, or set storage.maxSize"}, waits...),
 		},
-		"is not for a file that it may not read":           {cluster: crashed("open db: permission denied"), blocked: told},
-		"is not for a certificate":                         {cluster: crashed("tls: failed to find any PEM data"), blocked: told},
-		"is not for a flag":                                {cluster: crashed("flag provided but not defined: -x"), blocked: told},
-		"is not for words that nobody has heard of before": {cluster: crashed("panic: unmarshal should never fail"), blocked: told},
-		"which is told after a while only": {
+		"is not replaced for a file permission error":  {cluster: crashed("open db: permission denied"), blocked: told},
+		"is not replaced for a certificate error":      {cluster: crashed("tls: failed to find any PEM data"), blocked: told},
+		"is not replaced for an unknown flag":          {cluster: crashed("flag provided but not defined: -x"), blocked: told},
+		"is not replaced for an unknown error message": {cluster: crashed("panic: unmarshal should never fail"), blocked: told},
+		"an unknown error is reported only after a while": {
 			cluster: crashed("panic: what?", func(p *state.Pod) { p.NotReadySince = ago(time.Minute) }), blocked: waits,
 		},
-		"is not for a difference from a peer's data, which does not tell whose data is wrong": {
+		"is not replaced for differing from a peer: either side may be wrong": {
 			cluster: crashed("discovery failed: 1a2b found data inconsistency with peers", func(p *state.Pod) { p.LastExit.Code = 1 }),
 			blocked: append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 1). If the others have the same"}, waits...),
 		},
-		"is not for the node's want of memory or threads": {
+		"is not replaced if the node lacks memory or threads": {
 			cluster: crashed("mmap allocate error: cannot allocate memory"), blocked: told,
 		},
-		"is not for a predecessor that still runs": {
+		"is not replaced if a predecessor still runs": {
 			cluster: crashed("failed to open WAL: fileutil: file already locked"), blocked: told,
 		},
-		"is not for a file system that its node made read-only": {
+		"is not replaced for a read-only file system": {
 			cluster: crashed("write wal: read-only file system"), blocked: told,
 		},
-		"is not when nothing tells why": {cluster: crashed(""), blocked: told},
-		"is not for what merely ran when the Go runtime gave up, as for want of memory": {
+		"is not replaced without an error message": {cluster: crashed(""), blocked: told},
+		"is not replaced for a bbolt frame in a Go runtime crash, such as out of memory": {
 			cluster: crashed("go.etcd.io/bbolt.(*DB).freepages(0x1)\n\tbbolt/db.go:1299 +0x18b fp=0x144e sp=0x144d pc=0xa3"), blocked: told,
 		},
-		"is replaced on request for any words: the person has seen them; its volume is kept": {
+		"is replaced on request whatever the error, and its volume is kept": {
 			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, resources.FormatID(three().ID(1)))),
 			step:    plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", "its replacement was requested"), starting},
 		},
-		"is not for being killed": {
+		"is not replaced for being killed": {
 			cluster: crashed(crash, func(p *state.Pod) { p.LastExit.Code = 137 }), blocked: waits,
 		},
-		"is not when the others run with another template": {
+		"is not replaced if the others run another template": {
 			cluster: crashed(crash).Outdate(0, 2), blocked: []string{starting, "RollingOut: demo-2 will be restarted because spec.restartedAt changed. demo-1 must be healthy and", "RollingOut: demo-2 will be restarted because spec.restartedAt changed; then demo-0"},
 		},
-		"is also when the others have yet to load a new certificate authority, and wait for it to do so": {
+		"is replaced while the others wait for it to load a new CA": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()),
 			step:    plan.Retire{Name: member(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
-		"also when it never ran: words that blame its data come from no certificate": {
+		"is replaced even if it never ran: no certificate causes a data error": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
 			step:    plan.Retire{Name: member(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
-		"is not when it never ran, and may only not be let in": {
+		"is not replaced if it never ran and its peers may only be rejecting it": {
 			cluster: othersBehind(crashed("panic: what?").Budget(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
 			blocked: []string{starting, reload + "demo-1 must be healthy", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
-		"is not when the node tells nothing new": {
+		"is not replaced if its node is not reporting": {
 			cluster: crashed(crash).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), blocked: waits,
 		},
 	}.run(t)
 }
 
-// The last words are those of etcd 3.5.35, 3.6.16 and 3.7.3 on data that was damaged so, as far as a kubelet keeps
-// them.
-func TestDamagedDataIsKnownByEtcdsWords(t *testing.T) {
+// These are the log tails of etcd 3.5.35, 3.6.16 and 3.7.3 on data damaged in these ways, as truncated by a kubelet.
+func TestDamagedData_RecognizedMessages(t *testing.T) {
 	for damage, words := range map[string]string{
 		"bytes changed in the log, 3.5": `"msg":"discovery failed","error":"walpb: crc mismatch","stacktrace":"go.etcd.io/etcd`,
 		"bytes changed in the log, 3.7": `"error":"walpb: crc mismatch: expected: dbd1f8ff computed: 9a698adf: in file '0000.wal' at position: 19032"`,
@@ -144,7 +143,8 @@ func TestDamagedDataIsKnownByEtcdsWords(t *testing.T) {
 	}
 }
 
-func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
+// A corrupt member is replaced if the hashes of the others agree.
+func TestCorruptAlarm_NamedMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	alarm := func(id uint64) func(*state.Cluster) {
 		return func(c *state.Cluster) {
@@ -174,11 +174,11 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 			cluster: hashed(right, right).Budget(3).Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
 			step:    gone(three(), 1, why), blocked: []string{told, replaced("demo-1", why)},
 		},
-		"then the alarm is ended, so that etcd accepts writes": {
+		"then the alarm is disarmed, so that etcd accepts writes": {
 			cluster: without(hashed(right, right)), step: plan.DisarmAlarm{Type: "CORRUPT", Member: three().ID(1)},
 			blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
 		},
-		"but it is a person's matter when all others have their data from that member, because the quorum was lost": {
+		"the user must decide if a recovery copied all data from that member": {
 			cluster: without(hashed(right, right)).With(func(c *state.Cluster) {
 				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: three().ID(1)}, To: c.Latch.Token, Finished: true}}
 			}),
@@ -195,15 +195,15 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 		"nothing is done when the others do not agree": {
 			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), blocked: []string{stop + "1 of 3"},
 		},
-		"nor is a member let go: each copy counts until it is known whose is right": {
+		"the PDB allows no eviction until it is known whose data is right": {
 			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), ensures: []plan.Step{budget(3)},
 			blocked: []string{stop + "1 of 3"},
 		},
-		"nothing is done while the members hash their data still": {
+		"nothing is done while the members are still hashing": {
 			cluster: hashed(right, state.Hash{Value: 1, Revision: 8}).With(func(c *state.Cluster) { c.Etcd.Hashing = true }),
 			blocked: []string{"Alarm: etcd reports CORRUPT for demo-1 and is rejecting writes. The operator is comparing the members' data"},
 		},
-		"nor is the end waited for when enough agree": {
+		"remaining hashes are not waited for once enough agree": {
 			cluster: hashed(right, right).Budget(3).With(func(c *state.Cluster) { c.Etcd.Hashing = true }), step: retire,
 			blocked: []string{told, replaced("demo-1", why)},
 		},
@@ -216,7 +216,7 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 		"nothing is done when too many are named": {
 			cluster: hashed(right, right).With(alarm(three().ID(2))), blocked: []string{stop + "1 of 3", stop + "1 of 3"},
 		},
-		"its volume is kept, and people are told of it": {
+		"its volume is kept and reported": {
 			cluster: three().LeftoverVolume(1, true).With(func(c *state.Cluster) { c.Leftovers.Volumes[0].Evidence = true }),
 			pending: []string{"Alarm: the PVC demo-1-00000000000000f1 of a removed member is kept"},
 		},
@@ -224,7 +224,7 @@ func TestACorruptMemberIsReplacedWhenTheOthersAgree(t *testing.T) {
 }
 
 // etcd 3.5 never says whose data is corrupt, and later releases do not without a majority.
-func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
+func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 	right, wrong, third := state.Hash{Value: 1, Revision: 9}, state.Hash{Value: 2, Revision: 9}, state.Hash{Value: 3, Revision: 9}
 	hashed := func(hashes ...state.Hash) *statetest.Builder {
 		b := statetest.Formed(len(hashes)).With(func(c *state.Cluster) {
@@ -235,7 +235,7 @@ func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
 				if h != (state.Hash{}) {
 					m.Hash = &h
 				}
-				if h == right { // that its data is the majority's proves it healthy
+				if h == right { // matching the majority's hash proves it healthy
 					m.Probe.Errors = []string{"alarm:CORRUPT "}
 				}
 			})
@@ -256,7 +256,7 @@ func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
 			cluster: three().Retire(1).Member(1, func(m *state.Member) { m.Volume.Evidence = true }),
 			step:    gone(three(), 1, why), blocked: []string{told, replaced("demo-1", why)},
 		},
-		"then the alarm is ended, so that etcd accepts writes": {
+		"then the alarm is disarmed, so that etcd accepts writes": {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
 			step:    ended, blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
 		},
@@ -264,19 +264,19 @@ func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
 			cluster: hashed(right, state.Hash{}, right).With(func(c *state.Cluster) { c.Etcd.Hashing = true }),
 			blocked: []string{"Alarm: etcd reports CORRUPT for an unknown member and is rejecting writes. The operator is comparing"},
 		},
-		"nor when they agree up to a revision, and one has more": {
+		"not if they agree up to a revision, but one has a later revision": {
 			cluster: hashed(right, right, right).Member(1, func(m *state.Member) { m.Probe.Revision = 10 }), blocked: []string{stop + "3 of 3"},
 		},
-		"nobody is replaced whose hash is of another revision": {
+		"a member that hashed another revision is not replaced": {
 			cluster: hashed(right, state.Hash{Value: 2, Revision: 8}, right), blocked: []string{stop + "2 of 3"},
 		},
-		"nobody is replaced whose hash is after another compaction": {
+		"a member that hashed after another compaction is not replaced": {
 			cluster: hashed(right, state.Hash{Value: 2, Revision: 9, Compacted: 4}, right), blocked: []string{stop + "2 of 3"},
 		},
-		"nobody is replaced without a majority": {
+		"no member is replaced without a majority": {
 			cluster: hashed(wrong, wrong, third, third, state.Hash{Value: 4, Revision: 9}).Replicas(5), blocked: []string{stop + "2 of 5"},
 		},
-		"then none is proven healthy, and the alarm is told first": {
+		"without a majority no member is proven healthy, and the alarm is reported first": {
 			cluster: hashed(right, wrong, third).With(func(c *state.Cluster) {
 				for i := range c.Members {
 					c.Members[i].Probe.Errors = []string{"alarm:CORRUPT "}
@@ -284,11 +284,11 @@ func TestACorruptMemberThatEtcdDoesNotNameIsFoundByTheHashes(t *testing.T) {
 			}),
 			blocked: []string{stop + "1 of 3", "StartingMember: demo-"},
 		},
-		"half of them is none": {cluster: hashed(wrong, wrong, third, third).Replicas(4), blocked: []string{stop + "2 of 4"}},
-		"a single member has nobody to be compared with": {
+		"half of the members are no majority": {cluster: hashed(wrong, wrong, third, third).Replicas(4), blocked: []string{stop + "2 of 4"}},
+		"a single member has no peer to compare with": {
 			cluster: hashed(right).Replicas(1), blocked: []string{stop + "1 of 1"},
 		},
-		"it proves nothing that all agree who have their data from one member, because the quorum was lost": {
+		"agreement proves nothing if a recovery copied all data from one member": {
 			cluster: hashed(right, right, right).With(func(c *state.Cluster) {
 				c.Recoveries = []*state.Recovery{{Loss: state.QuorumLoss{Chosen: 7}, To: c.Latch.Token, Finished: true}}
 			}),

@@ -32,20 +32,21 @@ func alive(busy string) func(time.Time) state.Process {
 	return func(time.Time) state.Process { return state.Process{Busy: busy} }
 }
 
-func TestAHungMemberIsRestartedOnlyWhereTheKubeletDoesNot(t *testing.T) {
+// The operator restarts a hung member only where the kubelet does not.
+func TestHungMember_Restart(t *testing.T) {
 	probed := func(m *state.Member) { m.Pod.HasLivenessProbe = true }
 	heardByLeader := func(m *state.Member) { m.Peer = state.PeerActive }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		deleted bool
 	}{
-		"with a quorum":         {silenced(statetest.Formed(3), hungFor(time.Minute), 1), true},
-		"without a quorum":      {silenced(statetest.Formed(3), hungFor(time.Minute), 1, 2).NotServing(), true},
-		"not before its time":   {silenced(statetest.Formed(3), hungFor(59*time.Second), 1), false},
-		"not with a probe":      {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, probed), false},
-		"not while it votes":    {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, heardByLeader), false},
-		"not while it is alive": {silenced(statetest.Formed(3), alive(""), 1), false},
-		"not with data in it":   {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
+		"with a quorum":                 {silenced(statetest.Formed(3), hungFor(time.Minute), 1), true},
+		"without a quorum":              {silenced(statetest.Formed(3), hungFor(time.Minute), 1, 2).NotServing(), true},
+		"not before the timeout":        {silenced(statetest.Formed(3), hungFor(59*time.Second), 1), false},
+		"not with a probe":              {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, probed), false},
+		"not while it votes":            {silenced(statetest.Formed(3), hungFor(time.Hour), 1).Member(1, heardByLeader), false},
+		"not while it is alive":         {silenced(statetest.Formed(3), alive(""), 1), false},
+		"not if the Pod holds the data": {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
 	} {
 		step, deletes := plan.Next(row.cluster.Build()).Step.(plan.DeletePod)
 		if deletes != row.deleted || deletes && step.Name != member(1) {
@@ -54,7 +55,7 @@ func TestAHungMemberIsRestartedOnlyWhereTheKubeletDoesNot(t *testing.T) {
 	}
 }
 
-func TestAClusterWithoutProgressRequiresAction(t *testing.T) {
+func TestNoProgress_RequiresAction(t *testing.T) {
 	held := func(m *state.Member) { m.Pod.Forced, m.Pod.Finalizers = true, []string{"example.com/hold"} }
 	warned := func(m *state.Member) { m.Pod.LastWarning = "Unhealthy: Readiness probe failed" }
 	pause := func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }
@@ -93,7 +94,7 @@ func TestAClusterWithoutProgressRequiresAction(t *testing.T) {
 	}
 }
 
-func TestALearnerThatNeverGetsItsSnapshotIsReplacedOnRequest(t *testing.T) {
+func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
 	waiting := func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }
 	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
 	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
@@ -107,7 +108,7 @@ func TestALearnerThatNeverGetsItsSnapshotIsReplacedOnRequest(t *testing.T) {
 	}
 }
 
-func TestALearnerThatNeverReceivesItsSnapshotIsAddedAgain(t *testing.T) {
+func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
 	for name, row := range map[string]struct {
 		process func(time.Time) state.Process
 		removed bool

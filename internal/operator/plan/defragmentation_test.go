@@ -40,22 +40,22 @@ func TestDefragmentation(t *testing.T) {
 		return statetest.Formed(1).Replicas(1).Volumes("8Gi").Database("1Gi", "400Mi", 0)
 	}
 	scenarios{
-		"a file that is half unused":     {cluster: fragmented(2), step: defragment(three(), 2)},
-		"followers one at a time":        {cluster: fragmented(0, 1, 2), step: defragment(three(), 1)},
-		"the leader is moved away first": {cluster: fragmented(0), step: handOver(three(), 0, 1)},
-		"not to a node that is cordoned, from which it would come back": {
+		"a file that is half unused":      {cluster: fragmented(2), step: defragment(three(), 2)},
+		"followers one at a time":         {cluster: fragmented(0, 1, 2), step: defragment(three(), 1)},
+		"leadership is transferred first": {cluster: fragmented(0), step: handOver(three(), 0, 1)},
+		"leadership does not go to a cordoned node, from which it would come back": {
 			cluster: fragmented(0).With(onNodes(3, 1, 2)),
 			pending: []string{"Defragmenting: demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned"},
 		},
-		"not when less than half is unused":      {cluster: three().Database("1Gi", "600Mi", 0, 1, 2)},
-		"not for less than 100 MiB":              {cluster: three().Database("120Mi", "21Mi", 0, 1, 2)},
-		"not when it is switched off":            {cluster: fragmented(1).Spec(defragmentations(v1alpha1.Defragmentation{Mode: ptr.To(v1alpha1.DefragmentationDisabled)}))},
-		"thresholds of the spec":                 {cluster: three().Database("1Gi", "900Mi", 1).Spec(defragmentations(v1alpha1.Defragmentation{UnusedPercent: ptr.To[int32](10)})), step: defragment(three(), 1)},
-		"a size of the spec":                     {cluster: fragmented(1).Spec(defragmentations(v1alpha1.Defragmentation{MinUnused: ptr.To(resource.MustParse("1Gi"))}))},
-		"not again within the hour":              {cluster: ended(30*time.Minute, "")},
-		"again after an hour":                    {cluster: ended(time.Hour, ""), step: defragment(three(), 1)},
-		"one that failed is tried again earlier": {cluster: ended(10*time.Minute, "x"), step: defragment(three(), 1)},
-		"and not at once": {
+		"not when less than half is unused":          {cluster: three().Database("1Gi", "600Mi", 0, 1, 2)},
+		"not for less than 100 MiB":                  {cluster: three().Database("120Mi", "21Mi", 0, 1, 2)},
+		"not when it is switched off":                {cluster: fragmented(1).Spec(defragmentations(v1alpha1.Defragmentation{Mode: ptr.To(v1alpha1.DefragmentationDisabled)}))},
+		"thresholds of the spec":                     {cluster: three().Database("1Gi", "900Mi", 1).Spec(defragmentations(v1alpha1.Defragmentation{UnusedPercent: ptr.To[int32](10)})), step: defragment(three(), 1)},
+		"a size of the spec":                         {cluster: fragmented(1).Spec(defragmentations(v1alpha1.Defragmentation{MinUnused: ptr.To(resource.MustParse("1Gi"))}))},
+		"not again within the hour":                  {cluster: ended(30*time.Minute, "")},
+		"again after an hour":                        {cluster: ended(time.Hour, ""), step: defragment(three(), 1)},
+		"a failed defragmentation is retried sooner": {cluster: ended(10*time.Minute, "x"), step: defragment(three(), 1)},
+		"a failed defragmentation is not retried at once": {
 			cluster: ended(4*time.Minute, "no answer in time"), wake: 6 * time.Minute,
 			pending: []string{"Defragmenting: the defragmentation of demo-1 failed (no answer in time) and will be retried at 2026-11-21T12:06:00Z"},
 		},
@@ -67,7 +67,7 @@ func TestDefragmentation(t *testing.T) {
 				"AsSpecified: heavy writes can fill volumes of 1Gi with the write-ahead log, which crashes members.",
 			},
 		},
-		"nothing else is changed while it goes on, and the member is not blamed": {
+		"nothing else changes while it runs, and the member is not blamed": {
 			cluster: three().Replicas(5).Member(1, func(m *state.Member) {
 				m.Defragmentation.Running, m.Probe, m.Pod.Ready = true, state.Probe{Err: "no answer in time"}, false
 			}),
@@ -96,7 +96,7 @@ func TestDefragmentation(t *testing.T) {
 		"not a single member: nothing would serve": {
 			cluster: single(), pending: []string{"Defragmenting: demo-0 has a lot of unused space in its database file, but defragmenting the only member"},
 		},
-		"but when the spec permits it": {
+		"a single member if the spec permits it": {
 			cluster: single().Spec(defragmentations(v1alpha1.Defragmentation{SingleMember: ptr.To(true)})),
 			step:    defragment(statetest.Formed(1), 0),
 		},
@@ -108,7 +108,7 @@ func TestDefragmentation(t *testing.T) {
 	}.run(t)
 }
 
-func TestAnImpossibleMaintenanceWindowIsRefused(t *testing.T) {
+func TestMaintenanceWindow_NeverOccurs(t *testing.T) {
 	never := maintain(v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{
 		Schedule: "0 3 30 2 *", Duration: &metav1.Duration{Duration: time.Hour},
 	}})
@@ -120,8 +120,8 @@ func TestAnImpossibleMaintenanceWindowIsRefused(t *testing.T) {
 	}.run(t)
 }
 
-// etcd 3.7 does not delete what a defragmentation left that was cut off.
-func TestWhatDefragmentationsLeaveOnAVolume(t *testing.T) {
+// etcd 3.7 does not delete the files of an interrupted defragmentation.
+func TestDefragmentation_LeftoverFiles(t *testing.T) {
 	const container, mib = "container-of-demo-1", 1 << 20
 	three := func(release string, recorded state.Copies) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database("1Gi", "400Mi", 1).ClusterVersion(state.Minor(release)).
@@ -135,14 +135,14 @@ func TestWhatDefragmentationsLeaveOnAVolume(t *testing.T) {
 	resting := func(m *state.Member) { m.Defragmentation = endedAgo(time.Minute, "") }
 	const told = "Defragmenting: up to 300Mi of the volume of demo-1 is used by files left over from a defragmentation"
 	scenarios{
-		"nothing, when it has ended in the same container": {
+		"none if it finished in the same container": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []plan.Step{record(0)},
 		},
-		"that is not known yet while it goes on": {
+		"unknown while it is running": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) { m.Defragmentation.Running = true }),
 			absent:  []plan.Step{plan.RecordCopies{}}, blocked: []string{"Defragmenting: demo-1 is being defragmented"},
 		},
-		"nor when it failed, perhaps because the container has just ended": {
+		"unknown if it failed, perhaps because the container just exited": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "connection lost")
 			}),
@@ -155,11 +155,11 @@ func TestWhatDefragmentationsLeaveOnAVolume(t *testing.T) {
 		"it is tried again while there is room": {
 			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1), pending: []string{told},
 		},
-		"and not when the database could not grow to its quota any more": {
+		"it is not retried if the database could no longer grow to its quota": {
 			cluster: three("3.7.3", state.Copies{Left: 3 << 30}),
 			pending: []string{"Defragmenting: up to 3Gi of the volume of demo-1 is used by files left over from a defragmentation", "Defragmenting: demo-1 cannot be defragmented because its volume has no space for a copy of the"},
 		},
-		"nothing, where etcd deletes it when it starts": {
+		"none if etcd deletes them at startup": {
 			cluster: three("3.6.16", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
 			ensures: []plan.Step{record(0)},
 		},

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// Whoever pins images edits version and digest together.
-func TestTheDigestBelongsToTheVersion(t *testing.T) {
+// Users who pin images edit version and digest together.
+func TestDigest_FollowsVersion(t *testing.T) {
 	digest := func(of string) string { return "sha256:" + strings.Repeat(of, 64) }
 	pinned := func(v, d string) func(*v1alpha1.EtcdClusterSpec) {
 		return func(s *v1alpha1.EtcdClusterSpec) {
@@ -30,13 +30,13 @@ func TestTheDigestBelongsToTheVersion(t *testing.T) {
 	}
 	const waits, postponed = "Upgrading: for etcd to report its cluster version", "Upgrading: the upgrade to 3.7.3 is waiting: "
 	scenarios{
-		"an upgrade takes both":  {cluster: to("3.7.3", "b", "3.6"), step: step(to("3.7.3", "b", "3.6"), "3.7.3", "b"), blocked: []string{"Upgrading: "}},
-		"one that waits neither": {cluster: to("3.7.3", "b", ""), blocked: []string{waits}},
-		"nor one that is postponed": {
+		"an upgrade takes both":             {cluster: to("3.7.3", "b", "3.6"), step: step(to("3.7.3", "b", "3.6"), "3.7.3", "b"), blocked: []string{"Upgrading: "}},
+		"a waiting upgrade applies neither": {cluster: to("3.7.3", "b", ""), blocked: []string{waits}},
+		"a postponed upgrade applies neither": {
 			cluster: to("3.7.3", "b", "3.6").With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
 			blocked: []string{postponed + "the member list of demo-1 differs"},
 		},
-		"also for a member that does not run": {
+		"a member that does not run gets neither while the upgrade is postponed": {
 			cluster: to("3.7.3", "b", "3.6").Crash(1), blocked: []string{"StartingMember: demo-1", postponed + "demo-1 is not running"},
 		},
 		"another digest of the same version reaches all": {

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// told makes all members tell that a downgrade is enabled to the minor, and that their data is of the other.
+// told makes all members report a downgrade to the target minor, and this storage version.
 func told(target, storage string) func(*state.Cluster) {
 	return func(c *state.Cluster) {
 		for i := range c.Members {
@@ -55,7 +55,7 @@ func TestDowngrade(t *testing.T) {
 			step: plan.MoveLeader{From: "demo-0", To: "demo-1", FromID: at37().ID(0), ToID: at37().ID(1)},
 		},
 		"is over when all have it": {cluster: enabled().RunVersion("3.6.16", 0, 1, 2).With(established("3.6.16"))},
-		"is not enabled while a member is in trouble": {
+		"is not enabled while a member is unhealthy": {
 			cluster: at37().Crash(1), blocked: []string{"StartingMember: demo-1",
 				"Downgrading: the downgrade to 3.6.16 is waiting: demo-1 is not running: CrashLoopBackOff"},
 		},
@@ -72,18 +72,18 @@ func TestDowngrade(t *testing.T) {
 				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
 				left("demo-0, demo-1, demo-2")},
 		},
-		"also as long as a single member shows it": {
+		"is canceled as long as a single member reports it": {
 			cluster: at37().Replicas(5).ClusterVersion("3.6").Member(2, func(m *state.Member) { m.Probe.DowngradeTarget = "3.6" }),
 			step:    cancel, blocked: []string{
 				"Downgrading: etcd's downgrade to 3.6 is being canceled because 5 voters are needed, and etcd has 3",
 				waits("for the data of demo-0, demo-1, demo-2 to be converted")},
 		},
-		"but not as long as one that is cut off from the others does: it never hears of it": {
+		"is not canceled again for a partitioned member, which would never learn of it": {
 			cluster: at37().Spec(version("3.7.3")).Member(2, func(m *state.Member) {
 				m.Probe.DowngradeTarget, m.Probe.Leader = "3.6", 0
 			}), blocked: []string{"StartingMember: demo-2 is not following the leader"},
 		},
-		"but as long as one does that follows the leader, whatever else is wrong with it": {
+		"is canceled for a member that follows the leader, even an unhealthy one": {
 			cluster: at37().Replicas(5).ClusterVersion("3.6").Member(2, func(m *state.Member) {
 				m.Probe.DowngradeTarget, m.Probe.Errors = "3.6", []string{"etcdserver: its data is corrupt"}
 			}), step: cancel, blocked: []string{
@@ -96,11 +96,11 @@ func TestDowngrade(t *testing.T) {
 				"Downgrading: etcd's downgrade to 3.6 is being canceled because demo-2 is lost: its PVC was deleted",
 				"ReplacingMember: demo-2 is being replaced: its PVC was deleted", left("demo-0, demo-1")},
 		},
-		"goes on without it once a member has the former minor": {
+		"continues without being enabled once a member runs the older minor": {
 			cluster: at37().RunVersion("3.6.16", 2).ClusterVersion("3.6").With(told("", "3.6")),
 			step:    patched(at37(), 1, "3.6.16"), blocked: []string{left("demo-0, demo-1")},
 		},
-		"starts a member that is gone as it was": {
+		"restarts a member without a Pod with its previous version": {
 			cluster: enabled().NoPod(2), step: start(with(resumed(3, 2), "3.7.3")),
 			blocked: []string{"Downgrading: demo-1 will be restarted because etcd 3.6.16 replaces 3.7.3. demo-2 must be healthy and", left("demo-0, demo-1")},
 		},
@@ -112,7 +112,7 @@ func with(l plan.Launch, v string) plan.Launch {
 	return l
 }
 
-func TestLogsOfEtcd35AreSavedBeforeAnUpgradeTo37(t *testing.T) {
+func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 	// old is a cluster whose logs may hold what 3.5 wrote.
 	old := func() *statetest.Builder {
 		return statetest.Formed(3).ClusterVersion("3.6").Spec(version("3.7.3")).Budget(3).With(told("", "3.6")).
@@ -133,43 +133,43 @@ func TestLogsOfEtcd35AreSavedBeforeAnUpgradeTo37(t *testing.T) {
 	const waits = "Upgrading: the upgrade to 3.7.3 is waiting for "
 	all := []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"}
 	scenarios{
-		"by a downgrade that is enabled": {
+		"a downgrade is enabled to force snapshots": {
 			cluster: old(), step: plan.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{waits + "demo-0 to save a snapshot"},
 		},
-		"also when nobody knows what they hold": {
+		"also if the origin of the logs is unknown": {
 			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "" }), step: plan.EnableDowngrade{Target: "3.5", Save: true},
 			blocked: []string{waits + "demo-0 to save a snapshot"},
 		},
-		"until all have converted their data": {
+		"waits until all have converted their data": {
 			cluster: old().With(begun).With(told("3.5", "3.5")).Member(1, func(m *state.Member) { m.Probe.StorageVersion = "3.6.0" }),
 			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"}, absent: []plan.Step{plan.RecordSnapshots{}},
 		},
-		"which is recorded": {
+		"the snapshots are recorded": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")),
 			ensures: []plan.Step{plan.RecordSnapshots{Members: ids(0, 1, 2)}},
 			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
-		"not by a downgrade that was enabled to run 3.5, and members may have": {
+		"a real downgrade to 3.5 does not count: members may have run it": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")), absent: []plan.Step{plan.RecordSnapshots{}},
 			step: plan.CancelDowngrade{Target: "3.5"}, blocked: []string{
 				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
-		"which is taken back before a member gets 3.5 after all": {
+		"the record is cleared before a member runs 3.5 after all": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")).Spec(version("3.5.35")),
 			ensures: []plan.Step{plan.RecordSnapshots{}},
 			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
 		},
-		"also when all had saved theirs": {
+		"the record is cleared even if all had saved snapshots": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)).With(told("3.5", "3.5")).Spec(version("3.5.35")),
 			ensures: []plan.Step{plan.RecordSnapshots{}},
 			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
 		},
-		"before it is cancelled": {
+		"the downgrade is canceled once the snapshots are recorded": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")).With(saved(0, 1, 2)),
 			step:    plan.CancelDowngrade{Target: "3.5"}, blocked: []string{
 				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
-		"and the cluster version has risen again": {
+		"waits until the cluster version has risen again": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)),
 			blocked: []string{waits + "etcd's cluster version 3.5 to catch up with its members"},
 		},
@@ -180,26 +180,27 @@ func TestLogsOfEtcd35AreSavedBeforeAnUpgradeTo37(t *testing.T) {
 			cluster: old().With(saved(0, 2)), step: plan.EnableDowngrade{Target: "3.5", Save: true},
 			blocked: []string{waits + "demo-1 to save a snapshot"},
 		},
-		"a member that joined after others were upgraded has them taken back first": {
+		"upgraded members are reverted first if a later member needs a snapshot": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 2)), step: patched(old(), 2, "3.6.16"), blocked: []string{
 				waits + "demo-1 to save a snapshot",
 				"Downgrading: demo-2 will be restarted because etcd 3.6.16 replaces 3.7.3"},
 		},
-		"nothing is taken back once all have saved theirs": {
+		"nothing is reverted once all have saved snapshots": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 1, 2)), step: patched(old(), 1, "3.7.3"),
 			blocked: []string{"Upgrading: demo-1 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0"},
 		},
 		"a cluster that never ran 3.5 needs none": {
 			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "3.6" }), step: patched(old(), 2, "3.7.3"), blocked: all,
 		},
-		"not while a member is in trouble": {
+		"not while a member is unhealthy": {
 			cluster: old().Crash(1), blocked: []string{"StartingMember: demo-1",
 				"Upgrading: the upgrade to 3.7.3 is waiting: demo-1 is not running: CrashLoopBackOff"},
 		},
 	}.run(t)
 }
 
-func TestWhatEtcdDoesByItselfIsToldFromWhatAPersonHasToDo(t *testing.T) {
+// Waiting for etcd is distinguished from waiting for the user.
+func TestDecision_AwaitsEtcd(t *testing.T) {
 	at := func(runs, wanted, cluster string) *statetest.Builder {
 		return statetest.Formed(3).RunVersion(runs, 0, 1, 2).Spec(version(wanted)).With(established(runs)).
 			ClusterVersion(cluster).With(told("", cluster))
@@ -208,10 +209,10 @@ func TestWhatEtcdDoesByItselfIsToldFromWhatAPersonHasToDo(t *testing.T) {
 		cluster *statetest.Builder
 		want    bool
 	}{
-		"nothing at rest":                               {statetest.Formed(3), false},
-		"a cluster version that is lowered":             {at("3.7.3", "3.6.16", "3.7").With(told("3.6", "3.7")), true},
-		"data that is converted":                        {at("3.7.3", "3.6.16", "3.6").With(told("3.6", "3.7")), true},
-		"a minor that is skipped is left to the person": {at("3.7.3", "3.5.35", "3.7"), false},
+		"nothing at rest":                     {statetest.Formed(3), false},
+		"a cluster version that is lowered":   {at("3.7.3", "3.6.16", "3.7").With(told("3.6", "3.7")), true},
+		"data that is converted":              {at("3.7.3", "3.6.16", "3.6").With(told("3.6", "3.7")), true},
+		"a skipped minor is left to the user": {at("3.7.3", "3.5.35", "3.7"), false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if d := plan.Next(tt.cluster.Build()); d.AwaitsEtcd != tt.want {
@@ -221,15 +222,16 @@ func TestWhatEtcdDoesByItselfIsToldFromWhatAPersonHasToDo(t *testing.T) {
 	}
 }
 
-func TestALearnerIsLookedAtOftenOnlyWhileItCanBePromoted(t *testing.T) {
+// A learner is checked often only while it can be promoted.
+func TestLearner_WakeInterval(t *testing.T) {
 	behind := func() *statetest.Builder {
 		return statetest.Formed(3).Replicas(4).Learner(3).Launch(3).Run(3).Member(3, func(m *state.Member) { m.Probe.Leader = 0 })
 	}
 	corrupt := func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }
 	if d := plan.Next(behind().Build()); d.Wake == 0 || d.Wake > time.Second {
-		t.Errorf("one that catches up is looked at again after %s, want at most a second: %v", d.Wake, d.Blocked)
+		t.Errorf("a learner that is catching up is checked again after %s, want at most a second: %v", d.Wake, d.Blocked)
 	}
 	if d := plan.Next(behind().With(corrupt).Build()); d.Wake != 0 {
-		t.Errorf("one that waits for a person is looked at again after %s, want never: %v", d.Wake, d.Blocked)
+		t.Errorf("a learner that waits for user action is checked again after %s, want never: %v", d.Wake, d.Blocked)
 	}
 }

@@ -24,7 +24,7 @@ func onNodes(slots int, cordoned ...int) func(*state.Cluster) {
 	}
 }
 
-func TestTheLeaderLeavesACordonedNode(t *testing.T) {
+func TestDrain_TransfersLeadership(t *testing.T) {
 	three := func(cordoned ...int) *statetest.Builder { return statetest.Formed(3).With(onNodes(3, cordoned...)) }
 	ahead := func(slot int) func(*statetest.Builder) *statetest.Builder {
 		return func(b *statetest.Builder) *statetest.Builder {
@@ -92,7 +92,8 @@ func TestTheLeaderLeavesACordonedNode(t *testing.T) {
 	}
 }
 
-func TestALearnerThatWasEvictedForGoodIsAddedElsewhere(t *testing.T) {
+// A learner that was evicted and cannot be scheduled again is added elsewhere.
+func TestDrain_UnschedulableLearner(t *testing.T) {
 	learner := func() *statetest.Builder {
 		return statetest.Formed(3).Replicas(5).Learner(3).Launch(3).With(onNodes(4, 3)).Member(3, func(m *state.Member) {
 			m.Pod.Waiting, m.Volume.Node = "Unschedulable: 1 node(s) were unschedulable", "node-3"
@@ -126,7 +127,7 @@ func TestALearnerThatWasEvictedForGoodIsAddedElsewhere(t *testing.T) {
 	}.run(t)
 }
 
-func TestAVoterThatWasEvictedForGood(t *testing.T) {
+func TestDrain_UnschedulableVoter(t *testing.T) {
 	evicted := func() *statetest.Builder {
 		return statetest.Formed(3).With(onNodes(3, 1)).Member(1, attachable("node-1")).Member(1, func(m *state.Member) {
 			m.Pod.Node, m.Pod.Running, m.Pod.Ready, m.Pod.Waiting = "", false, false, "Unschedulable: 1 node(s) were unschedulable"
@@ -149,8 +150,8 @@ func attachable(nodes ...string) func(*state.Member) {
 	return func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true, Hosts: nodes} }
 }
 
-// The budget never lets so many voters be evicted that no majority is left, and lets them go again after our own steps.
-func TestTheBudgetLetsDrainsGoOn(t *testing.T) {
+// The PDB never lets evictions break the majority, and allows them again after the operator's own steps.
+func TestDrain_PDB(t *testing.T) {
 	joining := func(since time.Duration) *statetest.Builder {
 		return statetest.Formed(1).Replicas(3).Learner(1).Launch(1).Run(1).Seal(1).
 			Member(1, func(m *state.Member) {
@@ -172,29 +173,29 @@ func TestTheBudgetLetsDrainsGoOn(t *testing.T) {
 		"a member that was evicted changes nothing": {statetest.Formed(3).NoPod(1), 2},
 		"while three grow, a learner that takes its time does not count": {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).
 			Run(3).Member(3, func(m *state.Member) { m.Pod.RunningFor = time.Minute }), 2},
-		"nor does one that crashes again and again": {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).
+		"a learner that keeps crashing does not count": {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).
 			Run(3).Member(3, func(m *state.Member) { m.Pod.Restarts, m.Pod.LastExit = 1, &state.Exit{Code: 1} }), 2},
-		"but one that just began is about to":                   {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3), 3},
-		"a single member may be evicted":                        {statetest.Formed(1).Replicas(1), 0},
-		"but not while it is all that a learner can learn from": {joining(time.Minute), 1},
-		"except from one that makes no progress":                {joining(11 * time.Minute), 0},
-		"a removal that waits for another's end is not announced": {statetest.Formed(5).Replicas(3).Terminate(1).Retire(4).
+		"a learner that just started counts, because it is about to vote":       {statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Run(3), 3},
+		"a single member may be evicted":                                        {statetest.Formed(1).Replicas(1), 0},
+		"a single member is protected while a learner syncs from it":            {joining(time.Minute), 1},
+		"a single member is not protected for a learner that makes no progress": {joining(11 * time.Minute), 0},
+		"a removal that waits for another Pod to terminate is not announced": {statetest.Formed(5).Replicas(3).Terminate(1).Retire(4).
 			Member(4, func(m *state.Member) { m.Pod.Ready, m.Probe = false, state.Probe{} }), 3},
-		"a removal that quorum forbids is not announced":           {statetest.Formed(5).Replicas(3).Unreachable(1, 2, 3).Retire(4), 3},
-		"a restart is announced until the Pod has ended":           {statetest.Formed(3).Terminate(1).Budget(3), 3},
-		"an eviction is none":                                      {statetest.Formed(3).Terminate(1).Budget(2), 2},
-		"a Pod that ends on a node that is not ready is no reason": {statetest.Formed(3).Terminate(1).Budget(3).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), 2},
-		"the next restart is announced while a member returns":     {returning(time.Second), 3},
-		"unless it does not get ready, and may have to leave":      {returning(time.Minute), 2},
-		"after a restart it is lowered at once":                    {statetest.Formed(3).NoPod(1).Budget(3), 2},
-		"one that was deleted is made anew for all that were launched, while nothing lists them": {
+		"a removal that quorum forbids is not announced":                {statetest.Formed(5).Replicas(3).Unreachable(1, 2, 3).Retire(4), 3},
+		"a restart is announced until the Pod has terminated":           {statetest.Formed(3).Terminate(1).Budget(3), 3},
+		"an eviction is not announced as a restart":                     {statetest.Formed(3).Terminate(1).Budget(2), 2},
+		"a Pod terminating on a NotReady node does not keep it raised":  {statetest.Formed(3).Terminate(1).Budget(3).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{} }), 2},
+		"the next restart is announced while a member returns":          {returning(time.Second), 3},
+		"no restart is announced if the returning member stays unready": {returning(time.Minute), 2},
+		"after a restart it is lowered at once":                         {statetest.Formed(3).NoPod(1).Budget(3), 2},
+		"a deleted PDB is recreated for all launched members while there is no member list": {
 			statetest.Ephemeral(5).NoPod(1, 2).Crash(3, 4).Unlisted().With(func(c *state.Cluster) { c.Disruption = nil }), 3},
 	}
 	for name, row := range tests {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(row.cluster.Build())
 			if got := ensureLike(d, plan.ApplyDisruptionBudget{}); got != budget(row.want) {
-				t.Errorf("the budget is %#v, want %d; the step is %v", got, row.want, d.Step)
+				t.Errorf("the PDB is %#v, want %d; the step is %v", got, row.want, d.Step)
 			}
 		})
 	}

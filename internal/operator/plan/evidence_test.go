@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestALearnerDoesNotHideALoss(t *testing.T) {
+func TestQuorumLoss_LearnerDoesNotHideIt(t *testing.T) {
 	// The voters of the newest log are demo-0 and demo-1; or four, of which two are lost.
 	tests := map[string]struct {
 		cluster *statetest.Builder
@@ -34,10 +34,10 @@ func TestALearnerDoesNotHideALoss(t *testing.T) {
 	}
 }
 
-func TestNobodyKnowsWhoVotesBeforeTheLogsWereRead(t *testing.T) {
+func TestQuorumLoss_VotersComeFromLogs(t *testing.T) {
 	one := func() *statetest.Builder {
 		return statetest.Formed(3).Crash(0).Lose(1).With(func(c *state.Cluster) {
-			// That a person asked for its replacement makes no loss of a member whose volume is there.
+			// A replacement request does not make a member lost while its volume exists.
 			c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Members[1].ID)}
 		})
 	}
@@ -49,7 +49,7 @@ func TestNobodyKnowsWhoVotesBeforeTheLogsWereRead(t *testing.T) {
 	}
 }
 
-func TestOfEphemeralMembersThePodsTellWhoVotes(t *testing.T) {
+func TestQuorumLoss_EphemeralVotersComeFromPods(t *testing.T) {
 	two := func() *statetest.Builder { return statetest.Ephemeral(3).Lose(1) }
 	const message = "QuorumLost: the data of demo-0 is in its Pod"
 	scenarios{
@@ -60,7 +60,7 @@ func TestOfEphemeralMembersThePodsTellWhoVotes(t *testing.T) {
 	}.run(t)
 }
 
-func TestOfEqualLogsThatOfAVoterIsTaken(t *testing.T) {
+func TestQuorumLoss_PrefersVoterAmongEqualLogs(t *testing.T) {
 	b := statetest.Formed(3).Lose(2).Inspect(0, 4, 120).Inspect(1, 4, 120)
 	c := b.Build()
 	for i := range c.Inspections {
@@ -71,7 +71,7 @@ func TestOfEqualLogsThatOfAVoterIsTaken(t *testing.T) {
 	}
 }
 
-func TestAMissingMemberIsNotNamedAsASurvivor(t *testing.T) {
+func TestQuorumLoss_MissingMemberName(t *testing.T) {
 	b := statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 120)
 	gone := uint64(0xabc) // a former member of slot 0, which the newest log still lists
 	c := b.Report(func(i *state.Inspection) {
@@ -80,13 +80,13 @@ func TestAMissingMemberIsNotNamedAsASurvivor(t *testing.T) {
 	}).Build()
 	for _, m := range plan.QuorumLoss(c).Missing {
 		if m.MemberID == gone && m.Name != resources.FormatID(gone) {
-			t.Errorf("the former member is called %s: whoever vouches for it vouches for the survivor", m.Name)
+			t.Errorf("the former member is named %s, so giving it up would also give up the survivor", m.Name)
 		}
 	}
 }
 
-func TestAPodKeepsDataWhoseClaimIsGone(t *testing.T) {
-	// Somebody took the finalizer off the claim of demo-1.
+func TestQuorumLoss_PodOutlivesPVC(t *testing.T) {
+	// The finalizer was removed from the PVC of demo-1.
 	b := func(change func(*state.Pod)) *statetest.Builder {
 		return statetest.Formed(5).Lose(1, 2, 3).Inspect(0, 4, 120).Inspect(4, 4, 120).With(func(c *state.Cluster) {
 			p := state.Pod{
@@ -99,24 +99,24 @@ func TestAPodKeepsDataWhoseClaimIsGone(t *testing.T) {
 	}
 	const holds = "QuorumLost: only Pod demo-1 holds its data, because its PVC was deleted"
 	scenarios{
-		"which is not lost as long as that runs": {
+		"the data is not lost while the Pod runs": {
 			cluster: b(func(*state.Pod) {}), blocked: []string{holds, noQuorum, "StartingMember: demo-0"},
 		},
 	}.run(t)
 	for name, change := range map[string]func(*state.Pod){
-		"one that is being deleted":  func(p *state.Pod) { p.Terminating = true },
-		"one that has ended":         func(p *state.Pod) { p.Finished = true },
-		"one whose node is gone":     func(p *state.Pod) { p.Node = "node-gone" },
-		"one that was never started": func(p *state.Pod) { p.Node = "" },
-		"one of no voter":            func(p *state.Pod) { p.MemberID = 0xabc },
+		"one that is being deleted":    func(p *state.Pod) { p.Terminating = true },
+		"one that has terminated":      func(p *state.Pod) { p.Finished = true },
+		"one whose node is gone":       func(p *state.Pod) { p.Node = "node-gone" },
+		"one that was never started":   func(p *state.Pod) { p.Node = "" },
+		"one that belongs to no voter": func(p *state.Pod) { p.MemberID = 0xabc },
 	} {
 		if plan.QuorumLoss(b(change).With(nodes("node-1")).Build()) == nil {
-			t.Errorf("%s keeps the loss from being told", name)
+			t.Errorf("%s prevents the loss from being reported", name)
 		}
 	}
 }
 
-func TestDataOnWhichEtcdCrashesIsNotCountedOn(t *testing.T) {
+func TestQuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 	crash := func(m *state.Member) {
 		m.Pod.Restarts, m.Pod.LastExit = 4, &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// switched is a cluster in which the side's next authority signs, and everybody shows certificates of it.
+// switched is a cluster in which the side's next CA signs, and all members serve its certificates.
 func switched(side state.Side) *statetest.Builder {
 	b := introduced(side).SwitchAuthority(side)
 	for _, name := range state.CertificateNames() {
@@ -22,7 +22,8 @@ func switched(side state.Side) *statetest.Builder {
 	return b.Serve(0, 1, 2)
 }
 
-func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
+// The former CA is dropped once nothing uses it.
+func TestCARotation_Finish(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
 	drop := func(side state.Side) plan.Step {
 		return set(side, plan.FinishRotation, "the old CA is no longer in use")
@@ -62,7 +63,7 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 		})
 	}
 	scenarios{
-		"peers need nobody else": {cluster: switched(peer), step: drop(peer)},
+		"the peer CA does not wait for clients": {cluster: switched(peer), step: drop(peer)},
 		"not before certificates of the new one are published": {
 			cluster: introduced(peer).SwitchAuthority(peer), pending: []string{serves("peer", "Secret demo-peer-tls")},
 			ensures: []plan.Step{plan.PublishCertificate{
@@ -91,26 +92,26 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 		"clients have to load what their Secret holds by then": {
 			cluster: switched(client), pending: mustLoad, mustLoad: load(switched(client)), wake: 24 * time.Hour,
 		},
-		"which somebody may vouch for": {cluster: switched(client).With(loaded(load(switched(client)))), step: drop(client)},
-		"what was said of the former Secret does not count": {
+		"the user confirms that clients have loaded it": {cluster: switched(client).With(loaded(load(switched(client)))), step: drop(client)},
+		"a confirmation for the former Secret does not count": {
 			cluster: switched(client).With(loaded(load(introduced(client)))), pending: mustLoad, mustLoad: load(switched(client)),
 			wake: 24 * time.Hour,
 		},
-		"or for which they had their time": {cluster: switched(client).Later(24 * time.Hour), step: drop(client)},
-		"clients get less when the new one has to be replaced before": {
+		"the clients' grace period is over": {cluster: switched(client).Later(24 * time.Hour), step: drop(client)},
+		"clients get less time if the new CA is due for rotation sooner": {
 			cluster:  switched(client).Record(client, signsFor(time.Hour)),
 			pending:  []string{"RotatingCA: or wait until 2026-11-21T13:00:00Z"},
 			mustLoad: load(switched(client)), wake: time.Hour,
 		},
-		"peers wait for the clients', so that members restart only once more for both": {
+		"the peer CA waits for the client CA, so that members restart once for both": {
 			cluster: both(introduced(client)), pending: append(slices.Clone(together), "RotatingCA: or wait until 2026-11-22"),
 			mustLoad: load(introduced(client)),
 		},
-		"also while those load what their Secret holds by then": {
+		"the peer CA also waits while clients reload their Secret": {
 			cluster: both(switched(client)), pending: append(slices.Clone(together), "RotatingCA: or wait until 2026-11-22"),
 			mustLoad: load(switched(client)),
 		},
-		"and then do not wait for each other": {
+		"the two CAs do not wait for each other in the end": {
 			cluster: both(switched(client)).With(loaded(load(switched(client)))), step: drop(peer),
 		},
 		"another request waits until it is dropped": {
@@ -118,18 +119,18 @@ func TestFormerAuthorityIsDroppedWhenNobodyUsesIt(t *testing.T) {
 				Record(client, func(a *state.Authority) { a.Rotation = "again" }),
 			step: drop(peer), absent: noChange,
 		},
-		"but not the loss of the key that signs now": {
+		"a lost signing key starts another rotation at once": {
 			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, keyless),
 			ensures: []plan.Step{set(peer, plan.BeginRotation, "its private key is missing")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: its private key is missing"},
 			absent:  []plan.Step{plan.PublishCertificate{}},
 		},
-		"nor a source that brings yet another": {
+		"a new CA in the source starts another rotation at once": {
 			cluster: introduced(peer).SwitchAuthority(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, another),
 			ensures: []plan.Step{set(peer, plan.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
-		"nor the end of the new one": {
+		"an aging new CA starts another rotation at once": {
 			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, signsFor(time.Hour)).Later(90 * time.Minute),
 			ensures: []plan.Step{set(peer, plan.BeginRotation, "two thirds of its lifetime have passed")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},

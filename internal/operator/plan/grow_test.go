@@ -24,7 +24,7 @@ func TestScaleUp(t *testing.T) {
 			cluster: up(3, 3).With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
 			step:    addLearner(1),
 		},
-		"keeps off a slot whose Pod has not ended": {
+		"avoids a slot whose Pod is still terminating": {
 			cluster: up(3, 5).LeftoverPod(3).With(terminateLeftovers),
 			blocked: []string{"ScalingDown: demo-3 is being removed", "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
@@ -106,11 +106,11 @@ func TestLearner(t *testing.T) {
 				Member(2, func(m *state.Member) { m.Probe.Applied = 5000 }),
 			blocked: []string{"ScalingUp: learner demo-3 is lagging behind the other members"},
 		},
-		"in sync has the budget raised": {
+		"in sync has the PDB raised": {
 			cluster: inSync(), ensures: []plan.Step{budget(3)},
 			blocked: []string{"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", about},
 		},
-		"then the disruption controller must have seen the budget": {
+		"then the disruption controller must have seen the PDB": {
 			cluster: inSync().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
 			ensures: []plan.Step{budget(3)},
 			blocked: []string{"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", about},
@@ -118,7 +118,7 @@ func TestLearner(t *testing.T) {
 		"then it is promoted": {
 			cluster: inSync().Budget(3), step: promote, ensures: []plan.Step{budget(3)}, blocked: []string{about},
 		},
-		"keeps the budget up while it is labelled and has just stopped: a promotion may have been sent": {
+		"keeps the PDB raised if it is labeled and just stopped: a promotion may have been sent": {
 			cluster: labelled().Crash(3).Member(3, func(m *state.Member) { m.Pod.LastExit.At = statetest.Now.Add(-time.Second) }),
 			ensures: []plan.Step{budget(3)},
 			blocked: []string{"ScalingUp: learner demo-3 is not running: CrashLoopBackOff"},
@@ -143,7 +143,7 @@ func TestLearner(t *testing.T) {
 			cluster: inSync().Replicas(3).NoPod(1), step: plan.Retire{Name: member(3), Volume: volume(inSync(), 3)},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
 		},
-		"and removed": {
+		"that is retired is removed": {
 			cluster: inSync().Replicas(3).Retire(3), step: plan.RemoveMember{
 				Name: member(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},

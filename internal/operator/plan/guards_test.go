@@ -24,7 +24,7 @@ var everyEnsure = []plan.Step{
 	plan.MarkVoter{}, plan.ApplyMetadata{},
 }
 
-func TestDeletingAndPaused(t *testing.T) {
+func TestGuards_DeletingAndPaused(t *testing.T) {
 	const namespace = "Deleting: the namespace is being deleted"
 	const gone, still = "Deleting: being deleted", "Paused: the operator changes nothing until it is removed"
 	scenarios{
@@ -40,7 +40,7 @@ func TestDeletingAndPaused(t *testing.T) {
 		"in such a namespace no Pod is created again": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).With(namespaceDeleting), blocked: []string{namespace}, absent: everyEnsure,
 		},
-		"nor is a member moved whose claim goes": {
+		"in such a namespace a member whose PVC is being deleted is not relocated": {
 			cluster: statetest.Formed(3).With(namespaceDeleting).Member(2, func(m *state.Member) { m.Volume.Terminating = true }),
 			blocked: []string{namespace}, absent: everyEnsure,
 		},
@@ -53,7 +53,7 @@ func TestDeletingAndPaused(t *testing.T) {
 		"a paused new cluster is not bootstrapped": {
 			cluster: statetest.Fresh().Spec(pausing), blocked: []string{still}, absent: everyEnsure,
 		},
-		"a paused scale-down does not go on": {
+		"a paused scale-down does not continue": {
 			cluster: statetest.Formed(3).Replicas(1).Retire(2).Budget(3).Spec(pausing), blocked: []string{still},
 			absent: everyEnsure,
 		},
@@ -69,13 +69,13 @@ func TestOwnershipConflict(t *testing.T) {
 		"a new cluster waits until the objects of its predecessor are collected": {
 			cluster: statetest.Fresh().With(foreign), blocked: []string{conflict},
 		},
-		"so does a bootstrap": {
+		"a bootstrap waits too": {
 			cluster: statetest.Bootstrap(3).With(foreign), blocked: []string{conflict},
 		},
 		"and a lost latch is not restored meanwhile": {
 			cluster: statetest.Formed(3).LatchLost().With(foreign), blocked: []string{conflict},
 		},
-		"a formed cluster goes on with what is its own": {
+		"a formed cluster continues with the objects that it owns": {
 			cluster: statetest.Formed(3).NoPod(2).With(foreign), step: start(resumed(3, 2)), blocked: []string{conflict},
 		},
 		"but a Pod is not created while another holds its name": {
@@ -100,24 +100,24 @@ func TestInvalidSpec(t *testing.T) {
 			cluster: statetest.Fresh().Spec(unknown), blocked: []string{refused},
 			absent: []plan.Step{plan.ApplyServices{}},
 		},
-		"running members go on, and none is created from it": {
+		"running members keep running, and none is created from it": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1).Spec(unknown),
 			blocked: []string{refused, "Bootstrapping: the members are starting for the first time: demo-2 is not running: ContainerCreating;"},
 		},
 		"of a cluster that has formed, those without a Pod are started all the same": {
 			cluster: statetest.Formed(3).NoPod(2).Spec(refusedFlag), step: start(resumed(3, 2)), blocked: []string{flag, left("demo-0, demo-1")},
 		},
-		"those whose containers ended for good get new ones": {
+		"members whose containers terminated permanently get new Pods": {
 			cluster: statetest.Formed(3).Finish(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
 			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "its containers have terminated permanently"},
 		},
-		"one that is about to be restarted by its node runs on as it was made": {
+		"a member that the kubelet is about to restart keeps its Pod": {
 			cluster: statetest.Formed(3).Crash(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
 		},
-		"nor is any changed": {
+		"no running member is changed": {
 			cluster: statetest.Formed(3).Budget(3).Spec(refusedFlag), blocked: []string{flag, left("demo-0, demo-1, demo-2")},
 		},
-		"what members are not made from holds nothing back": {
+		"an invalid field that does not affect members blocks nothing": {
 			cluster: statetest.Formed(3).Budget(3).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Maintenance = &v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{Schedule: "61 3 * * *"}}
 				s.RestartedAt = ptr.To("now")
@@ -161,7 +161,7 @@ func TestAlarms(t *testing.T) {
 			cluster: statetest.Formed(3).Replicas(5).With(alarm("NOSPACE")),
 			blocked: []string{full, "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
-		"NOSPACE stops a scale-down, and no budget is raised for it": {
+		"NOSPACE stops a scale-down, and the PDB is not raised for it": {
 			cluster: statetest.Formed(3).Replicas(1).With(alarm("NOSPACE")), ensures: []plan.Step{budget(2)},
 			blocked: []string{full, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
@@ -171,7 +171,7 @@ func TestAlarms(t *testing.T) {
 		"CORRUPT keeps retired volumes": {
 			cluster: statetest.Formed(3).LeftoverVolume(3, true).With(alarm("CORRUPT")), blocked: []string{corrupt},
 		},
-		"an unknown alarm is called neither, and keeps retired volumes": {
+		"an unknown alarm is reported as unknown, and keeps retired volumes": {
 			cluster: statetest.Formed(3).LeftoverVolume(3, true).With(alarm("NEW")), blocked: []string{unknown},
 		},
 		"an unknown alarm lets a missing Pod be created": {
@@ -201,7 +201,7 @@ func TestAlarms(t *testing.T) {
 	}.run(t)
 }
 
-func TestAuthenticationThatLeavesTheOperatorOut(t *testing.T) {
+func TestAuthentication_OperatorLockedOut(t *testing.T) {
 	const out = "AuthRequired: etcd's authentication locks the operator out, so it cannot repair the cluster"
 	const inNow = out + ". "
 	denied := func(c *state.Cluster) { c.Etcd.Forbidden = true }
@@ -213,7 +213,7 @@ func TestAuthenticationThatLeavesTheOperatorOut(t *testing.T) {
 		}
 	}
 	scenarios{
-		"is told while all members are healthy": {
+		"is reported while all members are healthy": {
 			cluster: statetest.Formed(3).With(denied), blocked: []string{inNow + "Run etcdctl auth disable --user=root:PASSWORD"},
 		},
 		"stops what would fail in the middle": {
@@ -223,11 +223,11 @@ func TestAuthenticationThatLeavesTheOperatorOut(t *testing.T) {
 		"lets a missing Pod be created": {
 			cluster: statetest.Formed(3).NoPod(1).With(denied), step: start(resumed(3, 1)), blocked: []string{out},
 		},
-		"is told with the user whom the certificate names": {
+		"is reported with the user in the certificate": {
 			cluster: formed(3)().From(v1alpha1.TLSSecrets).With(denied).With(named("ops")),
 			blocked: []string{inNow + `To give it access, grant the role root to the user "ops"`},
 		},
-		"is told when the certificate names nobody": {
+		"is reported when the certificate names no user": {
 			cluster: formed(3)().From(v1alpha1.TLSSecrets).With(denied).With(named("")),
 			blocked: []string{inNow + "Give the operator a client certificate for a user with the role root"},
 		},

@@ -33,26 +33,26 @@ func stopped(b *statetest.Builder, slots ...int) *statetest.Builder {
 	return b
 }
 
-func TestHibernationStopsTheMembers(t *testing.T) {
+func TestHibernation_StopsMembers(t *testing.T) {
 	formed := func(n int) *statetest.Builder { return statetest.Formed(n).Replicas(n).Spec(hibernated) }
 	scenarios{
-		"followers go first, from the highest slot down, and the budget blocks no drain any more": {
+		"followers stop first, from the highest slot down, and the PDB no longer blocks drains": {
 			cluster: formed(3), step: stop(2), ensures: []plan.Step{budget(0)},
 		},
 		"the leader is passed over": {cluster: formed(3).Leader(2), step: stop(1)},
-		"the next follower does not wait for the end of the one before": {
+		"the next follower does not wait for the previous one to terminate": {
 			cluster: formed(3).Terminate(2), step: stop(1), ensures: []plan.Step{budget(0)},
 		},
-		"without a majority nobody leads: the one that applied most goes last": {
+		"without a leader, the member that applied most stops last": {
 			cluster: stopped(formed(5), 4, 3, 2).Member(1, func(m *state.Member) { m.Probe.Applied = 101 }), step: stop(0),
 		},
-		"the last waits until the others have ended": {
+		"the last member waits until the others have terminated": {
 			cluster: stopped(formed(3), 2).Terminate(1).Unlisted(), ensures: []plan.Step{budget(0)},
 			blocked: []string{"Hibernating: the members are stopping: demo-1"},
 		},
-		"the last goes":              {cluster: stopped(formed(3), 1, 2), step: stop(0), ensures: []plan.Step{budget(0)}},
+		"the last member stops":      {cluster: stopped(formed(3), 1, 2), step: stop(0), ensures: []plan.Step{budget(0)}},
 		"a single member is stopped": {cluster: formed(1), step: stop(0)},
-		"a Pod on a dead node is waited for, and it is said how to go on": {
+		"a Pod on a dead node is waited for and reported": {
 			cluster: stopped(formed(3), 0, 1).Terminate(2).With(func(c *state.Cluster) { c.Nodes["node-2"] = state.Node{} }),
 			blocked: []string{"Hibernating: demo-2 on node node-2, which is not ready"},
 		},
@@ -60,10 +60,10 @@ func TestHibernationStopsTheMembers(t *testing.T) {
 		"members that crash are stopped like others": {
 			cluster: formed(3).Crash(0, 1, 2).Unlisted(), step: stop(2), ensures: []plan.Step{budget(0)},
 		},
-		"what the disks do not hold cannot be hibernated: ephemeral clusters go on": {
+		"ephemeral clusters cannot hibernate and keep running": {
 			cluster: statetest.Ephemeral(3).Spec(hibernated),
 		},
-		"a volume that is to grow, and does once a Pod mounts it, is no hindrance": {
+		"a volume that expands only once it is mounted does not block it": {
 			cluster: stopped(formed(3), 0, 1, 2).Grown("8Gi", 0, 1, 2).Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")),
 			pending: []string{"VolumeGrowing: Kubernetes is expanding volumes:"}, ensures: []plan.Step{budget(0)},
 		},
@@ -97,7 +97,7 @@ func TestHibernationWaits(t *testing.T) {
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
 			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
 		},
-		"for a learner in sync beside one, which is promoted": {
+		"for a learner in sync beside a lost voter, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).NoPod(1).NoVolume(1).
 				Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
 			step:    plan.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
@@ -128,19 +128,19 @@ func TestHibernationWaits(t *testing.T) {
 			cluster: statetest.Formed(4).Spec(hibernated).NoPod(2, 3).Unreachable(0, 1).Unlisted(),
 			blocked: []string{"Hibernating: the members will stop once the operator can read etcd's member list (no voter answers)"}, absent: []plan.Step{budget(0)},
 		},
-		"for a person, when a claim is being deleted: it goes with its last Pod, so nobody is stopped": {
+		"for the user if a PVC is being deleted: it would vanish with its Pod, so no member stops": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
 			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []plan.Step{budget(2)},
 		},
-		"but once the majority is given up, only the member whose claim is being deleted runs on": {
+		"once the majority has stopped, only the member whose PVC is being deleted keeps running": {
 			cluster: stopped(formed(), 0, 2).Member(1, func(m *state.Member) { m.Volume.Terminating = true }),
 			blocked: []string{"Hibernating: demo-1 cannot be stopped because its PVC demo-1-30f2dc217cfdb1fb is being"}, ensures: []plan.Step{budget(0)},
 		},
-		"for a person, when a PersistentVolume is gone: only the Pod holds the data": {
+		"for the user if a PersistentVolume is gone: only the Pod holds the data": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Disk = &state.Disk{Gone: true} }),
 			blocked: []string{"Hibernating: demo-1 cannot be stopped because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
 		},
-		"for a person, when a claim lost its PersistentVolume": {
+		"for the user if a PVC lost its PersistentVolume": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
 			blocked: []string{"Hibernating: demo-1 cannot be stopped because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
 		},
@@ -151,7 +151,7 @@ func TestHibernationWaits(t *testing.T) {
 	}.run(t)
 }
 
-func TestAsleepNothingHappens(t *testing.T) {
+func TestHibernation_AsleepAndWaking(t *testing.T) {
 	asleep := func() *statetest.Builder { return statetest.Formed(3).Spec(hibernated).NoPod(0, 1, 2).Unlisted() }
 	tests := map[string]struct {
 		cluster *statetest.Builder
@@ -181,11 +181,11 @@ func TestAsleepNothingHappens(t *testing.T) {
 	awake := asleep().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = nil }).
 		With(func(c *state.Cluster) { c.Disruption = nil })
 	scenarios{
-		"awake, all members start on their volumes at once, and nobody is removed": {
+		"on waking, all members start on their volumes at once, and none is removed": {
 			cluster: awake, step: start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), ensures: []plan.Step{budget(2)},
 			blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
-		"awake, they start also while no node exists for their volumes: Pods that wait have an autoscaler add some": {
+		"on waking, members start even without nodes: pending Pods trigger an autoscaler": {
 			cluster: nodeless(statetest.Formed(3).NoPod(0, 1, 2).Unlisted(), 0, 1, 2),
 			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)), blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},

@@ -18,7 +18,7 @@ func reclaim(p v1alpha1.ReclaimPolicy) func(*v1alpha1.EtcdClusterSpec) {
 func TestServices(t *testing.T) {
 	const waiting = "Bootstrapping: the members are starting for the first time: demo-0"
 	scenarios{
-		"before the first quorum only the peers': clients could write what a member that starts empty forgets": {
+		"only the peer Service before the first quorum: an empty restart would lose client writes": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1, 2).Serving(), blocked: []string{waiting},
 			ensures: []plan.Step{plan.ApplyServices{}, plan.ApplyMetadata{}},
 		},
@@ -44,17 +44,17 @@ func TestServices(t *testing.T) {
 
 func TestOwners(t *testing.T) {
 	scenarios{
-		"nobody owns the data with reclaimPolicy Retain": {
+		"the data has no owner with reclaimPolicy Retain": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Owner = statetest.UID }),
 			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
 			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
 		},
-		"the latch neither": {
+		"the latch has no owner with Retain": {
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.Latch.Owner = statetest.UID }),
 			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
 			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
 		},
-		"and no other tool may take them for its own": {
+		"retained volumes are protected from pruning by other tools": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Prunable = true }),
 			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
 		},
@@ -91,7 +91,7 @@ func TestPlacement(t *testing.T) {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Node = "node-9" }),
 			ensures: []plan.Step{place(pv, "node-9")},
 		},
-		"is not recorded before the claim is bound": {
+		"is not recorded before the PVC is bound": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.RecordedPersistentVolume, m.Volume.PersistentVolume, m.Volume.Node = "", "", ""
 			}),
@@ -126,7 +126,7 @@ func TestSeal(t *testing.T) {
 			cluster: unsealed().Member(1, func(m *state.Member) { m.Started = false }), absent: []plan.Step{plan.Seal{}},
 			blocked: starting("has just started"),
 		},
-		"not when it does not answer: who knows what runs there": {
+		"not when it does not answer: what runs there is unknown": {
 			cluster: unsealed().Crash(1), absent: []plan.Step{plan.Seal{}}, blocked: starting("is not running"),
 		},
 		"not when it answers as another member": {
@@ -167,7 +167,7 @@ func TestVersionOfPods(t *testing.T) {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).ClusterVersion("3.6").Spec(to("3.7.3")), step: start(joining(3, 3, 0, 1, 2, 3)),
 			blocked: []string{"ScalingUp: learner demo-3", "Upgrading: the upgrade to 3.7.3 is waiting: demo-3 must be promoted or removed first"},
 		},
-		"a crashed Pod is not made anew for the sake of another minor": {
+		"a crashed Pod is not recreated for another minor": {
 			cluster: statetest.Formed(3).Crash(1).ClusterVersion("3.6").Spec(to("3.7.3")),
 			blocked: []string{"StartingMember: demo-1", minor + "demo-1"},
 		},

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// What is told to come back is what the plan does once the Pod is gone.
-func TestARestartedMemberComesBackAsItIsTold(t *testing.T) {
+// plan.Restarted must predict what the plan starts once the Pod is gone.
+func TestRestarted_MatchesNextLaunch(t *testing.T) {
 	version := func(s *v1alpha1.EtcdClusterSpec) { s.Version = new("3.6.17") }
 	otherFlags := func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }
 	for name, cluster := range map[string]func() *statetest.Builder{
@@ -20,7 +20,7 @@ func TestARestartedMemberComesBackAsItIsTold(t *testing.T) {
 		"another version with other flags": func() *statetest.Builder {
 			return statetest.Formed(3).Spec(version).Budget(3).Member(2, otherFlags)
 		},
-		"another authority": func() *statetest.Builder { return outdated(formed(3)()).Budget(3) },
+		"another CA": func() *statetest.Builder { return outdated(formed(3)()).Budget(3) },
 		"a large database": func() *statetest.Builder {
 			return statetest.Formed(3).Outdate(0, 1, 2).Budget(3).Database("3Gi", "3Gi", 0, 1, 2)
 		},
@@ -30,11 +30,11 @@ func TestARestartedMemberComesBackAsItIsTold(t *testing.T) {
 			c := cluster().Build()
 			step, stops := plan.Next(c).Step.(plan.DeletePod)
 			if !stops {
-				t.Fatalf("planned is %v, want a restart", plan.Next(c).Step)
+				t.Fatalf("the step is %v, want a restart", plan.Next(c).Step)
 			}
 			told, restarts := plan.Restarted(c, step)
 			if !restarts {
-				t.Fatal("it is told that nothing comes back")
+				t.Fatal("Restarted predicts no launch")
 			}
 			slot := told.Incarnation.Slot
 			after := cluster().NoPod(slot).Member(slot, func(m *state.Member) {
@@ -47,31 +47,32 @@ func TestARestartedMemberComesBackAsItIsTold(t *testing.T) {
 			}
 			d := plan.Next(after)
 			if diff := cmp.Diff(plan.Step(plan.StartMembers{Members: []plan.Launch{told}}), d.Step); diff != "" {
-				t.Errorf("something else is started (-told +planned), blocked by %v:\n%s", d.Blocked, diff)
+				t.Errorf("another launch is planned (-predicted +planned), blocked by %v:\n%s", d.Blocked, diff)
 			}
 		})
 	}
 }
 
-func TestAPodThatStopsNothingOrForGoodHasNoSuccessor(t *testing.T) {
+// No launch is predicted if the Pod was not running, or is deleted for good.
+func TestRestarted_NoLaunch(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	hibernated := func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) }
 	for name, cluster := range map[string]*statetest.Builder{
-		"a member that does not run":         statetest.Formed(3).Crash(1).Outdate(1),
-		"a member whose containers ended":    statetest.Formed(3).Finish(1),
-		"a member that hibernates":           statetest.Formed(3).Spec(hibernated),
-		"a removed member":                   statetest.Formed(3).LeftoverPod(2),
-		"a Pod from a bootstrap that failed": statetest.Bootstrap(3).LeftoverPod(0).With(laterGeneration),
-		"a cluster that is recovered":        lostQuorum().Recover(loss, "demo-1", "demo-2"),
+		"a member that does not run":           statetest.Formed(3).Crash(1).Outdate(1),
+		"a member whose containers terminated": statetest.Formed(3).Finish(1),
+		"a member that hibernates":             statetest.Formed(3).Spec(hibernated),
+		"a removed member":                     statetest.Formed(3).LeftoverPod(2),
+		"a Pod from a bootstrap that failed":   statetest.Bootstrap(3).LeftoverPod(0).With(laterGeneration),
+		"a cluster that is recovered":          lostQuorum().Recover(loss, "demo-1", "demo-2"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster.Build()
 			step, deletes := plan.Next(c).Step.(plan.DeletePod)
 			if !deletes {
-				t.Fatalf("planned is %v, want the deletion of a Pod", plan.Next(c).Step)
+				t.Fatalf("the step is %v, want the deletion of a Pod", plan.Next(c).Step)
 			}
 			if told, restarts := plan.Restarted(c, step); restarts {
-				t.Errorf("after %q it is told to start %+v", step, told)
+				t.Errorf("after %q, Restarted predicts the launch %+v", step, told)
 			}
 		})
 	}
@@ -79,15 +80,16 @@ func TestAPodThatStopsNothingOrForGoodHasNoSuccessor(t *testing.T) {
 
 func laterGeneration(c *state.Cluster) { c.Latch.Generation++ }
 
-func TestAMemberComparesItsDataWithThePeersUnlessTheyWouldTakeNoWritesForLong(t *testing.T) {
+// A starting member compares its data with its peers', unless that would block their writes for long.
+func TestLaunch_InitialDataComparison(t *testing.T) {
 	for name, row := range map[string]struct {
 		cluster    *statetest.Builder
 		uncompared bool
 	}{
-		"up to 2 GiB of data":   {cluster: statetest.Formed(3).Database("8Gi", "2Gi", 0, 1, 2).NoPod(1)},
-		"not above":             {cluster: statetest.Formed(3).Database("8Gi", "2049Mi", 0, 1, 2).NoPod(1), uncompared: true},
-		"it asks its peers":     {cluster: statetest.Formed(3).Database("8Gi", "4Gi", 1).NoPod(1)},
-		"a new one has no data": {cluster: statetest.Ephemeral(3).Replicas(5).Database("8Gi", "4Gi", 0, 1, 2).Learner(3)},
+		"up to 2 GiB of data": {cluster: statetest.Formed(3).Database("8Gi", "2Gi", 0, 1, 2).NoPod(1)},
+		"not above":           {cluster: statetest.Formed(3).Database("8Gi", "2049Mi", 0, 1, 2).NoPod(1), uncompared: true},
+		"only the size of the peers' data counts": {cluster: statetest.Formed(3).Database("8Gi", "4Gi", 1).NoPod(1)},
+		"a new one has no data":                   {cluster: statetest.Ephemeral(3).Replicas(5).Database("8Gi", "4Gi", 0, 1, 2).Learner(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, starts := plan.Next(row.cluster.Build()).Step.(plan.StartMembers)

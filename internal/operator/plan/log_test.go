@@ -12,16 +12,16 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestALogThatCanFillItsVolumeIsTold(t *testing.T) {
+func TestLog_CanFillVolume(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	scenarios{
-		"none that keeps within its room": {cluster: three()},
-		"that of members that a former release started, and the way to end it": {
+		"a log that fits is not reported": {cluster: three()},
+		"members started by a former release are reported": {
 			cluster: three().FormerLog(0, 2),
 			pending: []string{"AsSpecified: the write-ahead log of demo-0, demo-2 can fill their volumes of 8Gi"},
 		},
 		"not where the volumes have room for it": {cluster: statetest.Formed(3).Volumes("100Gi").FormerLog(0, 1, 2)},
-		"that on small volumes": {
+		"small volumes are reported": {
 			cluster: three().Volumes("1Gi"),
 			pending: []string{"AsSpecified: heavy writes can fill volumes of 1Gi with the write-ahead log, which crashes members."},
 		},
@@ -29,10 +29,10 @@ func TestALogThatCanFillItsVolumeIsTold(t *testing.T) {
 			cluster: statetest.Ephemeral(3).Spec(inMemory).Template(func(*v1alpha1.EtcdClusterSpec) {}, 0, 1, 2),
 			pending: []string{"AsSpecified: heavy writes can fill the memory limit of 256Mi with data and get all members OOM-killed"},
 		},
-		"but not while there is something else to tell": {
+		"not reported while there is another problem": {
 			cluster: three().Volumes("1Gi").Crash(2), blocked: []string{"StartingMember: demo-2"},
 		},
-		"that which the spec asks for": {
+		"a large snapshotCount in the spec is reported": {
 			cluster: three().Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: ptr.To[int64](10000)}
 			}).Volumes("8Gi"),
@@ -50,7 +50,7 @@ func inMemory(s *v1alpha1.EtcdClusterSpec) {
 }
 
 // A version edit reaches members on volumes by a new Pod, which brings the flags; a Pod that holds the data stays.
-func TestMembersOfAFormerReleaseGetABoundedLogWithTheNextVersion(t *testing.T) {
+func TestLog_BoundedByNextVersionEdit(t *testing.T) {
 	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
 	onVolumes := statetest.Formed(3).Volumes("8Gi").Budget(3).FormerLog(0, 1, 2).Spec(edit)
 	restart, ok := plan.Next(onVolumes.Build()).Step.(plan.DeletePod)
@@ -63,7 +63,7 @@ func TestMembersOfAFormerReleaseGetABoundedLogWithTheNextVersion(t *testing.T) {
 	}
 }
 
-func TestSmallVolumesGrowBeforeTheLogFillsThem(t *testing.T) {
+func TestLog_GrowsSmallVolumes(t *testing.T) {
 	small := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("512Mi").MaxSize("10Gi").Database("30Mi", "20Mi", 0, 1, 2)
 	}
@@ -73,11 +73,11 @@ func TestSmallVolumesGrowBeforeTheLogFillsThem(t *testing.T) {
 	scenarioEnsures(t, plan.Next(small().FormerLog(1).Build()), nil, []plan.Step{plan.ResizeVolumes{}})
 }
 
-func TestADefragmentationLeavesTheLogItsRoom(t *testing.T) {
+func TestLog_DefragmentationLeavesRoom(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Spec(quotaOf("6Gi")).Volumes("8Gi") }
 	scenarios{
 		"beside the file, the copy and the log": {cluster: three().Database("4Gi", "2Gi", 2), step: defragment(three(), 2)},
-		"not with a copy in the log's fifth": {
+		"not if the copy would use the fifth reserved for the log": {
 			cluster: three().Database("5Gi", "2Gi", 2),
 			pending: []string{"Defragmenting: demo-2 cannot be defragmented because its volume has no space for a copy of the"},
 		},

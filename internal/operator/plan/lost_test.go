@@ -17,7 +17,7 @@ func TestLostMember(t *testing.T) {
 			cluster: gone().Replicas(5).Spec(manual),
 			blocked: []string{"MemberLost: demo-1", up + "demo-1 has no Pod"},
 		},
-		"but not the start of another": {
+		"a lost member does not forbid starting another": {
 			cluster: gone().NoPod(2).NotServing(), step: start(resumed(3, 2)),
 			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
 				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-0"},
@@ -32,7 +32,7 @@ func TestLostMember(t *testing.T) {
 			step:    plan.RemoveMember{Name: member(1), ID: gone().ID(1), Why: "its PVC was deleted"},
 			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
 		},
-		"an unreadable claim is no lost volume": {
+		"an unreadable PVC is not a lost volume": {
 			cluster: statetest.Formed(3).NoVolume(1).With(func(c *state.Cluster) {
 				c.Leftovers.Foreign = []state.ForeignObject{
 					{Kind: "PersistentVolumeClaim", Name: volume(statetest.Formed(3), 1), Problem: "quorate.dev/size is missing"},
@@ -57,11 +57,11 @@ func TestLostEphemeralMember(t *testing.T) {
 			cluster: three().With(func(c *state.Cluster) { c.Members = append(c.Members[:1], c.Members[2:]...) }).Budget(2),
 			step:    addLearner(1),
 		},
-		"with a Pod that ended is announced, recorded and removed": {
+		"with a terminated Pod is announced, recorded and removed": {
 			cluster: three().Finish(1).Retire(1).Budget(3), step: removed(ended), ensures: []plan.Step{budget(3)},
 			blocked: []string{"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1 is not running: Evicted"},
 		},
-		"with a Pod that ended keeps it until the removal, because it holds the record": {
+		"with a terminated Pod keeps it until the removal, because it holds the record": {
 			cluster: three().Finish(1), ensures: []plan.Step{budget(3)},
 			blocked: []string{
 				"ReplacingMember: demo-1 will be removed because its",
@@ -159,14 +159,14 @@ func TestMissingPod(t *testing.T) {
 		"waits for a terminating predecessor": {
 			cluster: statetest.Formed(3).Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},
 		},
-		"tells what to do when that one's node is dead": {
+		"reports what to do if the predecessor's node is dead": {
 			cluster: statetest.Formed(3).Terminate(1).With(node(1, state.Node{})),
 			blocked: []string{"StartingMember: demo-1 is stopping on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
 		"goes back to a node that is not ready, where its predecessor may still run": {
 			cluster: statetest.Formed(3).NoPod(1).With(node(1, state.Node{})), step: start(pinned(1, "node-1")),
 		},
-		"is free to go elsewhere when somebody vouches that the node is off": {
+		"may go elsewhere if its node is marked out of service": {
 			cluster: statetest.Formed(3).NoPod(1).With(node(1, state.Node{OutOfService: true})), step: start(resumed(3, 1)),
 		},
 		"is free to go elsewhere when its node is ready": {
@@ -181,7 +181,7 @@ func TestMissingPod(t *testing.T) {
 			cluster: statetest.Formed(3).NoPod(1).With(unreadablePod),
 			blocked: []string{"OwnershipConflict: Pod demo-1 (no version)", "StartingMember: demo-1 cannot start: an object that it needs belongs to something else or cannot be"},
 		},
-		"that ended is deleted first": {
+		"that has terminated is deleted first": {
 			cluster: statetest.Formed(3).Finish(1),
 			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
 			blocked: []string{"StartingMember: demo-1"},
@@ -198,14 +198,14 @@ func TestMissingPod(t *testing.T) {
 			blocked: []string{"StartingMember: demo-1"},
 			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
 		},
-		"that its node refuses to run is made anew from a newer spec at once": {
+		"that its node refuses to run is recreated from a newer spec at once": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(time.Second)).Outdate(1),
 			blocked: []string{"StartingMember: demo-1"},
 			step: plan.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "it is not running, and the spec has changed",
 			},
 		},
-		"that does not run is made anew from a newer spec": {
+		"that does not run is recreated from a newer spec": {
 			cluster: statetest.Formed(3).Crash(1).Outdate(1), step: plan.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "it is not running, and the spec has changed",
 			},
@@ -221,7 +221,7 @@ func TestMissingPod(t *testing.T) {
 	}.run(t)
 }
 
-// refusedAgo makes the Pod that ended one that its node refused to run, created some time ago.
+// refusedAgo marks the terminated Pod as rejected by its node, and created this long ago.
 func refusedAgo(ago time.Duration) func(*state.Member) {
 	return func(m *state.Member) {
 		m.Pod.Created, m.Pod.LastExit, m.Pod.Restarts = statetest.Now.Add(-ago), nil, 0

@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	// mostSentences and mostBytes are what people read of one thing at night.
+	// mostSentences and mostBytes limit a message to what an on-call engineer will read.
 	mostSentences = 2
 	mostBytes     = 300
 )
 
-// wordy are the messages of a decision that are too long. All random clusters and the tables of rules are asked.
+// wordy returns the messages of a decision that are too long. Random clusters and scenario tables both check it.
 func wordy(d plan.Decision) []string {
 	var all []string
 	for _, b := range slices.Concat(d.Blocked, d.Pending) {

@@ -12,7 +12,7 @@ import (
 )
 
 // An ephemeral member that has to load other CAs cannot restart on its data: another takes its place first.
-func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
+func TestRelocation_SurgeSlot(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(withoutVolumes(3)()) }
 	// four is the cluster when the member in the surge slot votes, having loaded what is trusted now.
 	four := func() *statetest.Builder {
@@ -41,7 +41,7 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 			cluster: three(), step: secureLearner(3), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
 			ensures: []plan.Step{budget(2)},
 		},
-		"not while another member is in trouble, which is no reason to remove anybody": {
+		"not while another member is unhealthy, and none is removed for that": {
 			cluster: three().Load(1).Crash(1), pending: trust("demo-0, demo-2"),
 			blocked: []string{"StartingMember: demo-1", moves("demo-0, demo-2"),
 				"RotatingCA: demo-2 will be replaced by a new member because " + toLoad + ". A member will be added once all voters are healthy: demo-1"},
@@ -50,12 +50,12 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 			cluster: three().Retire(2), step: plan.Resume{Name: member(2), PodUID: podUID(2)}, blocked: []string{all},
 			pending: trust("demo-0, demo-1, demo-2"),
 		},
-		"the addition goes on while the move is wanted": {
+		"the addition continues while the relocation is wanted": {
 			cluster: outdated(statetest.Ephemeral(3).Learner(3).TLS()), pending: trust("demo-0, demo-1, demo-2"),
 			step:    start(surgeLaunch(3)),
 			blocked: []string{"ScalingUp: learner demo-3", all},
 		},
-		"the learner is removed when the move is no longer wanted": {
+		"the learner is removed when the relocation is no longer wanted": {
 			cluster: statetest.Ephemeral(3).Learner(3).TLS(), step: removed(statetest.Ephemeral(3).Learner(3).TLS(), 3, "etcd has 3 voters already"),
 			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
@@ -66,7 +66,7 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 		"and it is removed": {
 			cluster: four().Retire(2), step: removed(four(), 2, toLoad), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
 		},
-		"not while another is in trouble": {
+		"no removal while another member is unhealthy": {
 			cluster: four().Crash(1), pending: trust("demo-0, demo-1, demo-2"), blocked: []string{"StartingMember: demo-1", next1,
 				"RotatingCA: demo-2 will be replaced because " + toLoad + ". demo-1 must be healthy and ready first"},
 		},
@@ -74,38 +74,37 @@ func TestMembersAreMovedThroughASurgeSlot(t *testing.T) {
 			cluster: without(four(), 2).Budget(2), step: secureLearner(2), blocked: []string{moves("demo-0, demo-1") + ", demo-3"},
 			pending: trust("demo-0, demo-1"), ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 1, 3}}},
 		},
-		"the leader comes after the other ones, and hands over to one that stays": {
+		"the leader comes last, and transfers leadership to a member that stays": {
 			cluster: four().Load(1, 2).Leader(0), blocked: []string{moves("demo-0")}, pending: trust("demo-0"),
 			step: plan.MoveLeader{From: member(0), To: member(1), FromID: leading(0), ToID: leading(1)},
 		},
 		"at last the member in the surge slot makes room for one in the slot that is left": {
 			cluster: without(settled(), 0).Leader(1).Budget(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
-		"which is wanted until it votes": {
+		"the learner in that slot is promoted": {
 			cluster: settled().Member(0, func(m *state.Member) { m.Learner = true }).Leader(1).Budget(2),
 			blocked: []string{"ScalingUp: learner demo-0 will be promoted once Kubernetes has observed minAvailable 3 in the",
 				"ScalingUp: learner demo-0 is in sync and is being promoted", "MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
-		"and is removed": {
+		"the surge member is removed": {
 			cluster: settled().Retire(3), step: removed(settled(), 3, "the spec asks for 3 voters, and etcd has 4"),
 		},
-		"but stays when more members are wanted meanwhile": {
+		"the surge member stays if more members are wanted by then": {
 			cluster: without(settled(), 0).Leader(1).Replicas(5).Budget(2), step: secureLearner(0),
 		},
-		"a single member is moved as well": {
+		"a single member is relocated as well": {
 			cluster: outdated(withoutVolumes(1)()), step: secureLearner(1), blocked: []string{moves("demo-0")},
 			pending: trust("demo-0"),
 		},
-		"one that nobody can reach is removed at once, when all others are healthy": {
+		"an unreachable member is removed at once if all others are healthy": {
 			cluster: three().Unreachable(1).Budget(3), step: record(1), blocked: []string{"StartingMember: demo-1", next1},
 			pending: trust("demo-0, demo-1, demo-2"),
 		},
 	}.run(t)
 }
 
-// The wanted number may have been edited since the member in the surge slot was added, so that nothing records what it
-// was added for.
-func TestAMemberThatStaysBeyondTheWantedSlotsIsRecordedAsAStandIn(t *testing.T) {
+// spec.replicas may have changed since the member in the surge slot was added, so nothing records why it was added.
+func TestRelocation_RecordsSurgeMember(t *testing.T) {
 	const back = " will be replaced by a new member because it was a temporary extra member"
 	// voters are those in the slots, of which so many are wanted.
 	voters := func(replicas int, slots ...int) *statetest.Builder {
@@ -131,13 +130,13 @@ func TestAMemberThatStaysBeyondTheWantedSlotsIsRecordedAsAStandIn(t *testing.T) 
 	const asked = "MovingMember: demo-2 will be replaced by a new member because its replacement was requested"
 	scenarios{
 		"before the member that it stands in for is removed": {cluster: moving(), step: record(3), blocked: []string{asked}},
-		"which goes on then": {cluster: moving().Member(3, marked), step: retire(2), blocked: []string{asked}},
-		"so that it is moved back": {
+		"then the removal continues":                         {cluster: moving().Member(3, marked), step: retire(2), blocked: []string{asked}},
+		"a surge member is relocated back": {
 			cluster: voters(3, 0, 1, 3).Member(3, marked), step: addLearner(2), blocked: []string{"MovingMember: demo-3" + back},
 		},
-		"also before a scale-down ends with it":            {cluster: voters(1, 1, 2).Leader(1), step: record(1)},
-		"which removes the others, not the one that stays": {cluster: voters(1, 1, 2).Leader(1).Member(1, marked), step: retire(2), blocked: []string{"MovingMember: demo-1" + back}},
-		"and moves that one back": {
+		"also before a scale-down leaves only that member":              {cluster: voters(1, 1, 2).Leader(1), step: record(1)},
+		"that scale-down removes the others, not the member that stays": {cluster: voters(1, 1, 2).Leader(1).Member(1, marked), step: retire(2), blocked: []string{"MovingMember: demo-1" + back}},
+		"after that scale-down the member is relocated back": {
 			cluster: voters(1, 1).Leader(1).Member(1, marked).With(func(c *state.Cluster) { c.MemberServices = []int{1, 2} }),
 			step:    addLearner(0), blocked: []string{"MovingMember: demo-1" + back},
 		},

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
+func TestNodeDown_Member(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	node := func(n state.Node) func(*state.Cluster) { return func(c *state.Cluster) { c.Nodes["node-1"] = n } }
 	since := func(d time.Duration) state.Node { return state.Node{NotReadySince: ago(d)} }
@@ -35,7 +35,7 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 			cluster: dead(three()).With(node(since(2 * time.Minute))).Spec(repairAfter(time.Hour)), wake: 58 * time.Minute,
 			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:58:00Z", starting},
 		},
-		"counts from when its Pod was made: nobody missed the node while the cluster hibernated": {
+		"counts from the creation of its Pod: downtime during hibernation does not count": {
 			cluster: dead(three()).With(node(since(10*time.Hour))).Member(1, func(m *state.Member) {
 				m.Pod.Node, m.Pod.Pinned, m.Pod.Running, m.Pod.Created = "", "node-1", false, ago(time.Minute)
 			}), wake: 4 * time.Minute,
@@ -45,28 +45,28 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 			cluster: dead(three()).With(node(since(long))).Budget(3).Retire(1), step: gone(three(), 1, stays),
 			blocked: []string{replaced("demo-1", stays), starting},
 		},
-		"is not while nobody knows since when": {
+		"is not replaced while the start of the outage is unknown": {
 			cluster: dead(three()).With(node(state.Node{})), blocked: []string{starting},
 		},
-		"is not while the leader is connected to it": {
+		"is not replaced while the leader is connected to it": {
 			cluster: dead(three()).With(node(since(long))).Member(1, peer(state.PeerActive)),
 			blocked: []string{"StartingMember: demo-1 is unreachable, but the leader is connected to it"},
 		},
-		"is looked at again when the leader may be proven to hear nothing of it": {
+		"is checked again when the leader's silence can be proven": {
 			cluster: dead(three()).With(node(since(long))).Member(1, peer(state.PeerActive)).
 				With(func(c *state.Cluster) { c.Etcd.ListenAgain = time.Second }), wake: time.Second,
 			blocked: []string{"StartingMember: demo-1 is unreachable, but the leader is connected to it"},
 		},
-		"is not while it cannot be told whether the leader is": {
+		"is not replaced while the leader's connection to it is unknown": {
 			cluster: dead(three()).With(node(since(long))).Member(1, peer(state.PeerUnknown)).
 				With(func(c *state.Cluster) { c.Etcd.PeersErr = "connection refused" }),
 			blocked: []string{"MemberUnhealthy: demo-1 is down: " + stays + ". It is not being replaced because it may still be running, and the leader cannot confirm that it is down: connection refused", starting},
 		},
-		"is not while it answers us": {
+		"is not replaced while it answers the operator": {
 			cluster: three().Member(1, func(m *state.Member) { m.Probe.Leader = 0 }).With(node(since(long))),
 			blocked: []string{"StartingMember: demo-1 is not following the leader"},
 		},
-		"is replaced also when its Pod is being deleted, which nobody confirms": {
+		"is replaced even if its Pod is stuck terminating": {
 			cluster: dead(three()).Terminate(1).With(node(since(long))).Budget(3).Retire(1), step: gone(three(), 1, stays),
 			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is being removed on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
@@ -83,11 +83,11 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 			step:    gone(statetest.Formed(5), 1, stays),
 			blocked: []string{replaced("demo-1", stays), "StartingMember: demo-1 is being removed on node node-1, which is not ready. If node node-1 is permanently down"},
 		},
-		"is started elsewhere when somebody vouches that the node is off and the volume can be attached elsewhere": {
+		"is started elsewhere if the node is out of service and the volume can be attached elsewhere": {
 			cluster: dead(three()).NoPod(1).With(node(off(long))).Member(1, attachable("node-1", "node-2")),
 			step:    start(resumed(3, 1)),
 		},
-		"is replaced when it cannot be": {
+		"is replaced if the volume cannot be attached elsewhere": {
 			cluster: dead(three()).NoPod(1).Retire(1).With(node(off(long))).Member(1, attachable("node-1")),
 			step:    gone(three(), 1, nowhereElse), blocked: []string{replaced("demo-1", nowhereElse)},
 		},
@@ -96,7 +96,7 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 				With(func(c *state.Cluster) { c.Nodes["node-2"] = state.Node{Ready: true, Unschedulable: true} }),
 			step: gone(three(), 1, nowhereElse), blocked: []string{replaced("demo-1", nowhereElse)},
 		},
-		"of which nothing may be known is never replaced": {
+		"is never replaced if nodes cannot be read": {
 			cluster: dead(three()).With(func(c *state.Cluster) { c.Nodes = nil }), blocked: []string{starting},
 		},
 		"with its data in its Pod is replaced too": {
@@ -104,45 +104,45 @@ func TestAMemberOnANodeThatIsNotReady(t *testing.T) {
 			step:    gone(three(), 1, "its data is on node node-1, which is not ready"),
 			blocked: []string{replaced("demo-1", "its data is on node node-1"), starting},
 		},
-		"that exists no more is lost at once when the volume was there, even if its Pod is listed still": {
+		"is lost at once if the node with its volume was deleted, even if its Pod is still listed": {
 			cluster: dead(three()).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, attachable()).Budget(3).Retire(1),
 			step:    gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
 			blocked: []string{replaced("demo-1", "there is no node where"), starting},
 		},
-		"that exists no more may have a successor in its zone, for which a Pod has to wait": {
+		"gets a pending Pod if its deleted node may get a successor in the zone": {
 			cluster: three().NoPod(1).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).Member(1, inZone),
 			step:    start(resumed(3, 1)),
 		},
-		"which is waited for": {
+		"waits for a successor node": {
 			cluster: waiting(time.Minute), wake: 4 * time.Minute,
 			blocked: []string{"MemberUnhealthy: demo-1 is down: there is no node where its PVC " + volume(three(), 1) +
 				" can be attached. Unless it recovers, it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
-		"which counts from when the node was gone, and not from when it was drained": {
+		"waits for a successor from when the node was deleted, not drained": {
 			cluster: waiting(time.Hour).With(func(c *state.Cluster) { c.GoneSince = map[string]time.Time{"node-1": ago(time.Minute)} }),
 			wake:    4 * time.Minute,
 			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:04:00Z", starting},
 		},
-		"but not for ever": {
+		"does not wait forever for a successor node": {
 			cluster: waiting(long).Budget(3).Retire(1), step: gone(three(), 1, "there is no node where its PVC "+volume(three(), 1)+" can be attached"),
 			blocked: []string{replaced("demo-1", "there is no node where"), starting},
 		},
-		"that exists no more is no proof that its process has ended": {
+		"a deleted node does not prove that the process has exited": {
 			cluster: three().NoPod(1).With(func(c *state.Cluster) { delete(c.Nodes, "node-1") }).
 				Member(1, attachable()).Member(1, peer(state.PeerActive)),
 			step: start(resumed(3, 1)),
 			blocked: []string{"MemberUnhealthy: demo-1 is down: there is no node where its PVC " + volume(three(), 1) +
 				" can be attached. It is not being replaced because the leader is connected to it"},
 		},
-		"is only reported when a person decides": {
+		"is only reported with manual repair": {
 			cluster: dead(three()).With(node(since(long))).Spec(manual),
 			blocked: []string{"MemberLost: demo-1 is lost: " + stays + ". To replace it, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1)), starting},
 		},
-		"that exists no more is waited for with a Pod, where a person decides": {
+		"gets a pending Pod if its node was deleted and repair is manual": {
 			cluster: nodeless(three().NoPod(1), 1).Spec(manual), step: start(resumed(3, 1)),
 			blocked: []string{"MemberLost: demo-1 is lost: there is no node where"},
 		},
-		"that exists no more is waited for with a Pod, while another one is too many": {
+		"gets a pending Pod if its node was deleted and another member is down": {
 			cluster: nodeless(three().NoPod(1), 1).Crash(2).Serving(), step: start(resumed(3, 1)),
 			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
 				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-2"},

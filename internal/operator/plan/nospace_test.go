@@ -35,7 +35,7 @@ func endedAgo(d time.Duration, err string) state.Operation {
 	return state.Operation{Ended: statetest.Now.Add(-d), Err: err}
 }
 
-func TestAFullQuotaIsMended(t *testing.T) {
+func TestNoSpace_Repair(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB, 80 % of it 2621 MiB. demo-0 leads.
 	three := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0, 1, 2).NoSpace(1)
@@ -54,7 +54,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 			cluster: three(), step: defragment(three(), 1),
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
 		},
-		"also while an expansion fails, of which nobody knows whether it ever comes": {
+		"also while a volume expansion is failing and may never succeed": {
 			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{"VolumeGrowthRefused: the storage provider failed to expand", "VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to", accepts + "Members are being defragmented"},
 		},
 		"a learner only once it votes, because etcd defragments no learner": {
@@ -72,14 +72,14 @@ func TestAFullQuotaIsMended(t *testing.T) {
 				"Alarm: demo-2 must be healthy and ready first", accepts, "ReplacingMember: demo-2", "VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
 		},
-		"and another takes its place": {
+		"a new member takes the place of a lost one": {
 			cluster: larger(filled()).With(func(c *state.Cluster) { c.Members = c.Members[:2] }).Budget(2), step: addLearner(2),
 			blocked: []string{
 				"Alarm: only 1 of 2 voters would be healthy", accepts, "VolumeGrowing: only 1 of 2 voters would be healthy",
 				"VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
 		},
-		"so it is promoted once the others are below": {
+		"a learner is promoted once the others are below the quota": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").
 				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
 			step: plan.Promote{Name: member(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
@@ -87,11 +87,11 @@ func TestAFullQuotaIsMended(t *testing.T) {
 				accepts + "Learner demo-3 will be defragmented once it is promoted", "ScalingUp: learner demo-3 is in sync and is being promoted",
 			},
 		},
-		"then the next": {
+		"then the next member is defragmented": {
 			cluster: three().Database("1Gi", "1Gi", 1), step: defragment(three(), 2),
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-2"},
 		},
-		"nothing else while it goes on": {
+		"nothing else happens during a defragmentation": {
 			cluster: three().Member(1, func(m *state.Member) {
 				m.Defragmentation.Running, m.Probe = true, state.Probe{Err: "no answer in time"}
 			}),
@@ -101,7 +101,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 				"StartingMember: demo-1 is being defragmented",
 			},
 		},
-		"the leader is moved away first": {
+		"leadership is transferred first": {
 			cluster: three().Database("1Gi", "1Gi", 1, 2), step: handOver(three(), 0, 1),
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0"},
 		},
@@ -136,7 +136,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 		"not while one is above": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1), step: defragment(three(), 2), blocked: []string{accepts},
 		},
-		"not while one does not tell": {
+		"not while a member does not report its size": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1).Unreachable(2),
 			blocked: []string{
 				accepts + "The operator continues once demo-2 responds",
@@ -151,7 +151,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).With(func(c *state.Cluster) { c.Etcd.Alarms[0].ID = 0 }),
 			blocked: []string{accepts},
 		},
-		"data that fills it is a person's matter": {
+		"live data that fills the quota requires user action": {
 			cluster: filled(),
 			blocked: []string{accepts + "Set etcd.autoCompaction, which drops old revisions, or delete data, compact and defragment, or set maintenance.compactOnNoSpace, or raise storage.size, or set storage.maxSize"},
 		},
@@ -171,10 +171,10 @@ func TestAFullQuotaIsMended(t *testing.T) {
 			step:    defragment(three(), 1),
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
 		},
-		"also when nobody remembers the compaction": {
+		"also if the operator has no record of the compaction": {
 			cluster: filled().Spec(compactable).With(history(true)), step: defragment(three(), 1), blocked: []string{accepts},
 		},
-		"once is enough": {
+		"history is compacted only once": {
 			cluster: filled().Spec(compactable).With(history(true)).With(func(c *state.Cluster) {
 				c.Etcd.Compaction = endedAgo(time.Hour, "")
 				for i := range c.Members {
@@ -183,20 +183,20 @@ func TestAFullQuotaIsMended(t *testing.T) {
 			}),
 			blocked: []string{accepts + "Delete data, compact and defragment, or lower maintenance.keepRevisions"},
 		},
-		"nor right after one that has failed": {
+		"no compaction right after one has failed": {
 			cluster: filled().Spec(compactable).With(history(false)).With(func(c *state.Cluster) {
 				c.Etcd.Compaction = endedAgo(time.Minute, "no answer in time")
 			}),
 			blocked: []string{accepts + "Its history was compacted (it failed: no answer in time)"},
 		},
-		"nor where defragmentation is enough": {
+		"no compaction if defragmentation is enough": {
 			cluster: three().Spec(compactable).With(history(false)), step: defragment(three(), 1), blocked: []string{accepts},
 		},
-		"which does not wait for volumes that are being expanded": {
+		"defragmentation does not wait for volumes that are being expanded": {
 			cluster: three().With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2), step: defragment(three(), 1),
 			blocked: []string{accepts}, pending: []string{"VolumeGrowing: from 8Gi to 12Gi"},
 		},
-		"nor does it give way to restarts with a quota as large as volumes that still grow": {
+		"defragmentation does not wait for a quota that needs volumes that are still growing": {
 			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), step: defragment(three(), 1),
 			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,", accepts + "Members are being defragmented",
 				"VolumeGrowing: the new quota of 15Gi, and with it the change to etcd, is on hold: the smallest"},
@@ -206,7 +206,7 @@ func TestAFullQuotaIsMended(t *testing.T) {
 			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,",
 				accepts + "demo-1 will be defragmented once its volume is expanded"},
 		},
-		"nor where volumes may grow": {
+		"no compaction if volumes may grow": {
 			cluster: filled().Spec(compactable).With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2),
 			blocked: []string{accepts + "The quota will grow once the volumes are expanded"},
 			pending: []string{"VolumeGrowing: from 8Gi to 12Gi"},
@@ -219,14 +219,14 @@ func TestAFullQuotaIsMended(t *testing.T) {
 				"VolumeGrowing: will be restarted because its volume was expanded",
 			},
 		},
-		"and not while a voter is missing": {
+		"no restart while a voter is missing": {
 			cluster: larger(filled()).NoPod(2), step: start(uncompared(resumed(3, 2))),
 			blocked: []string{
 				"Alarm: demo-1 will be restarted because it must load a larger quota. demo-2 must be healthy and",
 				accepts, "VolumeGrowing: will be restarted because its volume was expanded",
 			},
 		},
-		"but before voters are added that are wanted, because none is while the quota is reached": {
+		"restarts come before a scale-up, which the alarm blocks": {
 			cluster: larger(filled()).Replicas(5),
 			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
 			blocked: []string{

@@ -16,7 +16,7 @@ import (
 // take changes the mode; the sources have other certificates of the CAs that there are.
 func take(mode v1alpha1.TLSMode) func(*world) { return func(w *world) { w.TakeFrom(mode, true) } }
 
-// takeAnew changes the mode; the sources have certificates of other CAs.
+// takeAnew changes the mode; the sources have certificates from other CAs.
 func takeAnew(mode v1alpha1.TLSMode) func(*world) {
 	return func(w *world) {
 		w.TakeFrom(mode, true)
@@ -26,7 +26,7 @@ func takeAnew(mode v1alpha1.TLSMode) func(*world) {
 	}
 }
 
-// manageTooEarly is an edit after which one member demands what nobody shows, as a former release had it.
+// manageTooEarly leaves one member demanding a common name that no peer presents, as a former release did.
 func manageTooEarly(w *world) {
 	manage(w)
 	w.Member(2, func(m *state.Member) {
@@ -42,8 +42,8 @@ func manageTooEarly(w *world) {
 	})
 }
 
-// TestTheModeIsChangedWithoutAnOutage goes from each mode with certificates to each other one.
-func TestTheModeIsChangedWithoutAnOutage(t *testing.T) {
+// TestTLSMode_ChangeWithoutOutage goes from each mode with certificates to each other one.
+func TestTLSMode_ChangeWithoutOutage(t *testing.T) {
 	given, issued := from(v1alpha1.TLSSecrets), from(v1alpha1.TLSCertManager)
 	toGiven, toIssued := takeAnew(v1alpha1.TLSSecrets), takeAnew(v1alpha1.TLSCertManager)
 	journeys{
@@ -78,8 +78,8 @@ func TestTheModeIsChangedWithoutAnOutage(t *testing.T) {
 	}.run(t)
 }
 
-// Members that demand the common name are restarted for nothing else than a certificate that locks them out for good.
-func TestWhetherMembersDemandTheCommonName(t *testing.T) {
+// Members that demand the common name are restarted only for a certificate that would lock them out permanently.
+func TestPeerName_Demanded(t *testing.T) {
 	accepting := func(slots ...int) func(*state.Cluster) {
 		return func(c *state.Cluster) {
 			for i := range c.Members {
@@ -108,24 +108,24 @@ func TestWhetherMembersDemandTheCommonName(t *testing.T) {
 		cluster *statetest.Builder
 		any     bool
 	}{
-		"they go on demanding it":                          {formed(3)(), false},
-		"when none is seen":                                {formed(3)().Member(0, unseen).Member(1, unseen).Member(2, unseen), false},
-		"when the certificate is lost":                     {formed(3)().LoseCertificates(state.PeerCertificate), false},
-		"when the certificate and the key are lost":        {formed(3)().LoseCertificates(state.PeerCertificate).LoseKey(state.PeerSide), false},
-		"when somebody puts another of the CA there":       {formed(3)().With(named("x")), false},
-		"but not one that nobody can replace now":          {formed(3)().LoseKey(state.PeerSide).With(named("x")), true},
-		"while a CA is rotated":                            {rotating(), false},
-		"when one demands it that others do not yet":       {formed(3)().With(accepting(1, 2)), false},
-		"nobody does so yet, and all show it":              {formed(3)().With(accepting(0, 1, 2)), false},
-		"nobody does so yet, and one is not seen to":       {formed(3)().With(accepting(0, 1, 2)).Member(1, unseen), true},
-		"nobody does so yet, and a Pod cannot be read":     {formed(3)().With(accepting(0, 1, 2)).With(foreign), true},
-		"nobody does so yet, and the certificate is lost":  {formed(3)().With(accepting(0, 1, 2)).LoseCertificates(state.PeerCertificate), true},
-		"nobody does so yet, and another is shown":         {formed(3)().With(accepting(0, 1, 2)).With(named("x")), true},
-		"nobody does so before the rotation is over":       {rotating().With(accepting(0, 1, 2)), true},
-		"in mode Secrets there is none":                    {from(v1alpha1.TLSSecrets)(), false},
-		"nor without TLS":                                  {statetest.Formed(3), false},
-		"nobody runs yet":                                  {statetest.Fresh().TLS(), false},
-		"nobody runs, and the certificate has another one": {formed(3)().NoPod(0, 1, 2).With(named("x")), true},
+		"they keep demanding it":                                       {formed(3)(), false},
+		"when none is seen":                                            {formed(3)().Member(0, unseen).Member(1, unseen).Member(2, unseen), false},
+		"when the certificate is lost":                                 {formed(3)().LoseCertificates(state.PeerCertificate), false},
+		"when the certificate and the key are lost":                    {formed(3)().LoseCertificates(state.PeerCertificate).LoseKey(state.PeerSide), false},
+		"when the certificate is swapped for another from the same CA": {formed(3)().With(named("x")), false},
+		"not if the swapped certificate cannot be replaced now":        {formed(3)().LoseKey(state.PeerSide).With(named("x")), true},
+		"while a CA is rotated":                                        {rotating(), false},
+		"when one demands it that others do not yet":                   {formed(3)().With(accepting(1, 2)), false},
+		"not demanded yet, and all present it":                         {formed(3)().With(accepting(0, 1, 2)), false},
+		"not demanded yet, and one is not seen to present it":          {formed(3)().With(accepting(0, 1, 2)).Member(1, unseen), true},
+		"not demanded yet, and a Pod cannot be read":                   {formed(3)().With(accepting(0, 1, 2)).With(foreign), true},
+		"not demanded yet, and the certificate is lost":                {formed(3)().With(accepting(0, 1, 2)).LoseCertificates(state.PeerCertificate), true},
+		"not demanded yet, and another name is presented":              {formed(3)().With(accepting(0, 1, 2)).With(named("x")), true},
+		"not demanded before the rotation is over":                     {rotating().With(accepting(0, 1, 2)), true},
+		"in mode Secrets there is none":                                {from(v1alpha1.TLSSecrets)(), false},
+		"nor without TLS":                                              {statetest.Formed(3), false},
+		"no member runs yet":                                           {statetest.Fresh().TLS(), false},
+		"no member runs, and the certificate has another name":         {formed(3)().NoPod(0, 1, 2).With(named("x")), true},
 	} {
 		if got := resources.AcceptsAnyPeerName(row.cluster.Build()); got != row.any {
 			t.Errorf("%s: any name is accepted: %t, want %t", name, got, row.any)
@@ -138,7 +138,8 @@ func demanding(m *state.Member) {
 	m.Pod.Trust, m.Pod.Args = "demo-trust-former", append(m.Pod.Args, "--peer-cert-allowed-cn=etcd-peer")
 }
 
-func TestAPeerCertificateIsTakenUnlessAMemberDemandsAnother(t *testing.T) {
+// A peer certificate is taken unless a member demands another common name.
+func TestPeerName_ExternalCertificate(t *testing.T) {
 	given := func() *statetest.Builder {
 		b := from(v1alpha1.TLSSecrets)()
 		signer := b.Build().TLS.Peer.Signer
@@ -157,23 +158,22 @@ func TestAPeerCertificateIsTakenUnlessAMemberDemandsAnother(t *testing.T) {
 		}
 	}
 	scenarios{
-		"nobody demands one": {cluster: given(), ensures: taken},
-		"nobody demands one, although a restart is due for something else": {
+		"no member demands a name": {cluster: given(), ensures: taken},
+		"no member demands a name, although a restart is due for something else": {
 			cluster: given().Member(1, func(m *state.Member) { m.Pod.Trust = "demo-trust-former" }), ensures: taken, blocked: blocked,
 		},
 		"one demands another": {cluster: given().Member(1, demanding), absent: taken, blocked: blocked},
-		"of one nobody knows": {
+		"one Pod cannot be read": {
 			cluster: given().With(named("another")).With(hidden), absent: taken, blocked: []string{"OwnershipConflict: demo-7"},
 		},
-		"of one nobody knows, to whom the same name is shown as before": {
+		"one Pod cannot be read, but the name is unchanged": {
 			cluster: given().With(hidden), ensures: taken, blocked: []string{"OwnershipConflict: demo-7"},
 		},
 	}.run(t)
 }
 
-// A certificate of the CA with another name, which somebody has put in the place of the published one, is replaced, and
-// nobody is restarted.
-func TestAStrangePeerCertificateRestartsNobody(t *testing.T) {
+// If the published certificate is swapped for one from the same CA with another name, it is replaced without a restart.
+func TestPeerName_SwappedCertificate(t *testing.T) {
 	b := formed(3)().From(v1alpha1.TLSCertManager).With(func(c *state.Cluster) {
 		cert := c.TLS.Certificates[state.PeerCertificate]
 		cert.CommonName, cert.Fingerprint = "x", "0123456789abcdef0123456789abcdef"

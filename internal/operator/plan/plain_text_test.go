@@ -25,8 +25,8 @@ func urlOf(slot int, tls bool) string {
 	return resources.PeerURLWith(statetest.Fresh().Build().Object, slot, tls)
 }
 
-// changing is a cluster that was created in plain text, and whose certificates are published. The leader is in slot 0,
-// and the budget already protects all voters.
+// changing is a cluster that was created in plain text, and whose certificates are published. The leader is in slot 0, and
+// the PDB already protects all voters.
 func changing(b *statetest.Builder, stages ...int) *state.Cluster {
 	c := b.EnableTLS().Build()
 	for slot, stage := range stages {
@@ -50,7 +50,7 @@ func changing(b *statetest.Builder, stages ...int) *state.Cluster {
 	return c
 }
 
-func TestMembersChangeToTLSInTwoRounds(t *testing.T) {
+func TestEnableTLS_TwoRounds(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	for name, row := range map[string]struct {
 		cluster    *state.Cluster
@@ -69,7 +69,7 @@ func TestMembersChangeToTLSInTwoRounds(t *testing.T) {
 		"that member restarts before any other": {
 			changing(three(), withCertificates, urlRecorded, withCertificates), "delete Pod demo-1", "was changed to https",
 		},
-		"the leader hands over first": {
+		"the leader transfers leadership first": {
 			changing(three(), withCertificates, finished, finished), "transfer leadership from demo-0", "is not encrypted yet",
 		},
 		"no URL changes while a member is down": {
@@ -100,7 +100,7 @@ func TestMembersChangeToTLSInTwoRounds(t *testing.T) {
 	}
 }
 
-func TestNoPeerURLChangesWhileThereIsALearner(t *testing.T) {
+func TestEnableTLS_WaitsForLearner(t *testing.T) {
 	c := changing(statetest.Formed(4).Replicas(5), withCertificates, withCertificates, withCertificates, finished)
 	c.Members[3].Learner = true
 	d := plan.Next(c)
@@ -110,7 +110,8 @@ func TestNoPeerURLChangesWhileThereIsALearner(t *testing.T) {
 	}
 }
 
-func TestANewMemberUsesHTTPSOnceAllCanDialIt(t *testing.T) {
+// A new member uses https once all members can dial it.
+func TestEnableTLS_NewMemberURL(t *testing.T) {
 	for stage, tls := range map[int]bool{plainText: false, withCertificates: true} {
 		c := changing(statetest.Formed(3).Replicas(5), withCertificates, stage, withCertificates)
 		if add, _ := plan.Next(c).Step.(plan.AddLearner); add.PeerURL != urlOf(3, tls) {
@@ -119,7 +120,8 @@ func TestANewMemberUsesHTTPSOnceAllCanDialIt(t *testing.T) {
 	}
 }
 
-func TestAMemberListensOnTheURLThatItsPeersDial(t *testing.T) {
+// A member listens on the URL that its peers dial.
+func TestEnableTLS_PeerListener(t *testing.T) {
 	for name, row := range map[string]struct {
 		stage       int
 		listed, tls bool
@@ -154,7 +156,7 @@ func TestAMemberListensOnTheURLThatItsPeersDial(t *testing.T) {
 	}
 }
 
-func TestALostLatchKeepsTheClusterIDFromBeforeTLS(t *testing.T) {
+func TestEnableTLS_LostLatchKeepsClusterID(t *testing.T) {
 	for name, b := range map[string]*statetest.Builder{"volumes": statetest.Formed(3), "Pods": statetest.Ephemeral(3)} {
 		c := changing(b, finished, finished, finished)
 		want := c.Latch.ClusterID
@@ -170,7 +172,7 @@ func TestALostLatchKeepsTheClusterIDFromBeforeTLS(t *testing.T) {
 	}
 }
 
-func TestThereIsNoWayBackOnceAMemberUsesTLS(t *testing.T) {
+func TestEnableTLS_NoWayBack(t *testing.T) {
 	c := changing(statetest.Formed(3), plainText, plainText, withCertificates)
 	c.Object.Spec.TLS, c.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}, nil
 	d := plan.Next(c)
@@ -179,7 +181,7 @@ func TestThereIsNoWayBackOnceAMemberUsesTLS(t *testing.T) {
 	}
 }
 
-func TestAliasesAndPlainClientsBlockNothing(t *testing.T) {
+func TestPlainClients_AliasesBlockNothing(t *testing.T) {
 	b := statetest.Formed(3).TLSFor(v1alpha1.TLSSpec{PlainClients: new(true)})
 	c := b.Build()
 	for _, m := range c.Members {
@@ -200,7 +202,7 @@ func TestAliasesAndPlainClientsBlockNothing(t *testing.T) {
 	}
 }
 
-func TestKeysAreReportedOpenUntilTheLastMemberHasClosedHTTP(t *testing.T) {
+func TestPlainClients_ReportedUntilHTTPIsClosed(t *testing.T) {
 	for _, open := range []bool{true, false} {
 		c := statetest.Formed(3).TLS().Build()
 		c.Etcd.AuthenticationOff = true
@@ -214,7 +216,7 @@ func TestKeysAreReportedOpenUntilTheLastMemberHasClosedHTTP(t *testing.T) {
 	}
 }
 
-func TestThePlanToStartEmptyNamesAliasesThatStayOpen(t *testing.T) {
+func TestLossPlan_NamesOpenAliases(t *testing.T) {
 	c := statetest.Formed(3).Build()
 	c.Aliases = []state.Alias{{Name: "own"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
 	if got := strings.Join(plan.LossPlan(c, state.QuorumLoss{}), " "); !strings.Contains(got, "close them: switched. Stop") {

@@ -16,18 +16,18 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// scenario is a row of the rule tables: a cluster, and the whole decision that it asks for.
+// scenario is a row of the rule tables: a cluster, and the whole decision expected for it.
 type scenario struct {
 	cluster *statetest.Builder
 	// step that is done now; nil when none may be.
 	step plan.Step
 	// blocked is what is waited for, in order, each as "Reason: part of the message".
 	blocked []string
-	// pending is what goes on in the background, in the same way.
+	// pending is what continues in the background, in the same format.
 	pending []string
 	// mustLoad is what clients have to load.
 	mustLoad string
-	// wake is when to look again at the latest; not checked when zero.
+	// wake is the latest time of the next reconcile; not checked when zero.
 	wake time.Duration
 	// ensures that must be among the decision's.
 	ensures []plan.Step
@@ -35,7 +35,7 @@ type scenario struct {
 	absent []plan.Step
 }
 
-// never is the wake of a decision that leaves it to events.
+// never is the wake of a decision that sets no timer.
 const never time.Duration = -1
 
 type scenarios map[string]scenario
@@ -67,7 +67,7 @@ func (s scenarios) run(t *testing.T) {
 			}
 			for _, e := range row.absent {
 				if got := ensureLike(d, e); got != nil {
-					t.Errorf("ensure must not be: %#v", got)
+					t.Errorf("unexpected ensure: %#v", got)
 				}
 			}
 			if long := wordy(d); len(long) > 0 {
@@ -98,12 +98,12 @@ func heard(things []plan.Blocked) []string {
 
 func blockedDiffer(want []string, got []plan.Blocked) string {
 	if len(want) != len(got) {
-		return fmt.Sprintf("%d things, want %d", len(got), len(want))
+		return fmt.Sprintf("%d entries, want %d", len(got), len(want))
 	}
 	for i, w := range want {
 		reason, message, _ := strings.Cut(w, ": ")
 		if got[i].Reason != reason || !strings.Contains(got[i].Message, message) {
-			return fmt.Sprintf("number %d differs", i+1)
+			return fmt.Sprintf("entry %d differs", i+1)
 		}
 	}
 	return ""
@@ -176,7 +176,7 @@ func volume(b *statetest.Builder, slot int) string {
 	return resources.VolumeName(statetest.Name, slot, b.ID(slot))
 }
 
-func TestAtRestThereIsNothingToDo(t *testing.T) {
+func TestNext_AtRest(t *testing.T) {
 	rows := scenarios{}
 	for _, voters := range []int{1, 3, 5, 7} {
 		spared := voters/2 + 1
@@ -201,7 +201,7 @@ func TestAtRestThereIsNothingToDo(t *testing.T) {
 
 func diffOf(want, got plan.Step) string { return cmp.Diff(want, got) }
 
-// oneByOne is how people are told what these members still have to undergo; the highest slot is next.
+// oneByOne is the message that lists what these members still have to undergo; the highest slot is next.
 func oneByOne(fate, why, who string) string {
 	left := strings.Split(who, ", ")
 	message := fmt.Sprintf("%s %s because %s", left[len(left)-1], fate, why)

@@ -16,8 +16,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// TestEveryDecisionIsSafe plans for random clusters and checks what must hold for each decision, whatever led to it.
-func TestEveryDecisionIsSafe(t *testing.T) {
+// This plans for random clusters and checks what must hold for each decision, whatever led to it.
+func TestNext_RandomClustersAreSafe(t *testing.T) {
 	t.Parallel()
 	const clusters = 20000
 	kinds := map[string]int{}
@@ -28,7 +28,7 @@ func TestEveryDecisionIsSafe(t *testing.T) {
 			t.Errorf("seed %d (%s, %d wanted)\n  step %v %q: %s", seed, story, c.Replicas(), d.Step, d.Reason, fault)
 		}
 		if long := wordy(d); len(long) > 0 {
-			t.Errorf("seed %d (%s): too long to be read at night: %q", seed, story, long)
+			t.Errorf("seed %d (%s): messages are too long: %q", seed, story, long)
 		}
 		untouched, _ := randomCluster(seed)
 		if !reflect.DeepEqual(untouched, c) {
@@ -59,8 +59,8 @@ var (
 		plan.RecordRetired{}, plan.DeleteVolume{}, plan.PatchPod{}, plan.ResizePod{},
 		plan.EnableDowngrade{}, plan.CancelDowngrade{},
 	}
-	// moves are steps to which no random cluster leads: it would have to be one voter short of being moved or shrunk, or its
-	// leader wait for a machine that hangs. The tables and the simulation do.
+	// moves are steps that no random cluster reaches: it would have to be one voter short of a relocation or scale-down, or
+	// its leader wait for a hung machine. The tables and the simulation cover them.
 	moves   = []plan.Step{plan.RecordSurge{}, plan.Retire{}}
 	ensures = []plan.Step{
 		plan.ApplyServices{}, plan.ApplyDisruptionBudget{}, plan.ApplyOwners{}, plan.Seal{}, plan.RecordPlacement{},
@@ -83,7 +83,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 		}
 	}
 	left := c.Object.DeletionTimestamp != nil || c.Object.Spec.Paused != nil && *c.Object.Spec.Paused
-	fault(left && (d.Step != nil || len(d.Ensures) > 0), "a cluster that is left alone is changed")
+	fault(left && (d.Step != nil || len(d.Ensures) > 0), "a paused or deleted cluster is changed")
 	fault(d.Step != nil && !isKind(d.Step, slices.Concat(steps, changes[4:], restarts, moves)), "an ensure is the step")
 	for _, e := range d.Ensures {
 		fault(!isKind(e, slices.Concat(ensures, certificateEnsures, changes[:4])), fmt.Sprintf("a second step hides among the ensures: %v", e))
@@ -93,7 +93,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 		}
 		if s, ok := e.(plan.ApplyDisruptionBudget); ok {
 			fault(c.Formed() && len(c.Voters()) > 1 && s.MinAvailable < quorum.Majority(len(c.Voters())),
-				"the budget allows the loss of the majority")
+				"the PDB allows the loss of the majority")
 		}
 	}
 	list = append(list, certificateFaults(c, d)...)
@@ -110,10 +110,10 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 		}
 	case plan.AddLearner:
 		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.SlotOccupied(s.Slot),
-			"a learner too many, too early or in a slot that is held")
+			"a learner is added beside another, too early, or in an occupied slot")
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.AddLearner})...)
 	case plan.MoveLeader:
-		// One in trouble comes first, also when the others call it their leader; one that stands in for all goes last of all.
+		// An unhealthy member comes first, even if it is the leader; a surge member comes last of all.
 		fault(d.Activity == "RotatingCA" && c.MemberByID(s.FromID).Health == state.Healthy && slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 			return m.ID != s.FromID && m.Health == state.Healthy && c.TLS.Outdated(*m.Pod) &&
 				(!m.Surge() || m.Slot < c.Replicas())
@@ -154,15 +154,15 @@ func changeFaults(c *state.Cluster, change quorum.Change) []string {
 	if !c.Etcd.Listed || !c.Etcd.Serving || len(c.Etcd.Unmanaged) > 0 || alarmed(c) || !c.Formed() {
 		list = append(list, "the membership is not known, not serving, not ours alone, or alarmed")
 	}
-	surplus := change.Kind == quorum.Remove && len(c.Voters()) > c.Replicas() // goes while the last one ends
+	surplus := change.Kind == quorum.Remove && len(c.Voters()) > c.Replicas() // may be removed while the previous one terminates
 	if slices.ContainsFunc(c.Leftovers.Pods, func(p state.Pod) bool { return p.Voter && (!surplus || !p.Terminating) }) {
 		list = append(list, "the former change is not finished")
 	}
 	return list
 }
 
-// alarmed reports whether an alarm is raised which forbids the change: with a full quota lost members are replaced,
-// because what mends it may have to wait for that, and with an alarm that nobody knows, because no data goes with them.
+// alarmed reports whether an alarm forbids the change. Lost members are still replaced under NOSPACE, whose repair may
+// depend on that, and under an unknown alarm, because no data is lost with them.
 func alarmed(c *state.Cluster) bool {
 	if len(c.Etcd.Alarms) == 0 {
 		return false
@@ -179,7 +179,7 @@ func alarmed(c *state.Cluster) bool {
 	}
 }
 
-// announcedToAll reports whether the disruption controller protects all voters, and whose Pods it still takes for some.
+// announcedToAll reports whether the observed PDB protects all voters, including leftover Pods still labeled as voters.
 func announcedToAll(c *state.Cluster) bool {
 	all := len(c.Voters())
 	for _, p := range c.Leftovers.Pods {
@@ -205,7 +205,7 @@ func removalFaults(c *state.Cluster, m state.Member, record plan.Retire) []strin
 	if (m.Volume != nil || m.Pod != nil) && !m.Retiring() && record.Name != m.Name {
 		list = append(list, "the removal is not recorded")
 	}
-	if m.ID == c.Etcd.Leader && m.Probe.Answered { // else it cannot be asked to hand over
+	if m.ID == c.Etcd.Leader && m.Probe.Answered { // otherwise it cannot transfer leadership
 		list = append(list, "the leader is removed")
 	}
 	if !m.Learner && m.Pod != nil && !announcedToAll(c) {
@@ -228,7 +228,7 @@ func launchFaults(c *state.Cluster, l plan.Launch) []string {
 		list = append(list, "a member is resumed without data")
 	}
 	if ran := m.Started || m.RecordedStarted(); ran && !l.Start.Sealed || !ran && l.Start.Sealed {
-		list = append(list, "the seal is not what the member's past asks for")
+		list = append(list, "the seal does not match whether the member has run")
 	}
 	if l.Incarnation.Slot != m.Slot {
 		list = append(list, "the slot is another member's")
@@ -279,8 +279,8 @@ func byName(c *state.Cluster, name string) state.Member {
 	return c.Members[slices.IndexFunc(c.Members, func(m state.Member) bool { return m.Name == name })]
 }
 
-// maybeLost reports whether anything speaks for it that the unhealthy member cannot come back with its data, told in
-// another way than the plan does.
+// maybeLost reports whether there is any sign that the unhealthy member cannot return with its data. It is independent of
+// the plan's logic.
 func maybeLost(c *state.Cluster, m state.Member) bool {
 	node := state.Node{Ready: true}
 	if m.Volume != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// kindOf a step is its type, of some also what it is for.
+// kindOf returns the type of a step and, for some, its purpose.
 func kindOf(s plan.Step) string {
 	switch s := s.(type) {
 	case plan.SetAuthority:
@@ -27,7 +27,7 @@ var (
 	certificateEnsures = []plan.Step{
 		plan.RequestCertificates{}, plan.PublishTrust{}, plan.PruneTrust{}, plan.PublishCertificate{}, plan.RefreshCertificates{},
 	}
-	// changes of an authority; the last two are steps.
+	// changes of a CA; the last two are steps.
 	changes = []plan.Step{
 		plan.SetAuthority{Change: plan.CreateAuthority}, plan.SetAuthority{Change: plan.RestoreAuthority},
 		plan.SetAuthority{Change: plan.SupplantAuthority},
@@ -61,10 +61,10 @@ func certificateFaults(c *state.Cluster, d plan.Decision) []string {
 		case plan.PublishCertificate:
 			a, cert := c.TLS.Authority(s.Name.Side()), c.TLS.Certificates[s.Name]
 			if !a.Recorded || s.Renew && cert.Source == nil && !a.Signer.Key && !cert.Remembered {
-				list = append(list, "a certificate is published that nobody can sign")
+				list = append(list, "a certificate is published that no CA can sign")
 			}
 			if s.Renew && cert.Source != nil && cert.Source.CA.ID != a.Signer.ID {
-				list = append(list, "a certificate is taken of another CA than the one that signs")
+				list = append(list, "a certificate is taken from a CA other than the one that signs")
 			}
 			if s.Renew && a.Next == nil && a.Previous == nil && stranger(c, s.Name.Side()) {
 				list = append(list, "a certificate is issued that no member accepts")
@@ -106,7 +106,7 @@ func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
 	case plan.SupplantAuthority:
 		fault(!a.Recorded || !stranger(c, s.Side), "although members trust it")
 	case plan.BeginRotation:
-		fault(!a.Recorded, "without an authority")
+		fault(!a.Recorded, "without a CA")
 	case plan.SwitchAuthority:
 		fault(a.Next == nil, "to nothing")
 		if a.Next == nil || worthless(c, s.Side) {
@@ -132,8 +132,7 @@ func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
 	return list
 }
 
-// worthless reports whether what the signer has signed is accepted by nobody, or is lost for good: there is nothing to
-// lose.
+// worthless reports whether the signer's certificates have expired or are lost for good, so there is nothing to lose.
 func worthless(c *state.Cluster, side state.Side) bool {
 	a := c.TLS.Authority(side)
 	if !c.Now.Before(a.Signer.NotAfter) {
@@ -158,7 +157,7 @@ func restartFaults(c *state.Cluster, m state.Member, inPlace bool) []string {
 	}
 	fault(!c.TLS.Usable(), "it could not start again")
 	fault(!inPlace && (m.Volume == nil || m.Volume.Terminating || m.Volume.Retired || m.Volume.Rebound()),
-		"its data goes with it")
+		"its data is lost with it")
 	if !c.Formed() || !c.Etcd.Serving && cutOff(c, *m.Pod) || m.Health == state.Unknown && cutOff(c, *m.Pod) && ready(c, m) {
 		return list
 	}
@@ -185,7 +184,7 @@ func ready(c *state.Cluster, m state.Member) bool {
 	})
 }
 
-// cutOff reports whether whatever is published on one side is accepted by the Pod no more.
+// cutOff reports whether the Pod rejects all published certificates of one side.
 func cutOff(c *state.Cluster, p state.Pod) bool {
 	return slices.ContainsFunc(statetest.Sides(), func(side state.Side) bool {
 		for _, name := range state.CertificateNames() {

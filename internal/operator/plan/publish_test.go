@@ -12,7 +12,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestALearnerThatHasItsDataIsRestartedOnlyIfThatSavesTime(t *testing.T) {
+// A learner that has its data is restarted only if that saves time.
+func TestLearner_RestartOnlyIfFaster(t *testing.T) {
 	after := func(d time.Duration) func(*state.Cluster, *state.Member) {
 		return func(_ *state.Cluster, m *state.Member) { m.Pod.RunningFor = d }
 	}

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestAPrivateOperatorImageNeedsAPullSecretInTheCluster(t *testing.T) {
+func TestPullSecrets_PrivateOperatorImage(t *testing.T) {
 	private := func() *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { c.OperatorPullSecrets = []string{"registry"} })
 	}

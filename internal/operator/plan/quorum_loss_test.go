@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// two of three members are lost, and the volume of the third was read.
+// lostQuorum has lost two of three members, and the volume of the third was inspected.
 func lostQuorum() *statetest.Builder { return statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 120) }
 
 func lossOf(t *testing.T, b *statetest.Builder) state.QuorumLoss {
@@ -34,7 +34,7 @@ const (
 	waiting0 = "StartingMember: demo-0"
 )
 
-func TestAMajorityOfTheVolumesIsNoLoss(t *testing.T) {
+func TestQuorumLoss_NoFalsePositives(t *testing.T) {
 	apart := func() *statetest.Builder {
 		return statetest.Ephemeral(3).Unlisted().With(func(c *state.Cluster) {
 			for i := range c.Members {
@@ -48,7 +48,7 @@ func TestAMajorityOfTheVolumesIsNoLoss(t *testing.T) {
 			With(func(c *state.Cluster) { c.OperatorImage = statetest.OperatorImage }),
 		"two volumes are gone, and the operator cannot reach the third member": statetest.Formed(3).Unreachable(0).Lose(1, 2),
 		"a quorum was never seen": statetest.Formed(3).Lose(1, 2).With(func(c *state.Cluster) { c.Latch.Formed = false }),
-		"two claims are being deleted, whose Pods still run": statetest.Formed(3).Crash(0, 1, 2).Lose().
+		"two PVCs are being deleted, whose Pods still run": statetest.Formed(3).Crash(0, 1, 2).Lose().
 			Member(1, func(m *state.Member) { m.Volume.Terminating = true }).
 			Member(2, func(m *state.Member) { m.Volume.Terminating = true }),
 		"two nodes are not ready for long, and may come back": statetest.Formed(3).Crash(0, 1, 2).Lose().With(func(c *state.Cluster) {
@@ -56,10 +56,10 @@ func TestAMajorityOfTheVolumesIsNoLoss(t *testing.T) {
 				c.Nodes[name] = state.Node{NotReadySince: statetest.Now.Add(-time.Hour), OutOfService: true}
 			}
 		}),
-		"all run with the data in their Pods, and cannot reach each other": apart(),
-		"also when there were more at first":                               apart().With(func(c *state.Cluster) { c.Latch.Size = 7 }),
-		"also when more are wanted":                                        apart().Replicas(7),
-		"nothing was started yet":                                          statetest.Fresh().MakeEphemeral(),
+		"all run with the data in their Pods, and cannot reach each other":     apart(),
+		"partitioned ephemeral members, of a cluster that was larger at first": apart().With(func(c *state.Cluster) { c.Latch.Size = 7 }),
+		"partitioned ephemeral members, while more are wanted":                 apart().Replicas(7),
+		"nothing was started yet": statetest.Fresh().MakeEphemeral(),
 		"it hibernates": statetest.Formed(3).Lose(1, 2).With(func(c *state.Cluster) {
 			c.Object.Spec.Hibernated = new(true)
 		}),
@@ -77,24 +77,25 @@ func TestAMajorityOfTheVolumesIsNoLoss(t *testing.T) {
 				t.Errorf("a volume is read: %v", s)
 			}
 			if told := everythingTold(d); strings.Contains(told, "delete the Pod") {
-				t.Errorf("people are told to delete data: %s", told)
+				t.Errorf("the advice is to delete data: %s", told)
 			}
 		})
 	}
 }
 
-func TestTheLastMemberOfSeveralIsNotTakenForAll(t *testing.T) {
+// The last of several members is not mistaken for the whole cluster.
+func TestQuorumLoss_LastEphemeralMember(t *testing.T) {
 	c := statetest.Ephemeral(1).Replicas(3).Unlisted().With(func(c *state.Cluster) {
 		p := c.Members[0].Pod
 		p.Ready, p.NotReadySince, p.RunningFor = false, statetest.Now.Add(-time.Hour), time.Hour
-		c.Latch.LogSince = "" // it was lost, and made anew from what was left
+		c.Latch.LogSince = "" // the latch was lost, and recreated from what was left
 	}).Build()
 	if told := everythingTold(plan.Next(c)); !strings.Contains(told, "etcdctl snapshot save") {
-		t.Errorf("nobody is told the way out: %s", told)
+		t.Errorf("there is no advice to save a snapshot: %s", told)
 	}
 }
 
-func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
+func TestQuorumLoss_InspectsVolumesFirst(t *testing.T) {
 	lost := func() *statetest.Builder { return statetest.Formed(3).Lose(1, 2) }
 	onNode := func(m *state.Member) { m.Pod.Node = "node-0" }
 	leaderless := func(since time.Duration) *statetest.Builder {
@@ -103,49 +104,49 @@ func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
 		})
 	}
 	scenarios{
-		"where the member's Pod is": {
+		"on the node of the member's Pod": {
 			cluster: lost().Member(0, onNode), ensures: []plan.Step{inspect(lost().Member(0, onNode), 0, "node-0")},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"but not before a member that was started could have served": {
+		"not before a started member could have served": {
 			cluster: lost().Member(0, func(m *state.Member) { m.Pod.RunningFor = 10 * time.Second }),
 			absent:  []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
 			blocked: []string{unproven + "demo-0 may start serving soon", noQuorum, waiting0},
 		},
-		"nor before a Pod that was just created could have started": {
+		"not before a new Pod could have started": {
 			cluster: lost().Member(0, func(m *state.Member) {
 				m.Pod.Running, m.Pod.LastExit, m.Pod.Created = false, nil, statetest.Now.Add(-10*time.Second)
 			}),
 			absent: []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
 			blocked: []string{unproven + "demo-0 may start serving soon", noQuorum, waiting0},
 		},
-		"and not before it was started": {
+		"not before the member was started": {
 			cluster: statetest.Formed(3).NoPod(0).Lose(1, 2), absent: []plan.Step{plan.InspectVolume{}},
 			step:    start(resumed(3, 0)),
 			blocked: []string{unproven + "demo-0 will be started first", noQuorum},
 		},
-		"which waits for the Pod that reads": {
+		"a pending inspection is waited for": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"also when the latch, which was made anew, knows of no other member, and the one that is left finds no leader": {
+		"also if a recreated latch knows only one member, which finds no leader": {
 			cluster: leaderless(time.Hour), ensures: []plan.Step{inspect(leaderless(time.Hour), 0, "node-0")},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"unless that may be a mere election": {
+		"not while that member may just be in an election": {
 			cluster: leaderless(time.Minute), absent: []plan.Step{plan.InspectVolume{}}, wake: 4 * time.Minute,
 			blocked: []string{noQuorum, waiting0},
 		},
-		"which needs the operator's image": {
+		"not without the operator's image": {
 			cluster: lost().With(func(c *state.Cluster) { c.OperatorImage = "" }), absent: []plan.Step{plan.InspectVolume{}},
 			blocked: []string{"QuorumLost: because the operator does not know its own image", noQuorum, waiting0},
 		},
-		"and is not believed about another member's data": {
+		"a report about another member's data is ignored": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report.MemberID = 7 }),
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"and nothing is told of data that cannot be read, when nothing else is left": {
+		"no loss is reported if the only remaining data is unreadable": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
 			blocked: []string{"QuorumLost: the remaining data is not usable as it is: demo-0: its data cannot be read: crc mismatch", noQuorum, waiting0},
 		},
@@ -153,22 +154,22 @@ func TestVolumesAreReadBeforeALossIsTold(t *testing.T) {
 			cluster: statetest.Ephemeral(3).Lose(1, 2),
 			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", noQuorum, waiting0},
 		},
-		"and ephemeral members whose Pods have ended have no data any more": {
+		"ephemeral members whose Pods have terminated have no data": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2).Finish(0),
 			blocked: []string{"QuorumLost: a majority has permanently lost its data: demo-0, demo-1, demo-2. Bring one of them back,", noQuorum, waiting0},
 		},
 	}.run(t)
 }
 
-func TestAnInspectionThatIsOfNoUseIsDeleted(t *testing.T) {
+func TestInspection_DeletedWhenUseless(t *testing.T) {
 	i := lostQuorum().Build().Inspections[0]
 	deleted := []plan.Step{plan.DeleteHelper{Name: i.Pod, UID: i.UID}}
 	scenarios{
-		"when its image was mended": {
+		"when its image was corrected": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Spec = nil, "other" }),
 			ensures: deleted, blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"when its EtcdCluster was deleted without it: nobody would ever delete it, nor the volume that it uses": {
+		"when it is orphaned: nothing else would delete it or free its volume": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Orphaned = nil, true }),
 			ensures: deleted, blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
@@ -180,7 +181,7 @@ func TestAnInspectionThatIsOfNoUseIsDeleted(t *testing.T) {
 	}.run(t)
 }
 
-func TestConsentToALoss(t *testing.T) {
+func TestQuorumLoss_Consent(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	begin := plan.BeginRecovery{Loss: loss, Confirmed: []string{"demo-1", "demo-2"}, Size: 1, Version: statetest.Version}
 	all := lossOf(t, statetest.Formed(3).Lose(0, 1, 2))
@@ -191,11 +192,11 @@ func TestConsentToALoss(t *testing.T) {
 			cluster: lostQuorum(),
 			blocked: append([]string{"QuorumLost: quorumLossID: " + loss.ID + ", and list in spec.recovery.confirmMissing"}, rest...),
 		},
-		"to another loss is none": {
+		"to another loss does not count": {
 			cluster: lostQuorum().Consent("0123456789abcdef", "demo-1", "demo-2"),
 			blocked: append([]string{"QuorumLost: a majority has permanently lost its data: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
 		},
-		"to the same loss with other evidence is none": {
+		"to the same loss with other evidence does not count": {
 			cluster: statetest.Formed(3).Lose(1, 2).Inspect(0, 4, 121).Consent(loss.ID, "demo-1", "demo-2"),
 			blocked: append([]string{"QuorumLost: a majority has permanently lost its data: demo-1, demo-2. spec.recovery.quorumLossID is"}, rest...),
 		},
@@ -207,7 +208,7 @@ func TestConsentToALoss(t *testing.T) {
 		"begins the recovery": {
 			cluster: lostQuorum().Consent(loss.ID, "demo-2", "demo-1"), step: begin, blocked: rest,
 		},
-		"and stands for no survivor": {
+		"does not give up a survivor that it names": {
 			cluster: lostQuorum().Consent(loss.ID, "demo-0", "demo-2", "demo-1"), step: begin, blocked: rest,
 		},
 		"acts only once": {
@@ -223,7 +224,7 @@ func TestConsentToALoss(t *testing.T) {
 	}.run(t)
 }
 
-func TestVolumesWithoutANode(t *testing.T) {
+func TestQuorumLoss_VolumesWithoutNode(t *testing.T) {
 	waiting := func(since time.Duration, slots ...int) *statetest.Builder {
 		b := statetest.Formed(3).Crash(0, 1, 2).Lose()
 		for _, slot := range slots {
@@ -242,7 +243,7 @@ func TestVolumesWithoutANode(t *testing.T) {
 		t.Errorf("the loss is %+v, want two members missing whose volumes have no node", loss)
 	}
 	if loss := plan.QuorumLoss(waiting(time.Hour, 0, 1, 2).Build()); loss != nil {
-		t.Errorf("with all volumes there %+v is told: an empty cluster would start", loss)
+		t.Errorf("the loss %+v is reported although all volumes exist: an empty cluster would start", loss)
 	}
 	recovering := func() *statetest.Builder { return waiting(time.Hour, 1, 2).Inspect(0, 4, 120).Recover(loss) }
 	scenarios{
@@ -258,10 +259,10 @@ func TestVolumesWithoutANode(t *testing.T) {
 	}.run(t)
 }
 
-func TestEvidence(t *testing.T) {
+func TestQuorumLoss_Evidence(t *testing.T) {
 	five := statetest.Formed(5).Lose(2, 3, 4).Inspect(0, 4, 120).Inspect(1, 5, 90)
 	if loss := lossOf(t, five); loss.Chosen != five.ID(1) || len(loss.Survivors) != 2 || len(loss.Missing) != 3 {
-		t.Errorf("of two survivors %+v is the loss, want demo-1 chosen: a later term outvotes a longer log", loss)
+		t.Errorf("with two survivors the loss is %+v, want demo-1 chosen: a later term beats a longer log", loss)
 	}
 	gone := func() *statetest.Builder {
 		return statetest.Formed(3).NoPod(1, 2).Lose().Inspect(0, 4, 120).
@@ -272,11 +273,11 @@ func TestEvidence(t *testing.T) {
 		nodes  map[string]state.Node
 		fenced []bool
 	}{
-		"nodes that are gone fence":                   {map[string]state.Node{}, []bool{true, true}},
-		"nodes that are there do not":                 {map[string]state.Node{"node-1": {}, "node-2": {Ready: true}}, []bool{false, false}},
-		"a node out of service does":                  {map[string]state.Node{"node-1": {OutOfService: true}, "node-2": {}}, []bool{true, false}},
-		"nothing does when nodes cannot be read":      {nil, []bool{false, false}},
-		"one that is gone beside one that is not ...": {map[string]state.Node{"node-1": {}}, []bool{false, true}},
+		"deleted nodes are fenced":                    {map[string]state.Node{}, []bool{true, true}},
+		"existing nodes are not fenced":               {map[string]state.Node{"node-1": {}, "node-2": {Ready: true}}, []bool{false, false}},
+		"a node out of service is fenced":             {map[string]state.Node{"node-1": {OutOfService: true}, "node-2": {}}, []bool{true, false}},
+		"nothing is fenced when nodes cannot be read": {nil, []bool{false, false}},
+		"one deleted node and one existing node":      {map[string]state.Node{"node-1": {}}, []bool{false, true}},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -296,6 +297,6 @@ func TestEvidence(t *testing.T) {
 		t.Errorf("the loss is %+v, want the member whose data cannot be read among the missing, to be confirmed", loss)
 	}
 	if loss.ID != resources.LossID(loss) || loss.ID == lossOf(t, five).ID {
-		t.Errorf("the ID %s does not tell the evidence apart", loss.ID)
+		t.Errorf("the ID %s does not depend on the evidence", loss.ID)
 	}
 }

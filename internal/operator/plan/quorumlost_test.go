@@ -22,7 +22,7 @@ func TestQuorumLost(t *testing.T) {
 				"StartingMember: demo-0 is not following the leader",
 			},
 		},
-		"those whose volumes only a node out of service can attach wait for a person, who is told": {
+		"volumes that only an out-of-service node can attach are reported to the user": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(1, func(m *state.Member) {
 				m.Pod.Node, m.Volume.Disk = "", &state.Disk{Searched: true, Hosts: []string{"node-1"}}
 			}).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{OutOfService: true} }),
@@ -33,7 +33,7 @@ func TestQuorumLost(t *testing.T) {
 				m.Volume.DiskGone, m.Pod.Waiting = true, "ContainerCreating"
 			}), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: Its PersistentVolume is missing: restore it, or set it to Retain if it still exists, then delete Pod demo-2"},
 		},
-		"also when no Pod is left": {
+		"all members are started again if no Pod is left": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).Unlisted(),
 			step:    start(resumed(3, 0), resumed(3, 1), resumed(3, 2)),
 			blocked: []string{"QuorumLost: the cluster has no quorum"},
@@ -56,7 +56,7 @@ func TestQuorumLost(t *testing.T) {
 			cluster: statetest.Formed(3).Replicas(1).Budget(3).NotServing(),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
-		"a retired volume is not started in need either": {
+		"a retired volume is not started, even without a quorum": {
 			cluster: statetest.Formed(3).NoPod(2).Unlisted().Member(2, func(m *state.Member) { m.Volume.Retired = true }),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: its PVC demo-2-"},
 		},
@@ -64,7 +64,7 @@ func TestQuorumLost(t *testing.T) {
 			cluster: statetest.Formed(3).LeftoverVolume(3, true).Crash(1, 2).Unlisted(),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
-		"the budget stays as it is": {
+		"the PDB stays as it is": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted(), absent: []plan.Step{plan.ApplyDisruptionBudget{}},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
@@ -84,12 +84,12 @@ func TestQuorumLost(t *testing.T) {
 			blocked: []string{"QuorumLost: a majority has permanently lost its data",
 				"QuorumLost: no members or PVCs remain"},
 		},
-		"two of three ephemeral members lost wait for a person": {
+		"two of three ephemeral members lost require user action": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2),
 			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", "QuorumLost: the cluster has no quorum",
 				"StartingMember: demo-0"},
 		},
-		"a volume cluster that lost everything tells how to start empty": {
+		"a cluster that lost all volumes reports how to start empty": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).NoVolume(0, 1, 2).Unlisted(),
 			blocked: []string{"QuorumLost: spec.recovery.quorumLossID: ", "QuorumLost: no members or PVCs remain"},
 		},
@@ -104,8 +104,8 @@ func TestQuorumLost(t *testing.T) {
 	}.run(t)
 }
 
-// A member that etcd lists at an address that is no slot's may be one of ours whose peer URL a person has changed: its
-// Pod and volume then look like those of a removed member.
+// A member that etcd lists at an address of no slot may be one of ours whose peer URL a user changed: its Pod and volume
+// then look like those of a removed member.
 func TestUnmanagedMembers(t *testing.T) {
 	const report = "UnmanagedMember: peer URLs do not belong to this cluster: beef at http://10.0.0.9:2380. Revert"
 	scenarios{
@@ -138,7 +138,7 @@ func TestUnmanagedMembers(t *testing.T) {
 			cluster: statetest.Formed(2).Replicas(3).LeftoverVolume(2, true).With(unmanaged),
 			blocked: []string{report, "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step"},
 		},
-		"count as voters that may be needed, for the budget": {
+		"count as voters that may be needed, for the PDB": {
 			cluster: statetest.Formed(3).With(unmanaged), ensures: []plan.Step{budget(3)}, blocked: []string{report},
 		},
 	}.run(t)

@@ -19,7 +19,7 @@ func quotaOf(size string) func(*v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-func TestAQuotaThatIsEdited(t *testing.T) {
+func TestQuota_Edit(t *testing.T) {
 	// The quota of 8Gi is 3276 MiB. demo-0 leads.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Budget(3) }
 	holds := func(quota, why string) string {
@@ -43,37 +43,37 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 			cluster: three().Database("1Gi", "700Mi", 0, 1).Spec(quotaOf("1Gi")), step: defragment(three(), 1),
 			blocked: []string{"RollingOut: " + holds("1Gi", "database files will be defragmented first: demo-0, demo-1")},
 		},
-		"which waits for the maintenance window": {
+		"defragmentation waits for the maintenance window": {
 			cluster: three().Database("1Gi", "700Mi", 0, 1).Spec(quotaOf("1Gi")).Spec(window("30 13 * * *")),
 			wake:    90 * time.Minute,
 			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-0, demo-1 will be defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z")},
 		},
-		"and for a person when that did not help": {
+		"is on hold if defragmentation did not help": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "no answer in time")
 			}),
 			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-1 is still too large (it failed: no answer in time)")},
 			wake:    9 * time.Minute,
 		},
-		"also where its volume has too little space for that": {
+		"is on hold if a volume has no space to defragment": {
 			cluster: three().Database("6Gi", "2Gi", 1).Spec(quotaOf("3Gi")), blocked: []string{"RollingOut: " + holds("3Gi",
 				"demo-1 cannot be defragmented because its volume has no space for a copy")},
 		},
-		"and where the spec does not permit it": {
+		"is on hold if the spec disables defragmentation": {
 			cluster: three().Database("1Gi", "700Mi", 1).Spec(quotaOf("1Gi")).
 				Spec(defragmentations(v1alpha1.Defragmentation{Mode: ptr.To(v1alpha1.DefragmentationDisabled)})),
 			blocked: []string{"RollingOut: " + holds("1Gi", "the database file of demo-1 is too large, and maintenance.defragmentation")},
 		},
-		"and where the leadership would come back at once": {
+		"is on hold if the leader cannot transfer leadership to defragment": {
 			cluster: three().With(onNodes(3, 1, 2)).Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")), blocked: []string{
 				"RollingOut: " + holds("1Gi", "demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned")},
 		},
-		"waits for those that do not tell what they have": {
+		"waits for members that do not report their size": {
 			cluster: three().Database("1Gi", "700Mi", 2).Database("100Mi", "90Mi", 0, 1).Unreachable(2).Spec(quotaOf("500Mi")),
 			blocked: []string{"StartingMember: demo-2", "RollingOut: " + holds("500Mi",
 				"database files will be defragmented first, once all voters are healthy")},
 		},
-		"reaches none either when an explicit one is removed that the data needs": {
+		"is on hold if an explicit quota that the data needs is removed": {
 			cluster: large(), blocked: []string{"InvalidSpec: " + holds("8Gi", "the data of demo-0, demo-1, demo-2 uses")},
 		},
 		"waits for volumes that are to hold it": {
@@ -84,7 +84,7 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(quotaOf("6Gi")), blocked: []string{left},
 			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
-		"goes on when one that has it wrote a larger file from the log": {
+		"continues if a member with the new quota wrote a larger file from its log": {
 			cluster: three().Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")).Member(0, func(m *state.Member) { m.Probe.Quota = gib }),
 			blocked: []string{left}, step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
@@ -97,16 +97,16 @@ func TestAQuotaThatIsEdited(t *testing.T) {
 	}.run(t)
 }
 
-// A member that starts anew for whatever reason must not be the one whose quota stops the writes of all.
-func TestWhoStartsWhileAQuotaIsHeldBackGetsThatOfTheOthers(t *testing.T) {
+// A restarted member must not get a quota that stops the writes of the whole cluster.
+func TestQuota_OnHoldForStartingMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Budget(3) }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		want    int64
 	}{
-		"one below the data":     {three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("500Mi")).NoPod(2), 3435973836},
-		"one beyond the volumes": {three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2).NoPod(2), 8 * gib},
-		"one that fits is given": {three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("4Gi")).NoPod(2), 0},
+		"a quota below the data size is withheld":    {three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("500Mi")).NoPod(2), 3435973836},
+		"a quota beyond the volume size is withheld": {three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2).NoPod(2), 8 * gib},
+		"a quota that fits is applied":               {three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("4Gi")).NoPod(2), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, starts := plan.Next(row.cluster.Build()).Step.(plan.StartMembers)
@@ -120,7 +120,7 @@ func TestWhoStartsWhileAQuotaIsHeldBackGetsThatOfTheOthers(t *testing.T) {
 	}
 }
 
-func TestAQuotaThatWasHeldBackIsLoadedInTheEnd(t *testing.T) {
+func TestQuota_AppliedAfterHold(t *testing.T) {
 	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").Budget(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
 	scenarios{"": {
 		cluster: c, step: plan.DeletePod{Name: member(1), UID: podUID(1), Why: "it must load the quota from the spec"},

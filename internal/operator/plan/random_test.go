@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-// dice are pseudo-random and the same for the same seed (SplitMix64), so that a failure can be looked at again.
+// dice are pseudo-random and the same for the same seed (SplitMix64), so that a failure can be reproduced.
 type dice uint64
 
 func (d *dice) n(sides int) int {
@@ -89,7 +89,7 @@ func (d *dice) bootstrap(b *statetest.Builder, size int) {
 	}
 }
 
-// learner perhaps adds one to a cluster of this size, and a budget that is, or is not, what a change needs.
+// learner may add a learner to a cluster of this size, and a PDB that may or may not be what a change needs.
 func (d *dice) learner(b *statetest.Builder, size int) {
 	slot := size
 	if d.one(3) {
@@ -194,7 +194,7 @@ func (d *dice) surroundings(m *state.Member) {
 	}
 }
 
-// nodes perhaps fail.
+// nodes makes some nodes fail.
 func (d *dice) nodes(c *state.Cluster) {
 	for i := range 3 {
 		if !d.one(5) {
@@ -231,7 +231,7 @@ func (d *dice) versions(b *statetest.Builder) {
 	})
 }
 
-// world is what is the case around the members.
+// world randomizes everything around the members.
 func (d *dice) world(b *statetest.Builder) {
 	b.With(func(c *state.Cluster) {
 		d.nodes(c)

@@ -29,7 +29,7 @@ func restoredAndInspected() *statetest.Builder {
 	return restoredWithoutPods().Inspect(0, 4, 110).Inspect(1, 4, 130).Inspect(2, 4, 120)
 }
 
-func TestReboundVolumesAreNeitherHealthyNorLost(t *testing.T) {
+func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 	const notice, command = "was restored to different PersistentVolumes", "kubectl quorate recover demo -n "
 	wrong := []string{"is lost", "lost its data", replace, "delete"}
 	unbound := func(m *state.Member) { m.Volume.PersistentVolume = "" }
@@ -62,7 +62,8 @@ func TestReboundVolumesAreNeitherHealthyNorLost(t *testing.T) {
 	}
 }
 
-func TestOneConsentContinuesFromTheNewestReboundVolume(t *testing.T) {
+// One consent is enough to continue from the newest rebound volume.
+func TestRebound_Consent(t *testing.T) {
 	serving, inspected := lossOf(t, restoredWithPods()), lossOf(t, restoredAndInspected())
 	if serving.ID != inspected.ID || inspected.Chosen != restoredWithPods().ID(1) || len(inspected.Missing) > 0 {
 		t.Fatalf("the loss is %+v while the members serve and %+v after, want one ID and demo-1 chosen", serving, inspected)
@@ -73,13 +74,13 @@ func TestOneConsentContinuesFromTheNewestReboundVolume(t *testing.T) {
 		cluster *statetest.Builder
 		step    plan.Step
 	}{
-		"serving members are stopped":            {restoredWithPods().Consent(serving.ID), plan.DeletePod{}},
-		"also after they have lost their quorum": {restoredWithPods().NoPod(0, 1).Lose().Consent(serving.ID), plan.DeletePod{}},
-		"then the recovery begins":               {restoredAndInspected().Consent(serving.ID), plan.BeginRecovery{}},
-		"and copies the data":                    {restoredWithPods().Recover(inspected), plan.DeletePod{}},
-		"another ID stops no one":                {restoredWithPods().Consent("0123456789abcdef"), nil},
-		"nor does one for an earlier restore":    {restoredWithPods().Member(0, again).Consent(serving.ID), nil},
-		"an unreadable volume needs a new one":   {restoredAndInspected().Report(unreadable).Consent(serving.ID), nil},
+		"serving members are stopped":              {restoredWithPods().Consent(serving.ID), plan.DeletePod{}},
+		"also after they have lost their quorum":   {restoredWithPods().NoPod(0, 1).Lose().Consent(serving.ID), plan.DeletePod{}},
+		"then the recovery begins":                 {restoredAndInspected().Consent(serving.ID), plan.BeginRecovery{}},
+		"and copies the data":                      {restoredWithPods().Recover(inspected), plan.DeletePod{}},
+		"another ID stops no member":               {restoredWithPods().Consent("0123456789abcdef"), nil},
+		"nor does one for an earlier restore":      {restoredWithPods().Member(0, again).Consent(serving.ID), nil},
+		"an unreadable volume needs a new consent": {restoredAndInspected().Report(unreadable).Consent(serving.ID), nil},
 	} {
 		if d := plan.Next(row.cluster.Build()); kindOf(d.Step) != kindOf(row.step) {
 			t.Errorf("%s: step %v, want a %T; blocked by %q", name, d.Step, row.step, heard(d.Blocked))
@@ -87,7 +88,7 @@ func TestOneConsentContinuesFromTheNewestReboundVolume(t *testing.T) {
 	}
 }
 
-func TestAMinorityOnReboundVolumesIsReplaced(t *testing.T) {
+func TestRebound_MinorityIsReplaced(t *testing.T) {
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
 		removed bool

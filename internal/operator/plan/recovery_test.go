@@ -31,15 +31,15 @@ func TestRecovery(t *testing.T) {
 	waiting := "Recovering: the old cluster is stopping: demo-0,"
 	inspection := resources.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
-		"first the Pods of the lost cluster go": {
+		"first the Pods of the lost cluster are deleted": {
 			cluster: begun(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
 			ensures: []plan.Step{plan.DeleteHelper{Name: inspection, UID: lostQuorum().Build().Inspections[0].UID}},
 			blocked: []string{waiting},
 		},
-		"one that is ending is waited for": {
+		"a terminating Pod is waited for": {
 			cluster: begun().Terminate(0).Member(0, onNode("node-0")).With(nodes("node-0")), blocked: []string{waiting},
 		},
-		"one whose node is gone is not": {
+		"a Pod whose node is gone is force-deleted": {
 			cluster: begun().Terminate(0).Member(0, onNode("node-gone")),
 			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept", Force: true},
 			blocked: []string{waiting},
@@ -47,35 +47,35 @@ func TestRecovery(t *testing.T) {
 		"then the data is salvaged": {
 			cluster: fenced(), step: plan.Salvage{LossID: loss.ID, Volume: volume},
 		},
-		"onto the volume that an operator that crashed has left": {
+		"the salvage reuses the volume left by a crashed operator": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Started = false }),
 			step:    plan.Salvage{LossID: loss.ID, Volume: volume},
 		},
-		"which is waited for": {
+		"the salvage Pod is waited for": {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: there is no default StorageClass"},
 		},
-		"and made anew when its image was mended": {
+		"the salvage Pod is recreated if its image was corrected": {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Image = &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}
 			}),
 			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering: the recovery is restarting because the spec has changed"},
 		},
-		"a report of something else is none": {
+		"a report for another loss is ignored": {
 			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
 			blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: there is no default StorageClass"},
 		},
-		"and recorded, so that it can never start empty": {
+		"the salvage is recorded, so that the member never starts empty": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)),
 			step: plan.RecordSalvaged{Volume: volume, ClusterID: resources.RecoveredMember(
 				begun().Build().Object, *begun().Build().Recoveries[0]).ClusterID},
 		},
-		"a new volume that was lost is made again": {
+		"a new volume that was lost is recreated": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)).Recovery(func(r *state.Recovery) { r.Volume = nil }),
 			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering: the recovery is restarting because the new PVC was deleted"},
 		},
-		"and so is one that is being deleted, although it holds the data": {
+		"a new volume that is being deleted is recreated, although it holds the data": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),
 			blocked: []string{"Recovering: the new PVC is being deleted"},
 		},
@@ -94,7 +94,7 @@ func TestRecovery(t *testing.T) {
 	}.run(t)
 }
 
-func TestARecoveryStops(t *testing.T) {
+func TestRecovery_Stops(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	recovering := func(b *statetest.Builder) *statetest.Builder { return b.Recover(loss, "demo-1", "demo-2") }
 	const stopped = "QuorumLost: the recovery has stopped without losing any data: "
@@ -119,11 +119,11 @@ func TestARecoveryStops(t *testing.T) {
 		"when the chosen volume is gone": {
 			cluster: recovering(statetest.Formed(3).Lose(0, 1, 2)), blocked: []string{stopped + "the PVC demo-0-"},
 		},
-		"when the chosen claim is another": {
+		"when the chosen PVC was replaced": {
 			cluster: recovering(lostQuorum()).Member(0, func(m *state.Member) { m.Volume.UID = "other" }),
 			blocked: []string{stopped + "the PVC demo-0-"},
 		},
-		"when the chosen claim is bound to another volume": {
+		"when the chosen PVC is bound to another volume": {
 			cluster: recovering(lostQuorum()).Member(0, func(m *state.Member) { m.Volume.PersistentVolume = "pv-other" }),
 			blocked: []string{stopped + "the PVC demo-0-"},
 		},
@@ -131,14 +131,14 @@ func TestARecoveryStops(t *testing.T) {
 			cluster: recovering(lostQuorum()).LatchLost(),
 			blocked: []string{"QuorumLost: ConfigMap demo-latch was deleted during a recovery. Recreate it as it was,"},
 		},
-		"when nothing is left but its record, as after somebody wanted to start anew": {
+		"when only its record is left, as after a user tried to start over": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Recoveries = recovering(lostQuorum()).Build().Recoveries }),
 			blocked: []string{"QuorumLost: ConfigMap demo-latch was deleted during a recovery. Recreate it as it was,"},
 		},
 	}.run(t)
 }
 
-func TestARecoveryIsConcluded(t *testing.T) {
+func TestRecovery_Finish(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	recovered := func(change func(*state.Recovery)) *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).Recover(loss).Recovery(func(r *state.Recovery) {
@@ -179,7 +179,7 @@ func TestARecoveryIsConcluded(t *testing.T) {
 				With(func(c *state.Cluster) { reading(c.Members[0].Volume.UID)(c) }), blocked: []string{"QuorumLost"},
 			absent: []plan.Step{plan.FinishRecovery{}, plan.DeleteHelper{}},
 		},
-		"and recording that": {cluster: recovered(func(*state.Recovery) {}), ensures: []plan.Step{finish}},
+		"by recording that it is finished": {cluster: recovered(func(*state.Recovery) {}), ensures: []plan.Step{finish}},
 		"also of an empty cluster whose bootstrap had to start again": {
 			cluster: recovered(func(r *state.Recovery) {
 				r.To = state.Token(state.Lineage(statetest.Token), 7)
@@ -199,7 +199,7 @@ func TestARecoveryIsConcluded(t *testing.T) {
 	}.run(t)
 }
 
-func TestNewAuthoritiesAfterALoss(t *testing.T) {
+func TestRecovery_ReplacesCAs(t *testing.T) {
 	with := func() *statetest.Builder { return statetest.Formed(3).TLS().Lose(1, 2).Inspect(0, 4, 120) }
 	loss := lossOf(t, with())
 	fenced := func() *statetest.Builder {

@@ -20,7 +20,7 @@ func outcast(b *statetest.Builder) *statetest.Builder {
 		With(func(c *state.Cluster) { c.TLS.Peer.Previous.NotAfter = statetest.Now })
 }
 
-// shut is a cluster that accepts the operator's certificate no more: the former CA of the clients is worthless.
+// shut is a cluster that no longer accepts the operator's certificate: the former client CA has expired.
 func shut(b *statetest.Builder) *statetest.Builder {
 	return b.BeginRotation(state.ClientSide, statetest.Fresh().CA("next")).SwitchAuthority(state.ClientSide).PublishTrust().
 		Issue(state.ServerCertificate, state.ClientCertificate, state.OperatorCertificate).Serve(0, 1, 2).Budget(3).
@@ -37,7 +37,7 @@ func stale(b *statetest.Builder) *statetest.Builder {
 	})
 }
 
-func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
+func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
 	ready := func() *statetest.Builder { return three().Budget(3) }
 	left := func(who string) string {
@@ -73,48 +73,48 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 	left0 := []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0"}
 	deleting := func(m *state.Member) { m.Volume.Terminating = true }
 	scenarios{
-		"the leader without handing over, when it locks us out": {
+		"a leader that locks the operator out restarts without a leadership transfer": {
 			cluster: shut(formed(3)()).Unreachable(0), step: freed(0), blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"}, pending: locked,
 		},
-		"also when its node is cordoned": {
+		"such a leader also restarts on a cordoned node": {
 			cluster: shut(formed(3)()).Unreachable(0).Load(1, 2).With(node("node-0", state.Node{Ready: true, Unschedulable: true})),
 			step:    freed(0), blocked: []string{"StartingMember: demo-0", left("demo-0")},
 			pending: []string{"RotatingCA: these Pods do not trust the new CA yet: demo-0"},
 		},
-		"the leader hands over when it is out of reach for another reason": {
+		"a leader that is unreachable for another reason transfers leadership": {
 			cluster: ready().Unreachable(0).Load(1, 2), blocked: []string{"StartingMember: demo-0", left("demo-0")}, pending: one,
 			step: plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
 		},
-		"first the one that would accept no other": {
+		"a member that would reject the others restarts first": {
 			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).Budget(3), step: restarted(1),
 			pending: []string{"RotatingCA: demo-1", "CertificateRenewing"}, blocked: []string{"RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
-		"one that is to be moved, and would not accept its successor before": {
+		"a member to be relocated restarts first if it would reject its successor": {
 			cluster: outcast(formed(1)().Replicas(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "slow" }),
 			step:    restarted(0),
 			blocked: []string{left("demo-0")},
 			pending: []string{"RotatingCA: demo-0"},
 		},
-		"one that would, and cannot restart, because its volume is being deleted, holds up no successor": {
+		"a member that cannot restart because its PVC is being deleted does not block its successor": {
 			cluster: outcast(formed(3)()).Load(0, 2).Budget(2).Member(1, deleting), step: secureLearner(3), pending: unserved,
 			blocked: []string{waits("demo-1", "It would not start again: its PVC"), left("demo-1")},
 		},
-		"nor does the leader, once it has handed over": {
+		"a leader in that state transfers leadership first": {
 			cluster: outcast(formed(3)()).Load(1, 2).Budget(2).Member(0, deleting),
 			pending: []string{"RotatingCA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"},
 			step:    plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{waits("demo-0", "It would not start again: its PVC"), left("demo-0"),
 				"MovingMember: demo-0 will be replaced by a new member because its PVC demo-0-dc38a921045e6d7a is"},
 		},
-		"one that nobody can reach also when it is to be moved: it has to be healthy for that": {
+		"an unreachable member restarts even if it is to be relocated: it must be healthy for that": {
 			cluster: ready().Unreachable(1).Member(1, func(m *state.Member) { m.Volume.StorageClass = "slow" }).
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 				Member(0, func(m *state.Member) { m.Volume.StorageClass = "fast" }).
 				Member(2, func(m *state.Member) { m.Volume.StorageClass = "fast" }),
 			step: restarted(1), blocked: []string{"StartingMember: demo-1", first1}, pending: pending,
 		},
-		"one that does not run is made anew when what it trusts was published again: it may have mounted something else": {
+		"a stopped Pod is recreated if its trust bundle was republished: it may have mounted another": {
 			cluster: formed(3)().Crash(1).With(func(c *state.Cluster) {
 				trust := c.TLS.Trusts[c.TLS.Trust]
 				trust.Created = c.Members[1].Pod.Created.Add(time.Second)
@@ -124,28 +124,28 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 				Why: "it is not running, and its CA bundle was recreated"},
 			blocked: []string{"StartingMember: demo-1"},
 		},
-		"one that locks us out and whose volume is being deleted waits for a person": {
+		"a member that locks the operator out and whose PVC is being deleted waits for the user": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting), pending: locked, blocked: []string{
 				"StartingMember: demo-1", waits("demo-1", "It would not start again: its PVC "+volume(formed(3)(), 1)+
 					" is being deleted"), first1,
 			},
 		},
-		"who may have it replaced": {
+		"such a member is replaced on request": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).With(replacing(1)),
 			step:    retire(formed(3)(), 1), pending: locked, blocked: []string{"StartingMember: demo-1",
 				"RotatingCA: demo-1 will be replaced by a new member because " + toLoad + "; then demo-0, demo-2"},
 		},
-		"also the leader, without handing over": {
+		"such a leader is replaced on request, without a leadership transfer": {
 			cluster: shut(formed(3)()).Unreachable(0).Member(0, deleting).With(replacing(0)),
 			step:    retire(formed(3)(), 0), pending: locked, blocked: []string{"StartingMember: demo-0",
 				"RotatingCA: demo-0 will be replaced by a new member because " + toLoad + "; then demo-1, demo-2"},
 		},
-		"but not while another is in trouble": {
+		"such a member is not replaced while another is unhealthy": {
 			cluster: shut(formed(3)()).Unreachable(1).Member(1, deleting).Member(2, func(m *state.Member) { m.Pod.Ready = false }).
 				With(replacing(1)), pending: locked,
 			blocked: []string{"StartingMember: demo-1", "RotatingCA: demo-1 will be replaced because " + toLoad + ". demo-2 must be healthy and ready first", "RotatingCA: demo-1 will be replaced by a new member because it must load the new CA bundle; then demo-0,", "RotatingCA: demo-1 will be replaced by a new member because it must load the new CA bundle. A member will be added"},
 		},
-		"and one that comes back is restarted, not replaced": {
+		"a member that can start again is restarted, not replaced": {
 			cluster: shut(formed(3)()).Unreachable(1).With(replacing(1)).
 				Member(1, func(m *state.Member) {
 					m.Volume.Disk = &state.Disk{Searched: true, Terminating: true, Hosts: []string{"node-1"}}
@@ -159,36 +159,36 @@ func TestMembersThatLockTheOperatorOutOrRefuseOthers(t *testing.T) {
 				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 cannot accept a new member until it",
 			}, pending: left0,
 		},
-		"one that has begun to join goes, and comes again": {
+		"a joining learner is removed, to be added again later": {
 			cluster: outcast(formed(1)().Replicas(3).Learner(1).Launch(1)).Crash(1), pending: []string{"RotatingCA: demo-1"},
 			step: retire(formed(1)().Learner(1), 1), blocked: []string{
 				"ScalingDown: learner demo-1 is being removed because demo-0 must restart before it can accept the learner", left("demo-0")},
 		},
-		"also when what it would not accept is a certificate that has expired and waits for the next CA": {
+		"a single member also restarts first if the certificate has expired and waits for the next CA": {
 			cluster: stale(outdated(formed(1)())).Replicas(3), step: restarted(0), blocked: []string{
 				left("demo-0"),
 				"ScalingUp: the spec asks for 3 voters, and etcd has 1. demo-0 cannot accept a new member until it",
 			}, pending: one,
 		},
-		"of three none restarts that the others would not let in again": {
+		"of three members none restarts that the others would then reject": {
 			cluster: stale(ready()), pending: pending, blocked: []string{waits("demo-2", "demo-0 would not accept it"), all},
 		},
-		"of two members the one that accepts no third first hands over": {
+		"of two members a leader that would reject a third transfers leadership first": {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1), pending: unserved,
 			step: plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{
 				waits("demo-0", "This must wait: only 1 of 2"), left("demo-0"),
 				"ScalingUp: the spec asks for 3 voters, and etcd has 2. demo-0 cannot accept a new member until it"},
 		},
-		"and restarts after a third has joined": {
+		"that member restarts after a third has joined": {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1).Leader(1), pending: unserved, step: secureLearner(2),
 			blocked: []string{waits("demo-0", "This must wait: only 1 of 2"), left("demo-0")},
 		},
-		"none whose learner takes another's place goes because that one is out of reach for a moment": {
+		"a relocation's learner is kept if the member that it replaces is briefly unreachable": {
 			cluster: moving(), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{"ScalingUp: learner demo-3", "StartingMember: demo-1", first1},
 		},
-		"an ephemeral one never, which a person has to know": {
+		"a single ephemeral member never restarts, which is reported": {
 			cluster: outcast(statetest.Ephemeral(1).TLS()).Replicas(3), pending: left0, blocked: []string{
 				"RotatingCA: will be replaced by a new member", "ScalingUp: demo-0 cannot accept a new member until it restarts, which would lose its data. Copy the"},
 		},

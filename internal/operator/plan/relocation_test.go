@@ -25,7 +25,7 @@ func movesBecause(why, who string) string {
 	return "MovingMember: " + oneByOne("will be replaced by a new member", why, who)
 }
 
-func TestMembersMoveToAnotherStorageClass(t *testing.T) {
+func TestRelocation_StorageClass(t *testing.T) {
 	slow := func(voters int) *statetest.Builder {
 		b := statetest.Formed(voters).Replicas(voters).Spec(class("fast"))
 		for slot := range voters {
@@ -46,17 +46,17 @@ func TestMembersMoveToAnotherStorageClass(t *testing.T) {
 		"one more is added first": {
 			cluster: slow(3), step: addLearner(3), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
 		},
-		"a single member is moved in the same way": {
+		"a single member is relocated in the same way": {
 			cluster: slow(1), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")},
 		},
 		"then the member with the highest slot leaves": {
 			cluster: four(), step: retire(four(), 2), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
 		},
-		"one that does not run is started first, and nobody leaves meanwhile": {
+		"a member that does not run is started first, and none leaves meanwhile": {
 			cluster: four().NoPod(2), step: start(resumed(4, 2)),
 			blocked: []string{"MovingMember: will be replaced by a new member"},
 		},
-		"a member that does not run is started on its old volume, and nobody is removed": {
+		"a member that does not run is started on its old volume, and none is removed": {
 			cluster: slow(3).NoPod(1), step: start(resumed(3, 1)),
 			blocked: []string{"MovingMember: will be replaced by a new member"},
 		},
@@ -69,23 +69,24 @@ func TestMembersMoveToAnotherStorageClass(t *testing.T) {
 				m.Volume.PersistentVolume = ""
 			}), blocked: []string{"ScalingUp: learner demo-3 is not running: no volume was provisioned for PVC demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
 		},
-		"which ends the move when the class is edited back": {
+		"the relocation ends when the class is edited back": {
 			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),
 			step:    retire(slow(3).Learner(3), 3), blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
-		"nobody moves when the spec names no class any more": {
+		"no relocation when the spec no longer names a class": {
 			cluster: slow(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil }),
 		},
-		"nobody moves when the default class is named": {
+		"no relocation when the default class is named": {
 			cluster: slow(3).Member(0, of("", "fast")).Member(1, of("", "fast")).Member(2, of("", "fast")),
 		},
-		"nobody moves for ever when a webhook changes the class of claims": {
+		"no endless relocation when a webhook changes the class of PVCs": {
 			cluster: slow(3).Member(0, of("fast", "encrypted")).Member(1, of("fast", "encrypted")).Member(2, of("fast", "encrypted")),
 		},
 	}.run(t)
 }
 
-func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
+// A member is relocated if the spec allows no node that can attach its volume.
+func TestRelocation_NoAllowedNode(t *testing.T) {
 	apart := func(m *state.Member) {
 		m.Volume.Disk = &state.Disk{Searched: true, Hosts: []string{"node-1"}, Excluded: true}
 	}
@@ -109,46 +110,46 @@ func TestMembersThatTheSpecAdmitsNowhereNearTheirVolumesAreMoved(t *testing.T) {
 			cluster: statetest.Formed(3).Member(1, apart).Outdate(1), step: addLearner(3),
 			blocked: []string{movesBecause(why, "demo-1")},
 		},
-		"not when the volume is at hand there": {
+		"not if an allowed node can attach the volume": {
 			cluster: statetest.Formed(3).Member(1, near).Outdate(1), blocked: []string{
 				"RollingOut: demo-1 will be restarted because spec.restartedAt changed. This continues once Kubernetes has", "RollingOut: demo-1 will be restarted because"},
 		},
 		"not because a node's labels have changed": {cluster: statetest.Formed(3).Member(1, apart)},
-		"also where volumes have grown since, and the quota has not": {
+		"not if volumes have grown since, and the quota has not": {
 			cluster: statetest.Formed(3).Volumes("30Gi").Grown("40Gi", 0, 1, 2).Spec(sizeOf("40Gi")).Member(1, apart),
 		},
 		"before the minor changes, which takes a new Pod": {
 			cluster: upgraded().Member(2, apart), step: addLearner(3), blocked: []string{
 				movesBecause(why, "demo-2") + "; then demo-0, demo-1"},
 		},
-		"and the member that is added for it is kept, though no minor is admitted while it joins": {
+		"the added member is kept, although the upgrade waits while it joins": {
 			cluster: upgraded().Member(2, apart).Learner(3).Launch(3), blocked: []string{
 				"ScalingUp: learner demo-3", "Upgrading: the upgrade to", movesBecause(why, "demo-2")},
 		},
-		"so are those whose Pods, which hold their data, have the flags of a former operator": {
+		"ephemeral members with the flags of a former operator are relocated too": {
 			cluster: inPods(), step: addLearner(3), blocked: []string{because37},
 		},
 		"not while it is unknown which flags they are to have": {
 			cluster: inPods().With(func(c *state.Cluster) { c.PeerService = nil }),
 			blocked: []string{"StartingMember: the peer Service does not exist yet", "Upgrading: demo-2 will be replaced by a new member because etcd 3.7.3 replaces 3.6.16; then demo-0,"},
 		},
-		"nor those to which a webhook adds flags, as it would to each new Pod": {
+		"not if a webhook adds the flags, as it would to each new Pod": {
 			cluster: inPods().Member(2, func(m *state.Member) {
 				m.Pod.Flags = resources.FlagsHash(inPods().Args(2, m.ID, m.Pod.Version))
 			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"},
 		},
-		"and the member that is added for them is kept as well": {
+		"the member added for an ephemeral one is kept too": {
 			cluster: inPods().Learner(3).Launch(3), blocked: []string{
 				"ScalingUp: learner demo-3", "Upgrading: the upgrade to", because37},
 		},
-		"before a downgrade is enabled, while which none can be added": {
+		"before a downgrade is enabled, during which no member can be added": {
 			cluster: downgraded().Member(1, apart), step: addLearner(3), blocked: []string{
 				"Downgrading: the downgrade to 3.5.35 is waiting", movesBecause(why, "demo-1")},
 		},
 	}.run(t)
 }
 
-func TestASingleMemberLeavesACordonedNode(t *testing.T) {
+func TestRelocation_SingleMemberOnCordonedNode(t *testing.T) {
 	one := func(cordoned ...int) *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).With(onNodes(2, cordoned...))
 	}
@@ -168,10 +169,10 @@ func TestASingleMemberLeavesACordonedNode(t *testing.T) {
 			cluster: two(0).Leader(1), step: retire(two(), 0), blocked: []string{movesBecause(why, "demo-0")},
 		},
 		"the new one leaves instead when the node is open again": {cluster: two().Budget(2), step: retire(two(), 1)},
-		"three members are left where they are: the budget lets one at a time be drained": {
+		"three members stay where they are: the PDB lets one at a time be drained": {
 			cluster: statetest.Formed(3).With(onNodes(3, 1)), ensures: []plan.Step{budget(2)},
 		},
-		"nobody moves in a cluster whose nodes may not be read": {
+		"no relocation if nodes cannot be read": {
 			cluster: one(0).With(func(c *state.Cluster) { c.Nodes = nil }),
 		},
 	}.run(t)

@@ -23,12 +23,12 @@ func moveLeader(b *statetest.Builder, from, to int) plan.Step {
 	return plan.MoveLeader{From: member(from), To: member(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
-// announced is what the removal of the next of three members waits for, while the Pod of the last one ends.
+// announced is what the next removal from three members waits for, while the previous Pod terminates.
 const announced = "ScalingDown: demo-1 will be removed because the spec asks for 1 voter, and etcd has 2. This continues once"
 
 const threeOfFive = "the spec asks for 3 voters, and etcd has 5"
 
-func TestNothingIsRemovedWhileItWouldHoldUpAllWrites(t *testing.T) {
+func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 	stuck := func(rest time.Duration) *statetest.Builder {
 		return statetest.Formed(5).Replicas(3).Budget(5).Crash(4).Retire(4).Member(4, func(m *state.Member) {
 			m.Peer, m.PeerStuck = state.PeerInactive, rest
@@ -44,7 +44,8 @@ func TestNothingIsRemovedWhileItWouldHoldUpAllWrites(t *testing.T) {
 	}.run(t)
 }
 
-func TestARemovalRecordsItselfOrIsRecordedWhileItWaits(t *testing.T) {
+// A removal records itself, or is recorded separately while it waits.
+func TestRemove_Recording(t *testing.T) {
 	five := statetest.Formed(5).Replicas(3).Budget(5).Crash(4)
 	record := plan.Retire{Name: member(4), Volume: volume(five, 4)}
 	removal := plan.RemoveMember{Name: member(4), ID: five.ID(4), Why: threeOfFive, Record: record}
@@ -57,7 +58,7 @@ func TestARemovalRecordsItselfOrIsRecordedWhileItWaits(t *testing.T) {
 	}
 }
 
-func TestScaleDownChoosesTheVoter(t *testing.T) {
+func TestScaleDown_ChoosesVoter(t *testing.T) {
 	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).Budget(5) }
 	six := func() *statetest.Builder { return statetest.Formed(6).Replicas(3).Budget(6) }
 	rows := scenarios{
@@ -73,7 +74,7 @@ func TestScaleDownChoosesTheVoter(t *testing.T) {
 		"none while one in a slot that stays was just started":             {cluster: arrives(five(), 1, 0)},
 		"one that was just started, in a slot that does not stay":          {cluster: arrives(five(), 3, 0), step: retire(five(), 3)},
 		"none while one in a slot that stays reads its data, however long": {cluster: loads(arrives(five(), 1, time.Hour), 1)},
-		"one that hangs while it reads its data, so that its kubelet cannot start it anew": {
+		"one that hangs while it reads its data, so that its kubelet cannot restart it": {
 			cluster: loads(arrives(five(), 1, time.Hour), 1).Member(1, func(m *state.Member) { m.Pod.RunningFor = time.Hour }),
 			step:    retire(five(), 1),
 		},
@@ -99,7 +100,7 @@ func TestScaleDownChoosesTheVoter(t *testing.T) {
 	}
 }
 
-// misled has the member of the slot, which serves, know of no leader yet.
+// misled makes the serving member of the slot report no leader yet.
 func misled(b *statetest.Builder, slot int) *statetest.Builder {
 	return b.Member(slot, func(m *state.Member) { m.Probe.Leader = 0 })
 }
@@ -109,7 +110,7 @@ func loads(b *statetest.Builder, slot int) *statetest.Builder {
 	return b.Member(slot, func(m *state.Member) { m.Pod.Running, m.Pod.Loading = true, true })
 }
 
-// arrives has the Pod of the slot be created so long ago, and not serve yet.
+// arrives gives the slot a Pod that was created this long ago and does not serve yet.
 func arrives(b *statetest.Builder, slot int, ago time.Duration) *statetest.Builder {
 	return b.Member(slot, func(m *state.Member) {
 		m.Pod.Created = statetest.Now.Add(-ago)
@@ -117,22 +118,22 @@ func arrives(b *statetest.Builder, slot int, ago time.Duration) *statetest.Build
 	})
 }
 
-func TestScaleDownGoesStepByStep(t *testing.T) {
+func TestScaleDown_Steps(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Replicas(1) }
 	const oneOfThree = "the spec asks for 1 voter, and etcd has 3"
 	const observed = "ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once"
 	scenarios{
-		"first it is announced: the budget spares nobody": {
+		"first it is announced: the PDB allows no eviction": {
 			cluster: three(), ensures: []plan.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits until the disruption controller has seen that": {
 			cluster: three().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
 			ensures: []plan.Step{budget(3)}, blocked: []string{observed},
 		},
-		"it waits when somebody else lowered the budget": {
+		"it waits if the PDB was lowered by someone else": {
 			cluster: three().Budget(1), ensures: []plan.Step{budget(3)}, blocked: []string{observed},
 		},
-		"it waits when there is no budget yet": {
+		"it waits if there is no PDB yet": {
 			cluster: three().With(func(c *state.Cluster) { c.Disruption = nil }), blocked: []string{observed},
 		},
 		"it waits while another voter's Pod is terminating": {
@@ -141,10 +142,10 @@ func TestScaleDownGoesStepByStep(t *testing.T) {
 			ensures: []plan.Step{budget(5)},
 			blocked: []string{"StartingMember: demo-1 is stopping", "ScalingDown: demo-1"},
 		},
-		"then the leader is moved away": {
+		"then leadership is transferred": {
 			cluster: three().Budget(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []plan.Step{budget(3)},
 		},
-		"to the voter that has applied most": {
+		"leadership goes to the voter that has applied most": {
 			cluster: three().Budget(3).Leader(2).Member(1, func(m *state.Member) { m.Probe.Applied = 101 }),
 			step:    moveLeader(three(), 2, 1),
 		},
@@ -157,7 +158,7 @@ func TestScaleDownGoesStepByStep(t *testing.T) {
 		"not while it leads again": {
 			cluster: three().Budget(3).Retire(2).Leader(2), step: moveLeader(three(), 2, 0),
 		},
-		"then its volume is retired, and the budget stays up": {
+		"then its volume is retired, and the PDB stays raised": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, false), ensures: []plan.Step{budget(3)},
 			step:    plan.RecordRetired{Volumes: []string{"demo-2-00000000000000f2"}},
 			blocked: []string{"ScalingDown: demo-2 is being removed"},
@@ -175,19 +176,19 @@ func TestScaleDownGoesStepByStep(t *testing.T) {
 			cluster: misled(three().Budget(3).Retire(2), 1).Leader(0).Member(1, func(m *state.Member) { m.Probe.Leader = 0 }),
 			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1 is not following", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-1 is not following the leader yet"},
 		},
-		"while it ends, the next one goes, with a budget that counts both": {
+		"while its Pod terminates, the next removal is announced with a PDB that counts both": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers), ensures: []plan.Step{budget(3)},
 			blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
-		"the next one goes once that is observed": {
+		"the next removal begins once that PDB is observed": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).Budget(3),
 			ensures: []plan.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
-		"then the next one goes, although the volume of the former is still there": {
+		"the next removal does not wait for the previous volume to be deleted": {
 			cluster: statetest.Formed(2).Replicas(1).LeftoverVolume(2, true).Budget(2), step: retire(statetest.Formed(2), 1),
 			ensures: []plan.Step{budget(2)},
 		},
-		"at last there is one member without a budget, and the volumes are deleted": {
+		"finally one member is left without a PDB, and the volumes are deleted": {
 			cluster: statetest.Formed(1).Replicas(1).LeftoverVolume(2, true), ensures: []plan.Step{budget(0)},
 			step: plan.DeleteVolume{Name: "demo-2-00000000000000f2", UID: "uid-volume-f2"},
 		},
@@ -200,7 +201,7 @@ func terminateLeftovers(c *state.Cluster) {
 	}
 }
 
-func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
+func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).Budget(5) }
 	ephemeral := func() *statetest.Builder { return statetest.Ephemeral(5).Replicas(3).Budget(5) }
 	resume := func(b *statetest.Builder, slot int) plan.Step {
@@ -224,7 +225,7 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 		"a removal is withdrawn when replicas are edited back": {
 			cluster: five().Replicas(5).Retire(4), step: resume(five(), 4), ensures: []plan.Step{budget(3)},
 		},
-		"of an ephemeral member as well": {
+		"the removal of an ephemeral member is withdrawn too": {
 			cluster: ephemeral().Replicas(5).Retire(4), step: plan.Resume{Name: member(4), PodUID: podUID(4)},
 		},
 		"a removal is withdrawn when another voter has become the one to go": {
@@ -259,7 +260,7 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 			},
 			ensures: []plan.Step{budget(3)}, blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
-		"one that a ready node does not manage to end is for a person to delete": {
+		"a Pod stuck terminating on a ready node is left to the user": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Node, c.Nodes["stuck"] = "stuck", state.Node{Ready: true}
 			}),
@@ -268,7 +269,7 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 				announced,
 			},
 		},
-		"but once only: a finalizer may keep it": {
+		"a Pod is force-deleted only once: a finalizer may keep it": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Node, c.Leftovers.Pods[0].Forced = "dead", true
 				c.Nodes["dead"] = state.Node{}
@@ -280,8 +281,8 @@ func TestRemovalIsRefusedOrWithdrawn(t *testing.T) {
 	}.run(t)
 }
 
-// Were a member that was removed still counted among those that were launched, a majority would seem lost that is not.
-func TestRemovedMembersAreForgottenAsLaunched(t *testing.T) {
+// If removed members still counted as launched, a majority would wrongly seem lost.
+func TestRemove_TrimsLaunched(t *testing.T) {
 	launched := func(ids ...uint64) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Latch.Launched = append(c.Latch.Launched, ids...) }
 	}

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// manual has a person decide on repairs.
+// manual sets the repair mode to Manual.
 func manual(s *v1alpha1.EtcdClusterSpec) {
 	s.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual)}
 }
@@ -24,7 +24,7 @@ func repairAfter(d time.Duration) func(*v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-// annotated has a person ask for something.
+// annotated sets an annotation on the EtcdCluster.
 func annotated(name, value string) func(*state.Cluster) {
 	return func(c *state.Cluster) { metav1.SetMetaDataAnnotation(&c.Object.ObjectMeta, name, value) }
 }
@@ -43,7 +43,8 @@ func replaced(slot, why string) string {
 
 const starting = "StartingMember: demo-1"
 
-func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
+// A member whose data is gone is replaced at once.
+func TestRepair_LostData(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	disk := func(d state.Disk) func(*state.Member) { return func(m *state.Member) { m.Volume.Disk = &d } }
 	deleting := func(m *state.Member) { m.Volume.Terminating = true }
@@ -52,11 +53,11 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 	}
 	const volumeGone, wiped = "its PVC was deleted", "its data was wiped and it refuses to start empty"
 	scenarios{
-		"when its claim is gone": {
+		"when its PVC is gone": {
 			cluster: three().NoPod(1).NoVolume(1), step: gone(three(), 1, volumeGone),
 			blocked: []string{replaced("demo-1", volumeGone)},
 		},
-		"also the leader, which runs on where its Pod was deleted, and cannot be asked to hand over": {
+		"also a leader that keeps running after its Pod was deleted and cannot transfer leadership": {
 			cluster: three().NoPod(0).NoVolume(0), step: gone(three(), 0, volumeGone),
 			blocked: []string{replaced("demo-0", volumeGone)},
 		},
@@ -65,12 +66,12 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
 			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
 		},
-		"when Kubernetes calls its claim lost": {
+		"when Kubernetes marks its PVC as lost": {
 			cluster: three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
 			step:    gone(three(), 1, "the PersistentVolume of its PVC "+volume(three(), 1)+" no longer exists"),
 			blocked: []string{replaced("demo-1", "the PersistentVolume of its PVC")},
 		},
-		"when its claim is being deleted and no Pod keeps it": {
+		"when its PVC is being deleted and no Pod keeps it": {
 			cluster: three().NoPod(1).Retire(1).Member(1, deleting),
 			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
 			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted")},
@@ -97,7 +98,7 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 			cluster: statetest.Ephemeral(3).Wipe(1).Budget(3).Retire(1), step: gone(three(), 1, wiped),
 			blocked: []string{replaced("demo-1", wiped), starting},
 		},
-		"but not while another is too many": {
+		"not while another member is down": {
 			cluster: three().NoPod(1).NoVolume(1).Crash(2),
 			blocked: []string{"MemberUnhealthy: too few voters", "ReplacingMember: demo-1 cannot be removed yet: only 0 of 2 voters would be healthy, 2 are required. It",
 				replaced("demo-1", volumeGone), "StartingMember: demo-2"},
@@ -106,7 +107,7 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 			cluster: statetest.Formed(5).Replicas(5).NoPod(1, 3).NoVolume(1, 3), step: gone(statetest.Formed(5), 1, volumeGone),
 			blocked: []string{replaced("demo-1", volumeGone), "ReplacingMember: demo-3 will be replaced after demo-1: its PVC was deleted"},
 		},
-		"of which the one whose removal was begun comes first": {
+		"the member whose removal has begun comes first": {
 			cluster: statetest.Formed(5).Replicas(5).NoPod(1, 3).NoVolume(1).Member(3, deleting).Retire(3),
 			step:    gone(statetest.Formed(5), 3, "its PVC "+volume(statetest.Formed(5), 3)+" is being deleted"),
 			blocked: []string{replaced("demo-3", ""), "ReplacingMember: demo-1 will be replaced after demo-3: its PVC was deleted"},
@@ -115,22 +116,22 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 			cluster: statetest.Formed(1).Replicas(1).Wipe(0).NotServing(),
 			blocked: []string{"QuorumLost: ", "VolumeWiped: demo-0, the only member, is lost: its data was wiped and it refuses to start empty", "StartingMember: demo-0"},
 		},
-		"but one that only we cannot reach is not": {
+		"not a member that only the operator cannot reach": {
 			cluster: three().Unreachable(1).Member(1, deleting), blocked: []string{starting},
 		},
-		"one that starts on a claim that is being deleted may still recover, because its Pod keeps the claim": {
+		"a member that starts on a terminating PVC may still recover, because its Pod keeps the PVC": {
 			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(time.Minute)), wake: 4 * time.Minute,
 			blocked: []string{"MemberUnhealthy: demo-1 is down: its PVC demo-1-30f2dc217cfdb1fb is being deleted. Unless", starting},
 		},
-		"until it took too long": {
+		"a member on a terminating PVC is replaced after the timeout": {
 			cluster: three().Crash(1).Member(1, deleting).Member(1, notReady(5*time.Minute)).Budget(3).Retire(1),
 			step:    gone(three(), 1, "its PVC "+volume(three(), 1)+" is being deleted"),
 			blocked: []string{replaced("demo-1", "its PVC "+volume(three(), 1)+" is being deleted"), starting},
 		},
-		"a terminating Pod that keeps the claim is waited for": {
+		"a terminating Pod that keeps the PVC is waited for": {
 			cluster: three().Terminate(1).Member(1, deleting), blocked: []string{starting},
 		},
-		"one whose PersistentVolume is being deleted is started again: the claim keeps it": {
+		"a member whose PersistentVolume is being deleted is started again: the PVC keeps it": {
 			cluster: three().NoPod(1).Member(1, disk(state.Disk{Terminating: true})), step: start(resumed(3, 1)),
 		},
 		"a pending Pod is not dead": {
@@ -140,14 +141,14 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 			}),
 			blocked: []string{"StartingMember: demo-1 is not running: Unschedulable"},
 		},
-		"nor is one that pulls its image": {
+		"a Pod that pulls its image is not dead": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = "ImagePullBackOff", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
 			}),
 			blocked: []string{"StartingMember: demo-1 is not running: ImagePullBackOff"},
 		},
-		"nor is one that is throttled: it runs, and never answers in time": {
+		"a throttled member, which never answers in time, is not dead": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Running, m.Pod.RunningFor, m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = true, 24*time.Hour, "", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
@@ -157,7 +158,7 @@ func TestAMemberWhoseDataIsGoneIsReplacedAtOnce(t *testing.T) {
 	}.run(t)
 }
 
-func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
+func TestRepair_RelocatesBeforeVolumeIsLost(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	volumeWith := func(change func(*state.Volume)) func(*state.Member) {
 		return func(m *state.Member) { change(m.Volume) }
@@ -171,10 +172,10 @@ func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
 	}
 	its := "its PVC " + volume(three(), 1)
 	scenarios{
-		"when its claim is being deleted": {
+		"when its PVC is being deleted": {
 			cluster: three().Member(1, deleting), step: addLearner(3), blocked: moves(its + " is being deleted"),
 		},
-		"when its claim is gone already": {
+		"when its PVC is gone already": {
 			cluster: three().NoVolume(1).Member(1, func(m *state.Member) { m.Pod.Started = true }), step: addLearner(3),
 			blocked: moves("its PVC was deleted"),
 		},
@@ -186,7 +187,7 @@ func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
 			cluster: three().Member(1, disk(state.Disk{Searched: true})), step: addLearner(3),
 			blocked: moves("there is no node where " + its + " can be attached"),
 		},
-		"and the learner that takes its place is kept when it gets into trouble meanwhile": {
+		"the replacing learner is kept if the member becomes unhealthy meanwhile": {
 			cluster: three().Member(1, deleting).Learner(3).Launch(3).Crash(1).
 				Member(1, func(m *state.Member) { m.Pod.NotReadySince = ago(time.Minute) }), wake: 4 * time.Minute,
 			blocked: []string{"MemberUnhealthy: demo-1 is down: " + its + " is being deleted. Unless it recovers", "ScalingUp: demo-3", starting},
@@ -195,7 +196,7 @@ func TestAHealthyMemberIsMovedBeforeItsVolumeIsLost(t *testing.T) {
 			cluster: three().Member(1, deleting).Member(2, deleting), step: addLearner(3),
 			blocked: []string{"MovingMember: "},
 		},
-		"which a person has to ask for where repair is Manual": {
+		"only on request if repair is Manual": {
 			cluster: three().Member(1, deleting).Spec(manual),
 			blocked: []string{"MemberLost: demo-1 will lose its data when its Pod stops: " + its + " is being deleted. To move it first, run kubectl -n default annotate"},
 		},

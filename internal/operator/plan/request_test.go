@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
+func TestReplaceMember_Request(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	id := resources.FormatID(three().ID(1))
 	ask := func(b *statetest.Builder, value string) *statetest.Builder {
@@ -23,44 +23,44 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 	}
 	ids := resources.FormatID(three().ID(0)) + " (demo-0), " + id + " (demo-1)"
 	scenarios{
-		"of one that is lost, where it is not replaced by itself": {
+		"a lost member is replaced with manual repair": {
 			cluster: ask(three().NoPod(1).NoVolume(1), id).Spec(manual), step: gone(three(), 1, "its PVC was deleted"),
 			blocked: []string{replaced("demo-1", "its PVC was deleted")},
 		},
-		"of one that is not ready for a minute, for whatever reason": {
+		"a member that is unready for a minute is replaced, whatever the reason": {
 			cluster: ask(down(three(), time.Minute).Budget(3).Retire(1), id), step: gone(three(), 1, why),
 			blocked: []string{replaced("demo-1", why), starting},
 		},
-		"also of a leader that runs on where its former Pod was: it cannot be asked to hand over": {
+		"a leader that outlived its Pod is replaced without a leadership transfer": {
 			cluster: ask(down(three().Leader(1), time.Minute).Budget(3).Retire(1), id), step: gone(three(), 1, why),
 			blocked: []string{replaced("demo-1", why), starting},
 		},
-		"not yet of one that may merely restart, and is moved once it is back": {
+		"a member that may just be restarting is waited for": {
 			cluster: ask(down(three(), 20*time.Second), id), wake: 40 * time.Second,
 			blocked: []string{"MemberUnhealthy: demo-1 is not running: CrashLoopBackOff. Unless it recovers, it will be replaced after", starting},
 		},
-		"nor of one whose Pod never was ready, until a minute after its creation": {
+		"a Pod that never was ready gets a minute from its creation": {
 			cluster: ask(three().Crash(1).Member(1, func(m *state.Member) { m.Pod.Created = ago(59 * time.Second) }), id),
 			wake:    time.Second, blocked: []string{"MemberUnhealthy: demo-1 is not running: CrashLoopBackOff", starting},
 		},
-		"nor of one that reads its data, however long": {
+		"a member that is loading its data is waited for, however long": {
 			cluster: ask(loads(down(three(), 20*time.Minute), 1), id),
 			blocked: []string{"MovingMember: demo-1 is starting. It will be replaced as requested once it is healthy",
 				starting},
 		},
-		"nor of one whose Pod is gone, which is created again first": {
+		"a missing Pod is recreated first": {
 			cluster: ask(three().NoPod(1), id), step: start(resumed(3, 1)),
 			blocked: []string{"MovingMember: demo-1 has no Pod. It will be replaced as requested once it is healthy or has not"},
 		},
-		"but of one that can never be started again": {
+		"a member that can never start again is replaced": {
 			cluster: ask(three().NoPod(1).Retire(1).Member(1, func(m *state.Member) { m.Volume.Retired = true }), id),
 			step:    gone(three(), 1, why), blocked: []string{replaced("demo-1", why)},
 		},
-		"at once of one that is lost for another reason already": {
+		"a member that is already lost is replaced at once": {
 			cluster: ask(three().Wipe(1).Budget(3).Retire(1), id), step: gone(three(), 1, "its data was wiped and it refuses to start empty"),
 			blocked: []string{replaced("demo-1", "its data was wiped"), starting},
 		},
-		"of one that crashes on its data, also while it is being tried once more: the volume is kept": {
+		"a member that crashes on its data is replaced even during a retry, and its volume is kept": {
 			cluster: ask(down(three(), time.Minute).Member(1, func(m *state.Member) {
 				m.Pod.Restarts, m.Pod.Running = 3, true
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
@@ -68,35 +68,35 @@ func TestAPersonAsksForTheReplacementOfAMember(t *testing.T) {
 			step:    plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},
-		"of one that is healthy: another takes its place first": {
+		"a healthy member gets its successor first": {
 			cluster: ask(three(), id), step: addLearner(3),
 			blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", "its replacement was requested", "demo-1")},
 		},
-		"of the only member, if it is healthy": {
+		"the only member is replaced if it is healthy": {
 			cluster: ask(statetest.Formed(1).Replicas(1), resources.FormatID(statetest.Formed(1).ID(0))), step: addLearner(1),
 			blocked: []string{"MovingMember: demo-0 will be replaced by a new member because its replacement was requested"},
 		},
-		"not of one that only we cannot reach": {
+		"a member that only the operator cannot reach is waited for": {
 			cluster: ask(three().Unreachable(1), id),
 			blocked: []string{"MovingMember: demo-1 is unreachable although its Pod is ready: context deadline exceeded. It will be", starting},
 		},
-		"not yet of one that serves and is in trouble: it is said what is waited for": {
+		"a member that serves but is unhealthy is waited for, which is reported": {
 			cluster: ask(three().Member(1, func(m *state.Member) { m.Probe.Leader = 0 }), id),
 			blocked: []string{"MovingMember: demo-1 is not following the leader. It will be replaced as requested once it is healthy or has not been ready for 1m0s", starting},
 		},
-		"by a name, which would act again and again": {
+		"a name is refused, because it would match every successor too": {
 			cluster: ask(three(), "demo-1"),
 			blocked: []string{`InvalidSpec: the annotation quorate.dev/replace-member is invalid: "demo-1" is not a member ID. Set it ` +
 				"to one of " + ids},
 		},
-		"and it is done": {
+		"a completed request is reported": {
 			cluster: ask(three(), "abc"), wake: never,
 			pending: []string{"AsSpecified: the annotation quorate.dev/replace-member names abc, but no member has this ID now."},
 		},
 	}.run(t)
 }
 
-func TestAPersonPrefersALeader(t *testing.T) {
+func TestPreferredLeader(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
 	prefer := func(b *statetest.Builder, name string) *statetest.Builder {
 		return b.With(annotated(v1alpha1.AnnotationPreferredLeader, name))
@@ -104,17 +104,17 @@ func TestAPersonPrefersALeader(t *testing.T) {
 	node := func(n state.Node) func(*state.Cluster) { return func(c *state.Cluster) { c.Nodes["node-2"] = n } }
 	stays := []string{"MovingLeader: demo-2 cannot become the leader as requested, because it or its node is about to stop"}
 	scenarios{
-		"that does not lead": {
+		"leadership is transferred to it": {
 			cluster: prefer(three(), "demo-2"),
 			step:    plan.MoveLeader{From: member(0), To: member(2), FromID: three().ID(0), ToID: three().ID(2)},
 		},
-		"that leads":           {cluster: prefer(three(), "demo-0")},
-		"that is none of them": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: names "demo-7", but no voter has this name. Set it to one of demo-0, demo-1, demo-2`}},
-		"while another is in trouble": {
+		"it already leads":       {cluster: prefer(three(), "demo-0")},
+		"no voter has that name": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: names "demo-7", but no voter has this name. Set it to one of demo-0, demo-1, demo-2`}},
+		"not while another member is unhealthy": {
 			cluster: prefer(three().Crash(1), "demo-2"), blocked: []string{starting},
 		},
-		"while there is something else to do": {cluster: prefer(three(), "demo-2").Replicas(5), step: addLearner(3)},
-		"on a node that is cordoned":          {cluster: prefer(three(), "demo-2").With(node(state.Node{Ready: true, Unschedulable: true})), pending: stays},
-		"on a node that is not ready":         {cluster: prefer(three(), "demo-2").With(node(state.Node{})), pending: stays},
+		"not while there is something else to do": {cluster: prefer(three(), "demo-2").Replicas(5), step: addLearner(3)},
+		"not on a cordoned node":                  {cluster: prefer(three(), "demo-2").With(node(state.Node{Ready: true, Unschedulable: true})), pending: stays},
+		"not on a node that is not ready":         {cluster: prefer(three(), "demo-2").With(node(state.Node{})), pending: stays},
 	}.run(t)
 }

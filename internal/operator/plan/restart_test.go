@@ -11,7 +11,7 @@ import (
 
 const (
 	toLoad = "it must load the new CA bundle"
-	// first1 is told when demo-1 is next, because it is in trouble.
+	// first1 is reported when demo-1 is next, because it is unhealthy.
 	first1 = "RotatingCA: demo-1 will be restarted because " + toLoad + "; then demo-0, demo-2"
 )
 
@@ -19,12 +19,12 @@ func restarted(slot int) plan.Step {
 	return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: toLoad}
 }
 
-// outdated is a cluster in which the peers' next authority is published, and no member has loaded it.
+// outdated is a cluster in which the next peer CA is published, and no member has loaded it.
 func outdated(b *statetest.Builder) *statetest.Builder {
 	return b.BeginRotation(state.PeerSide, b.CA("next")).PublishTrust().Bundle(state.CertificateNames()...)
 }
 
-func TestMembersRestartOneAtATime(t *testing.T) {
+func TestRestart_OneAtATime(t *testing.T) {
 	three := func() *statetest.Builder { return outdated(formed(3)()) }
 	ready := func() *statetest.Builder { return three().Budget(3) }
 	left := func(who string) string {
@@ -42,7 +42,7 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 		return func(c *state.Cluster) { c.Nodes[name] = n }
 	}
 	scenarios{
-		"first the budget is raised": {
+		"first the PDB is raised": {
 			cluster: three(), ensures: []plan.Step{budget(3)}, pending: pending, blocked: []string{
 				"RotatingCA: demo-2 will be restarted because " + toLoad + ". This continues once Kubernetes has observed minAvailable 3", all},
 		},
@@ -59,34 +59,34 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 			cluster: ready().Load(2).Crash(2), pending: two,
 			blocked: []string{"StartingMember: demo-2", waits("demo-1", "demo-2 must be healthy and ready first"), some},
 		},
-		"and ready for clients": {
+		"then it has to become ready for clients": {
 			cluster: ready().Load(2).Member(2, func(m *state.Member) { m.Pod.Ready = false }), pending: two,
 			blocked: []string{"StartingMember: demo-2", waits("demo-1", "demo-2 must be healthy and ready first"), some},
 		},
 		"then the next one restarts": {cluster: ready().Load(2), step: restarted(1), blocked: []string{some}, pending: two},
-		"the leader comes last, and hands over before": {
+		"the leader comes last, and transfers leadership first": {
 			cluster: ready().Load(1, 2), blocked: []string{left("demo-0")}, pending: one,
 			step: plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
 		},
-		"it need not wait until the member before it is ready for clients: one that is leads": {
+		"the transfer goes to a ready member, without waiting for the previous one to be ready": {
 			cluster: ready().Load(1, 2).Member(1, func(m *state.Member) { m.Pod.Ready = false }), pending: one,
 			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 must be healthy and ready first"), left("demo-0")},
 			step:    plan.MoveLeader{From: member(0), To: member(2), FromID: id(0), ToID: id(2)},
 		},
-		"but until that serves": {
+		"the transfer waits until the previous member serves": {
 			cluster: ready().Load(1, 2).Crash(1), pending: one,
 			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 must be healthy and ready first"), left("demo-0")},
 		},
-		"and restarts when another leads": {
+		"the former leader restarts once another leads": {
 			cluster: ready().Load(1, 2).Leader(1), step: restarted(0), blocked: []string{left("demo-0")}, pending: one,
 		},
-		"one that is in trouble comes first": {
+		"an unhealthy member comes first": {
 			cluster: ready().Unreachable(1), step: restarted(1), blocked: []string{"StartingMember: demo-1", first1}, pending: pending,
 		},
-		"none while another has no Pod that it waits for": {
+		"none while another member's Pod is terminating": {
 			cluster: ready().Terminate(0), pending: pending, blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"},
 		},
-		"one that does not run is made anew at once": {
+		"a Pod that does not run is recreated at once": {
 			cluster: ready().Crash(1), pending: pending, step: plan.DeletePod{Name: member(1), UID: podUID(1),
 				Why: "it must load the new CA bundle"},
 			blocked: []string{"StartingMember: demo-1", first1},
@@ -95,7 +95,7 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 			cluster: ready().LoseTrusts(), ensures: []plan.Step{plan.PublishTrust{Name: three().Build().TLS.Trust}},
 			blocked: []string{waits("demo-2", "It would not start again: its certificates are not ready yet"), all}, pending: pending,
 		},
-		"none whose volume is being deleted, which its Pod is all that keeps": {
+		"none whose PVC is being deleted: only its Pod keeps it": {
 			cluster: outdated(formed(5)()).Replicas(3).Budget(5).Member(4, func(m *state.Member) { m.Volume.Terminating = true }),
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2 and"}, step: retire(formed(5)(), 4),
 			blocked: []string{"MovingMember: demo-4 will be replaced by a new member because its PVC demo-4-"},
@@ -104,7 +104,7 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 			cluster: ready().With(node("node-2", state.Node{})), pending: pending,
 			blocked: []string{waits("demo-2", "It would not start again: its node node-2 is not ready"), all},
 		},
-		"none whose node exists no more, also where a person decides on repairs": {
+		"none whose node was deleted, even with manual repair": {
 			cluster: ready().Spec(manual).With(func(c *state.Cluster) { delete(c.Nodes, "node-2") }).
 				Member(2, func(m *state.Member) { m.Volume.Disk = &state.Disk{Searched: true} }), pending: pending,
 			blocked: []string{"MemberLost: demo-2 will lose its data when its Pod stops: there is no node where",
@@ -121,7 +121,7 @@ func TestMembersRestartOneAtATime(t *testing.T) {
 			cluster: outdated(statetest.Formed(2).Replicas(3).TLS()).Budget(2), step: secureLearner(2), pending: two,
 			blocked: []string{waits("demo-1", "A voter must be added first"), some},
 		},
-		"of two members neither when one is too many, which goes first": {
+		"of two members neither if one is surplus, which is removed first": {
 			cluster: outdated(statetest.Formed(2).Replicas(1).TLS()).Budget(2), pending: two,
 			step:    retire(statetest.Formed(2).Replicas(1).TLS(), 1),
 			blocked: []string{some},
@@ -149,7 +149,7 @@ func secureLearner(slot int) plan.Step {
 	return plan.AddLearner{Slot: slot, Name: member(slot), PeerURL: resources.PeerURL(formed(1)().Build().Object, slot)}
 }
 
-func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
+func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 	stranded := func(voters int) *statetest.Builder {
 		return formed(voters)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
 			PublishTrust().Issue(state.PeerCertificate).Serve(0)
@@ -175,7 +175,7 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 			blocked: []string{lost, starting}, wake: 1e9,
 			pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: demo-1, demo-2", "CertificateRenewing: demo-2"},
 		},
-		"not while a majority is ready and renewed certificates, which may let us in, are on their way": {
+		"not while a majority is ready and renewed certificates may still let the operator in": {
 			cluster: stranded(3).Unlisted(), blocked: []string{lost, starting}, pending: pending, wake: 1e9,
 		},
 		"one after the other, without waiting": {
@@ -183,14 +183,14 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 			blocked: []string{lost, starting}, wake: 1e9,
 			pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: demo-1, demo-2", "CertificateRenewing: demo-2"},
 		},
-		"and start again when all have ended": {
+		"they start again once all have terminated": {
 			cluster: stranded(3).NoPod(0).Load(1, 2).Unlisted(), step: start(secured(resumed(3, 0), stranded(3))),
 			blocked: []string{lost, "StartingMember: demo-1"}, pending: pending, wake: 1e9,
 		},
-		"not before there is what they could start with": {
+		"not before the trust bundle that they need exists": {
 			cluster: stranded(3).LoseTrusts().Unlisted(), blocked: []string{lost, starting}, pending: pending, wake: 1e9,
 		},
-		"not while certificates of before are published, which they accept": {
+		"not while older certificates that they accept are published": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
 				PublishTrust().Unlisted(),
 			blocked: []string{lost, starting}, pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: Secret demo-peer-tls"},
@@ -208,10 +208,10 @@ func TestMembersThatTrustNothingOfWhatIsPublished(t *testing.T) {
 			cluster: client(), step: plan.DeletePod{Name: member(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
 			blocked: []string{sick, "StartingMember: demo-0", restarting}, pending: waiting,
 		},
-		"not one of which nobody knows what it trusts, while a majority serves": {
+		"not one whose trust bundle is unknown, while a majority serves": {
 			cluster: client().With(forget), pending: waiting, blocked: []string{sick, "StartingMember: demo-0", restarting},
 		},
-		"each when the kubelets find all others ready": {
+		"not until the kubelets find all others ready": {
 			cluster: client().Member(1, func(m *state.Member) { m.Pod.Ready = false }), pending: waiting,
 			blocked: []string{sick, "StartingMember: demo-0", restarting},
 		},

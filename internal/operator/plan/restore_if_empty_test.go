@@ -32,7 +32,7 @@ func withoutArchive(b *statetest.Builder) *statetest.Builder {
 	return b.With(func(c *state.Cluster) { c.Restore, c.RestoreProblem = nil, "there is no such archive. Create it" })
 }
 
-func TestOneManifestForEveryDay(t *testing.T) {
+func TestRestore_IfEmptyStart(t *testing.T) {
 	fresh, record := startsIfEmpty(statetest.Bootstrap(3)), newRestoring().Build().Recoveries[0]
 	startOver := plan.GiveUpRestore{Record: record.Object, UID: record.UID}
 	scenarios{
@@ -47,7 +47,7 @@ func TestOneManifestForEveryDay(t *testing.T) {
 			cluster: newRestoring().With(func(c *state.Cluster) { c.Restore.Archive.ServiceAccountName = new("backup") }),
 			step:    startOver,
 		},
-		"and when ifEmpty is removed": {
+		"the restore starts over when ifEmpty is removed": {
 			cluster: newRestoring().With(func(c *state.Cluster) { c.Object.Spec.Restore.IfEmpty = nil }), step: startOver,
 		},
 		"a one-time restore of an earlier cluster does not run again": {
@@ -67,7 +67,7 @@ func actionRequired(c *state.Cluster, lasted time.Duration) metav1.Condition {
 	return reasons.ActionRequired(reasons.Waits(c.Now.Add(lasted), all, reasons.Waits(c.Now, all, nil)))
 }
 
-func TestAnEtcdArchiveMayBeAppliedAfterItsCluster(t *testing.T) {
+func TestRestore_ArchiveAppliedAfterCluster(t *testing.T) {
 	c := withoutArchive(startsIfEmpty(statetest.Bootstrap(3))).Build()
 	if step := plan.Next(c).Step; step != nil {
 		t.Errorf("the step is %v, want none", step)
@@ -80,7 +80,8 @@ func TestAnEtcdArchiveMayBeAppliedAfterItsCluster(t *testing.T) {
 	}
 }
 
-func TestARefusedRestoreRequiresActionAtOnceAndInFull(t *testing.T) {
+// A refused restore requires action at once, and its message is not shortened.
+func TestRestore_RefusalRequiresAction(t *testing.T) {
 	refusal := "several histories match: " + strings.Repeat("lineage 20261225-191638-9769a604 has 602 keys; ", 30) + "choose one"
 	c := newRestoring().Salvaged().Build()
 	r := c.Recoveries[0]

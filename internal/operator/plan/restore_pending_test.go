@@ -26,7 +26,7 @@ func restoreBegun(b *statetest.Builder) *statetest.Builder {
 	return b.Restoring(begins(b).Restore).Recovery(func(r *state.Recovery) { r.Version = b.Build().Version() })
 }
 
-// restoreFailing has a restore whose Pod cannot reach the store.
+// restoreFailing has a restore whose Pod cannot reach the object storage.
 func restoreFailing(b *statetest.Builder) *statetest.Builder {
 	b = restoreBegun(b).Salvaged()
 	return b.Recovery(func(r *state.Recovery) {
@@ -35,7 +35,7 @@ func restoreFailing(b *statetest.Builder) *statetest.Builder {
 	})
 }
 
-func TestAClusterIsRepairedAsUsualWhileARestoreIsPending(t *testing.T) {
+func TestPendingRestore_RepairsContinue(t *testing.T) {
 	for damage, cluster := range map[string]func() *statetest.Builder{
 		"a Pod is deleted":      func() *statetest.Builder { return statetest.Formed(3).NoPod(2) },
 		"a majority is deleted": func() *statetest.Builder { return statetest.Formed(3).NoPod(1, 2).Unlisted() },
@@ -58,7 +58,7 @@ func TestAClusterIsRepairedAsUsualWhileARestoreIsPending(t *testing.T) {
 	}
 }
 
-func TestARepairThatKeepsFailingDoesNotStarveARestore(t *testing.T) {
+func TestPendingRestore_NotStarvedByRepair(t *testing.T) {
 	b := restoreRequested(statetest.Formed(3).NoPod(2))
 	d := plan.Next(b.Build())
 	if _, starts := d.Step.(plan.StartMembers); !starts || !d.Proposes(begins(b)) {
@@ -66,10 +66,10 @@ func TestARepairThatKeepsFailingDoesNotStarveARestore(t *testing.T) {
 	}
 }
 
-func TestAFailingRestoreReportsItsErrorAndAnAction(t *testing.T) {
+func TestPendingRestore_ReportsFailure(t *testing.T) {
 	d := plan.Next(restoreFailing(statetest.Formed(3)).Build())
 	if len(d.Blocked) != 1 || len(d.Troubles) > 0 {
-		t.Fatalf("waits %q and troubles %v, want only the restore", heard(d.Blocked), d.Troubles)
+		t.Fatalf("waits %q and problems %v, want only the restore", heard(d.Blocked), d.Troubles)
 	}
 	b := d.Blocked[0]
 	if b.Reason != v1alpha1.ReasonRestoring || !strings.HasSuffix(b.Message, storeDown) ||
@@ -78,7 +78,7 @@ func TestAFailingRestoreReportsItsErrorAndAnAction(t *testing.T) {
 	}
 }
 
-func TestWhatCannotBeUndoneWaitsForAPendingRestore(t *testing.T) {
+func TestPendingRestore_BlocksIrreversibleSteps(t *testing.T) {
 	failing := []string{"Restoring: " + storeDown}
 	version := func(v string) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) { c.Object.Spec.Version = &v })

@@ -39,44 +39,44 @@ func TestRestore(t *testing.T) {
 		return asks(b, nil).With(func(c *state.Cluster) { c.Restore, c.RestoreProblem = nil, "there is no such archive" })
 	}
 	scenarios{
-		"a new cluster is known before it is filled": {
+		"a new cluster gets its latch before its data": {
 			cluster: asks(statetest.Fresh(), nil), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
 		},
-		"and no member of it starts empty": {cluster: fresh, step: begins(fresh), absent: []plan.Step{plan.StartMembers{}}},
-		"nor while nobody knows the archive": {
+		"no member of a new cluster starts empty": {cluster: fresh, step: begins(fresh), absent: []plan.Step{plan.StartMembers{}}},
+		"no member starts while the archive is unknown": {
 			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused: no member can start: there is no such archive"},
 		},
 		"a cluster with data is not replaced without consent": {
 			cluster: asks(statetest.Formed(3), nil), blocked: []string{"RestoreRefused: set spec.restore.replaces to " + *id},
 		},
-		"nor by consent to the replacement of another": {
+		"consent for another cluster does not count": {
 			cluster: asks(statetest.Formed(3), new("1234")), blocked: []string{"RestoreRefused: because the cluster has data"},
 		},
-		"nor one whose members may have started": {
+		"a cluster whose members may have started needs consent": {
 			cluster: asks(statetest.Bootstrap(3).Launch(0, 1, 2), nil),
 			blocked: []string{"RestoreRefused: because the cluster has data", "Bootstrapping: the members are starting for the first time: demo-0"},
 		},
-		"by consent it is": {cluster: consented, step: begins(consented)},
+		"with consent the cluster is replaced": {cluster: consented, step: begins(consented)},
 		"the same data is restored again with consent for the cluster that an earlier restore created": {
 			cluster: asks(again(asks(statetest.Formed(3), new("1234"))), id), step: begins(consented),
 		},
-		"but only once": {cluster: again(asks(statetest.Formed(3), id))},
-		"and a cluster that serves goes on where nobody knows the archive": {
+		"a finished restore does not run again": {cluster: again(asks(statetest.Formed(3), id))},
+		"a serving cluster keeps running if the archive is unknown": {
 			cluster: unknown(statetest.Formed(3)), blocked: []string{"RestoreRefused: the restore cannot start: there is no such archive"},
 		},
 	}.run(t)
 }
 
-// Somebody who restores has lost no quorum.
-func TestARestoreIsCalledARestore(t *testing.T) {
+// A restore must not be described as a recovery from quorum loss.
+func TestRestore_StepDescription(t *testing.T) {
 	restore, recovery := begins(asks(statetest.Bootstrap(3), nil)), plan.BeginRecovery{Loss: state.QuorumLoss{ID: "1a"}}
 	if restore.String() != "begin the restore" || recovery.String() != "begin the recovery from quorum loss" {
 		t.Errorf("the steps are %q and %q", restore, recovery)
 	}
 }
 
-// TestNothingStopsBeforeTheRestoredDataIsThere follows a restore that replaces a cluster.
-func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
+// TestRestore_NothingStopsBeforeDataIsReady follows a restore that replaces a cluster.
+func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	begun := func() *statetest.Builder {
 		b := asks(statetest.Formed(3), id)
@@ -88,23 +88,23 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 		"first the data is brought onto a new volume": {
 			cluster: begun(), step: plan.Salvage{LossID: restore.ID, Volume: volume}, absent: []plan.Step{plan.DeletePod{}},
 		},
-		"which can be corrected": {
+		"a changed target starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.To = &v1alpha1.RestoreTarget{Revision: new(int64(7))} }),
 			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
-		"or canceled by removing the consent": {
+		"removing the consent cancels it": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.Replaces = nil }),
 			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
-		"by an etcd that can read it": {
+		"a changed version starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Version = new("3.7.4") }),
 			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
-		"and taken back, also when the members have stopped": {
+		"it can be withdrawn even after the members have stopped": {
 			cluster: begun().Salvaged().NoPod(0, 1, 2).With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
 			step:    plan.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
 		},
-		"also by going back to a former restore, which is done": {
+		"going back to a finished former restore cancels it": {
 			cluster: begun().With(func(c *state.Cluster) {
 				former := *c.Recoveries[0]
 				former.From, former.Finished = "a former token", true
@@ -114,7 +114,7 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 			}),
 			step: plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
-		"but not once the new cluster has its place: the volume is its data then": {
+		"it cannot be withdrawn after the switch: the volume is the cluster's data then": {
 			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }).
 				With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
 		},
@@ -129,7 +129,7 @@ func TestNothingStopsBeforeTheRestoredDataIsThere(t *testing.T) {
 	}.run(t)
 }
 
-func TestQuorumIsNotLostWhileTheRestoredMemberStarts(t *testing.T) {
+func TestRestore_NoQuorumLostWhileMemberStarts(t *testing.T) {
 	for since, want := range map[time.Duration]string{time.Second: v1alpha1.ReasonRestoring, time.Hour: v1alpha1.ReasonQuorumLost} {
 		b := asks(statetest.Formed(1), nil)
 		c := b.Restoring(begins(b).Restore).NoPod(0).Build()
@@ -141,7 +141,7 @@ func TestQuorumIsNotLostWhileTheRestoredMemberStarts(t *testing.T) {
 	}
 }
 
-func TestTheAdviceToCancelARestoreWarnsOfAnEmptyStart(t *testing.T) {
+func TestRestore_CancelAdviceWarnsOfEmptyStart(t *testing.T) {
 	for b, warns := range map[*statetest.Builder]bool{asks(statetest.Bootstrap(3), nil): true, asks(statetest.Formed(3), nil): false} {
 		c := b.Restoring(begins(b).Restore).Build()
 		if advice := c.GiveUp(c.Recoveries[0]); strings.Contains(advice, "starts empty") != warns {

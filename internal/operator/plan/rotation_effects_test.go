@@ -18,8 +18,8 @@ type decided struct {
 	seen *state.Cluster
 }
 
-// do has the effects of a step. As the executor does, it changes nothing that is no longer what was observed, and looks
-// again before what cannot be undone.
+// do applies the effects of a step. Like the executor, it changes nothing that differs from the observation, and checks
+// again before an irreversible step.
 func (w *world) do(d decided) {
 	if plan.NeedsLiveConfirmation(d.step) {
 		d.seen = w.observe()
@@ -100,7 +100,7 @@ func (w *world) change(step plan.Step) {
 	}
 }
 
-// setAuthority changes the record of a side's authority, unless it is no longer the one that was observed.
+// setAuthority changes the record of a side's CA, unless it has changed since the observation.
 func (w *world) setAuthority(s plan.SetAuthority, seen *state.Cluster) {
 	if w.c.TLS.Authority(s.Side).Bundle != seen.TLS.Authority(s.Side).Bundle {
 		return
@@ -202,7 +202,7 @@ func (w *world) start(l plan.Launch) {
 
 func (w *world) remove(m state.Member) {
 	if m.Pod != nil {
-		w.stop(m.Pod.UID) // etcd ends when it is removed
+		w.stop(m.Pod.UID) // etcd exits when it is removed
 		w.c.Leftovers.Pods = append(w.c.Leftovers.Pods, *m.Pod)
 	}
 	if m.Volume != nil {
@@ -244,8 +244,8 @@ func (w *world) withPod(uid types.UID, change func(*state.Member)) {
 	}
 }
 
-// live is what goes on beside the operator: kubelets start and stop Pods and bring certificates, the disruption
-// controller looks at budgets, and time passes.
+// live simulates everything but the operator: kubelets start and stop Pods and sync certificates, the disruption
+// controller observes PDBs, and time passes.
 func (w *world) live() {
 	w.Later(w.second)
 	for i := range w.c.Members {
@@ -268,7 +268,7 @@ func (w *world) live() {
 	w.settle()
 }
 
-// launched is a Pod whose containers its kubelet starts, once it can mount what they need.
+// launched starts the containers of a Pod, once its kubelet can mount what they need.
 func (w *world) launched(m *state.Member) {
 	_, found := w.c.TLS.Trusts[m.Pod.Trust]
 	_, mounted := w.mounted[m.Pod.UID]
@@ -285,7 +285,7 @@ func (w *world) launched(m *state.Member) {
 	}
 }
 
-// bring brings certificates that were published, one at a time.
+// bring delivers published certificates to a process, one at a time.
 func (w *world) bring(p *process) {
 	if cert := w.c.TLS.Certificates[state.PeerCertificate]; cert.Exists && w.one(2) {
 		p.certs.Peer = cert.Fingerprint

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// crash ends some member's process; its kubelet starts it again in the same Pod.
+// crash kills some member's process; its kubelet starts it again in the same Pod.
 func crash(w *world) {
 	if running := w.running(); len(running) > 0 {
 		w.stop(running[w.n(len(running))].Pod.UID)
@@ -33,7 +33,7 @@ func deletePods(w *world) {
 	}
 }
 
-// glitch breaks all connections among the members, which they then try to make anew.
+// glitch breaks all connections among the members, which then try to reconnect.
 func glitch(w *world) {
 	for _, p := range w.processes {
 		p.peers = map[types.UID]bool{}
@@ -76,7 +76,7 @@ func hide(w *world) {
 	}
 }
 
-// show mends all records.
+// show repairs all records.
 func show(w *world) { clear(w.hidden) }
 
 // loseVolume takes away the volume of the last member, which does not run.
@@ -88,7 +88,7 @@ func loseVolume(w *world) {
 	m.Pod, m.Volume = nil, nil
 }
 
-// putBack replaces the Secrets of the authorities by those of another time: they have keys, and nobody trusts them.
+// putBack replaces the CA Secrets with ones from a backup: they have keys, but no member trusts them.
 func putBack(w *world) {
 	for _, side := range statetest.Sides() {
 		w.made++
@@ -99,7 +99,7 @@ func putBack(w *world) {
 	}
 }
 
-// manage has the operator be the authority, from whatever source the certificates came before.
+// manage switches to the operator's own CAs, whatever the source of the certificates was.
 func manage(w *world) {
 	w.TLSSpec(func(s *v1alpha1.TLSSpec) { *s = v1alpha1.TLSSpec{} })
 	w.c.TLS.Managed = true
@@ -109,7 +109,7 @@ func manage(w *world) {
 	}
 }
 
-// obey does what a message advises a person to do, after a while.
+// obey follows the advice of a message, after a while.
 func (w *world) obey(d plan.Decision) {
 	for _, b := range d.Blocked {
 		if strings.Contains(b.Message, "delete all member Pods at once") && w.one(100) {

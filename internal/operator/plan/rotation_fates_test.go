@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-// TestRotationSurvivesAnything lets random things happen in random order.
-func TestRotationSurvivesAnything(t *testing.T) {
+// TestCARotation_RandomEvents lets random things happen in random order.
+func TestCARotation_RandomEvents(t *testing.T) {
 	mild := []func(*world){request("1"), request("2"), scale(3), scale(5), crash, glitch, restartOperator}
 	severe := []func(*world){scale(1), deletePod, loseKey(state.PeerSide), loseKey(state.ClientSide), loseNextKey}
 	losses := []func(*world){
@@ -47,9 +47,8 @@ func TestRotationSurvivesAnything(t *testing.T) {
 	}
 }
 
-// TestShortLivesNeedNoOutage goes through rotation after rotation, although clients are promised more time than there
-// is.
-func TestShortLivesNeedNoOutage(t *testing.T) {
+// Repeated rotations cause no outage, even if the client grace period exceeds the lifetimes.
+func TestCARotation_ShortLifetimes(t *testing.T) {
 	for seed := range 3 {
 		b := statetest.Formed(3).TLSFor(v1alpha1.TLSSpec{
 			CALifetime: &metav1.Duration{Duration: time.Hour}, CertificateLifetime: &metav1.Duration{Duration: 10 * time.Minute},

@@ -18,7 +18,7 @@ import (
 // passes are more than any rotation needs, although one in eight steps fails.
 const passes = 3000
 
-// travel reports whether the rotation came to its end as it should.
+// travel reports whether the rotation finished as it should.
 func (j journey) travel(t *testing.T, seed int) bool {
 	t.Helper()
 	w := inhabit(j.cluster(), seed)
@@ -60,11 +60,11 @@ func (j journey) travel(t *testing.T, seed int) bool {
 			return !t.Failed()
 		}
 	}
-	t.Errorf("seed %d: no end after %d passes\n%s\n%s", seed, passes, w, last(story))
+	t.Errorf("seed %d: not finished after %d passes\n%s\n%s", seed, passes, w, last(story))
 	return false
 }
 
-// tell is a decision in a few words.
+// tell summarizes a decision.
 func tell(d plan.Decision) string {
 	var parts []string
 	for _, e := range d.Ensures {
@@ -90,13 +90,13 @@ func isCertificates(s plan.Step) bool {
 	}
 }
 
-// last are the newest parts of a story, each of which is told once.
+// last returns the newest entries of a story, without repetitions.
 func last(story []string) string {
 	story = slices.Compact(story)
 	return strings.Join(story[max(0, len(story)-12):], "\n  then ")
 }
 
-// load has the client load what its Secret holds, as late as it may: when somebody vouches for it or the grace ends.
+// load has the client reload its Secret as late as it may: when the user confirms it or the grace period ends.
 func (w *world) load(d plan.Decision) {
 	if d.ClientsMustLoad == "" || !w.one(4) {
 		return
@@ -120,7 +120,7 @@ func (w *world) load(d plan.Decision) {
 	}
 }
 
-// strangers are those who do not accept each other although they run.
+// strangers lists the running parties that do not accept each other.
 func (w *world) strangers() []string {
 	var list []string
 	fresh := w.published(state.ClientCertificate)
@@ -143,7 +143,7 @@ func (w *world) strangers() []string {
 	return list
 }
 
-// rests reports whether all is done: nobody trusts anything but the new authorities, and nothing is left to do.
+// rests reports whether all is done: only the new CAs are trusted, and nothing is left to do.
 func (w *world) rests(c *state.Cluster, d plan.Decision, former map[state.Side][]string) bool {
 	if d.Step != nil || len(d.Blocked)+len(d.Pending)+len(w.late) > 0 || slices.ContainsFunc(d.Ensures, isCertificates) {
 		return false

@@ -14,17 +14,17 @@ import (
 	"github.com/quorate/quorate/test/scope"
 )
 
-// journey is something that has to bring a rotation about, which has to come to its end.
+// journey is an event that must start a rotation, which must then finish.
 type journey struct {
 	// cluster is at rest; then begin happens, and in some later pass each of meanwhile, in this order.
 	cluster   func() *statetest.Builder
 	begin     func(*world)
 	meanwhile []func(*world)
-	// anew are the sides whose authority has to be another one at the end; both when it is nil.
+	// anew are the sides whose CA must have changed at the end; both when it is nil.
 	anew []state.Side
-	// starts is how many Pods have to be started on the way; 0 where that is not looked at.
+	// starts is how many Pods must be started on the way; not checked when 0.
 	starts int
-	// outage tells that there is no way without one: members cannot accept each other at every moment.
+	// outage means that an outage is unavoidable: members cannot accept each other at every moment.
 	outage bool
 }
 
@@ -59,7 +59,7 @@ func from(mode v1alpha1.TLSMode) func() *statetest.Builder {
 	return func() *statetest.Builder { return formed(3)().From(mode) }
 }
 
-// old is a cluster whose authorities are due, and whose certificates are new.
+// old is a cluster whose CAs are due for rotation, and whose certificates are new.
 func old() *statetest.Builder {
 	b := formed(3)()
 	age := resources.CALifetime(b.Build().Object) / 4 * 3
@@ -99,43 +99,43 @@ func loseCertificates(names ...state.CertificateName) func(*world) {
 
 func loseTrusts(w *world) { w.LoseTrusts() }
 
-// TestRotationComesToItsEnd follows rotations step by step, from several starts, while steps fail, are repeated or come
-// late, and Pods, certificates and budgets take their time. Whoever runs must always accept everybody else.
-func TestRotationComesToItsEnd(t *testing.T) {
+// TestCARotation_Completes follows rotations step by step while steps fail, repeat or come late, and Pods, certificates
+// and PDBs take their time. All running parties must accept each other at all times.
+func TestCARotation_Completes(t *testing.T) {
 	noGrace := func(w *world) {
 		w.TLSSpec(func(s *v1alpha1.TLSSpec) { s.ClientGrace, s.CARotation = &metav1.Duration{}, ptr.To("at once") })
 		w.client = credentials{}
 	}
 	journeys{
-		"of three, on request":                          {cluster: formed(3), begin: request("1"), starts: 6},
-		"of five":                                       {cluster: formed(5), begin: request("1")},
-		"of a single member":                            {cluster: formed(1), begin: request("1")},
-		"of three ephemeral members":                    {cluster: withoutVolumes(3), begin: request("1")},
-		"because of age":                                {cluster: old, begin: nothing},
-		"without grace, for clients that need none":     {cluster: formed(3), begin: noGrace},
-		"requested anew meanwhile":                      {cluster: formed(3), begin: request("1"), meanwhile: several(request("2"), 1)},
-		"while the cluster grows":                       {cluster: formed(3), begin: request("1"), meanwhile: several(scale(5), 1)},
-		"while the cluster shrinks":                     {cluster: formed(5), begin: request("1"), meanwhile: several(scale(3), 1)},
-		"while the cluster shrinks to a single member":  {cluster: formed(3), begin: request("1"), meanwhile: several(scale(1), 1)},
-		"while an ephemeral cluster grows":              {cluster: withoutVolumes(3), begin: request("1"), meanwhile: several(scale(5), 1)},
-		"of an ephemeral member that gets others":       {cluster: withoutVolumes(1), begin: request("1"), meanwhile: several(scale(3), 1)},
-		"while members crash":                           {cluster: formed(3), begin: request("1"), meanwhile: several(crash, 4)},
-		"while connections break":                       {cluster: formed(3), begin: request("1"), meanwhile: several(glitch, 4)},
-		"while somebody deletes Pods":                   {cluster: formed(3), begin: request("1"), meanwhile: several(deletePod, 4)},
-		"while the operator is restarted":               {cluster: formed(3), begin: request("1"), meanwhile: several(restartOperator, 4)},
-		"while somebody deletes what is to be trusted":  {cluster: formed(3), begin: request("1"), meanwhile: several(loseTrusts, 3)},
-		"while somebody deletes certificates":           {cluster: formed(3), begin: request("1"), meanwhile: several(loseCertificates(state.CertificateNames()...), 3)},
-		"while the next one's key is lost":              {cluster: formed(3), begin: request("1"), meanwhile: several(loseNextKey, 3)},
-		"while the keys that sign are lost":             {cluster: formed(3), begin: request("1"), meanwhile: append(several(loseKey(state.PeerSide), 2), loseKey(state.ClientSide))},
-		"while a node is down":                          {cluster: formed(3), begin: request("1"), meanwhile: []func(*world){nodeFails(false), nodesReturn}},
-		"while a Pod cannot be deleted":                 {cluster: formed(3), begin: request("1"), meanwhile: []func(*world){nodeFails(true), nodesReturn}},
-		"while a Pod cannot be read":                    {cluster: formed(3), begin: request("1"), meanwhile: []func(*world){hide, show}},
-		"while a lost member has to be scaled away":     {cluster: formed(5), begin: request("1"), meanwhile: []func(*world){loseVolume, scale(3)}},
-		"while the Secrets of the authorities are lost": {cluster: formed(3), begin: request("1"), meanwhile: several(loseAuthority(statetest.Sides()...), 2)},
+		"of three, on request":                         {cluster: formed(3), begin: request("1"), starts: 6},
+		"of five":                                      {cluster: formed(5), begin: request("1")},
+		"of a single member":                           {cluster: formed(1), begin: request("1")},
+		"of three ephemeral members":                   {cluster: withoutVolumes(3), begin: request("1")},
+		"because of age":                               {cluster: old, begin: nothing},
+		"without grace, for clients that need none":    {cluster: formed(3), begin: noGrace},
+		"requested again meanwhile":                    {cluster: formed(3), begin: request("1"), meanwhile: several(request("2"), 1)},
+		"while the cluster grows":                      {cluster: formed(3), begin: request("1"), meanwhile: several(scale(5), 1)},
+		"while the cluster shrinks":                    {cluster: formed(5), begin: request("1"), meanwhile: several(scale(3), 1)},
+		"while the cluster shrinks to a single member": {cluster: formed(3), begin: request("1"), meanwhile: several(scale(1), 1)},
+		"while an ephemeral cluster grows":             {cluster: withoutVolumes(3), begin: request("1"), meanwhile: several(scale(5), 1)},
+		"of an ephemeral member that gets others":      {cluster: withoutVolumes(1), begin: request("1"), meanwhile: several(scale(3), 1)},
+		"while members crash":                          {cluster: formed(3), begin: request("1"), meanwhile: several(crash, 4)},
+		"while connections break":                      {cluster: formed(3), begin: request("1"), meanwhile: several(glitch, 4)},
+		"while Pods are deleted":                       {cluster: formed(3), begin: request("1"), meanwhile: several(deletePod, 4)},
+		"while the operator is restarted":              {cluster: formed(3), begin: request("1"), meanwhile: several(restartOperator, 4)},
+		"while trust bundles are deleted":              {cluster: formed(3), begin: request("1"), meanwhile: several(loseTrusts, 3)},
+		"while certificates are deleted":               {cluster: formed(3), begin: request("1"), meanwhile: several(loseCertificates(state.CertificateNames()...), 3)},
+		"while the next one's key is lost":             {cluster: formed(3), begin: request("1"), meanwhile: several(loseNextKey, 3)},
+		"while the keys that sign are lost":            {cluster: formed(3), begin: request("1"), meanwhile: append(several(loseKey(state.PeerSide), 2), loseKey(state.ClientSide))},
+		"while a node is down":                         {cluster: formed(3), begin: request("1"), meanwhile: []func(*world){nodeFails(false), nodesReturn}},
+		"while a Pod cannot be deleted":                {cluster: formed(3), begin: request("1"), meanwhile: []func(*world){nodeFails(true), nodesReturn}},
+		"while a Pod cannot be read":                   {cluster: formed(3), begin: request("1"), meanwhile: []func(*world){hide, show}},
+		"while a lost member has to be scaled away":    {cluster: formed(5), begin: request("1"), meanwhile: []func(*world){loseVolume, scale(3)}},
+		"while the CA Secrets are lost":                {cluster: formed(3), begin: request("1"), meanwhile: several(loseAuthority(statetest.Sides()...), 2)},
 	}.run(t)
 }
 
-func TestRotationMendsWhatWasLost(t *testing.T) {
+func TestCARotation_RepairsLostSecrets(t *testing.T) {
 	journeys{
 		"the peers' key":            {cluster: formed(3), begin: loseKey(state.PeerSide), anew: peers},
 		"the clients' key":          {cluster: formed(3), begin: loseKey(state.ClientSide), anew: clients},
@@ -145,12 +145,12 @@ func TestRotationMendsWhatWasLost(t *testing.T) {
 		"all Secrets at once, which the operator remembers": {cluster: formed(3), begin: func(w *world) {
 			w.LoseAuthority(statetest.Sides()...).LoseCertificates(state.CertificateNames()...)
 		}},
-		"those of an ephemeral cluster": {cluster: withoutVolumes(3), begin: loseAuthority(statetest.Sides()...)},
-		"the Secrets by others":         {cluster: formed(3), begin: putBack},
+		"those of an ephemeral cluster":              {cluster: withoutVolumes(3), begin: loseAuthority(statetest.Sides()...)},
+		"the Secrets were overwritten from a backup": {cluster: formed(3), begin: putBack},
 	}.run(t)
 }
 
-func TestRotationFollowsTheSources(t *testing.T) {
+func TestCARotation_FollowsSources(t *testing.T) {
 	moves := func(name string, sides ...state.Side) func(*world) {
 		return func(w *world) {
 			for _, side := range sides {
@@ -188,8 +188,8 @@ func TestRotationFollowsTheSources(t *testing.T) {
 	}.run(t)
 }
 
-// When nothing that was issued is accepted any more there is an outage; it has to end by itself.
-func TestRotationEndsAnOutage(t *testing.T) {
+// When no issued certificate is accepted any more, there is an outage; it must end by itself.
+func TestCARotation_EndsOutage(t *testing.T) {
 	later := func(d time.Duration, then ...func(*world)) func(*world) {
 		return func(w *world) {
 			w.Later(d)
@@ -202,10 +202,10 @@ func TestRotationEndsAnOutage(t *testing.T) {
 	all := state.CertificateNames()
 	everything := func(w *world) { w.LoseAuthority(statetest.Sides()...).LoseCertificates(all...) }
 	journeys{
-		"all has expired and nothing runs any more": {cluster: formed(3), begin: later(11*years, deletePods), outage: true},
-		"all has expired and no connection is left": {cluster: formed(3), begin: later(11*years, glitch, restartOperator), outage: true},
-		"all has expired but connections of before": {cluster: formed(3), begin: later(11 * years), meanwhile: several(glitch, 1), outage: true},
-		"that of a single member":                   {cluster: formed(1), begin: later(11*years, restartOperator), outage: true},
+		"all has expired and nothing runs any more":           {cluster: formed(3), begin: later(11*years, deletePods), outage: true},
+		"all has expired and no connection is left":           {cluster: formed(3), begin: later(11*years, glitch, restartOperator), outage: true},
+		"all has expired, but old connections are still open": {cluster: formed(3), begin: later(11 * years), meanwhile: several(glitch, 1), outage: true},
+		"all has expired in a single member":                  {cluster: formed(1), begin: later(11*years, restartOperator), outage: true},
 		"certificates have expired and a key is lost": {
 			cluster: formed(3), begin: later(2*years, loseKey(state.PeerSide), glitch, restartOperator), anew: peers, outage: true,
 		},
@@ -215,24 +215,24 @@ func TestRotationEndsAnOutage(t *testing.T) {
 		"all Secrets are lost, and then the operator is restarted": {
 			cluster: formed(3), begin: everything, meanwhile: several(restartOperator, 1), outage: true,
 		},
-		"all Secrets are lost, also in memory, and somebody deletes all Pods, as is advised": {
+		"all Secrets are lost, also in memory, and the user deletes all Pods as advised": {
 			cluster: formed(3), begin: func(w *world) { everything(w); clear(w.memory) }, outage: true,
 		},
-		"the clients' authority has expired": {
+		"the client CA has expired": {
 			cluster: formed(3), begin: later(11*years, renew(state.PeerSide)), anew: clients, outage: true,
 		},
-		"the clients' authority has expired and the operator is restarted again and again": {
+		"the client CA has expired and the operator keeps restarting": {
 			cluster: formed(3), begin: later(11*years, renew(state.PeerSide)), anew: clients, outage: true,
 			meanwhile: several(restartOperator, 5),
 		},
-		"the peers' authority has expired": {
+		"the peer CA has expired": {
 			cluster: formed(3), begin: later(11*years, renew(state.ClientSide)), anew: peers, outage: true,
 			meanwhile: several(glitch, 5),
 		},
 	}.run(t)
 }
 
-// renew makes the side's authority and certificates as good as new, as rotations before have done.
+// renew makes the side's CA and certificates as good as new, as earlier rotations would have.
 func renew(side state.Side) func(*world) {
 	return func(w *world) {
 		w.Record(side, func(a *state.Authority) {

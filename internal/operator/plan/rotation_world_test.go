@@ -14,35 +14,35 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// world is a small model of all that surrounds the plan while certificate authorities are rotated: what Kubernetes
-// holds, what kubelets bring to the members, which processes talk to one another, and what clients have loaded.
+// world is a small model of all that surrounds the plan while CAs are rotated: what Kubernetes holds, what kubelets bring
+// to the members, which processes talk to one another, and what clients have loaded.
 type world struct {
 	*statetest.Builder
 	dice
-	// c is what is true; observe makes of it what the operator sees.
+	// c is the true state; observe derives the operator's view from it.
 	c *state.Cluster
 	// processes that run, by the UID of their Pod; mounted is what each Pod found when it started first.
 	processes map[types.UID]*process
 	mounted   map[types.UID]state.Trust
 	// leader is the ID of the member that leads; 0 without.
 	leader uint64
-	// operator and client are what the two hold in memory: the operator reads its Secret at each look, this client
-	// only when it is told to.
+	// operator and client are the credentials in memory: the operator reads its Secret at each reconcile, the client only on
+	// request.
 	operator, client credentials
 	// memory is what the operator knows of certificates that were published since it started.
 	memory map[state.CertificateName]state.Certificate
 	// expires is when a certificate, by fingerprint, expires; bundles are the CAs of every bundle that ever was.
 	expires map[string]time.Time
 	bundles map[string][]string
-	// vouches tells that somebody acknowledges that clients have loaded what they must; skips, that else time passes
-	// at once until their grace is over; and second is how long a pass takes.
+	// vouches means that the user confirms that clients have reloaded; skips, that time otherwise jumps to the end of their
+	// grace period; second is how long a pass takes.
 	vouches, skips bool
 	second         time.Duration
 	// frozen are Pods on nodes that are down; hidden are those that the operator cannot read.
 	frozen, hidden map[types.UID]bool
-	// made counts CAs, Pods and members, so that each is another; starts counts Pods only.
+	// made counts CAs, Pods and members, so that each is unique; starts counts Pods only.
 	made, starts int
-	// late are ensures that come to be done long after they were decided.
+	// late are ensures that are executed long after they were decided.
 	late []decided
 }
 
@@ -53,11 +53,11 @@ type process struct {
 	certs state.Serves
 	// demanded is the common name that it demands of peers; empty when it accepts any.
 	demanded string
-	// peers are the Pods whose processes it has a connection with, which outlives what it was made with.
+	// peers are the Pods that it is connected to. A connection outlives its certificates.
 	peers map[types.UID]bool
-	// operator tells that it has a connection with the operator.
+	// operator is whether it has a connection with the operator.
 	operator bool
-	// ready tells that it was part of a quorum since its start: it serves clients only then.
+	// ready is whether it was part of a quorum since its start: it serves clients only then.
 	ready bool
 }
 
@@ -133,7 +133,7 @@ func (w *world) stop(pod types.UID) {
 	}
 }
 
-// accepts reports whether whoever trusts these CAs accepts the certificate now.
+// accepts reports whether a party that trusts these CAs accepts the certificate now.
 func (w *world) accepts(trusted []string, certificate string) bool {
 	return slices.Contains(trusted, w.Issuer(certificate)) && w.c.Now.Before(w.expires[certificate]) &&
 		w.c.Now.Before(w.expires[w.Issuer(certificate)])
@@ -175,7 +175,7 @@ func (w *world) admits(p, q *process) bool {
 	return w.accepts(p.trust.Peer, q.certs.Peer) && (p.demanded == "" || p.demanded == w.CommonName(q.certs.Peer))
 }
 
-// welcome reports whether somebody with these credentials and the member accept each other.
+// welcome reports whether a client with these credentials and the member accept each other.
 func (w *world) welcome(p *process, by credentials) bool {
 	return w.accepts(p.trust.Client, by.certificate) && w.accepts(by.trusted, p.certs.Server)
 }
@@ -210,13 +210,13 @@ func (w *world) follows(m state.Member) bool {
 	return m.ID == w.leader || w.processes[m.Pod.UID].peers[w.c.MemberByID(w.leader).Pod.UID]
 }
 
-// pass is one reconcile, and what happens beside it. Whoever crashes in between does only a part of it.
+// pass is one reconcile, and what happens beside it. A crash in between leaves only a part of it done.
 func (w *world) pass() (*state.Cluster, plan.Decision) {
 	seen := w.observe()
 	d := plan.Next(seen)
 	for _, s := range d.Ensures {
 		switch {
-		case s == plan.ApplyMetadata{}: // is nothing of this world
+		case s == plan.ApplyMetadata{}: // not modeled
 		case w.one(8): // failed, or crashed before
 		case w.one(12):
 			w.late = append(w.late, decided{s, seen})

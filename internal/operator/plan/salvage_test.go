@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-func TestTheDataFitsOnTheNewVolume(t *testing.T) {
+func TestSalvage_VolumeSize(t *testing.T) {
 	grown := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").MaxSize("40Gi").Grown("40Gi", 0).Lose(1, 2).Inspect(0, 4, 120)
 	}
@@ -24,10 +24,10 @@ func TestTheDataFitsOnTheNewVolume(t *testing.T) {
 		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: resources.HelperSpec(resources.SalvagePod(grown().Build(), *r)), Waiting: "no space left on device"}
 	}
 	scenarios{
-		"which is as large as that of the survivor has become": {
+		"the new volume is as large as the survivor's has grown": {
 			cluster: fenced(), step: plan.Salvage{LossID: loss.ID, Volume: r.Volume.Name, Size: 40 * gib, SizeInSpec: 8 * gib},
 		},
-		"and expanded when it is not": {
+		"a smaller new volume is expanded": {
 			cluster: fenced().Salvaged().Recovery(small),
 			ensures: []plan.Step{plan.ResizeVolumes{
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
@@ -38,8 +38,8 @@ func TestTheDataFitsOnTheNewVolume(t *testing.T) {
 	}.run(t)
 }
 
-func TestTheSalvageRunsTheVersionOfTheData(t *testing.T) {
-	// All members were upgraded, and nobody had recorded that before the quorum was lost; then the edit was taken back.
+func TestSalvage_RunsVersionOfData(t *testing.T) {
+	// All members were upgraded, but the quorum was lost before that was recorded; then the edit was reverted.
 	upgraded := lostQuorum().RunVersion("3.7.3", 0).ClusterVersion("")
 	if got := lossOf(t, upgraded).ChosenSurvivor().Version; got != "3.7.3" {
 		t.Errorf("etcd %s is to read the data that etcd 3.7.3 wrote", got)
@@ -50,7 +50,7 @@ func TestTheSalvageRunsTheVersionOfTheData(t *testing.T) {
 	}
 }
 
-func TestAVolumeThatIsNeverProvisionedIsTold(t *testing.T) {
+func TestSalvage_VolumeNeverProvisioned(t *testing.T) {
 	b := lostQuorum()
 	loss := lossOf(t, b)
 	b.Recover(loss).NoPod(0).Salvaged().With(func(c *state.Cluster) { c.Inspections = nil }).Recovery(func(r *state.Recovery) {
@@ -62,13 +62,13 @@ func TestAVolumeThatIsNeverProvisionedIsTold(t *testing.T) {
 		cluster: b, blocked: []string{"Recovering: no volume was provisioned for PVC " + name},
 	}}.run(t)
 	b.Recovery(func(r *state.Recovery) { r.Volume.Terminating = true })
-	scenarios{"and its Pod does not keep it from going": {
+	scenarios{"its Pod does not block its deletion": {
 		cluster: b, ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}},
 		blocked: []string{"Recovering: because the new PVC is being deleted"},
 	}}.run(t)
 }
 
-func TestASalvageThatWasGivenUpEnds(t *testing.T) {
+func TestSalvage_AbandonedPodIsDeleted(t *testing.T) {
 	given := func(c *state.Cluster) { c.GivenUp = []state.Salvage{{Pod: "p", UID: "u"}} }
 	gone := plan.DeleteHelper{Name: "p", UID: "u"}
 	loss := lossOf(t, lostQuorum())
@@ -85,7 +85,7 @@ func TestASalvageThatWasGivenUpEnds(t *testing.T) {
 	}.run(t)
 }
 
-func TestAPodThatHelpsIsMadeAnewWhenItHasFailed(t *testing.T) {
+func TestHelperPod_RecreatedAfterFailure(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
 	failed := func(ago time.Duration) *statetest.Builder {
 		return lostQuorum().Report(func(i *state.Inspection) {
@@ -104,19 +104,19 @@ func TestAPodThatHelpsIsMadeAnewWhenItHasFailed(t *testing.T) {
 	}
 	i := failed(0).Build().Inspections[0]
 	scenarios{
-		"one that reads": {
+		"an inspection Pod": {
 			cluster: failed(time.Hour), ensures: []plan.Step{plan.DeleteHelper{Name: i.Pod, UID: i.UID}},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"but not at once, as often as it fails": {
+		"an inspection Pod is not recreated at once": {
 			cluster: failed(10 * time.Second), absent: []plan.Step{plan.DeleteHelper{}}, wake: 50 * time.Second,
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
-		"one that salvages": {
+		"a salvage Pod": {
 			cluster: salvaging(time.Hour), ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}},
 			blocked: []string{"Recovering: the recovery is restarting because Pod p failed to salvage the data (Evicted)"},
 		},
-		"and that neither": {
+		"a salvage Pod is not recreated at once": {
 			cluster: salvaging(10 * time.Second), absent: []plan.Step{plan.DeleteHelper{}}, wake: 50 * time.Second,
 			blocked: []string{"Recovering: failed to salvage the data (Evicted), and will be retried in a minute. To cancel the recovery, remove spec.recovery and "},
 		},

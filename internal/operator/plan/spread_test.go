@@ -8,17 +8,17 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestVotersThatShareANode(t *testing.T) {
+func TestSpread_VotersShareNode(t *testing.T) {
 	crowded := func(spare string) *statetest.Builder {
 		return statetest.Formed(3).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = spare })
 	}
 	told := []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. To move one, for example to node node-3, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(statetest.Formed(3).ID(1))}
 	scenarios{
-		"are told of, with how to move the one that does not lead": {cluster: crowded("node-3"), pending: told},
+		"are reported, with how to relocate the one that does not lead": {cluster: crowded("node-3"), pending: told},
 		"are reported even if no other node is free": {
 			cluster: crowded(""), pending: []string{"AsSpecified: demo-0 and demo-1 share node node-0, so its failure would break quorum. Set spec.podTemplate.spec.topologySpreadConstraints, and move a member with kubectl quorate replace demo demo-1 -n default"},
 		},
-		"are as good as apart while a majority is elsewhere": {
+		"are not reported while a majority is elsewhere": {
 			cluster: statetest.Formed(5).Member(1, onNode("node-0")).With(func(c *state.Cluster) { c.Spare = "node-9" }),
 		},
 		"wait until all else is done": {
@@ -27,7 +27,7 @@ func TestVotersThatShareANode(t *testing.T) {
 	}.run(t)
 }
 
-func TestVotersThatShareAZone(t *testing.T) {
+func TestSpread_VotersShareZone(t *testing.T) {
 	zoned := func(total int, zones ...string) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) {
 			c.Zones, c.Nodes = total, map[string]state.Node{}

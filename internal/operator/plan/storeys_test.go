@@ -10,9 +10,8 @@ import (
 	"testing"
 )
 
-// storeys of the package, from top to bottom, by how the names of their files begin. What lies in one uses what lies
-// below it. Ways and facts use their own kind as well, but never in circles. A rule never uses what lies in the file of
-// another rule.
+// storeys are the layers of the package, from top to bottom, by file name prefix. A layer uses the layers below it. way_
+// and fact_ files also use their own layer, but without cycles. A rule never uses another rule's file.
 var storeys = []string{"plan", "rule_", "way_", "walk", "fact_", "decision", "step"}
 
 // named are the receivers that have the same name everywhere: the walk, and the examination of a lost quorum.
@@ -27,7 +26,7 @@ func storeyOf(file string) int {
 	return -1
 }
 
-// parsed are the files of the package, and the file in which each name lies.
+// parsed returns the files of the package, and the file that declares each name.
 func parsed(t *testing.T) (trees map[string]*ast.File, home map[string]string) {
 	t.Helper()
 	files, err := filepath.Glob("*.go")
@@ -39,7 +38,7 @@ func parsed(t *testing.T) (trees map[string]*ast.File, home map[string]string) {
 		if strings.HasSuffix(file, "_test.go") {
 			continue
 		}
-		// The parser resolves the names within a file: what it leaves lies in another one, or in another package.
+		// The parser resolves the names within a file: the rest is declared in another file or package.
 		tree, err := parser.ParseFile(token.NewFileSet(), file, nil, 0)
 		if err != nil {
 			t.Fatal(err)
@@ -61,12 +60,12 @@ func parsed(t *testing.T) (trees map[string]*ast.File, home map[string]string) {
 	return trees, home
 }
 
-func TestStoreys(t *testing.T) {
+func TestFileLayers(t *testing.T) {
 	trees, home := parsed(t)
-	used := map[string]map[string]string{} // by the file that uses it, the file in which something lies, and its name
+	used := map[string]map[string]string{} // using file -> declaring file -> name
 	for file, tree := range trees {
 		if storeyOf(file) < 0 {
-			t.Errorf("%s belongs to no storey: name it after one of %s", file, strings.Join(storeys, ", "))
+			t.Errorf("%s belongs to no layer: start its name with one of %s", file, strings.Join(storeys, ", "))
 		}
 		used[file] = map[string]string{}
 		uses := func(name string) {
@@ -76,7 +75,7 @@ func TestStoreys(t *testing.T) {
 			}
 			used[file][at] = name
 			if to < from || to == from && storeys[to] == "rule_" {
-				t.Errorf("%s uses %s of %s: move that to a file of ways or facts", file, name, at)
+				t.Errorf("%s uses %s of %s: move that to a way_ or fact_ file", file, name, at)
 			}
 		}
 		for _, name := range tree.Unresolved {
@@ -92,12 +91,11 @@ func TestStoreys(t *testing.T) {
 		})
 	}
 	for file, others := range circles(used) {
-		t.Errorf("%s lies in a circle of files, and uses %v: move what they need of each other to one of them", file, others)
+		t.Errorf("%s is in a dependency cycle and uses %v: move what they need of each other to one of them", file, others)
 	}
 }
 
-// circles takes off the files that use no other, and those that no other uses. What is left in the end lies in circles,
-// or between two.
+// circles removes the files that use no other, and those that no other uses. What is left is in a cycle, or between two.
 func circles(used map[string]map[string]string) map[string]map[string]string {
 	for range len(used) { // there are at most as many layers as files
 		needed := map[string]bool{}

@@ -11,7 +11,7 @@ import (
 )
 
 // An owner reference from an ephemeral cluster would have the garbage collector delete volumes that Retain keeps.
-func TestAnEphemeralClusterKeepsAwayFromRetainedVolumes(t *testing.T) {
+func TestEphemeralCluster_LeavesRetainedVolumesAlone(t *testing.T) {
 	c := statetest.Formed(3).Build()
 	c.Object.Spec.Storage.Ephemeral = &v1alpha1.EphemeralStorage{}
 	d := plan.Next(c)
@@ -24,8 +24,8 @@ func TestAnEphemeralClusterKeepsAwayFromRetainedVolumes(t *testing.T) {
 	}
 }
 
-// The claim of a Pod that exists goes only when the Pod does: deleting the Pod would delete the data.
-func TestAPodWhoseClaimIsBeingDeletedIsNotDeleted(t *testing.T) {
+// A terminating PVC exists only as long as its Pod does: deleting the Pod would delete the data.
+func TestTerminatingPVC_PodIsNotDeleted(t *testing.T) {
 	for _, finished := range []bool{false, true} {
 		b := statetest.Formed(3).Crash(1).Member(1, func(m *state.Member) {
 			m.Volume.Terminating, m.Pod.Applied, m.Pod.Finished = true, "an older template", finished

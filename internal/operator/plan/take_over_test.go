@@ -20,7 +20,7 @@ const (
 	oldMember  = "http://old-0.old:2379"
 )
 
-// move is a new cluster that takes over a source, at some point of the way.
+// move is a new cluster at some stage of taking over a source.
 type move struct{ *statetest.Builder }
 
 func (m move) and(change func(*state.Cluster, *state.Recovery)) move {
@@ -150,18 +150,18 @@ func movedIn() move {
 		})
 }
 
-func TestATrialCopyComesFirst(t *testing.T) {
+func TestTakeover_TrialCopy(t *testing.T) {
 	r := tried().record()
 	scenarios{
 		"a new cluster does not bootstrap": {
 			cluster: adopting(statetest.Bootstrap(3)),
 			step:    plan.BeginRecovery{Restore: adoption(), Size: 1, Version: statetest.Version},
 		},
-		"also with consent from the start": {
+		"the trial also runs with consent from the start": {
 			cluster: trying(statetest.Bootstrap(3)).consent(new("abc")).Builder,
 			step:    plan.Salvage{LossID: r.ID(), Volume: r.Volume.Name},
 		},
-		"its report is no data, but a question": {
+		"a successful trial asks for consent": {
 			cluster: tried().Builder,
 			blocked: []string{"TakeOverReady: cluster abc succeeded (etcd 3.5.9, 1 member, 100Mi), and the source is unchanged"},
 		},
@@ -169,17 +169,17 @@ func TestATrialCopyComesFirst(t *testing.T) {
 			cluster: tried().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Request /= 2 }).Builder,
 			step:    plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
 		},
-		"and so do other endpoints": {
+		"other endpoints need another trial": {
 			cluster: tried().and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.Endpoints = []string{oldMember} }).Builder,
 			step:    plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
 		},
-		"the consent begins the move": {
+		"the consent begins the takeover": {
 			cluster: tried().consent(new("0abc")).Builder, step: plan.BeginTakeOver{Record: r.Object, Trial: *r.Trial()},
 		},
 	}.run(t)
 }
 
-func TestARefusedMoveDoesNotTouchTheSource(t *testing.T) {
+func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 	ready := func() move { return tried().consent(new("abc")) }
 	secured := func(authentication *v1alpha1.Authentication, source bool) move {
 		report := sourceReport(false)
@@ -211,7 +211,7 @@ func TestARefusedMoveDoesNotTouchTheSource(t *testing.T) {
 	rows.run(t)
 }
 
-func TestTheRestorePodGetsTheConsentOnlyOnceItIsOnRecord(t *testing.T) {
+func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
 	fences := func(m move) bool {
 		return slices.Contains(resources.SalvagePod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
 	}
@@ -220,7 +220,7 @@ func TestTheRestorePodGetsTheConsentOnlyOnceItIsOnRecord(t *testing.T) {
 	}
 }
 
-func TestAMoveFencesCopiesAndSwitches(t *testing.T) {
+func TestTakeover_FenceCopySwitch(t *testing.T) {
 	r := copied().record()
 	member, switchTo := resources.RecoveredMember(copied().Build().Object, *r), plan.SwitchCluster{LossID: r.ID()}
 	scenarios{
@@ -237,51 +237,51 @@ func TestAMoveFencesCopiesAndSwitches(t *testing.T) {
 			cluster: fenced().reports(sourceReport(true)).Builder,
 			step:    plan.RecordFinalCopy{Record: r.Object, Copy: *sourceReport(true)},
 		},
-		"and so are its volume and node": {
+		"the volume and node of the copy are recorded": {
 			cluster: copied().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Started = false }).Builder,
 			step:    plan.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
 		},
 		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource: is copied"}},
-		"or while nothing is known about it": {
+		"nothing starts while the source's state is unknown": {
 			cluster: copied().With(func(c *state.Cluster) { c.Source = nil }), blocked: []string{"StopSource: is copied"},
 		},
-		"the switch follows the end of the last watch": {cluster: copied().silent().Builder, step: switchTo},
-		"even if the deadline has passed since":        {cluster: copied().silent().after(time.Hour).Builder, step: switchTo},
+		"the switch follows the end of the last watch":             {cluster: copied().silent().Builder, step: switchTo},
+		"the switch happens even if the deadline has passed since": {cluster: copied().silent().after(time.Hour).Builder, step: switchTo},
 		"a restarted operator lets open streams end": {
 			cluster: copied().unwitnessed().after(9 * time.Second).Builder, blocked: []string{"TakingOver: may serve open ones"},
 		},
-		"and then switches": {cluster: copied().unwitnessed().after(10 * time.Second).Builder, step: switchTo},
-		"unless it came back after the deadline": {
+		"a restarted operator switches after that wait": {cluster: copied().unwitnessed().after(10 * time.Second).Builder, step: switchTo},
+		"no switch if the operator came back after the deadline": {
 			cluster: copied().after(time.Hour).unwitnessed().after(time.Minute).Builder,
 			blocked: []string{"TakeOverRefused: did not see it stop before the deadline"},
 		},
-		"which a longer maxPause confirms": {
+		"a longer maxPause allows that switch": {
 			cluster: copied().after(time.Hour).unwitnessed().after(time.Minute).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Adopt.MaxPause = &metav1.Duration{Duration: 2 * time.Hour}
 			}),
 			step: switchTo,
 		},
-		"and so do writes that it has accepted": {
+		"writes that the source accepted later block the first member": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Revision++ }).Builder,
 			ensures: []plan.Step{plan.RecordLaterWrites{Record: r.Object}},
 			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
 		},
-		"also after a restart of the operator": {
+		"later writes still block after a restart of the operator": {
 			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.LaterWrites = true }).Builder,
 			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
 		},
-		"a source that is back holds the first member": {
+		"a source that is back blocks the first member": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Answering = []string{oldMember} }).Builder,
 			blocked: []string{"StopSource: has come back"},
 		},
 	}.run(t)
 }
 
-func TestTheFirstMemberPrefersTheNodeOfTheCopy(t *testing.T) {
+func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
 	for want, m := range map[string]move{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
 		d := plan.Next(m.Build())
 		if moving := d.Blocked[0].Reason == v1alpha1.ReasonTakingOver; moving != (want != "") {
-			t.Errorf("only the first minute counts as part of the move, got %q", heard(d.Blocked))
+			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Blocked))
 		}
 		step, _ := d.Step.(plan.StartMembers)
 		if len(step.Members) != 1 || step.Members[0].Start.Node != want || !step.Members[0].Start.Sealed {
@@ -290,7 +290,7 @@ func TestTheFirstMemberPrefersTheNodeOfTheCopy(t *testing.T) {
 	}
 }
 
-func TestAMoveIsCanceled(t *testing.T) {
+func TestTakeover_Cancel(t *testing.T) {
 	for want, m := range map[string]move{
 		"the copy did not finish within spec.adopt.maxPause (1m30s)": fenced().after(90 * time.Second),
 		"(1m30s): no such host":               consented().fails(false, "no such host").after(90 * time.Second),
@@ -321,7 +321,7 @@ func TestAMoveIsCanceled(t *testing.T) {
 	}
 }
 
-func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
+func TestTakeover_UndoOrder(t *testing.T) {
 	r := copied().record()
 	discarded := func() move { return lifted().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume = nil }) }
 	scenarios{
@@ -334,7 +334,7 @@ func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
 			cluster: canceled().source(func(s *state.Source) { s.Answer.Fenced, s.Answer.Revision = false, 99 }).Builder,
 			step:    plan.LiftFence{Record: r.Object},
 		},
-		"so the copy is kept, even without the consent": {
+		"the copy of such a source is kept, even without the consent": {
 			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Intact = false }).Builder,
 			blocked: []string{"TakeOverCanceled: PVC " + r.Volume.Name + " is kept"},
 		},
@@ -342,22 +342,22 @@ func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
 			cluster: canceled().source(func(s *state.Source) { s.Answer, s.Err = nil, "no route" }).Builder,
 			blocked: []string{"SourceStillFenced: cannot reach it: no route"},
 		},
-		"and no empty cluster starts meanwhile": {
+		"no empty cluster starts while the source is down": {
 			cluster: canceled().source(func(s *state.Source) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
 			blocked: []string{"SourceStillFenced: may still reject writes"},
 		},
 		"the copy outlasts a stop of the source that is still under way": {
 			cluster: lifted().Builder, blocked: []string{"TakeOverCanceled: accepts writes again"},
 		},
-		"and a source that is down": {
+		"the copy outlasts a source that is down": {
 			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer = nil }).Builder,
 			blocked: []string{"TakeOverCanceled: is kept"},
 		},
-		"or has come back empty": {
+		"the copy outlasts a source that has come back empty": {
 			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer.Revision = 1 }).Builder,
 			blocked: []string{"TakeOverCanceled: is kept"},
 		},
-		"it is deleted with the consent": {cluster: lifted().consent(nil).Builder, step: plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
+		"the copy is deleted when the consent is removed": {cluster: lifted().consent(nil).Builder, step: plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
 		"the same consent does not fence again": {
 			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled: accepts writes again: it took too long"},
 		},
@@ -371,7 +371,7 @@ func TestACanceledMoveIsUndoneInOrder(t *testing.T) {
 	}.run(t)
 }
 
-func TestAPausedMoveSaysThatItsFenceStays(t *testing.T) {
+func TestTakeover_PausedReportsFence(t *testing.T) {
 	for want, m := range map[int]move{0: tried(), 1: fenced()} {
 		d := plan.Next(m.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }).Build())
 		if len(d.Troubles) != want || want > 0 && d.Troubles[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
@@ -380,7 +380,7 @@ func TestAPausedMoveSaysThatItsFenceStays(t *testing.T) {
 	}
 }
 
-func TestSpecAdoptNeverChangesAClusterWithData(t *testing.T) {
+func TestTakeover_NeverChangesClusterWithData(t *testing.T) {
 	for want, b := range map[string]*statetest.Builder{
 		"":                movedIn().Builder,
 		"SourceRunning":   movedIn().With(func(c *state.Cluster) { c.Source = &state.Source{Returned: true} }),
@@ -396,7 +396,7 @@ func TestSpecAdoptNeverChangesAClusterWithData(t *testing.T) {
 	}
 }
 
-func TestASourceLeavesItsFenceAlone(t *testing.T) {
+func TestTakeover_SourceKeepsItsFence(t *testing.T) {
 	alarmed := func(id uint64) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) {
 			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: id, Member: resources.FormatID(id)}}

@@ -50,7 +50,7 @@ func patchedIn(container, v string) func(*state.Member) {
 	}
 }
 
-func TestImageIsChangedInPlace(t *testing.T) {
+func TestRollout_ImageInPlace(t *testing.T) {
 	to := func() *statetest.Builder { return statetest.Formed(3).Spec(version("3.6.17")) }
 	const why = "etcd 3.6.17 replaces 3.6.16"
 	left := func(who string) string {
@@ -60,28 +60,28 @@ func TestImageIsChangedInPlace(t *testing.T) {
 	all := []string{left("demo-0, demo-1, demo-2")}
 	sameContainer, another := "containerd://demo-2", "containerd://former"
 	scenarios{
-		"first the budget is raised": {
+		"first the PDB is raised": {
 			cluster: to(), ensures: []plan.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 will be restarted because " + why + ". This continues once Kubernetes has observed minAvailable 3", all[0]},
 		},
 		"then the highest slot is changed": {cluster: to().Budget(3), step: patched(to(), 2, "3.6.17"), blocked: all},
 		"also where members would start without comparing their data by now": {
 			cluster: to().Budget(3).Database("4Gi", "4Gi", 0, 1, 2), step: patched(to(), 2, "3.6.17"), blocked: all,
 		},
-		"the old process that still answers is no proof, and Kubernetes is told that it ends": {
+		"an old process that still answers is no proof, and the PDB stays raised": {
 			cluster: to().Budget(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []plan.Step{budget(3)},
 			blocked: []string{"StartingMember: demo-2 is about to be restarted with etcd 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
-		"nor is a new process that reports the old version": {
+		"a new process that reports the old version is no proof": {
 			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")), ensures: []plan.Step{budget(2)},
 			blocked: []string{"StartingMember: demo-2 runs etcd 3.6.16, but spec.version asks for 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
-		"a new process of the new version is": {
+		"a new process with the new version lets the rollout continue": {
 			cluster: to().Budget(3).RunVersion("3.6.17", 2).Member(2, patchedIn(another, "3.6.17")),
 			step:    patched(to(), 1, "3.6.17"), blocked: []string{left("demo-0, demo-1")},
 		},
-		"the leader comes last, and hands over first": {
+		"the leader comes last, and transfers leadership first": {
 			cluster: to().Budget(3).RunVersion("3.6.17", 1, 2), blocked: []string{left("demo-0")},
 			step: plan.MoveLeader{From: "demo-0", To: "demo-1", FromID: to().ID(0), ToID: to().ID(1)},
 		},
@@ -90,28 +90,28 @@ func TestImageIsChangedInPlace(t *testing.T) {
 			blocked: []string{"StartingMember: demo-2 is not running", waits("demo-2 must be healthy and ready first"),
 				left("demo-0, demo-1")},
 		},
-		"and is mended at once by an edit": {
+		"an edit repairs a bad image at once": {
 			cluster: statetest.Formed(3).Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2),
 			step: plan.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-2 is not running"},
 		},
-		"other flags than the Pod has take a new one": {
+		"changed flags need a new Pod": {
 			cluster: to().Budget(3).Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }),
 			step: plan.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: why, Volume: volume(to(), 2), Version: "3.6.17",
 			}, blocked: all,
 		},
-		"a single member is changed without a budget": {
+		"a single member is changed without a PDB": {
 			cluster: statetest.Formed(1).Spec(version("3.6.17")).Replicas(1), step: patched(statetest.Formed(1), 0, "3.6.17"),
 			blocked: []string{left("demo-0")},
 		},
-		"also one whose data is in its Pod": {
+		"an ephemeral member is changed in place": {
 			cluster: statetest.Ephemeral(3).Budget(3).Spec(version("3.6.17")),
 			step:    patched(statetest.Ephemeral(3), 2, "3.6.17"), blocked: all,
 		},
-		"which is mended in place when it does not run": {
+		"an ephemeral member that does not run is repaired in place": {
 			cluster: statetest.Ephemeral(3).Template(repository("wrong"), 2).Crash(2).With(func(c *state.Cluster) {
 				c.Object.Spec.Version = new("3.6.17")
 			}).Template(repository("right"), 0, 1),
@@ -119,13 +119,13 @@ func TestImageIsChangedInPlace(t *testing.T) {
 			blocked: []string{"StartingMember: demo-2 is not running",
 				"RollingOut: demo-1 will be restarted because " + why + ". demo-2 must be healthy", left("demo-0, demo-1")},
 		},
-		"also when more was edited since, which reaches it when it is moved": {
+		"an ephemeral member is repaired in place even if other edits need a relocation": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Outdate(0).Template(repository("wrong"), 0).Crash(0).Unlisted().
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
 		},
-		"and without a quorum too": {
+		"an ephemeral member is repaired in place without a quorum": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Template(repository("wrong"), 0).Crash(0).Unlisted(),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
@@ -133,7 +133,7 @@ func TestImageIsChangedInPlace(t *testing.T) {
 	}.run(t)
 }
 
-func TestTemplateIsRolledOut(t *testing.T) {
+func TestRollout_Template(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Outdate(0, 1, 2) }
 	const why = "spec.restartedAt changed"
 	all := "RollingOut: " + oneByOne("will be restarted", why, "demo-0, demo-1, demo-2")
@@ -145,7 +145,7 @@ func TestTemplateIsRolledOut(t *testing.T) {
 			cluster: three().Replicas(5), step: addLearner(3), blocked: []string{
 				"RollingOut: demo-2 will be restarted because " + why + ". A voter must be added first", all},
 		},
-		"a record that nobody can read is replaced": {
+		"a Pod with an unreadable record is replaced": {
 			cluster: statetest.Formed(3).Budget(3).Member(1, func(m *state.Member) { m.Pod.Applied = "damaged" }),
 			step: plan.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "the Pod's annotation quorate.dev/applied is unreadable",
@@ -163,7 +163,7 @@ func TestTemplateIsRolledOut(t *testing.T) {
 				plan.ApplyPodMetadata{Member: "demo-2", PodUID: podUID(2)},
 			},
 		},
-		"no Pod that does not run is made anew for its labels": {
+		"a Pod that does not run is not recreated for its labels": {
 			cluster: statetest.Formed(3).Template(labelled, 1).Crash(1), blocked: []string{"StartingMember: demo-1"},
 			ensures: []plan.Step{plan.ApplyPodMetadata{Member: "demo-1", PodUID: podUID(1)}},
 		},
@@ -178,7 +178,7 @@ func labelled(s *v1alpha1.EtcdClusterSpec) {
 	s.PodTemplate = &v1alpha1.PodTemplate{Metadata: &v1alpha1.PodMetadata{Labels: map[string]string{"team": "a"}}}
 }
 
-func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
+func TestResize_InPlace(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Template(cpu("200m"), 0, 1, 2) }
 	hash := resources.TemplateHash(resources.Applied(statetest.Formed(3).Build().Object, statetest.Version))
 	resized := func(slot int) plan.Step {
@@ -209,24 +209,24 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 	scenarios{
 		"the highest slot first": {cluster: three(), step: resized(2)},
 		"the leader last":        {cluster: three().Leader(2), step: resized(1)},
-		"one in trouble first, all others being healthy": {cluster: three().Member(0, func(m *state.Member) {
+		"an unhealthy member first, if all others are healthy": {cluster: three().Member(0, func(m *state.Member) {
 			m.Probe.Leader = 0
 		}).Leader(1).Member(0, func(m *state.Member) { m.Probe.Leader = 0 }), step: resized(0), blocked: []string{
 			"StartingMember: demo-0 is not following the leader"}},
-		"not while another is in trouble": {cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1), blocked: []string{
+		"not while another is unhealthy": {cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1), blocked: []string{
 			"StartingMember: demo-1", "Resizing: CPU and memory of demo-2 will be resized once demo-1 is healthy and ready"}},
 		"not while another is being resized": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, pending("Deferred: node is full", false)),
 			blocked: []string{waiting},
 		},
-		"unless that waits for room on its node, and can only do it good": {
+		"a harmless resize that waits for room does not block the others": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, deferred), step: resized(1), blocked: []string{waiting},
 		},
 		"another edit reaches all, whichever of them waits for room": {
 			cluster: three().Member(1, deferred).Member(2, deferred), step: resized(2),
 			blocked: []string{strings.Replace(waiting, "demo-2", "demo-1", 1), waiting},
 		},
-		"but the same may be, to another size": {
+		"a member that is being resized may get another size": {
 			cluster: three().Member(2, pending("Deferred: node is full", false)), step: resized(2), blocked: []string{waiting},
 		},
 		"what its node can never fit takes a new Pod, where another node has room for it": {
@@ -234,48 +234,48 @@ func TestCPUAndMemoryAreChangedInPlace(t *testing.T) {
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
 			blocked: []string{"RollingOut: demo-2 will be"},
 		},
-		"what no node can fit disturbs nobody, and is not asked of the others": {
+		"a size that fits no node disturbs no member, and is not tried on the others": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
 			ensures: []plan.Step{budget(2)}, blocked: []string{nowhere("Infeasible: too big")},
 		},
-		"also when the API server refuses it": {
+		"the same if the API server refuses the size": {
 			cluster: three().Budget(3).Member(2, tooLarge(false)),
 			ensures: []plan.Step{budget(2)}, blocked: []string{nowhere("refused")},
 		},
-		"nor is a Pod that would have to be made anew for it": {
+		"a Pod is not recreated for a size that fits no node": {
 			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed), ensures: []plan.Step{budget(2)},
 			blocked: []string{strings.Replace(nowhere("requires a new Pod"), "demo-2", "demo-0", 1)},
 		},
-		"which is, where a node has room": {
+		"a Pod is recreated for a new QoS class if a node has room": {
 			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 cannot be resized because no known node has the CPU and memory that the spec", "RollingOut: demo-2 will be"},
 			step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
 		},
-		"which takes a new Pod too, where another node has room for it": {
+		"a refused size takes a new Pod if another node has room": {
 			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2 will be"},
 		},
-		"and is over when less is asked for": {
+		"an infeasible resize is resolved by asking for less": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, infeasible(false)), step: resized(2),
 		},
-		"or when it was asked for before the last edit": {
+		"a refusal from before the last edit is ignored": {
 			cluster: statetest.Formed(3).Member(2, tooLarge(false)),
 		},
-		"a restart that a person asks for is done all the same": {
+		"a requested restart is done all the same": {
 			cluster: statetest.Formed(3).Budget(3).Outdate(2).Member(2, infeasible(false)),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"RollingOut: demo-2 will be"},
 		},
-		"so does what Kubernetes refused": {
+		"a resize that Kubernetes refused takes a new Pod": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
 				m.Pod.Resize.Refused = hash
 			}),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
 			blocked: []string{"RollingOut: demo-2 will be"},
 		},
-		"but another size is tried again": {
+		"another size is tried in place again": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) { m.Pod.Resize.Refused = "other" }),
 			step:    resized(2),
 		},
-		"a Pod that is made anew anyway is not resized": {
+		"a Pod that is recreated anyway is not resized": {
 			cluster: statetest.Formed(3).Budget(3).Outdate(2).Template(func(s *v1alpha1.EtcdClusterSpec) {
 				cpu("200m")(s)
 				s.RestartedAt = new("earlier")

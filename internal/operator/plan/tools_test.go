@@ -30,7 +30,7 @@ func (rows nextSteps) run(t *testing.T) {
 	}
 }
 
-func TestAChangeThatFailsInPlaceGetsANewPod(t *testing.T) {
+func TestRollout_FallsBackToNewPod(t *testing.T) {
 	const release = "3.6.99"
 	edited := func(b *statetest.Builder) *statetest.Builder {
 		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(release) }).Budget(3)
@@ -44,7 +44,7 @@ func TestAChangeThatFailsInPlaceGetsANewPod(t *testing.T) {
 		"an image is changed in place":           {edited(statetest.Formed(3)), plan.PatchPod{}, "demo-2"},
 		"unless admission refuses that":          {edited(statetest.Formed(3)).Member(2, refused(wanted)), plan.DeletePod{}, "demo-2"},
 		"another image is tried in place again":  {edited(statetest.Formed(3)).Member(2, refused("other")), plan.PatchPod{}, "demo-2"},
-		"an ephemeral member is moved":           {edited(statetest.Ephemeral(3)).Member(2, refused(wanted)), plan.AddLearner{}, "demo-3"},
+		"an ephemeral member is relocated":       {edited(statetest.Ephemeral(3)).Member(2, refused(wanted)), plan.AddLearner{}, "demo-3"},
 		"a patched Pod that cannot pull":         {down(statetest.Formed(3), "old", "ErrImagePull: no route"), plan.DeletePod{}, "demo-2"},
 		"the new Pod stays, so there is no loop": {down(statetest.Formed(3), "", "ImagePullBackOff"), nil, ""},
 		"a crash is no reason":                   {down(statetest.Formed(3), "old", "CrashLoopBackOff"), nil, ""},
@@ -52,7 +52,8 @@ func TestAChangeThatFailsInPlaceGetsANewPod(t *testing.T) {
 	}.run(t)
 }
 
-func TestSettingAutoCompactionDuringAnAlarmIsConsentToCompact(t *testing.T) {
+// Setting autoCompaction during an alarm is consent to compact.
+func TestNoSpace_AutoCompactionIsConsent(t *testing.T) {
 	full := func(running ...string) *statetest.Builder {
 		return statetest.Formed(1).Volumes("8Gi").Database("3276Mi", "3Gi", 0).NoSpace(0).With(history(false)).
 			Member(0, func(m *state.Member) { m.Pod.Args = append(m.Pod.Args, running...) })
@@ -91,7 +92,7 @@ func autoCompacted(mode v1alpha1.AutoCompactionMode, retention string) func(*v1a
 	}
 }
 
-func TestGrowingHistoryIsReportedWithoutBlocking(t *testing.T) {
+func TestHistory_GrowthIsReported(t *testing.T) {
 	using := func(size string) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Database(size, size, 0, 1, 2)
 	}
@@ -107,7 +108,8 @@ func TestGrowingHistoryIsReportedWithoutBlocking(t *testing.T) {
 	}.run(t)
 }
 
-func TestAPVCAndItsPodDeletedTogetherCauseOneReplacement(t *testing.T) {
+// Deleting both causes only one replacement.
+func TestRepair_PVCAndPodDeletedTogether(t *testing.T) {
 	deleted := func(since time.Duration) *statetest.Builder {
 		return statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Terminating, m.Volume.Deleted = true, ago(since) })
 	}
@@ -118,12 +120,12 @@ func TestAPVCAndItsPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 		return statetest.Formed(3).Replicas(5).Learner(3).Launch(3).Member(3, stale)
 	}
 	nextSteps{
-		"the Pod may follow": {deleted(time.Second), nil, ""},
-		"it does":            {deleted(time.Second).NoPod(1), plan.RemoveMember{}, "demo-1"},
-		"it does not":        {deleted(11 * time.Second), plan.AddLearner{}, "demo-3"},
-		"a learner that has not started goes first": {joining().NoPod(1), plan.RemoveMember{}, "demo-3"},
-		"one that has started stays":                {joining().Run(3).Seal(3).NoPod(1), plan.RemoveMember{}, "demo-1"},
-		"a change by hand updates its list":         {scaling(), plan.UpdateStart{}, "demo-3"},
-		"or its Pod, if it has crashed":             {scaling().Member(3, crashed), plan.DeletePod{}, "demo-3"},
+		"the Pod's deletion may still follow":                   {deleted(time.Second), nil, ""},
+		"the Pod is deleted too":                                {deleted(time.Second).NoPod(1), plan.RemoveMember{}, "demo-1"},
+		"the Pod is not deleted":                                {deleted(11 * time.Second), plan.AddLearner{}, "demo-3"},
+		"a learner that has not started goes first":             {joining().NoPod(1), plan.RemoveMember{}, "demo-3"},
+		"one that has started stays":                            {joining().Run(3).Seal(3).NoPod(1), plan.RemoveMember{}, "demo-1"},
+		"a manual membership change updates the learner's list": {scaling(), plan.UpdateStart{}, "demo-3"},
+		"a crashed learner with a stale list gets a new Pod":    {scaling().Member(3, crashed), plan.DeletePod{}, "demo-3"},
 	}.run(t)
 }

@@ -24,10 +24,10 @@ func TestUpgrade(t *testing.T) {
 		"of a healthy cluster begins with the highest slot, in place": {
 			cluster: to(), step: patched(to(), 2, "3.7.3"), blocked: []string{left("demo-0, demo-1, demo-2")},
 		},
-		"goes on with the next": {
+		"continues with the next": {
 			cluster: to().RunVersion("3.7.3", 2), step: patched(to(), 1, "3.7.3"), blocked: []string{left("demo-0, demo-1")},
 		},
-		"waits for etcd to tell where it is": {
+		"waits for etcd to report its cluster version": {
 			cluster: to().ClusterVersion(""), blocked: []string{"Upgrading: for etcd to report its cluster version"},
 		},
 		"skips no minor": {
@@ -43,7 +43,7 @@ func TestUpgrade(t *testing.T) {
 			cluster: to().Spec(version("3.7.1")),
 			blocked: []string{"VersionRefused: version 3.7.1 is refused: upgrading to a release before 3.7.2 is not supported"},
 		},
-		"needs members that agree on who they are": {
+		"needs members that agree on the member list": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
 			blocked: []string{"Upgrading: the upgrade to 3.7.3 is waiting: the member list of demo-1 differs from the cluster's"},
 		},
@@ -69,14 +69,14 @@ func TestUpgrade(t *testing.T) {
 			},
 			blocked: []string{"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 is waiting"},
 		},
-		"with other flags makes a new Pod, and records the version before": {
+		"with other flags creates a new Pod, and records the version first": {
 			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).Budget(3),
 			step: plan.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "etcd 3.6.16 replaces 3.5.35", Volume: volume(to(), 2), Version: "3.6.16",
 			},
 			blocked: []string{"Upgrading: " + oneByOne("will be restarted", "etcd 3.6.16 replaces 3.5.35", "demo-0, demo-1, demo-2")},
 		},
-		"with an edit of flags moves the members first where the data is in the Pods": {
+		"with an edit of flags relocates ephemeral members first": {
 			cluster: statetest.Ephemeral(3).RunVersion("3.6.16", 0, 1, 2).ClusterVersion("3.6").Spec(version("3.7.3")).
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
 			step:    addLearner(3),
@@ -89,7 +89,7 @@ func TestUpgrade(t *testing.T) {
 	}.run(t)
 }
 
-func TestAVolumeThatIsToRunANewVersionIsStartedWithIt(t *testing.T) {
+func TestUpgrade_StartsVersionRecordedOnVolume(t *testing.T) {
 	l := resumed(3, 2)
 	l.Incarnation.Version = "3.6.16"
 	scenarios{
@@ -101,7 +101,7 @@ func TestAVolumeThatIsToRunANewVersionIsStartedWithIt(t *testing.T) {
 	}.run(t)
 }
 
-func TestAnUpgradeIsTakenBack(t *testing.T) {
+func TestUpgrade_Revert(t *testing.T) {
 	// mixed is a cluster in the middle of an upgrade that is no longer wanted.
 	mixed := func() *statetest.Builder {
 		return statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.3", 2).Spec(version("3.6.16")).Budget(3)
@@ -129,7 +129,7 @@ func TestAnUpgradeIsTakenBack(t *testing.T) {
 			cluster: single().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }).NoPod(0).Unlisted(),
 			step:    start(with(resumed(1, 0), "3.7.3")), blocked: []string{"QuorumLost: the cluster has no quorum"},
 		},
-		"not when etcd tells that it is completed": {
+		"not when etcd reports that it is completed": {
 			cluster: mixed().ClusterVersion("3.7").NoPod(2), step: start(with(resumed(3, 2), "3.7.3")),
 		},
 		"not while it is about to be completed, as no member has the former version": {
@@ -147,7 +147,7 @@ func TestAnUpgradeIsTakenBack(t *testing.T) {
 	}.run(t)
 }
 
-func TestAnUpgradeIsRecordedOnceItIsCompleted(t *testing.T) {
+func TestUpgrade_RecordedWhenComplete(t *testing.T) {
 	all := func() *statetest.Builder {
 		return statetest.Formed(3).Spec(version("3.7.3")).RunVersion("3.7.3", 0, 1, 2)
 	}
@@ -172,17 +172,17 @@ func TestAnUpgradeIsRecordedOnceItIsCompleted(t *testing.T) {
 			cluster: at36().Spec(version("3.7.1")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
 			blocked: []string{"VersionRefused: a release before 3.7.2"},
 		},
-		"also when none is wanted any more, which is no wish for the former one": {
+		"also when spec.version was removed, which does not ask for the former one": {
 			cluster: at36(), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
 		},
-		"then it is the newest, if the members run several": {
+		"the newest release is recorded if the members run several": {
 			cluster: at36().RunVersion("3.6.17", 1), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
 		},
-		"unless an older one of them is wanted, to which they go": {
+		"an older release is recorded if the spec asks for it": {
 			cluster: at36().RunVersion("3.6.17", 1).Spec(version("3.6.16")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
 			step: patched(at36(), 1, "3.6.16"), blocked: []string{"RollingOut: demo-1 will be restarted because"},
 		},
-		"and then nobody is taken back meanwhile": {
+		"without spec.version, no member is reverted": {
 			cluster: statetest.Formed(1).Replicas(1).RunVersion("3.6.17", 0), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
 		},
 		"never again": {
@@ -191,7 +191,8 @@ func TestAnUpgradeIsRecordedOnceItIsCompleted(t *testing.T) {
 	}.run(t)
 }
 
-func TestAMemberThatWasTakenBackTooFarStartsAgain(t *testing.T) {
+// A member that was reverted to a minor too old for its data starts again.
+func TestUpgrade_RevertedTooFar(t *testing.T) {
 	tooOld := func(m *state.Member) {
 		m.Pod.LastExit.Message = `{"level":"panic","msg":"invalid downgrade; server version is lower than determined cluster ` +
 			`version","current-server-version":"` + state.Minor(m.Pod.Version) + `.0","determined-cluster-version":"3.7"}`
@@ -212,21 +213,21 @@ func TestAMemberThatWasTakenBackTooFarStartsAgain(t *testing.T) {
 			cluster: inPod("3.7.3", "3.6.16"), step: patched(inPod("3.7.3", "3.6.16"), 2, "3.7.3"), absent: []plan.Step{plan.RecordVolumeVersion{}},
 			blocked: []string{"StartingMember: demo-2"},
 		},
-		"and until then nobody believes the last words of the former image": {
+		"the crash log of the former image is ignored after the patch": {
 			cluster: inPod("3.7.3", "3.6.16").RunVersion("3.7.3", 2).Crash(2), blocked: []string{"StartingMember: demo-2"},
 		},
-		"unless the other minor takes other flags, and so another Pod: a person is told how to have it replaced": {
+		"if the other minor needs other flags, and so a new Pod, the user is shown how to replace the member": {
 			cluster: inPod("3.6.16", "3.5.35"), absent: []plan.Step{plan.RecordVolumeVersion{}},
 			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: etcd 3.5.35 cannot start on the data of demo-2, which is from a later minor version. To replace it, run", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35. A member will be"},
 		},
-		"once a person wants that minor again, and is told so until then": {
+		"only once the spec asks for that minor again, which is advised until then": {
 			cluster: b().Spec(version("3.6.16")), absent: []plan.Step{plan.RecordVolumeVersion{}},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0", "VersionRefused: version 3.6.16 is refused: the data of demo-0 was written by etcd 3.7. Set spec.version to a release of 3.7"},
 		},
 	}.run(t)
 }
 
-func TestAJoinerGetsWhatTheOthersRun(t *testing.T) {
+func TestUpgrade_JoinerGetsRunningVersion(t *testing.T) {
 	// The operator crashed after it had recorded what was about to run, and then the upgrade had to wait.
 	b := statetest.Formed(1).Replicas(3).ClusterVersion("3.6").Spec(version("3.7.3")).Learner(1).
 		Member(0, func(m *state.Member) { m.Volume.Version = "3.7.3" })

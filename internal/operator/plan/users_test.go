@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// A rotation of the client CA reaches the Secrets of EtcdUsers before anybody needs what is new in them.
-func TestARotationWaitsForTheSecretsOfEtcdUsers(t *testing.T) {
+// A rotation of the client CA updates the Secrets of EtcdUsers before their new content is needed.
+func TestCARotation_WaitsForEtcdUsers(t *testing.T) {
 	client, everybody := state.ClientSide, "all members and clients trust the new CA"
 	current := load(introduced(client))
 	users := func(list ...state.User) func(*state.Cluster) { return func(c *state.Cluster) { c.TLS.Users = list } }
@@ -24,38 +24,38 @@ func TestARotationWaitsForTheSecretsOfEtcdUsers(t *testing.T) {
 	}
 	const waits = "RotatingCA: the client CA is being rotated: the Secrets of these EtcdUsers have not been updated yet: "
 	scenarios{
-		"though somebody vouches for the clients": {
+		"even if the user confirms that clients have reloaded": {
 			cluster: introduced(client).With(loaded(current)).With(users(behind)), wake: 5 * time.Second,
 			pending: []string{waits + "web/dns"},
 		},
-		"though the time of the clients is over": {
+		"even if the clients' grace period is over": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(behind, written("web/b", current, 0))),
 			pending: []string{waits + "web/dns"},
 		},
-		"and names some of many": {
+		"a long list of users is abbreviated": {
 			cluster: introduced(client).With(users(many...)),
 			pending: []string{waits + "web/a, web/b, web/c and 4 more"},
 		},
-		"and gives the clients their time from then on": {
+		"the grace period counts from the last update": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, time.Hour))),
 			wake:    time.Hour, mustLoad: current,
 			pending: []string{"RotatingCA: or wait until 2026-11-22T13:00:00Z (counted from the late update of EtcdUser web/dns)"},
 		},
-		"but not for a user that was created since": {
+		"not for a user that was created since": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(state.User{
 				Name: "web/preview", Holds: current, Since: statetest.Now.Add(time.Hour), Created: statetest.Now.Add(time.Hour),
 			})),
 			step: set(client, plan.SwitchAuthority, everybody),
 		},
-		"nor until a time that a user wrote into its status": {
+		"not until a future time that a user wrote into its status": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, 1000*time.Hour))),
 			step:    set(client, plan.SwitchAuthority, everybody),
 		},
-		"and not when they are written": {
+		"not once the Secrets are updated": {
 			cluster: introduced(client).With(loaded(current)).With(users(written("web/dns", current, 0))),
 			step:    set(client, plan.SwitchAuthority, everybody),
 		},
-		"but not until the CA expires for all others": {
+		"not so long that the CA expires for all others": {
 			cluster: introduced(client).With(users(behind)).Record(client, func(a *state.Authority) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-2*time.Hour), statetest.Now.Add(time.Hour)
 			}),

@@ -41,7 +41,7 @@ func resize(b *statetest.Builder, to int64, why string, slots ...int) plan.Step 
 	return s
 }
 
-func TestVolumesGetTheSizeOfTheSpec(t *testing.T) {
+func TestVolumeGrowth_SizeInSpec(t *testing.T) {
 	none := []plan.Step{plan.ResizeVolumes{}}
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	larger := three().Spec(sizeOf("16Gi"))
@@ -56,18 +56,18 @@ func TestVolumesGetTheSizeOfTheSpec(t *testing.T) {
 		ensures []plan.Step
 		absent  []plan.Step
 	}{
-		"all have it":                                     {cluster: three(), absent: none},
-		"the spec asks for more":                          {cluster: larger, ensures: []plan.Step{resize(larger, 16*gib, specAsks, 0, 1, 2)}},
-		"also for a member without a Pod":                 {cluster: down, ensures: []plan.Step{resize(down, 16*gib, specAsks, 0, 1, 2)}},
-		"also without a majority":                         {cluster: lost, ensures: []plan.Step{resize(lost, 16*gib, specAsks, 0, 1, 2)}},
-		"what was begun is finished":                      {cluster: half, ensures: []plan.Step{resize(half, 16*gib, specAsks, 1, 2)}},
-		"a claim without a volume cannot be changed":      {cluster: unbound, ensures: []plan.Step{resize(unbound, 16*gib, specAsks, 0, 2)}},
-		"another's volume is left alone":                  {cluster: foreign, ensures: []plan.Step{resize(foreign, 16*gib, specAsks, 0, 1)}},
-		"an expansion that is under way is left to go on": {cluster: three().Spec(sizeOf("16Gi")).Request("16Gi", 0, 1, 2), absent: none},
-		"what did not take place can be taken back":       {cluster: tooMuch, ensures: []plan.Step{resize(tooMuch, 10*gib, specAsks, 0, 1, 2)}},
-		"but not to what the volume has":                  {cluster: three().Request("80Ti", 0, 1, 2), absent: none},
-		"a smaller size shrinks no volume":                {cluster: three().Spec(sizeOf("4Gi")), absent: none},
-		"a volume that is larger than was asked for is no measure": {
+		"all have it":                                         {cluster: three(), absent: none},
+		"the spec asks for more":                              {cluster: larger, ensures: []plan.Step{resize(larger, 16*gib, specAsks, 0, 1, 2)}},
+		"also for a member without a Pod":                     {cluster: down, ensures: []plan.Step{resize(down, 16*gib, specAsks, 0, 1, 2)}},
+		"also without a majority":                             {cluster: lost, ensures: []plan.Step{resize(lost, 16*gib, specAsks, 0, 1, 2)}},
+		"what was begun is finished":                          {cluster: half, ensures: []plan.Step{resize(half, 16*gib, specAsks, 1, 2)}},
+		"an unbound PVC cannot be changed":                    {cluster: unbound, ensures: []plan.Step{resize(unbound, 16*gib, specAsks, 0, 2)}},
+		"a rebound volume is left alone":                      {cluster: foreign, ensures: []plan.Step{resize(foreign, 16*gib, specAsks, 0, 1)}},
+		"an expansion in progress is left alone":              {cluster: three().Spec(sizeOf("16Gi")).Request("16Gi", 0, 1, 2), absent: none},
+		"an expansion that has not happened can be lowered":   {cluster: tooMuch, ensures: []plan.Step{resize(tooMuch, 10*gib, specAsks, 0, 1, 2)}},
+		"a request cannot be lowered to the current capacity": {cluster: three().Request("80Ti", 0, 1, 2), absent: none},
+		"a smaller size shrinks no volume":                    {cluster: three().Spec(sizeOf("4Gi")), absent: none},
+		"a volume larger than its request does not set the size": {
 			cluster: three().Member(0, func(m *state.Member) { m.Volume.Capacity = 100 * gib }), absent: none,
 		},
 		"nothing is done while the cluster is paused": {cluster: three().Spec(sizeOf("16Gi")).Spec(pausing), absent: none},
@@ -94,12 +94,12 @@ func scenarioEnsures(t *testing.T, d plan.Decision, want, absent []plan.Step) {
 	}
 	for _, e := range absent {
 		if got := ensureLike(d, e); got != nil {
-			t.Errorf("ensure must not be: %#v", got)
+			t.Errorf("unexpected ensure: %#v", got)
 		}
 	}
 }
 
-func TestVolumesGrowByThemselves(t *testing.T) {
+func TestVolumeGrowth_Automatic(t *testing.T) {
 	none := []plan.Step{plan.ResizeVolumes{}}
 	// The quota of 8Gi is 3.2Gi, 80 % of it are 2.56Gi.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").MaxSize("64Gi") }
@@ -131,17 +131,17 @@ func TestVolumesGrowByThemselves(t *testing.T) {
 		ensures []plan.Step
 		absent  []plan.Step
 	}{
-		"not when there is room":                      {cluster: three().Database("3Gi", "2Gi", 0, 1, 2), absent: none},
-		"not without maxSize":                         {cluster: statetest.Formed(3).Volumes("8Gi").Database("3Gi", "3Gi", 1), absent: none},
-		"when data fills the quota, by half, all":     {cluster: data, ensures: []plan.Step{resize(data, 12*gib, dataFull, 0, 1, 2)}},
-		"never beyond maxSize":                        {cluster: little, ensures: []plan.Step{resize(little, 9*gib, dataFull, 0, 1, 2)}},
-		"in one go by as many steps as are needed":    {cluster: much, ensures: []plan.Step{resize(much, 8*gib, dataFull, 0, 1, 2)}},
-		"when a member finds its volume full":         {cluster: crash(0), ensures: []plan.Step{full(crash(0))}},
-		"not twice for one full volume":               {cluster: crash(5 * time.Minute), absent: none},
-		"again when it is full again":                 {cluster: crash(time.Hour), ensures: []plan.Step{full(crash(time.Hour))}},
-		"a given quota does not grow, but its volume": {cluster: given, ensures: []plan.Step{resize(given, 12*gib, crowded, 0, 1, 2)}},
-		"a growth that was begun is finished":         {cluster: half, ensures: []plan.Step{resize(half, 12*gib, sameSize, 1, 2)}},
-		"not while another goes on": {
+		"not when there is room":                               {cluster: three().Database("3Gi", "2Gi", 0, 1, 2), absent: none},
+		"not without maxSize":                                  {cluster: statetest.Formed(3).Volumes("8Gi").Database("3Gi", "3Gi", 1), absent: none},
+		"all grow by half when data fills the quota":           {cluster: data, ensures: []plan.Step{resize(data, 12*gib, dataFull, 0, 1, 2)}},
+		"never beyond maxSize":                                 {cluster: little, ensures: []plan.Step{resize(little, 9*gib, dataFull, 0, 1, 2)}},
+		"in one go by as many steps as are needed":             {cluster: much, ensures: []plan.Step{resize(much, 8*gib, dataFull, 0, 1, 2)}},
+		"when a member finds its volume full":                  {cluster: crash(0), ensures: []plan.Step{full(crash(0))}},
+		"not twice for one full volume":                        {cluster: crash(5 * time.Minute), absent: none},
+		"again when it is full again":                          {cluster: crash(time.Hour), ensures: []plan.Step{full(crash(time.Hour))}},
+		"an explicit quota does not grow, but its volume does": {cluster: given, ensures: []plan.Step{resize(given, 12*gib, crowded, 0, 1, 2)}},
+		"a growth that was begun is finished":                  {cluster: half, ensures: []plan.Step{resize(half, 12*gib, sameSize, 1, 2)}},
+		"not while another expansion is in progress": {
 			cluster: three().Request("12Gi", 0, 1, 2).Database("8Gi", "8Gi", 1), absent: none,
 		},
 		"not when no larger quota follows": {
@@ -154,7 +154,7 @@ func TestVolumesGrowByThemselves(t *testing.T) {
 	}
 }
 
-func TestGrowthIsTold(t *testing.T) {
+func TestVolumeGrowth_Reporting(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	waits := func(b *statetest.Builder) *statetest.Builder {
 		return b.Request("16Gi", 2).Member(2, func(m *state.Member) { m.Volume.Growth.Waiting = "FileSystemResizePending: x" })
@@ -171,11 +171,11 @@ func TestGrowthIsTold(t *testing.T) {
 			cluster: waits(three().Grown("16Gi", 0, 1).Spec(sizeOf("16Gi"))),
 			blocked: []string{"VolumeGrowing: from 8Gi to 16Gi (FileSystemResizePending: x)"},
 		},
-		"what is more goes on in the background": {
+		"growth beyond the spec continues in the background": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).MaxSize("16Gi")),
 			pending: []string{"VolumeGrowing: from 8Gi to 16Gi"},
 		},
-		"a failing provider is told, and the way back": {
+		"a failing provider is reported": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
 				m.Volume.Growth.Failed, m.Volume.Growth.Waiting = true, "ControllerResizeError: no room"
 			}),
@@ -184,17 +184,17 @@ func TestGrowthIsTold(t *testing.T) {
 				"VolumeGrowing: from 8Gi to 16Gi",
 			},
 		},
-		"one that wants time between two changes is waited for": {
+		"a provider that limits the rate of changes is waited for": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
 				m.Volume.Growth.Failed, m.Volume.Growth.TooSoon = true, true
 			}),
 			blocked: []string{"VolumeGrowing: from 8Gi to 16Gi"},
 		},
-		"one that expands only what nobody uses is given the chance by a person": {
+		"a provider that cannot expand volumes in use requires user action": {
 			cluster: inUse(three()),
 			blocked: []string{"VolumeGrowthRefused: the storage provider cannot expand volumes that are in use:"},
 		},
-		"and a member that is to be replaced meanwhile, for a larger volume, is": {
+		"a member can still be replaced to get a larger volume": {
 			cluster: inUse(three()).With(func(c *state.Cluster) {
 				c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Members[1].ID)}
 			}),
@@ -207,7 +207,7 @@ func TestGrowthIsTold(t *testing.T) {
 			cluster: three().MaxSize("8Gi").Database("3Gi", "3Gi", 0),
 			pending: []string{"VolumeGrowing: the data fills more than 80% of the quota. Raise storage.maxSize (a quota above 8Gi"},
 		},
-		"a full volume that nobody permits to grow": {
+		"a full volume that is not allowed to grow": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) { m.Pod.LastExit.Message = "no space left on device" }),
 			blocked: []string{
 				"VolumeFull: demo-1 stopped because its volume is full, although the database takes less than a quarter of its 8Gi. Look for files on PVC",
@@ -228,7 +228,7 @@ func TestGrowthIsTold(t *testing.T) {
 		"not for a larger quota of the same volumes, by another default rule": {
 			cluster: three().Member(1, func(m *state.Member) { m.Pod.Quota = gib }),
 		},
-		"those of a release that did not record it are not, as long as their quota is the right one": {
+		"no restart for Pods of a release that did not record the size, if their quota is right": {
 			cluster: three().With(func(c *state.Cluster) {
 				for _, m := range c.Members {
 					m.Pod.Applied = `{"version":"3.6.16"}`
@@ -238,7 +238,7 @@ func TestGrowthIsTold(t *testing.T) {
 	}.run(t)
 }
 
-func TestANewMemberGetsTheVolumeAndQuotaOfTheOthers(t *testing.T) {
+func TestVolumeGrowth_NewMemberMatchesOthers(t *testing.T) {
 	c := statetest.Formed(3).Volumes("8Gi").MaxSize("16Gi").Grown("16Gi", 0, 1, 2).Replicas(5).Learner(3)
 	step, ok := plan.Next(c.Build()).Step.(plan.StartMembers)
 	if !ok || len(step.Members) != 1 {
@@ -255,7 +255,7 @@ func TestANewMemberGetsTheVolumeAndQuotaOfTheOthers(t *testing.T) {
 }
 
 // Kubernetes 1.31 cannot lower a PVC's request, so the status advises replacing the members.
-func TestAMemberWhoseExpansionFailedIsReplacedWithTheSizeOfTheSpec(t *testing.T) {
+func TestVolumeGrowth_ReplaceAfterFailedExpansion(t *testing.T) {
 	failed := func() *statetest.Builder {
 		b := statetest.Formed(3).Volumes("8Gi").Request("80Ti", 0, 1, 2).Spec(sizeOf("10Gi"))
 		for slot := range 3 {

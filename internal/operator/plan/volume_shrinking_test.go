@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// Of a volume of 4Gi a database may take the quota that follows from it, 1.6Gi.
-func TestMembersMoveToSmallerVolumes(t *testing.T) {
+// A volume of 4Gi gives a quota of 1.6Gi.
+func TestVolumeShrinking_Relocation(t *testing.T) {
 	const why = "its volume is 8Gi and storage.size asks for 4Gi"
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")) }
 	four := func() *statetest.Builder {
@@ -34,38 +34,38 @@ func TestMembersMoveToSmallerVolumes(t *testing.T) {
 		"then the member with the highest slot leaves": {
 			cluster: four(), step: retire(four(), 2), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
 		},
-		"nobody moves to where the data would have no room to grow": {
+		"no relocation if the data would have no room to grow": {
 			cluster: three().Database("820Mi", "820Mi", 1), pending: stays,
 		},
-		"they move on while it still fits": {
+		"relocation continues while the data still fits": {
 			cluster: four().Database("820Mi", "820Mi", 1), step: retire(four(), 2),
 			blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
 		},
-		"they move on although the file of one that has moved is large, when there is little data in it": {
+		"relocation continues if a relocated member's file is large but holds little data": {
 			cluster: four().Database("1400Mi", "100Mi", 3), step: retire(four(), 2),
 			blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
 		},
-		"nobody moves before every member has told how large its database is": {
+		"no relocation before every member has reported its database size": {
 			cluster: three().NoPod(1), step: start(before),
 		},
-		"nobody moves from volumes that may grow by need": {cluster: three().MaxSize("16Gi")},
-		"nobody moves from volumes that grew by need, or that a webhook had made so large, for ever": {
+		"no relocation from volumes that may grow automatically": {cluster: three().MaxSize("16Gi")},
+		"no endless relocation from volumes that grew automatically or that a webhook enlarged": {
 			cluster: three().With(recorded(4 * gib)), pending: asIs,
 		},
-		"nobody moves because of an operator that is later than one that did not record the size": {
+		"no relocation if a former operator did not record the size": {
 			cluster: three().With(recorded(0)), pending: asIs,
 		},
-		"nobody moves from a volume that merely turned out larger than was asked for": {
+		"no relocation from a volume that merely turned out larger than its request": {
 			cluster: statetest.Formed(3).Volumes("4Gi").Member(0, func(m *state.Member) { m.Volume.Capacity = 10 * gib }),
 		},
-		"nobody moves while the expansion that the size takes back has not happened": {
+		"no relocation while the expansion that was lowered has not happened": {
 			cluster: statetest.Formed(3).Volumes("8Gi").Request("16Gi", 0, 1, 2).Spec(sizeOf("12Gi")),
 			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes:"},
 		},
 	}.run(t)
 }
 
-func TestSizesOfVolumesThatAreToShrink(t *testing.T) {
+func TestVolumeShrinking_SmallerVolumes(t *testing.T) {
 	mixed := func() *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf("4Gi")).Grown("4Gi", 2)
 	}
@@ -79,10 +79,10 @@ func TestSizesOfVolumesThatAreToShrink(t *testing.T) {
 		absent  []plan.Step
 	}{
 		"a smaller volume is not expanded again": {cluster: mixed(), absent: []plan.Step{plan.ResizeVolumes{}}},
-		"also not while nobody tells how large the databases are": {
+		"it is not expanded while the database sizes are unknown": {
 			cluster: silent, absent: []plan.Step{plan.ResizeVolumes{}},
 		},
-		"it is when the data has come to need the room": {
+		"it is expanded when the data needs the room": {
 			cluster: full, ensures: []plan.Step{resize(full, 8*gib, sameSize, 2)},
 		},
 	} {
@@ -92,9 +92,9 @@ func TestSizesOfVolumesThatAreToShrink(t *testing.T) {
 	}
 }
 
-// Found by the simulation: the only member restarted for ever, because without it etcd's list cannot be read, and what
-// was left of the one before it counted.
-func TestTheQuotaDoesNotFollowFromAClaimThatIsLeftAlone(t *testing.T) {
+// Found by the simulation: the only member restarted forever, because without it etcd's list cannot be read, and its
+// predecessor's leftover PVC counted.
+func TestQuota_IgnoresReboundPVC(t *testing.T) {
 	b := statetest.Formed(2).Replicas(1).Volumes("8Gi").NoPod(0, 1).Unlisted().Member(1, func(m *state.Member) {
 		m.Volume.Capacity, m.Volume.PersistentVolume = 4*gib, "of a backup"
 	})
@@ -107,8 +107,8 @@ func TestTheQuotaDoesNotFollowFromAClaimThatIsLeftAlone(t *testing.T) {
 	}
 }
 
-// The record tells later which volumes are to shrink, and which became larger by something else than the spec.
-func TestTheSizeInTheSpecIsRecorded(t *testing.T) {
+// The record distinguishes volumes that are to shrink from those that grew for another reason than the spec.
+func TestVolumeShrinking_RecordsSizeInSpec(t *testing.T) {
 	sized := func(spec string) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf(spec))
 	}
@@ -142,17 +142,17 @@ func TestTheSizeInTheSpecIsRecorded(t *testing.T) {
 	}
 }
 
-func TestTheVolumeOfANewMember(t *testing.T) {
+func TestVolumeShrinking_NewMemberVolume(t *testing.T) {
 	joining := func(size string) *statetest.Builder {
 		return statetest.Formed(3).Volumes("8Gi").Spec(sizeOf(size)).Replicas(5).Learner(3)
 	}
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		size    int64 // also that from which its quota follows, and what is recorded
+		size    int64 // also the size that its quota follows, and the recorded size
 	}{
 		"has the size of the spec":                                       {cluster: joining("8Gi")},
 		"also when that is less than the others have, and the data fits": {cluster: joining("4Gi")},
-		"else that of the others":                                        {cluster: joining("4Gi").Database("4Gi", "4Gi", 0), size: 8 * gib},
+		"otherwise has the size of the others":                           {cluster: joining("4Gi").Database("4Gi", "4Gi", 0), size: 8 * gib},
 	} {
 		t.Run(name, func(t *testing.T) {
 			step, ok := plan.Next(row.cluster.Build()).Step.(plan.StartMembers)
