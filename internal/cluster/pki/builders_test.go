@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-// now is not on a whole second, as no clock is.
+// now is not on a whole second, like a real clock.
 var now = time.Date(2027, time.March, 4, 5, 6, 7, 890_000_000, time.UTC)
 
 const (
@@ -100,7 +100,7 @@ func trust(t testing.TB, cas ...pki.Pair) pki.Bundle {
 	return b
 }
 
-// parent is a CA that others made; nil signs itself.
+// parent is an external CA; nil means self-signed.
 type parent struct {
 	cert *x509.Certificate
 	key  crypto.Signer

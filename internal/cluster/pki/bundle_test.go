@@ -15,20 +15,20 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-func TestABundleIsASet(t *testing.T) {
+func TestBundle_IsASet(t *testing.T) {
 	oldPair, newPair := newCA(t, now), newCA(t, now.Add(hour))
 	oldest, newest := certificate(t, oldPair), certificate(t, newPair)
 	both := pki.NewBundle(oldest, newest)
 	for name, b := range map[string]pki.Bundle{
-		"in another order":           pki.NewBundle(newest, oldest),
-		"with repetition and none":   pki.NewBundle(newest, nil, oldest, newest),
-		"as a union":                 pki.NewBundle(newest).With(pki.NewBundle(oldest)),
-		"as a union with itself":     both.With(both),
-		"as a union with none":       pki.Bundle{}.With(both).With(pki.Bundle{}),
-		"as written and read":        must(pki.ParseBundle(both.PEM()))(t),
-		"as read with comments":      must(pki.ParseBundle(slices.Concat([]byte("# old\n"), oldPair.Cert, []byte("# new\n"), newPair.Cert)))(t),
-		"as read in another order":   must(pki.ParseBundle(slices.Concat(newPair.Cert, oldPair.Cert)))(t),
-		"as read from another parse": pki.NewBundle(certificate(t, newPair), certificate(t, oldPair)),
+		"in another order":              pki.NewBundle(newest, oldest),
+		"with duplicates and nil":       pki.NewBundle(newest, nil, oldest, newest),
+		"as a union":                    pki.NewBundle(newest).With(pki.NewBundle(oldest)),
+		"as a union with itself":        both.With(both),
+		"as a union with empty bundles": pki.Bundle{}.With(both).With(pki.Bundle{}),
+		"as written and read":           must(pki.ParseBundle(both.PEM()))(t),
+		"as read with comments":         must(pki.ParseBundle(slices.Concat([]byte("# old\n"), oldPair.Cert, []byte("# new\n"), newPair.Cert)))(t),
+		"as read in another order":      must(pki.ParseBundle(slices.Concat(newPair.Cert, oldPair.Cert)))(t),
+		"as read from another parse":    pki.NewBundle(certificate(t, newPair), certificate(t, oldPair)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if b.Hash() != both.Hash() || !bytes.Equal(b.PEM(), both.PEM()) || len(b.Certificates()) != 2 {
@@ -50,7 +50,7 @@ func TestABundleIsASet(t *testing.T) {
 	}
 }
 
-func TestABundleDoesNotChange(t *testing.T) {
+func TestBundle_Immutable(t *testing.T) {
 	ca, other := certificate(t, newCA(t, now)), certificate(t, newCA(t, now))
 	given := []*x509.Certificate{ca}
 	b := pki.NewBundle(given...)
@@ -68,12 +68,12 @@ func TestContains(t *testing.T) {
 		outer, inner pki.Bundle
 		want         bool
 	}{
-		"both contain one":      {a.With(b), b, true},
-		"one lacks the other":   {a, b, false},
-		"one lacks one of both": {a, a.With(b), false},
-		"all contain none":      {a, pki.Bundle{}, true},
-		"none contains none":    {pki.Bundle{}, pki.Bundle{}, true},
-		"none lacks one":        {pki.Bundle{}, a, false},
+		"both contain one":           {a.With(b), b, true},
+		"one lacks the other":        {a, b, false},
+		"one lacks one of both":      {a, a.With(b), false},
+		"any contains the empty one": {a, pki.Bundle{}, true},
+		"empty contains empty":       {pki.Bundle{}, pki.Bundle{}, true},
+		"empty lacks one":            {pki.Bundle{}, a, false},
 	} {
 		if got := test.outer.Contains(test.inner); got != test.want {
 			t.Errorf("%s: got %t, want %t", name, got, test.want)
@@ -81,7 +81,7 @@ func TestContains(t *testing.T) {
 	}
 }
 
-func TestTheEmptyBundleTrustsNobody(t *testing.T) {
+func TestBundle_EmptyTrustsNothing(t *testing.T) {
 	var none pki.Bundle
 	p := issue(t, newCA(t, now), peer(), now)
 	if !none.Empty() || none.Hash() != "" || len(none.PEM()) != 0 || none.String() != "no CA" {
@@ -107,15 +107,15 @@ func TestRefusedBundles(t *testing.T) {
 		pem   []byte
 		fault string
 	}{
-		"nothing":                   {nil, "no PEM block: it is empty"},
-		"a key":                     {ca.Key, "PEM block 1 is a PRIVATE KEY, not a certificate"},
-		"a CA and its key":          {slices.Concat(ca.Cert, ca.Key), "PEM block 2 is a PRIVATE KEY, not a certificate"},
-		"a leaf":                    {leaf.Cert, `the certificate "CN=0a1b2c3d" is not a CA`},
-		"a CA and a leaf":           {slices.Concat(ca.Cert, leaf.Cert), `the certificate "CN=0a1b2c3d" is not a CA`},
-		"a CA that does not say so": {chain(unmarked.cert), "its basic constraints do not include CA:TRUE"},
-		"a leaf without key usage":  {chain(plain), "its basic constraints do not include CA:TRUE"},
-		"one that signs lists only": {chain(crl.cert), "its key usage does not allow it to sign certificates"},
-		"a trusted certificate":     {block("TRUSTED CERTIFICATE", nil), "is a TRUSTED CERTIFICATE, not a certificate"},
+		"nothing":                        {nil, "no PEM block: it is empty"},
+		"a key":                          {ca.Key, "PEM block 1 is a PRIVATE KEY, not a certificate"},
+		"a CA and its key":               {slices.Concat(ca.Cert, ca.Key), "PEM block 2 is a PRIVATE KEY, not a certificate"},
+		"a leaf":                         {leaf.Cert, `the certificate "CN=0a1b2c3d" is not a CA`},
+		"a CA and a leaf":                {slices.Concat(ca.Cert, leaf.Cert), `the certificate "CN=0a1b2c3d" is not a CA`},
+		"a CA without basic constraints": {chain(unmarked.cert), "its basic constraints do not include CA:TRUE"},
+		"a leaf without key usage":       {chain(plain), "its basic constraints do not include CA:TRUE"},
+		"one that signs CRLs only":       {chain(crl.cert), "its key usage does not allow it to sign certificates"},
+		"a trusted certificate":          {block("TRUSTED CERTIFICATE", nil), "is a TRUSTED CERTIFICATE, not a certificate"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			b, err := pki.ParseBundle(test.pem)
@@ -168,7 +168,7 @@ func subject(c *x509.Certificate) string {
 	return c.Subject.String() + " since " + c.NotBefore.String()
 }
 
-func TestTheNewestCertificateOfACAIsTheIssuer(t *testing.T) {
+func TestIssuer_NewestCertificateOfCA(t *testing.T) {
 	root := foreignCA(t, "root", nil)
 	renewed := foreign(t, nil, root.key, func(c *x509.Certificate) {
 		c.Subject.CommonName, c.IsCA, c.KeyUsage, c.NotBefore = "root", true, x509.KeyUsageCertSign, now.Add(-time.Minute)
@@ -209,9 +209,9 @@ func TestIssuerOfAChain(t *testing.T) {
 		"not without an intermediate":          {root.cert, chain(leaf, upper.cert), false},
 		"not when the leaf is another":         {root.cert, chain(ofLeaf, leaf, lower.cert, upper.cert), false},
 		"not through a leaf":                   {root.cert, chain(lost, leaf, lower.cert, upper.cert), false},
-		"not around a circle":                  {root.cert, chain(lost, cross(left, right), cross(right, left)), false},
-		"out of a circle":                      {root.cert, chain(lost, cross(left, right), cross(right, left), cross(right, root)), true},
-		"not for what is no chain":             {root.cert, []byte("x"), false},
+		"not around a cycle":                   {root.cert, chain(lost, cross(left, right), cross(right, left)), false},
+		"out of a cycle":                       {root.cert, chain(lost, cross(left, right), cross(right, left), cross(right, root)), true},
+		"not for input that is not a chain":    {root.cert, []byte("x"), false},
 		"not when a chain is too long to read": {root.cert, bytes.Repeat(chain(leaf, lower.cert, upper.cert), 6), false},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -221,7 +221,7 @@ func TestIssuerOfAChain(t *testing.T) {
 				t.Errorf("got %s, want one: %t", subject(got), test.want)
 			}
 			if err := b.Verify(test.chain, x509.ExtKeyUsageServerAuth, now); (err == nil) != test.want {
-				t.Errorf("got %v of Verify, want an acceptance: %t", err, test.want)
+				t.Errorf("Verify returns %v, want accepted: %t", err, test.want)
 			}
 		})
 	}
@@ -238,18 +238,18 @@ func TestVerify(t *testing.T) {
 		at    time.Time
 		fault string
 	}{
-		"a peer is a server":                      {both.Cert, x509.ExtKeyUsageServerAuth, now, ""},
-		"a peer is a client":                      {both.Cert, x509.ExtKeyUsageClientAuth, now, ""},
-		"any usage is fine":                       {client.Cert, x509.ExtKeyUsageAny, now, ""},
-		"a client is no server":                   {client.Cert, x509.ExtKeyUsageServerAuth, now, "incompatible key usage"},
-		"it is valid four minutes earlier":        {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-4 * time.Minute), ""},
-		"it is not valid three hours earlier":     {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-3 * hour), "is not valid until 2027-03-04T03:06:07Z"},
-		"it is valid until its end":               {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24*hour - time.Second), ""},
-		"it is not valid after its end":           {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24 * hour), "expired at 2027-03-05T05:06:07Z"},
-		"a CA that only has the name is not it":   {issue(t, twin.pair(t), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
-		"another CA is not it":                    {issue(t, newCA(t, now), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
-		"what is no certificate is said to be so": {both.Key, x509.ExtKeyUsageServerAuth, now, "PEM block 1 is a PRIVATE KEY"},
-		"without a time none is taken":            {both.Cert, x509.ExtKeyUsageServerAuth, time.Time{}, "the current time is not set"},
+		"a peer is a server":                          {both.Cert, x509.ExtKeyUsageServerAuth, now, ""},
+		"a peer is a client":                          {both.Cert, x509.ExtKeyUsageClientAuth, now, ""},
+		"any usage is fine":                           {client.Cert, x509.ExtKeyUsageAny, now, ""},
+		"a client is no server":                       {client.Cert, x509.ExtKeyUsageServerAuth, now, "incompatible key usage"},
+		"it is valid four minutes earlier":            {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-4 * time.Minute), ""},
+		"it is not valid three hours earlier":         {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(-3 * hour), "is not valid until 2027-03-04T03:06:07Z"},
+		"it is valid until it expires":                {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24*hour - time.Second), ""},
+		"it is not valid after it expires":            {both.Cert, x509.ExtKeyUsageServerAuth, now.Add(24 * hour), "expired at 2027-03-05T05:06:07Z"},
+		"another CA of the same name is refused":      {issue(t, twin.pair(t), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
+		"another CA is refused":                       {issue(t, newCA(t, now), peer(), now).Cert, x509.ExtKeyUsageServerAuth, now, "unknown authority"},
+		"input that is not a certificate is reported": {both.Key, x509.ExtKeyUsageServerAuth, now, "PEM block 1 is a PRIVATE KEY"},
+		"a zero time is refused":                      {both.Cert, x509.ExtKeyUsageServerAuth, time.Time{}, "the current time is not set"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantError(t, trust(t, ca).Verify(test.leaf, test.usage, test.at), test.fault)
@@ -257,7 +257,7 @@ func TestVerify(t *testing.T) {
 	}
 }
 
-func TestErrorsOfVerifyAreThoseOfX509AndBrief(t *testing.T) {
+func TestVerify_ErrorsAreX509AndBrief(t *testing.T) {
 	long := foreignCA(t, strings.Repeat("x", 5000), nil)
 	twin := foreignCA(t, long.cert.Subject.CommonName, nil)
 	p := must(pki.Issue(long.pair(t), peer(), now))(t)

@@ -13,13 +13,13 @@ func until(d time.Duration) func(*x509.Certificate) {
 	return func(c *x509.Certificate) { c.NotAfter = now.Add(d) }
 }
 
-func TestTheFirstToEndOnTheWayToACA(t *testing.T) {
+func TestChain_FirstToExpire(t *testing.T) {
 	root := foreignCA(t, "root", nil, until(10*year))
 	company := foreignCA(t, "company", root, until(90*24*hour))
 	leaf := func(by *parent, lives time.Duration) *x509.Certificate {
 		return foreign(t, by, ecdsaKey(t), func(c *x509.Certificate) { until(lives)(c) })
 	}
-	// The CA was signed by two roots, as happens when the first one is about to end.
+	// The CA was signed by two roots, as happens when the first one is about to expire.
 	old := foreignCA(t, "old root", nil, until(hour))
 	crossed := foreign(t, old, company.key, func(c *x509.Certificate) {
 		c.Subject, c.IsCA, c.KeyUsage = company.cert.Subject, true, x509.KeyUsageCertSign
@@ -31,29 +31,29 @@ func TestTheFirstToEndOnTheWayToACA(t *testing.T) {
 		chain   []*x509.Certificate
 		want    *x509.Certificate
 	}{
-		"an intermediate":                  {root, []*x509.Certificate{long, company.cert}, company.cert},
-		"the certificate itself":           {root, []*x509.Certificate{short, company.cert}, short},
-		"the CA":                           {old, []*x509.Certificate{short, crossed}, old.cert},
-		"an intermediate that is trusted":  {company, []*x509.Certificate{long}, company.cert},
-		"not one on a way that ends first": {root, []*x509.Certificate{long, crossed, company.cert}, company.cert},
-		"not one on no way":                {root, []*x509.Certificate{short, old.cert, company.cert}, short},
-		"none where none is trusted":       {foreignCA(t, "root", nil), []*x509.Certificate{long, company.cert}, nil},
+		"an intermediate":                         {root, []*x509.Certificate{long, company.cert}, company.cert},
+		"the certificate itself":                  {root, []*x509.Certificate{short, company.cert}, short},
+		"the CA":                                  {old, []*x509.Certificate{short, crossed}, old.cert},
+		"an intermediate that is trusted":         {company, []*x509.Certificate{long}, company.cert},
+		"not one on a chain to an untrusted root": {root, []*x509.Certificate{long, crossed, company.cert}, company.cert},
+		"not one outside the chain":               {root, []*x509.Certificate{short, old.cert, company.cert}, short},
+		"none where none is trusted":              {foreignCA(t, "root", nil), []*x509.Certificate{long, company.cert}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			bundle := pki.NewBundle(test.trusted.cert)
 			way := bundle.Way(chain(test.chain...))
 			if test.want == nil {
 				if way != nil {
-					t.Errorf("there is a way of %d certificates", len(way))
+					t.Errorf("there is a chain of %d certificates", len(way))
 				}
 				return
 			}
 			if len(way) < 2 || !way[0].Equal(test.chain[0]) || !way[len(way)-1].Equal(test.trusted.cert) {
-				t.Fatalf("the way of %d certificates does not lead from the certificate to the CA", len(way))
+				t.Fatalf("the chain of %d certificates does not lead from the certificate to the CA", len(way))
 			}
 			first := pki.FirstToEnd(way)
 			if !first.Equal(test.want) {
-				t.Errorf("%s ends first, want %s", first.Subject, test.want.Subject)
+				t.Errorf("%s expires first, want %s", first.Subject, test.want.Subject)
 			}
 			for at, fault := range map[time.Time]string{first.NotAfter: "", first.NotAfter.Add(time.Second): "expired at"} {
 				wantError(t, bundle.Verify(chain(test.chain...), x509.ExtKeyUsageAny, at), fault)
@@ -62,8 +62,8 @@ func TestTheFirstToEndOnTheWayToACA(t *testing.T) {
 	}
 }
 
-// Two issuers of a company have CAs below one root. Whoever trusts the root lets in the clients of both.
-func TestWhoIsLetInBelowARoot(t *testing.T) {
+// Two issuers of a company have CAs below one root. Trusting the root admits the clients of both.
+func TestHandshake_SiblingCAsBelowRoot(t *testing.T) {
 	root := foreignCA(t, "root", nil)
 	ours, sibling := foreignCA(t, "ours", root), foreignCA(t, "sibling", root)
 	of := func(ca *parent) pki.Pair {
@@ -84,7 +84,7 @@ func TestWhoIsLetInBelowARoot(t *testing.T) {
 			ofServer, ofClient := handshake(t, serverOf(t, trusted, of(ours), now), clientOf(t, trusted, of(test.client), now))
 			wantError(t, ofServer, test.refused)
 			if (ofClient == nil) != (test.refused == "") {
-				t.Errorf("the client finds %v", ofClient)
+				t.Errorf("the client gets the error %v", ofClient)
 			}
 		})
 	}

@@ -22,19 +22,19 @@ func TestDiffers(t *testing.T) {
 		"not in order, repetition, capitals or notation": {
 			peer(same, names("localhost", "LOCALHOST", "demo-0.demo-peers.shop.svc"), addresses("fd00:0::1", "127.0.0.1")), "",
 		},
-		"not in the lifetime":       {peer(same, lifetime(hour)), ""},
-		"in a new name":             {peer(same, names("localhost", "demo-0.demo-peers.shop.svc", "b", "a")), `is missing the DNS names "a", "b"`},
-		"in a removed name":         {peer(same, names("localhost")), `has the unexpected DNS name "demo-0.demo-peers.shop.svc"`},
-		"in a new address":          {peer(same, addresses("127.0.0.1", "fd00::1", "10.0.0.1")), `is missing the address "10.0.0.1"`},
-		"in removed addresses":      {peer(same, addresses()), `has the unexpected addresses "127.0.0.1", "fd00::1"`},
-		"in a usage too many":       {peer(same, usages(true, false)), `has the unexpected usage "client"`},
-		"in all usages":             {peer(same, usages(false, false)), `has the unexpected usages "client", "server"`},
-		"in the common name":        {peer(same, commonName("root")), `has the common name "0a1b2c3d" instead of "root"`},
-		"in having a common name":   {peer(same, commonName("")), `has the common name "0a1b2c3d" instead of ""`},
-		"in the organization":       {peer(), `has the organization "o" instead of ""`},
-		"a name only matches so":    {peer(same, names("localhost", "*.demo-peers.shop.svc")), `is missing the DNS name "*.demo-peers.shop.svc"; has the unexpected DNS name "demo-0.demo-peers.shop.svc"`},
-		"from a request of no name": {peer(names("a b")), `the DNS name "a b" may contain only letters, digits, hyphens and dots, and a wildcard only as its first label`},
-		"from one of no address":    {peer(addresses("x")), `"x" is not an IP address without a zone`},
+		"not in the lifetime":                    {peer(same, lifetime(hour)), ""},
+		"in a new name":                          {peer(same, names("localhost", "demo-0.demo-peers.shop.svc", "b", "a")), `is missing the DNS names "a", "b"`},
+		"in a removed name":                      {peer(same, names("localhost")), `has the unexpected DNS name "demo-0.demo-peers.shop.svc"`},
+		"in a new address":                       {peer(same, addresses("127.0.0.1", "fd00::1", "10.0.0.1")), `is missing the address "10.0.0.1"`},
+		"in removed addresses":                   {peer(same, addresses()), `has the unexpected addresses "127.0.0.1", "fd00::1"`},
+		"in a usage too many":                    {peer(same, usages(true, false)), `has the unexpected usage "client"`},
+		"in all usages":                          {peer(same, usages(false, false)), `has the unexpected usages "client", "server"`},
+		"in the common name":                     {peer(same, commonName("root")), `has the common name "0a1b2c3d" instead of "root"`},
+		"in having a common name":                {peer(same, commonName("")), `has the common name "0a1b2c3d" instead of ""`},
+		"in the organization":                    {peer(), `has the organization "o" instead of ""`},
+		"in a name that only a wildcard matches": {peer(same, names("localhost", "*.demo-peers.shop.svc")), `is missing the DNS name "*.demo-peers.shop.svc"; has the unexpected DNS name "demo-0.demo-peers.shop.svc"`},
+		"from a request with an invalid name":    {peer(names("a b")), `the DNS name "a b" may contain only letters, digits, hyphens and dots, and a wildcard only as its first label`},
+		"from a request with an invalid address": {peer(addresses("x")), `"x" is not an IP address without a zone`},
 	} {
 		t.Run(name, func(t *testing.T) { wantDifference(t, pki.Differs(c, test.request), test.want) })
 	}
@@ -125,7 +125,7 @@ func TestLacks(t *testing.T) {
 		"all names, when only the common name has it": {func(c *x509.Certificate) {
 			c.DNSNames, c.IPAddresses, c.Subject.CommonName = nil, nil, "localhost"
 		}, peer(commonName(""), names("localhost"), addresses()), `is missing the DNS name "localhost"`},
-		"what is no name": {good, peer(names("a b")), `the DNS name "a b" may contain only letters, digits, hyphens and dots, and a wildcard only as its first label`},
+		"an invalid name": {good, peer(names("a b")), `the DNS name "a b" may contain only letters, digits, hyphens and dots, and a wildcard only as its first label`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := foreign(t, nil, key, func(c *x509.Certificate) { good(c); test.change(c) })

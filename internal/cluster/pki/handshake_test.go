@@ -36,8 +36,8 @@ func clientOf(t *testing.T, trusted pki.Bundle, p pki.Pair, clock time.Time) *tl
 	}
 }
 
-// handshake returns what either side says of the other. The client reads a byte, as in TLS 1.3 it is done before the
-// server has seen its certificate.
+// handshake returns the errors of both sides. The client reads a byte, because in TLS 1.3 it is done before the server has
+// seen its certificate.
 func handshake(t *testing.T, server, client *tls.Config) (ofServer, ofClient error) {
 	t.Helper()
 	a, b := net.Pipe()
@@ -134,7 +134,7 @@ func TestHandshakes(t *testing.T) {
 	}
 }
 
-func TestAServerAnnouncesTheCAsThatItTrusts(t *testing.T) {
+func TestHandshake_ServerAnnouncesTrustedCAs(t *testing.T) {
 	oldCA, newCA := newCA(t, now), newCA(t, now)
 	for name, trusted := range map[string][]pki.Pair{
 		"the old CA": {oldCA}, "both": {oldCA, newCA}, "the new CA": {newCA},

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-func TestACAIsOne(t *testing.T) {
+func TestNewCA_Properties(t *testing.T) {
 	p := newCA(t, now)
 	c := certificate(t, p)
 	wantECDSA(t, p, c)
@@ -68,7 +68,7 @@ func TestNamesOfCAs(t *testing.T) {
 		"the name begins the subject":      {name: "shop/demo peers", prefix: "shop/demo peers "},
 		"a long name is cut":               {name: strings.Repeat("a", 200), prefix: strings.Repeat("a", 51) + " "},
 		"half a character does not remain": {name: strings.Repeat("é", 40), prefix: strings.Repeat("é", 25) + " "},
-		"none is refused":                  {name: "", fault: "a CA needs a name"},
+		"an empty name is refused":         {name: "", fault: "a CA needs a name"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, err := pki.NewCA(test.name, now, year)
@@ -84,7 +84,7 @@ func TestNamesOfCAs(t *testing.T) {
 	}
 }
 
-func TestALeafIsWhatIsRequested(t *testing.T) {
+func TestIssue_MatchesRequest(t *testing.T) {
 	ca := newCA(t, now)
 	for name, r := range map[string]pki.Request{
 		"a peer":                         peer(),
@@ -117,7 +117,7 @@ func TestALeafIsWhatIsRequested(t *testing.T) {
 	}
 }
 
-func TestNamesAndAddressesAreWrittenOnceAndInOrder(t *testing.T) {
+func TestIssue_SortsAndDeduplicatesNames(t *testing.T) {
 	c := certificate(t, issue(t, newCA(t, now), peer(names("b", "A", "a"), addresses("fd00:0::1", "10.0.0.1", "fd00::1")), now))
 	if diff := cmp.Diff([]string{"a", "b"}, c.DNSNames); diff != "" {
 		t.Errorf("the names differ (-want +got):\n%s", diff)
@@ -127,7 +127,7 @@ func TestNamesAndAddressesAreWrittenOnceAndInOrder(t *testing.T) {
 	}
 }
 
-func TestTimesOfALeaf(t *testing.T) {
+func TestIssue_ValidityPeriod(t *testing.T) {
 	second := now.Truncate(time.Second)
 	for name, test := range map[string]struct {
 		caAge    time.Duration // at the time of issue
@@ -146,7 +146,7 @@ func TestTimesOfALeaf(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := certificate(t, issue(t, newCA(t, now.Add(-test.caAge)), peer(lifetime(test.lifetime)), now))
-			// The CA ends on a whole second, so what is left of it is shorter than that by the fraction of now.
+			// The CA expires on a whole second, so its remaining lifetime is shorter by the fraction of now.
 			if !near(c.NotBefore, test.from) || !near(c.NotAfter, test.to) {
 				t.Errorf("valid from %s to %s, want %s to %s", c.NotBefore, c.NotAfter, test.from, test.to)
 			}
@@ -155,7 +155,7 @@ func TestTimesOfALeaf(t *testing.T) {
 			}
 		})
 	}
-	t.Run("it is not valid before a CA that a clock ahead has made", func(t *testing.T) {
+	t.Run("it is not valid before a CA that was created with a clock ahead", func(t *testing.T) {
 		ca := newCA(t, now.Add(2*time.Minute))
 		c := certificate(t, issue(t, ca, peer(), now))
 		if want := certificate(t, ca).NotBefore; !c.NotBefore.Equal(want) {
@@ -166,7 +166,7 @@ func TestTimesOfALeaf(t *testing.T) {
 
 func near(a, b time.Time) bool { return a.Sub(b).Abs() <= time.Second }
 
-func TestANewCertificateIsNotDueForRenewal(t *testing.T) {
+func TestRenewAt_NewCertificateIsNotDue(t *testing.T) {
 	ca := newCA(t, now)
 	for _, life := range []time.Duration{
 		10 * time.Second, time.Minute, 5 * time.Minute, 6 * time.Minute, hour, 90 * 24 * hour,
@@ -178,12 +178,12 @@ func TestANewCertificateIsNotDueForRenewal(t *testing.T) {
 	}
 }
 
-func TestRenewAtIsAfterTwoThirds(t *testing.T) {
+func TestRenewAt_TwoThirds(t *testing.T) {
 	for name, test := range map[string]struct{ life, want time.Duration }{
-		"of 90 days":               {90 * 24 * hour, 60 * 24 * hour},
-		"of a minute":              {time.Minute, 40 * time.Second},
-		"of 290 years":             {290 * year, 290 * year / 3 * 2},
-		"of a life that never was": {-hour, -40 * time.Minute},
+		"of 90 days":             {90 * 24 * hour, 60 * 24 * hour},
+		"of a minute":            {time.Minute, 40 * time.Second},
+		"of 290 years":           {290 * year, 290 * year / 3 * 2},
+		"of a negative lifetime": {-hour, -40 * time.Minute},
 	} {
 		c := &x509.Certificate{NotBefore: now, NotAfter: now.Add(test.life)}
 		if got := pki.RenewAt(c).Sub(now); got != test.want {
@@ -192,7 +192,7 @@ func TestRenewAtIsAfterTwoThirds(t *testing.T) {
 	}
 	endless := &x509.Certificate{NotBefore: now, NotAfter: time.Date(9999, 12, 31, 23, 59, 59, 0, time.UTC)}
 	if due := pki.RenewAt(endless); due.Before(now.Add(190 * year)) {
-		t.Errorf("one without end is due at %s", due)
+		t.Errorf("one that never expires is due at %s", due)
 	}
 }
 
@@ -202,31 +202,31 @@ func TestRefusedRequests(t *testing.T) {
 		request pki.Request
 		fault   string
 	}{
-		"for nothing":                   {peer(usages(false, false)), "needs a server or client key usage"},
-		"a server without name":         {peer(names(), addresses()), "needs a DNS name or an IP address"},
-		"a client without name":         {pki.Request{Client: true, Lifetime: hour}, "needs a common name"},
-		"no lifetime":                   {peer(lifetime(0)), "the lifetime 0s is shorter than one second"},
-		"a negative lifetime":           {peer(lifetime(-hour)), "the lifetime -1h0m0s is shorter"},
-		"a long common name":            {peer(commonName(strings.Repeat("n", 65))), "longer than 64 bytes"},
-		"a long organization":           {peer(organization(strings.Repeat("n", 65))), "longer than 64 bytes"},
-		"a common name that is no text": {peer(commonName("a\xff")), "sign a certificate"},
-		"no address":                    {peer(addresses("10.0.0")), `"10.0.0" is not an IP address`},
-		"an address with a zone":        {peer(addresses("fe80::1%eth0")), "is not an IP address without a zone"},
-		"an address with a port":        {peer(addresses("10.0.0.1:2379")), "is not an IP address"},
-		"an address as a name":          {peer(names("10.0.0.1")), `the DNS name "10.0.0.1" is an IP address`},
-		"an empty name":                 {peer(names("")), `the DNS name "" has an empty label`},
-		"a name with two dots":          {peer(names("a..b")), "has an empty label"},
-		"a name with a dot at the end":  {peer(names("a.")), "has an empty label"},
-		"a bare wildcard":               {peer(names("*")), "a wildcard only as its first label"},
-		"a wildcard of nothing":         {peer(names("*.")), "has an empty label"},
-		"a wildcard inside":             {peer(names("a.*.b")), "a wildcard only as its first label"},
-		"a part of a label as wildcard": {peer(names("a*.b")), "a wildcard only as its first label"},
-		"a URL":                         {peer(names("https://a")), "may contain only letters"},
-		"a name with a line break":      {peer(names("a\nb")), `the DNS name "a\nb" may contain only letters`},
-		"a name in another script":      {peer(names("é.example")), "may contain only letters"},
-		"a label with a hyphen first":   {peer(names("-a.b")), "begins or ends with a hyphen"},
-		"a long label":                  {peer(names(strings.Repeat("a", 64))), "longer than 63 bytes"},
-		"a long name":                   {peer(names(strings.Repeat("a.", 127) + "a")), "longer than 253 bytes"},
+		"no usage":                        {peer(usages(false, false)), "needs a server or client key usage"},
+		"a server without name":           {peer(names(), addresses()), "needs a DNS name or an IP address"},
+		"a client without name":           {pki.Request{Client: true, Lifetime: hour}, "needs a common name"},
+		"no lifetime":                     {peer(lifetime(0)), "the lifetime 0s is shorter than one second"},
+		"a negative lifetime":             {peer(lifetime(-hour)), "the lifetime -1h0m0s is shorter"},
+		"a long common name":              {peer(commonName(strings.Repeat("n", 65))), "longer than 64 bytes"},
+		"a long organization":             {peer(organization(strings.Repeat("n", 65))), "longer than 64 bytes"},
+		"a common name that is not UTF-8": {peer(commonName("a\xff")), "sign a certificate"},
+		"an invalid address":              {peer(addresses("10.0.0")), `"10.0.0" is not an IP address`},
+		"an address with a zone":          {peer(addresses("fe80::1%eth0")), "is not an IP address without a zone"},
+		"an address with a port":          {peer(addresses("10.0.0.1:2379")), "is not an IP address"},
+		"an address as a name":            {peer(names("10.0.0.1")), `the DNS name "10.0.0.1" is an IP address`},
+		"an empty name":                   {peer(names("")), `the DNS name "" has an empty label`},
+		"a name with two dots":            {peer(names("a..b")), "has an empty label"},
+		"a name with a dot at the end":    {peer(names("a.")), "has an empty label"},
+		"a bare wildcard":                 {peer(names("*")), "a wildcard only as its first label"},
+		"a wildcard of nothing":           {peer(names("*.")), "has an empty label"},
+		"a wildcard inside":               {peer(names("a.*.b")), "a wildcard only as its first label"},
+		"a part of a label as wildcard":   {peer(names("a*.b")), "a wildcard only as its first label"},
+		"a URL":                           {peer(names("https://a")), "may contain only letters"},
+		"a name with a line break":        {peer(names("a\nb")), `the DNS name "a\nb" may contain only letters`},
+		"a name in another script":        {peer(names("é.example")), "may contain only letters"},
+		"a label with a hyphen first":     {peer(names("-a.b")), "begins or ends with a hyphen"},
+		"a long label":                    {peer(names(strings.Repeat("a", 64))), "longer than 63 bytes"},
+		"a long name":                     {peer(names(strings.Repeat("a.", 127) + "a")), "longer than 253 bytes"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p, err := pki.Issue(ca, test.request, now)
@@ -245,12 +245,12 @@ func TestRefusedIssuers(t *testing.T) {
 		at    time.Time
 		fault string
 	}{
-		"none":           {pki.Pair{}, now, "CA: certificate: no PEM block: it is empty"},
-		"a leaf":         {issue(t, good, peer(), now), now, "is not a CA"},
-		"another's key":  {pki.Pair{Cert: good.Cert, Key: newCA(t, now).Key}, now, "does not belong to the certificate"},
-		"one of the old": {good, now.Add(2 * year), "expired at 2028-03-03T05:06:07Z"},
-		"one to come":    {good, now.Add(-3 * hour), "is not valid before 2027-03-04T03:06:07Z: check for clock skew"},
-		"no time":        {good, time.Time{}, "is not valid before"},
+		"none":                      {pki.Pair{}, now, "CA: certificate: no PEM block: it is empty"},
+		"a leaf":                    {issue(t, good, peer(), now), now, "is not a CA"},
+		"a key of another CA":       {pki.Pair{Cert: good.Cert, Key: newCA(t, now).Key}, now, "does not belong to the certificate"},
+		"an expired one":            {good, now.Add(2 * year), "expired at 2028-03-03T05:06:07Z"},
+		"one that is not valid yet": {good, now.Add(-3 * hour), "is not valid before 2027-03-04T03:06:07Z: check for clock skew"},
+		"no time":                   {good, time.Time{}, "is not valid before"},
 		"one that must not sign certificates": {
 			foreignCA(t, "x", nil, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCRLSign }).pair(t), now,
 			"its key usage does not allow it to sign certificates",
@@ -273,14 +273,14 @@ func TestRefusedIssuers(t *testing.T) {
 	}
 }
 
-func TestNewCARefusesTimesThatAreNone(t *testing.T) {
+func TestNewCA_InvalidTimes(t *testing.T) {
 	_, err := pki.NewCA("demo", now, time.Millisecond)
 	wantError(t, err, "the lifetime 1ms is shorter than one second")
 	_, err = pki.NewCA("demo", time.Time{}, year)
 	wantError(t, err, "the current time is not set")
 }
 
-func TestUsersCAsCanIssue(t *testing.T) {
+func TestIssue_UserProvidedCAs(t *testing.T) {
 	for name, key := range map[string]crypto.Signer{"RSA": rsaKey(t), "Ed25519": ed25519Key(t), "ECDSA": ecdsaKey(t)} {
 		t.Run(name, func(t *testing.T) {
 			ca := pki.Pair{Key: pkcs8(t, key)}

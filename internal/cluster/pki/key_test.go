@@ -8,7 +8,7 @@ import (
 )
 
 // Programs differ in the keys that they read: some know RSA only, others no PKCS #8.
-func TestTheKeyIsOfTheKindThatIsRequested(t *testing.T) {
+func TestIssue_KeyKind(t *testing.T) {
 	ca := newCA(t, now)
 	for begins, kind := range map[string]pki.KeyKind{
 		"-----BEGIN PRIVATE KEY-----\nMIG":     {},
@@ -31,6 +31,6 @@ func TestTheKeyIsOfTheKindThatIsRequested(t *testing.T) {
 		}
 	}
 	if _, err := pki.KeyKindOf(pki.Pair{Key: []byte("no key")}); err == nil {
-		t.Error("a text that is no key has a kind")
+		t.Error("KeyKindOf accepts a text that is not a key")
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-func TestAPairNeverShowsItsKey(t *testing.T) {
+func TestPair_NeverShowsKey(t *testing.T) {
 	p := issue(t, newCA(t, now), peer(), now)
 	pairs := map[string]pki.Pair{
 		"a good one":                       p,
@@ -142,7 +142,7 @@ func TestRefusedPairs(t *testing.T) {
 		"a certificate in DER":           {der.Bytes, good.Key, "certificate: no PEM block"},
 		"a certificate in base64 twice":  {[]byte(base64.StdEncoding.EncodeToString(good.Cert)), good.Key, "base64-encoded twice"},
 		"a path to a file":               {[]byte("/etc/tls.crt"), good.Key, "certificate: no PEM block"},
-		"a key as certificate":           {block("CERTIFICATE", der.Bytes[:40]), good.Key, "PEM block 1 is not a valid certificate: x509: "},
+		"a truncated certificate":        {block("CERTIFICATE", der.Bytes[:40]), good.Key, "PEM block 1 is not a valid certificate: x509: "},
 		"a certificate and some more":    {block("CERTIFICATE", append(bytes.Clone(der.Bytes), 0)), good.Key, "not a valid certificate: x509: trailing data"},
 		"text after the certificate":     {join(good.Cert, []byte("x\n")), good.Key, "unexpected data after PEM block 1"},
 		"a damaged one before":           {join([]byte("-----BEGIN CERTIFICATE-----\n!\n-----END CERTIFICATE-----\n"), good.Cert), good.Key, "PEM block 1 is malformed"},
@@ -165,7 +165,7 @@ func TestRefusedPairs(t *testing.T) {
 	}
 }
 
-func TestErrorsDoNotRepeatTheInput(t *testing.T) {
+func TestParse_ErrorsDoNotRepeatInput(t *testing.T) {
 	words := strings.Repeat("secret-word ", 1000)
 	for name, data := range map[string][]byte{
 		"text":             []byte(words),
@@ -211,7 +211,7 @@ func badURI(t *testing.T, host string) []byte {
 	return block("CERTIFICATE", der)
 }
 
-func TestACutFileIsRefused(t *testing.T) {
+func TestParse_TruncatedFile(t *testing.T) {
 	ca := newCA(t, now)
 	p := issue(t, ca, peer(), now)
 	whole := len(p.Cert)
@@ -245,7 +245,7 @@ func FuzzParse(f *testing.F) {
 	}
 	f.Fuzz(func(t *testing.T, data []byte) {
 		if _, err := pki.ParseCertificate(data); err == nil && !bytes.Contains(data, []byte("BEGIN CERTIFICATE")) {
-			t.Errorf("accepts as a certificate what is none: %q", data)
+			t.Errorf("accepts invalid input as a certificate: %q", data)
 		}
 		for _, pair := range []pki.Pair{{Cert: data, Key: key}, {Cert: p.Cert, Key: data}} {
 			if _, err := pki.ParsePair(pair); err == nil {

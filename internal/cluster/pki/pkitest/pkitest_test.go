@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-func TestALeakIsFoundInEveryNotation(t *testing.T) {
+func TestLeak_EveryNotation(t *testing.T) {
 	ca := CA(t, "demo", time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC))
 	block, _ := pem.Decode(ca.Key)
 	parsed, err := x509.ParsePKCS8PrivateKey(block.Bytes)
@@ -57,6 +57,6 @@ func TestALeakIsFoundInEveryNotation(t *testing.T) {
 		}
 	}
 	if Leak("", nil) == "" || Leak("", ca.Cert) == "" {
-		t.Error("what is no key was looked for, and that it was not found passes for safety")
+		t.Error("Leak reports no leak for an invalid key, which would pass for safety")
 	}
 }
