@@ -8,7 +8,7 @@ import (
 )
 
 // What the kubelet and the scheduler of Kubernetes 1.37 say, with containerd 1.6 unless another runtime is named.
-func TestOfPodTellsCauseAndCure(t *testing.T) {
+func TestOfPod_CauseAndFix(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		pod  corev1.Pod
@@ -32,7 +32,7 @@ func TestOfPodTellsCauseAndCure(t *testing.T) {
 			want: "the registry denies access to image registry.example/etcd:v3.6.98. Add a pull Secret to " +
 				"spec.image.pullSecrets, or revert your last change to spec.version or spec.image",
 		},
-		"a registry that is away": {
+		"an unreachable registry": {
 			pod: waitingPod("ErrImagePull", `failed to do request: Head "https://registry.example/v2/etcd/manifests/v3.6.98": `+
 				`dial tcp: lookup registry.example on 10.96.0.10:53: no such host`),
 			want: "image registry.example/etcd:v3.6.98 cannot be pulled: lookup registry.example on 10.96.0.10:53: no such " +
@@ -80,7 +80,7 @@ func TestOfPodTellsCauseAndCure(t *testing.T) {
 				"affinity/selector. Add a matching node, or change the affinity, nodeSelector or tolerations in " +
 				"spec.podTemplate.spec",
 		},
-		"a claim without a volume, of which the claim tells": {
+		"an unbound PVC, which is reported for the PVC instead": {
 			pod: unscheduledPod("0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims."),
 		},
 		"a Pod that is being started": {pod: waitingPod("ContainerCreating", "")},

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestEveryReasonOfAClusterHasARow(t *testing.T) {
+func TestTable_HasEveryClusterReason(t *testing.T) {
 	source, err := os.ReadFile(filepath.Join("..", "..", "..", "api", "v1alpha1", "conditions.go"))
 	if err != nil {
 		t.Fatal(err)
@@ -23,7 +23,7 @@ func TestEveryReasonOfAClusterHasARow(t *testing.T) {
 	}
 }
 
-func TestEveryProblemHasAdviceAndARunbook(t *testing.T) {
+func TestTable_ProblemsHaveAdviceAndRunbook(t *testing.T) {
 	for reason, c := range table {
 		if problem := c.NeedsPerson || c.Passes > 0 || c.Says != "" || c.Do != ""; problem && (c.Do == "" || c.Runbook == "") {
 			t.Errorf("%s has the advice %q and the runbook %q", reason, c.Do, c.Runbook)

@@ -10,7 +10,7 @@ import (
 )
 
 // What the API server of Kubernetes 1.37 answers.
-func TestOfErrorTellsCauseAndCure(t *testing.T) {
+func TestOfError_CauseAndFix(t *testing.T) {
 	t.Parallel()
 	pods, claims := schema.GroupResource{Resource: "pods"}, schema.GroupResource{Resource: "persistentvolumeclaims"}
 	for name, test := range map[string]struct {

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestAPersonHasToActOnceNothingElseCanEndIt(t *testing.T) {
+func TestActionRequired_AfterGracePeriod(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	missing := func(member string) Trouble {
@@ -22,7 +22,7 @@ func TestAPersonHasToActOnceNothingElseCanEndIt(t *testing.T) {
 	if got := ActionRequired(early); got.Status != metav1.ConditionFalse || got.Reason != v1alpha1.ReasonNone {
 		t.Errorf("at once it is %s (%s)", got.Status, got.Reason)
 	}
-	// The status remembers since when, and what needs a person comes first.
+	// The status remembers when each wait began, and those that require action come first.
 	later := Waits(began.Add(applied), []Trouble{missing("demo-0"), missing("demo-1"), {Cause: ImageNotFound, About: "x"}},
 		early)
 	const want = "StorageClass fast does not exist (affects 2 members). Create it, or set " +
@@ -36,17 +36,17 @@ func TestAPersonHasToActOnceNothingElseCanEndIt(t *testing.T) {
 	}
 }
 
-func TestANewCauseIsNotTakenForAnOldOne(t *testing.T) {
+func TestWaits_NewCauseStartsOver(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	before := Waits(now.Add(-time.Hour), []Trouble{{Cause: StorageClassNotFound, About: "fast"}}, nil)
 	waits := Waits(now, []Trouble{{Cause: QuotaExceeded, About: "team-a"}}, before)
 	if waits[0].ActionRequired != nil || !waits[0].Since.Time.Equal(now) {
-		t.Errorf("a quota that is met for the first time is a person's since %s", waits[0].Since)
+		t.Errorf("a quota that was just exceeded requires action or is backdated: since %s", waits[0].Since)
 	}
 }
 
-func TestALongErrorKeepsItsCauseAndOurAdvice(t *testing.T) {
+func TestActionRequired_LongErrorKeepsCauseAndAdvice(t *testing.T) {
 	t.Parallel()
 	failure := "Get https://store.example/?" + strings.Repeat("list-type=2&", 100) + ": connection refused"
 	waits := Waits(time.Now(), []Trouble{OfError(errors.New(failure)).Within(0)}, nil)
@@ -68,7 +68,7 @@ func TestShortenCutsBetweenWords(t *testing.T) {
 	}
 }
 
-func TestWhatIsDueNowComesBeforeADeadline(t *testing.T) {
+func TestActionRequired_DueBeforeDeadline(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	reload := Trouble{Cause: ClientsMustReload, About: "demo-client-tls", Deadline: now.Add(time.Hour)}
@@ -81,7 +81,7 @@ func TestWhatIsDueNowComesBeforeADeadline(t *testing.T) {
 	}
 }
 
-// said is what a person reads about a trouble.
+// said is the text that a user reads about a problem.
 func said(t Trouble) string {
 	w := t.wait()
 	return w.Message + ". " + ptr.Deref(w.Action, "")
