@@ -17,7 +17,7 @@ func withAliases(names ...string) *v1alpha1.EtcdCluster {
 	return cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Aliases: names} })
 }
 
-func TestAnAliasIsInTheServerCertificate(t *testing.T) {
+func TestAlias_InServerCertificate(t *testing.T) {
 	names := CertificateRequest(withAliases("old"), state.ServerCertificate, nil, 0).DNSNames
 	for _, want := range []string{"old", "old.shop", "old.shop.svc", "old.shop.svc.cluster.local"} {
 		if !slices.Contains(names, want) {
@@ -26,14 +26,15 @@ func TestAnAliasIsInTheServerCertificate(t *testing.T) {
 	}
 }
 
-func TestAnAliasCannotBeOneOfTheClustersOwnServices(t *testing.T) {
+func TestAlias_OwnServiceNamesRefused(t *testing.T) {
 	c := withAliases("demo", "demo-client", "demo-peers", "demo-7")
 	if got, faults := Aliases(c), ValidateBeside(c); !slices.Equal(got, []string{"demo"}) || len(faults) != 3 {
 		t.Errorf("the aliases are %q, and the faults %q", got, faults)
 	}
 }
 
-func TestAForeignAliasMustSelectTheMembersAndTheirClientPort(t *testing.T) {
+// A foreign alias must select the members and their client port.
+func TestParseAlias_ForeignService(t *testing.T) {
 	c := withAliases("old")
 	ports := func(target intstr.IntOrString) []corev1.ServicePort {
 		return []corev1.ServicePort{{Port: PeerPort}, {Port: ClientPort, TargetPort: target}}
@@ -71,7 +72,7 @@ func TestAForeignAliasMustSelectTheMembersAndTheirClientPort(t *testing.T) {
 	}
 }
 
-func TestPlainClientsRestartsMembersOnlyWhereItHasAnEffect(t *testing.T) {
+func TestPlainClients_RestartsOnlyIfEffective(t *testing.T) {
 	with := func(mode v1alpha1.TLSMode, plain *bool) string {
 		return Applied(cluster(func(c *v1alpha1.EtcdCluster) {
 			c.Spec.TLS = &v1alpha1.TLSSpec{Mode: &mode, PlainClients: plain}
@@ -89,7 +90,7 @@ func TestPlainClientsRestartsMembersOnlyWhereItHasAnEffect(t *testing.T) {
 	}
 }
 
-func TestARecoveryKeepsItsIdentityWhenTLSIsEnabled(t *testing.T) {
+func TestRecoveredMember_UnchangedByEnablingTLS(t *testing.T) {
 	plain := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)} })
 	r := state.Recovery{From: "a-1", To: "b-2", Generation: 2, Size: 1, Version: "3.6.16", PeerScheme: PeerScheme(plain)}
 	r.Loss.ID = LossID(r.Loss)

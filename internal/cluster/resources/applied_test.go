@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestAppliedIsEqualForEqualWishes(t *testing.T) {
+func TestApplied_EquivalentSpecs(t *testing.T) {
 	args := func(names ...string) func(*v1alpha1.EtcdCluster) {
 		var e v1alpha1.EtcdOptions
 		for _, n := range names {
@@ -19,20 +19,20 @@ func TestAppliedIsEqualForEqualWishes(t *testing.T) {
 		c.Spec.PodTemplate = &v1alpha1.PodTemplate{}
 	}
 	for name, pair := range map[string][2]*v1alpha1.EtcdCluster{
-		"an empty image, etcd and template are none": {cluster(), cluster(empty)},
-		"an empty Pod spec is none":                  {cluster(), cluster(podSpec(v1alpha1.PodSpec{}))},
-		"a quantity in another notation":             {cluster(memoryLimit("2Gi")), cluster(memoryLimit("2048Mi"))},
+		"an empty image, etcd and template equal unset ones": {cluster(), cluster(empty)},
+		"an empty Pod spec equals an unset one":              {cluster(), cluster(podSpec(v1alpha1.PodSpec{}))},
+		"a quantity in another notation":                     {cluster(memoryLimit("2Gi")), cluster(memoryLimit("2048Mi"))},
 		"flags in another order": {
 			cluster(args("max-wals", "metrics")), cluster(args("metrics", "max-wals")),
 		},
-		"what shapes no Pod": {cluster(), cluster(func(c *v1alpha1.EtcdCluster) {
+		"fields that do not affect Pods": {cluster(), cluster(func(c *v1alpha1.EtcdCluster) {
 			c.Spec.Replicas, c.Spec.Paused, c.Spec.Storage.Size = new(int32(5)), new(true), quantity("9Gi")
 			c.Spec.ClientService = &v1alpha1.ClientServiceSpec{LoadBalancerClass: new("x")}
 		})},
 		"the version comes as a parameter": {cluster(), cluster(func(c *v1alpha1.EtcdCluster) {
 			c.Spec.Version = new("3.7.3")
 		})},
-		"another cluster with equal wishes": {cluster(), cluster(func(c *v1alpha1.EtcdCluster) {
+		"another cluster with an equal spec": {cluster(), cluster(func(c *v1alpha1.EtcdCluster) {
 			c.Name, c.UID = "x", "y"
 		})},
 	} {
@@ -42,7 +42,7 @@ func TestAppliedIsEqualForEqualWishes(t *testing.T) {
 	}
 }
 
-func TestAppliedDiffersForDifferentWishes(t *testing.T) {
+func TestApplied_DifferentSpecs(t *testing.T) {
 	seen := map[string]string{Applied(cluster(), "3.6.16"): "the defaults"}
 	for name, c := range map[string]*v1alpha1.EtcdCluster{
 		"an image": cluster(func(c *v1alpha1.EtcdCluster) {

@@ -10,9 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// TestAPodReadsAStoreOfWhichNothingElseIsLeft compares it with its golden file, which meets the restricted Pod Security
-// Standard.
-func TestAPodReadsAStoreOfWhichNothingElseIsLeft(t *testing.T) {
+// The Pod needs only the object storage. Its golden file meets the restricted Pod Security Standard.
+func TestArchiveList_Pod(t *testing.T) {
 	t.Parallel()
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
 	pod := ArchiveList(&state.Cluster{Object: c, OperatorImage: "quorate:dev"}, "list-1", v1alpha1.ArchiveLocation{
@@ -25,7 +24,7 @@ func TestAPodReadsAStoreOfWhichNothingElseIsLeft(t *testing.T) {
 	golden(t, "archive-list", pod)
 }
 
-func TestAPodThatReadsAVolumeGoesWhereThatIsUsed(t *testing.T) {
+func TestArchiveList_PrefersNodeOfVolume(t *testing.T) {
 	t.Parallel()
 	pod := ArchiveList(observed(cluster()), "list-1", v1alpha1.ArchiveLocation{
 		Folder:      "shop/demo",

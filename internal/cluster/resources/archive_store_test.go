@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestPodsGetTheCredentialsOfAStore looks at what is added to a Pod, by the kind of store.
-func TestPodsGetTheCredentialsOfAStore(t *testing.T) {
+// This checks what is added to a Pod, for each kind of object storage.
+func TestArchivePods_StorageCredentials(t *testing.T) {
 	t.Parallel()
 	secret := &v1alpha1.SecretName{Name: "keys"}
 	all := []corev1.EnvFromSource{{SecretRef: &corev1.SecretEnvSource{

@@ -26,9 +26,8 @@ func archive() *v1alpha1.EtcdArchive {
 	return a
 }
 
-// The node of a single member is to be kept, and where Pods may write little to their node, members say how much they
-// need.
-func TestPodsOfAnArchiveOnNodesThatArePrecious(t *testing.T) {
+// A single member's node must not be scaled down, and where ephemeral storage is limited, members request what they need.
+func TestArchivePods_EvictionAndEphemeralStorage(t *testing.T) {
 	disk := corev1.ResourceList{corev1.ResourceEphemeralStorage: *quantity("8Gi")}
 	resources := &corev1.ResourceRequirements{Requests: disk, Limits: disk}
 	c := observed(cluster(podSpec(v1alpha1.PodSpec{Resources: resources})))
@@ -40,11 +39,11 @@ func TestPodsOfAnArchiveOnNodesThatArePrecious(t *testing.T) {
 		pod         corev1.PodTemplateSpec
 		annotations map[string]string
 	}{
-		"the archiver, which runs all the time, keeps no node": {Archiver(c, archive()).Spec.Template, map[string]string{
+		"the archiver, which runs all the time, can be evicted": {Archiver(c, archive()).Spec.Template, map[string]string{
 			"cluster-autoscaler.kubernetes.io/safe-to-evict": "true", "note": "a",
 		}},
-		"a rehearsal comes to its end": {ArchiveKeeper(c, archive(), nil).Spec.JobTemplate.Spec.Template, kept},
-		"and so does a backup":         {BackupJob(c, archive(), &v1alpha1.EtcdBackup{}).Spec.Template, kept},
+		"a restore test may finish": {ArchiveKeeper(c, archive(), nil).Spec.JobTemplate.Spec.Template, kept},
+		"a backup may finish":       {BackupJob(c, archive(), &v1alpha1.EtcdBackup{}).Spec.Template, kept},
 	} {
 		t.Run(name, func(t *testing.T) {
 			if diff := cmp.Diff(row.annotations, row.pod.Annotations); diff != "" {
@@ -63,8 +62,8 @@ func TestPodsOfAnArchiveOnNodesThatArePrecious(t *testing.T) {
 	}
 }
 
-// A quota on limits refuses Pods without them. A person sets them for the members only.
-func TestPodsOfAnArchiveHaveTheLimitsOfMembers(t *testing.T) {
+// A quota on limits refuses Pods without them. Users set them for the members only.
+func TestArchivePods_LimitsOfMembers(t *testing.T) {
 	limits := corev1.ResourceList{
 		corev1.ResourceCPU: resource.MustParse("1"), corev1.ResourceMemory: resource.MustParse("48Mi"),
 	}
@@ -86,8 +85,8 @@ func TestPodsOfAnArchiveHaveTheLimitsOfMembers(t *testing.T) {
 	}
 }
 
-// With etcd's authentication on nobody but the role root may have a snapshot.
-func TestArchivesReadTheClusterAsRoot(t *testing.T) {
+// With etcd's authentication on, only the role root may take a snapshot.
+func TestArchivePods_ReadAsRoot(t *testing.T) {
 	c, a := observed(cluster()), &v1alpha1.EtcdArchive{}
 	for name, pod := range map[string]corev1.PodSpec{
 		"the archiver": Archiver(c, a).Spec.Template.Spec,
@@ -100,8 +99,8 @@ func TestArchivesReadTheClusterAsRoot(t *testing.T) {
 	}
 }
 
-// A Secret that does not exist is told by events only, when the Pod mounts it.
-func TestAPodWhoseContainersAreNotCreatedTellsWhereToLook(t *testing.T) {
+// If a Pod mounts a Secret that does not exist, only events report it.
+func TestPodWaiting_PointsToEvents(t *testing.T) {
 	now := time.Now()
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo-archiver-1"}, Status: corev1.PodStatus{
 		Phase: corev1.PodPending, ContainerStatuses: []corev1.ContainerStatus{{State: waitingFor(containerCreating, "")}},
@@ -117,12 +116,12 @@ func TestAPodWhoseContainersAreNotCreatedTellsWhereToLook(t *testing.T) {
 	}
 	pod.Status.ContainerStatuses[0].State = waitingFor("ErrImagePull", "no route")
 	if why := PodWaiting(pod, now.Add(time.Hour)); why != "ErrImagePull: no route" {
-		t.Errorf("what is known is told as %q", why)
+		t.Errorf("a known cause is reported as %q", why)
 	}
 }
 
 // A policy that demands a label looks at Jobs and Pods, too, which Kubernetes makes from templates.
-func TestAllThatAnArchiveMakesInheritsLabels(t *testing.T) {
+func TestArchiveObjects_InheritLabels(t *testing.T) {
 	c := observed(cluster(inherits(map[string]string{"cost-center": "4711"}, nil)))
 	a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{
 		ClusterName: "demo", Snapshots: &v1alpha1.ArchiveSnapshots{Schedule: "@daily"},
@@ -141,8 +140,8 @@ func TestAllThatAnArchiveMakesInheritsLabels(t *testing.T) {
 	}
 }
 
-// The operator itself leaves such a node after 30 s. What a person says about these taints counts.
-func TestTheArchiverLeavesADeadNodeSoon(t *testing.T) {
+// The operator itself leaves such a node after 30 s. The user's tolerations for these taints take precedence.
+func TestArchiver_LeavesDeadNodeSoon(t *testing.T) {
 	toleration := func(key string, seconds *int64) corev1.Toleration {
 		return corev1.Toleration{
 			Key: key, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute, TolerationSeconds: seconds,
@@ -154,10 +153,10 @@ func TestTheArchiverLeavesADeadNodeSoon(t *testing.T) {
 		toleration(corev1.TaintNodeNotReady, new(int64(30))), toleration(corev1.TaintNodeUnreachable, new(int64(30))),
 	}
 	for name, row := range map[string]struct{ user, want []corev1.Toleration }{
-		"without any":           {nil, soon},
-		"for other nodes":       {[]corev1.Toleration{dedicated}, append([]corev1.Toleration{dedicated}, soon...)},
-		"for one of the two":    {[]corev1.Toleration{patient}, []corev1.Toleration{patient, soon[0]}},
-		"for whatever there is": {[]corev1.Toleration{toleration("", nil)}, []corev1.Toleration{toleration("", nil)}},
+		"without any":        {nil, soon},
+		"for other nodes":    {[]corev1.Toleration{dedicated}, append([]corev1.Toleration{dedicated}, soon...)},
+		"for one of the two": {[]corev1.Toleration{patient}, []corev1.Toleration{patient, soon[0]}},
+		"for all taints":     {[]corev1.Toleration{toleration("", nil)}, []corev1.Toleration{toleration("", nil)}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := observed(cluster(podSpec(v1alpha1.PodSpec{Tolerations: row.user})))
@@ -165,7 +164,7 @@ func TestTheArchiverLeavesADeadNodeSoon(t *testing.T) {
 				t.Errorf("tolerations (-want +got):\n%s", diff)
 			}
 			if diff := cmp.Diff(row.user, ArchiveKeeper(c, archive(), nil).Spec.JobTemplate.Spec.Template.Spec.Tolerations); diff != "" {
-				t.Errorf("those of a rehearsal, which comes to its end (-want +got):\n%s", diff)
+				t.Errorf("tolerations of a restore test, which may finish (-want +got):\n%s", diff)
 			}
 		})
 	}

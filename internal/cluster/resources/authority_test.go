@@ -38,10 +38,10 @@ func TestAuthorityRoundTrip(t *testing.T) {
 		"whose key is lost, with one that will take its place": {
 			Authority{Signer: certOnly(signer), Next: next}, []string{"ca.crt", "next.crt", "next.key", "tls.crt"},
 		},
-		"of somebody else, who gives two CAs together": {
+		"an external source with two CAs": {
 			Authority{Signer: certOnly(old, signer)}, []string{"ca.crt", "tls.crt"},
 		},
-		"of somebody else, who changes it": {
+		"an external source that changes its CA": {
 			Authority{Signer: certOnly(signer), Next: certOnly(next)}, []string{"ca.crt", "next.crt", "tls.crt"},
 		},
 	} {
@@ -56,7 +56,7 @@ func TestAuthorityRoundTrip(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(tc.authority, got, cmp.Comparer(sameBundles), cmp.Comparer(samePair)); diff != "" {
-				t.Errorf("it came back otherwise (-want +got):\n%s", diff)
+				t.Errorf("the round trip changed it (-want +got):\n%s", diff)
 			}
 			bundle, err := got.Bundle()
 			if err != nil || !bytes.Equal(bundle.PEM(), s.Data["ca.crt"]) {
@@ -70,7 +70,7 @@ func sameBundles(a, b pki.Bundle) bool { return a.Hash() == b.Hash() }
 
 func samePair(a, b pki.Pair) bool { return bytes.Equal(a.Cert, b.Cert) && bytes.Equal(a.Key, b.Key) }
 
-func TestTheSecretOfAnAuthorityIsTheClusters(t *testing.T) {
+func TestCASecret_Metadata(t *testing.T) {
 	s := authoritySecret(t, Authority{Signer: pkitest.CA(t, "signer", now), Since: now, Rotation: "2026"})
 	if s.Name != "demo-peer-ca" || s.Namespace != "shop" || s.Type != corev1.SecretTypeOpaque {
 		t.Errorf("it is %s/%s of type %s", s.Namespace, s.Name, s.Type)
@@ -86,7 +86,7 @@ func TestTheSecretOfAnAuthorityIsTheClusters(t *testing.T) {
 	}
 }
 
-func TestParseAuthorityTellsEverythingButTheKeys(t *testing.T) {
+func TestParseAuthority_OmitsKeys(t *testing.T) {
 	old, signer, next := pkitest.CA(t, "old", now.Add(-time.Hour)), pkitest.CA(t, "signer", now), pkitest.CA(t, "next", now)
 	described := func(ca pki.Pair) state.CA {
 		cert := pkitest.Certificate(t, ca)
@@ -113,24 +113,24 @@ func TestParseAuthorityTellsEverythingButTheKeys(t *testing.T) {
 
 	lost, err := ParseAuthority(authoritySecret(t, Authority{Signer: certOnly(signer), Since: now}))
 	if err != nil || lost.Signer.Key || !lost.Recorded || lost.Next != nil || lost.Previous != nil {
-		t.Errorf("an authority without its key is told as %+v, %v", lost, err)
+		t.Errorf("a CA without its key is parsed as %+v, %v", lost, err)
 	}
 }
 
-// Whoever changes a CA gives both for a while, and often leaves the former one in the file past its end.
-func TestAFormerCAInTheSameFileMayExpire(t *testing.T) {
+// During a CA change the file holds both CAs for a while, and the former one often stays past its expiry.
+func TestCAOf_FormerCAMayExpire(t *testing.T) {
 	former := pkitest.Root(t, "former", now.Add(-2*time.Hour), time.Hour)
 	present := pkitest.Root(t, "present", now.Add(-time.Hour), 24*time.Hour)
 	got, want := CAOf(pkitest.Bundle(t, former, present)), pkitest.Certificate(t, present)
 	if len(got.Certificates) != 2 || !got.NotAfter.Equal(want.NotAfter) || !got.RenewAt.Equal(pki.RenewAt(want)) {
-		t.Errorf("they are told as %+v, want two that are worth something until %s", got, want.NotAfter)
+		t.Errorf("they are described as %+v, want two that are valid until %s", got, want.NotAfter)
 	}
 	if got := CAOf(pki.Bundle{}); got.ID != "" || len(got.Certificates) != 0 {
-		t.Errorf("no CA is told as %+v", got)
+		t.Errorf("an empty bundle is described as %+v", got)
 	}
 }
 
-func TestADamagedAuthorityIsToldInOneSentence(t *testing.T) {
+func TestParseAuthority_Damaged(t *testing.T) {
 	signer, next, old := pkitest.CA(t, "signer", now), pkitest.CA(t, "next", now), pkitest.CA(t, "old", now.Add(-time.Hour))
 	leaf := pkitest.Leaf(t, signer, now, "a.example")
 	set := func(key string, value []byte) func(*corev1.Secret) {
@@ -143,32 +143,32 @@ func TestADamagedAuthorityIsToldInOneSentence(t *testing.T) {
 		damage func(*corev1.Secret)
 		want   string
 	}{
-		"nothing is left":                   {func(s *corev1.Secret) { s.Data = nil }, "key tls.crt: no PEM block: it is empty"},
-		"the time is gone":                  {func(s *corev1.Secret) { s.Annotations = nil }, "annotation quorate.dev/since is not a valid timestamp"},
-		"the time is none":                  {func(s *corev1.Secret) { s.Annotations[annotationSince] = "soon" }, "annotation quorate.dev/since is not a valid timestamp"},
-		"the certificate is missing":        {unset("tls.crt"), "key tls.crt: no PEM block: it is empty"},
-		"the certificate is garbage":        {set("tls.crt", []byte("garbage")), "key tls.crt: no PEM block"},
-		"the certificate is cut":            {set("tls.crt", signer.Cert[:200]), "key tls.crt: PEM block 1 is malformed"},
-		"the certificate is a key":          {set("tls.crt", signer.Key), "key tls.crt: PEM block 1 is a PRIVATE KEY, not a certificate"},
-		"the certificate is no CA":          {set("tls.crt", leaf.Cert), `key tls.crt: the certificate "CN=test" is not a CA`},
-		"the certificate is another one":    {set("tls.crt", next.Cert), "key tls.crt: the private key does not belong to the certificate"},
-		"the certificate is encoded twice":  {set("tls.crt", []byte("LS0tLS1CRUdJTiBD")), "the value is base64-encoded twice"},
-		"the key is garbage":                {set("tls.key", []byte("garbage")), "key tls.crt: private key: no PEM block"},
-		"the key is cut":                    {set("tls.key", signer.Key[:100]), "private key: PEM block 1 is malformed"},
-		"the key is another one":            {set("tls.key", next.Key), "the private key does not belong to the certificate"},
-		"the key is a certificate":          {set("tls.key", signer.Cert), "the PEM block is a CERTIFICATE, not a private key"},
-		"the next certificate is missing":   {unset("next.crt"), "key next.crt is missing"},
-		"the next certificate is garbage":   {set("next.crt", []byte("garbage")), "key next.crt: no PEM block"},
-		"the next certificate is no CA":     {set("next.crt", leaf.Cert), "key next.crt: the certificate"},
-		"the next key is another one":       {set("next.key", signer.Key), "key next.crt: the private key does not belong"},
-		"the next key is garbage":           {set("next.key", []byte("garbage")), "key next.crt: private key: no PEM block"},
-		"the previous one is garbage":       {set("previous.crt", []byte("garbage")), "key previous.crt: no PEM block"},
-		"the previous one is no CA":         {set("previous.crt", leaf.Cert), "key previous.crt: the certificate"},
-		"the bundle is missing":             {unset("ca.crt"), "key ca.crt does not match the other certificates"},
-		"the bundle is garbage":             {set("ca.crt", []byte("garbage")), "key ca.crt does not match"},
-		"the bundle lacks one":              {set("ca.crt", pkitest.Bundle(t, signer, next).PEM()), "key ca.crt does not match"},
-		"the bundle has one more":           {set("ca.crt", pkitest.Bundle(t, signer, next, old, pkitest.CA(t, "x", now)).PEM()), "ca.crt does not"},
-		"a next one came beside the bundle": {unset("previous.crt"), "key ca.crt does not match"},
+		"nothing is left":                  {func(s *corev1.Secret) { s.Data = nil }, "key tls.crt: no PEM block: it is empty"},
+		"the time is gone":                 {func(s *corev1.Secret) { s.Annotations = nil }, "annotation quorate.dev/since is not a valid timestamp"},
+		"the time is invalid":              {func(s *corev1.Secret) { s.Annotations[annotationSince] = "soon" }, "annotation quorate.dev/since is not a valid timestamp"},
+		"the certificate is missing":       {unset("tls.crt"), "key tls.crt: no PEM block: it is empty"},
+		"the certificate is garbage":       {set("tls.crt", []byte("garbage")), "key tls.crt: no PEM block"},
+		"the certificate is cut":           {set("tls.crt", signer.Cert[:200]), "key tls.crt: PEM block 1 is malformed"},
+		"the certificate is a key":         {set("tls.crt", signer.Key), "key tls.crt: PEM block 1 is a PRIVATE KEY, not a certificate"},
+		"the certificate is no CA":         {set("tls.crt", leaf.Cert), `key tls.crt: the certificate "CN=test" is not a CA`},
+		"the certificate is another one":   {set("tls.crt", next.Cert), "key tls.crt: the private key does not belong to the certificate"},
+		"the certificate is encoded twice": {set("tls.crt", []byte("LS0tLS1CRUdJTiBD")), "the value is base64-encoded twice"},
+		"the key is garbage":               {set("tls.key", []byte("garbage")), "key tls.crt: private key: no PEM block"},
+		"the key is cut":                   {set("tls.key", signer.Key[:100]), "private key: PEM block 1 is malformed"},
+		"the key is another one":           {set("tls.key", next.Key), "the private key does not belong to the certificate"},
+		"the key is a certificate":         {set("tls.key", signer.Cert), "the PEM block is a CERTIFICATE, not a private key"},
+		"the next certificate is missing":  {unset("next.crt"), "key next.crt is missing"},
+		"the next certificate is garbage":  {set("next.crt", []byte("garbage")), "key next.crt: no PEM block"},
+		"the next certificate is no CA":    {set("next.crt", leaf.Cert), "key next.crt: the certificate"},
+		"the next key is another one":      {set("next.key", signer.Key), "key next.crt: the private key does not belong"},
+		"the next key is garbage":          {set("next.key", []byte("garbage")), "key next.crt: private key: no PEM block"},
+		"the previous one is garbage":      {set("previous.crt", []byte("garbage")), "key previous.crt: no PEM block"},
+		"the previous one is no CA":        {set("previous.crt", leaf.Cert), "key previous.crt: the certificate"},
+		"the bundle is missing":            {unset("ca.crt"), "key ca.crt does not match the other certificates"},
+		"the bundle is garbage":            {set("ca.crt", []byte("garbage")), "key ca.crt does not match"},
+		"the bundle lacks one":             {set("ca.crt", pkitest.Bundle(t, signer, next).PEM()), "key ca.crt does not match"},
+		"the bundle has one more":          {set("ca.crt", pkitest.Bundle(t, signer, next, old, pkitest.CA(t, "x", now)).PEM()), "ca.crt does not"},
+		"the previous one is missing":      {unset("previous.crt"), "key ca.crt does not match"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := authoritySecret(t, Authority{Signer: signer, Next: next, Previous: pkitest.Bundle(t, old), Since: now})
@@ -185,23 +185,23 @@ func TestADamagedAuthorityIsToldInOneSentence(t *testing.T) {
 				t.Errorf("something came with the error:\n%s", diff)
 			}
 			if id := IssuerID(s, &corev1.Secret{Data: map[string][]byte{"tls.crt": leaf.Cert}}); id != "" {
-				t.Errorf("a damaged authority is taken for the issuer %s", id)
+				t.Errorf("a damaged CA is taken for the issuer %s", id)
 			}
 			if trust := WantedTrust(cluster(), a, state.Authority{Recorded: true}, false); trust != "" {
-				t.Errorf("members are to trust %s, made from a damaged authority", trust)
+				t.Errorf("members are to trust %s, made from a damaged CA", trust)
 			}
 		})
 	}
 }
 
-// A message that changes from look to look would be written into the status again and again.
-func TestOfSeveralDamagesTheSameIsToldEveryTime(t *testing.T) {
+// A message that changes with each reconcile would keep rewriting the status.
+func TestReadAuthority_StableError(t *testing.T) {
 	s := authoritySecret(t, Authority{Signer: pkitest.CA(t, "signer", now), Next: pkitest.CA(t, "next", now), Since: now})
 	s.Data["tls.crt"], s.Data["next.crt"] = []byte("garbage"), []byte("garbage")
 	_, first := ReadAuthority(s)
 	for range 50 {
 		if _, err := ReadAuthority(s); err.Error() != first.Error() {
-			t.Fatalf("it was told %q, and then %q", first, err)
+			t.Fatalf("the error was %q, and then %q", first, err)
 		}
 	}
 }
@@ -221,7 +221,7 @@ func TestIssuerID(t *testing.T) {
 		"signed by the previous one":         {authority, by(old), pkitest.Bundle(t, old).Hash()},
 		"signed by another of the same name": {authority, by(pkitest.CA(t, "signer", now)), ""},
 		"no certificate":                     {authority, &corev1.Secret{}, ""},
-		"no authority":                       {nil, by(signer), ""},
+		"no CA":                              {nil, by(signer), ""},
 	} {
 		if got := IssuerID(tc.authority, tc.certificate); got != tc.want {
 			t.Errorf("%s: the issuer is %q, want %q", name, got, tc.want)

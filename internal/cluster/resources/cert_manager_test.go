@@ -20,7 +20,7 @@ func TestCertManagerObjects(t *testing.T) {
 	}
 }
 
-func TestWhatIsAskedOfCertManager(t *testing.T) {
+func TestCertManagerCertificate_Fields(t *testing.T) {
 	c := cluster(tlsMode(v1alpha1.TLSCertManager), tlsGiven(func(s *v1alpha1.TLSSpec) {
 		s.CertManager.ClientIssuer = v1alpha1.IssuerReference{
 			Name: "vault", Kind: new("ClusterIssuer"), Group: new("issuers.example.com"),
@@ -78,23 +78,23 @@ func TestWhatIsAskedOfCertManager(t *testing.T) {
 	}
 }
 
-func TestTheLifetimeThatIsAskedOfCertManager(t *testing.T) {
+func TestIssuedLifetime(t *testing.T) {
 	const year = 365 * 24 * time.Hour
 	at := time.Unix(1_800_000_000, 0)
 	for name, tc := range map[string]struct {
 		before string        // what was asked for last
 		age    time.Duration // of the certificate
-		left   time.Duration // of the CA that ends first
+		left   time.Duration // of the CA that expires first
 		want   time.Duration
 	}{
-		"a year by default, while its CAs live longer":                           {"8760h", 0, year, year},
-		"but it does not outlive a CA":                                           {"8760h", 0, 90 * 24 * time.Hour, year / 8},
-		"so that it is issued anew more often towards the end":                   {"1095h", 0, 30 * 24 * time.Hour, year / 16},
-		"and an hour at least, which is all that cert-manager has":               {"8760h", 0, 0, 64 * time.Minute},
-		"also when the CA has ended":                                             {"8760h", 0, -year, 64 * time.Minute},
-		"longer again under the next CA, once half of it is over":                {"100h", 50 * time.Hour, year, year},
-		"and not before, lest two CAs that take turns cause a new one each time": {"100h", 49 * time.Hour, year, 100 * time.Hour},
-		"the one of the spec when somebody has changed it to nonsense":           {"soon", 0, year, year},
+		"a year by default, while its CAs live longer":                                   {"8760h", 0, year, year},
+		"it does not outlive a CA":                                                       {"8760h", 0, 90 * 24 * time.Hour, year / 8},
+		"it gets shorter as the CA nears its expiry":                                     {"1095h", 0, 30 * 24 * time.Hour, year / 16},
+		"at least an hour, which is cert-manager's minimum":                              {"8760h", 0, 0, 64 * time.Minute},
+		"at least an hour even if the CA has expired":                                    {"8760h", 0, -year, 64 * time.Minute},
+		"longer again under the next CA, once half of it is over":                        {"100h", 50 * time.Hour, year, year},
+		"not longer before that, or two alternating CAs would cause a reissue each time": {"100h", 49 * time.Hour, year, 100 * time.Hour},
+		"the spec's lifetime if the requested one was changed to nonsense":               {"soon", 0, year, year},
 	} {
 		cert := state.Certificate{
 			Wanted: pki.Request{Lifetime: year},

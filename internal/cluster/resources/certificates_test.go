@@ -39,7 +39,7 @@ func TestCertificateRequest(t *testing.T) {
 		"a member is served under its own name in every form": {
 			server(cluster(), 0), []string{"demo-0", "demo-0.shop", "demo-0.shop.svc", "demo-0.shop.svc.cluster.local"}, nil,
 		},
-		"slots that a cluster of seven will use are there before they are": {
+		"the slots of a cluster of seven are included in advance": {
 			server(cluster(), 0), []string{"demo-7.shop.svc"}, []string{"demo-8.shop.svc"},
 		},
 		"a slot beyond the usual ones is added with its member": {
@@ -85,7 +85,7 @@ func TestCertificateRequest(t *testing.T) {
 }
 
 // A request must not depend on the order in which something was listed: it decides on a renewal.
-func TestARequestIsTheSameInEveryOrder(t *testing.T) {
+func TestCertificateRequest_OrderIndependent(t *testing.T) {
 	one := cluster(tlsGiven(func(s *v1alpha1.TLSSpec) { s.ExtraSANs = []string{"b.example", "a.example", "192.0.2.2"} }))
 	two := cluster(tlsGiven(func(s *v1alpha1.TLSSpec) {
 		s.ExtraSANs = []string{"192.0.2.2", "a.example", "b.example", "localhost", "192.0.2.1"}
@@ -97,8 +97,8 @@ func TestARequestIsTheSameInEveryOrder(t *testing.T) {
 	}
 }
 
-// What certificates are for, shown by certificates: names that clients use are matched, others are not.
-func TestTheServerCertificateIsGoodForEveryWayToAMember(t *testing.T) {
+// An issued certificate matches the names that clients use, and no others.
+func TestServerCertificate_CoversEveryMemberAddress(t *testing.T) {
 	c := cluster(tlsGiven(func(s *v1alpha1.TLSSpec) { s.ExtraSANs = []string{"etcd.example.com", "192.0.2.1"} }))
 	request := CertificateRequest(c, state.ServerCertificate, []string{"198.51.100.7"}, 0)
 	cert := pkitest.Certificate(t, pkitest.Issue(t, pkitest.CA(t, "demo client", now), request, now))
@@ -119,12 +119,12 @@ func TestTheServerCertificateIsGoodForEveryWayToAMember(t *testing.T) {
 		"demo-0.other.svc", "other-0.shop.svc", "demo-0.other-peers.shop.svc", "shop.svc", "192.0.2.2", "example.com",
 	} {
 		if cert.VerifyHostname(host) == nil {
-			t.Errorf("the certificate is good for %s, which is somebody else", host)
+			t.Errorf("the certificate is valid for the unrelated host %s", host)
 		}
 	}
 }
 
-func TestRequestsOfTheLongestNamesCanBeIssued(t *testing.T) {
+func TestCertificateRequest_LongestNames(t *testing.T) {
 	c := cluster(func(c *v1alpha1.EtcdCluster) {
 		c.Name, c.Namespace = strings.Repeat("c", 45), strings.Repeat("n", 63)
 	})
@@ -134,7 +134,7 @@ func TestRequestsOfTheLongestNamesCanBeIssued(t *testing.T) {
 	}
 }
 
-func TestThePeersCommonName(t *testing.T) {
+func TestPeerCommonName(t *testing.T) {
 	of := func(namespace, name string, uid types.UID) string {
 		return PeerCommonName(&v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, UID: uid}})
 	}
@@ -149,7 +149,7 @@ func TestThePeersCommonName(t *testing.T) {
 	}
 }
 
-func TestWhatTheModeDecides(t *testing.T) {
+func TestTLSMode_Effects(t *testing.T) {
 	type decided struct {
 		speaksTLS, hasSource bool
 		demandsName          bool
@@ -247,8 +247,8 @@ func TestNamesOfTLSObjects(t *testing.T) {
 	}
 }
 
-// People acknowledge what clients have loaded: the name must change with everything that clients have to load.
-func TestClientsLoadNamesTheBundleAndTheIssuer(t *testing.T) {
+// Users acknowledge what clients have loaded: the name must change with everything that clients have to load.
+func TestClientsLoad_NamesBundleAndIssuer(t *testing.T) {
 	names := map[string]string{}
 	for _, load := range [][2]string{{"old", "old"}, {"old+new", "old"}, {"old+new", "new"}, {"new", "new"}, {"", ""}} {
 		name := ClientsLoad(load[0], load[1])

@@ -25,7 +25,7 @@ func list(cpu, memory string) corev1.ResourceList {
 	return l
 }
 
-func TestCompareTellsWhatAChangeTakes(t *testing.T) {
+func TestCompare_KindOfChange(t *testing.T) {
 	const version = "3.6.16"
 	image := func(i v1alpha1.ImageSpec) func(*v1alpha1.EtcdCluster) {
 		return func(c *v1alpha1.EtcdCluster) { c.Spec.Image = &i }
@@ -113,7 +113,7 @@ func with(changes ...func(*v1alpha1.EtcdCluster)) []func(*v1alpha1.EtcdCluster) 
 func remade(fields ...string) Difference { return Difference{Recreate: fields} }
 
 // A change of several kinds is made one kind after the other: after each, only the others are left.
-func TestEachKindOfChangeLeavesTheOthers(t *testing.T) {
+func TestCompare_KindsAreIndependent(t *testing.T) {
 	const was, now = "3.6.16", "3.6.17"
 	old := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Image = &v1alpha1.ImageSpec{PullPolicy: new(corev1.PullNever)} })
 	wanted := cluster(

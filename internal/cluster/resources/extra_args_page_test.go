@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 )
 
-func TestTheManualListsEveryAllowedFlagWithValidValues(t *testing.T) {
+func TestExtraArgsPage_ListsAllowedFlags(t *testing.T) {
 	page, err := os.ReadFile("../../../docs/reference/extra-args.md")
 	if err != nil {
 		t.Fatal(err)

@@ -21,7 +21,8 @@ func withSuites(names ...string) *v1alpha1.EtcdCluster {
 	return cluster(tlsGiven(func(s *v1alpha1.TLSSpec) { s.CipherSuites = names }))
 }
 
-func TestEachTLSRestrictionAddsOneFlagInEveryMinor(t *testing.T) {
+// Each restriction adds one flag in every minor.
+func TestFlags_TLSRestrictions(t *testing.T) {
 	for _, version := range []string{"3.5.35", "3.6.16", "3.7.3"} {
 		in := state.Incarnation{Version: version}
 		byDefault := Flags(cluster(), in, state.Start{})
@@ -37,7 +38,8 @@ func TestEachTLSRestrictionAddsOneFlagInEveryMinor(t *testing.T) {
 	}
 }
 
-func TestTLSRestrictionsRestartMembersOnlyIfTheirEffectChanges(t *testing.T) {
+// Members restart only if the effect of a restriction changes.
+func TestCompare_TLSRestrictions(t *testing.T) {
 	const version = "3.6.16"
 	for name, row := range map[string]struct {
 		a, b *v1alpha1.EtcdCluster

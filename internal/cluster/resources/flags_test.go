@@ -49,7 +49,7 @@ func TestFlagsOfEachMinor(t *testing.T) {
 	}
 }
 
-func TestAMemberThatComparesNothingLacksOnlyThatCheck(t *testing.T) {
+func TestFlags_WithoutInitialCorruptCheck(t *testing.T) {
 	for version, want := range map[string][2]string{
 		"3.5.35": {"--experimental-initial-corrupt-check=true", ""},
 		"3.7.3": {
@@ -111,7 +111,7 @@ func TestEtcdOptionsBecomeFlags(t *testing.T) {
 }
 
 // Members that a kube-apiserver uses need no gateway, and keep no connection to themselves for it.
-func TestTheGatewayIsOffUntilSomebodyAsksForIt(t *testing.T) {
+func TestFlags_GatewayOffByDefault(t *testing.T) {
 	asked := func(value string) *v1alpha1.EtcdCluster {
 		return cluster(etcdOptions(v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: flagGateway, Value: value}}}))
 	}
@@ -128,8 +128,8 @@ func TestTheGatewayIsOffUntilSomebodyAsksForIt(t *testing.T) {
 	}
 }
 
-// A voter without a Pod starts while the spec is refused; with such a flag it would end at once.
-func TestARetentionThatEtcdRefusesIsNotGivenToIt(t *testing.T) {
+// A voter without a Pod starts while the spec is refused; with such a flag it would exit at once.
+func TestFlags_OmitInvalidRetention(t *testing.T) {
 	for _, a := range []v1alpha1.AutoCompaction{
 		{Mode: v1alpha1.AutoCompactionPeriodic, Retention: "99999999999h"},
 		{Mode: v1alpha1.AutoCompactionRevision, Retention: "99999999999999999999"},
@@ -146,7 +146,7 @@ func TestARetentionThatEtcdRefusesIsNotGivenToIt(t *testing.T) {
 	}
 }
 
-// etcd takes the last of two equal flags, but a person reads the first.
+// etcd takes the last of two equal flags, but a user reads the first.
 func TestNoFlagIsGivenTwice(t *testing.T) {
 	var all []v1alpha1.ExtraArg
 	for _, f := range extraFlags() {

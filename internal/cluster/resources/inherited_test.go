@@ -85,7 +85,7 @@ func TestEveryObjectInheritsMetadata(t *testing.T) {
 	}
 }
 
-func TestWhatIsSaidOfPodsAndOfTheClientServiceGoesFirst(t *testing.T) {
+func TestInheritedMetadata_SpecificMetadataWins(t *testing.T) {
 	c := cluster(inherits(map[string]string{"team": "all", "all": "yes"}, map[string]string{"team": "all"}),
 		func(c *v1alpha1.EtcdCluster) {
 			labels, annotations := map[string]string{"team": "few"}, map[string]string{"team": "few"}
@@ -127,7 +127,7 @@ func TestInheritedMetadataIsChangedInPlace(t *testing.T) {
 }
 
 // An edit reaches the Pods that run, and restarts none.
-func TestInheritedMetadataIsMetadataOfPods(t *testing.T) {
+func TestInheritedMetadata_ReachesRunningPods(t *testing.T) {
 	c := cluster()
 	pod := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{})
 	inherits(map[string]string{"a": "1"}, nil)(c)
@@ -140,7 +140,7 @@ func TestInheritedMetadataIsMetadataOfPods(t *testing.T) {
 	}
 }
 
-func TestKubectlTakesEtcdsContainer(t *testing.T) {
+func TestPod_DefaultContainerAnnotation(t *testing.T) {
 	const key = "kubectl.kubernetes.io/default-container"
 	own := podMetadataGiven(v1alpha1.PodMetadata{Annotations: map[string]string{key: "mine"}})
 	pod := Pod(cluster(own), bootstrapped(cluster(), 0, "3.6.16"), state.Start{})

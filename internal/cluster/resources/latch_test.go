@@ -39,7 +39,7 @@ func TestLatchRoundTrip(t *testing.T) {
 					t.Fatal(err)
 				}
 				if diff := cmp.Diff(want, got); diff != "" {
-					t.Errorf("the latch came back otherwise (-want +got):\n%s", diff)
+					t.Errorf("the round trip changed the latch (-want +got):\n%s", diff)
 				}
 			})
 		}
@@ -77,7 +77,7 @@ func TestNewLatchDerivesWhatEtcdDerives(t *testing.T) {
 	}
 }
 
-func TestDataIsOwnedOnlyWhenItShallGoWithTheCluster(t *testing.T) {
+func TestDataOwner_FollowsReclaimPolicy(t *testing.T) {
 	for name, tc := range map[string]struct {
 		cluster *v1alpha1.EtcdCluster
 		owned   bool
@@ -104,7 +104,7 @@ func TestDataIsOwnedOnlyWhenItShallGoWithTheCluster(t *testing.T) {
 	}
 }
 
-func TestParseLatchRefusesARecordThatContradictsItself(t *testing.T) {
+func TestParseLatch_InconsistentRecord(t *testing.T) {
 	for name, tc := range map[string]struct {
 		change func(*corev1.ConfigMap)
 		want   string
@@ -133,7 +133,7 @@ func TestParseLatchRefusesARecordThatContradictsItself(t *testing.T) {
 				t.Fatalf("got error %v, want one with %q", err, tc.want)
 			}
 			if strings.Contains(err.Error(), "delete") {
-				t.Errorf("people are told to delete what tells of the data: %v", err)
+				t.Errorf("the error advises deleting the record of the data: %v", err)
 			}
 			if !reflect.DeepEqual(l, state.Latch{}) {
 				t.Errorf("a latch came with the error: %+v", l)

@@ -17,7 +17,7 @@ func extraArg(name, value string) func(*v1alpha1.EtcdCluster) {
 	return etcdOptions(v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: name, Value: value}}})
 }
 
-func TestTheLogKeepsWithinItsRoom(t *testing.T) {
+func TestLogLimit_FitsLogRoom(t *testing.T) {
 	for name, c := range map[string]*v1alpha1.EtcdCluster{
 		"the smallest volume":               cluster(sized(fmt.Sprint(SmallestVolume))),
 		"the default volume":                cluster(),
@@ -42,7 +42,7 @@ func TestTheLogKeepsWithinItsRoom(t *testing.T) {
 	}
 }
 
-func TestWhatTheUserSaysOfTheLogCounts(t *testing.T) {
+func TestLogLimit_UserSettings(t *testing.T) {
 	given := cluster(etcdOptions(v1alpha1.EtcdOptions{
 		SnapshotCount: new(int64(20000)), ExtraArgs: []v1alpha1.ExtraArg{{Name: flagMaxWALs, Value: "7"}},
 	}))
@@ -56,12 +56,12 @@ func TestWhatTheUserSaysOfTheLogCounts(t *testing.T) {
 		t.Errorf("its log may take %d bytes, want %d", got, want)
 	}
 	if got := LogLimitOf([]string{"--name=a"}); got != 0 {
-		t.Errorf("flags that do not tell give %d bytes, want 0", got)
+		t.Errorf("flags without log settings give %d bytes, want 0", got)
 	}
 }
 
 // The hashes are those that Pods of the releases have recorded.
-func TestFormerFlagsAreThoseThatWereReleased(t *testing.T) {
+func TestFormerFlags_MatchReleases(t *testing.T) {
 	memory := cluster(ephemeral(v1alpha1.EphemeralMemory, "1Gi"))
 	for want, flags := range map[string][]string{
 		"135001a5659a3f37": FormerFlags(cluster(), bootstrapped(cluster(), 0, "3.6.16"), state.Start{Trust: testTrust}),

@@ -25,7 +25,7 @@ var longestName = map[string]int{ //nolint:gochecknoglobals // a constant
 	"Service": validation.DNS1035LabelMaxLength, "Job": validation.LabelValueMaxLength, "CronJob": maxCronJobName,
 }
 
-func TestAllThatIsNamedAfterALongNameIsAdmitted(t *testing.T) {
+func TestLongNames_AllObjectsAreValid(t *testing.T) {
 	c := observed(cluster(func(c *v1alpha1.EtcdCluster) { c.Name, c.Spec.NetworkPolicy = longest, &v1alpha1.NetworkPolicySpec{} }))
 	a, b := archive(), &v1alpha1.EtcdBackup{}
 	a.Name, a.Spec.ClusterName, b.Name = longest, longest, longest
@@ -97,8 +97,8 @@ func podLabels(obj client.Object) map[string]string {
 	}
 }
 
-// One archive may be called as another one, and have a few letters more.
-func TestNoTwoArchivesShareAKeeper(t *testing.T) {
+// One archive's name may be another's plus a suffix.
+func TestArchiveKeeperName_Unique(t *testing.T) {
 	for _, tc := range []struct{ archive, want string }{
 		{"demo", "demo-archive-keeper"},
 		{longest[:37], longest[:37] + "-archive-keeper"},

@@ -28,7 +28,7 @@ func TestNamesOfAMember(t *testing.T) {
 	}
 }
 
-func TestParseSlotIsTheExactInverseOfMemberName(t *testing.T) {
+func TestParseSlot_InverseOfMemberName(t *testing.T) {
 	for _, slot := range []int{0, 1, 9, 10, 123} {
 		if got, ok := ParseSlot("demo", MemberName("demo", slot)); !ok || got != slot {
 			t.Errorf("slot %d came back as %d, %t", slot, got, ok)
@@ -44,7 +44,7 @@ func TestParseSlotIsTheExactInverseOfMemberName(t *testing.T) {
 	}
 }
 
-func TestClustersWhoseNamesPrefixEachOtherAreKeptApart(t *testing.T) {
+func TestNames_ClustersWithCommonPrefix(t *testing.T) {
 	if slot, ok := ParseSlot("demo-0", "demo-0-1"); !ok || slot != 1 {
 		t.Errorf("demo-0-1 is not slot 1 of demo-0 but %d, %t", slot, ok)
 	}
@@ -62,7 +62,7 @@ func TestClustersWhoseNamesPrefixEachOtherAreKeptApart(t *testing.T) {
 	}
 }
 
-func TestParsePeerURLIsTheExactInverseOfPeerURL(t *testing.T) {
+func TestParsePeerURL_InverseOfPeerURL(t *testing.T) {
 	if slot, ok := ParsePeerURL(cluster(), PeerURL(cluster(), 7)); !ok || slot != 7 {
 		t.Errorf("slot 7 came back as %d, %t", slot, ok)
 	}
@@ -86,7 +86,7 @@ func TestParsePeerURLIsTheExactInverseOfPeerURL(t *testing.T) {
 	}
 }
 
-func TestURLsAreThoseOfTheTLSMode(t *testing.T) {
+func TestURLs_FollowTLSMode(t *testing.T) {
 	for mode, want := range map[v1alpha1.TLSMode]string{
 		v1alpha1.TLSManaged: "https://", v1alpha1.TLSCertManager: "https://", v1alpha1.TLSSecrets: "https://",
 		v1alpha1.TLSDisabled: "http://",
@@ -102,16 +102,16 @@ func TestURLsAreThoseOfTheTLSMode(t *testing.T) {
 			t.Errorf("in mode %s the peer URL of slot 1 comes back as %d, %t", mode, slot, ok)
 		}
 		if got := RecordsTLS(PeerURL(c, 1)); got != (mode != v1alpha1.TLSDisabled) {
-			t.Errorf("in mode %s the peer URL tells of TLS: %t", mode, got)
+			t.Errorf("in mode %s the peer URL records TLS: %t", mode, got)
 		}
 		list := NewLatch(c, 1, testToken, 3, "3.6.16").InitialCluster
 		if got := RecordsTLS(list); got != (mode != v1alpha1.TLSDisabled) {
-			t.Errorf("in mode %s the list %s tells of TLS: %t", mode, list, got)
+			t.Errorf("in mode %s the list %s records TLS: %t", mode, list, got)
 		}
 	}
 }
 
-func TestParseIDIsTheInverseOfFormatID(t *testing.T) {
+func TestParseID_InverseOfFormatID(t *testing.T) {
 	for _, id := range []uint64{1, 0xabc, math.MaxUint64} {
 		if got, err := ParseID(FormatID(id)); err != nil || got != id {
 			t.Errorf("ID %d came back as %d, %v", id, got, err)

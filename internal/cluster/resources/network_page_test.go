@@ -17,7 +17,7 @@ import (
 )
 
 // The local Kubernetes enforces no NetworkPolicy, so this evaluates the manual's and the operator's policies itself.
-func TestTheManualOpensEveryConnectionInADefaultDenyNamespace(t *testing.T) {
+func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 	c := observed(cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }))
 	policies := append(policiesOfTheManual(t), *NetworkPolicy(c.Object), *ArchiverPolicy(c.Object))
 	a, scheduled := archive(), archive()

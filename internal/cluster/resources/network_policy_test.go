@@ -36,13 +36,13 @@ func TestNetworkPolicyObjects(t *testing.T) {
 	}}))
 }
 
-func TestWhoMayReachMembers(t *testing.T) {
+func TestNetworkPolicy_Ingress(t *testing.T) {
 	const members, operator, archiver = "members", "operator", "archiver"
 	for name, tc := range map[string]struct {
 		clients, monitoring []networkingv1.NetworkPolicyPeer
 		want                map[int32][]string
 	}{
-		"nobody is named: members and the operator only": {
+		"no peers are named: members and the operator only": {
 			want: map[int32][]string{
 				PeerPort: {members, operator}, ClientPort: {members, operator, archiver}, MetricsPort: {operator, archiver},
 			},
@@ -60,7 +60,7 @@ func TestWhoMayReachMembers(t *testing.T) {
 				MetricsPort: {operator, archiver},
 			},
 		},
-		"who monitors reaches the port of metrics only": {
+		"monitoring reaches the metrics port only": {
 			monitoring: peersOf("prometheus"),
 			want: map[int32][]string{
 				PeerPort: {members, operator}, ClientPort: {members, operator, archiver},
@@ -108,7 +108,7 @@ func peerNames(peers []networkingv1.NetworkPolicyPeer) []string {
 	return names
 }
 
-func TestANetworkPolicyConcernsTheMembersOfItsClusterOnly(t *testing.T) {
+func TestNetworkPolicy_SelectsOwnMembers(t *testing.T) {
 	selector, err := metav1.LabelSelectorAsSelector(&networkPolicy(nil, nil).Spec.PodSelector)
 	if err != nil {
 		t.Fatal(err)

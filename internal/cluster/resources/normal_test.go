@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// askingForNothing are the values that mean the same as none, for each field from which Pods are rendered.
+// askingForNothing are the values equivalent to unset, for each field from which Pods are rendered.
 var askingForNothing = map[string][]string{
 	"image.repository":                           {`"gcr.io/etcd-development/etcd"`},
 	"image.digest":                               nil,
@@ -63,7 +63,7 @@ func specWith(t *testing.T, field, value string) *v1alpha1.EtcdCluster {
 	return c
 }
 
-func TestWhatAsksForNothingIsNoDifference(t *testing.T) {
+func TestCompare_ExplicitDefaults(t *testing.T) {
 	plain := cluster()
 	for field, values := range askingForNothing {
 		for i, char := range field {
@@ -82,21 +82,21 @@ func isNothing(t *testing.T, plain, asking *v1alpha1.EtcdCluster, what string) {
 	a, b := Applied(plain, "3.6.16"), Applied(asking, "3.6.16")
 	for _, d := range []Difference{Compare(a, b), Compare(b, a)} {
 		if !d.None() || d.More {
-			t.Errorf("%s differs from none: %+v", what, d)
+			t.Errorf("%s differs from an unset field: %+v", what, d)
 		}
 	}
 	if !strings.Contains(what, `{}`) {
-		return // a default that is written out is as well in the Pod
+		return // an explicit default also shows in the Pod
 	}
 	in := bootstrapped(plain, 0, "3.6.16")
 	had, has := Pod(plain, in, state.Start{}).Spec, Pod(asking, in, state.Start{}).Spec
 	if diff := cmp.Diff(had, has, cmpopts.EquateEmpty()); diff != "" {
-		t.Errorf("%s makes another Pod (-none +it):\n%s", what, diff)
+		t.Errorf("%s changes the Pod (-unset +set):\n%s", what, diff)
 	}
 }
 
-// A new field has to say what means the same as none.
-func TestEveryFieldSaysWhatAsksForNothing(t *testing.T) {
+// A new field must list the values that are equivalent to unset.
+func TestExplicitDefaults_CoverEveryField(t *testing.T) {
 	var fields []string
 	for prefix, of := range map[string]any{
 		"image": v1alpha1.ImageSpec{}, "etcd": v1alpha1.EtcdOptions{}, "inheritedMetadata": v1alpha1.InheritedMetadata{},
@@ -113,7 +113,7 @@ func TestEveryFieldSaysWhatAsksForNothing(t *testing.T) {
 	}
 }
 
-func TestDefaultsWithinListsAndEphemeralStorageAreNoDifference(t *testing.T) {
+func TestCompare_NestedDefaults(t *testing.T) {
 	constraint := corev1.TopologySpreadConstraint{MaxSkew: 1, TopologyKey: "zone", WhenUnsatisfiable: corev1.DoNotSchedule}
 	explicit := constraint
 	explicit.MinDomains, explicit.NodeTaintsPolicy = new(int32(1)), new(corev1.NodeInclusionPolicyIgnore)
@@ -149,7 +149,7 @@ func TestEmptySelectorsAreADifference(t *testing.T) {
 	}
 }
 
-func TestADefaultThatFollowsFromTheVolumesIsNoDifference(t *testing.T) {
+func TestCompare_DefaultsFromVolumeSize(t *testing.T) {
 	const gib = 1 << 30
 	quota := func(q string) v1alpha1.EtcdOptions { return v1alpha1.EtcdOptions{QuotaBackendBytes: quantity(q)} }
 	count := func(n int64) v1alpha1.EtcdOptions { return v1alpha1.EtcdOptions{SnapshotCount: &n} }

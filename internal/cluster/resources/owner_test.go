@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// With reclaimPolicy Retain nobody owns the data. Argo CD, where it tracks by label, would prune it.
-func TestWhatNobodyOwnsIsNoPartOfAnApplication(t *testing.T) {
+// With reclaimPolicy Retain the data has no owner. Argo CD, where it tracks by label, would prune it.
+func TestDataObjects_NotPrunable(t *testing.T) {
 	for _, policy := range []v1alpha1.ReclaimPolicy{v1alpha1.ReclaimRetain, v1alpha1.ReclaimDelete} {
 		t.Run(string(policy), func(t *testing.T) {
 			c := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.ReclaimPolicy = &policy })

@@ -61,13 +61,13 @@ func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
 	restored.Restore = &state.Restore{Archive: v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}}
 	start := state.Start{Trust: testTrust, PlatformIDs: observed.PlatformIDs}
 	return map[string]corev1.PodSpec{
-		"a member":               Pod(c, bootstrapped(c, 0, "3.6.16"), start).Spec,
-		"an inspection":          InspectionPod(observed, "demo-0-a", "uid", "").Spec,
-		"a salvage":              SalvagePod(observed, testRecovery()).Spec,
-		"a restore":              SalvagePod(observed, restored).Spec,
-		"what archives":          Archiver(observed, a).Spec.Template.Spec,
-		"what proves an archive": ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
-		"what makes a backup":    BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+		"a member":       Pod(c, bootstrapped(c, 0, "3.6.16"), start).Spec,
+		"an inspection":  InspectionPod(observed, "demo-0-a", "uid", "").Spec,
+		"a salvage":      SalvagePod(observed, testRecovery()).Spec,
+		"a restore":      SalvagePod(observed, restored).Spec,
+		"an archiver":    Archiver(observed, a).Spec.Template.Spec,
+		"a restore test": ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
+		"a backup":       BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
 	}
 }
 
@@ -112,8 +112,8 @@ func manifest(t *testing.T, file string, into any) {
 	}
 }
 
-// Kubernetes leaves a Pod on a failed node for 5 minutes, and nobody would repair the members there meanwhile.
-func TestTheOperatorLeavesAFailedNodeSoon(t *testing.T) {
+// Kubernetes leaves a Pod on a failed node for 5 minutes, and the members there would not be repaired meanwhile.
+func TestOperatorDeployment_LeavesFailedNodeSoon(t *testing.T) {
 	var operator appsv1.Deployment
 	manifest(t, "manager/deployment.yaml", &operator)
 	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
@@ -136,8 +136,8 @@ func TestFullSample_NeedsNoZones(t *testing.T) {
 	}
 }
 
-// The scheduler does not look at an image's system, and two labels of SELinux take a volume from one another.
-func TestAllPodsRunOnLinuxAndHaveTheLabelOfTheCluster(t *testing.T) {
+// The scheduler ignores an image's OS, and Pods with different SELinux labels lock each other out of a volume.
+func TestPods_LinuxAndSELinuxLevel(t *testing.T) {
 	const level = "s0:c123,c456"
 	c := cluster(podSpec(v1alpha1.PodSpec{SecurityContext: &corev1.PodSecurityContext{
 		SELinuxOptions: &corev1.SELinuxOptions{Level: level},

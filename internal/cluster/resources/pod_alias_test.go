@@ -6,7 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-func TestAnImageHasAnAliasOnlyIfItsNodeKnowsThatName(t *testing.T) {
+// An image has an alias only if its node knows that name.
+func TestImageAlias(t *testing.T) {
 	for name, row := range map[string]struct {
 		image, id string
 		policy    corev1.PullPolicy
@@ -29,7 +30,8 @@ func TestAnImageHasAnAliasOnlyIfItsNodeKnowsThatName(t *testing.T) {
 	}
 }
 
-func TestARestartWithAnAliasIsNoCrashAndHappensOnce(t *testing.T) {
+// The restart does not count as a crash, and happens only once.
+func TestRestartWithAlias(t *testing.T) {
 	pod := runningPod(cluster())
 	status := &pod.Status.ContainerStatuses[0]
 	status.ImageID = DefaultImageRepository + "@sha256:a"

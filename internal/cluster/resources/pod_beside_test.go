@@ -12,7 +12,7 @@ func waitingFor(reason, message string) corev1.ContainerState {
 	return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}
 }
 
-func TestContainersBesideEtcdAreNamed(t *testing.T) {
+func TestParsePod_OtherContainers(t *testing.T) {
 	pulls := waitingFor("ImagePullBackOff", "Back-off pulling image")
 	runs := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}
 	initializing := waitingFor(podInitializing, "")
@@ -45,14 +45,14 @@ func TestContainersBesideEtcdAreNamed(t *testing.T) {
 			change:  inits(false, corev1.ContainerStatus{Name: "a", Ready: true}, corev1.ContainerStatus{Name: "b", State: pulls}),
 			waiting: "init container b: ImagePullBackOff: Back-off pulling image",
 		},
-		"one that runs on": {
+		"an init container that keeps running": {
 			change:  inits(false, corev1.ContainerStatus{Name: "a", State: runs}),
 			waiting: "init container a: running but not ready",
 		},
 		"one that is yet to be created: the node works on the Pod, as without any": {
 			change: inits(false, corev1.ContainerStatus{Name: "a", State: initializing}), waiting: containerCreating,
 		},
-		"all have ended": {
+		"all init containers have finished": {
 			change: inits(false, corev1.ContainerStatus{Name: "a", Ready: true}), waiting: containerCreating,
 		},
 		"a sidecar that starts before etcd and cannot be pulled": {
@@ -69,11 +69,11 @@ func TestContainersBesideEtcdAreNamed(t *testing.T) {
 		"a container whose probe fails": {
 			change: beside(corev1.ContainerStatus{State: runs}), beside: "container proxy: running but not ready",
 		},
-		"a container that ended": {
+		"a container that exited": {
 			change: beside(corev1.ContainerStatus{State: ended}), beside: "container proxy: Error, exit code 3",
 		},
 		"a container that is ready": {change: beside(corev1.ContainerStatus{State: runs, Ready: true})},
-		"a readiness gate that nobody sets": {
+		"a readiness gate that is never set": {
 			change: func(p *corev1.Pod) {
 				p.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: EtcdContainer, State: runs, Ready: true}}
 				p.Status.Conditions = []corev1.PodCondition{{

@@ -24,7 +24,7 @@ func metadataOf(labels, annotations map[string]string) func(*v1alpha1.EtcdCluste
 	return podMetadataGiven(v1alpha1.PodMetadata{Labels: labels, Annotations: annotations})
 }
 
-func TestLabelsAreBroughtUpToDate(t *testing.T) {
+func TestChangeMetadata_UpdatesLabels(t *testing.T) {
 	pod := runningPod(cluster(metadataOf(map[string]string{"stays": "1", "goes": "1"}, map[string]string{"note": "old"})))
 	own := len(Pod(cluster(), bootstrapped(cluster(), 1, "3.6.16"), state.Start{Voter: true}).Labels)
 	pod.Labels["of-others"], pod.Annotations["of-others"] = "x", "x"
@@ -46,7 +46,7 @@ func TestLabelsAreBroughtUpToDate(t *testing.T) {
 	}
 }
 
-func TestKeysOfTheOperatorAreNeverTheUsers(t *testing.T) {
+func TestChangeMetadata_KeepsOperatorKeys(t *testing.T) {
 	pod := runningPod(cluster(metadataOf(map[string]string{LabelRole: "x", "app.kubernetes.io/name": "x"}, nil)))
 	before := pod.DeepCopy()
 	ChangeMetadata(pod, cluster(metadataOf(map[string]string{LabelCluster: "x"}, map[string]string{AnnotationToken: "x"})))
@@ -58,7 +58,7 @@ func TestKeysOfTheOperatorAreNeverTheUsers(t *testing.T) {
 	}
 }
 
-func TestTheImageIsChangedWithTheContainerThatItEnds(t *testing.T) {
+func TestChangeImage_RecordsRunningContainer(t *testing.T) {
 	c := cluster()
 	pod := runningPod(c)
 	pod.Spec.Containers = append([]corev1.Container{{Name: "sidecar", Image: "x"}}, pod.Spec.Containers...)
@@ -81,7 +81,7 @@ func TestTheImageIsChangedWithTheContainerThatItEnds(t *testing.T) {
 	}
 }
 
-func TestAnImageThatIsWantedAgainBeforeTheKubeletSawAnotherEndsNoContainer(t *testing.T) {
+func TestChangeImage_RevertedBeforeKubeletSawIt(t *testing.T) {
 	c := cluster()
 	pod := runningPod(c)
 	pod.Generation, pod.Status.ObservedGeneration = 3, 1
@@ -95,7 +95,7 @@ func TestAnImageThatIsWantedAgainBeforeTheKubeletSawAnotherEndsNoContainer(t *te
 	}{
 		{2, "containerd://1", "containerd://1"},
 		{3, "containerd://1", ""},
-		{3, "containerd://2", "containerd://1"}, // it had seen another one, which runs until it is ended
+		{3, "containerd://2", "containerd://1"}, // the kubelet had seen another image, which runs until it is stopped
 	} {
 		pod.Status.ObservedGeneration, pod.Status.ContainerStatuses[0].ContainerID = tc.seen, tc.container
 		got, err := ParsePod(c.Name, pod)
@@ -103,13 +103,13 @@ func TestAnImageThatIsWantedAgainBeforeTheKubeletSawAnotherEndsNoContainer(t *te
 			t.Fatal(err)
 		}
 		if got.PatchedContainer != tc.want {
-			t.Errorf("it waits for the end of %q when the kubelet has seen generation %d of 3 and runs %s, want %q",
+			t.Errorf("it waits for the exit of %q when the kubelet has seen generation %d of 3 and runs %s, want %q",
 				got.PatchedContainer, tc.seen, tc.container, tc.want)
 		}
 	}
 }
 
-func TestTheWaitAfterARevertedImageEndsWithoutObservedGeneration(t *testing.T) {
+func TestExpirePatch_WithoutObservedGeneration(t *testing.T) {
 	const first = "containerd://1"
 	reverted, changed := []string{"3.6.17", "3.6.16"}, []string{"3.6.17", "3.6.18"}
 	for name, tc := range map[string]struct {
@@ -145,12 +145,12 @@ func TestTheWaitAfterARevertedImageEndsWithoutObservedGeneration(t *testing.T) {
 	}
 }
 
-func TestAnImageThatStaysWhatItIsEndsNoContainer(t *testing.T) {
+func TestChangeImage_SameImage(t *testing.T) {
 	for name, tc := range map[string]struct {
 		present, repository string
 	}{
-		"the default is written out":                {DefaultImageRepository + ":v3.6.16", DefaultImageRepository},
-		"a webhook had made the same of it already": {"mirror.example/etcd:v3.6.16", "mirror.example/etcd"},
+		"the default is written out":               {DefaultImageRepository + ":v3.6.16", DefaultImageRepository},
+		"a webhook had already set the same image": {"mirror.example/etcd:v3.6.16", "mirror.example/etcd"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster()
@@ -159,7 +159,7 @@ func TestAnImageThatStaysWhatItIsEndsNoContainer(t *testing.T) {
 			c.Spec.Image = &v1alpha1.ImageSpec{Repository: &tc.repository}
 			ChangeImage(pod, &state.Cluster{Object: c}, "3.6.16")
 			if got := pod.Annotations[AnnotationPatchedContainer]; got != "" {
-				t.Errorf("it waits for the end of %s, which the kubelet does not end", got)
+				t.Errorf("it waits for the exit of %s, which the kubelet will not stop", got)
 			}
 			if d := Compare(pod.Annotations[AnnotationApplied], Applied(c, "3.6.16")); !d.None() {
 				t.Errorf("still differs: %+v", d)
@@ -168,7 +168,7 @@ func TestAnImageThatStaysWhatItIsEndsNoContainer(t *testing.T) {
 	}
 }
 
-func TestTheImageComesFromTheSpecThenFromTheOperatorThenFromTheOfficialRepository(t *testing.T) {
+func TestImage_RepositoryPrecedence(t *testing.T) {
 	mirror := "mirror.example/etcd"
 	for name, tc := range map[string]struct {
 		spec      *v1alpha1.ImageSpec

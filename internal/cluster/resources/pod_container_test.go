@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-func TestDefaultsThatNobodySetStay(t *testing.T) {
+func TestContainerResources_Defaults(t *testing.T) {
 	storage := corev1.ResourceList{corev1.ResourceEphemeralStorage: *quantity("1Gi")}
 	small := list("100m", "100Mi")
 	for name, tc := range map[string]struct {
@@ -27,7 +27,7 @@ func TestDefaultsThatNobodySetStay(t *testing.T) {
 			&corev1.ResourceRequirements{Limits: list("50m", "")},
 			corev1.ResourceRequirements{Requests: list("50m", "100Mi"), Limits: list("50m", "")},
 		},
-		"who wants no request for cpu writes 0": {
+		"a CPU request of 0 is kept": {
 			&corev1.ResourceRequirements{Requests: list("0", "2Gi")},
 			corev1.ResourceRequirements{Requests: list("0", "2Gi")},
 		},
@@ -48,7 +48,7 @@ func TestDefaultsThatNobodySetStay(t *testing.T) {
 }
 
 // A member that was started with fewer requests keeps running; the next edit of its resources completes them in place.
-func TestAMemberWithoutARequestForCPUGetsItWithTheNextEdit(t *testing.T) {
+func TestChangeResources_AddsMissingCPURequest(t *testing.T) {
 	const version = "3.6.16"
 	was, now := cluster(amounts(nil, list("", "2Gi"))), cluster(amounts(nil, list("", "4Gi")))
 	pod := runningPod(was)

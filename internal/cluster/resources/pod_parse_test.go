@@ -134,11 +134,11 @@ func TestPodRoundTrip(t *testing.T) {
 			func(p *corev1.Pod) { p.DeletionTimestamp, p.DeletionGracePeriodSeconds = &at, new(int64) },
 			func(p *state.Pod) { p.Terminating, p.Forced, p.GraceEnds = true, true, at.Time },
 		},
-		"is another owner's": {
+		"has another owner": {
 			func(p *corev1.Pod) { p.OwnerReferences[0].UID = "other" },
 			func(p *state.Pod) { p.Owner = "other" },
 		},
-		"is nobody's": {
+		"has no owner": {
 			func(p *corev1.Pod) { p.OwnerReferences = nil },
 			func(p *state.Pod) { p.Owner = "" },
 		},
@@ -156,15 +156,15 @@ func TestPodRoundTrip(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got.Trouble = nil // it is package reasons that reads it
+			got.Trouble = nil // tested in package reasons
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("the Pod came back otherwise (-want +got):\n%s", diff)
+				t.Errorf("the round trip changed the Pod (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestAnEphemeralPodHoldsTheRecordsOfItsIncarnation(t *testing.T) {
+func TestEphemeralPod_HoldsIncarnationRecords(t *testing.T) {
 	c := cluster(ephemeral(v1alpha1.EphemeralDisk, ""))
 	pod := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{InitialCluster: "list"})
 	check := func(when string, started, retiring, voter bool) {
@@ -188,11 +188,11 @@ func TestAnEphemeralPodHoldsTheRecordsOfItsIncarnation(t *testing.T) {
 	check("removal withdrawn", true, false, true)
 	RecordSurge(pod)
 	if p, err := ParsePod("demo", pod); err != nil || !p.Surge {
-		t.Errorf("recorded as a stand-in: %t, error %v", p.Surge, err)
+		t.Errorf("recorded as a surge member: %t, error %v", p.Surge, err)
 	}
 }
 
-func TestAPodTellsWhetherItIsTheFirstOnItsVolume(t *testing.T) {
+func TestParsePod_UnusedVolume(t *testing.T) {
 	pod := Pod(cluster(), bootstrapped(cluster(), 0, "3.6.16"), state.Start{InitialCluster: "list"})
 	for _, want := range []bool{false, true} {
 		p, err := ParsePod("demo", pod)
@@ -203,7 +203,7 @@ func TestAPodTellsWhetherItIsTheFirstOnItsVolume(t *testing.T) {
 	}
 }
 
-func TestParsePodRefusesRecordsThatDoNotFit(t *testing.T) {
+func TestParsePod_InconsistentRecords(t *testing.T) {
 	annotate := func(key, value string) func(*corev1.Pod) {
 		return func(p *corev1.Pod) { p.Annotations[key] = value }
 	}
@@ -211,17 +211,17 @@ func TestParsePodRefusesRecordsThatDoNotFit(t *testing.T) {
 		change func(*corev1.Pod)
 		want   string
 	}{
-		"no records":           {func(p *corev1.Pod) { p.Annotations = nil }, "generation is"},
-		"no member ID":         {annotate(AnnotationMemberID, ""), "member-id is"},
-		"member ID 0":          {annotate(AnnotationMemberID, "0"), "member-id is"},
-		"no list":              {annotate(AnnotationInitialCluster, ""), "initial-cluster is missing"},
-		"started is none":      {annotate(AnnotationStarted, "maybe"), "started is"},
-		"no member label":      {func(p *corev1.Pod) { p.Labels = nil }, "match no member"},
-		"a name of no slot":    {func(p *corev1.Pod) { p.Name = "demo-0-1" }, "match no member"},
-		"another peer URL":     {annotate(AnnotationPeerURL, "http://10.0.0.1:2380"), "peer-url is"},
-		"no token":             {annotate(AnnotationToken, ""), "token is missing"},
-		"no bootstrap size":    {annotate(AnnotationSize, "none"), "size is"},
-		"no generation number": {annotate(AnnotationGeneration, "one"), "generation is"},
+		"no records":               {func(p *corev1.Pod) { p.Annotations = nil }, "generation is"},
+		"no member ID":             {annotate(AnnotationMemberID, ""), "member-id is"},
+		"member ID 0":              {annotate(AnnotationMemberID, "0"), "member-id is"},
+		"no list":                  {annotate(AnnotationInitialCluster, ""), "initial-cluster is missing"},
+		"started is not a Boolean": {annotate(AnnotationStarted, "maybe"), "started is"},
+		"no member label":          {func(p *corev1.Pod) { p.Labels = nil }, "match no member"},
+		"a name of no slot":        {func(p *corev1.Pod) { p.Name = "demo-0-1" }, "match no member"},
+		"another peer URL":         {annotate(AnnotationPeerURL, "http://10.0.0.1:2380"), "peer-url is"},
+		"no token":                 {annotate(AnnotationToken, ""), "token is missing"},
+		"no bootstrap size":        {annotate(AnnotationSize, "none"), "size is"},
+		"no generation number":     {annotate(AnnotationGeneration, "one"), "generation is"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pod := Pod(cluster(), bootstrapped(cluster(), 0, "3.6.16"), state.Start{InitialCluster: "list"})
@@ -232,7 +232,7 @@ func TestParsePodRefusesRecordsThatDoNotFit(t *testing.T) {
 				t.Fatalf("got error %v, want one with %q and the Pod's name", err, tc.want)
 			}
 			if strings.Contains(err.Error(), "delete") {
-				t.Errorf("people are told to delete a Pod that may hold data: %v", err)
+				t.Errorf("the error advises deleting a Pod that may hold data: %v", err)
 			}
 			if diff := cmp.Diff(state.Pod{}, p); diff != "" {
 				t.Errorf("a Pod came with the error:\n%s", diff)

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// What keeps etcd busy would only begin anew after a restart.
-func TestNoProbeKillsAMemberThatIsBusy(t *testing.T) {
+// Whatever keeps etcd busy would only start again after a restart.
+func TestProbes_SpareBusyMember(t *testing.T) {
 	const opening = 30 * time.Minute // a large database, from which etcd rebuilds its index
 	for name, c := range map[string]*v1alpha1.EtcdCluster{"default": cluster(), "everything given": everythingGiven()} {
 		t.Run(name, func(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestResizeIsReadFromThePod(t *testing.T) {
+func TestParsePod_Resize(t *testing.T) {
 	condition := func(kind corev1.PodConditionType, reason, message string) func(*corev1.Pod) {
 		return func(p *corev1.Pod) {
 			p.Status.Conditions = append(p.Status.Conditions, corev1.PodCondition{
@@ -67,7 +67,7 @@ func TestResizeIsReadFromThePod(t *testing.T) {
 
 // A kubelet reports the memory limit in whole bytes, rounded up, and everything else as the Pod asks for it
 // (pkg/kubelet/kubelet_pods.go, convertToAPIContainerStatuses).
-func TestMemoryThatIsNoWholeNumberOfBytesIsGiven(t *testing.T) {
+func TestResize_FractionalBytes(t *testing.T) {
 	const notYet = "the kubelet has not started the resize yet"
 	for _, tc := range []struct {
 		name, request, limit     string
@@ -100,7 +100,7 @@ func TestMemoryThatIsNoWholeNumberOfBytesIsGiven(t *testing.T) {
 	}
 }
 
-func TestAResizeThatWaitsForRoomIsHarmlessUnlessItLowersALimit(t *testing.T) {
+func TestResize_HarmlessUnlessLimitIsLowered(t *testing.T) {
 	for _, tc := range []struct {
 		name          string
 		wanted, given corev1.ResourceList
@@ -132,8 +132,8 @@ func TestAResizeThatWaitsForRoomIsHarmlessUnlessItLowersALimit(t *testing.T) {
 	}
 }
 
-// Such a change never ends for a kubelet, which compares it with what it has recorded in whole units.
-func TestAChangeToAFractionIsRoundedUpAndEnds(t *testing.T) {
+// A kubelet never finishes such a resize, because it compares it with what it has recorded in whole units.
+func TestResize_RoundsFractionsUp(t *testing.T) {
 	wanted := cluster(amounts(list("100500u", "1.2Gi"), list("2", "1.2Gi")))
 	pod := runningPod(wanted)
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodResizeInProgress, Status: corev1.ConditionTrue}}
@@ -171,7 +171,7 @@ func TestAChangeToAFractionIsRoundedUpAndEnds(t *testing.T) {
 	}
 }
 
-func TestResourcesAreChangedBesideWhatAdmissionAdded(t *testing.T) {
+func TestChangeResources_KeepsWhatAdmissionAdded(t *testing.T) {
 	wanted := cluster(amounts(list("2", "2Gi"), nil))
 	pod := runningPod(cluster())
 	pod.Spec.Containers[0].Resources.Limits = list("", "8Gi")
@@ -192,7 +192,7 @@ func TestResourcesAreChangedBesideWhatAdmissionAdded(t *testing.T) {
 
 // The API server made a request of each limit when the Pod was created; were that left as it was, the QoS class would
 // change, or the request be above the limit.
-func TestALimitAloneIsChangedWithItsRequest(t *testing.T) {
+func TestChangeResources_LimitAloneChangesRequest(t *testing.T) {
 	pod := runningPod(cluster())
 	pod.Spec.Containers[0].Resources = corev1.ResourceRequirements{Requests: list("1", "1Gi"), Limits: list("1", "1Gi")}
 	for _, memory := range []string{"2Gi", "512Mi"} {

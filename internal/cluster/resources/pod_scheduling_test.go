@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestPinningNarrowsEveryTermThatTheUserRequires(t *testing.T) {
+func TestAffinity_PinningNarrowsEveryTerm(t *testing.T) {
 	onNode := corev1.NodeSelectorRequirement{
 		Key: "metadata.name", Operator: corev1.NodeSelectorOpIn, Values: []string{"n1"},
 	}
@@ -54,7 +54,7 @@ func TestPinningNarrowsEveryTermThatTheUserRequires(t *testing.T) {
 	}
 }
 
-func TestUnpinnedPodsKeepTheUsersNodeAffinity(t *testing.T) {
+func TestAffinity_UnpinnedKeepsUsersNodeAffinity(t *testing.T) {
 	user := &corev1.Affinity{NodeAffinity: &corev1.NodeAffinity{
 		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.PreferredSchedulingTerm{
 			{Weight: 1, Preference: onDisk("ssd")},
@@ -68,7 +68,7 @@ func TestUnpinnedPodsKeepTheUsersNodeAffinity(t *testing.T) {
 	}
 }
 
-func TestMembersPreferToBeApartUnlessTheUserDecides(t *testing.T) {
+func TestAffinity_DefaultAntiAffinity(t *testing.T) {
 	members := map[string]string{LabelCluster: "demo", ComponentLabel: ComponentMember}
 	terms := affinity(memberSelector("demo"), nil, "").PodAntiAffinity.PreferredDuringSchedulingIgnoredDuringExecution
 	var keys []string
@@ -93,7 +93,7 @@ func TestMembersPreferToBeApartUnlessTheUserDecides(t *testing.T) {
 	}
 }
 
-func TestMembersKeepAwayFromThoseThatStay(t *testing.T) {
+func TestAffinity_AvoidsMembersThatStay(t *testing.T) {
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Name: "demo"}, Spec: v1alpha1.EtcdClusterSpec{Replicas: new(int32(2))}}
 	pod := func(name string) labels.Set {
 		return labels.Set(merged(Selector("demo"), map[string]string{LabelMember: name}))
@@ -129,7 +129,7 @@ func TestSpreadConstraintsWithoutSelectorCountTheMembers(t *testing.T) {
 	}
 }
 
-func TestThePinIsToldFromWhatTheUserRequires(t *testing.T) {
+func TestPinnedNode_IgnoresUsersTerms(t *testing.T) {
 	for _, op := range []corev1.NodeSelectorOperator{corev1.NodeSelectorOpIn, corev1.NodeSelectorOpNotIn} {
 		terms := []corev1.NodeSelectorTerm{
 			{MatchFields: []corev1.NodeSelectorRequirement{{Key: "metadata.name", Operator: op, Values: []string{"n9"}}}},

@@ -78,7 +78,7 @@ func onDisk(disk string) corev1.NodeSelectorTerm {
 	}}
 }
 
-func TestPodOfAnEphemeralClusterHasNoClaim(t *testing.T) {
+func TestPod_EphemeralHasNoPVC(t *testing.T) {
 	for medium, want := range map[v1alpha1.EphemeralMedium]corev1.StorageMedium{
 		v1alpha1.EphemeralDisk: corev1.StorageMediumDefault, v1alpha1.EphemeralMemory: corev1.StorageMediumMemory,
 	} {
@@ -116,7 +116,7 @@ func TestSealedPodStartsWithItselfOnly(t *testing.T) {
 		"sealed by a new start": {
 			changed(fresh(), func(p *corev1.Pod) { SetStart(p, state.Start{Sealed: true}) }), self, "existing", true,
 		},
-		"a learner's list made anew": {
+		"a learner's list is updated": {
 			changed(fresh(), func(p *corev1.Pod) { SetStart(p, state.Start{InitialCluster: "a=b", Existing: true}) }),
 			"a=b", "existing", false,
 		},
@@ -141,7 +141,7 @@ func changed(pod *corev1.Pod, change func(*corev1.Pod)) *corev1.Pod {
 }
 
 // etcd resolves the sealed settings from the annotations; a value written into the arguments would stay for ever.
-func TestTheSealedSettingsReachEtcdFromTheAnnotations(t *testing.T) {
+func TestPod_SealedSettingsFromAnnotations(t *testing.T) {
 	c := cluster()
 	container := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{InitialCluster: "list"}).Spec.Containers[0]
 	for flag, tc := range map[string]struct{ variable, annotation string }{
@@ -189,7 +189,7 @@ func TestPodsMeetTheRestrictedPodSecurityStandard(t *testing.T) {
 			}
 			for _, v := range s.Volumes {
 				if v.EmptyDir == nil && v.PersistentVolumeClaim == nil && v.Secret == nil && v.ConfigMap == nil {
-					t.Errorf("volume %s is of another kind than emptyDir, claim, Secret and ConfigMap", v.Name)
+					t.Errorf("volume %s is not an emptyDir, PVC, Secret or ConfigMap", v.Name)
 				}
 			}
 			if len(s.InitContainers)+len(s.EphemeralContainers) > 0 || len(s.Containers) != 1 {
@@ -219,7 +219,7 @@ func TestSecurityContextIsFilledFieldByField(t *testing.T) {
 		fsGroupPolicyGiven corev1.PodFSGroupChangePolicy
 	}{
 		"none given": {nil, false, id(65532), id(65532), id(65532), true, corev1.FSGroupChangeOnRootMismatch},
-		"an empty one, as charts render what nobody has set": {
+		"an empty one, as charts render an unset value": {
 			&corev1.PodSecurityContext{}, false, id(65532), id(65532), id(65532), true, corev1.FSGroupChangeOnRootMismatch,
 		},
 		"the platform chooses the IDs": {nil, true, nil, nil, nil, true, corev1.FSGroupChangeOnRootMismatch},
@@ -278,7 +278,7 @@ func TestBuildersLeaveTheSpecAlone(t *testing.T) {
 	}
 }
 
-func TestThePodIsAlwaysOwnedByTheCluster(t *testing.T) {
+func TestPod_AlwaysOwnedByCluster(t *testing.T) {
 	for _, policy := range []v1alpha1.ReclaimPolicy{v1alpha1.ReclaimRetain, v1alpha1.ReclaimDelete} {
 		c := cluster(reclaim(policy))
 		pod := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{InitialCluster: "list"})

@@ -74,7 +74,7 @@ func tlsPod(c *v1alpha1.EtcdCluster, start state.Start) *corev1.Pod {
 	return Pod(c, bootstrapped(c, 0, "3.6.16"), start)
 }
 
-func TestAPodThatAcceptsAnyPeerNameDiffersInTheFlagOnly(t *testing.T) {
+func TestPod_AnyPeerNameChangesOnlyFlag(t *testing.T) {
 	strict, lenient := tlsPod(cluster(), state.Start{Trust: testTrust}), tlsPod(cluster(), state.Start{Trust: testTrust, AnyPeerName: true})
 	args := func(pod *corev1.Pod) []string { return pod.Spec.Containers[0].Args }
 	if got, want := DemandedBy(state.Pod{Args: args(strict)}), PeerCommonName(cluster()); got != want {
@@ -93,7 +93,7 @@ func TestAPodThatAcceptsAnyPeerNameDiffersInTheFlagOnly(t *testing.T) {
 }
 
 // Every file that a flag or a variable names must come from a mounted volume, and from the item of that name.
-func TestEveryFileOfTLSIsMounted(t *testing.T) {
+func TestPod_MountsEveryTLSFile(t *testing.T) {
 	pod := tlsPod(cluster(), state.Start{Trust: testTrust})
 	etcd := pod.Spec.Containers[0]
 	files := map[string]bool{}
@@ -196,7 +196,7 @@ func TestEtcdctlNeedsNoFlagsInAMember(t *testing.T) {
 	}
 }
 
-func TestAPodTellsWhatItTrustsAndWhichCertificatesItGot(t *testing.T) {
+func TestParsePod_TrustAndCertificates(t *testing.T) {
 	got, err := ParsePod("demo", tlsPod(cluster(), state.Start{Trust: testTrust, Certificates: testRevision}))
 	if err != nil {
 		t.Fatal(err)

@@ -27,7 +27,7 @@ func releasedRecord(t *testing.T, kind string) *corev1.ConfigMap {
 	return &cm
 }
 
-func TestReleasedRecordsAreReadAndWrittenUnchanged(t *testing.T) {
+func TestRecoveryRecord_ReleasedFormat(t *testing.T) {
 	for _, kind := range []string{"recovery", "restore"} {
 		released := releasedRecord(t, kind)
 		r, err := ParseRecovery("demo", released)
@@ -44,7 +44,7 @@ func TestReleasedRecordsAreReadAndWrittenUnchanged(t *testing.T) {
 	}
 }
 
-func TestAReleasedRestoreRecordIsARestoreAndNoQuorumLoss(t *testing.T) {
+func TestParseRecovery_ReleasedRestoreRecord(t *testing.T) {
 	released := releasedRecord(t, "restore")
 	r, err := ParseRecovery("demo", released)
 	if err != nil {

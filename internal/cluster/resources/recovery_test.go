@@ -28,14 +28,14 @@ func testRecovery() state.Recovery {
 	}
 }
 
-func TestTheRecordOfARecoveryIsReadBackAsItWas(t *testing.T) {
+func TestRecoveryRecord_RoundTrip(t *testing.T) {
 	want := testRecovery()
 	cm, err := RecoveryRecord(cluster(), want)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if cm.Immutable == nil || !*cm.Immutable || len(cm.OwnerReferences) > 0 {
-		t.Errorf("it is immutable %v, owned by %v; want it immutable, and nobody's as the volumes", cm.Immutable, cm.OwnerReferences)
+		t.Errorf("it is immutable %v, owned by %v; want it immutable and unowned, like the volumes", cm.Immutable, cm.OwnerReferences)
 	}
 	RecordFinished(cm)
 	got, err := ParseRecovery("demo", cm)
@@ -62,7 +62,7 @@ func TestTheRecordOfARecoveryIsReadBackAsItWas(t *testing.T) {
 	}
 }
 
-func TestTheIDOfALossTellsEvidenceApart(t *testing.T) {
+func TestLossID_DependsOnEvidence(t *testing.T) {
 	ids := []string{testRecovery().Loss.ID}
 	for _, change := range []func(*state.QuorumLoss){
 		func(l *state.QuorumLoss) { l.ClusterID++ },
@@ -83,11 +83,11 @@ func TestTheIDOfALossTellsEvidenceApart(t *testing.T) {
 	same := testRecovery().Loss
 	same.Missing[0].Fenced, same.Missing[0].Node = true, "node-1"
 	if LossID(same) != testRecovery().Loss.ID {
-		t.Error("fencing a missing member makes another loss of it")
+		t.Error("fencing a missing member changes the loss ID")
 	}
 }
 
-func TestTheLatchOfARecoveredCluster(t *testing.T) {
+func TestRecoveredLatch(t *testing.T) {
 	r := testRecovery()
 	l := RecoveredLatch(cluster(), r)
 	if !l.Formed || l.Generation != 2 || l.Token != "lineage-2" || !slices.Equal(l.Launched, []uint64{RecoveredMember(cluster(), r).MemberID}) {
@@ -99,7 +99,7 @@ func TestTheLatchOfARecoveredCluster(t *testing.T) {
 	}
 }
 
-// observed is the cluster as an operator sees it that knows its own image.
+// observed is the cluster as seen by an operator that knows its own image.
 func observed(c *v1alpha1.EtcdCluster) *state.Cluster {
 	return &state.Cluster{Object: c, OperatorImage: "quorate.dev/quorate:v1"}
 }
@@ -109,7 +109,7 @@ func TestHelperPods(t *testing.T) {
 	golden(t, "salvage", SalvagePod(observed(cluster()), testRecovery()))
 }
 
-func TestHelpersHaveTheLabelsAndAnnotationsThatTheNamespaceMayDemand(t *testing.T) {
+func TestHelperPods_MetadataOfPodTemplate(t *testing.T) {
 	c := cluster()
 	before := HelperSpec(InspectionPod(observed(c), "demo-0-a", "uid-claim", ""))
 	c.Spec.PodTemplate = &v1alpha1.PodTemplate{Metadata: &v1alpha1.PodMetadata{
@@ -126,11 +126,11 @@ func TestHelpersHaveTheLabelsAndAnnotationsThatTheNamespaceMayDemand(t *testing.
 		t.Errorf("it has the annotations %v, want none for a container that it lacks", pod.Annotations)
 	}
 	if HelperSpec(pod) == before {
-		t.Error("it is not made anew for them")
+		t.Error("the new metadata does not recreate the Pod")
 	}
 }
 
-func TestAnInspectionGoesToTheNodeOfTheVolumeWhereverMembersGoByNow(t *testing.T) {
+func TestInspectionPod_RunsOnNodeOfVolume(t *testing.T) {
 	c := cluster()
 	c.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{NodeSelector: map[string]string{"pool": "new"}}}
 	there, anywhere := InspectionPod(observed(c), "demo-0-a", "uid", "node-1"), InspectionPod(observed(c), "demo-0-a", "uid", "")
@@ -145,7 +145,7 @@ func TestAnInspectionGoesToTheNodeOfTheVolumeWhereverMembersGoByNow(t *testing.T
 	}
 }
 
-func TestHelpersHaveTheLimitsOfMembersAndSmallRequests(t *testing.T) {
+func TestHelperPods_LimitsAndRequests(t *testing.T) {
 	c := cluster()
 	c.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("50m"), corev1.ResourceMemory: resource.MustParse("8Gi")},
@@ -160,7 +160,7 @@ func TestHelpersHaveTheLimitsOfMembersAndSmallRequests(t *testing.T) {
 	}
 }
 
-func TestASalvageMayWriteAsMuchToItsNodeAsAMember(t *testing.T) {
+func TestSalvagePod_EphemeralStorage(t *testing.T) {
 	c := cluster()
 	disk := corev1.ResourceList{corev1.ResourceEphemeralStorage: resource.MustParse("8Gi")}
 	c.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
@@ -172,7 +172,7 @@ func TestASalvageMayWriteAsMuchToItsNodeAsAMember(t *testing.T) {
 	}
 }
 
-func TestWhatHelperPodsTell(t *testing.T) {
+func TestParseInspection(t *testing.T) {
 	at := metav1.Time{Time: time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC)}
 	ended := func(code int32, message string) corev1.ContainerStatus {
 		return corev1.ContainerStatus{Name: helperContainer, State: corev1.ContainerState{
@@ -186,12 +186,12 @@ func TestWhatHelperPodsTell(t *testing.T) {
 		report  *state.DataReport
 		waiting string
 	}{
-		"it ended well":   {ended(0, `{"memberID":10}`), &state.DataReport{MemberID: 10}, ""},
-		"it failed":       {ended(1, "no space left"), nil, "it failed: no space left"},
-		"it had no room":  {ended(137, ""), nil, "it was killed, probably because it ran out of memory"},
-		"it is retried":   {retried, nil, "it failed: no space left"},
-		"it is no report": {ended(0, "hello"), nil, "its termination message cannot be parsed"},
-		"its image is for another processor": {
+		"it succeeded":                {ended(0, `{"memberID":10}`), &state.DataReport{MemberID: 10}, ""},
+		"it failed":                   {ended(1, "no space left"), nil, "it failed: no space left"},
+		"it ran out of memory":        {ended(137, ""), nil, "it was killed, probably because it ran out of memory"},
+		"it is retried":               {retried, nil, "it failed: no space left"},
+		"its message is not a report": {ended(0, "hello"), nil, "its termination message cannot be parsed"},
+		"its image is for another CPU architecture": {
 			ended(255, "exec /quorate: exec format error"), nil, "its image does not match the node's CPU architecture",
 		},
 		"no containers yet": {
@@ -214,7 +214,7 @@ func TestWhatHelperPodsTell(t *testing.T) {
 	}
 }
 
-func TestAHelperThatWasEvictedHasFinished(t *testing.T) {
+func TestHelperPods_EvictedCountsAsFinished(t *testing.T) {
 	created := metav1.Time{Time: time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)}
 	evict := func(pod *corev1.Pod) *corev1.Pod {
 		pod.CreationTimestamp = created

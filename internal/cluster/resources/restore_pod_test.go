@@ -34,7 +34,7 @@ func onPool() func(*v1alpha1.EtcdCluster) {
 	})
 }
 
-func TestARestoreAndItsTestRunWhereMembersDo(t *testing.T) {
+func TestRestorePods_PlacedLikeMembers(t *testing.T) {
 	placement := func(s corev1.PodSpec) []any {
 		return []any{s.Affinity.NodeAffinity, s.NodeSelector, s.Tolerations, s.PriorityClassName, s.SchedulerName}
 	}
@@ -52,7 +52,8 @@ func TestARestoreAndItsTestRunWhereMembersDo(t *testing.T) {
 	}
 }
 
-func TestAnArchiverOnlyPrefersTheMembersNodesIfItHasAVolume(t *testing.T) {
+// With a volume, the archiver only prefers the members' nodes.
+func TestArchiver_NodeAffinity(t *testing.T) {
 	c, a := observed(cluster(onPool())), archive()
 	a.Spec.Destination = v1alpha1.ArchiveDestination{S3: &v1alpha1.S3Destination{Bucket: "backups"}}
 	if got := Archiver(c, a).Spec.Template.Spec.Affinity; len(requiredTerms(got)) != 1 {
@@ -68,7 +69,7 @@ func TestAnArchiverOnlyPrefersTheMembersNodesIfItHasAVolume(t *testing.T) {
 	}
 }
 
-func TestARequiredAntiAffinityOfTheMembersDoesNotRepelTheRestoreTest(t *testing.T) {
+func TestRestoreTest_NotRepelledByMemberAntiAffinity(t *testing.T) {
 	c := observed(cluster(podSpec(v1alpha1.PodSpec{Affinity: &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
 		RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: corev1.LabelHostname}},
 	}}})))
@@ -77,7 +78,7 @@ func TestARequiredAntiAffinityOfTheMembersDoesNotRepelTheRestoreTest(t *testing.
 	}
 }
 
-func TestARestoreAsksAboutAuthenticationOnlyIfTheSpecIsSilent(t *testing.T) {
+func TestRestorePod_AuthenticationUnsetFlag(t *testing.T) {
 	for name, tt := range map[string]struct {
 		access *v1alpha1.AccessSpec
 		asks   bool

@@ -26,7 +26,7 @@ func TestServiceObjects(t *testing.T) {
 	golden(t, "disruption-budget", DisruptionBudget(cluster(), 2))
 }
 
-func TestWhoIsSelected(t *testing.T) {
+func TestSelectors(t *testing.T) {
 	pod := func(c *v1alpha1.EtcdCluster, slot int, voter bool) labels.Set {
 		return Pod(c, bootstrapped(c, slot, "3.6.16"), state.Start{InitialCluster: "list", Voter: voter}).Labels
 	}
@@ -69,7 +69,7 @@ func TestWhoIsSelected(t *testing.T) {
 	}
 }
 
-func TestNoTwoClustersOfANamespaceShareAnObjectName(t *testing.T) {
+func TestNames_UniqueAcrossClusters(t *testing.T) {
 	seen := map[string]string{}
 	for _, name := range []string{
 		"demo", "demo-0", "demo-1", "demo-0-0", "demo-client", "demo-peers", "demo-latch", "client",
@@ -96,7 +96,7 @@ func TestNoTwoClustersOfANamespaceShareAnObjectName(t *testing.T) {
 	}
 }
 
-func TestServicesAndBudgetAreOwnedWhateverTheReclaimPolicy(t *testing.T) {
+func TestServicesAndPDB_AlwaysOwned(t *testing.T) {
 	c := cluster(reclaim(v1alpha1.ReclaimRetain))
 	for _, obj := range []metav1.Object{PeerService(c), ClientService(c), MemberService(c, 0), DisruptionBudget(c, 2)} {
 		if owner := metav1.GetControllerOf(obj); owner == nil || owner.UID != testUID {

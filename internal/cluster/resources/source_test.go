@@ -21,12 +21,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// source is a Secret of somebody else, with a certificate and the CA that it is said to come from.
+// source is an external Secret, with a certificate and the CA that it is said to come from.
 func source(leaf pki.Pair, ca []byte) *corev1.Secret {
 	return &corev1.Secret{Data: map[string][]byte{"tls.crt": leaf.Cert, "tls.key": leaf.Key, "ca.crt": ca}}
 }
 
-func TestASourceThatCanBeUsedIsTaken(t *testing.T) {
+func TestParseSource_Usable(t *testing.T) {
 	ca := pkitest.CA(t, "corporate", now)
 	for name, tc := range map[string]struct {
 		mode v1alpha1.TLSMode
@@ -73,13 +73,14 @@ func TestASourceThatCanBeUsedIsTaken(t *testing.T) {
 			}
 			if got.Secret != SourceSecretName(c, tc.name) || got.Fingerprint != pki.Fingerprint(pkitest.Certificate(t, leaf)) ||
 				got.CA.ID != pkitest.Bundle(t, ca).Hash() || got.CA.Key {
-				t.Errorf("it is told as %+v", got)
+				t.Errorf("it is parsed as %+v", got)
 			}
 		})
 	}
 }
 
-func TestASourceThatCannotBeUsedIsToldBySecretAndKey(t *testing.T) {
+// The problem names the Secret and its key.
+func TestParseSource_Unusable(t *testing.T) {
 	ca, other := pkitest.CA(t, "corporate", now), pkitest.CA(t, "corporate", now)
 	server := CertificateRequest(cluster(tlsMode(v1alpha1.TLSSecrets)), state.ServerCertificate, nil, 0)
 	peer := CertificateRequest(cluster(tlsMode(v1alpha1.TLSCertManager)), state.PeerCertificate, nil, 0)
@@ -105,19 +106,19 @@ func TestASourceThatCannotBeUsedIsToldBySecretAndKey(t *testing.T) {
 		at     time.Time
 		parts  []string
 	}{
-		"it is not there":         {nil, server, now, []string{"does not exist"}},
-		"no certificate":          {with("tls.crt", nil), server, now, []string{"tls.crt", "is missing"}},
-		"no private key":          {with("tls.key", nil), server, now, []string{"tls.key", "is missing"}},
-		"no CA":                   {with("ca.crt", nil), server, now, []string{"ca.crt", "is missing"}},
-		"a damaged certificate":   {with("tls.crt", []byte("garbage")), server, now, []string{"tls.crt", "no PEM block"}},
-		"a damaged private key":   {with("tls.key", []byte("garbage")), server, now, []string{"tls.key", "private key"}},
-		"an encrypted key":        {with("tls.key", []byte(encryptedKey)), server, now, []string{"tls.key", "encrypted"}},
-		"a key of others":         {with("tls.key", issue().Key), server, now, []string{"tls.key", "does not belong"}},
-		"a damaged CA":            {with("ca.crt", []byte("garbage")), server, now, []string{"ca.crt", "no PEM block"}},
-		"a CA that is none":       {with("ca.crt", good.Cert), server, now, []string{"ca.crt", "is not a CA"}},
-		"a CA that signed others": {with("ca.crt", other.Cert), server, now, []string{"tls.crt", "unknown authority"}},
-		"it has expired":          {source(good, ca.Cert), server, now.Add(2 * time.Hour), []string{"tls.crt", "expired"}},
-		"it is not valid yet":     {source(good, ca.Cert), server, now.Add(-3 * time.Hour), []string{"tls.crt", "not valid until"}},
+		"it is not there":              {nil, server, now, []string{"does not exist"}},
+		"no certificate":               {with("tls.crt", nil), server, now, []string{"tls.crt", "is missing"}},
+		"no private key":               {with("tls.key", nil), server, now, []string{"tls.key", "is missing"}},
+		"no CA":                        {with("ca.crt", nil), server, now, []string{"ca.crt", "is missing"}},
+		"a damaged certificate":        {with("tls.crt", []byte("garbage")), server, now, []string{"tls.crt", "no PEM block"}},
+		"a damaged private key":        {with("tls.key", []byte("garbage")), server, now, []string{"tls.key", "private key"}},
+		"an encrypted key":             {with("tls.key", []byte(encryptedKey)), server, now, []string{"tls.key", "encrypted"}},
+		"a key of another certificate": {with("tls.key", issue().Key), server, now, []string{"tls.key", "does not belong"}},
+		"a damaged CA":                 {with("ca.crt", []byte("garbage")), server, now, []string{"ca.crt", "no PEM block"}},
+		"a CA that is a leaf":          {with("ca.crt", good.Cert), server, now, []string{"ca.crt", "is not a CA"}},
+		"a CA that did not sign it":    {with("ca.crt", other.Cert), server, now, []string{"tls.crt", "unknown authority"}},
+		"it has expired":               {source(good, ca.Cert), server, now.Add(2 * time.Hour), []string{"tls.crt", "expired"}},
+		"it is not valid yet":          {source(good, ca.Cert), server, now.Add(-3 * time.Hour), []string{"tls.crt", "not valid until"}},
 		"a name is missing": {
 			source(issue(func(r *pki.Request) { r.DNSNames = []string{"localhost", "demo-0.shop.svc"} }), ca.Cert), server, now,
 			[]string{"tls.crt", `is missing the DNS names "*.demo-peers.shop.svc", "demo-1.shop.svc", "demo-2.shop.svc"`},
@@ -179,7 +180,7 @@ func restrictedCA(t *testing.T) pki.Pair {
 	}
 }
 
-// signedBy is a certificate for both usages, signed without a look at what the CA may sign.
+// signedBy is a certificate for both usages, signed without checking what the CA may sign.
 func signedBy(t *testing.T, ca pki.Pair) pki.Pair {
 	t.Helper()
 	own := pkitest.Leaf(t, pkitest.CA(t, "any", now), now, "localhost")
@@ -196,7 +197,7 @@ func signedBy(t *testing.T, ca pki.Pair) pki.Pair {
 }
 
 // A member is a client of the others: with such a certificate all of them would refuse one another.
-func TestASourceWhoseCAMustNotIssueForClientsIsRefused(t *testing.T) {
+func TestParseSource_CAWithoutClientUsage(t *testing.T) {
 	ca := restrictedCA(t)
 	c := cluster(tlsMode(v1alpha1.TLSSecrets))
 	want := pki.Request{DNSNames: []string{"localhost"}, Server: true, Client: true}
@@ -211,10 +212,10 @@ MIGbMFcGCSqGSIb3DQEFDTBKMCkGCSqGSIb3DQEFDDAcBAgxMjM0NTY3OAICCAAw
 -----END ENCRYPTED PRIVATE KEY-----
 `
 
-func TestASourceMayComeWithIntermediates(t *testing.T) {
+func TestParseSource_Intermediates(t *testing.T) {
 	root, issuing := pkitest.CA(t, "root", now), pkitest.CA(t, "issuing", now)
 	leaf := pkitest.Leaf(t, issuing, now)
-	// The issuing CA signs itself, so what leads from it to the root does not exist: only trust in it can be used.
+	// The issuing CA is self-signed, so it has no chain to the root: it must be trusted directly.
 	want, c := pki.Request{Client: true}, cluster(tlsMode(v1alpha1.TLSSecrets))
 	chained := pki.Pair{Cert: append(append([]byte{}, leaf.Cert...), issuing.Cert...), Key: leaf.Key}
 	if got := ParseSource(c, state.ClientCertificate, source(chained, issuing.Cert), want, now); got.Problem != "" {
@@ -225,8 +226,8 @@ func TestASourceMayComeWithIntermediates(t *testing.T) {
 	}
 }
 
-// The operator would write over a Secret of somebody else, and then copy its own.
-func TestTheOperatorsOwnSecretsAreNoSources(t *testing.T) {
+// The operator would overwrite the user's Secret, and then copy its own.
+func TestParseSource_RefusesOperatorsSecrets(t *testing.T) {
 	ca := pkitest.CA(t, "corporate", now)
 	for _, name := range []string{
 		"demo-peer-tls", "demo-server-tls", "demo-client-tls", "demo-operator-tls", "demo-peer-ca", "demo-client-ca",

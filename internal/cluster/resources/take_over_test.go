@@ -22,7 +22,7 @@ func storedTakeOver(t *testing.T) *corev1.ConfigMap {
 	return &cm
 }
 
-func TestTheRecordOfAMoveIsReadAndWrittenUnchanged(t *testing.T) {
+func TestTakeoverRecord_RoundTrip(t *testing.T) {
 	stored := storedTakeOver(t)
 	r, err := ParseRecovery("demo", stored)
 	if err != nil {
@@ -42,7 +42,7 @@ func TestTheRecordOfAMoveIsReadAndWrittenUnchanged(t *testing.T) {
 }
 
 // Such a record would look like one whose source has never been fenced.
-func TestADamagedRecordOfAMoveIsNotTakenForATrial(t *testing.T) {
+func TestTakeoverRecord_DamagedIsRefused(t *testing.T) {
 	for _, damaged := range []string{"", "{}", `{"trial":`} {
 		cm := storedTakeOver(t)
 		cm.Annotations[annotationTakeOver] = damaged

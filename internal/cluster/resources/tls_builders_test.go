@@ -43,7 +43,7 @@ func tlsGiven(change func(*v1alpha1.TLSSpec)) func(*v1alpha1.EtcdCluster) {
 	}
 }
 
-// certOnly is the pair without its key, as of an authority whose key is lost or somebody else's.
+// certOnly is the pair without its key, like an external CA or one whose key is lost.
 func certOnly(pairs ...pki.Pair) pki.Pair {
 	var certs [][]byte
 	for _, p := range pairs {
@@ -52,7 +52,7 @@ func certOnly(pairs ...pki.Pair) pki.Pair {
 	return pki.Pair{Cert: bytes.Join(certs, nil)}
 }
 
-// authoritySecret is the Secret of the peers' authority.
+// authoritySecret is the Secret of the peer CA.
 func authoritySecret(t *testing.T, a Authority) *corev1.Secret {
 	t.Helper()
 	s, err := AuthoritySecret(cluster(), state.PeerSide, a)

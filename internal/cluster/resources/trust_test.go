@@ -27,7 +27,7 @@ func TestTrustRoundTrip(t *testing.T) {
 		Client: fingerprints(pkitest.Bundle(t, client)), ResourceVersion: "12",
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
-		t.Errorf("it came back otherwise (-want +got):\n%s", diff)
+		t.Errorf("the round trip changed it (-want +got):\n%s", diff)
 	}
 	if cm.Immutable == nil || !*cm.Immutable {
 		t.Error("it can be changed, and the Pods that name it would not notice")
@@ -40,7 +40,7 @@ func TestTrustRoundTrip(t *testing.T) {
 	}
 }
 
-func TestTheNameOfATrustIsItsContent(t *testing.T) {
+func TestTrustName_DependsOnContent(t *testing.T) {
 	a, b, c := pkitest.CA(t, "a", now), pkitest.CA(t, "b", now), pkitest.CA(t, "c", now)
 	bundle := func(cas ...pki.Pair) pki.Bundle { return pkitest.Bundle(t, cas...) }
 	name := TrustName("demo", bundle(a, b), bundle(c), "cn")
@@ -64,11 +64,11 @@ func TestTheNameOfATrustIsItsContent(t *testing.T) {
 		}
 	}
 	if name := TrustName("demo", pki.Bundle{}, bundle(c), "cn") + TrustName("demo", bundle(a), pki.Bundle{}, "cn"); name != "" {
-		t.Errorf("with a CA missing it is called %q: nobody could be trusted", name)
+		t.Errorf("with a CA missing it is called %q, want no name", name)
 	}
 }
 
-func TestATrustThatDoesNotHoldWhatItsNameSaysIsNone(t *testing.T) {
+func TestParseTrust_Damaged(t *testing.T) {
 	peer, client, other := pkitest.CA(t, "peer", now), pkitest.CA(t, "client", now), pkitest.CA(t, "other", now)
 	leaf := pkitest.Leaf(t, peer, now, "a.example")
 	set := func(key, value string) func(*corev1.ConfigMap) {
@@ -107,7 +107,7 @@ func TestATrustThatDoesNotHoldWhatItsNameSaysIsNone(t *testing.T) {
 }
 
 // The Pod of a mode without a demanded common name accepts other peers than that of one with it.
-func TestAModeThatDemandsNoCommonNameTrustsOtherwise(t *testing.T) {
+func TestTrust_DependsOnDemandedCommonName(t *testing.T) {
 	peer, client := pkitest.Bundle(t, pkitest.CA(t, "peer", now)), pkitest.Bundle(t, pkitest.CA(t, "client", now))
 	managed, secrets := Trust(cluster(), peer, client, false), Trust(cluster(tlsMode(v1alpha1.TLSSecrets)), peer, client, false)
 	if managed.Name == secrets.Name {
@@ -138,7 +138,7 @@ func TestWantedTrust(t *testing.T) {
 	}
 	none := state.Authority{Exists: true}
 	if got := WantedTrust(cluster(), none, two, false) + WantedTrust(cluster(), one, none, false); got != "" {
-		t.Errorf("with an authority missing members are to trust %q, want nothing", got)
+		t.Errorf("with a CA missing members are to trust %q, want nothing", got)
 	}
 }
 
@@ -154,11 +154,11 @@ func TestCertificateSecret(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !samePair(pair, leaf) || !cert.Equal(pkitest.Certificate(t, leaf)) || !sameBundles(bundle, pkitest.Bundle(t, ca, next)) {
-		t.Error("the certificate, its key or the CAs came back otherwise")
+		t.Error("the round trip changed the certificate, its key or the CAs")
 	}
 }
 
-func TestADamagedCertificateIsToldByItsKey(t *testing.T) {
+func TestCertificateIn_DamagedSecret(t *testing.T) {
 	ca := pkitest.CA(t, "peer", now)
 	leaf, other := pkitest.Leaf(t, ca, now, "a.example"), pkitest.Leaf(t, ca, now, "b.example")
 	for name, tc := range map[string]struct {
@@ -166,15 +166,15 @@ func TestADamagedCertificateIsToldByItsKey(t *testing.T) {
 		value []byte
 		want  string
 	}{
-		"no certificate":          {"tls.crt", nil, "is missing the key tls.crt"},
-		"no private key":          {"tls.key", nil, "is missing the key tls.key"},
-		"no CA":                   {"ca.crt", nil, "is missing the key ca.crt"},
-		"a certificate of others": {"tls.crt", other.Cert, "has an invalid tls.crt or tls.key: the private key does not belong"},
-		"a key of others":         {"tls.key", other.Key, "has an invalid tls.crt or tls.key: the private key does not belong"},
-		"a damaged certificate":   {"tls.crt", []byte("garbage"), "has an invalid tls.crt or tls.key: certificate: no PEM block"},
-		"a damaged key":           {"tls.key", leaf.Key[:50], "has an invalid tls.crt or tls.key: private key: PEM block 1 is malformed"},
-		"a damaged CA":            {"ca.crt", []byte("garbage"), "has an invalid ca.crt: no PEM block"},
-		"a CA that is none":       {"ca.crt", leaf.Cert, "has an invalid ca.crt: the certificate"},
+		"no certificate":               {"tls.crt", nil, "is missing the key tls.crt"},
+		"no private key":               {"tls.key", nil, "is missing the key tls.key"},
+		"no CA":                        {"ca.crt", nil, "is missing the key ca.crt"},
+		"a certificate of another key": {"tls.crt", other.Cert, "has an invalid tls.crt or tls.key: the private key does not belong"},
+		"a key of another certificate": {"tls.key", other.Key, "has an invalid tls.crt or tls.key: the private key does not belong"},
+		"a damaged certificate":        {"tls.crt", []byte("garbage"), "has an invalid tls.crt or tls.key: certificate: no PEM block"},
+		"a damaged key":                {"tls.key", leaf.Key[:50], "has an invalid tls.crt or tls.key: private key: PEM block 1 is malformed"},
+		"a damaged CA":                 {"ca.crt", []byte("garbage"), "has an invalid ca.crt: no PEM block"},
+		"a CA that is a leaf":          {"ca.crt", leaf.Cert, "has an invalid ca.crt: the certificate"},
 	} {
 		s := CertificateSecret(cluster(), state.ServerCertificate, leaf, pkitest.Bundle(t, ca), now)
 		s.Data[tc.key] = tc.value

@@ -52,24 +52,24 @@ func compaction(mode v1alpha1.AutoCompactionMode, retention string) func(*v1alph
 
 func TestValidateRefusesExtraArgs(t *testing.T) {
 	for name, tc := range map[string]struct{ version, flag, value, want string }{
-		"a flag of the operator":      {"3.6.16", "data-dir", "/x", "is not an allowed flag: remove it"},
-		"an older name":               {"3.5.35", "experimental-warning-apply-duration", "1s", "not an allowed flag"},
-		"a flag that the minor lacks": {"3.5.35", "warning-unary-request-duration", "1s", "does not exist in etcd 3.5"},
-		"no number":                   {"3.6.16", "max-txn-ops", "many", "use a whole number from 1"},
-		"a number in hexadecimal":     {"3.6.16", "max-txn-ops", "0x10", "use a whole number"},
-		"a negative number":           {"3.6.16", "max-wals", "-1", "use a whole number from 1"},
-		"too small for etcd itself":   {"3.6.16", "max-request-bytes", "1024", "from 65536"},
-		"files without end":           {"3.6.16", "max-wals", "0", "use a whole number from 1"},
-		"beyond 32 bits":              {"3.6.16", "max-concurrent-streams", "4294967296", "to 4294967295"},
-		"a cost that bcrypt refuses":  {"3.6.16", "bcrypt-cost", "32", "from 4 to 31"},
-		"a duration without unit":     {"3.6.16", "grpc-keepalive-interval", "10", "with a unit"},
-		"a negative duration":         {"3.6.16", "grpc-keepalive-timeout", "-1s", "of at least 0s"},
-		"a duration too short":        {"3.6.16", "watch-progress-notify-interval", "10ms", "of at least 100ms"},
-		"no level":                    {"3.6.16", "log-level", "verbose", "use one of debug, info"},
-		"no freelist type":            {"3.6.16", "backend-bbolt-freelist-type", "hashmap", "use one of array, map"},
-		"a reference to a variable":   {"3.6.16", "metrics", "$(INITIAL_CLUSTER)", "use one of basic, extensive"},
-		"neither true nor false":      {"3.6.16", "enable-grpc-gateway", "yes", "use one of true, false"},
-		"a value with more flags":     {"3.6.16", "max-wals", "5 --force-new-cluster", "use a whole number"},
+		"a flag of the operator":       {"3.6.16", "data-dir", "/x", "is not an allowed flag: remove it"},
+		"an older name":                {"3.5.35", "experimental-warning-apply-duration", "1s", "not an allowed flag"},
+		"a flag that the minor lacks":  {"3.5.35", "warning-unary-request-duration", "1s", "does not exist in etcd 3.5"},
+		"no number":                    {"3.6.16", "max-txn-ops", "many", "use a whole number from 1"},
+		"a number in hexadecimal":      {"3.6.16", "max-txn-ops", "0x10", "use a whole number"},
+		"a negative number":            {"3.6.16", "max-wals", "-1", "use a whole number from 1"},
+		"too small for etcd itself":    {"3.6.16", "max-request-bytes", "1024", "from 65536"},
+		"an unlimited number of files": {"3.6.16", "max-wals", "0", "use a whole number from 1"},
+		"beyond 32 bits":               {"3.6.16", "max-concurrent-streams", "4294967296", "to 4294967295"},
+		"a cost that bcrypt refuses":   {"3.6.16", "bcrypt-cost", "32", "from 4 to 31"},
+		"a duration without unit":      {"3.6.16", "grpc-keepalive-interval", "10", "with a unit"},
+		"a negative duration":          {"3.6.16", "grpc-keepalive-timeout", "-1s", "of at least 0s"},
+		"a duration too short":         {"3.6.16", "watch-progress-notify-interval", "10ms", "of at least 100ms"},
+		"no level":                     {"3.6.16", "log-level", "verbose", "use one of debug, info"},
+		"no freelist type":             {"3.6.16", "backend-bbolt-freelist-type", "hashmap", "use one of array, map"},
+		"a reference to a variable":    {"3.6.16", "metrics", "$(INITIAL_CLUSTER)", "use one of basic, extensive"},
+		"neither true nor false":       {"3.6.16", "enable-grpc-gateway", "yes", "use one of true, false"},
+		"a value with more flags":      {"3.6.16", "max-wals", "5 --force-new-cluster", "use a whole number"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			args := []v1alpha1.ExtraArg{{Name: tc.flag, Value: tc.value}}
@@ -100,9 +100,9 @@ func TestValidateRefusesEtcdOptions(t *testing.T) {
 			etcdOptions(v1alpha1.EtcdOptions{HeartbeatInterval: &metav1.Duration{Duration: 100500 * time.Microsecond}}),
 			"spec.etcd.heartbeatInterval is 100.5ms",
 		},
-		"a retention of nothing":   {compaction(v1alpha1.AutoCompactionPeriodic, "0h"), "use a positive duration"},
-		"a retention beyond time":  {compaction(v1alpha1.AutoCompactionPeriodic, "99999999999h"), "use a positive duration"},
-		"revisions beyond 64 bits": {compaction(v1alpha1.AutoCompactionRevision, "99999999999999999999"), "number of"},
+		"a retention of zero":        {compaction(v1alpha1.AutoCompactionPeriodic, "0h"), "use a positive duration"},
+		"a retention that overflows": {compaction(v1alpha1.AutoCompactionPeriodic, "99999999999h"), "use a positive duration"},
+		"revisions beyond 64 bits":   {compaction(v1alpha1.AutoCompactionRevision, "99999999999999999999"), "number of"},
 		"a tmpfs above the memory limit": {
 			func(c *v1alpha1.EtcdCluster) {
 				ephemeral(v1alpha1.EphemeralMemory, "2Gi")(c)
@@ -114,12 +114,12 @@ func TestValidateRefusesEtcdOptions(t *testing.T) {
 				c.Spec.ClientService = &v1alpha1.ClientServiceSpec{LoadBalancerClass: new("x")}
 			}, "requires type LoadBalancer",
 		},
-		"an annotation that is no key": {
+		"an invalid annotation key": {
 			func(c *v1alpha1.EtcdCluster) {
 				c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Annotations: map[string]string{"a b": ""}}
 			}, `spec.clientService.annotations has the key "a b"`,
 		},
-		"a limit on pings that the operator's do not keep": {
+		"a ping limit that the operator's pings would exceed": {
 			func(c *v1alpha1.EtcdCluster) {
 				c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}
 				etcdOptions(v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: flagMinTime, Value: "30s"}}})(c)
@@ -135,7 +135,7 @@ func TestValidateRefusesEtcdOptions(t *testing.T) {
 			podMetadataGiven(v1alpha1.PodMetadata{Annotations: map[string]string{"note": strings.Repeat("x", 64<<10)}}),
 			"is 65540 bytes long: shorten it to 65536",
 		},
-		"a label value that is none": {
+		"an invalid label value": {
 			podMetadataGiven(v1alpha1.PodMetadata{Labels: map[string]string{"a": "b c"}}),
 			`spec.podTemplate.metadata.labels sets a to "b c"`,
 		},
@@ -177,7 +177,7 @@ func TestValidateRefusesPodFields(t *testing.T) {
 			v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Requests: list("-1Gi")}},
 			"use a quantity of 0 or more",
 		},
-		"a thousandth of a byte for a mebibyte": {
+		"millibytes instead of mebibytes": {
 			v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Limits: list("512m")}},
 			"resources.limits.memory is 512m, but a container cannot start with less than 1Mi",
 		},
@@ -185,14 +185,14 @@ func TestValidateRefusesPodFields(t *testing.T) {
 			v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{Claims: []corev1.ResourceClaim{{Name: "gpu"}}}},
 			"resources.claims",
 		},
-		"root, but not in so many words": {
+		"root without runAsNonRoot set to false": {
 			secured(corev1.PodSecurityContext{RunAsUser: new(int64(0))}), "runAsUser is 0",
 		},
 		"Windows": {
 			secured(corev1.PodSecurityContext{WindowsOptions: &corev1.WindowsSecurityContextOptions{}}),
 			"windowsOptions",
 		},
-		"a node selector that is none": {
+		"an invalid node selector": {
 			v1alpha1.PodSpec{NodeSelector: map[string]string{"pool": "a/b"}}, "nodeSelector sets pool to",
 		},
 		"node affinity to nothing": {
@@ -208,7 +208,7 @@ func TestValidateRefusesPodFields(t *testing.T) {
 			v1alpha1.PodSpec{Affinity: antiAffinity(1, corev1.PodAffinityTerm{})},
 			"podAntiAffinity has an entry without a topologyKey",
 		},
-		"affinity with a selector that is none": {
+		"affinity with an invalid selector": {
 			v1alpha1.PodSpec{Affinity: antiAffinity(1, corev1.PodAffinityTerm{
 				TopologyKey: "zone", LabelSelector: badSelector,
 			})},
@@ -247,7 +247,7 @@ func TestValidateRefusesAnUnknownMinor(t *testing.T) {
 	expectOne(t, Validate(cluster(), "3.8.0"), `spec.version "3.8.0"`, "3.5, 3.6 or 3.7")
 }
 
-func TestPingsAreLimitedWithoutTLSOnly(t *testing.T) {
+func TestKeepaliveMinTime_LimitedOnlyWithoutTLS(t *testing.T) {
 	minTime := func(value string) *v1alpha1.EtcdCluster {
 		return cluster(etcdOptions(v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: flagMinTime, Value: value}}}))
 	}
@@ -255,6 +255,6 @@ func TestPingsAreLimitedWithoutTLSOnly(t *testing.T) {
 		t.Errorf("with TLS, where etcd limits nothing, there are problems: %q", problems)
 	}
 	if got := argsOf(minTime("0s"), "3.7.3"); !slices.Contains(got, "--grpc-keepalive-min-time=1ms") {
-		t.Errorf("no least time between pings is given as %q, with which etcd leaves it to gRPC", got)
+		t.Errorf("a minimum ping interval of 0s gives %q, want 1ms: at 0 etcd uses gRPC's default", got)
 	}
 }

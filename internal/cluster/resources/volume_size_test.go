@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestANewVolumeIsAsLargeAsTheOthers(t *testing.T) {
+func TestVolume_SizeOfIncarnation(t *testing.T) {
 	c := cluster(func(c *v1alpha1.EtcdCluster) {
 		c.Spec.Storage.Size, c.Spec.Storage.MaxSize = quantity("10G"), quantity("30G")
 	})
@@ -24,7 +24,7 @@ func TestANewVolumeIsAsLargeAsTheOthers(t *testing.T) {
 	}
 }
 
-func TestTheQuotaOfAPodFollowsTheVolumes(t *testing.T) {
+func TestQuota_FollowsVolumeSize(t *testing.T) {
 	i := bootstrapped(cluster(), 0, "3.6.16")
 	for size, want := range map[int64]int64{0: 3435973836, 16 << 30: 6871947672, 1 << 40: 8 << 30} {
 		i.QuotaSize = size
@@ -45,7 +45,7 @@ func TestTheQuotaOfAPodFollowsTheVolumes(t *testing.T) {
 	}
 }
 
-func TestAGivenQuotaDoesNotFollowTheVolumes(t *testing.T) {
+func TestQuota_ExplicitIgnoresVolumeSize(t *testing.T) {
 	for name, c := range map[string]*v1alpha1.EtcdCluster{
 		"a given quota": cluster(etcdOptions(v1alpha1.EtcdOptions{QuotaBackendBytes: quantity("1Gi")})),
 		"ephemeral":     cluster(ephemeral(v1alpha1.EphemeralDisk, "1Gi")),
@@ -130,7 +130,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 			},
 			state.Growth{Waiting: "ControllerResizeInfeasible", Failed: true}, 8 << 30,
 		},
-		"goes on": {
+		"is in progress": {
 			func(p *corev1.PersistentVolumeClaim) {
 				p.Status.AllocatedResourceStatuses = map[corev1.ResourceName]corev1.ClaimResourceStatus{
 					corev1.ResourceStorage: corev1.PersistentVolumeClaimNodeResizeInProgress,
@@ -151,7 +151,7 @@ func TestExpansionOfAVolume(t *testing.T) {
 	}
 }
 
-func TestGrowRecordsWhenAVolumeWasFull(t *testing.T) {
+func TestGrow_RecordsWhenFull(t *testing.T) {
 	now := time.Date(2026, 11, 21, 12, 0, 0, 0, time.UTC)
 	for _, full := range []bool{false, true} {
 		pvc := Volume(cluster(), bootstrapped(cluster(), 0, "3.6.16"))
@@ -161,13 +161,13 @@ func TestGrowRecordsWhenAVolumeWasFull(t *testing.T) {
 			t.Fatal(err)
 		}
 		if v.Request != 16<<30 || v.Growth.At.Equal(now) != full {
-			t.Errorf("full %t: the claim asks for %d bytes and records %s, want 16Gi and the time only when it was full",
+			t.Errorf("full %t: the PVC requests %d bytes and records %s, want 16Gi and the time only when it was full",
 				full, v.Request, v.Growth.At)
 		}
 	}
 }
 
-func TestTheSizeInTheSpecIsRecordedOnAVolume(t *testing.T) {
+func TestVolume_RecordsSizeInSpec(t *testing.T) {
 	c := cluster()
 	c.Spec.Storage.Size = new(resource.MustParse("8Gi"))
 	in := bootstrapped(c, 0, "3.6.16")

@@ -72,7 +72,7 @@ func TestVolumeRoundTrip(t *testing.T) {
 			func(p *corev1.PersistentVolumeClaim) { RecordVersion(p, "3.6.17") },
 			func(v *state.Volume) { v.Version = "3.6.17" },
 		},
-		"a stand-in": {
+		"a surge member": {
 			func(p *corev1.PersistentVolumeClaim) { RecordSurge(p) }, func(v *state.Volume) { v.Surge = true },
 		},
 		"retiring": {
@@ -107,13 +107,13 @@ func TestVolumeRoundTrip(t *testing.T) {
 				t.Fatal(err)
 			}
 			if diff := cmp.Diff(want, got); diff != "" {
-				t.Errorf("the volume came back otherwise (-want +got):\n%s", diff)
+				t.Errorf("the round trip changed the volume (-want +got):\n%s", diff)
 			}
 		})
 	}
 }
 
-func TestAJoinedVolumeKeepsTheBootstrapItBelongsTo(t *testing.T) {
+func TestParseVolume_JoinedKeepsBootstrap(t *testing.T) {
 	c := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Storage.StorageClassName = new("ssd") })
 	v, err := ParseVolume("demo", Volume(c, joined()))
 	if err != nil {
@@ -126,12 +126,12 @@ func TestAJoinedVolumeKeepsTheBootstrapItBelongsTo(t *testing.T) {
 		SizeInSpec: 8 << 30,
 	}
 	if diff := cmp.Diff(want, v); diff != "" {
-		t.Errorf("the volume came back otherwise (-want +got):\n%s", diff)
+		t.Errorf("the round trip changed the volume (-want +got):\n%s", diff)
 	}
 }
 
-// The default class, which admission writes into the claim, must not look like a change of the class.
-func TestTheStorageClassIsTheOneAskedFor(t *testing.T) {
+// The default class, which admission writes into the PVC, must not look like a change of the class.
+func TestParseVolume_RequestedStorageClass(t *testing.T) {
 	pvc := Volume(cluster(), bootstrapped(cluster(), 0, "3.6.16"))
 	pvc.Spec.StorageClassName = new("the-default")
 	v, err := ParseVolume("demo", pvc)
@@ -143,7 +143,7 @@ func TestTheStorageClassIsTheOneAskedFor(t *testing.T) {
 	}
 }
 
-func TestParseVolumeRefusesRecordsThatDoNotFit(t *testing.T) {
+func TestParseVolume_InconsistentRecords(t *testing.T) {
 	label := func(member string) func(*corev1.PersistentVolumeClaim) {
 		return func(p *corev1.PersistentVolumeClaim) { p.Labels[LabelMember] = member }
 	}
@@ -158,7 +158,7 @@ func TestParseVolumeRefusesRecordsThatDoNotFit(t *testing.T) {
 		"no label":               {func(p *corev1.PersistentVolumeClaim) { p.Labels = nil }, "do not match the name"},
 		"retired is no Boolean":  {annotate(AnnotationRetired, "1"), "retired is"},
 		"started is no Boolean":  {annotate(AnnotationStarted, "TRUE"), "started is"},
-		"cluster ID is none":     {annotate(AnnotationClusterID, "zz"), "cluster-id is"},
+		"an invalid cluster ID":  {annotate(AnnotationClusterID, "zz"), "cluster-id is"},
 		"no member ID":           {annotate(AnnotationMemberID, ""), "member-id is"},
 		"another member's ID":    {annotate(AnnotationMemberID, "abc"), "do not match the name"},
 		"another slot's label":   {label("demo-1"), "do not match"},
@@ -172,10 +172,10 @@ func TestParseVolumeRefusesRecordsThatDoNotFit(t *testing.T) {
 			tc.change(pvc)
 			v, err := ParseVolume("demo", pvc)
 			if err == nil || !strings.Contains(err.Error(), tc.want) || !strings.Contains(err.Error(), pvc.Name) {
-				t.Fatalf("got error %v, want one with %q and the claim's name", err, tc.want)
+				t.Fatalf("got error %v, want one with %q and the PVC's name", err, tc.want)
 			}
 			if strings.Contains(err.Error(), "delete") {
-				t.Errorf("people are told to delete data: %v", err)
+				t.Errorf("the error advises deleting data: %v", err)
 			}
 			if v != (state.Volume{}) {
 				t.Errorf("a volume came with the error: %+v", v)
