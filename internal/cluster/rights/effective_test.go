@@ -31,7 +31,7 @@ func asking(request string) *v1alpha1.EtcdUser {
 	return u
 }
 
-func TestAUserGetsTheIntersectionOfTheTwoSpecs(t *testing.T) {
+func TestEffective_IntersectsBothSpecs(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct{ allowed, asked, want string }{
 		{"all", "all", "full access"},
@@ -54,7 +54,8 @@ func TestAUserGetsTheIntersectionOfTheTwoSpecs(t *testing.T) {
 	}
 }
 
-func TestAReleaseWithABypassAdmitsNoNewRestrictedUser(t *testing.T) {
+// Such a release admits no new restricted user.
+func TestRefuse_ReleaseWithPermissionBypass(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		spec, member string
