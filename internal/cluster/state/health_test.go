@@ -39,12 +39,12 @@ func TestAssessMember(t *testing.T) {
 			"is not serving yet",
 		},
 		"whose container does not run says why": {healthy().Crash(1), state.Unhealthy, "is not running: CrashLoopBackOff"},
-		"that Kubernetes keeps from running says why, in its first words": {
+		"with a Pod problem reports its cause": {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Trouble = &reasons.Trouble{Cause: reasons.OutOfMemory, About: "1Gi"}
 			}), state.Unhealthy, "is not running: etcd was OOM-killed at its memory limit of 1Gi",
 		},
-		"whose volume is not there names its claim and class": {
+		"whose volume is not provisioned names its PVC": {
 			healthy().Crash(1).Member(1, unbound("fast", false)), state.Unhealthy,
 			"is not running: no volume was provisioned for PVC demo-1-30f2dc217cfdb1fb",
 		},
@@ -62,19 +62,19 @@ func TestAssessMember(t *testing.T) {
 		"whose container was not started yet": {
 			healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.Waiting = "" }), state.Unhealthy, "is not running yet",
 		},
-		"whose volume is not made, of which no scheduler tells while it waits for that": {
+		"whose volume is not provisioned, while the scheduler reports nothing": {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.Waiting, m.Pod.Node, m.Volume.PersistentVolume, m.Volume.ActualStorageClass = "", "", "", "fast"
 			}), state.Unhealthy,
 			"is not running: no volume was provisioned for PVC demo-1-30f2dc217cfdb1fb",
 		},
-		"that was restarted and does not answer tells how it ended, and not how often": {
+		"that was restarted and does not answer reports its exit code, not the restart count": {
 			healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.Running, m.Pod.Waiting, m.Pod.Restarts = true, "", 7 }),
 			state.Unhealthy, "is not serving (restarted, last exit code 1)",
 		},
-		"that found its volume empty is told apart": {healthy().Wipe(1), state.Unhealthy,
+		"that found its volume empty is reported as wiped": {healthy().Wipe(1), state.Unhealthy,
 			"refuses to start because its volume was wiped"},
-		"whose data differs from a peer's tells what a person has to find out": {
+		"whose data differs from a peer's reports that": {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
 				m.Pod.LastExit.Message = "discovery failed: 1a2b found data inconsistency with peers"
 			}),
@@ -96,7 +96,7 @@ func TestAssessMember(t *testing.T) {
 			one(func(m *state.Member) { m.Probe.Errors = []string{"etcdserver: request timed out"} }), state.Unhealthy,
 			"request timed out",
 		},
-		"that only tells of a NOSPACE alarm, as all do, is healthy": {
+		"that only reports a NOSPACE alarm, as all do, is healthy": {
 			one(func(m *state.Member) { m.Probe.Errors = []string{"memberID:1 alarm:NOSPACE "} }), state.Healthy, "",
 		},
 		"that has applied less than the others have committed is unhealthy": {
@@ -111,7 +111,7 @@ func TestAssessMember(t *testing.T) {
 			one(func(m *state.Member) { m.Probe.Version = "3.7.3" }).ClusterVersion("3.6"), state.Unhealthy,
 			"runs etcd 3.7.3, but spec.version asks for 3.6.16",
 		},
-		"may do so where the cluster has got there": {
+		"that runs another minor is healthy if the cluster has reached it": {
 			one(func(m *state.Member) { m.Probe.Version = "3.7.3" }).ClusterVersion("3.7"), state.Healthy, "",
 		},
 		"is not behind what another cluster has committed": {
@@ -155,7 +155,7 @@ func TestAgreedLeader(t *testing.T) {
 		"is not chosen by learners":            {statetest.Formed(2).Learner(2).Launch(2).Run(2).NoPod(1), ""},
 		"is not chosen by members of other clusters": {statetest.Formed(3).NoPod(2).
 			Member(1, func(m *state.Member) { m.Probe.ClusterID = 1 }), ""},
-		"is not somebody of whom two of four tell": {statetest.Formed(4).NoPod(2, 3), ""},
+		"is none that two of four name": {statetest.Formed(4).NoPod(2, 3), ""},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
@@ -171,12 +171,12 @@ func TestWiped(t *testing.T) {
 		cluster *statetest.Builder
 		wiped   bool
 	}{
-		"a sealed member that ended for want of peers to ask": {statetest.Formed(3).Wipe(1), true},
-		"a member that ended for another reason":              {statetest.Formed(3).Crash(1), false},
+		"a sealed member that exited for lack of peers to ask": {statetest.Formed(3).Wipe(1), true},
+		"a member that exited for another reason":              {statetest.Formed(3).Crash(1), false},
 		"a member that was not sealed: its peers may be slow": {
 			statetest.Formed(3).Wipe(1).Member(1, func(m *state.Member) { m.Pod.Sealed = false }), false,
 		},
-		"a member whose first start failed so, long ago, and that answers": {
+		"a member whose first start failed that way long ago, and that answers": {
 			statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.LastExit = wipedExit() }), false,
 		},
 		"one that does not answer now, but is ready": {

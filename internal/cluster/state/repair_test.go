@@ -7,7 +7,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
 
-func TestAnAlarmAboutCorruptDataConcernsTheMemberThatItNames(t *testing.T) {
+// A CORRUPT alarm concerns only the member that it names.
+func TestAssessMember_CorruptAlarm(t *testing.T) {
 	say := func(words string) *state.Cluster {
 		b := statetest.Formed(3)
 		for slot := range 3 {
@@ -23,7 +24,7 @@ func TestAnAlarmAboutCorruptDataConcernsTheMemberThatItNames(t *testing.T) {
 		"memberID:17 alarm:NOSPACE ": {state.Healthy, state.Healthy, state.Healthy},
 		// etcd 3.7 may put two spaces between the words (google.golang.org/protobuf, internal/encoding/text).
 		"memberID:17  alarm:CORRUPT": {state.Healthy, state.Unhealthy, state.Healthy},
-		// Of an alarm that nobody knows nothing is concluded, but an error that is no alarm stays one.
+		// An unknown alarm proves nothing, but an error that is not an alarm still counts.
 		"memberID:17 alarm:NEW": {state.Healthy, state.Healthy, state.Healthy},
 		"etcdserver: no leader": {state.Unhealthy, state.Unhealthy, state.Unhealthy},
 	} {
@@ -35,7 +36,7 @@ func TestAnAlarmAboutCorruptDataConcernsTheMemberThatItNames(t *testing.T) {
 	}
 }
 
-func TestFreeSlotPrefersANameThatClientsKnow(t *testing.T) {
+func TestFreeSlot_PrefersNameKnownToClients(t *testing.T) {
 	tests := map[string]struct {
 		slots, services []int
 		want            int

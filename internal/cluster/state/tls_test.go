@@ -21,7 +21,7 @@ func TestUsable(t *testing.T) {
 	}{
 		"plain text needs nothing":             {nil, true},
 		"everything is there":                  {&TLS{Trust: "demo-trust-1", Trusts: trusts, Certificates: certificatesOf("p", "s")}, true},
-		"an authority is missing":              {&TLS{Trusts: trusts, Certificates: certificatesOf("p", "s")}, false},
+		"a CA is missing":                      {&TLS{Trusts: trusts, Certificates: certificatesOf("p", "s")}, false},
 		"what is to be trusted is unpublished": {&TLS{Trust: "demo-trust-2", Trusts: trusts, Certificates: certificatesOf("p", "s")}, false},
 		"the peers' certificate is missing":    {&TLS{Trust: "demo-trust-1", Trusts: trusts, Certificates: certificatesOf("", "s")}, false},
 		"the servers' certificate is missing":  {&TLS{Trust: "demo-trust-1", Trusts: trusts, Certificates: certificatesOf("p", "")}, false},
@@ -33,7 +33,7 @@ func TestUsable(t *testing.T) {
 	}
 }
 
-func TestTheRevisionChangesWithEachRenewal(t *testing.T) {
+func TestTLSRevision_ChangesWithRenewal(t *testing.T) {
 	fingerprint := func(c string) string { return strings.Repeat(c, 64) }
 	of := func(peer, server string) string { return (&TLS{Certificates: certificatesOf(peer, server)}).Revision() }
 	revision := of(fingerprint("a"), fingerprint("b"))
@@ -58,13 +58,13 @@ func TestPodTrusts(t *testing.T) {
 		ca   CA
 		want bool
 	}{
-		"one of those that it trusts":       {Pod{Trust: "both"}, PeerSide, CA{Certificates: []string{"new"}}, true},
-		"all of those that come together":   {Pod{Trust: "both"}, PeerSide, CA{Certificates: []string{"new", "old"}}, true},
-		"not all of those":                  {Pod{Trust: "both"}, PeerSide, CA{Certificates: []string{"new", "x"}}, false},
-		"one of the other side":             {Pod{Trust: "both"}, ClientSide, CA{Certificates: []string{"new"}}, false},
-		"a trust that is unknown":           {Pod{Trust: "gone"}, PeerSide, CA{Certificates: []string{"new"}}, false},
-		"a Pod that names none":             {Pod{}, PeerSide, CA{Certificates: []string{"new"}}, false},
-		"a CA without certificates is none": {Pod{Trust: "both"}, PeerSide, CA{}, false},
+		"one of those that it trusts":              {Pod{Trust: "both"}, PeerSide, CA{Certificates: []string{"new"}}, true},
+		"all of those that come together":          {Pod{Trust: "both"}, PeerSide, CA{Certificates: []string{"new", "old"}}, true},
+		"not all of those":                         {Pod{Trust: "both"}, PeerSide, CA{Certificates: []string{"new", "x"}}, false},
+		"one of the other side":                    {Pod{Trust: "both"}, ClientSide, CA{Certificates: []string{"new"}}, false},
+		"a trust that is unknown":                  {Pod{Trust: "gone"}, PeerSide, CA{Certificates: []string{"new"}}, false},
+		"a Pod that names none":                    {Pod{}, PeerSide, CA{Certificates: []string{"new"}}, false},
+		"a CA without certificates is not trusted": {Pod{Trust: "both"}, PeerSide, CA{}, false},
 	} {
 		if got := tls.PodTrusts(tc.pod, tc.side, tc.ca); got != tc.want {
 			t.Errorf("%s: trusted is %t", name, got)
