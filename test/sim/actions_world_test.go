@@ -71,12 +71,12 @@ func volumeActions(w *world) []action {
 			}
 		}},
 		{"a backup tool copies all volumes", 2, durable, func(*draws) { w.snapshot() }},
-		{"a backup tool puts an older copy in place of a volume", 2, durable, func(r *draws) {
+		{"a backup tool puts an older copy in place of a volume", 6, durable, func(r *draws) {
 			if pod := anyPod(r, w); pod != nil {
 				w.suffer(pod, volumeForeign)
 			}
 		}},
-		{"a member loses its data", 2, durable, func(r *draws) {
+		{"a member loses its data", 20, durable, func(r *draws) {
 			what := pick(r, "how", mishaps())
 			if pod := anyPod(r, w); pod != nil {
 				w.suffer(pod, what)
