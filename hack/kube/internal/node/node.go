@@ -20,10 +20,9 @@ import (
 	"github.com/quorate/quorate/hack/kube/internal/timeout"
 )
 
-const (
-	killTimeout timeout.Seconds = 20
-	kubeletPort                 = 10250
-)
+const killTimeout timeout.Seconds = 20
+
+const kubeletPort = 10250
 
 // Nodes knows what all nodes have in common.
 type Nodes struct {
