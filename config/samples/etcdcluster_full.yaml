@@ -3,7 +3,7 @@
 apiVersion: quorate.dev/v1alpha1
 kind: EtcdCluster
 metadata:
-  name: full
+  name: production
 spec:
   replicas: 5 # 1, 3, 5 or 7; change it at any time, also with kubectl scale
   version: 3.6.17 # if unset, the operator's default at creation is used and kept
@@ -43,11 +43,11 @@ spec:
     caLifetime: 87600h # rotated after two thirds
     caRotation: "2026-11" # any text; changing it rotates the certificate authorities now
     clientGrace: 24h # how long clients get, twice per rotation, to reload their Secret
-  access:
-    authentication: Enabled # needed for key prefixes and passwords
-    users: # the namespaces that may have EtcdUsers, and what those may request
-      - namespaces: [default]
-        prefixes: [/app/]
+  # access:
+  #   authentication: Enabled # needed for key prefixes and passwords
+  #   users: # the namespaces that may have EtcdUsers, and what those may request
+  #     - namespaces: [default]
+  #       prefixes: [/app/]
   networkPolicy: # effective where the network enforces NetworkPolicies
     clients:
       - podSelector:
@@ -109,7 +109,7 @@ spec:
   # With an EtcdArchive of this name, start empty on the first day and restore the latest backup after a disaster:
   # restore:
   #   from:
-  #     archiveName: full
+  #     archiveName: production
   #   ifEmpty: Start
   clientService:
     type: ClusterIP
