@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/resources"
-	"github.com/quorate/quorate/internal/operator/window"
+	"github.com/quorate/quorate/internal/cluster/window"
 )
 
 // patience is how long a due snapshot may take, including its restore test, before it counts as missing.

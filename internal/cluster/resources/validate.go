@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/operator/window"
+	"github.com/quorate/quorate/internal/cluster/window"
 )
 
 // findings are what is wrong with a spec, one sentence each.

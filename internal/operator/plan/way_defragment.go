@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/window"
+	"github.com/quorate/quorate/internal/cluster/window"
 )
 
 // defragment makes a member rewrite its database. It answers nothing during that time, including reads and health
