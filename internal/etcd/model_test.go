@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // newCluster returns a world in which these members have bootstrapped, serve, and are connected for long enough for a

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 	"github.com/quorate/quorate/test/scope"
 )
 

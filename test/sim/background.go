@@ -4,7 +4,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // operationTicks is how long a defragmentation or a compaction takes: meanwhile the member does not answer.

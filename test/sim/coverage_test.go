@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // tally counts how many schedules reached each rule, step, fault and action.

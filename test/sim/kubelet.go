@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // crashBackoff is how many ticks a container waits before it is started again.

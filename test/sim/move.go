@@ -3,7 +3,7 @@ package sim
 import (
 	"time"
 
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // move is the etcd that the user wants to take over, and what came of it. It is nil in other schedules.

@@ -2,7 +2,7 @@ package sim
 
 import (
 	"github.com/quorate/quorate/internal/cluster/resources"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // sequenceActions are several things in a row.

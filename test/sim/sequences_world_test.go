@@ -5,7 +5,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/internal/cluster/resources"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // What this file does is several things in a row, each of which schedules draw anyway, but hardly ever in the one order

@@ -7,7 +7,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // sourceClient is the etcd.Sources of one operator process.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // roomPercent of its quota is what a member may take when an alarm is disarmed.

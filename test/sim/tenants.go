@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // tenants is etcd's authentication, and everyone who has a certificate. It is nil in schedules without EtcdUsers.

@@ -22,10 +22,10 @@ import (
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/controllers/etcduser"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/pages"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 const (

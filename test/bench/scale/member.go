@@ -14,7 +14,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // member is one etcd process: the answers of the model, behind listeners at an address of its own.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/etcdmodel"
+	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // startThree starts a cluster on addresses that the benchmark does not use. Linux has all of 127.0.0.0/8.
