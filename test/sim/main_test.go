@@ -21,6 +21,8 @@ var (
 	shrinkFlag = flag.Int("sim.shrink", 100, "how many shorter schedules are tried for each failure")
 	replayFlag = flag.String("sim.replay", "", "the file that TestRegressions replays, with its trace")
 	updateFlag = flag.Bool("sim.update", false, "rewrite stored schedules that no longer fit, or no longer catch their mutant")
+
+	statusesFlag = flag.String("sim.statuses", "", "the directory in which TestStatuses records statuses and events")
 )
 
 func TestMain(m *testing.M) {

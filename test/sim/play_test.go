@@ -35,7 +35,7 @@ func play(t *testing.T, seed uint64, script func(*player)) (p *player) {
 	t.Helper()
 	cryptotest.SetGlobalRandom(t, 1)
 	w := newWorld(4)
-	w.tls = plainText()
+	w.tls, w.statuses = plainText(), newStatuses()
 	p = &player{world: w, random: rand.New(rand.NewPCG(seed, 0)), actions: allActions(w)}
 	defer func() {
 		if r := recover(); r != nil {

@@ -54,6 +54,9 @@ func (w statusWriter) Update(_ context.Context, obj client.Object, _ ...client.S
 	return w.c.write("update status of", obj, func() error {
 		before := w.c.world.cluster()
 		err := w.c.world.store.update(obj, true)
+		if err == nil {
+			w.c.world.recordStatus(obj)
+		}
 		if err == nil && kindOf(obj) == "EtcdCluster" {
 			w.c.world.checkStatus(w.c.op, before, w.c.world.cluster())
 		}

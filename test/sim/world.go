@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -11,7 +12,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -106,6 +106,8 @@ type world struct {
 	reconciles int
 	trace      []string
 	seen       *coverage
+	// statuses holds every status and event that the operators wrote; nil unless they are recorded.
+	statuses *strings.Builder
 }
 
 // operator is one process of ours: what it holds in memory is lost in a crash.
@@ -186,7 +188,7 @@ func (w *world) restart(i int) {
 			Client: c, Live: live, Etcd: dialer, Observer: observer, Expect: expect, NewToken: w.newToken,
 			Operations: observer.Operations, Sources: op.sources,
 		},
-		Events:    silent{},
+		Events:    eventRecorder{w},
 		Metrics:   w.metrics,
 		Conflicts: controllers.NewConflicts(),
 		Manual:    pages.Of("v0.1.0"),
@@ -199,11 +201,6 @@ func (w *world) newToken() string {
 	w.tokens++
 	return fmt.Sprintf("token-%d", w.tokens)
 }
-
-// silent drops events.
-type silent struct{}
-
-func (silent) Eventf(runtime.Object, runtime.Object, string, string, string, string, ...any) {}
 
 // reconcile runs each controller of an operator once.
 func (w *world) reconcile(i int) {
