@@ -17,7 +17,7 @@ chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is l
 
 .PHONY: chaos-short
 chaos-short: kube-up deploy ## Run a short chaos test with a fixed plan, as CI does
-	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestAShortLife .
+	$(TESTCOUNT) -v -out bin/counts/chaos-short.json -module test/chaos -- -tags=e2e -count=1 -timeout 20m -run=^TestShortScenario .
 
 .PHONY: chaos-move
 chaos-move: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while a running etcd is taken over under faults (SEED)

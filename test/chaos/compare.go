@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/chaos/history"
-	"github.com/quorate/quorate/test/chaos/life"
+	"github.com/quorate/quorate/test/chaos/scenario"
 )
 
 // compare measures each fault on two new clusters. The operator is switched off before the fault of the second.
@@ -22,7 +22,7 @@ func (r *runner) compare(ctx context.Context) error {
 		}
 		rows += kind.Name
 		for _, operator := range []bool{true, false} {
-			cells, err := r.measure(ctx, life.Alone(kind, operator))
+			cells, err := r.measure(ctx, scenario.Alone(kind, operator))
 			rows, failures = rows+"\t"+cells, append(failures, err)
 		}
 		rows += "\n"
@@ -32,8 +32,8 @@ func (r *runner) compare(ctx context.Context) error {
 }
 
 // measure returns two cells: the longest gap, and the time from the beginning of the fault to a whole cluster.
-func (r *runner) measure(ctx context.Context, plan life.Plan) (string, error) {
-	h, v, err := r.live(ctx, plan)
+func (r *runner) measure(ctx context.Context, plan scenario.Plan) (string, error) {
+	h, v, err := r.runScenario(ctx, plan)
 	if err == nil && (len(v.Findings) > 0 || h.Faults[0].Missed != "") {
 		err = fmt.Errorf("%s has a finding, or its fault was missed", plan.Name)
 	}

@@ -7,29 +7,29 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/test/chaos/judge"
-	"github.com/quorate/quorate/test/chaos/life"
+	"github.com/quorate/quorate/test/chaos/scenario"
 )
 
 // lie is an operator with a deliberate bug, a plan in which the bug does harm, and the finding that must follow.
 type lie struct {
 	name      string
-	plan      life.Plan
+	plan      scenario.Plan
 	finding   judge.Kind
 	mutations []mutation
 }
 
 func lies() []lie {
 	return []lie{
-		{"no-fsync", life.PowerLoss(), judge.Lost, []mutation{{
+		{"no-fsync", scenario.PowerLoss(), judge.Lost, []mutation{{
 			"internal/cluster/resources/flags.go", `{always("log-outputs"),`,
 			`{always("unsafe-no-fsync"), fixed("true")}, {always("log-outputs"),`,
 		}}},
-		{"no-quorum-check", life.RiskyRestart(), judge.Quorum, []mutation{
+		{"no-quorum-check", scenario.RiskyRestart(), judge.Quorum, []mutation{
 			{"internal/cluster/quorum/quorum.go", "v.Voters > 0 && v.Healthy >= v.Required", "v.Voters > 0"},
 			// A restart also waits for all other members, which prevents the same harm.
 			{"internal/operator/plan/way_restart.go", "if other.ID != m.ID && (other.Health", "if false && (other.Health"},
 		}},
-		{"no-seal", life.Amnesia(), judge.Lost, []mutation{{
+		{"no-seal", scenario.Amnesia(), judge.Lost, []mutation{{
 			"internal/cluster/resources/flags.go", `fixed("$(" + envInitialCluster + ")")},
 		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},`,
 			`func(r rendering) string { return r.start.InitialCluster }},`,
@@ -63,7 +63,7 @@ func (r *runner) tell(ctx context.Context, l lie) error {
 	if err := r.switchOperator(ctx, image); err != nil {
 		return err
 	}
-	_, v, err := r.live(ctx, l.plan)
+	_, v, err := r.runScenario(ctx, l.plan)
 	if err != nil {
 		return err
 	}

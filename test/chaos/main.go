@@ -1,12 +1,12 @@
 // Command chaos checks that etcd under Quorate loses no acknowledged write. docs/develop/chaos.md explains it.
 //
-//	chaos [flags] run                whole lives of clusters, with faults that are drawn from a seed
-//	chaos [flags] move               a life that begins with a move from a hand-written StatefulSet
+//	chaos [flags] run                full scenarios, with faults that are drawn from a seed
+//	chaos [flags] move               a scenario that begins with a move from a hand-written StatefulSet
 //	chaos [flags] lies [NAME]...     operators with deliberate bugs, which the verdict must catch
 //	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
 //	chaos [flags] compare            each fault alone, with the operator and without it
-//	chaos [flags] sample             a small life, as in testdata
-//	chaos judge DIRECTORY...         the verdict and the picture of saved lives again
+//	chaos [flags] sample             a small scenario, as in testdata
+//	chaos judge DIRECTORY...         the verdict and the picture of saved scenarios again
 package main
 
 import (
@@ -20,12 +20,12 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/quorate/quorate/test/chaos/life"
+	"github.com/quorate/quorate/test/chaos/scenario"
 )
 
 var (
-	seed   = flag.Uint64("seed", rand.Uint64N(1e6), "seed of the first life; each further life takes the next number")
-	length = flag.Duration("for", 10*time.Minute, "about how long to run; a life is always lived to its end")
+	seed   = flag.Uint64("seed", rand.Uint64N(1e6), "seed of the first scenario; each further scenario takes the next number")
+	length = flag.Duration("for", 10*time.Minute, "about how long to run; a scenario always runs to its end")
 	output = flag.String("dir", "bin/chaos", "directory for histories, pictures and logs")
 )
 
@@ -49,7 +49,7 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "run" && len(args) == 0:
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "move" && len(args) == 0:
-		do = func() error { return r.inRounds(ctx, [][]life.Plan{{life.Move(*seed)}}) }
+		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Move(*seed)}}) }
 	case name == "lies":
 		do = func() error { return r.tellLies(ctx, args) }
 	case name == "unhealed":
@@ -57,7 +57,7 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "compare" && len(args) == 0:
 		do = func() error { return r.compare(ctx) }
 	case name == "sample" && len(args) == 0:
-		do = func() error { return r.inRounds(ctx, [][]life.Plan{{life.Sample()}}) }
+		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Sample()}}) }
 	default:
 		return errors.New(
 			"usage: chaos [flags] run | move | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIR [DIR]")

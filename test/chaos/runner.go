@@ -11,14 +11,14 @@ import (
 
 	"github.com/quorate/quorate/test/chaos/history"
 	"github.com/quorate/quorate/test/chaos/judge"
-	"github.com/quorate/quorate/test/chaos/life"
 	"github.com/quorate/quorate/test/chaos/picture"
+	"github.com/quorate/quorate/test/chaos/scenario"
 	"github.com/quorate/quorate/test/framework"
 )
 
 const historyFile = "history.json.gz"
 
-// runner lives plans, and judges them.
+// runner runs plans, and judges them.
 type runner struct {
 	env *framework.Environment
 	dir string
@@ -39,11 +39,11 @@ func (r *runner) connect(ctx context.Context) error {
 	return r.env.RequireOperator(ctx)
 }
 
-// run begins another life as long as half of one fits into the time.
+// run begins another scenario as long as half of one fits into the time.
 func (r *runner) run(ctx context.Context, seed uint64, length time.Duration) error {
 	var sum totals
 	for end := time.Now().Add(length); ; seed++ {
-		h, v, err := r.live(ctx, life.Draw(seed))
+		h, v, err := r.runScenario(ctx, scenario.Draw(seed))
 		if err != nil {
 			return err
 		}
@@ -54,8 +54,8 @@ func (r *runner) run(ctx context.Context, seed uint64, length time.Duration) err
 	}
 }
 
-// live saves the history before it judges, so that nothing is lost if the judge fails.
-func (r *runner) live(ctx context.Context, plan life.Plan) (*history.History, *judge.Verdict, error) {
+// runScenario saves the history before it judges, so that nothing is lost if the judge fails.
+func (r *runner) runScenario(ctx context.Context, plan scenario.Plan) (*history.History, *judge.Verdict, error) {
 	dir := filepath.Join(r.dir, plan.Name)
 	if err := ctx.Err(); err != nil {
 		return nil, nil, err
@@ -64,7 +64,7 @@ func (r *runner) live(ctx context.Context, plan life.Plan) (*history.History, *j
 		return nil, nil, err
 	}
 	fmt.Fprintf(r.out, "\n%s\n", plan)
-	h := life.Live(ctx, r.env, plan, dir, r.out)
+	h := scenario.Run(ctx, r.env, plan, dir, r.out)
 	if err := h.Save(filepath.Join(dir, historyFile)); err != nil {
 		return nil, nil, err
 	}

@@ -7,17 +7,17 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/test/chaos/judge"
-	"github.com/quorate/quorate/test/chaos/life"
+	"github.com/quorate/quorate/test/chaos/scenario"
 	"github.com/quorate/quorate/test/verdict"
 )
 
-func TestAShortLifeKeepsEveryPromise(t *testing.T) {
+func TestShortScenario_KeepsEveryPromise(t *testing.T) {
 	r := &runner{out: t.Output()}
 	if err := r.connect(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	r.dir = filepath.Join(r.env.Root, *output)
-	h, v, err := r.live(t.Context(), life.Short())
+	h, v, err := r.runScenario(t.Context(), scenario.Short())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -17,13 +17,13 @@ import (
 // aftermath is how long after a fault a gap may begin and still count as the fault's.
 const aftermath = 2 * time.Second
 
-// totals are the figures of several lives.
+// totals are the figures of several scenarios.
 type totals struct {
 	judge.Verdict
-	lives, acts int
-	length      time.Duration
-	faults      map[string]faultTotals
-	failed      []string
+	scenarios, acts int
+	length          time.Duration
+	faults          map[string]faultTotals
+	failed          []string
 }
 
 type faultTotals struct {
@@ -32,7 +32,7 @@ type faultTotals struct {
 }
 
 func (t *totals) add(h *history.History, v *judge.Verdict) {
-	t.lives++
+	t.scenarios++
 	t.length += h.Length
 	t.acts += len(h.Acts)
 	t.Calls += v.Calls
@@ -66,7 +66,7 @@ func (t faultTotals) plus(h *history.History, f history.Fault) faultTotals {
 	return t
 }
 
-// report prints the figures. It fails if a life has a finding, or if a kind of fault was never injected.
+// report prints the figures. It fails if a scenario has a finding, or if a kind of fault was never injected.
 func (t *totals) report(out io.Writer) error {
 	table := tabwriter.NewWriter(out, 0, 0, 3, ' ', 0)
 	fmt.Fprintln(table, "\nFAULT\tCAUSED\tMISSED\tLONGEST TIME WITHOUT A WRITE")
@@ -77,7 +77,7 @@ func (t *totals) report(out io.Writer) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\nLives: %d, in %.1f minutes, with %d steps of the operator.\n", t.lives, t.length.Minutes(), t.acts)
+	fmt.Fprintf(out, "\nScenarios: %d, in %.1f minutes, with %d steps of the operator.\n", t.scenarios, t.length.Minutes(), t.acts)
 	fmt.Fprintf(out, "Calls: %d, with %d acknowledged writes. Watched events: %d.\n", t.Calls, t.Acknowledged, t.Events)
 	fmt.Fprintf(out, "Writes without an answer: %d, and %d of them took place.\n", t.Unanswered, t.Happened)
 	fmt.Fprintf(out, "A condition was untrue for at most %.1f s.\n", t.LongestUntrue.Seconds())

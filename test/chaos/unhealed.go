@@ -9,14 +9,14 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/quorate/quorate/test/chaos/life"
+	"github.com/quorate/quorate/test/chaos/scenario"
 )
 
 // unhealed runs the named faults that no one heals, or all of them.
 func (r *runner) unhealed(ctx context.Context, names []string) error {
 	var known []string
-	var chosen []life.Plan
-	for _, plan := range life.Unhealed() {
+	var chosen []scenario.Plan
+	for _, plan := range scenario.Unhealed() {
 		known = append(known, plan.Name)
 		if len(names) == 0 || slices.Contains(names, plan.Name) {
 			chosen = append(chosen, plan)
@@ -25,11 +25,11 @@ func (r *runner) unhealed(ctx context.Context, names []string) error {
 	if len(chosen) < len(names) {
 		return fmt.Errorf("unknown fault in %q: choose from %s", names, strings.Join(known, ", "))
 	}
-	return r.inRounds(ctx, life.Rounds(chosen))
+	return r.inRounds(ctx, scenario.Rounds(chosen))
 }
 
 // inRounds runs the plans of each round at the same time, and reports the totals of all rounds.
-func (r *runner) inRounds(ctx context.Context, rounds [][]life.Plan) error {
+func (r *runner) inRounds(ctx context.Context, rounds [][]scenario.Plan) error {
 	var mu sync.Mutex
 	var sum totals
 	var failures error
@@ -38,7 +38,7 @@ func (r *runner) inRounds(ctx context.Context, rounds [][]life.Plan) error {
 		for _, plan := range round {
 			running.Go(func() {
 				own := &runner{env: r.env, dir: r.dir, out: labeled{plan.Name, r.out}}
-				h, v, err := own.live(ctx, plan)
+				h, v, err := own.runScenario(ctx, plan)
 				mu.Lock()
 				defer mu.Unlock()
 				if failures = errors.Join(failures, err); err == nil {

@@ -22,7 +22,7 @@ import (
 )
 
 const (
-	// Name of the EtcdCluster. Each life has its own namespace.
+	// Name of the EtcdCluster. Each scenario has its own namespace.
 	Name = "demo"
 
 	lookEvery  = 500 * time.Millisecond
@@ -55,7 +55,7 @@ type Objects struct {
 	lease   coordinationv1.Lease
 }
 
-// New starts the clock of a life.
+// New starts the clock of a scenario.
 func New(env *framework.Environment, namespace string) *Cluster {
 	c := &Cluster{Environment: env, Namespace: namespace, Epoch: time.Now(), looks: []history.Look{{}}}
 	c.objects.Store(&Objects{})
@@ -117,7 +117,7 @@ func (c *Cluster) Key(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: c.Namespace, Name: name}
 }
 
-// Now is the time since the life began.
+// Now is the time since the scenario began.
 func (c *Cluster) Now() time.Duration { return time.Since(c.Epoch) }
 
 // Objects are the newest that could be read.

@@ -1,5 +1,5 @@
-// Package history records everything that happened in one cluster's life as plain data. It is the only input to the
-// verdict and the picture. Times are relative to the start of the life.
+// Package history records everything that happened in one scenario as plain data. It is the only input to the
+// verdict and the picture. Times are relative to the start of the scenario.
 package history
 
 import (
@@ -8,7 +8,7 @@ import (
 	"go.etcd.io/etcd/tests/v3/robustness/model"
 )
 
-// History is the record of one life.
+// History is the record of one scenario.
 type History struct {
 	Name     string
 	Length   time.Duration
@@ -19,7 +19,7 @@ type History struct {
 	Acts     []Act
 	// Crashes are the panics and crashes of the operator.
 	Crashes []Act
-	// Unfinished says why the life did not reach its end.
+	// Unfinished says why the scenario did not reach its end.
 	Unfinished string
 }
 
@@ -73,7 +73,7 @@ type Memory struct {
 	Events []model.PersistedEvent
 }
 
-// Step is a step of the life, from the request until the cluster was whole again.
+// Step is a step of the scenario, from the request until the cluster was whole again.
 type Step struct {
 	Span
 	Name string

@@ -26,7 +26,7 @@ const (
 	Untrue     Kind = "UNTRUE"     // a condition contradicted etcd for too long
 	Stuck      Kind = "STUCK"      // a fault was neither repaired nor reported with an action that works
 	Crash      Kind = "CRASH"      // the operator panicked or crashed
-	Unfinished Kind = "UNFINISHED" // the life did not reach its end
+	Unfinished Kind = "UNFINISHED" // the scenario did not reach its end
 )
 
 // Finding is a broken promise.

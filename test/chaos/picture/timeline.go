@@ -43,7 +43,7 @@ func (c *canvas) steps(h *history.History) {
 		title := fmt.Sprintf("%s: %.0f s", s.Name, s.Length().Seconds())
 		bars = append(bars, labelled{s.Span, s.Name, title, []string{"#dfe8d8", "#c5d6bb"}[i%2]})
 	}
-	c.lanes("life", bars)
+	c.lanes("scenario", bars)
 }
 
 func (c *canvas) faults(h *history.History) {

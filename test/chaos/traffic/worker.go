@@ -15,7 +15,7 @@ import (
 const (
 	// keys are few, because etcd's model copies all of them with each write.
 	keys = 8
-	// leaseSeconds outlasts every life, because etcd's model has no clock.
+	// leaseSeconds outlasts every scenario, because etcd's model has no clock.
 	leaseSeconds = 24 * 60 * 60
 )
 

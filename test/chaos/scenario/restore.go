@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -25,43 +25,43 @@ const (
 	destination = `{"volume": {"claimName": "` + cluster.Name + `"}}`
 )
 
-func (l *life) createArchive(ctx context.Context) error {
+func (s *scenario) createArchive(ctx context.Context) error {
 	return errors.Join(
-		l.create(ctx, &corev1.PersistentVolumeClaim{},
+		s.create(ctx, &corev1.PersistentVolumeClaim{},
 			`{"accessModes": ["ReadWriteOnce"], "resources": {"requests": {"storage": "1Gi"}}}`),
-		l.create(ctx, &v1alpha1.EtcdArchive{},
+		s.create(ctx, &v1alpha1.EtcdArchive{},
 			fmt.Sprintf(`{"clusterName": %q, "interval": %q, "destination": %s}`, cluster.Name, archiveInterval, destination)),
 	)
 }
 
 // disaster ends the archiver while the clients write, without a chance to store the rest. That closes the chapter.
-func (l *life) disaster(ctx context.Context) error {
+func (s *scenario) disaster(ctx context.Context) error {
 	var pod *corev1.Pod
 	var archiver *os.Process
 	if err := cluster.Retry(ctx, stepLimit, func(ctx context.Context) (err error) {
-		pod, archiver, err = l.workingArchiver(ctx)
+		pod, archiver, err = s.workingArchiver(ctx)
 		return err
 	}); err != nil {
 		return fmt.Errorf("the EtcdArchive: %w", err)
 	}
 	cluster.Sleep(ctx, 2*archiveInterval)
-	l.restored = &history.Restore{Disaster: l.Now(), Interval: archiveInterval}
-	l.replaces = ptr.Deref(l.Objects().Cluster.Status.ClusterID, "")
+	s.restored = &history.Restore{Disaster: s.Now(), Interval: archiveInterval}
+	s.replaces = ptr.Deref(s.Objects().Cluster.Status.ClusterID, "")
 	// It stands still until its Pod is being deleted: the kubelet would start a killed one again.
 	return errors.Join(
 		archiver.Signal(syscall.SIGSTOP),
-		l.Client.Delete(ctx, l.named(&v1alpha1.EtcdArchive{})),
-		l.awaitDeletion(ctx, pod),
-		l.endChapter(ctx, history.Look.Voters),
+		s.Client.Delete(ctx, s.named(&v1alpha1.EtcdArchive{})),
+		s.awaitDeletion(ctx, pod),
+		s.endChapter(ctx, history.Look.Voters),
 		archiver.Kill(),
 	)
 }
 
-func (l *life) workingArchiver(ctx context.Context) (*corev1.Pod, *os.Process, error) {
+func (s *scenario) workingArchiver(ctx context.Context) (*corev1.Pod, *os.Process, error) {
 	var archive v1alpha1.EtcdArchive
 	var pods corev1.PodList
-	err := errors.Join(l.Client.Get(ctx, l.Key(cluster.Name), &archive),
-		l.Client.List(ctx, &pods, client.InNamespace(l.Namespace), client.HasLabels{resources.LabelArchive}))
+	err := errors.Join(s.Client.Get(ctx, s.Key(cluster.Name), &archive),
+		s.Client.List(ctx, &pods, client.InNamespace(s.Namespace), client.HasLabels{resources.LabelArchive}))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -74,9 +74,9 @@ func (l *life) workingArchiver(ctx context.Context) (*corev1.Pod, *os.Process, e
 	return nil, nil, errors.New("no archiver is ready")
 }
 
-func (l *life) awaitDeletion(ctx context.Context, pod *corev1.Pod) error {
+func (s *scenario) awaitDeletion(ctx context.Context, pod *corev1.Pod) error {
 	return cluster.Retry(ctx, stepLimit, func(ctx context.Context) error {
-		err := l.Client.Get(ctx, l.Key(pod.Name), pod)
+		err := s.Client.Get(ctx, s.Key(pod.Name), pod)
 		if err == nil && pod.DeletionTimestamp == nil {
 			return fmt.Errorf("the Pod %s is not being deleted", pod.Name)
 		}
@@ -84,20 +84,20 @@ func (l *life) awaitDeletion(ctx context.Context, pod *corev1.Pod) error {
 	})
 }
 
-func (l *life) restore(ctx context.Context) error {
+func (s *scenario) restore(ctx context.Context) error {
 	return edit(fmt.Sprintf(`{"restore": {"replaces": %q, "from": {"archive": {"folder": "%s/%s", "destination": %s}}}}`,
-		l.replaces, l.Namespace, cluster.Name, destination))(l, ctx)
+		s.replaces, s.Namespace, cluster.Name, destination))(s, ctx)
 }
 
 // useRestored starts the clients as soon as the first member of the restored cluster serves.
-func (l *life) useRestored(ctx context.Context) error {
-	former := func(m history.Member) bool { return m.ID == l.before.Member(m.Name).ID }
-	if err := l.noMember("belongs to the replaced cluster", former); err != nil {
+func (s *scenario) useRestored(ctx context.Context) error {
+	former := func(m history.Member) bool { return m.ID == s.before.Member(m.Name).ID }
+	if err := s.noMember("belongs to the replaced cluster", former); err != nil {
 		return err
 	}
-	if err := l.beginChapter(ctx); err != nil {
+	if err := s.beginChapter(ctx); err != nil {
 		return err
 	}
-	l.restored.Revision, l.restored.Keys = l.traffic.Start.Revision, l.traffic.Start.Range.KVs
+	s.restored.Revision, s.restored.Keys = s.traffic.Start.Revision, s.traffic.Start.Range.KVs
 	return nil
 }

@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -27,48 +27,48 @@ const (
 )
 
 // take does one step with its faults, and waits until the cluster is whole.
-func (l *life) take(ctx context.Context, step Step) error {
+func (s *scenario) take(ctx context.Context, step Step) error {
 	if step.prepare != nil {
-		if err := step.prepare(l, ctx); err != nil {
+		if err := step.prepare(s, ctx); err != nil {
 			return err
 		}
 	}
-	l.say("%s", step.Name)
-	l.before = l.Look()
-	record := history.Step{Name: step.Name, StopsAll: step.stopsAll, Span: history.Span{From: l.Now()}}
-	err := l.disturb(ctx, step)
+	s.say("%s", step.Name)
+	s.before = s.Look()
+	record := history.Step{Name: step.Name, StopsAll: step.stopsAll, Span: history.Span{From: s.Now()}}
+	err := s.disturb(ctx, step)
 	if err == nil {
-		err = l.awaitEnd(ctx, step)
+		err = s.awaitEnd(ctx, step)
 	}
-	record.To = l.Now()
-	l.history.Steps = append(l.history.Steps, record)
+	record.To = s.Now()
+	s.history.Steps = append(s.history.Steps, record)
 	return err
 }
 
 // disturb begins the step, and causes its faults.
-func (l *life) disturb(ctx context.Context, step Step) error {
+func (s *scenario) disturb(ctx context.Context, step Step) error {
 	early, late := step.begin, action(nil)
 	if step.delay > 0 {
 		early, late = late, early
 	}
-	if err := l.retry(ctx, early); err != nil {
+	if err := s.retry(ctx, early); err != nil {
 		return err
 	}
 	faults := make(chan error)
-	go func() { faults <- l.causeAll(ctx, step.Faults) }()
+	go func() { faults <- s.causeAll(ctx, step.Faults) }()
 	cluster.Sleep(ctx, step.delay)
-	return errors.Join(l.retry(ctx, late), l.retry(ctx, step.meanwhile), <-faults)
+	return errors.Join(s.retry(ctx, late), s.retry(ctx, step.meanwhile), <-faults)
 }
 
-func (l *life) retry(ctx context.Context, do action) error {
+func (s *scenario) retry(ctx context.Context, do action) error {
 	if do == nil {
 		return nil
 	}
-	return cluster.Retry(ctx, stepLimit, func(ctx context.Context) error { return do(l, ctx) })
+	return cluster.Retry(ctx, stepLimit, func(ctx context.Context) error { return do(s, ctx) })
 }
 
 // causeAll lets faults overlap only where the plan does, even if one of them is late.
-func (l *life) causeAll(ctx context.Context, faults []fault.Fault) error {
+func (s *scenario) causeAll(ctx context.Context, faults []fault.Fault) error {
 	failures := make([]error, len(faults))
 	var running sync.WaitGroup
 	var before fault.Fault
@@ -81,59 +81,59 @@ func (l *life) causeAll(ctx context.Context, faults []fault.Fault) error {
 		if !cluster.Sleep(ctx, pause) {
 			break
 		}
-		running.Go(func() { failures[i] = l.cause(ctx, f) })
+		running.Go(func() { failures[i] = s.cause(ctx, f) })
 		before = f
 	}
 	running.Wait()
 	return errors.Join(failures...)
 }
 
-func (l *life) cause(ctx context.Context, f fault.Fault) error {
-	record, err := f.Run(ctx, l.Cluster)
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.history.Faults = append(l.history.Faults, record)
+func (s *scenario) cause(ctx context.Context, f fault.Fault) error {
+	record, err := f.Run(ctx, s.Cluster)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.history.Faults = append(s.history.Faults, record)
 	if r := record.Remedy; r != nil {
-		l.say("  at %.1f s the status said: %s", r.At.Seconds(), r.Advice)
+		s.say("  at %.1f s the status said: %s", r.At.Seconds(), r.Advice)
 	}
 	if record.Missed != "" {
-		l.say("  MISSED %s: %s", record.Kind, record.Missed)
+		s.say("  MISSED %s: %s", record.Kind, record.Missed)
 	} else {
-		l.say("  %s, since %.1f s %s %s", record.Kind, record.From.Seconds(), strings.Join(record.Members, " "), record.Note)
+		s.say("  %s, since %.1f s %s %s", record.Kind, record.From.Seconds(), strings.Join(record.Members, " "), record.Note)
 	}
 	return err
 }
 
-func (l *life) awaitEnd(ctx context.Context, step Step) error {
+func (s *scenario) awaitEnd(ctx context.Context, step Step) error {
 	cluster.Sleep(ctx, calmTime)
-	if l.unattended {
+	if s.unattended {
 		// The last look of the history tells whether the cluster became whole.
-		for end := l.Now() + UnattendedLimit; l.Now() < end && !l.Look().Whole() && ctx.Err() == nil; {
+		for end := s.Now() + UnattendedLimit; s.Now() < end && !s.Look().Whole() && ctx.Err() == nil; {
 			cluster.Sleep(ctx, time.Second)
 		}
 		cluster.Sleep(ctx, calmTime)
 		return ctx.Err()
 	}
 	if step.early {
-		return l.retry(ctx, step.done)
+		return s.retry(ctx, step.done)
 	}
-	return l.retry(ctx, func(l *life, ctx context.Context) error {
-		if err := l.atRest(ctx); err != nil {
+	return s.retry(ctx, func(s *scenario, ctx context.Context) error {
+		if err := s.atRest(ctx); err != nil {
 			return err
 		}
-		if err := l.userKeepsRights(ctx); err != nil || step.done == nil {
+		if err := s.userKeepsRights(ctx); err != nil || step.done == nil {
 			return err
 		}
-		return step.done(l, ctx)
+		return step.done(s, ctx)
 	})
 }
 
 // atRest fails until status and etcd agree that the cluster is as the spec asks.
-func (l *life) atRest(ctx context.Context) error {
-	look, obj := l.Look(), &l.Objects().Cluster
+func (s *scenario) atRest(ctx context.Context) error {
+	look, obj := s.Look(), &s.Objects().Cluster
 	if framework.Ready(obj) == "" { // the copy may be from before the edit
 		obj = &v1alpha1.EtcdCluster{}
-		if err := l.Client.Get(ctx, l.Key(cluster.Name), obj); err != nil {
+		if err := s.Client.Get(ctx, s.Key(cluster.Name), obj); err != nil {
 			return err
 		}
 	}
@@ -143,10 +143,10 @@ func (l *life) atRest(ctx context.Context) error {
 	case !look.OperatorRuns:
 		return errors.New("no operator renews its Lease")
 	case ptr.Deref(obj.Spec.Hibernated, false):
-		return l.noMember("still serves", func(m history.Member) bool { return m.Serves })
+		return s.noMember("still serves", func(m history.Member) bool { return m.Serves })
 	case !look.Whole():
 		return fmt.Errorf("%d of %d members serve", len(look.Serving()), len(look.Members))
 	default:
-		return l.noMember("loses its Pod", func(m history.Member) bool { return m.Pod == "" })
+		return s.noMember("loses its Pod", func(m history.Member) bool { return m.Pod == "" })
 	}
 }

@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -15,30 +15,30 @@ import (
 	"github.com/quorate/quorate/test/chaos/cluster"
 )
 
-// named gives an object the name and the namespace that all objects of a life have.
-func (l *life) named(obj client.Object) client.Object {
-	obj.SetNamespace(l.Namespace)
+// named gives an object the name and the namespace that all objects of a scenario have.
+func (s *scenario) named(obj client.Object) client.Object {
+	obj.SetNamespace(s.Namespace)
 	obj.SetName(cluster.Name)
 	return obj
 }
 
 // create makes an object with a spec in JSON.
-func (l *life) create(ctx context.Context, obj client.Object, spec string) error {
+func (s *scenario) create(ctx context.Context, obj client.Object, spec string) error {
 	decoder := json.NewDecoder(strings.NewReader(`{"spec": ` + spec + `}`))
 	decoder.DisallowUnknownFields()
 	if err := decoder.Decode(obj); err != nil {
 		return err
 	}
-	return client.IgnoreAlreadyExists(l.Client.Create(ctx, l.named(obj)))
+	return client.IgnoreAlreadyExists(s.Client.Create(ctx, s.named(obj)))
 }
 
 // edit merges JSON into the spec of the EtcdCluster.
 func edit(spec string) action {
-	return func(l *life, ctx context.Context) error { return l.patch(ctx, `{"spec": `+spec+`}`) }
+	return func(s *scenario, ctx context.Context) error { return s.patch(ctx, `{"spec": `+spec+`}`) }
 }
 
-func (l *life) patch(ctx context.Context, patch string) error {
-	return l.Client.Patch(ctx, l.named(&v1alpha1.EtcdCluster{}), client.RawPatch(types.MergePatchType, []byte(patch)),
+func (s *scenario) patch(ctx context.Context, patch string) error {
+	return s.Client.Patch(ctx, s.named(&v1alpha1.EtcdCluster{}), client.RawPatch(types.MergePatchType, []byte(patch)),
 		client.FieldValidation(metav1.FieldValidationStrict))
 }
 

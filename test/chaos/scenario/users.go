@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -14,39 +14,39 @@ import (
 )
 
 // createUser switches authentication on, with a user who has the keys of the clients and no others.
-func (l *life) createUser(ctx context.Context) error {
+func (s *scenario) createUser(ctx context.Context) error {
 	access := fmt.Sprintf(`{"access": {"authentication": "Enabled", "users": [{"namespaces": [%q], "prefixes": [%q]}]}}`,
-		l.Namespace, traffic.Prefix)
-	if err := edit(access)(l, ctx); err != nil {
+		s.Namespace, traffic.Prefix)
+	if err := edit(access)(s, ctx); err != nil {
 		return err
 	}
-	return l.create(ctx, &v1alpha1.EtcdUser{}, fmt.Sprintf(
+	return s.create(ctx, &v1alpha1.EtcdUser{}, fmt.Sprintf(
 		`{"clusterName": %q, "permissions": [{"prefix": %q, "access": "ReadWrite"}]}`, cluster.Name, traffic.Prefix))
 }
 
-// becomeUser gives the clients the certificate of the EtcdUser, for the rest of the life.
-func (l *life) becomeUser(ctx context.Context) error {
+// becomeUser gives the clients the certificate of the EtcdUser, for the rest of the scenario.
+func (s *scenario) becomeUser(ctx context.Context) error {
 	var user v1alpha1.EtcdUser
-	if err := l.Client.Get(ctx, l.Key(cluster.Name), &user); err != nil {
+	if err := s.Client.Get(ctx, s.Key(cluster.Name), &user); err != nil {
 		return err
 	}
 	if err := requireTrue(user.Status.Conditions, v1alpha1.ConditionReady); err != nil {
 		return fmt.Errorf("the EtcdUser: %w", err)
 	}
-	l.pool.Use(user.Name + "-etcd")
-	l.restricted = true
+	s.pool.Use(user.Name + "-etcd")
+	s.restricted = true
 	return nil
 }
 
 // userKeepsRights fails unless each member that serves gives the user its prefix, and refuses another key.
-func (l *life) userKeepsRights(ctx context.Context) error {
-	if !l.restricted {
+func (s *scenario) userKeepsRights(ctx context.Context) error {
+	if !s.restricted {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
-	for _, m := range l.Look().Serving() {
-		etcd, err := l.pool.Client(m.Name)
+	for _, m := range s.Look().Serving() {
+		etcd, err := s.pool.Client(m.Name)
 		if err == nil {
 			_, err = etcd.Get(ctx, traffic.Prefix)
 		}

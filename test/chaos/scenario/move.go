@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -36,14 +36,14 @@ func Move(seed uint64) Plan {
 	operatorKilled := fault.Fault{Kind: fault.BetweenSteps, Length: busyFault}
 	ready, copied := hasReason(v1alpha1.ReasonTakeOverReady), hasReason(v1alpha1.ReasonStopSource)
 	return Plan{Name: fmt.Sprint("move-", seed), Seed: seed, Steps: []Step{
-		{Name: "source", begin: (*life).createSource, meanwhile: (*life).useSource, early: true},
-		beforeSwitch("trial", (*life).adopt, ready).with(fault.Fault{Kind: fault.TrialKilled}),
-		beforeSwitch("time out", consent("10s"), (*life).canceled).fenced().with(
+		{Name: "source", begin: (*scenario).createSource, meanwhile: (*scenario).useSource, early: true},
+		beforeSwitch("trial", (*scenario).adopt, ready).with(fault.Fault{Kind: fault.TrialKilled}),
+		beforeSwitch("time out", consent("10s"), (*scenario).canceled).fenced().with(
 			operatorKilled, fault.Fault{Kind: fault.SourceKilled, Start: within(busyFault)}),
 		beforeSwitch("trial again", edit(`{"adopt": {"takeOver": null}}`), ready).with(fault.Fault{Kind: fault.CopyDeleted}),
 		beforeSwitch("fence", consent("10m"), copied).fenced().with(fault.Fault{Kind: fault.CopyKilled}),
 		beforeSwitch("pause", nil, copied).fenced().with(fault.Fault{Kind: fault.SourceKilled}),
-		Step{Name: "switch", begin: (*life).stopSource}.fenced().with(operatorKilled),
+		Step{Name: "switch", begin: (*scenario).stopSource}.fenced().with(operatorKilled),
 		serve().with(fault.Fault{Kind: fault.EtcdKilled, Target: fault.Leader, Start: within(4 * time.Second)}),
 	}}
 }
@@ -58,15 +58,15 @@ func (s Step) fenced() Step {
 	return s
 }
 
-func (l *life) createSource(ctx context.Context) error {
+func (s *scenario) createSource(ctx context.Context) error {
 	manifest := strings.Replace(sourceManifest, "IMAGE", resources.DefaultImageRepository+":v"+etcd35, 1)
 	for document := range strings.SplitSeq(manifest, "\n---\n") {
 		obj := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal([]byte(document), &obj.Object); err != nil {
 			return err
 		}
-		obj.SetNamespace(l.Namespace)
-		err := l.Client.Create(ctx, obj, client.FieldValidation(metav1.FieldValidationStrict))
+		obj.SetNamespace(s.Namespace)
+		err := s.Client.Create(ctx, obj, client.FieldValidation(metav1.FieldValidationStrict))
 		if client.IgnoreAlreadyExists(err) != nil {
 			return err
 		}
@@ -75,38 +75,38 @@ func (l *life) createSource(ctx context.Context) error {
 }
 
 // useSource starts the clients once all members of the source run.
-func (l *life) useSource(ctx context.Context) error {
+func (s *scenario) useSource(ctx context.Context) error {
 	var source appsv1.StatefulSet
-	if err := l.Client.Get(ctx, l.Key(cluster.Source), &source); err != nil {
+	if err := s.Client.Get(ctx, s.Key(cluster.Source), &source); err != nil {
 		return err
 	}
 	if ready := source.Status.ReadyReplicas; ready < *source.Spec.Replicas {
 		return fmt.Errorf("%d members of the source are ready", ready)
 	}
-	return l.beginChapter(ctx)
+	return s.beginChapter(ctx)
 }
 
-func (l *life) adopt(ctx context.Context) error {
-	return l.create(ctx, &v1alpha1.EtcdCluster{}, fmt.Sprintf(`{"replicas": 3, "version": %q,
+func (s *scenario) adopt(ctx context.Context) error {
+	return s.create(ctx, &v1alpha1.EtcdCluster{}, fmt.Sprintf(`{"replicas": 3, "version": %q,
 		"storage": {"size": "512Mi", "reclaimPolicy": "Delete"}, "adopt": {"endpoints": ["http://%s.%s.svc:2379"]}}`,
-		etcd36, cluster.Source, l.Namespace))
+		etcd36, cluster.Source, s.Namespace))
 }
 
 // consent copies the source's ID from the status.
 func consent(maxPause string) action {
-	return func(l *life, ctx context.Context) error {
-		status := l.Objects().Cluster.Status.TakeOver
+	return func(s *scenario, ctx context.Context) error {
+		status := s.Objects().Cluster.Status.TakeOver
 		if status == nil {
 			return errors.New("the status has no takeOver")
 		}
-		return edit(fmt.Sprintf(`{"adopt": {"takeOver": %q, "maxPause": %q}}`, status.SourceID, maxPause))(l, ctx)
+		return edit(fmt.Sprintf(`{"adopt": {"takeOver": %q, "maxPause": %q}}`, status.SourceID, maxPause))(s, ctx)
 	}
 }
 
 // hasReason waits until the status asks for an administrator with this reason.
 func hasReason(reason string) action {
-	return func(l *life, _ context.Context) error {
-		c := &l.Objects().Cluster
+	return func(s *scenario, _ context.Context) error {
+		c := &s.Objects().Cluster
 		missing := framework.HasCondition(c, v1alpha1.ConditionActionRequired, metav1.ConditionTrue, reason)
 		if missing != "" {
 			return errors.New(missing)
@@ -116,11 +116,11 @@ func hasReason(reason string) action {
 }
 
 // canceled fails until the status says that the move was canceled, and the source confirms that its fence is gone.
-func (l *life) canceled(ctx context.Context) error {
-	if err := hasReason(v1alpha1.ReasonTakeOverCanceled)(l, ctx); err != nil {
+func (s *scenario) canceled(ctx context.Context) error {
+	if err := hasReason(v1alpha1.ReasonTakeOverCanceled)(s, ctx); err != nil {
 		return err
 	}
-	alarms, err := l.pool.SourceAlarms(ctx)
+	alarms, err := s.pool.SourceAlarms(ctx)
 	if err == nil && alarms > 0 {
 		return errors.New("the move was canceled, but the source is still fenced")
 	}
@@ -128,7 +128,7 @@ func (l *life) canceled(ctx context.Context) error {
 }
 
 // stopSource scales it to zero. Its members get their full grace period, in which they still serve open connections.
-func (l *life) stopSource(ctx context.Context) error {
-	source := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: l.Namespace, Name: cluster.Source}}
-	return l.Client.Patch(ctx, source, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"replicas": 0}}`)))
+func (s *scenario) stopSource(ctx context.Context) error {
+	source := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: cluster.Source}}
+	return s.Client.Patch(ctx, source, client.RawPatch(types.MergePatchType, []byte(`{"spec": {"replicas": 0}}`)))
 }

@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -17,7 +17,7 @@ import (
 const etcd35, etcd36, etcd37 = "3.5.36", "3.6.17", "3.7.4"
 
 // action is tried again until it succeeds.
-type action func(*life, context.Context) error
+type action func(*scenario, context.Context) error
 
 // Step is something that a user asks for, with the faults that meet it.
 type Step struct {
@@ -45,17 +45,17 @@ func (s Step) with(faults ...fault.Fault) Step {
 	return s
 }
 
-func wholeLife() []Step {
+func fullScenario() []Step {
 	return []Step{
 		createWithArchive(),
 		{Name: "3 to 5", begin: edit(`{"replicas": 5}`)},
 		upgrade(etcd36),
 		upgrade(etcd37),
-		{Name: "edit", done: (*life).allRestarted, begin: edit(`{"storage": {"size": "768Mi"},
+		{Name: "edit", done: (*scenario).allRestarted, begin: edit(`{"storage": {"size": "768Mi"},
 			"etcd": {"snapshotCount": 500}, "podTemplate": {"spec": {"resources": {"requests": {"memory": "128Mi"}}}}}`)},
-		{Name: "rotate CAs", begin: edit(`{"tls": {"caRotation": "once"}}`), done: (*life).rotated},
-		{Name: "replace", begin: (*life).replace, done: (*life).replaced},
-		{Name: "users", begin: (*life).createUser, meanwhile: (*life).becomeUser},
+		{Name: "rotate CAs", begin: edit(`{"tls": {"caRotation": "once"}}`), done: (*scenario).rotated},
+		{Name: "replace", begin: (*scenario).replace, done: (*scenario).replaced},
+		{Name: "users", begin: (*scenario).createUser, meanwhile: (*scenario).becomeUser},
 		{Name: "5 to 3", begin: edit(`{"replicas": 3}`)},
 		{Name: "hibernate", begin: edit(`{"hibernated": true}`), spared: fault.Member, stopsAll: true},
 		{Name: "wake", begin: edit(`{"hibernated": false}`), stopsAll: true},
@@ -65,13 +65,13 @@ func wholeLife() []Step {
 
 func createWithArchive() Step {
 	step := create(etcd35)
-	step.prepare = (*life).createArchive
+	step.prepare = (*scenario).createArchive
 	return step
 }
 
 func restore() Step {
 	return Step{
-		Name: "restore", prepare: (*life).disaster, begin: (*life).restore, meanwhile: (*life).useRestored,
+		Name: "restore", prepare: (*scenario).disaster, begin: (*scenario).restore, meanwhile: (*scenario).useRestored,
 		spared: fault.Destroys, stopsAll: true, // the restored cluster begins with one member
 	}
 }
@@ -80,45 +80,45 @@ func create(version string) Step {
 	spec := fmt.Sprintf(`{"replicas": 3, "version": %q, "storage": {"size": "512Mi", "reclaimPolicy": "Delete"},
 		"repair": {"after": "20s"}, "tls": {"clientGrace": "2s"}}`, version)
 	return Step{
-		Name: "create", meanwhile: (*life).beginChapter, spared: fault.Destroys,
-		begin: func(l *life, ctx context.Context) error { return l.create(ctx, &v1alpha1.EtcdCluster{}, spec) },
+		Name: "create", meanwhile: (*scenario).beginChapter, spared: fault.Destroys,
+		begin: func(s *scenario, ctx context.Context) error { return s.create(ctx, &v1alpha1.EtcdCluster{}, spec) },
 	}
 }
 
 func upgrade(version string) Step {
 	return Step{
 		Name: "to " + version, begin: edit(fmt.Sprintf(`{"version": %q}`, version)),
-		done: func(l *life, _ context.Context) error {
-			return l.noMember("runs another version", func(m history.Member) bool { return m.Version != version })
+		done: func(s *scenario, _ context.Context) error {
+			return s.noMember("runs another version", func(m history.Member) bool { return m.Version != version })
 		},
 	}
 }
 
 // noMember fails if something is true of a member.
-func (l *life) noMember(what string, is func(history.Member) bool) error {
-	members := l.Look().Members
+func (s *scenario) noMember(what string, is func(history.Member) bool) error {
+	members := s.Look().Members
 	if i := slices.IndexFunc(members, is); i >= 0 {
 		return fmt.Errorf("%s %s", members[i].Name, what)
 	}
 	return nil
 }
 
-func (l *life) allRestarted(context.Context) error {
-	return l.noMember("has not restarted", func(m history.Member) bool { return m.Pod == l.before.Member(m.Name).Pod })
+func (s *scenario) allRestarted(context.Context) error {
+	return s.noMember("has not restarted", func(m history.Member) bool { return m.Pod == s.before.Member(m.Name).Pod })
 }
 
-func (l *life) rotated(ctx context.Context) error {
-	if l.Look().Conditions[v1alpha1.ConditionCertificatesValid].Reason != v1alpha1.ReasonCertificatesValid {
+func (s *scenario) rotated(ctx context.Context) error {
+	if s.Look().Conditions[v1alpha1.ConditionCertificatesValid].Reason != v1alpha1.ReasonCertificatesValid {
 		return errors.New("the rotation is not over")
 	}
-	return l.allRestarted(ctx)
+	return s.allRestarted(ctx)
 }
 
-func (l *life) replace(ctx context.Context) error {
-	return l.patch(ctx, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`,
-		v1alpha1.AnnotationReplaceMember, resources.FormatID(l.before.Members[0].ID)))
+func (s *scenario) replace(ctx context.Context) error {
+	return s.patch(ctx, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`,
+		v1alpha1.AnnotationReplaceMember, resources.FormatID(s.before.Members[0].ID)))
 }
 
-func (l *life) replaced(context.Context) error {
-	return l.noMember("is not replaced", func(m history.Member) bool { return m.ID == l.before.Members[0].ID })
+func (s *scenario) replaced(context.Context) error {
+	return s.noMember("is not replaced", func(m history.Member) bool { return m.ID == s.before.Members[0].ID })
 }

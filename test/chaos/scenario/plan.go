@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"fmt"
@@ -41,12 +41,12 @@ const (
 	busyFault = 15 * time.Second
 )
 
-// Draw plans a whole life, in which each step meets a fault and each kind of fault happens once.
+// Draw plans a whole scenario, in which each step meets a fault and each kind of fault happens once.
 func Draw(seed uint64) Plan {
 	random := rand.New(rand.NewPCG(seed, 0))
-	steps := wholeLife()
+	steps := fullScenario()
 	for !deal(random, steps) {
-		steps = wholeLife()
+		steps = fullScenario()
 	}
 	for _, step := range steps {
 		schedule(random, step.Faults)

@@ -1,4 +1,4 @@
-package life
+package scenario
 
 import (
 	"context"
@@ -51,7 +51,7 @@ func Alone(kind fault.Kind, operator bool) Plan {
 	}
 	name, step := nameOf(kind), serve().with(f)
 	if !operator {
-		name, step.begin = name+"-no-operator", (*life).dismissOperator
+		name, step.begin = name+"-no-operator", (*scenario).dismissOperator
 	}
 	return Plan{Name: name, Steps: []Step{create(etcd36), step}}
 }
@@ -65,13 +65,13 @@ func restartWithoutOne() Step {
 
 // blackoutAfterSync syncs first, as the kernel does every 30 s. So even an etcd that never syncs can start again.
 func blackoutAfterSync() Step {
-	step := Step{Name: "sync", begin: (*life).syncVolumes}
+	step := Step{Name: "sync", begin: (*scenario).syncVolumes}
 	return step.with(fault.Fault{Kind: fault.Blackout, Start: 2 * time.Second, Length: 2 * time.Second})
 }
 
-func (l *life) syncVolumes(ctx context.Context) error {
-	for _, pod := range l.Objects().Pods.Items {
-		path, err := l.VolumePath(ctx, &pod)
+func (s *scenario) syncVolumes(ctx context.Context) error {
+	for _, pod := range s.Objects().Pods.Items {
+		path, err := s.VolumePath(ctx, &pod)
 		if err != nil {
 			return err
 		}
@@ -80,7 +80,7 @@ func (l *life) syncVolumes(ctx context.Context) error {
 			return err
 		}
 		if err = process.Signal(syscall.SIGSTOP); err == nil {
-			_, err = l.Run(ctx, "sync", "--file-system", path)
+			_, err = s.Run(ctx, "sync", "--file-system", path)
 		}
 		if err := errors.Join(err, process.Signal(syscall.SIGCONT)); err != nil {
 			return err
@@ -89,7 +89,7 @@ func (l *life) syncVolumes(ctx context.Context) error {
 	return nil
 }
 
-func (l *life) dismissOperator(ctx context.Context) error {
-	l.unattended = true
-	return l.ScaleOperator(ctx, 0)
+func (s *scenario) dismissOperator(ctx context.Context) error {
+	s.unattended = true
+	return s.ScaleOperator(ctx, 0)
 }
