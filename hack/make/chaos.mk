@@ -4,16 +4,18 @@
 FOR ?= 10m
 ## SEED: The seed of the first chaos plan, to repeat a run (default: random)
 SEED ?=
-## LIES: "no" makes chaos skip the operators with deliberate bugs
+## MUTANTS: "no" makes chaos skip the operators with deliberate bugs
+MUTANTS ?= $(LIES)
+## LIES: An alias of MUTANTS
 LIES ?=
 ## FAULTS: The faults that chaos-unhealed injects, such as "process-frozen node-gone" (default: all)
 FAULTS ?=
 
 .PHONY: chaos
-chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, LIES)
+chaos: kube-up deploy bin/quorate-chaos ## Check that no acknowledged write is lost while clusters run under random faults (FOR, SEED, MUTANTS)
 	bin/quorate-chaos -for $(FOR) $(if $(SEED),-seed $(SEED)) run
 	bin/quorate-chaos $(if $(SEED),-seed $(SEED)) move
-	$(if $(filter no,$(LIES)),,bin/quorate-chaos lies)
+	$(if $(filter no,$(MUTANTS)),,bin/quorate-chaos mutants)
 
 .PHONY: chaos-short
 chaos-short: kube-up deploy ## Run a short chaos test with a fixed plan, as CI does

@@ -24,9 +24,9 @@ func read(t *testing.T, path ...string) string {
 }
 
 func TestMutants_ApplyToCode(t *testing.T) {
-	for _, l := range lies() {
-		if _, err := writeOverlay("../..", t.TempDir(), l.mutations); err != nil {
-			t.Errorf("%s: %v", l.name, err)
+	for _, m := range mutants() {
+		if _, err := writeOverlay("../..", t.TempDir(), m.mutations); err != nil {
+			t.Errorf("%s: %v", m.name, err)
 		}
 	}
 }
@@ -60,8 +60,8 @@ func TestJudgeAgain_SavedScenario(t *testing.T) {
 		fails        bool
 		prints, page string
 	}{
-		"sample":       {false, "Every promise was kept", "around the first fault"},
-		"lie-no-fsync": {true, "LOST at", "around the first finding"},
+		"sample":          {false, "Every promise was kept", "around the first fault"},
+		"mutant-no-fsync": {true, "LOST at", "around the first finding"},
 	} {
 		dir, out := t.TempDir(), &strings.Builder{}
 		if err := os.WriteFile(filepath.Join(dir, historyFile), []byte(read(t, "testdata", name+".json.gz")), 0o600); err != nil {

@@ -2,7 +2,7 @@
 //
 //	chaos [flags] run                full scenarios, with faults that are drawn from a seed
 //	chaos [flags] move               a scenario that begins with a move from a hand-written StatefulSet
-//	chaos [flags] lies [NAME]...     operators with deliberate bugs, which the verdict must catch
+//	chaos [flags] mutants [NAME]...  operators with deliberate bugs, which the verdict must catch
 //	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
 //	chaos [flags] compare            each fault alone, with the operator and without it
 //	chaos [flags] sample             a small scenario, as in testdata
@@ -50,8 +50,8 @@ func command(ctx context.Context, name string, args []string) error {
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "move" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Move(*seed)}}) }
-	case name == "lies":
-		do = func() error { return r.tellLies(ctx, args) }
+	case name == "mutants" || name == "lies": // its former name
+		do = func() error { return r.runMutants(ctx, args) }
 	case name == "unhealed":
 		do = func() error { return r.unhealed(ctx, args) }
 	case name == "compare" && len(args) == 0:
@@ -59,8 +59,8 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "sample" && len(args) == 0:
 		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Sample()}}) }
 	default:
-		return errors.New(
-			"usage: chaos [flags] run | move | lies [NAME]... | unhealed [NAME]... | compare | sample | judge DIR [DIR]")
+		return errors.New("usage: chaos [flags] run | move | mutants [NAME]... | " +
+			"unhealed [NAME]... | compare | sample | judge DIR [DIR]")
 	}
 	if err := r.connect(ctx); err != nil {
 		return err

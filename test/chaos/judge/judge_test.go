@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
-// saved loads the history of a real scenario. "quorate-chaos sample" and "quorate-chaos lies" record them.
+// saved loads the history of a real scenario. "quorate-chaos sample" and "quorate-chaos mutants" record them.
 func saved(t *testing.T, name string) *history.History {
 	t.Helper()
 	h, err := history.Load("../testdata/" + name + ".json.gz")
@@ -45,15 +45,15 @@ func TestJudge_CorrectHistoryPasses(t *testing.T) {
 
 func TestJudge_CatchesMutants(t *testing.T) {
 	t.Run("members came back empty under their old IDs", func(t *testing.T) {
-		h := saved(t, "lie-no-seal")
+		h := saved(t, "mutant-no-seal")
 		before := h.Looks[slices.IndexFunc(h.Looks, history.Look.Whole)]
 		if !slices.EqualFunc(before.Members, h.Looks[len(h.Looks)-1].Serving(), func(a, b history.Member) bool { return a.ID == b.ID }) {
 			t.Fatal("the members of this history do not serve under their old IDs")
 		}
 		requireFindings(t, h, Lost, Backwards, Invalid)
 	})
-	t.Run("etcd did not sync", func(t *testing.T) { requireFindings(t, saved(t, "lie-no-fsync"), Lost, Invalid) })
-	t.Run("a needed voter was restarted", func(t *testing.T) { requireFindings(t, saved(t, "lie-no-quorum-check"), Quorum) })
+	t.Run("etcd did not sync", func(t *testing.T) { requireFindings(t, saved(t, "mutant-no-fsync"), Lost, Invalid) })
+	t.Run("a needed voter was restarted", func(t *testing.T) { requireFindings(t, saved(t, "mutant-no-quorum-check"), Quorum) })
 }
 
 // put is the index of an acknowledged put.
@@ -72,9 +72,9 @@ func readAgain(c *history.Chapter, client int) {
 }
 
 func TestJudge_CatchesFalsifiedChapters(t *testing.T) {
-	for name, lie := range map[string]struct {
-		tell func(*history.Chapter)
-		want []Kind
+	for name, tc := range map[string]struct {
+		corrupt func(*history.Chapter)
+		want    []Kind
 	}{
 		"an answer that got lost is harmless": {func(c *history.Chapter) {
 			call := &c.Calls[put(c)]
@@ -107,17 +107,17 @@ func TestJudge_CatchesFalsifiedChapters(t *testing.T) {
 		for i, when := range []string{" before the restore", " after the restore"} {
 			t.Run(name+when, func(t *testing.T) {
 				h := saved(t, "sample")
-				lie.tell(&h.Chapters[i])
-				requireFindings(t, h, lie.want...)
+				tc.corrupt(&h.Chapters[i])
+				requireFindings(t, h, tc.want...)
 			})
 		}
 	}
 }
 
 func TestJudge_CatchesFalsifiedRestores(t *testing.T) {
-	for name, lie := range map[string]struct {
-		tell func(*history.Restore)
-		want Kind
+	for name, tc := range map[string]struct {
+		corrupt func(*history.Restore)
+		want    Kind
 	}{
 		"it lost more than the interval": {func(r *history.Restore) { r.Disaster += 3 * r.Interval }, BadRestore},
 		"it lost everything":             {func(r *history.Restore) { r.Keys = nil }, BadRestore},
@@ -126,8 +126,8 @@ func TestJudge_CatchesFalsifiedRestores(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			h := saved(t, "sample")
-			lie.tell(h.Chapters[1].Restore)
-			requireFindings(t, h, lie.want)
+			tc.corrupt(h.Chapters[1].Restore)
+			requireFindings(t, h, tc.want)
 		})
 	}
 }

@@ -73,7 +73,7 @@ func TestCheckQuorum_StopAfterAnotherVoterFailed(t *testing.T) {
 }
 
 func TestCheckQuorum_DoubtfulOnlyWithObservationGap(t *testing.T) {
-	h := saved(t, "lie-no-quorum-check")
+	h := saved(t, "mutant-no-quorum-check")
 	quorum := func() Finding {
 		v := &Verdict{}
 		v.checkQuorum(h)

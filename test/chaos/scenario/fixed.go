@@ -13,7 +13,7 @@ import (
 // ComparedLength is how long each fault of a comparison lasts.
 const ComparedLength = 10 * time.Second
 
-// Short is the round for each change. It has the faults that expose the lies, so it is their control, too.
+// Short is the round for each change. It has the faults that expose the mutants, so it is their control, too.
 func Short() Plan {
 	return Plan{Name: "short", Seed: 1, Steps: []Step{
 		create(etcd36).with(fault.Fault{Kind: fault.BetweenSteps, Length: 5 * time.Second}),

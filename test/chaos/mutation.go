@@ -24,7 +24,7 @@ func writeOverlay(root, dir string, mutations []mutation) (string, error) {
 			return "", err
 		}
 		if n := strings.Count(string(text), m.old); n != 1 {
-			return "", fmt.Errorf("%s has %q %d times, not once: adapt test/chaos/lies.go", m.file, m.old, n)
+			return "", fmt.Errorf("%s has %q %d times, not once: adapt test/chaos/mutants.go", m.file, m.old, n)
 		}
 		if err := os.WriteFile(changed, []byte(strings.Replace(string(text), m.old, m.mutated, 1)), 0o600); err != nil {
 			return "", err
@@ -41,7 +41,7 @@ func writeOverlay(root, dir string, mutations []mutation) (string, error) {
 
 // loadMutant builds an operator with the mutations, and gives its image to the nodes.
 func (r *runner) loadMutant(ctx context.Context, image string, mutations []mutation) error {
-	dir, err := os.MkdirTemp("", "quorate-lie")
+	dir, err := os.MkdirTemp("", "quorate-mutant")
 	if err != nil {
 		return err
 	}
@@ -51,7 +51,7 @@ func (r *runner) loadMutant(ctx context.Context, image string, mutations []mutat
 		return err
 	}
 	// Each boot of a node imports what was loaded. An image from the same path replaces the former one.
-	program, packed := filepath.Join(dir, "quorate"), "bin/quorate-lie.tar"
+	program, packed := filepath.Join(dir, "quorate"), "bin/quorate-mutant.tar"
 	return r.commands(ctx,
 		[]string{"CGO_ENABLED=0", "go", "build", "-overlay", overlay, "-ldflags=-s -w", "-o", program, "."},
 		r.env.Tool("pack", "--ref", image, "--out", packed, "--entrypoint", "/quorate", "--file", program+"=/quorate"),

@@ -10,16 +10,16 @@ import (
 	"github.com/quorate/quorate/test/chaos/scenario"
 )
 
-// lie is an operator with a deliberate bug, a plan in which the bug does harm, and the finding that must follow.
-type lie struct {
+// mutant is an operator with a deliberate bug, a plan in which the bug does harm, and the finding that must follow.
+type mutant struct {
 	name      string
 	plan      scenario.Plan
 	finding   judge.Kind
 	mutations []mutation
 }
 
-func lies() []lie {
-	return []lie{
+func mutants() []mutant {
+	return []mutant{
 		{"no-fsync", scenario.PowerLoss(), judge.Lost, []mutation{{
 			"internal/cluster/resources/flags.go", `{always("log-outputs"),`,
 			`{always("unsafe-no-fsync"), fixed("true")}, {always("log-outputs"),`,
@@ -37,42 +37,44 @@ func lies() []lie {
 	}
 }
 
-// tellLies runs the named lies, or all. It fails if the verdict lets one pass.
-func (r *runner) tellLies(ctx context.Context, names []string) error {
-	chosen := slices.DeleteFunc(lies(), func(l lie) bool { return len(names) > 0 && !slices.Contains(names, l.name) })
+// runMutants runs the named mutants, or all. It fails if the verdict lets one pass.
+func (r *runner) runMutants(ctx context.Context, names []string) error {
+	chosen := slices.DeleteFunc(mutants(), func(m mutant) bool {
+		return len(names) > 0 && !slices.Contains(names, m.name)
+	})
 	if len(chosen) < len(names) {
-		return fmt.Errorf("not all of %q are lies: test/chaos/lies.go has their names", names)
+		return fmt.Errorf("not all of %q are mutants: test/chaos/mutants.go has their names", names)
 	}
 	pod, err := r.env.OperatorPod(ctx)
 	if err != nil {
 		return err
 	}
-	for _, l := range chosen {
-		err = errors.Join(err, r.tell(ctx, l))
+	for _, m := range chosen {
+		err = errors.Join(err, r.runMutant(ctx, m))
 	}
 	return errors.Join(err, r.switchOperator(context.WithoutCancel(ctx), pod.Spec.Containers[0].Image))
 }
 
-func (r *runner) tell(ctx context.Context, l lie) error {
-	l.plan.Name = "lie-" + l.name
-	fmt.Fprintf(r.out, "\nBuilding an operator with the bug %s. The verdict must say %s.\n", l.name, l.finding)
-	image := "quorate.dev/quorate:" + l.plan.Name
-	if err := r.loadMutant(ctx, image, l.mutations); err != nil {
+func (r *runner) runMutant(ctx context.Context, m mutant) error {
+	m.plan.Name = "mutant-" + m.name
+	fmt.Fprintf(r.out, "\nBuilding an operator with the bug %s. The verdict must say %s.\n", m.name, m.finding)
+	image := "quorate.dev/quorate:" + m.plan.Name
+	if err := r.loadMutant(ctx, image, m.mutations); err != nil {
 		return err
 	}
 	if err := r.switchOperator(ctx, image); err != nil {
 		return err
 	}
-	_, v, err := r.runScenario(ctx, l.plan)
+	_, v, err := r.runScenario(ctx, m.plan)
 	if err != nil {
 		return err
 	}
 	if v.Has(judge.Crash) {
-		return fmt.Errorf("the operator with the lie %s crashed", l.name)
+		return fmt.Errorf("the mutant %s crashed", m.name)
 	}
-	if !v.Has(l.finding) {
-		return fmt.Errorf("the lie %s was not caught: there is no finding %s", l.name, l.finding)
+	if !v.Has(m.finding) {
+		return fmt.Errorf("the mutant %s was not caught: there is no finding %s", m.name, m.finding)
 	}
-	fmt.Fprintf(r.out, "The lie %s was caught.\n", l.name)
+	fmt.Fprintf(r.out, "The mutant %s was caught.\n", m.name)
 	return nil
 }
