@@ -97,7 +97,7 @@ func lock(dir string) (unlock func(), err error) {
 	return func() { _ = file.Close() }, nil
 }
 
-// takeTurns measures floor and operator one after the other, so that what changes on the machine meets both. Each goes
+// takeTurns measures baseline and operator one after the other, so that what changes on the machine meets both. Each goes
 // first in turn: the end of the one before may still cost something.
 func takeTurns(ctx context.Context, e *framework.Environment, o options, r *results) error {
 	var samples []sample

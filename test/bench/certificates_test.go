@@ -67,13 +67,13 @@ func contentOf(v corev1.Volume, o objects) map[string]string {
 
 func TestBaseline_MountsMatchingCertificates(t *testing.T) {
 	o := withTLS()
-	floor, err := manifestOf(t, o).bootstrap(3)
+	baseline, err := manifestOf(t, o).bootstrap(3)
 	if err != nil {
 		t.Fatal(err)
 	}
 	cluster := o.cluster("ns", "demo", 3)
-	for _, pod := range podsOf(floor) {
-		files := mounted(t, pod, floor)
+	for _, pod := range podsOf(baseline) {
+		files := mounted(t, pod, baseline)
 		want := []string{
 			"--cert-file", "--key-file", "--peer-cert-file", "--peer-key-file", "--peer-trusted-ca-file", "--trusted-ca-file",
 		}
@@ -109,13 +109,13 @@ func TestBaseline_MountsMatchingCertificates(t *testing.T) {
 func TestBaseline_NoCertificatesWithoutTLS(t *testing.T) {
 	o := withTLS()
 	o.tls = false
-	floor, err := manifestOf(t, o).bootstrap(3)
+	baseline, err := manifestOf(t, o).bootstrap(3)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if len(floor.shared()) != 2 || len(podsOf(floor)[0].Spec.Volumes) != 1 {
+	if len(baseline.shared()) != 2 || len(podsOf(baseline)[0].Spec.Volumes) != 1 {
 		t.Errorf("there are %d shared objects and %d volumes, want the two Services and the data alone",
-			len(floor.shared()), len(podsOf(floor)[0].Spec.Volumes))
+			len(baseline.shared()), len(podsOf(baseline)[0].Spec.Volumes))
 	}
 	if show, err := manifestOf(t, o).Certificates.credentials(t.Context()); err != nil || !show.plain() {
 		t.Errorf("its client presents certificates (%v)", err)

@@ -9,10 +9,11 @@ import (
 type measurement struct {
 	Name string `json:"name"`
 	// Size of the database.
-	Size     string   `json:"size"`
-	Floor    *summary `json:"floor,omitempty"`
+	Size string `json:"size"`
+	// Baseline keeps its released JSON key.
+	Baseline *summary `json:"floor,omitempty"`
 	Operator *summary `json:"operator,omitempty"`
-	// Ratio of the medians, operator to floor; zero unless both exist.
+	// Ratio of the medians, operator to baseline; zero unless both exist.
 	Ratio float64 `json:"ratio,omitempty"`
 	// Target is the goal for the ratio; zero when there is none.
 	Target float64 `json:"target,omitempty"`
@@ -50,7 +51,7 @@ func (r *results) compareOperation(g group, name string) {
 			m.Failures = append(m.Failures, fmt.Sprintf("%s: %v", side(l.hand), l.failure))
 		}
 	}
-	if m.Floor == nil && m.Operator == nil && len(m.Failures) == 0 {
+	if m.Baseline == nil && m.Operator == nil && len(m.Failures) == 0 {
 		return
 	}
 	r.Measurements = append(r.Measurements, m)
@@ -76,7 +77,7 @@ type group struct {
 func (g group) gather(of func(sample) map[string]float64, names ...string) []measurement {
 	var found []measurement
 	for _, name := range names {
-		if m := g.measurement(of, name); m.Floor != nil || m.Operator != nil {
+		if m := g.measurement(of, name); m.Baseline != nil || m.Operator != nil {
 			found = append(found, m)
 		}
 	}
@@ -96,9 +97,9 @@ func (g group) measurement(of func(sample) map[string]float64, name string) meas
 		}
 		return new(summarize(values))
 	}
-	m := measurement{Name: name, Size: g.size, Floor: ofSide(true), Operator: ofSide(false)}
-	if m.Floor != nil && m.Operator != nil && m.Floor.Median > 0 {
-		m.Ratio = m.Operator.Median / m.Floor.Median
+	m := measurement{Name: name, Size: g.size, Baseline: ofSide(true), Operator: ofSide(false)}
+	if m.Baseline != nil && m.Operator != nil && m.Baseline.Median > 0 {
+		m.Ratio = m.Operator.Median / m.Baseline.Median
 	}
 	return m
 }

@@ -48,7 +48,7 @@ func (r *results) judge(g *gate.Gate) error {
 		switch {
 		case m.Ratio > 0:
 			g.Compare(gate.Figure{
-				Name: name + ", s", Value: m.Operator.Median, Baseline: m.Floor.Median, Goal: m.Target,
+				Name: name + ", s", Value: m.Operator.Median, Baseline: m.Baseline.Median, Goal: m.Target,
 				Noise: noise(m.Name, m.Size),
 			})
 		case len(m.Failures) == 0:

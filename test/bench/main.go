@@ -1,4 +1,4 @@
-// Command bench measures the operator on a real Kubernetes cluster against a baseline, the floor: the same Pods,
+// Command bench measures the operator on a real Kubernetes cluster against a baseline: the same Pods,
 // volumes and certificates in a StatefulSet that is operated by hand. The two alternate in one run, have the same data
 // and the same writing client, and are observed by the same code, through etcd.
 //
@@ -103,7 +103,7 @@ func parse(g *gate.Gate, args []string) (options, error) {
 		"how often each operation except create, upgrade and repair runs on one cluster (default 1 to 3, by its length)")
 	fs.DurationVar(&o.timeout, "timeout", 2*time.Minute, "how long one operation may take before it fails")
 	only := fs.String("only", strings.Join(parts(), ","), "comma-separated parts to measure")
-	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs floor and operator in plain text")
+	fs.BoolVar(&o.tls, "tls", true, "run the clusters with TLS; false runs the baseline and the operator in plain text")
 	fs.StringVar(&o.version, "version", "3.6.17", "etcd version, of 3.6 or 3.7")
 	fs.StringVar(&o.upgradeTo, "upgrade-to", "3.7.4", "etcd version to upgrade to")
 	size := fs.String("size", "1Gi", "size of each volume; at least "+largeVolume+" is used for the large database")

@@ -13,13 +13,13 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-//go:embed floor.yaml
-var floorYAML string
+//go:embed baseline.yaml
+var baselineYAML string
 
-// manifest fills in floor.yaml.
+// manifest fills in baseline.yaml.
 type manifest struct {
 	Namespace, Cluster string
-	// Version of etcd: floor.yaml has the flags of 3.6 and 3.7.
+	// Version of etcd: baseline.yaml has the flags of 3.6 and 3.7.
 	Version string
 	// Size of a volume, and Quota of the database in bytes.
 	Size  string
@@ -95,18 +95,18 @@ func (m manifest) existing(n int) (objects, error) {
 }
 
 func (m manifest) render() (objects, error) {
-	t, err := template.New("floor.yaml").Option("missingkey=error").Parse(floorYAML)
+	t, err := template.New("baseline.yaml").Option("missingkey=error").Parse(baselineYAML)
 	if err != nil {
-		return objects{}, fmt.Errorf("floor.yaml: %w", err)
+		return objects{}, fmt.Errorf("baseline.yaml: %w", err)
 	}
 	var text bytes.Buffer
 	if err := t.Execute(&text, m); err != nil {
-		return objects{}, fmt.Errorf("floor.yaml: %w", err)
+		return objects{}, fmt.Errorf("baseline.yaml: %w", err)
 	}
 	var o objects
 	for document := range strings.SplitSeq(text.String(), "\n---\n") {
 		if err := o.add([]byte(document)); err != nil {
-			return objects{}, fmt.Errorf("floor.yaml: %w", err)
+			return objects{}, fmt.Errorf("baseline.yaml: %w", err)
 		}
 	}
 	return o, nil

@@ -80,19 +80,19 @@ func TestBaseline_MatchesOperatorObjects(t *testing.T) {
 			if o.size.IsZero() {
 				o.size = resource.MustParse("1Gi")
 			}
-			floor, err := manifestOf(t, o).bootstrap(3)
+			baseline, err := manifestOf(t, o).bootstrap(3)
 			if err != nil {
 				t.Fatal(err)
 			}
 			cluster := o.cluster("ns", "demo", 3)
-			if got := len(podsOf(floor)); got != 3 {
+			if got := len(podsOf(baseline)); got != 3 {
 				t.Fatalf("the baseline has %d Pods, want 3", got)
 			}
 			start := state.Start{Voter: true}
 			if o.tls {
 				start.Trust = "demo-trust-of-the-operator"
 			}
-			for slot, pod := range podsOf(floor) {
+			for slot, pod := range podsOf(baseline) {
 				i := state.Incarnation{
 					Slot: slot, MemberID: 1, Token: "ns", Version: o.version, PeerURL: resources.PeerURL(cluster, slot),
 				}
@@ -101,12 +101,12 @@ func TestBaseline_MatchesOperatorObjects(t *testing.T) {
 					t.Errorf("Pod %s (-operator +baseline):\n%s", pod.Name, diff)
 				}
 				volume := resources.Volume(cluster, i).Spec
-				if diff := cmp.Diff(volume, floor.Set.Spec.VolumeClaimTemplates[0].Spec); diff != "" {
+				if diff := cmp.Diff(volume, baseline.Set.Spec.VolumeClaimTemplates[0].Spec); diff != "" {
 					t.Errorf("volume of %s (-operator +baseline):\n%s", pod.Name, diff)
 				}
 			}
 			for i, service := range []*corev1.Service{resources.PeerService(cluster), resources.ClientService(cluster)} {
-				compareServices(t, service, floor.Services[i])
+				compareServices(t, service, baseline.Services[i])
 			}
 		})
 	}
@@ -121,12 +121,12 @@ func manifestOf(t *testing.T, o options) manifest {
 	return m
 }
 
-func compareServices(t *testing.T, operator, floor *corev1.Service) {
+func compareServices(t *testing.T, operator, baseline *corev1.Service) {
 	t.Helper()
-	if floor.Name != operator.Name || floor.Spec.ClusterIP != operator.Spec.ClusterIP ||
-		floor.Spec.PublishNotReadyAddresses != operator.Spec.PublishNotReadyAddresses ||
-		len(floor.Spec.Ports) != len(operator.Spec.Ports) {
-		t.Errorf("Service (-operator +baseline):\n%s", cmp.Diff(operator.Spec, floor.Spec))
+	if baseline.Name != operator.Name || baseline.Spec.ClusterIP != operator.Spec.ClusterIP ||
+		baseline.Spec.PublishNotReadyAddresses != operator.Spec.PublishNotReadyAddresses ||
+		len(baseline.Spec.Ports) != len(operator.Spec.Ports) {
+		t.Errorf("Service (-operator +baseline):\n%s", cmp.Diff(operator.Spec, baseline.Spec))
 	}
 }
 

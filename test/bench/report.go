@@ -70,7 +70,7 @@ func printFigures(line func(string, ...any), title string, figures []measurement
 		line("\n%s\tsize\tbaseline\toperator", title)
 	}
 	for _, m := range figures {
-		line("%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Floor), spread(m.Operator))
+		line("%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Baseline), spread(m.Operator))
 	}
 }
 
@@ -81,7 +81,7 @@ func (r *results) printOperations(line func(string, ...any)) {
 	line("\nSeconds until the cluster is whole: median (min..max). Writes: the worst run, baseline / operator.")
 	line("operation\tsize\tbaseline\toperator\tratio\tfailed writes\tlongest pause")
 	for _, m := range r.Measurements {
-		line("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Floor), spread(m.Operator), ratio(m.Ratio),
+		line("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.Name, m.Size, spread(m.Baseline), spread(m.Operator), ratio(m.Ratio),
 			worst("%.0f", r.written(m, writesFailed)), worst("%.2f", r.written(m, longestGap)))
 	}
 }
@@ -134,7 +134,7 @@ func ratio(r float64) string {
 // worst formats the largest value of each side.
 func worst(format string, m measurement) string {
 	sides := []string{"-", "-"}
-	for i, s := range []*summary{m.Floor, m.Operator} {
+	for i, s := range []*summary{m.Baseline, m.Operator} {
 		if s != nil {
 			sides[i] = fmt.Sprintf(format, s.Max)
 		}

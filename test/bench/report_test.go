@@ -49,7 +49,7 @@ func TestCompare_DetailsHaveNoBaseline(t *testing.T) {
 	operator := runs(false, createVoters, sizeEmpty, 2)
 	operator[0].times[createReady] = 9
 	r, _ := compared(t, runs(true, createVoters, sizeEmpty, 2), operator)
-	if len(r.Details) != 1 || r.Details[0].Floor != nil || len(r.Measurements) != 1 {
+	if len(r.Details) != 1 || r.Details[0].Baseline != nil || len(r.Measurements) != 1 {
 		t.Errorf("details are %+v and operations %+v, want one of each", r.Details, r.Measurements)
 	}
 }

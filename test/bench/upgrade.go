@@ -38,7 +38,7 @@ func (s *byHand) upgrade(ctx context.Context, version string) error {
 	})
 }
 
-// checkUpgrade refuses what etcd or floor.yaml cannot do.
+// checkUpgrade refuses what etcd or baseline.yaml cannot do.
 func checkUpgrade(from, to string) error {
 	if !strings.HasPrefix(from, "3.6.") || !regexp.MustCompile(`^3\.7\.\d+$`).MatchString(to) {
 		return fmt.Errorf("-version is %q and -upgrade-to %q: upgrades are measured from a release of 3.6 to one of 3.7; "+
