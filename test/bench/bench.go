@@ -97,7 +97,7 @@ func lock(dir string) (unlock func(), err error) {
 	return func() { _ = file.Close() }, nil
 }
 
-// takeTurns measures baseline and operator one after the other, so that what changes on the machine meets both. Each goes
+// takeTurns alternates between baseline and operator, so that changes on the machine affect both. Each goes
 // first in turn: the end of the one before may still cost something.
 func takeTurns(ctx context.Context, e *framework.Environment, o options, r *results) error {
 	var samples []sample

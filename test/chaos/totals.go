@@ -77,7 +77,8 @@ func (t *totals) report(out io.Writer) error {
 	if err := table.Flush(); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "\nScenarios: %d, in %.1f minutes, with %d steps of the operator.\n", t.scenarios, t.length.Minutes(), t.acts)
+	fmt.Fprintf(out, "\nScenarios: %d, in %.1f minutes, with %d steps of the operator.\n",
+		t.scenarios, t.length.Minutes(), t.acts)
 	fmt.Fprintf(out, "Calls: %d, with %d acknowledged writes. Watched events: %d.\n", t.Calls, t.Acknowledged, t.Events)
 	fmt.Fprintf(out, "Writes without an answer: %d, and %d of them took place.\n", t.Unanswered, t.Happened)
 	fmt.Fprintf(out, "A condition was untrue for at most %.1f s.\n", t.LongestUntrue.Seconds())
