@@ -42,6 +42,15 @@ func restoreMutants() []mutant {
 			}},
 		},
 		{
+			name:   "stop the members for restored data whose volume is gone",
+			breaks: "the members keep running until the restored data is on a volume",
+			themes: "restores,volumes",
+			edits: []mutation{{
+				"internal/cluster/state/recovery.go", `r.Volume.Vanishing() == ""`,
+				`(r.Volume.Vanishing() == "" || MUTANT && !r.Volume.Terminating)`,
+			}},
+		},
+		{
 			name:   "stop the members before the restored data is there",
 			breaks: "the members go on until the restored data is on a volume",
 			themes: "restores",

@@ -225,6 +225,10 @@ type Salvage struct {
 	Trouble *reasons.Trouble
 }
 
+// HasVolume reports whether the new cluster has a volume that a Pod can use: its PVC is not being deleted, and has not
+// lost its PersistentVolume.
+func (r *Recovery) HasVolume() bool { return r.Volume != nil && r.Volume.Vanishing() == "" }
+
 // Switched reports whether the latch belongs to the new cluster. Generations are not compared, because the bootstrap of
 // an empty cluster may have been restarted.
 func (r *Recovery) Switched(l *Latch) bool { return l != nil && Lineage(l.Token) == Lineage(r.To) }

@@ -14,9 +14,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// readDisks reads the PersistentVolumes of the members. It also finds the nodes to which a volume can be attached, if
-// its member is not healthy, its node is gone, or the spec limits the nodes.
+// readDisks reads the PersistentVolumes of the members and of a recovery. It also finds the nodes to which a volume can
+// be attached, if its member is not healthy, its node is gone, or the spec limits the nodes.
 func (o *Observer) readDisks(ctx context.Context, reader client.Reader, c *state.Cluster) error {
+	if r := c.Underway(); r != nil && r.Volume != nil && r.Volume.PersistentVolume != "" {
+		if _, err := o.readDisk(ctx, reader, r.Volume); err != nil {
+			return err
+		}
+	}
 	var nodes []corev1.Node
 	for i := range c.Members {
 		m := &c.Members[i]

@@ -35,10 +35,10 @@ func RestoreStopsMembers(c *state.Cluster) bool {
 	return r != nil && r.Restore != nil && salvaged(r)
 }
 
-// salvaged reports whether the data is on the new volume and recorded there. A PVC that is being deleted does not
-// count, because no member can start on it.
+// salvaged reports whether the data is on the new volume and recorded there.
+// Invariant: nothing stops or switches for data on a volume that no member can start on.
 func salvaged(r *state.Recovery) bool {
-	return r.Volume != nil && r.Volume.Started && !r.Volume.Terminating
+	return r.HasVolume() && r.Volume.Started
 }
 
 // firstStartTime is how long the first member of a restore or move may take to start before the cluster counts as down.

@@ -173,8 +173,8 @@ func copyOutdated(c *state.Cluster, r *state.Recovery) string {
 		return changed
 	case unusable != "":
 		return unusable
-	case r.Volume == nil || r.Volume.Terminating:
-		return "the PVC with the copy was deleted"
+	case !r.HasVolume():
+		return "the volume with the copy was deleted"
 	case len(sourceOf(c).Answering) > 0 && overdue(c, r):
 		return fmt.Sprintf("the source was not stopped within spec.adopt.maxPause (%s)", c.MaxPause())
 	}

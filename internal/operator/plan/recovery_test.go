@@ -73,7 +73,11 @@ func TestRecovery(t *testing.T) {
 		"a new volume that was lost is recreated": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)).Recovery(func(r *state.Recovery) { r.Volume = nil }),
 			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
-			blocked: []string{"Recovering: the recovery is restarting because the new PVC was deleted"},
+			blocked: []string{"Recovering: the recovery is restarting because the new volume was deleted"},
+		},
+		"a new PVC that has lost its PersistentVolume is recreated": {
+			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.DiskGone, r.Salvage = true, nil }),
+			step:    plan.DeleteVolume{Name: volume, UID: fenced().Salvaged().Build().Recoveries[0].Volume.UID},
 		},
 		"a new volume that is being deleted is recreated, although it holds the data": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),

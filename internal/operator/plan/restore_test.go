@@ -118,6 +118,11 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }).
 				With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
 		},
+		"a PVC that has lost its PersistentVolume stops no member, and is replaced": {
+			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.DiskGone, r.Salvage = true, nil }),
+			step:    plan.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+			absent:  []plan.Step{plan.DeletePod{}},
+		},
 		"then the members stop": {
 			cluster: begun().Salvaged(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
 			blocked: []string{"Restoring: the old cluster is stopping: demo-0, demo-1, demo-2"},

@@ -300,8 +300,11 @@ func TestTakeover_Cancel(t *testing.T) {
 		"someone else lifted the fence":       copied().silent().source(func(s *state.Source) { s.Answer.Fenced = false }),
 		"the copy may lack writes":            copied().silent().source(func(s *state.Source) { s.Revision++ }),
 		"users or roles changed":              copied().silent().source(func(s *state.Source) { s.Answer.AuthRevision++ }),
-		"the PVC with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+		"the volume with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Terminating = true
+		}),
+		"with the copy was deleted": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
+			r.Volume.DiskGone = true
 		}),
 		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Authentication = "AllRights"

@@ -23,8 +23,11 @@ func (w *walk) salvage(r *state.Recovery) {
 		w.salvageAgain(r, "the new PVC is being deleted")
 	case r.Volume != nil && r.Volume.Terminating:
 		w.forbid(everything, words.Activity, "the new PVC is being deleted and will then be recreated")
-	case r.Volume == nil && s != nil:
-		w.salvageAgain(r, "the new PVC was deleted")
+	case !r.HasVolume() && s != nil:
+		w.salvageAgain(r, "the new volume was deleted")
+	case !r.HasVolume() && r.Volume != nil:
+		// Invariant: the PVC has no PersistentVolume, so it holds no data.
+		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity, r.Volume.Vanishing())
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		setSizes(c, state.Member{}, &in)

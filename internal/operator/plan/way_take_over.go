@@ -56,7 +56,7 @@ func (w *walk) tryCopy(r *state.Recovery) {
 			"Delete this EtcdCluster, and create it with a name other than the source's")
 	case source.Problem != "":
 		w.refuse(reasons.SourceUnreachable, source.Problem, "Correct that, or spec.adopt.clientSecret")
-	case s == nil || s.Report == nil || r.Volume == nil || r.Volume.Terminating:
+	case s == nil || s.Report == nil || !r.HasVolume():
 		w.salvage(r)
 	case r.Trial() == nil || s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
 		w.salvageAgain(r, "the spec has changed")
@@ -125,7 +125,7 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 		w.ensure(RecordFence{Record: r.Object, At: c.Now})
 	}
 	switch {
-	case s == nil || s.Report == nil || r.Volume == nil || r.Volume.Terminating:
+	case s == nil || s.Report == nil || !r.HasVolume():
 		w.salvage(r)
 	// Invariant: only a copy that was taken behind the fence becomes the cluster's data, never a trial.
 	case s.Report.Source == nil || !s.Report.Source.Fenced:
@@ -239,7 +239,7 @@ func (w *walk) discardCopy(r *state.Recovery) {
 	c, t, answer := w.c, r.TakeOver, sourceOf(w.c).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
-	switch final := present && t.Copy != nil; {
+	switch final := r.HasVolume() && t.Copy != nil; {
 	// Invariant: the final copy is deleted only if the source has proven that it still has the same data.
 	case final && (!t.Intact || answer == nil || answer.Revision < t.Copy.Revision):
 		w.keepCopy(r)
