@@ -21,7 +21,7 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 	s := &v1alpha1.QuorumLossStatus{
 		ID: loss.ID, Plan: plan.LossPlan(c, *loss), MayBeLost: state.Truncate(plan.MayBeLost(*loss), maxLossText),
 	}
-	if r := c.Underway(); r != nil && r.Restore == nil {
+	if r := c.Underway(); r.Kind() == state.KindQuorumLoss {
 		s.Recovering = ptr.To(true)
 	}
 	if loss.Rebound() {

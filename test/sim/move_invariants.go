@@ -60,7 +60,7 @@ func (w *world) checkMoveWrite(op *operator, verb string, obj client.Object) {
 	switch o := obj.(type) {
 	case *corev1.ConfigMap:
 		next, err := resources.ParseLatch(o)
-		if r := w.restoring(); verb == "update" && err == nil && r.Adopts() && r.To == next.Token {
+		if r := w.restoring(); verb == "update" && err == nil && r.Kind() == state.KindTakeover && r.To == next.Token {
 			w.checkTakeOver(op, r)
 		}
 	case *corev1.Pod:

@@ -37,8 +37,8 @@ func restoreMutants() []mutant {
 			breaks: "a planned activity never hides an outage",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/fact_restore.go", "r.Restore != nil && salvaged(r)",
-				"r.Restore != nil && (salvaged(r) || MUTANT)",
+				"internal/operator/plan/fact_restore.go", "r.FetchesData() && salvaged(r)",
+				"r.FetchesData() && (salvaged(r) || MUTANT)",
 			}},
 		},
 		{
@@ -55,8 +55,8 @@ func restoreMutants() []mutant {
 			breaks: "the members go on until the restored data is on a volume",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/rule_recovery.go", "case r.Restore != nil && !salvaged(r):",
-				"case r.Restore != nil && !salvaged(r) && !(MUTANT && w.fence(r)):",
+				"internal/operator/plan/rule_recovery.go", "case r.Kind() == state.KindRestore && !salvaged(r):",
+				"case r.Kind() == state.KindRestore && !salvaged(r) && !(MUTANT && w.fence(r)):",
 			}},
 		},
 	}

@@ -79,7 +79,7 @@ func (w *world) checkGivingWay(r *state.Recovery, what string) {
 // checkSwitch checks a write of the latch that would switch to a restored cluster.
 func (w *world) checkSwitch(cm *corev1.ConfigMap) {
 	next, err := resources.ParseLatch(cm)
-	if r := w.restoring(); err == nil && r != nil && !r.Adopts() && r.To == next.Token {
+	if r := w.restoring(); err == nil && r != nil && r.Kind() != state.KindTakeover && r.To == next.Token {
 		w.checkGivingWay(r, "the latch is switched")
 	}
 }

@@ -93,7 +93,7 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 // identity. The operator's binary, copied alongside them, runs both. The old volume is mounted read-only.
 func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 	c := observed.Object
-	if r.Restore != nil {
+	if r.FetchesData() {
 		return restorePod(observed, r)
 	}
 	chosen, member := *r.Loss.ChosenSurvivor(), RecoveredMember(c, r)

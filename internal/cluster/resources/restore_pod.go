@@ -48,7 +48,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
 	container.ImagePullPolicy = pullPolicy(c.Spec.Image)
 	pod.Spec.Containers = []corev1.Container{container}
-	if r.Adopts() {
+	if r.Kind() == state.KindTakeover {
 		reachSource(&pod.Spec, restore.Adopt)
 	} else {
 		reachStore(pod.Labels, &pod.Spec, restore.Archive)
@@ -62,7 +62,7 @@ func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 
 // originFlags returns the flags that say where the data comes from.
 func originFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
-	if r.Adopts() {
+	if r.Kind() == state.KindTakeover {
 		return sourceFlags(c, r, pod)
 	}
 	flags := archivePlace(r.Restore.Archive.Destination, r.Restore.Archive.Folder)

@@ -7,6 +7,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func storedTakeOver(t *testing.T) *corev1.ConfigMap {
@@ -36,7 +38,7 @@ func TestTakeoverRecord_RoundTrip(t *testing.T) {
 	if diff := cmp.Diff(stored.Data, written.Data) + cmp.Diff(stored.Annotations, written.Annotations); diff != "" {
 		t.Errorf("the record (-stored +written):\n%s", diff)
 	}
-	if !r.Adopts() || r.Empty() || r.TakeOver.Copy.Revision != 40 {
+	if r.Kind() != state.KindTakeover || r.Empty() || r.TakeOver.Copy.Revision != 40 {
 		t.Errorf("the record is read as %+v", r)
 	}
 }

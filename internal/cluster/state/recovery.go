@@ -73,11 +73,11 @@ type QuorumLoss struct {
 }
 
 // Empty reports whether the new cluster starts without data.
-func (r *Recovery) Empty() bool { return r.Loss.Chosen == 0 && r.Restore == nil }
+func (r *Recovery) Empty() bool { return r.Kind() == KindQuorumLoss && r.Loss.Chosen == 0 }
 
 // ID identifies the quorum loss or the restore.
 func (r *Recovery) ID() string {
-	if r.Restore != nil {
+	if r.FetchesData() {
 		return r.Restore.ID
 	}
 	return r.Loss.ID
@@ -161,7 +161,7 @@ type Inspection struct {
 	Trouble *reasons.Trouble
 }
 
-// Recovery records that a new cluster replaces the current one, after a quorum loss or for a restore, and the progress.
+// Recovery records that a new cluster replaces the current one, and the progress. Kind says why.
 type Recovery struct {
 	// UID and ResourceVersion of the object that holds the record.
 	UID             types.UID

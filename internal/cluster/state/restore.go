@@ -52,7 +52,7 @@ func (c *Cluster) WantsRestore() bool {
 
 // Restores reports whether r restores the data that spec selects: the same source and the same target.
 func (r *Recovery) Restores(spec *v1alpha1.RestoreSpec) bool {
-	return r.Restore != nil && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&
+	return r.FetchesData() && spec != nil && equality.Semantic.DeepEqual(r.Restore.Asked.From, spec.From) &&
 		equality.Semantic.DeepEqual(r.Restore.Asked.To, spec.To)
 }
 
@@ -60,63 +60,4 @@ func (r *Recovery) Restores(spec *v1alpha1.RestoreSpec) bool {
 // cancels a restore, and consent for another cluster ID requests the same data again. No other field matters.
 func (r *Recovery) RequestedBy(spec *v1alpha1.RestoreSpec) bool {
 	return r.Restores(spec) && ptr.Equal(r.Restore.Asked.Replaces, spec.Replaces)
-}
-
-// Words are the parts of messages that differ between a recovery from a quorum loss and a restore.
-type Words struct {
-	// Activity is the condition reason.
-	Activity string
-	// Name names the operation, Begin its first step, and Fill the copying of the data.
-	Name, Begin, Fill string
-	// Asked says who requested it, Stop why a Pod is deleted, and Filled that the data is ready.
-	Asked, Stop, Filled string
-	// Edited says which changes cancel it.
-	Edited string
-}
-
-var (
-	// RecoveryWords describe a recovery from a quorum loss.
-	RecoveryWords = Words{
-		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from quorum loss",
-		Fill: "salvage the data", Filled: "the salvaged data is ready",
-		Asked: "spec.recovery approves it", Stop: "the cluster is being recovered, and its volumes are kept",
-	}
-	// RestoreWords describe a restore.
-	RestoreWords = Words{
-		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
-		Fill: "restore the data", Filled: "the restored data is ready",
-		Asked: "spec.restore asks for it", Stop: "the restore replaces its data, and its volume is kept",
-		Edited: "spec.restore, its EtcdArchive, spec.access or spec.version has changed",
-	}
-)
-
-// Words returns the wording that fits r.
-func (r *Recovery) Words() Words {
-	switch {
-	case r.Adopts() && r.TakeOver.Trial == nil:
-		return TrialWords
-	case r.Adopts():
-		return TakeOverWords
-	case r.Restore != nil:
-		return RestoreWords
-	default:
-		return RecoveryWords
-	}
-}
-
-// GiveUp returns the instructions for canceling r.
-func (c *Cluster) GiveUp(r *Recovery) string {
-	if r.Adopts() && r.TakeOver.Trial != nil {
-		return "To cancel the move, remove spec.adopt.takeOver"
-	}
-	if r.Adopts() {
-		return "Correct spec.adopt. If you remove it, the cluster starts empty"
-	}
-	if r.Restore != nil && !c.Formed() {
-		return "Correct spec.restore. If you remove it, the cluster starts empty"
-	}
-	if r.Restore != nil {
-		return "Correct spec.restore, or remove it to cancel the restore"
-	}
-	return "To cancel the recovery, remove spec.recovery and delete the ConfigMap " + r.Object
 }

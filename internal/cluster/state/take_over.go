@@ -78,9 +78,6 @@ type SourceAnswer struct {
 	AuthRevision uint64
 }
 
-// Adopts reports whether r takes over a running etcd.
-func (r *Recovery) Adopts() bool { return r != nil && r.Restore != nil && r.Restore.Adopt != nil }
-
 // Trial returns the trial copy that the consent is for or, before the consent, the one that has just finished. It is
 // nil if there is none.
 func (r *Recovery) Trial() *Trial {
@@ -134,7 +131,7 @@ func (s *SourceReport) urls() []string {
 
 // Canceled reports whether r is a move whose copy can never start, because the latch has left r.From without switching.
 func (c *Cluster) Canceled(r *Recovery) bool {
-	return r.Adopts() && c.Latch != nil && r.From != c.Latch.Token &&
+	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
 		(Lineage(r.From) == Lineage(c.Latch.Token) || r.TakeOver.Lifted)
 }
 
@@ -144,12 +141,12 @@ func (c *Cluster) Adoption() *Recovery {
 	if i := slices.IndexFunc(c.Recoveries, c.Canceled); i >= 0 {
 		return c.Recoveries[i]
 	}
-	if r := c.Underway(); r.Adopts() {
+	if r := c.Underway(); r.Kind() == KindTakeover {
 		return r
 	}
 	var last *Recovery
 	for _, r := range c.Recoveries {
-		if r.Adopts() && r.TakeOver.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
+		if r.Kind() == KindTakeover && r.TakeOver.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
 			last = r
 		}
 	}
@@ -158,7 +155,7 @@ func (c *Cluster) Adoption() *Recovery {
 
 // AwaitsFirstMember reports whether the latch has switched to the copy of r, but no Pod has been created for it yet.
 func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
-	return r.Adopts() && r.TakeOver.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
+	return r.Kind() == KindTakeover && r.TakeOver.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
 }
 
 // MaxPause is how long the source may stay fenced.
@@ -176,17 +173,3 @@ func (c *Cluster) PauseDeadline(r *Recovery) time.Time {
 	}
 	return r.TakeOver.FencedAt.Add(c.MaxPause())
 }
-
-var (
-	// TrialWords describe a move before the consent.
-	TrialWords = Words{
-		Activity: v1alpha1.ReasonTrialCopy, Name: "trial copy", Begin: "begin the trial copy",
-		Fill: "make a trial copy of the source", Asked: "spec.adopt asks for a trial copy, which only reads the source",
-		Edited: "spec.adopt, spec.storage or spec.version has changed",
-	}
-	// TakeOverWords describe a move after the consent.
-	TakeOverWords = Words{
-		Activity: v1alpha1.ReasonTakingOver, Name: "move", Fill: "fence and copy the source",
-		Asked: "spec.adopt.takeOver approves it", Filled: "the source is copied, and none of its members responds",
-	}
-)

@@ -18,7 +18,7 @@ func restorePending(c *state.Cluster) bool {
 	case !c.Formed():
 		return false
 	case r != nil:
-		return r.Restore != nil && !salvaged(r)
+		return r.FetchesData() && !salvaged(r)
 	default:
 		return c.Restore != nil && !c.Restored() && restoreHasConsent(c)
 	}
@@ -32,13 +32,18 @@ func restoreHasConsent(c *state.Cluster) bool {
 // RestoreStopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
 func RestoreStopsMembers(c *state.Cluster) bool {
 	r := c.Underway()
-	return r != nil && r.Restore != nil && salvaged(r)
+	return r.FetchesData() && salvaged(r)
 }
 
 // salvaged reports whether the data is on the new volume and recorded there.
 // Invariant: nothing stops or switches for data on a volume that no member can start on.
 func salvaged(r *state.Recovery) bool {
 	return r.HasVolume() && r.Volume.Started
+}
+
+// hasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
+func hasOutdatedAuthentication(c *state.Cluster, r *state.Recovery) bool {
+	return salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c)
 }
 
 // firstStartTime is how long the first member of a restore or move may take to start before the cluster counts as down.
@@ -52,8 +57,8 @@ func FirstStart(c *state.Cluster) (reason, message string) {
 	}
 	for _, r := range c.Recoveries {
 		switch {
-		case r.Restore == nil || r.Finished || !r.Switched(c.Latch):
-		case r.Adopts():
+		case !r.FetchesData() || r.Finished || !r.Switched(c.Latch):
+		case r.Kind() == state.KindTakeover:
 			return v1alpha1.ReasonTakingOver, "the first member is starting with the source's data"
 		default:
 			return v1alpha1.ReasonRestoring, "the first member is starting with the restored data"

@@ -143,7 +143,7 @@ func specChanged(c *state.Cluster, r *state.Recovery) bool {
 	why, _ := unfit(c, r.TakeOver.Trial.SourceReport)
 	return why != "" || !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) ||
 		r.TakeOver.Fence != resources.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
-		salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c)
+		hasOutdatedAuthentication(c, r)
 }
 
 // overdue reports whether maxPause is over. While the Pod fails or the source cannot be asked, there may be a fence

@@ -65,7 +65,7 @@ func QuorumLoss(c *state.Cluster) *state.QuorumLoss {
 	switch r := c.Underway(); {
 	case r == nil, restorePending(c):
 		return examine(c).loss
-	case r.Restore == nil:
+	case r.Kind() == state.KindQuorumLoss:
 		return &r.Loss
 	default:
 		return nil
@@ -118,7 +118,7 @@ func (w *walk) consented(loss state.QuorumLoss) {
 		})
 		slices.Sort(confirmed)
 		w.propose(creation, BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
-			state.RecoveryWords.Activity, state.RecoveryWords.Asked)
+			v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
 	}
 }
 

@@ -37,7 +37,7 @@ func recovery(w *walk) {
 	case c.Canceled(move):
 		w.undoTakeOver(move)
 		w.end()
-	case r.Adopts():
+	case r.Kind() == state.KindTakeover:
 		w.takeOver(r)
 		w.end()
 	case r != nil:
@@ -57,12 +57,12 @@ func (w *walk) advance(r *state.Recovery) {
 		return
 	}
 	switch {
-	case r.Restore != nil && restoreEdited(c, r):
+	case r.Kind() == state.KindRestore && restoreEdited(c, r):
 		w.giveUpRestore(r)
-	case r.Restore != nil && salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c):
+	case r.Kind() == state.KindRestore && hasOutdatedAuthentication(c, r):
 		// Invariant: restored data starts with today's authentication. Users may have got certificates since it was read.
 		w.giveUpRestore(r)
-	case r.Restore != nil && !salvaged(r): // nothing stops before the data is there
+	case r.Kind() == state.KindRestore && !salvaged(r): // nothing stops before the data is there
 		w.salvage(r)
 	case w.fence(r):
 	case w.confirmEvidence(r):
@@ -214,7 +214,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 // reports whether there is still something to do.
 func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	t := w.c.TLS
-	if t == nil || !t.Managed || r.Restore != nil { // clients that trusted the previous cluster can keep using this one
+	if t == nil || !t.Managed || !r.Kind().Traits().ReplacesCAs {
 		return false
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {

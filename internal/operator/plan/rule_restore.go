@@ -38,7 +38,7 @@ func restore(w *walk) {
 		begun.ID = resources.RestoreID(begun)
 		w.replaceCluster(func(w *walk) {
 			w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
-				state.RestoreWords.Asked)
+				state.KindRestore.Traits().Words.Asked)
 		})
 	}
 }

@@ -36,7 +36,7 @@ func (w *walk) salvage(r *state.Recovery) {
 		}, words.Activity, words.Asked)
 	case s.Report != nil && s.Report.QuorumLossID == r.ID():
 		record := RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}
-		if r.Adopts() {
+		if r.Kind() == state.KindTakeover {
 			record.Node = s.Node
 		}
 		w.propose(creation, record, words.Activity, filledWith(s.Report))
@@ -56,11 +56,11 @@ func (w *walk) salvage(r *state.Recovery) {
 // reportSalvage says why the Pod has not brought the data yet.
 func (w *walk) reportSalvage(r *state.Recovery) {
 	switch s := r.Salvage; {
-	case s.Failure != "" && r.Adopts():
+	case s.Failure != "" && r.Kind() == state.KindTakeover:
 		w.reportFailedCopy(r)
 	case s.Refused:
 		w.reportRefusedRestore(s)
-	case s.Failure != "" && r.Restore != nil:
+	case s.Failure != "" && r.Kind() == state.KindRestore:
 		w.reportFailedRestore(s)
 	default:
 		w.awaitSalvage(r)
@@ -129,7 +129,7 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 	case waiting == "":
 		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
 		return
-	case r.Adopts() && strings.HasPrefix(waiting, "its containers are not created yet"):
+	case r.Kind() == state.KindTakeover && strings.HasPrefix(waiting, "its containers are not created yet"):
 		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
 		w.call(reasons.MemberNotStarting, "Pod "+r.Salvage.Pod+" cannot "+words.Fill+" yet: "+waiting, do)
 		return

@@ -1,0 +1,109 @@
+package state
+
+import "github.com/quorate/quorate/api/v1alpha1"
+
+// RecoveryKind says where the data of a new cluster comes from. All kinds share one record, one new volume and one
+// switch of the latch.
+type RecoveryKind int
+
+const (
+	// KindNone is the kind of a nil Recovery.
+	KindNone RecoveryKind = iota
+	// KindQuorumLoss starts from the volume of a surviving member, or empty.
+	KindQuorumLoss
+	// KindRestore starts from a backup.
+	KindRestore
+	// KindTakeover starts from a copy of a running etcd.
+	KindTakeover
+)
+
+// Kind derives the kind from the stored record.
+func (r *Recovery) Kind() RecoveryKind {
+	switch {
+	case r == nil:
+		return KindNone
+	case r.Restore == nil:
+		return KindQuorumLoss
+	case r.Restore.Adopt == nil:
+		return KindRestore
+	default:
+		return KindTakeover
+	}
+}
+
+// Traits are what differs between the kinds.
+type Traits struct {
+	// FetchesData means that the data comes from outside the cluster, as Recovery.Restore describes, and that nothing
+	// stops before it has arrived. Otherwise the members stop first, because their volumes are read.
+	FetchesData bool
+	// ReplacesCAs means that members and clients of the old cluster are locked out. Otherwise clients keep working.
+	ReplacesCAs bool
+	Words       Words
+}
+
+// Words are the parts of messages that differ between the kinds.
+type Words struct {
+	// Activity is the condition reason.
+	Activity string
+	// Name names the operation, Begin its first step, and Fill the copying of the data.
+	Name, Begin, Fill string
+	// Asked says who requested it, Stop why a Pod is deleted, and Filled that the data is ready.
+	Asked, Stop, Filled string
+	// Edited says which changes cancel it.
+	Edited string
+}
+
+var traits = map[RecoveryKind]Traits{
+	KindQuorumLoss: {ReplacesCAs: true, Words: Words{
+		Activity: v1alpha1.ReasonRecovering, Name: "recovery", Begin: "begin the recovery from quorum loss",
+		Fill: "salvage the data", Filled: "the salvaged data is ready",
+		Asked: "spec.recovery approves it", Stop: "the cluster is being recovered, and its volumes are kept",
+	}},
+	KindRestore: {FetchesData: true, Words: Words{
+		Activity: v1alpha1.ReasonRestoring, Name: "restore", Begin: "begin the restore",
+		Fill: "restore the data", Filled: "the restored data is ready",
+		Asked: "spec.restore asks for it", Stop: "the restore replaces its data, and its volume is kept",
+		Edited: "spec.restore, its EtcdArchive, spec.access or spec.version has changed",
+	}},
+	KindTakeover: {FetchesData: true, Words: Words{
+		Activity: v1alpha1.ReasonTakingOver, Name: "move", Fill: "fence and copy the source",
+		Asked: "spec.adopt.takeOver approves it", Filled: "the source is copied, and none of its members responds",
+	}},
+}
+
+// TrialWords describe a takeover before the consent.
+var TrialWords = Words{
+	Activity: v1alpha1.ReasonTrialCopy, Name: "trial copy", Begin: "begin the trial copy",
+	Fill: "make a trial copy of the source", Asked: "spec.adopt asks for a trial copy, which only reads the source",
+	Edited: "spec.adopt, spec.storage or spec.version has changed",
+}
+
+// Traits returns the traits of the kind.
+func (k RecoveryKind) Traits() Traits { return traits[k] }
+
+// FetchesData reports whether r is a restore or a takeover; see Traits.
+func (r *Recovery) FetchesData() bool { return r.Kind().Traits().FetchesData }
+
+// Words returns the wording that fits r.
+func (r *Recovery) Words() Words {
+	if r.Kind() == KindTakeover && r.TakeOver.Trial == nil {
+		return TrialWords
+	}
+	return r.Kind().Traits().Words
+}
+
+// GiveUp returns the instructions for canceling r.
+func (c *Cluster) GiveUp(r *Recovery) string {
+	switch kind := r.Kind(); {
+	case kind == KindTakeover && r.TakeOver.Trial != nil:
+		return "To cancel the move, remove spec.adopt.takeOver"
+	case kind == KindTakeover:
+		return "Correct spec.adopt. If you remove it, the cluster starts empty"
+	case kind == KindRestore && !c.Formed():
+		return "Correct spec.restore. If you remove it, the cluster starts empty"
+	case kind == KindRestore:
+		return "Correct spec.restore, or remove it to cancel the restore"
+	default:
+		return "To cancel the recovery, remove spec.recovery and delete the ConfigMap " + r.Object
+	}
+}
