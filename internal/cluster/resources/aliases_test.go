@@ -83,7 +83,7 @@ func TestPlainClients_RestartsOnlyIfEffective(t *testing.T) {
 		t.Error("a setting without effect changes the Pod's record")
 	}
 	after := with(v1alpha1.TLSManaged, new(true))
-	for _, d := range []Difference{Compare(before, after), Compare(after, before)} {
+	for _, d := range []state.Difference{Compare(before, after), Compare(after, before)} {
 		if !slices.Equal(d.Recreate, []string{"tls.plainClients"}) {
 			t.Errorf("the difference is %+v", d)
 		}

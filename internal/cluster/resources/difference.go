@@ -9,41 +9,22 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
-
-// Difference is what must change to bring a Pod from its last applied spec to the desired one. The Pod's actual fields
-// are ignored, because others, such as webhooks that rewrite images, may have changed them.
-type Difference struct {
-	// Metadata reports whether labels or annotations differ. Changing them is harmless.
-	Metadata bool
-	// Resources reports whether CPU or memory differ and Kubernetes can resize the running Pod.
-	Resources bool
-	// More reports whether any request would increase, so that the node may be too small.
-	More bool
-	// Image reports whether the version or the image differs. Changing it in place restarts the container.
-	Image bool
-	// Recreate lists the spec fields that require a new Pod.
-	Recreate []string
-}
 
 // Unreadable is the only entry of Difference.Recreate if a Pod's record cannot be read.
 const Unreadable = "the Pod's annotation " + AnnotationApplied + " is unreadable"
 
-// None reports whether nothing differs.
-func (d Difference) None() bool {
-	return !d.Metadata && !d.Resources && !d.Image && len(d.Recreate) == 0
-}
-
 // Compare returns the difference between two renderings of Applied. The volume size counts only if the second has one.
 // Settings with no effect are ignored; see normal. An unreadable record requires a new Pod.
-func Compare(applied, desired string) Difference {
+func Compare(applied, desired string) state.Difference {
 	a, errA := decode(applied)
 	b, errB := decode(desired)
 	if errA != nil || errB != nil {
-		return Difference{Recreate: []string{Unreadable}}
+		return state.Difference{Recreate: []string{Unreadable}}
 	}
 	a, b = a.normal(), b.normal()
-	d := Difference{
+	d := state.Difference{
 		Metadata: !equality.Semantic.DeepEqual(a.metadata(), b.metadata()),
 		Image:    a.Version != b.Version || !equality.Semantic.DeepEqual(a.reference(), b.reference()),
 	}
@@ -73,9 +54,9 @@ func Compare(applied, desired string) Difference {
 }
 
 // Edited returns the difference between a Pod's record and the spec, at the Pod's current version.
-func Edited(c *v1alpha1.EtcdCluster, version, applied string) Difference {
+func Edited(c *v1alpha1.EtcdCluster, version, applied string) state.Difference {
 	if AsApplied(c, version, applied) {
-		return Difference{}
+		return state.Difference{}
 	}
 	return Compare(applied, Applied(c, version))
 }

@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // amounts are the requests and limits of the etcd container.
@@ -37,15 +38,15 @@ func TestCompare_KindOfChange(t *testing.T) {
 	never := corev1.PullNever
 	for name, tc := range map[string]struct {
 		from, to []func(*v1alpha1.EtcdCluster)
-		want     Difference
+		want     state.Difference
 	}{
 		"nothing differs": {},
-		"a label":         {to: with(label), want: Difference{Metadata: true}},
+		"a label":         {to: with(label), want: state.Difference{Metadata: true}},
 		"a label that is gone": {
-			from: with(label), want: Difference{Metadata: true},
+			from: with(label), want: state.Difference{Metadata: true},
 		},
-		"a repository":  {to: with(image(v1alpha1.ImageSpec{Repository: new("x")})), want: Difference{Image: true}},
-		"a digest":      {to: with(image(v1alpha1.ImageSpec{Digest: new("sha256:0")})), want: Difference{Image: true}},
+		"a repository":  {to: with(image(v1alpha1.ImageSpec{Repository: new("x")})), want: state.Difference{Image: true}},
+		"a digest":      {to: with(image(v1alpha1.ImageSpec{Digest: new("sha256:0")})), want: state.Difference{Image: true}},
 		"a pull policy": {to: with(image(v1alpha1.ImageSpec{PullPolicy: &never})), want: remade("image.pullPolicy and pullSecrets")},
 		"a pull secret": {
 			to:   with(image(v1alpha1.ImageSpec{PullSecrets: []v1alpha1.PullSecret{{Name: "x"}}})),
@@ -61,36 +62,36 @@ func TestCompare_KindOfChange(t *testing.T) {
 			want: remade("storage.ephemeral"),
 		},
 		"more cpu": {
-			from: with(amounts(list("1", "1Gi"), nil)), to: with(amounts(list("2", "1Gi"), nil)), want: Difference{Resources: true, More: true},
+			from: with(amounts(list("1", "1Gi"), nil)), to: with(amounts(list("2", "1Gi"), nil)), want: state.Difference{Resources: true, More: true},
 		},
 		"the default amounts, written out": {to: with(amounts(list("100m", "100Mi"), nil))},
-		"more than the default":            {to: with(amounts(list("200m", "100Mi"), nil)), want: Difference{Resources: true, More: true}},
-		"a limit besides":                  {to: with(amounts(list("100m", "100Mi"), list("", "1Gi"))), want: Difference{Resources: true}},
+		"more than the default":            {to: with(amounts(list("200m", "100Mi"), nil)), want: state.Difference{Resources: true, More: true}},
+		"a limit besides":                  {to: with(amounts(list("100m", "100Mi"), list("", "1Gi"))), want: state.Difference{Resources: true}},
 		"a limit that is gone, which Kubernetes cannot take away in place": {
 			from: with(amounts(list("100m", "100Mi"), list("", "1Gi"))), want: remade("podTemplate.spec.resources"),
 		},
 		"a request that is gone, which is the default again": {
 			from: with(amounts(list("100m", "1Gi"), nil)), to: with(amounts(list("100m", ""), nil)),
-			want: Difference{Resources: true},
+			want: state.Difference{Resources: true},
 		},
 		"a limit for memory alone, which keeps the request for cpu": {
-			to: with(amounts(nil, list("", "4Gi"))), want: Difference{Resources: true, More: true},
+			to: with(amounts(nil, list("", "4Gi"))), want: state.Difference{Resources: true, More: true},
 		},
 		"limits that equal the requests, which is another QoS class": {
 			to: with(amounts(list("100m", "100Mi"), list("100m", "100Mi"))), want: remade("podTemplate.spec.resources"),
 		},
 		"more of what stays guaranteed": {
-			from: with(amounts(nil, list("1", "1Gi"))), to: with(amounts(nil, list("2", "2Gi"))), want: Difference{Resources: true, More: true},
+			from: with(amounts(nil, list("1", "1Gi"))), to: with(amounts(nil, list("2", "2Gi"))), want: state.Difference{Resources: true, More: true},
 		},
 		"another resource than cpu and memory": {
 			to: with(amounts(corev1.ResourceList{
 				corev1.ResourceCPU: resource.MustParse("100m"), corev1.ResourceMemory: resource.MustParse("100Mi"),
 				corev1.ResourceEphemeralStorage: resource.MustParse("1Gi"),
-			}, nil)), want: Difference{More: true, Recreate: []string{"podTemplate.spec.resources"}},
+			}, nil)), want: state.Difference{More: true, Recreate: []string{"podTemplate.spec.resources"}},
 		},
 		"several things": {
 			to:   with(label, image(v1alpha1.ImageSpec{Repository: new("x")}), restart("1")),
-			want: Difference{Metadata: true, Image: true, Recreate: []string{"restartedAt"}},
+			want: state.Difference{Metadata: true, Image: true, Recreate: []string{"restartedAt"}},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -100,7 +101,7 @@ func TestCompare_KindOfChange(t *testing.T) {
 			}
 		})
 	}
-	if d := Compare(Applied(cluster(), version), Applied(cluster(), "3.6.17")); !cmp.Equal(d, Difference{Image: true}) {
+	if d := Compare(Applied(cluster(), version), Applied(cluster(), "3.6.17")); !cmp.Equal(d, state.Difference{Image: true}) {
 		t.Errorf("another version: %+v", d)
 	}
 	if d := Compare("damaged", Applied(cluster(), version)); len(d.Recreate) != 1 {
@@ -110,7 +111,7 @@ func TestCompare_KindOfChange(t *testing.T) {
 
 func with(changes ...func(*v1alpha1.EtcdCluster)) []func(*v1alpha1.EtcdCluster) { return changes }
 
-func remade(fields ...string) Difference { return Difference{Recreate: fields} }
+func remade(fields ...string) state.Difference { return state.Difference{Recreate: fields} }
 
 // A change of several kinds is made one kind after the other: after each, only the others are left.
 func TestCompare_KindsAreIndependent(t *testing.T) {
@@ -124,7 +125,7 @@ func TestCompare_KindsAreIndependent(t *testing.T) {
 		},
 	)
 	applied, desired := Applied(old, was), Applied(wanted, now)
-	want := Difference{Metadata: true, Resources: true, More: true, Image: true}
+	want := state.Difference{Metadata: true, Resources: true, More: true, Image: true}
 	check := func(after string) {
 		t.Helper()
 		if diff := cmp.Diff(want, Compare(applied, desired)); diff != "" {

@@ -56,7 +56,7 @@ func TestCompare_TLSRestrictions(t *testing.T) {
 		},
 	} {
 		a, b := Applied(row.a, version), Applied(row.b, version)
-		for _, d := range []Difference{Compare(a, b), Compare(b, a)} {
+		for _, d := range []state.Difference{Compare(a, b), Compare(b, a)} {
 			if !slices.Equal(d.Recreate, row.want) {
 				t.Errorf("%s: the difference is %+v, want %q", name, d, row.want)
 			}

@@ -131,7 +131,7 @@ func TestInheritedMetadata_ReachesRunningPods(t *testing.T) {
 	c := cluster()
 	pod := Pod(c, bootstrapped(c, 0, "3.6.16"), state.Start{})
 	inherits(map[string]string{"a": "1"}, nil)(c)
-	if d := Compare(pod.Annotations[AnnotationApplied], Applied(c, "3.6.16")); !cmp.Equal(d, Difference{Metadata: true}) {
+	if d := Compare(pod.Annotations[AnnotationApplied], Applied(c, "3.6.16")); !cmp.Equal(d, state.Difference{Metadata: true}) {
 		t.Errorf("the difference is %+v", d)
 	}
 	ChangeMetadata(pod, c)

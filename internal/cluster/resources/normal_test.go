@@ -80,7 +80,7 @@ func TestCompare_ExplicitDefaults(t *testing.T) {
 func isNothing(t *testing.T, plain, asking *v1alpha1.EtcdCluster, what string) {
 	t.Helper()
 	a, b := Applied(plain, "3.6.16"), Applied(asking, "3.6.16")
-	for _, d := range []Difference{Compare(a, b), Compare(b, a)} {
+	for _, d := range []state.Difference{Compare(a, b), Compare(b, a)} {
 		if !d.None() || d.More {
 			t.Errorf("%s differs from an unset field: %+v", what, d)
 		}

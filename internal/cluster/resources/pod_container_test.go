@@ -5,6 +5,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 func TestContainerResources_Defaults(t *testing.T) {
@@ -56,7 +58,7 @@ func TestChangeResources_AddsMissingCPURequest(t *testing.T) {
 	if d := Compare(pod.Annotations[AnnotationApplied], Applied(was, version)); !d.None() {
 		t.Errorf("an upgrade of the operator alone changes it: %+v", d)
 	}
-	want := Difference{Resources: true, More: true}
+	want := state.Difference{Resources: true, More: true}
 	if diff := cmp.Diff(want, Compare(pod.Annotations[AnnotationApplied], Applied(now, version))); diff != "" {
 		t.Errorf("difference (-want +got):\n%s", diff)
 	}

@@ -77,8 +77,8 @@ type Cluster struct {
 	Disruption *DisruptionBudget
 	// Progressed is when the cluster last reached a milestone, was Ready, or had a known cause that requires action.
 	Progressed time.Time
-	// Findings caches results during one decision, so that rules do not compute them twice; nil outside of a decision.
-	Findings map[any]any `json:"-"`
+	// Differences caches comparisons during one decision; nil outside of a decision.
+	Differences map[Comparison]Difference `json:"-"`
 }
 
 // Etcd is what etcd reported about the cluster as a whole.

@@ -30,18 +30,18 @@ func kept(c *state.Cluster, m state.Member, desired string) string {
 }
 
 // difference is what it takes to bring the member's Pod to this version and to the spec.
-func difference(c *state.Cluster, m state.Member, version string) resources.Difference {
-	return found(c, differenceTo{m.Pod, version}, func() resources.Difference {
+func difference(c *state.Cluster, m state.Member, version string) state.Difference {
+	return cachedDifference(c, state.Comparison{Pod: m.Pod, Version: version}, func() state.Difference {
 		if resources.AsApplied(c.Object, version, m.Pod.Applied) {
-			return resources.Difference{}
+			return state.Difference{}
 		}
 		return resources.Compare(m.Pod.Applied, kept(c, m, resources.Applied(c.Object, version)))
 	})
 }
 
 // edit is what it takes to bring the member's Pod to the spec, at the version that it has.
-func edit(c *state.Cluster, m state.Member) resources.Difference {
-	return found(c, editOf{m.Pod}, func() resources.Difference {
+func edit(c *state.Cluster, m state.Member) state.Difference {
+	return cachedDifference(c, state.Comparison{Pod: m.Pod, OnlyEdits: true}, func() state.Difference {
 		return resources.Edited(c.Object, m.Pod.Version, m.Pod.Applied)
 	})
 }
@@ -62,7 +62,7 @@ func behindOperator(c *state.Cluster, m state.Member) bool {
 }
 
 // templateChange returns the activity, and what has changed for the member.
-func templateChange(m state.Member, version string, d resources.Difference) (activity, why string) {
+func templateChange(m state.Member, version string, d state.Difference) (activity, why string) {
 	switch {
 	case m.Pod.Version != version:
 		return versionActivity(m.Pod.Version, version), fmt.Sprintf("etcd %s replaces %s", version, m.Pod.Version)
@@ -109,12 +109,12 @@ func sameFlags(c *state.Cluster, m state.Member, version string) bool {
 
 // patchable reports whether a Pod that is not running can get a new image in place: one of the same minor version, or
 // one that takes the same flags. Other edits reach the member later.
-func patchable(c *state.Cluster, m state.Member, d resources.Difference, version string) bool {
+func patchable(c *state.Cluster, m state.Member, d state.Difference, version string) bool {
 	return d.Image && (state.Minor(version) == state.Minor(m.Pod.Version) || sameFlags(c, m, version))
 }
 
 // unresizable reports whether Kubernetes has refused to change the Pod's CPU and memory in place.
-func unresizable(c *state.Cluster, m state.Member, d resources.Difference) bool {
+func unresizable(c *state.Cluster, m state.Member, d state.Difference) bool {
 	if d.Resources {
 		return m.Pod.Resize.Refused == resources.TemplateHash(resources.Applied(c.Object, m.Pod.Version))
 	}
@@ -122,7 +122,7 @@ func unresizable(c *state.Cluster, m state.Member, d resources.Difference) bool 
 }
 
 // nodeTooSmall reports whether the member's node can never provide the requested CPU and memory.
-func nodeTooSmall(m state.Member, d resources.Difference) bool {
+func nodeTooSmall(m state.Member, d state.Difference) bool {
 	if d.Resources {
 		return m.Pod.Resize.TooLarge
 	}
@@ -168,26 +168,15 @@ func needsNewPod(c *state.Cluster, m state.Member) bool {
 	return len(d.Recreate) > 0 || unresizable(c, m, d)
 }
 
-// found memoizes find. Within one decision it is called once per key, which must identify everything that find depends
-// on besides the observation. Several rules ask the same question, and comparing records takes most of a decision's
-// time.
-func found[K comparable, T any](c *state.Cluster, key K, find func() T) T {
-	if known, is := c.Findings[key].(T); is {
-		return known
+// cachedDifference calls compare once per key and decision. Several rules ask the same question, and comparing records
+// takes most of a decision's time.
+func cachedDifference(c *state.Cluster, key state.Comparison, compare func() state.Difference) state.Difference {
+	d, cached := c.Differences[key]
+	if !cached {
+		d = compare()
 	}
-	result := find()
-	if c.Findings != nil {
-		c.Findings[key] = result
+	if c.Differences != nil {
+		c.Differences[key] = d
 	}
-	return result
+	return d
 }
-
-// differenceTo is the key of a Pod's difference from a version and the spec. editOf is the key of its difference from
-// the spec.
-type (
-	differenceTo struct {
-		pod     *state.Pod
-		version string
-	}
-	editOf struct{ pod *state.Pod }
-)

@@ -18,7 +18,7 @@ import (
 // Next returns the decision for the cluster. It depends only on the observation.
 func Next(c *state.Cluster) Decision {
 	considered := *c
-	considered.Findings = map[any]any{}
+	considered.Differences = map[state.Comparison]state.Difference{}
 	w := &walk{c: &considered}
 	for _, r := range rules {
 		w.rule = r.name
