@@ -33,20 +33,24 @@ define manifest
 	{ printf '# %s\n' 'Quorate $(VERSION): $(3)' $(4); $(KUSTOMIZE) build $(WORK)/$(1); } > $(DIST_DIR)/$(2)
 endef
 
+.PHONY: bin/release
+bin/release:
+	@$(COMPILE) $@ -C hack/release -ldflags "-s -w" -o $(CURDIR)/$@ .
+
 .PHONY: release-version
 release-version:
 	@[[ '$(VERSION)' =~ ^v[0-9]+\.[0-9]+\.[0-9]+(-[0-9A-Za-z.-]+)?$$ ]] || { \
 		echo "VERSION is $(VERSION): give the release's, as in VERSION=v0.2.0" >&2; exit 1; }
 
 .PHONY: dist
-dist: release-version bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
+dist: release-version bin/kube bin/release $(KUSTOMIZE) $(HELM) ## Write the release files to dist/ (VERSION=v0.2.0 IMG=registry.example/quorate)
 	@[[ '$(IMG)' =~ ^[^:@]+(:[0-9]+/[^:@]+)?$$ ]] || { \
 		echo "IMG is $(IMG): give the image without tag, as in IMG=registry.example/quorate; its tag is $(VERSION)" >&2; exit 1; }
 	rm -rf $(DIST_DIR) $(WORK)
 	mkdir -p $(DIST_DIR) $(WORK)
 	for architecture in $(ARCHITECTURES); do \
 		$(MAKE) --no-print-directory pack ARCH=$$architecture IMG=$(IMG):$(VERSION) PACK_DIR=$(WORK)/$$architecture; done
-	bin/kube join --ref $(IMG):$(VERSION) --out $(DIST_DIR)/quorate-image.tar $(ARCHITECTURES:%=$(WORK)/%/quorate.tar) > $(WORK)/digest
+	bin/release join --ref $(IMG):$(VERSION) --out $(DIST_DIR)/quorate-image.tar $(ARCHITECTURES:%=$(WORK)/%/quorate.tar) > $(WORK)/digest
 	$(call manifest,default,quorate.yaml,all that is needed to run it.,\
 		'Install or upgrade: kubectl apply --server-side --force-conflicts -f quorate.yaml' \
 		'Never delete what is in this file: with the CRDs go all clusters. quorate-operator.yaml is for that.')
@@ -72,12 +76,12 @@ dist: release-version bin/kube $(KUSTOMIZE) $(HELM) ## Write the release files t
 	@ls -l $(DIST_DIR)
 
 .PHONY: publish
-publish: release-version bin/kube $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
+publish: release-version bin/release $(if $(SIGN),$(COSIGN)) ## Build a release and push it to a registry (VERSION=v0.2.0 REGISTRY=registry.example/team SIGN=cosign.key)
 	@[[ '$(REGISTRY)' =~ ^[^/@]*[.:][^/@]*(/[^:@]*[^:@/])?$$ ]] || { \
 		echo "REGISTRY is '$(REGISTRY)': give the host and perhaps a path, as in REGISTRY=registry.example/team" >&2; exit 1; }
-	bin/kube publish check $(REGISTRY)/quorate $(CHARTS)/quorate
+	bin/release check $(REGISTRY)/quorate $(CHARTS)/quorate
 	$(MAKE) --no-print-directory dist IMG=$(REGISTRY)/quorate
-	bin/kube publish --image $(DIST_DIR)/quorate-image.tar --sbom $(DIST_DIR)/quorate.cdx.json \
+	bin/release publish --image $(DIST_DIR)/quorate-image.tar --sbom $(DIST_DIR)/quorate.cdx.json \
 		--chart $(DIST_DIR)/quorate-$(CHART_VERSION).tgz --charts $(CHARTS) --out $(WORK)/published
 	$(if $(SIGN),xargs $(COSIGN) sign --yes $(signer) < $(WORK)/published)
 	@printf '%s\n' 'Install it with Helm, or with $(DIST_DIR)/quorate.yaml:' \

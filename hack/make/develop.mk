@@ -35,7 +35,7 @@ verify: $(KUSTOMIZE) ## Check that generated files are current, manifests render
 	@for dir in crd default operator namespaced prometheus samples; do \
 		$(KUSTOMIZE) build config/$$dir >/dev/null || { echo "config/$$dir does not render" >&2; exit 1; }; \
 	done
-	@for module in $$(awk '/^require/ {on = 1} /^\)/ {on = 0} on && /^\t/ && !/\/\/ indirect/ {print $$1}' go.mod hack/kube/go.mod test/chaos/go.mod test/flux/go.mod hack/tools/dashboards/go.mod); do \
+	@for module in $$(awk '/^require/ {on = 1} /^\)/ {on = 0} on && /^\t/ && !/\/\/ indirect/ {print $$1}' go.mod hack/kube/go.mod hack/release/go.mod test/chaos/go.mod test/flux/go.mod hack/tools/dashboards/go.mod); do \
 		grep -qF "\`$$module\`" docs/develop/dependencies.md || { echo "docs/develop/dependencies.md does not say why $$module" >&2; exit 1; }; \
 	done
 	@echo "generated files are current, manifests render, dependencies are explained"

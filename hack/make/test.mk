@@ -10,7 +10,7 @@ TESTCOUNT := go run ./hack/testcount
 
 .PHONY: unit
 unit: ## Run the tests that need neither root nor Kubernetes
-	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module test/chaos -- -short $(ARGS) ./...
+	$(TESTCOUNT) -out bin/counts/unit.json -module . -module hack/kube -module hack/release -module test/chaos -- -short $(ARGS) ./...
 
 # Downloads run in the background. Compilations run one at a time, so that none repeats the work of another.
 .PHONY: test-programs
@@ -30,7 +30,7 @@ test: test-programs ## Run the unit and integration tests of all modules, agains
 	@# Many of these tests wait for servers, so run more at once than there are CPUs. The simulation uses the idle time.
 	QUORATE_S3_SERVER=$(S3_SERVER) QUORATE_GCS_SERVER=$(GCS_SERVER) QUORATE_HELM=$(HELM) QUORATE_PROMTOOL=$(PROMTOOL) \
 		QUORATE_KUBERNETES=$$(readlink bin/kubernetes) $(TESTCOUNT) -out bin/counts/test.json -first ./test/sim \
-		-module . -module hack/kube -module test/chaos -- -exec=$(CURDIR)/hack/make/run-test.sh \
+		-module . -module hack/kube -module hack/release -module test/chaos -- -exec=$(CURDIR)/hack/make/run-test.sh \
 		-tags=integration -p $$(($$(nproc) + 2)) -parallel 4 -timeout 45m $(ARGS) ./...
 
 .PHONY: test-full
@@ -43,7 +43,7 @@ RACE_PACKAGES := ./controllers/... ./internal/operator/act ./internal/operator/m
 
 .PHONY: race
 race: ## Run the unit tests of the concurrent packages with the race detector (needs gcc; RACE=all for every package)
-	CGO_ENABLED=1 $(TESTCOUNT) -out bin/counts/race.json $(if $(filter all,$(RACE)),-module . -module hack/kube -module test/chaos) -- \
+	CGO_ENABLED=1 $(TESTCOUNT) -out bin/counts/race.json $(if $(filter all,$(RACE)),-module . -module hack/kube -module hack/release -module test/chaos) -- \
 		-race -short -timeout 60m $(ARGS) $(if $(filter all,$(RACE)),./...,$(RACE_PACKAGES))
 
 # Not part of test: Node and Azurite take 250 MB.

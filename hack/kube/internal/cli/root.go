@@ -42,7 +42,7 @@ func New(out io.Writer) *cobra.Command {
 	}
 	root.PersistentFlags().StringVar(&env.provider, "provider", fromEnvironment,
 		"\"local\" for the cluster that this program runs, \"current\" for that of the current kubeconfig (env PROVIDER)")
-	root.AddCommand(env.packCommand(), env.joinCommand(), env.publishCommand())
+	root.AddCommand(env.packCommand())
 	root.AddCommand(env.commands()...)
 	return root
 }

@@ -1,6 +1,4 @@
-// Package publish pushes a release to a registry: the image, its SBOM and the Helm chart. A published version is never
-// overwritten.
-package publish
+package main
 
 import (
 	"context"
@@ -16,13 +14,11 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/partial"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
-
-	"github.com/quorate/quorate/hack/kube/internal/release"
 )
 
 // Release is what one version consists of in a registry.
 type Release struct {
-	// Image is an archive of "kube join"; it knows its own name.
+	// Image is an archive of "release join"; it knows its own name.
 	Image string
 	// Materials is a bill of materials in CycloneDX's format.
 	Materials string
@@ -49,7 +45,7 @@ func (r Release) Publish(ctx context.Context, say func(format string, args ...an
 		return nil, fmt.Errorf("publish: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
-	tag, index, err := release.Open(r.Image, dir)
+	tag, index, err := Open(r.Image, dir)
 	if err != nil {
 		return nil, err
 	}

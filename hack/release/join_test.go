@@ -1,7 +1,9 @@
-package release
+package main
 
 import (
 	"archive/tar"
+	"bytes"
+	"errors"
 	"io"
 	"os"
 	"path/filepath"
@@ -10,11 +12,39 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/mutate"
-
-	"github.com/quorate/quorate/hack/kube/internal/image"
+	"github.com/google/go-containerregistry/pkg/v1/static"
+	"github.com/google/go-containerregistry/pkg/v1/tarball"
+	"github.com/google/go-containerregistry/pkg/v1/types"
 )
+
+// writeTarball writes an image like those of "kube pack": a single uncompressed layer, with the file /program.
+func writeTarball(t *testing.T, file, architecture, program string) {
+	t.Helper()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	var layer bytes.Buffer
+	w := tar.NewWriter(&layer)
+	must(w.WriteHeader(&tar.Header{Name: "program", Mode: 0o755, Size: int64(len(program))}))
+	_, err := io.WriteString(w, program)
+	must(errors.Join(err, w.Close()))
+	image, err := mutate.ConfigFile(empty.Image, &v1.ConfigFile{
+		OS: "linux", Architecture: architecture, RootFS: v1.RootFS{Type: "layers"},
+		Config: v1.Config{User: "65532:65532", Entrypoint: []string{"/program"}},
+	})
+	must(err)
+	image, err = mutate.AppendLayers(image, static.NewLayer(layer.Bytes(), types.DockerUncompressedLayer))
+	must(err)
+	must(tarball.WriteToFile(file, name.MustParseReference("registry.example/program:dev"), image))
+}
 
 // tarballs are images of a program for two architectures.
 func tarballs(t *testing.T) []string {
@@ -22,25 +52,16 @@ func tarballs(t *testing.T) []string {
 	dir := t.TempDir()
 	var files []string
 	for _, architecture := range []string{"amd64", "arm64"} {
-		program, file := filepath.Join(dir, architecture), filepath.Join(dir, architecture+".tar")
-		if err := os.WriteFile(program, []byte("for "+architecture), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		err := image.Write(image.Spec{
-			Reference: "registry.example/program:dev", Architecture: architecture, User: "65532:65532",
-			Entrypoint: []string{"/program"}, Files: []image.File{{Source: program, Target: "/program"}},
-		}, file)
-		if err != nil {
-			t.Fatal(err)
-		}
+		file := filepath.Join(dir, architecture+".tar")
+		writeTarball(t, file, architecture, "for "+architecture)
 		files = append(files, file)
 	}
 	return files
 }
 
-func TestArchive_AllArchitecturesByTagAndDigest(t *testing.T) {
+func TestJoin_AllArchitecturesByTagAndDigest(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "image.tar")
-	digest, err := Archive("registry.example/program:v1", tarballs(t), file)
+	digest, err := Join("registry.example/program:v1", tarballs(t), file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -119,12 +140,12 @@ func programIn(t *testing.T, content io.ReadCloser) string {
 	}
 }
 
-func TestArchive_Reproducible(t *testing.T) {
+func TestJoin_Reproducible(t *testing.T) {
 	files := tarballs(t)
 	var contents [][]byte
 	for range 2 {
 		file := filepath.Join(t.TempDir(), "image.tar")
-		if _, err := Archive("registry.example/program:v1", files, file); err != nil {
+		if _, err := Join("registry.example/program:v1", files, file); err != nil {
 			t.Fatal(err)
 		}
 		content, err := os.ReadFile(file)

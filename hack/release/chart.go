@@ -1,4 +1,4 @@
-package publish
+package main
 
 import (
 	"archive/tar"

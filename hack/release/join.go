@@ -1,6 +1,4 @@
-// Package release combines a program's images for several architectures into one multi-arch archive, for registries and
-// nodes.
-package release
+package main
 
 import (
 	"archive/tar"
@@ -30,9 +28,9 @@ const (
 	nameAnnotation = "io.containerd.image.name"
 )
 
-// Archive writes an OCI archive whose index lists the image of each tarball, and returns the digest of that index. The
+// Join writes an OCI archive whose index lists the image of each tarball, and returns the digest of that index. The
 // same input gives the same bytes.
-func Archive(reference string, tarballs []string, file string) (digest string, err error) {
+func Join(reference string, tarballs []string, file string) (digest string, err error) {
 	tag, err := name.NewTag(reference)
 	if err != nil {
 		return "", fmt.Errorf("archive image %q: %w", reference, err)
@@ -57,10 +55,10 @@ func Archive(reference string, tarballs []string, file string) (digest string, e
 type index struct {
 	SchemaVersion int             `json:"schemaVersion"`
 	MediaType     types.MediaType `json:"mediaType"`
-	Manifests     []listed        `json:"manifests"`
+	Manifests     []indexEntry    `json:"manifests"`
 }
 
-type listed struct {
+type indexEntry struct {
 	MediaType types.MediaType `json:"mediaType"`
 	Digest    string          `json:"digest"`
 	Size      int64           `json:"size"`
@@ -112,20 +110,20 @@ func write(tag name.Tag, tarballs []string, dir string) (v1.Hash, error) {
 	return digest, nil
 }
 
-func writeImage(path layout.Path, file string) (listed, error) {
+func writeImage(path layout.Path, file string) (indexEntry, error) {
 	image, err := compressed(file)
 	if err != nil {
-		return listed{}, err
+		return indexEntry{}, err
 	}
 	config, err := image.ConfigFile()
 	if err != nil {
-		return listed{}, err
+		return indexEntry{}, err
 	}
 	descriptor, err := partial.Descriptor(image)
 	if err != nil {
-		return listed{}, err
+		return indexEntry{}, err
 	}
-	return listed{
+	return indexEntry{
 		MediaType: descriptor.MediaType, Digest: descriptor.Digest.String(), Size: descriptor.Size,
 		Platform: platform{Architecture: config.Architecture, OS: config.OS},
 	}, path.WriteImage(image)

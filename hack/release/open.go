@@ -1,4 +1,4 @@
-package release
+package main
 
 import (
 	"archive/tar"
@@ -13,7 +13,7 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/layout"
 )
 
-// Open unpacks an archive into an empty directory, and returns its image with the tag that Archive gave it. The image
+// Open unpacks an archive into an empty directory, and returns its image with the tag that Join gave it. The image
 // can be read as long as the directory exists.
 func Open(file, dir string) (name.Tag, v1.ImageIndex, error) {
 	if err := unpack(file, dir); err != nil {
@@ -46,7 +46,7 @@ func tagged(dir string) (name.Tag, v1.ImageIndex, error) {
 		index, err := top.ImageIndex(image.Digest)
 		return tag, index, err
 	}
-	return name.Tag{}, nil, errors.New("no image in it has a tag: write it with \"kube join\"")
+	return name.Tag{}, nil, errors.New("no image in it has a tag: write it with \"release join\"")
 }
 
 func unpack(file, dir string) (err error) {

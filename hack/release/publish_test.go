@@ -1,4 +1,4 @@
-package publish
+package main
 
 import (
 	"fmt"
@@ -16,9 +16,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 	"github.com/google/go-containerregistry/pkg/registry"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
-
-	"github.com/quorate/quorate/hack/kube/internal/image"
-	"github.com/quorate/quorate/hack/kube/internal/release"
 )
 
 // serve starts a registry and returns its host. No login of this machine is read.
@@ -50,14 +47,8 @@ func made(t *testing.T, host, program, chart string) Release {
 	}
 	tarball, archive := filepath.Join(dir, "image.tar"), filepath.Join(dir, "archive.tar")
 	reference := host + "/team/quorate:v0.2.0"
-	err := image.Write(image.Spec{
-		Reference: reference, Architecture: runtime.GOARCH, Entrypoint: []string{"/quorate"},
-		Files: []image.File{{Source: write("quorate", program), Target: "/quorate"}},
-	}, tarball)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if _, err := release.Archive(reference, []string{tarball}, archive); err != nil {
+	writeTarball(t, tarball, runtime.GOARCH, program)
+	if _, err := Join(reference, []string{tarball}, archive); err != nil {
 		t.Fatal(err)
 	}
 	return Release{
@@ -205,7 +196,7 @@ func TestPieces_RequireOneNamedRegistry(t *testing.T) {
 		{"other.invalid/charts", "make the release for one registry"},
 	} {
 		r.Charts = test.charts
-		tag, index, err := release.Open(r.Image, t.TempDir())
+		tag, index, err := Open(r.Image, t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
