@@ -100,16 +100,6 @@ func (b Bundle) Pool() *x509.CertPool {
 	return pool
 }
 
-// Issuer returns the CA in the bundle that signed the certificate, or nil if none did. It checks the name and the
-// signature, but not the validity period. If a CA was renewed with the same key, it returns the newest certificate.
-func (b Bundle) Issuer(c *x509.Certificate) *x509.Certificate {
-	for _, ca := range slices.Backward(b.certs) {
-		if signed(ca, c) {
-			return ca
-		}
-	}
-	return nil
-}
 
 var signatures = newMemo[bool]()
 

@@ -92,7 +92,7 @@ func TestBundle_EmptyTrustsNothing(t *testing.T) {
 		t.Errorf("the pool %v is not an empty one", pool)
 	}
 	wantError(t, none.Verify(p.Cert, x509.ExtKeyUsageServerAuth, now), "signed by unknown authority")
-	if ca := none.Issuer(certificate(t, p)); ca != nil {
+	if ca := none.IssuerOf(p.Cert); ca != nil {
 		t.Errorf("the empty bundle has the issuer %s", ca.Subject)
 	}
 }
@@ -130,7 +130,7 @@ func TestRefusedBundles(t *testing.T) {
 	}
 }
 
-func TestIssuer(t *testing.T) {
+func TestIssuerOf(t *testing.T) {
 	first, second := newCA(t, now), newCA(t, now)
 	twin := foreignCA(t, certificate(t, first).Subject.CommonName, nil)
 	if !bytes.Equal(twin.cert.RawSubject, certificate(t, first).RawSubject) {
@@ -152,10 +152,9 @@ func TestIssuer(t *testing.T) {
 		"the CA of one that begins with its name": {both, issue(t, first, peer(commonName("")), now), &first},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got := test.bundle.Issuer(certificate(t, test.leaf))
-			of := test.bundle.IssuerOf(test.leaf.Cert)
-			if (got == nil) != (test.want == nil) || got != of || got != nil && !got.Equal(certificate(t, *test.want)) {
-				t.Errorf("got %s, and %s for the chain", subject(got), subject(of))
+			got := test.bundle.IssuerOf(test.leaf.Cert)
+			if (got == nil) != (test.want == nil) || got != nil && !got.Equal(certificate(t, *test.want)) {
+				t.Errorf("got %s", subject(got))
 			}
 		})
 	}
@@ -168,21 +167,21 @@ func subject(c *x509.Certificate) string {
 	return c.Subject.String() + " since " + c.NotBefore.String()
 }
 
-func TestIssuer_NewestCertificateOfCA(t *testing.T) {
+func TestIssuerOf_NewestCertificateOfCA(t *testing.T) {
 	root := foreignCA(t, "root", nil)
 	renewed := foreign(t, nil, root.key, func(c *x509.Certificate) {
 		c.Subject.CommonName, c.IsCA, c.KeyUsage, c.NotBefore = "root", true, x509.KeyUsageCertSign, now.Add(-time.Minute)
 	})
-	c := certificate(t, issue(t, root.pair(t), peer(), now))
+	leaf := issue(t, root.pair(t), peer(), now)
 	if pki.NewBundle(root.cert).Hash() == pki.NewBundle(renewed).Hash() {
 		t.Errorf("two certificates of one CA have the same hash")
 	}
-	if got := pki.NewBundle(root.cert, renewed).Issuer(c); !renewed.Equal(got) {
+	if got := pki.NewBundle(root.cert, renewed).IssuerOf(leaf.Cert); !renewed.Equal(got) {
 		t.Errorf("got %s, want the renewed certificate", subject(got))
 	}
 }
 
-func TestIssuerOfAChain(t *testing.T) {
+func TestIssuerOf_Chain(t *testing.T) {
 	root := foreignCA(t, "root", nil)
 	upper := foreignCA(t, "upper", root)
 	lower := foreignCA(t, "lower", upper)

@@ -109,7 +109,7 @@ func TestIssue_MatchesRequest(t *testing.T) {
 			if c.IsCA || c.KeyUsage != x509.KeyUsageDigitalSignature || !c.BasicConstraintsValid {
 				t.Errorf("got CA %t, key usage %b; want a leaf for digital signatures", c.IsCA, c.KeyUsage)
 			}
-			if trust(t, ca).Issuer(c) == nil {
+			if trust(t, ca).IssuerOf(p.Cert) == nil {
 				t.Errorf("the CA did not sign the certificate")
 			}
 			keyOf(t, p)

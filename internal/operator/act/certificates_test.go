@@ -58,7 +58,7 @@ func TestPublishCertificate_Issues(t *testing.T) {
 					t.Errorf("the certificate differs from the request: %s", differs)
 				}
 				ca := pkitest.Bundle(t, kept.CAs[name.Side()])
-				if ca.Issuer(cert) == nil || bundle.Hash() != ca.Hash() {
+				if ca.IssuerOf(pair.Cert) == nil || bundle.Hash() != ca.Hash() {
 					t.Errorf("issued by %s with the bundle %s, want %s", cert.Issuer, bundle, ca)
 				}
 				if bytes.Equal(pair.Key, kept.Certificates[name].Key) {
