@@ -87,6 +87,24 @@ linters:
             - {pkg: cloud.google.com, desc: "only cmd/quorate-archive speaks to stores"}
             - {pkg: google.golang.org/api, desc: "only cmd/quorate-archive speaks to stores"}
             - {pkg: github.com/Azure, desc: "only cmd/quorate-archive speaks to stores"}
+        # Imports point down: controllers, then operator, plugin and archive, then etcd, then cluster.
+        cluster-is-the-lowest-layer:
+          list-mode: lax
+          files: ["**/internal/cluster/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/etcd, desc: "internal/etcd is built on internal/cluster"}
+        etcd-and-cluster-import-nothing-above:
+          list-mode: lax
+          files: ["**/internal/cluster/**", "**/internal/etcd/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/archive, desc: "imports point down: move what both need below"}
+        operator-and-plugin-are-on-top:
+          list-mode: lax
+          files: ["**/internal/cluster/**", "**/internal/etcd/**", "**/internal/archive/**"]
+          deny:
+            - {pkg: github.com/quorate/quorate/internal/operator, desc: "imports point down: move what both need below"}
+            - {pkg: github.com/quorate/quorate/internal/plugin, desc: "imports point down: move what both need below"}
+            - {pkg: github.com/quorate/quorate/controllers, desc: "imports point down: move what both need below"}
         api-stands-alone:
           list-mode: lax
           files: ["**/api/**"]

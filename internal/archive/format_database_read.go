@@ -18,7 +18,6 @@ const (
 	leaseBucket      = "lease"
 	alarmBucket      = "alarm"
 	authBucket       = "auth"
-	authRevisionKey  = "authRevision"
 	authEnabledKey   = "authEnabled"
 	scheduledCompact = "scheduledCompactRev"
 	finishedCompact  = "finishedCompactRev"
@@ -42,32 +41,15 @@ func recordKey(revision int64, event int, deleted bool) []byte {
 	return b
 }
 
-func revisionOf(key []byte) int64 {
-	if len(key) < recordBytes {
-		return 0
-	}
-	return int64(binary.BigEndian.Uint64(key)) //nolint:gosec // as etcd wrote it
-}
-
 // describe reads the contents of a database. The revision is the one that etcd itself would use, regardless of any
 // other source.
 func describe(path string) (Full, error) {
 	var f Full
 	err := datadir.View(path, func(tx *bolt.Tx) error {
+		r, err := datadir.ReadRevisions(tx)
+		f.Revision, f.Compacted, f.Authentication = r.Current, r.Compacted, r.Authentication
 		f.Size, f.Origin = tx.Size(), salvage.ReadOrigin(tx)
-		meta, keys := tx.Bucket([]byte(metaBucket)), tx.Bucket([]byte(keyBucket))
-		if meta == nil || keys == nil {
-			return errors.New("it is not an etcd database")
-		}
-		f.Compacted = max(revisionOf(meta.Get([]byte(scheduledCompact))), revisionOf(meta.Get([]byte(finishedCompact))))
-		last, _ := keys.Cursor().Last()
-		f.Revision = max(1, revisionOf(last), f.Compacted)
-		if auth := tx.Bucket([]byte(authBucket)); auth != nil {
-			if b := auth.Get([]byte(authRevisionKey)); len(b) == 8 {
-				f.Authentication = binary.BigEndian.Uint64(b)
-			}
-		}
-		return nil
+		return err
 	})
 	return f, err
 }
@@ -85,7 +67,7 @@ func revisionsAfter(path string, after int64, each func(Revision) error) error {
 		}
 		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
 		for key, value := cursor.Seek(recordKey(after+1, 0, false)); key != nil; key, value = cursor.Next() {
-			if number := revisionOf(key); number != r.Number {
+			if number := datadir.RevisionOf(key); number != r.Number {
 				if err := flush(); err != nil {
 					return err
 				}

@@ -51,22 +51,10 @@ func openSnapshot(path string) (d *database, err error) {
 			err = fmt.Errorf("write a database: %v", problem)
 		}
 	}()
-	if err := removeSum(path); err != nil {
+	if err := datadir.RemoveSum(path); err != nil {
 		return nil, err
 	}
 	return openDatabase(path)
-}
-
-// removeSum strips the checksum from a snapshot, leaving its database.
-func removeSum(path string) error {
-	info, err := os.Stat(path)
-	if err == nil {
-		err = os.Truncate(path, info.Size()-sha256.Size)
-	}
-	if err != nil {
-		return fmt.Errorf("write a database: %w", err)
-	}
-	return nil
 }
 
 func (d *database) begin() (err error) {

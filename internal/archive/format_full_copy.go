@@ -2,19 +2,19 @@ package archive
 
 import (
 	"bytes"
-	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"time"
 
 	"github.com/klauspost/compress/zstd"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
 // takeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
@@ -155,40 +155,10 @@ func unpackFull(from io.Reader, path string, early bool) (string, error) {
 		return "", fmt.Errorf("unpack: %w", err)
 	}
 	defer zip.Close()
-	return saveSummed(path, early, func(to io.Writer) error {
+	return datadir.SaveSnapshot(path, early, func(to io.Writer) error {
 		_, err := io.Copy(to, zip)
 		return err
 	})
-}
-
-// SaveDatabase saves the database of the snapshot that write produces. It verifies the checksum and flushes the file
-// while the snapshot arrives, so that little is left to do afterward.
-func SaveDatabase(path string, write func(io.Writer) error) error {
-	if _, err := saveSummed(path, true, write); err != nil {
-		return err
-	}
-	return removeSum(path)
-}
-
-// DescribeDatabase returns the revisions and the size of a database.
-func DescribeDatabase(path string) (Full, error) { return describe(path) }
-
-func saveSummed(path string, early bool, write func(io.Writer) error) (string, error) {
-	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) { // it can have a second name
-		return "", err //nolint:wrapcheck // it tells the path
-	}
-	file, err := create(path)
-	if err != nil {
-		return "", err //nolint:wrapcheck // as above
-	}
-	out := &summed{out: file, sum: sha256.New()}
-	if early {
-		out.out = &writtenOut{File: file}
-	}
-	if err = cmp.Or(write(out), file.Close()); err != nil {
-		return "", err
-	}
-	return out.check()
 }
 
 // compare checks that the database matches its description, because a restore is selected by the description.

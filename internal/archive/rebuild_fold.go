@@ -189,7 +189,7 @@ func (f *folding) choose(context.Context) error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
 		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
 		for key, record := cursor.Last(); key != nil; key, record = cursor.Prev() {
-			if revisionOf(key) <= f.way.Revision && f.chooses(key, record) {
+			if datadir.RevisionOf(key) <= f.way.Revision && f.chooses(key, record) {
 				f.live += int64(len(record))
 			} else {
 				f.dead += int64(len(record))
@@ -265,7 +265,7 @@ func (f *folding) addBase() error {
 
 func (f *folding) addRecords(bucket *bolt.Bucket) error {
 	cursor := bucket.Cursor()
-	for key, record := cursor.First(); key != nil && revisionOf(key) <= f.way.Revision; key, record = cursor.Next() {
+	for key, record := cursor.First(); key != nil && datadir.RevisionOf(key) <= f.way.Revision; key, record = cursor.Next() {
 		chosen := f.chosen.next()
 		if f.hasher != nil {
 			f.hasher.add(key, record, chosen)
@@ -327,7 +327,7 @@ func newHasher(of Hash) *hasher {
 }
 
 func (h *hasher) add(key, record []byte, chosen bool) {
-	revision := revisionOf(key)
+	revision := datadir.RevisionOf(key)
 	if revision <= h.of.Compacted && !chosen || revision == h.of.Compacted && len(key) == tombstoneBytes {
 		return
 	}

@@ -81,7 +81,7 @@ func (f *folding) removeDead(whole *database) error {
 	var dead [][]byte
 	cursor := whole.tx.Bucket([]byte(keyBucket)).Cursor()
 	for key, _ := cursor.First(); key != nil; key, _ = cursor.Next() {
-		if revisionOf(key) > f.way.Revision || !f.chosen.next() {
+		if datadir.RevisionOf(key) > f.way.Revision || !f.chosen.next() {
 			dead = append(dead, slices.Clone(key))
 		}
 	}

@@ -56,7 +56,7 @@ func ReadSnapshot(ctx context.Context, store Store, name, path string) (Snapshot
 		s.Revision, s.Copied, err = checkSnapshot(path)
 	}
 	if err == nil && !s.Copied {
-		err = removeSum(path)
+		err = datadir.RemoveSum(path)
 	}
 	if err != nil {
 		return s, fmt.Errorf("the snapshot %s: %w", name, err)
@@ -120,11 +120,11 @@ func readAll(tx *bolt.Tx) error {
 			}
 			var record mvccpb.KeyValue
 			if err := proto.Unmarshal(value, &record); err != nil {
-				return fmt.Errorf("its database is damaged: revision %d cannot be read: %w", revisionOf(key), err)
+				return fmt.Errorf("its database is damaged: revision %d cannot be read: %w", datadir.RevisionOf(key), err)
 			}
 			// A deletion has the key only, and the mark that a restore leaves not even that.
-			if len(key) == recordBytes && len(record.Key) > 0 && record.ModRevision != revisionOf(key) {
-				return fmt.Errorf("its database is damaged: revision %d has the record of revision %d", revisionOf(key),
+			if len(key) == recordBytes && len(record.Key) > 0 && record.ModRevision != datadir.RevisionOf(key) {
+				return fmt.Errorf("its database is damaged: revision %d has the record of revision %d", datadir.RevisionOf(key),
 					record.ModRevision)
 			}
 			return nil

@@ -10,7 +10,6 @@ import (
 	"go.etcd.io/etcd/server/v3/lease/leasepb"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
@@ -36,12 +35,13 @@ type Self struct {
 
 // inspect describes a database. Searching for the Pod reads all of its keys, so it is skipped for the zero Self.
 func inspect(path string, self Self) (Copy, error) {
-	full, err := archive.DescribeDatabase(path)
-	if err != nil {
-		return Copy{}, fmt.Errorf("read the copy: %w", err)
-	}
-	c := Copy{Revision: full.Revision, AuthRevision: full.Authentication, Size: full.Size}
-	err = datadir.View(path, func(tx *bolt.Tx) error {
+	var c Copy
+	err := datadir.View(path, func(tx *bolt.Tx) error {
+		revisions, err := datadir.ReadRevisions(tx)
+		if err != nil {
+			return err
+		}
+		c.Revision, c.AuthRevision, c.Size = revisions.Current, revisions.Authentication, tx.Size()
 		c.Authentication, c.Managed = salvage.ReadAuthentication(tx)
 		if err := each(tx, alarmBucket, c.addAlarm); err != nil {
 			return err

@@ -10,7 +10,6 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/datadir"
@@ -142,7 +141,7 @@ func (m *member) Fence(ctx context.Context, fence uint64) error {
 // Copy implements Source.
 func (m *member) Copy(ctx context.Context) (Copy, error) {
 	m.began = time.Now()
-	if err := archive.SaveDatabase(m.path, func(to io.Writer) error { return m.conn.Snapshot(ctx, to) }); err != nil {
+	if err := datadir.SaveDatabase(m.path, func(to io.Writer) error { return m.conn.Snapshot(ctx, to) }); err != nil {
 		return Copy{}, fmt.Errorf("copy the source: %w", err)
 	}
 	self := m.self

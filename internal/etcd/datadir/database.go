@@ -29,8 +29,13 @@ const (
 	keyBucket          = "key"
 	membersBucket      = "members"
 	metaBucket         = "meta"
+	authBucket         = "auth"
+	authRevisionKey    = "authRevision"
+	scheduledCompact   = "scheduledCompactRev"
+	finishedCompact    = "finishedCompactRev"
 	consistentIndexKey = "consistent_index"
 	indexBytes         = 8
+	recordBytes        = 17
 	tombstoneBytes     = 18
 	lockWait           = time.Second
 )

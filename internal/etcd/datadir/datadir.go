@@ -1,5 +1,5 @@
-// Package datadir reads the write-ahead log and the database in an etcd data directory, without running etcd. It never
-// modifies a member's own data, only copies.
+// Package datadir reads the write-ahead log and the database in an etcd data directory, without running etcd, and
+// saves snapshots. It never modifies a member's own data, only copies.
 package datadir
 
 import (
