@@ -210,7 +210,7 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s plan
 			message += " (timed out: the API server is slow, or is waiting for an admission webhook)"
 		}
 		o.blocked = append(o.blocked, plan.Blocked{
-			Reason: v1alpha1.ReasonActionFailed, Message: message, Trouble: new(reasons.OfError(err)),
+			Reason: v1alpha1.ReasonActionFailed, Message: message, Problem: new(reasons.OfError(err)),
 		})
 		o.err = errors.Join(o.err, err)
 		o.later = soonest(o.later, failedRetry)

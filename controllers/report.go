@@ -46,7 +46,7 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	before := obj.Status.DeepCopy()
 	d = withLingering(c, d)
 	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
-		d.Troubles = append(d.Troubles, r.protection.troubles(ctx, r.Observer.Live, c)...)
+		d.Problems = append(d.Problems, r.protection.problems(ctx, r.Observer.Live, c)...)
 	}
 	o.resting = pausedAtRest(c)
 	obj.Status = status(c, d, o)

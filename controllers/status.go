@@ -49,7 +49,7 @@ func status(c *state.Cluster, d plan.Decision, o outcome) v1alpha1.EtcdClusterSt
 	s.QuorumLoss = quorumLossStatus(c)
 	blocked := whileUnreachable(c, whileWaking(c, slices.Concat(o.blocked, d.Blocked)))
 	s.TakeOver = takeOverStatus(c, blocked)
-	s.Waits = reasons.Waits(c.Now, troubles(c, d, blocked), c.Object.Status.Waits)
+	s.Waits = reasons.Waits(c.Now, problems(c, d, blocked), c.Object.Status.Waits)
 	isReady, progress := ready(c, d, blocked), withPending(progressing(d, blocked), d.Pending)
 	if o.resting && isReady.Reason == v1alpha1.ReasonPaused {
 		isReady.Status = metav1.ConditionTrue
@@ -252,7 +252,7 @@ func quorumUnknown(c *state.Cluster) bool {
 // whileUnreachable reports ObservationFailed instead of QuorumLost while the operator cannot tell.
 func whileUnreachable(c *state.Cluster, blocked []plan.Blocked) []plan.Blocked {
 	for i, b := range blocked {
-		if b.Reason == v1alpha1.ReasonQuorumLost && b.Trouble == nil && quorumUnknown(c) {
+		if b.Reason == v1alpha1.ReasonQuorumLost && b.Problem == nil && quorumUnknown(c) {
 			blocked[i].Reason, blocked[i].Message = v1alpha1.ReasonObservationFailed, available(c).Message
 		}
 	}

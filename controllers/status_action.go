@@ -18,10 +18,10 @@ import (
 // withLingering adds the blocking causes that the Pods do not show at this moment, but that are not gone either, to a
 // decision that was already carried out. So it affects only the status and the metrics.
 func withLingering(c *state.Cluster, d plan.Decision) plan.Decision {
-	current := slices.Clone(d.Troubles)
+	current := slices.Clone(d.Problems)
 	for _, b := range d.Blocked {
-		if b.Trouble != nil {
-			current = append(current, *b.Trouble)
+		if b.Problem != nil {
+			current = append(current, *b.Problem)
 		}
 	}
 	var blocked []plan.Blocked
@@ -29,7 +29,7 @@ func withLingering(c *state.Cluster, d plan.Decision) plan.Decision {
 		for _, t := range c.Lingering(m) {
 			if t.Cause.NeedsPerson && !listed(current, t) {
 				message := strings.TrimSuffix(t.Text()+". "+t.Advice(), ". ")
-				blocked = append(blocked, plan.Blocked{Reason: t.Cause.Reason, Message: message, Trouble: &t})
+				blocked = append(blocked, plan.Blocked{Reason: t.Cause.Reason, Message: message, Problem: &t})
 			}
 		}
 	}
@@ -39,18 +39,18 @@ func withLingering(c *state.Cluster, d plan.Decision) plan.Decision {
 
 // troubles lists all problems that may need an administrator: first what blocks the operator, then what keeps Pods
 // from running, and last what follows from those.
-func troubles(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Trouble {
-	all := slices.Clone(d.Troubles)
+func problems(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Problem {
+	all := slices.Clone(d.Problems)
 	outage := unserved(c)
 	// A possible cause is reported no later than the outage, whose own advice is only general.
-	inTime := func(t reasons.Trouble) reasons.Trouble {
+	inTime := func(t reasons.Problem) reasons.Problem {
 		if outage == nil || outage.Cause.Passes == 0 {
 			return t
 		}
 		return t.Within(outage.Cause.Passes)
 	}
 	for _, b := range blocked {
-		switch t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble); {
+		switch t := reasons.OfBlocked(b.Reason, b.Message, b.Problem); {
 		case t == nil:
 		case b.Reason == v1alpha1.ReasonActionFailed:
 			all = append(all, inTime(*t))
@@ -58,10 +58,10 @@ func troubles(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reaso
 			all = append(all, *t)
 		}
 	}
-	for _, t := range memberTroubles(c, all) {
+	for _, t := range memberProblems(c, all) {
 		all = append(all, inTime(t))
 	}
-	for _, t := range append(helperTroubles(c), outage) {
+	for _, t := range append(helperProblems(c), outage) {
 		if t != nil {
 			all = append(all, *t)
 		}
@@ -69,13 +69,13 @@ func troubles(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reaso
 	return slices.Concat(all, deadlines(c, d, blocked), otherHistories(c))
 }
 
-// memberTroubles lists what keeps the members' Pods from running, in addition to the known problems.
-func memberTroubles(c *state.Cluster, known []reasons.Trouble) []reasons.Trouble {
-	var all []reasons.Trouble
+// memberProblems lists what keeps the members' Pods from running, in addition to the known problems.
+func memberProblems(c *state.Cluster, known []reasons.Problem) []reasons.Problem {
+	var all []reasons.Problem
 	for _, m := range c.Members {
-		lingering := slices.DeleteFunc(c.Lingering(m), func(t reasons.Trouble) bool { return listed(known, t) })
-		exact := slices.ContainsFunc(lingering, func(t reasons.Trouble) bool { return reasons.AboutImage(t.Cause.Reason) })
-		if t := c.Trouble(m); t != nil && (!t.Vague || !exact) {
+		lingering := slices.DeleteFunc(c.Lingering(m), func(t reasons.Problem) bool { return listed(known, t) })
+		exact := slices.ContainsFunc(lingering, func(t reasons.Problem) bool { return reasons.AboutImage(t.Cause.Reason) })
+		if t := c.Problem(m); t != nil && (!t.Vague || !exact) {
 			all = append(all, *t)
 		} else {
 			all = append(all, lingering...)
@@ -85,17 +85,17 @@ func memberTroubles(c *state.Cluster, known []reasons.Trouble) []reasons.Trouble
 }
 
 // listed reports whether the list has a problem with the same reason for the same member.
-func listed(list []reasons.Trouble, t reasons.Trouble) bool {
-	return slices.ContainsFunc(list, func(l reasons.Trouble) bool {
+func listed(list []reasons.Problem, t reasons.Problem) bool {
+	return slices.ContainsFunc(list, func(l reasons.Problem) bool {
 		return l.Member == t.Member && l.Cause.Reason == t.Cause.Reason
 	})
 }
 
 // deadlines lists the waits that end at a fixed time.
-func deadlines(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Trouble {
-	var all []reasons.Trouble
+func deadlines(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reasons.Problem {
+	var all []reasons.Problem
 	if d.ClientsMustLoad != "" {
-		all = append(all, reasons.Trouble{
+		all = append(all, reasons.Problem{
 			Cause: reasons.ClientsMustReload, About: resources.ClientSecretName(c.Object.Name), Deadline: d.ClientsDeadline,
 			Do: fmt.Sprintf("%s, then run kubectl annotate --overwrite etcdclusters.quorate.dev %s -n %s %s=%s",
 				reasons.ClientsMustReload.Do, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
@@ -104,31 +104,31 @@ func deadlines(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reas
 	}
 	for _, b := range blocked {
 		if !b.Until.IsZero() {
-			all = append(all, reasons.Trouble{Cause: reasons.AwaitedMember, What: b.Message, Deadline: b.Until})
+			all = append(all, reasons.Problem{Cause: reasons.AwaitedMember, What: b.Message, Deadline: b.Until})
 		}
 	}
 	return all
 }
 
-// helperTroubles lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
-func helperTroubles(c *state.Cluster) []*reasons.Trouble {
-	var all []*reasons.Trouble
+// helperProblems lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
+func helperProblems(c *state.Cluster) []*reasons.Problem {
+	var all []*reasons.Problem
 	for _, i := range c.Inspections {
-		all = append(all, i.Trouble)
+		all = append(all, i.Problem)
 	}
 	if r := c.Underway(); r != nil && r.Salvage != nil {
-		all = append(all, r.Salvage.Trouble)
+		all = append(all, r.Salvage.Problem)
 	}
 	return all
 }
 
 // unserved reports that clients cannot write, or that the operator cannot determine whether they can. It returns nil if
 // they can, or if the downtime is intended.
-func unserved(c *state.Cluster) *reasons.Trouble {
+func unserved(c *state.Cluster) *reasons.Problem {
 	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
 		return nil
 	}
-	t := &reasons.Trouble{About: unhealthy(c)}
+	t := &reasons.Problem{About: unhealthy(c)}
 	switch available(c).Reason {
 	case v1alpha1.ReasonQuorumLost:
 		if plan.QuorumLoss(c) != nil || len(c.Inspections) > 0 {
@@ -150,6 +150,6 @@ func unserved(c *state.Cluster) *reasons.Trouble {
 
 // needsPerson reports whether status.waits lists the blocker as requiring action.
 func needsPerson(b plan.Blocked, waits []v1alpha1.Wait) bool {
-	t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble)
+	t := reasons.OfBlocked(b.Reason, b.Message, b.Problem)
 	return t != nil && t.In(waits)
 }

@@ -19,7 +19,7 @@ func TestStatus_KnownCauseRequiresActionAfterAMinute(t *testing.T) {
 	t.Parallel()
 	rejected := plan.Blocked{
 		Reason:  v1alpha1.ReasonActionFailed,
-		Trouble: new(reasons.OfError(errors.New("failed quota: team: must specify limits.memory for: etcd"))),
+		Problem: new(reasons.OfError(errors.New("failed quota: team: must specify limits.memory for: etcd"))),
 	}
 	for name, test := range map[string]struct {
 		cluster        *statetest.Builder

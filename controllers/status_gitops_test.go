@@ -62,7 +62,7 @@ func TestProtection_NotEnforcedIsReported(t *testing.T) {
 	}).Build()
 	c := statetest.Formed(3).Build()
 	var p protection
-	if got := p.troubles(t.Context(), with(), c); len(got) > 0 {
+	if got := p.problems(t.Context(), with(), c); len(got) > 0 {
 		t.Errorf("a cluster that does not ask for protection gets %v", got)
 	}
 	c.Object.Spec.DeletionProtection = new(true)
@@ -79,7 +79,7 @@ func TestProtection_NotEnforcedIsReported(t *testing.T) {
 		{"a binding that only warns", with(policy, binding(admissionv1.Warn)), true},
 	} {
 		c.Now = c.Now.Add(protectionPoll)
-		if got := p.troubles(t.Context(), step.live, c); len(got) > 0 != step.reported {
+		if got := p.problems(t.Context(), step.live, c); len(got) > 0 != step.reported {
 			t.Errorf("%s: got %v, want reported to be %t", step.name, got, step.reported)
 		}
 	}

@@ -10,11 +10,11 @@ import (
 
 // otherHistories repeats what the cluster's EtcdArchives report, because a cluster that started empty after a disaster
 // otherwise looks healthy. It is silent during a restore, and about the cluster that a restore replaced.
-func otherHistories(c *state.Cluster) []reasons.Trouble {
+func otherHistories(c *state.Cluster) []reasons.Problem {
 	if c.Latch == nil || c.Underway() != nil {
 		return nil
 	}
-	var all []reasons.Trouble
+	var all []reasons.Problem
 	for _, w := range c.OtherHistories {
 		if strings.Contains(w.Message, "cluster "+resources.FormatID(c.Latch.ClusterID)) {
 			all = append(all, reasons.OfWait(w, ""))

@@ -33,7 +33,7 @@ type protection struct {
 
 // troubles reports a cluster that asks for deletion protection while nothing enforces it. If the policy cannot be read,
 // the last result stands.
-func (p *protection) troubles(ctx context.Context, live client.Reader, c *state.Cluster) []reasons.Trouble {
+func (p *protection) problems(ctx context.Context, live client.Reader, c *state.Cluster) []reasons.Problem {
 	if !ptr.Deref(c.Object.Spec.DeletionProtection, false) || c.NamespaceDeleting {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (p *protection) troubles(ctx context.Context, live client.Reader, c *state.
 	if !p.missing {
 		return nil
 	}
-	return []reasons.Trouble{{Cause: reasons.DeletionNotProtected}}
+	return []reasons.Problem{{Cause: reasons.DeletionNotProtected}}
 }
 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,verbs=list

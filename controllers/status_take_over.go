@@ -67,7 +67,7 @@ func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 // nextCommand is the command that the current advice names, if it is one that continues the move.
 func nextCommand(c *state.Cluster, blocked []plan.Blocked) string {
 	for _, command := range []string{plan.AdoptCommand(c), plan.RetryCommand(c)} {
-		advises := func(b plan.Blocked) bool { return b.Trouble != nil && strings.Contains(b.Trouble.Do, command) }
+		advises := func(b plan.Blocked) bool { return b.Problem != nil && strings.Contains(b.Problem.Do, command) }
 		if slices.ContainsFunc(blocked, advises) {
 			return command
 		}

@@ -44,7 +44,7 @@ func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *
 	}
 	before := obj.Status.DeepCopy()
 	obj.Status.ObservedGeneration = new(obj.Generation)
-	obj.Status.Waits = reasons.Waits(r.Observer.Now(), []reasons.Trouble{{
+	obj.Status.Waits = reasons.Waits(r.Observer.Now(), []reasons.Problem{{
 		Cause: reasons.Of(v1alpha1.ReasonInvalidSpec), About: unreadable.Error(),
 	}}, before.Waits)
 	for _, cond := range append(unreadableConditions(obj, unreadable), reasons.ActionRequired(obj.Status.Waits)) {

@@ -12,7 +12,7 @@ import (
 )
 
 // rivalry returns the problem if the folder holds another history that a restore of the newest state could mean.
-func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Trouble {
+func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Problem {
 	if o.cluster == nil || o.cluster.Status.ClusterID == nil {
 		return nil
 	}
@@ -30,7 +30,7 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Trouble {
 	}
 	earlier := slices.DeleteFunc(slices.Clone(rivals), func(rival archive.Rival) bool { return !rival.Earlier })
 	if r.StartedEmpty && len(earlier) > 0 {
-		return []reasons.Trouble{{
+		return []reasons.Problem{{
 			Cause: reasons.StartedEmpty,
 			What: fmt.Sprintf("cluster %s started empty, but its backup folder holds earlier data: %s", id,
 				describeRivals(earlier)),
@@ -38,7 +38,7 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Trouble {
 				"start empty, %s", a.Spec.ClusterName, stanza(a, earlier, id), supersede(a, earlier)),
 		}}
 	}
-	return []reasons.Trouble{{
+	return []reasons.Problem{{
 		Cause: reasons.SeveralHistories,
 		What: fmt.Sprintf("the backup folder of cluster %s also holds another history, so a restore of the newest state "+
 			"would be refused: %s", id, describeRivals(rivals)),
@@ -48,10 +48,10 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Trouble {
 }
 
 // lastRivalry keeps the problem of a cluster while its archiver does not report.
-func lastRivalry(a *v1alpha1.EtcdArchive, id string) []reasons.Trouble {
+func lastRivalry(a *v1alpha1.EtcdArchive, id string) []reasons.Problem {
 	for _, w := range a.Status.Waits {
 		if reasons.OfHistories(w) && strings.Contains(w.Message, "cluster "+id) {
-			return []reasons.Trouble{reasons.OfWait(w, "")}
+			return []reasons.Problem{reasons.OfWait(w, "")}
 		}
 	}
 	return nil

@@ -98,8 +98,8 @@ func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 	if d.advice == "" {
 		s.Waits, _ = reasons.OfReady(now, d.ready, s.Waits)
 	} else {
-		problem := reasons.Trouble{Cause: reasons.Of(d.ready.Reason), What: d.ready.Message, Do: d.advice}
-		s.Waits = reasons.Waits(now, []reasons.Trouble{problem}, s.Waits)
+		problem := reasons.Problem{Cause: reasons.Of(d.ready.Reason), What: d.ready.Message, Do: d.advice}
+		s.Waits = reasons.Waits(now, []reasons.Problem{problem}, s.Waits)
 	}
 	for _, cond := range []metav1.Condition{d.ready, reasons.ActionRequired(s.Waits)} {
 		cond.ObservedGeneration = u.Generation

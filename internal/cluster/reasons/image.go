@@ -8,7 +8,7 @@ import (
 )
 
 // ofImage reports a container that waits for its image; nil if it does not.
-func ofImage(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
+func ofImage(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	w := s.State.Waiting
 	if w == nil {
 		return nil
@@ -18,7 +18,7 @@ func ofImage(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 	case "InvalidImageName":
 		return notFound(s.Name, image)
 	case "ErrImageNeverPull":
-		return &Trouble{Cause: ImageNeverPulled, About: image}
+		return &Problem{Cause: ImageNeverPulled, About: image}
 	case "ErrImagePull", "ImagePullBackOff", "ImageInspectError":
 		return ofPull(s.Name, image, w.Message)
 	case "CrashLoopBackOff":
@@ -62,32 +62,32 @@ func tag(image string) string {
 }
 
 // ofPull classifies a failed pull by the wording of containerd, CRI-O and the registries.
-func ofPull(container, image, message string) *Trouble {
+func ofPull(container, image, message string) *Problem {
 	says := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(strings.ToLower(message), w) })
 	}
 	switch {
 	case says("authorization failed", "unauthorized", "access denied", "access to the resource is denied", "403 forbidden",
 		"authentication required", "no basic auth"):
-		return &Trouble{Cause: ImageDenied, About: image}
+		return &Problem{Cause: ImageDenied, About: image}
 	case says(": not found", "manifest unknown", "name unknown", "manifest_unknown", "name_unknown"):
 		return notFound(container, image)
 	case !says(": "): // a back-off message without the error of the last pull
 		return notPulledYet(image)
 	default:
-		return &Trouble{Cause: ImageNotPulled, About: image + " cannot be pulled: " + oneLine(rootCause(message))}
+		return &Problem{Cause: ImageNotPulled, About: image + " cannot be pulled: " + oneLine(rootCause(message))}
 	}
 }
 
-func notPulledYet(image string) *Trouble {
-	return &Trouble{Cause: ImageNotPulled, About: image + " has not been pulled yet", Vague: true}
+func notPulledYet(image string) *Problem {
+	return &Problem{Cause: ImageNotPulled, About: image + " has not been pulled yet", Vague: true}
 }
 
-func notFound(container, image string) *Trouble {
+func notFound(container, image string) *Problem {
 	if container == etcdContainer {
-		return &Trouble{Cause: ImageNotFound, About: image}
+		return &Problem{Cause: ImageNotFound, About: image}
 	}
-	return &Trouble{Cause: OperatorImageNotFound, About: image}
+	return &Problem{Cause: OperatorImageNotFound, About: image}
 }
 
 // rootCause is the end of a wrapped error. What precedes it differs between a pull and its back-off.

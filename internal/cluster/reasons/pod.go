@@ -14,7 +14,7 @@ import (
 const etcdContainer = "etcd"
 
 // OfPod returns what keeps a Pod from running, according to the Pod's status; nil if it shows no problem.
-func OfPod(pod *corev1.Pod) *Trouble {
+func OfPod(pod *corev1.Pod) *Problem {
 	if pod.DeletionTimestamp != nil || podReady(pod) {
 		return nil
 	}
@@ -38,7 +38,7 @@ func podReady(pod *corev1.Pod) bool {
 }
 
 // ofContainer reads the kubelet's status of a container (kubelet pkg/kubelet/images/types.go, kuberuntime).
-func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
+func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	if t := ofImage(pod, s); t != nil {
 		return t
 	}
@@ -54,7 +54,7 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 		if missing := missingObject.FindStringSubmatch(w.Message); missing != nil {
 			return objectNotFound(missing)
 		}
-		return &Trouble{Cause: PodNotStarting, About: oneLine(w.Message), Since: pod.CreationTimestamp.Time}
+		return &Problem{Cause: PodNotStarting, About: oneLine(w.Message), Since: pod.CreationTimestamp.Time}
 	case "CrashLoopBackOff":
 		return ofCrash(pod, s)
 	default:
@@ -64,8 +64,8 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 
 // ofCrash reports a container that keeps crashing. Our own programs leave a one-sentence termination message, which is
 // worth quoting. etcd's is JSON, which is not.
-func ofCrash(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
-	t := &Trouble{Cause: CrashLoop, About: s.Name + " keeps crashing", Since: notReadySince(pod)}
+func ofCrash(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
+	t := &Problem{Cause: CrashLoop, About: s.Name + " keeps crashing", Since: notReadySince(pod)}
 	if ended := s.LastTerminationState.Terminated; ended != nil && ended.Message != "" &&
 		!strings.Contains(ended.Message, "{") {
 		t.About += ": " + oneLine(ended.Message)
@@ -83,9 +83,9 @@ var kinds = map[string][2]string{
 	"priorityclass": {"PriorityClass", "priorityClassName"}, "runtimeclass": {"RuntimeClass", "runtimeClassName"},
 }
 
-func objectNotFound(found []string) *Trouble {
+func objectNotFound(found []string) *Problem {
 	kind := kinds[strings.ToLower(found[1])]
-	t := &Trouble{Cause: ObjectNotFound, About: fmt.Sprintf("%s %s does not exist", kind[0], found[2])}
+	t := &Problem{Cause: ObjectNotFound, About: fmt.Sprintf("%s %s does not exist", kind[0], found[2])}
 	if kind[1] != "" {
 		t.Do = "Create it, or correct spec.podTemplate.spec." + kind[1]
 	}
@@ -93,7 +93,7 @@ func objectNotFound(found []string) *Trouble {
 }
 
 // ofMemory reports a container that was OOM-killed and has not been ready since.
-func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
+func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	ended := s.State.Terminated
 	if ended == nil {
 		ended = s.LastTerminationState.Terminated
@@ -105,17 +105,17 @@ func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Trouble {
 		if limit, limited := c.Resources.Limits[corev1.ResourceMemory]; c.Name == s.Name && limited {
 			double := limit.DeepCopy()
 			double.Add(limit)
-			return &Trouble{Cause: OutOfMemory, About: limit.String(), Do: "Set " + memoryLimit + " to " + double.String() +
+			return &Problem{Cause: OutOfMemory, About: limit.String(), Do: "Set " + memoryLimit + " to " + double.String() +
 				" or more", Since: ended.FinishedAt.Time}
 		}
 	}
-	return &Trouble{Cause: NodeOutOfMemory, Since: ended.FinishedAt.Time}
+	return &Problem{Cause: NodeOutOfMemory, Since: ended.FinishedAt.Time}
 }
 
 const memoryLimit = "spec.podTemplate.spec.resources.limits.memory"
 
 // ofScheduling reads the scheduler's message (kube-scheduler framework/types.go, FitError, and the plugins).
-func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Trouble {
+func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 	if cond.Status == corev1.ConditionTrue || strings.Contains(cond.Message, "PersistentVolumeClaim") ||
 		strings.Contains(cond.Message, "persistentvolumeclaim") {
 		return nil // the PVC has the more exact cause
@@ -124,7 +124,7 @@ func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Trouble {
 	if _, why, found := strings.Cut(about, "nodes are available: "); found {
 		about, _, _ = strings.Cut(why, ". ")
 	}
-	t := &Trouble{Cause: Unschedulable, About: oneLine(about), Since: cond.LastTransitionTime.Time}
+	t := &Problem{Cause: Unschedulable, About: oneLine(about), Since: cond.LastTransitionTime.Time}
 	if t.Since.IsZero() {
 		t.Since = pod.CreationTimestamp.Time
 	}

@@ -88,8 +88,8 @@ func TestOfPod_CauseAndFix(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			got := ""
-			if trouble := OfPod(&test.pod); trouble != nil {
-				got = said(*trouble)
+			if problem := OfPod(&test.pod); problem != nil {
+				got = said(*problem)
 			}
 			if got != test.want {
 				t.Errorf("got  %s\nwant %s", got, test.want)

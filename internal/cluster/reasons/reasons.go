@@ -32,9 +32,9 @@ type Cause struct {
 	Passes time.Duration
 	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case.
 	Runbook string
-	// Says is what is wrong. A %s stands for Trouble.About. If it is empty, About is the whole text.
+	// Says is what is wrong. A %s stands for Problem.About. If it is empty, About is the whole text.
 	Says string
-	// Do is the advice, unless the Trouble has a more specific one. Only rows with advice can be ActionRequired.
+	// Do is the advice, unless the Problem has a more specific one. Only rows with advice can be ActionRequired.
 	Do string
 	// OwnAdvice means that a message of several sentences already ends with its advice, so Do is not repeated.
 	OwnAdvice bool

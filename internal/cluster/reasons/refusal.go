@@ -13,7 +13,7 @@ type refusal struct {
 	cause *Cause
 }
 
-// refusals are tried in order. The capture groups become Trouble.About.
+// refusals are tried in order. The capture groups become Problem.About.
 var refusals = []refusal{
 	// apiserver pkg/admission/plugin/resourcequota/controller.go
 	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`), QuotaExceeded},
@@ -30,17 +30,17 @@ var refusals = []refusal{
 }
 
 // OfError classifies a failed request. An unrecognized error may be temporary, so it gets a long grace time.
-func OfError(err error) Trouble {
+func OfError(err error) Problem {
 	message := err.Error()
 	if missing := missingObject.FindStringSubmatch(message); missing != nil && apierrors.IsForbidden(err) {
 		return *objectNotFound(missing)
 	}
 	for _, r := range refusals {
 		if found := r.words.FindStringSubmatch(message); found != nil {
-			return Trouble{Cause: r.cause, About: about(r.cause, found[1:])}
+			return Problem{Cause: r.cause, About: about(r.cause, found[1:])}
 		}
 	}
-	return Trouble{Cause: Failed, About: oneLine(message)}
+	return Problem{Cause: Failed, About: oneLine(message)}
 }
 
 func about(cause *Cause, found []string) string {

@@ -64,8 +64,8 @@ func TestOfError_CauseAndFix(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			if trouble := OfError(test.err); said(trouble) != test.want {
-				t.Errorf("got  %s\nwant %s", said(trouble), test.want)
+			if problem := OfError(test.err); said(problem) != test.want {
+				t.Errorf("got  %s\nwant %s", said(problem), test.want)
 			}
 		})
 	}

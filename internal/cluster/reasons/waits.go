@@ -24,7 +24,7 @@ const (
 )
 
 // wait is the problem as status.waits shows it.
-func (t Trouble) wait() v1alpha1.Wait {
+func (t Problem) wait() v1alpha1.Wait {
 	w := v1alpha1.Wait{
 		Reason: t.Cause.Reason, Message: Shorten(oneLine(t.Text()), maxMessage), Members: withMember(nil, t.Member),
 	}
@@ -46,12 +46,12 @@ func same(a, b v1alpha1.Wait) bool {
 func Due(w v1alpha1.Wait) bool { return ptr.Deref(w.ActionRequired, false) }
 
 // In reports whether the status lists the problem as one that requires action.
-func (t Trouble) In(waits []v1alpha1.Wait) bool {
+func (t Problem) In(waits []v1alpha1.Wait) bool {
 	return slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool { return Due(w) && same(w, t.wait()) })
 }
 
 // Waits lists each problem once, starting with those that require action. The previous list tells when they began.
-func Waits(now time.Time, all []Trouble, before []v1alpha1.Wait) []v1alpha1.Wait {
+func Waits(now time.Time, all []Problem, before []v1alpha1.Wait) []v1alpha1.Wait {
 	var list []v1alpha1.Wait
 	for _, t := range all {
 		wait := t.wait()
@@ -93,7 +93,7 @@ func withMember(members []string, name string) []string {
 }
 
 // began is when the problem began, truncated to seconds as the status stores it.
-func began(now time.Time, t Trouble, before []v1alpha1.Wait) time.Time {
+func began(now time.Time, t Problem, before []v1alpha1.Wait) time.Time {
 	for _, w := range before {
 		if w.Reason == t.Cause.Reason && w.Since != nil && (t.Since.IsZero() || w.Since.Time.Before(t.Since)) {
 			return w.Since.Time
@@ -155,11 +155,11 @@ func affected(members []string) string {
 // OfReady derives status.waits and ActionRequired from the Ready condition of an EtcdArchive, EtcdBackup or EtcdUser,
 // and from any other problems that leave Ready alone.
 func OfReady(
-	now time.Time, ready metav1.Condition, before []v1alpha1.Wait, others ...Trouble,
+	now time.Time, ready metav1.Condition, before []v1alpha1.Wait, others ...Problem,
 ) ([]v1alpha1.Wait, metav1.Condition) {
-	var all []Trouble
+	var all []Problem
 	if cause := Of(ready.Reason); cause.Do != "" && ready.Status != metav1.ConditionTrue {
-		all = []Trouble{{Cause: cause, What: ready.Message}}
+		all = []Problem{{Cause: cause, What: ready.Message}}
 	}
 	waits := Waits(now, append(all, others...), before)
 	return waits, ActionRequired(waits)

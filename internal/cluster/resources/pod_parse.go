@@ -54,7 +54,7 @@ func ParsePod(cluster string, pod *corev1.Pod) (state.Pod, error) {
 		Pinned:           pinnedNode(pod),
 		Tolerations:      pod.Spec.Tolerations,
 		Quota:            renderedQuota(pod),
-		Trouble:          reasons.OfPod(pod),
+		Problem:          reasons.OfPod(pod),
 	}
 	if r.values[AnnotationSealedAfter] != "" {
 		p.SealedAfter = int(r.positive(AnnotationSealedAfter))

@@ -156,7 +156,7 @@ func TestPodRoundTrip(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got.Trouble = nil // tested in package reasons
+			got.Problem = nil // tested in package reasons
 			if diff := cmp.Diff(want, got); diff != "" {
 				t.Errorf("the round trip changed the Pod (-want +got):\n%s", diff)
 			}

@@ -71,7 +71,7 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 		Pod: pod.Name, UID: pod.UID, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
 		Terminating: pod.DeletionTimestamp != nil, Waiting: podWaiting(pod), Spec: HelperSpec(pod),
 		Created: pod.CreationTimestamp.Time, Finished: ended(pod), Confirms: pod.Annotations[annotationConfirms],
-		Trouble: reasons.OfPod(pod),
+		Problem: reasons.OfPod(pod),
 	}
 	for _, v := range pod.Spec.Volumes {
 		if v.Name == sourceVolume && v.PersistentVolumeClaim != nil {
@@ -139,7 +139,7 @@ func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
 func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	s := state.Salvage{
 		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: podWaiting(pod),
-		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: ended(pod), Trouble: reasons.OfPod(pod),
+		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: ended(pod), Problem: reasons.OfPod(pod),
 		Node: pod.Spec.NodeName,
 	}
 	for _, container := range pod.Spec.Containers {
@@ -159,8 +159,8 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 			return exit != nil && exit.Code == state.ExitRefused
 		})
 	}
-	if s.Failure != "" && s.Trouble != nil && s.Trouble.Cause.Reason == reasons.CrashLoop.Reason {
-		s.Trouble = nil // the error says more, and does not depend on the container's current state
+	if s.Failure != "" && s.Problem != nil && s.Problem.Cause.Reason == reasons.CrashLoop.Reason {
+		s.Problem = nil // the error says more, and does not depend on the container's current state
 	}
 	return s
 }

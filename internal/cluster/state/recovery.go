@@ -157,8 +157,8 @@ type Inspection struct {
 	Spec string
 	// Waiting is why there is no report yet, as Kubernetes reports it.
 	Waiting string
-	// Trouble is the same as Pod.Trouble.
-	Trouble *reasons.Trouble
+	// Problem is the same as Pod.Problem.
+	Problem *reasons.Problem
 }
 
 // Recovery records that a new cluster replaces the current one, and the progress. Kind says why.
@@ -221,8 +221,8 @@ type Salvage struct {
 	Failure string
 	// Refused reports whether that attempt exited with ExitRefused.
 	Refused bool
-	// Trouble is the same as Pod.Trouble.
-	Trouble *reasons.Trouble
+	// Problem is the same as Pod.Problem.
+	Problem *reasons.Problem
 }
 
 // HasVolume reports whether the new cluster has a volume that a Pod can use: its PVC is not being deleted, and has not

@@ -58,7 +58,7 @@ func judge(err error, pod *corev1.Pod, step plan.Step) error {
 				"running unchanged. Fix the spec or the policy that rejects the Pod; the operator retries every few seconds. "+
 				"Until then, the PodDisruptionBudget blocks node drains if the cluster has more than one member", pod.Name,
 				answerOf(answer.Status())),
-			Trouble: new(reasons.OfError(err)),
+			Problem: new(reasons.OfError(err)),
 		}}}
 	default:
 		return nil

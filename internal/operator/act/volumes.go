@@ -94,7 +94,7 @@ func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Cla
 	return &RefusedError{Step: s, Blocked: []plan.Blocked{{
 		Reason:  v1alpha1.ReasonVolumeGrowthRefused,
 		Message: fmt.Sprintf(reasons.GrowthRefused.Says+". %s", about, advice),
-		Trouble: &reasons.Trouble{Cause: reasons.GrowthRefused, About: about, Do: advice},
+		Problem: &reasons.Problem{Cause: reasons.GrowthRefused, About: about, Do: advice},
 	}}}
 }
 

@@ -27,7 +27,7 @@ func everythingTold(d plan.Decision) string {
 	for _, b := range slices.Concat(d.Blocked, d.Pending) {
 		messages = append(messages, b.Message)
 	}
-	for _, t := range d.Troubles {
+	for _, t := range d.Problems {
 		messages = append(messages, t.Text()+". "+t.Do)
 	}
 	return strings.Join(messages, "\n")
@@ -48,7 +48,7 @@ func (a advices) run(t *testing.T) {
 			c := row.cluster.Build()
 			text := everythingTold(plan.Next(c))
 			for _, m := range c.Members {
-				if t := c.Trouble(m); t != nil {
+				if t := c.Problem(m); t != nil {
 					text += "\n" + t.Do
 				}
 			}

@@ -82,10 +82,10 @@ func TestNoProgress_RequiresAction(t *testing.T) {
 	} {
 		c := row.cluster.Build()
 		c.Progressed = c.Now.Add(-row.idle)
-		var found reasons.Trouble
-		for _, trouble := range plan.Next(c).Troubles {
-			if trouble.Cause == reasons.NoProgress {
-				found = trouble
+		var found reasons.Problem
+		for _, problem := range plan.Next(c).Problems {
+			if problem.Cause == reasons.NoProgress {
+				found = problem
 			}
 		}
 		if (found.Cause == nil) != (row.says == "") || !strings.Contains(found.About, row.says) || !strings.Contains(found.Do, row.do) {
@@ -98,9 +98,9 @@ func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
 	waiting := func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }
 	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
 	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
-	troubles := plan.Next(c).Troubles
-	if len(troubles) != 1 || !strings.HasSuffix(troubles[0].Do, "replace-member="+resources.FormatID(c.Learner().ID)) {
-		t.Fatalf("got %+v, want the advice to replace the learner", troubles)
+	problems := plan.Next(c).Problems
+	if len(problems) != 1 || !strings.HasSuffix(problems[0].Do, "replace-member="+resources.FormatID(c.Learner().ID)) {
+		t.Fatalf("got %+v, want the advice to replace the learner", problems)
 	}
 	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Learner().ID)}
 	if step := plan.Next(c).Step; step == nil || !strings.Contains(step.String(), "remove") {

@@ -24,8 +24,8 @@ type Decision struct {
 	Rules []string
 	// Blocked lists what the operator is waiting for, most important first.
 	Blocked []Blocked
-	// Troubles are problems that need an administrator, in addition to those in Blocked whose reasons say so.
-	Troubles []reasons.Trouble
+	// Problems are problems that need an administrator, in addition to those in Blocked whose reasons say so.
+	Problems []reasons.Problem
 	// Pending lists background work that needs no attention. The cluster still counts as matching its spec.
 	Pending []Blocked
 	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
@@ -56,9 +56,9 @@ type Blocked struct {
 	Reason string
 	// Message says what the operator is waiting for and, if action is required, what to do.
 	Message string
-	// Trouble is what Kubernetes rejects or an administrator must fix; nil if the reason alone says whether action is
+	// Problem is what Kubernetes rejects or an administrator must fix; nil if the reason alone says whether action is
 	// required.
-	Trouble *reasons.Trouble
+	Problem *reasons.Problem
 	// Until is when the operator stops waiting for a member that may be lost; zero for any other wait.
 	Until time.Time
 }

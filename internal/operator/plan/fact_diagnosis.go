@@ -102,13 +102,13 @@ func isolated(c *state.Cluster, m state.Member) bool {
 }
 
 // isolation reports an isolated member. A replacement helps only if it gets another network, so it comes last.
-func isolation(c *state.Cluster, m state.Member) reasons.Trouble {
+func isolation(c *state.Cluster, m state.Member) reasons.Problem {
 	do := fmt.Sprintf("Check DNS, and allow TCP port 2380 to and from its Pod on node %s; kubectl -n %s logs %s shows "+
 		"the errors", m.Pod.Node, c.Object.Namespace, m.Name)
 	if mayReplace(c, m) {
 		do += ". If you cannot fix that, replace the member: " + askCommand(c, m)
 	}
-	return reasons.Trouble{Cause: reasons.MemberIsolated, About: m.Name, Do: do, Member: m.Name}
+	return reasons.Problem{Cause: reasons.MemberIsolated, About: m.Name, Do: do, Member: m.Name}
 }
 
 // restartAdvice says how to restart a member without losing its data.

@@ -190,12 +190,12 @@ func TestPlainClients_AliasesBlockNothing(t *testing.T) {
 	c.Etcd.AuthenticationOff = true
 	c.Aliases = []state.Alias{{Name: "free"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
 	d := plan.Next(c)
-	var troubles []string
-	for _, trouble := range d.Troubles {
-		troubles = append(troubles, trouble.Cause.Reason+" "+trouble.About)
+	var problems []string
+	for _, problem := range d.Problems {
+		problems = append(problems, problem.Cause.Reason+" "+problem.About)
 	}
-	if d.Step != nil || len(d.Blocked) > 0 || !slices.Equal(troubles, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
-		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Blocked), troubles)
+	if d.Step != nil || len(d.Blocked) > 0 || !slices.Equal(problems, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
+		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Blocked), problems)
 	}
 	if s, _ := ensureLike(d, plan.ApplyServices{}).(plan.ApplyServices); !slices.Equal(s.Aliases, []string{"free"}) {
 		t.Errorf("it keeps Services for %q, want only the name that is free", s.Aliases)
@@ -209,9 +209,9 @@ func TestPlainClients_ReportedUntilHTTPIsClosed(t *testing.T) {
 		if open {
 			c.Members[0].Pod.Args = []string{"--listen-client-urls=http://0.0.0.0:2379,https://0.0.0.0:2379"}
 		}
-		troubles := plan.Next(c).Troubles
-		if got := len(troubles) == 1 && strings.Contains(troubles[0].Advice(), "closes http"); got != open {
-			t.Errorf("with a member that accepts http (%t), it reports %v", open, troubles)
+		problems := plan.Next(c).Problems
+		if got := len(problems) == 1 && strings.Contains(problems[0].Advice(), "closes http"); got != open {
+			t.Errorf("with a member that accepts http (%t), it reports %v", open, problems)
 		}
 	}
 }

@@ -58,9 +58,9 @@ func TestRestore_IfEmptyStart(t *testing.T) {
 
 // actionRequired is the condition that the decision's waits lead to, once they have lasted so long.
 func actionRequired(c *state.Cluster, lasted time.Duration) metav1.Condition {
-	var all []reasons.Trouble
+	var all []reasons.Problem
 	for _, b := range plan.Next(c).Blocked {
-		if t := reasons.OfBlocked(b.Reason, b.Message, b.Trouble); t != nil {
+		if t := reasons.OfBlocked(b.Reason, b.Message, b.Problem); t != nil {
 			all = append(all, *t)
 		}
 	}

@@ -68,13 +68,13 @@ func TestPendingRestore_NotStarvedByRepair(t *testing.T) {
 
 func TestPendingRestore_ReportsFailure(t *testing.T) {
 	d := plan.Next(restoreFailing(statetest.Formed(3)).Build())
-	if len(d.Blocked) != 1 || len(d.Troubles) > 0 {
-		t.Fatalf("waits %q and problems %v, want only the restore", heard(d.Blocked), d.Troubles)
+	if len(d.Blocked) != 1 || len(d.Problems) > 0 {
+		t.Fatalf("waits %q and problems %v, want only the restore", heard(d.Blocked), d.Problems)
 	}
 	b := d.Blocked[0]
 	if b.Reason != v1alpha1.ReasonRestoring || !strings.HasSuffix(b.Message, storeDown) ||
-		b.Trouble.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Trouble.Advice(), "delete pod p") {
-		t.Errorf("got %+v with %+v", b, b.Trouble)
+		b.Problem.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Problem.Advice(), "delete pod p") {
+		t.Errorf("got %+v with %+v", b, b.Problem)
 	}
 }
 

@@ -19,8 +19,8 @@ func authentication(w *walk) {
 	}
 	w.reportBypass()
 	wait := authenticationWait(c)
-	if wait.Trouble != nil {
-		w.d.Troubles = append(w.d.Troubles, *wait.Trouble)
+	if wait.Problem != nil {
+		w.d.Problems = append(w.d.Problems, *wait.Problem)
 	}
 	if wait.Message == "" || w.d.Step != nil || len(w.d.Blocked) > 0 || !c.Etcd.Serving {
 		return
@@ -37,7 +37,7 @@ func authenticationWait(c *state.Cluster) Blocked {
 	a, wait := c.Authentication, Blocked{Reason: v1alpha1.ReasonAuthChanging}
 	switch wanted := rights.WantsAuthentication(c.Object); {
 	case a.Obstacle.Do != "":
-		return blockedBy(reasons.Trouble{Cause: reasons.AuthChangeRefused, What: a.Obstacle.What, Do: a.Obstacle.Do})
+		return blockedBy(reasons.Problem{Cause: reasons.AuthChangeRefused, What: a.Obstacle.What, Do: a.Obstacle.Do})
 	case a.Obstacle.What != "":
 		wait.Message = a.Obstacle.What
 	case c.Etcd.ClientsLockedOut:
@@ -52,17 +52,17 @@ func authenticationWait(c *state.Cluster) Blocked {
 	return wait
 }
 
-func blockedBy(t reasons.Trouble) Blocked {
-	return Blocked{Reason: t.Cause.Reason, Message: t.Text() + ". " + t.Do, Trouble: &t}
+func blockedBy(t reasons.Problem) Blocked {
+	return Blocked{Reason: t.Cause.Reason, Message: t.Text() + ". " + t.Do, Problem: &t}
 }
 
 // lockout reports authentication that was enabled by hand, and the ways to let clients in again.
-func lockout(c *state.Cluster) reasons.Trouble {
+func lockout(c *state.Cluster) reasons.Problem {
 	name, pod := c.Object.Name, resources.MemberName(c.Object.Name, 0)
 	if len(c.Members) > 0 {
 		pod = c.Members[0].Name
 	}
-	return reasons.Trouble{
+	return reasons.Problem{
 		Cause: reasons.AuthEnabledManually, About: resources.CertificateSecretName(name, state.ClientCertificate),
 		Do: fmt.Sprintf("Set spec.access.authentication to Enabled to let the operator manage users, create the user "+
 			"client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable",

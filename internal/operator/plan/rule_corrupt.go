@@ -27,9 +27,9 @@ func alarms(w *walk) {
 
 // fenced handles the alarm with which another cluster takes over this one. Members that are down are still restarted.
 func (w *walk) fenced(a state.Alarm) {
-	t := &reasons.Trouble{Cause: reasons.Fenced, About: resources.FormatID(a.ID)}
+	t := &reasons.Problem{Cause: reasons.Fenced, About: resources.FormatID(a.ID)}
 	w.forbid(membership|cleanup, v1alpha1.ReasonFenced, t.Text())
-	w.d.Blocked[len(w.d.Blocked)-1].Trouble = t
+	w.d.Blocked[len(w.d.Blocked)-1].Problem = t
 }
 
 // unknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no volume

@@ -25,7 +25,7 @@ func deadline(w *walk) {
 		return
 	}
 	shown, do := diagnose(c)
-	w.d.Troubles = append(w.d.Troubles, reasons.Trouble{
+	w.d.Problems = append(w.d.Problems, reasons.Problem{
 		Cause: reasons.NoProgress, Since: c.Progressed, Do: do,
 		About: c.Progressed.UTC().Format(time.RFC3339) + ": " + cmp.Or(shown, what),
 	})

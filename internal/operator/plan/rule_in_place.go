@@ -53,7 +53,7 @@ func resize(w *walk) {
 		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not resized its CPU and memory yet (%s)",
 			m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard)))
 		if failure := m.Pod.Resize.Failure; failure != "" {
-			w.d.Troubles = append(w.d.Troubles, reasons.Trouble{Cause: reasons.ResizeFailed, About: failure, Member: m.Name})
+			w.d.Problems = append(w.d.Problems, reasons.Problem{Cause: reasons.ResizeFailed, About: failure, Member: m.Name})
 		}
 	}
 	if slices.ContainsFunc(c.Members, mayRunShort) { // it may get what the spec asks for by now, and no other

@@ -82,13 +82,13 @@ func (w *walk) await(members []state.Member) {
 			message, told = m.Name+" "+m.Reason+ifOff(w.c, m.Pod.Node), true
 		}
 		if isolated(w.c, m) {
-			w.d.Troubles = append(w.d.Troubles, isolation(w.c, m))
+			w.d.Problems = append(w.d.Problems, isolation(w.c, m))
 		}
 		do := wayToStart(w.c, m)
 		if do == "" {
 			continue
 		}
-		w.d.Troubles = append(w.d.Troubles, reasons.Trouble{
+		w.d.Problems = append(w.d.Problems, reasons.Problem{
 			Cause: reasons.MemberNotStarting, About: m.Name + " " + m.Reason, Do: do, Member: m.Name,
 		})
 		if !told {

@@ -50,7 +50,7 @@ func (w *walk) awaitArchive() {
 		w.forbid(everything, v1alpha1.ReasonRestoreRefused, what)
 		return
 	}
-	w.block(v1alpha1.ReasonRestoreRefused, &reasons.Trouble{Cause: reasons.ArchiveNotApplied, What: what})
+	w.block(v1alpha1.ReasonRestoreRefused, &reasons.Problem{Cause: reasons.ArchiveNotApplied, What: what})
 }
 
 // refuseStaleRestore stops a one-time restore that was left in the manifest from rolling back a later cluster.

@@ -377,8 +377,8 @@ func TestTakeover_UndoOrder(t *testing.T) {
 func TestTakeover_PausedReportsFence(t *testing.T) {
 	for want, m := range map[int]move{0: tried(), 1: fenced()} {
 		d := plan.Next(m.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }).Build())
-		if len(d.Troubles) != want || want > 0 && d.Troubles[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
-			t.Errorf("want %d reports of the fence, got %+v", want, d.Troubles)
+		if len(d.Problems) != want || want > 0 && d.Problems[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
+			t.Errorf("want %d reports of the fence, got %+v", want, d.Problems)
 		}
 	}
 }
@@ -390,8 +390,8 @@ func TestTakeover_NeverChangesClusterWithData(t *testing.T) {
 		"TakeOverRefused": adopting(statetest.Formed(3)),
 	} {
 		d, got := plan.Next(b.Build()), ""
-		for _, trouble := range d.Troubles {
-			got += trouble.Cause.Reason
+		for _, problem := range d.Problems {
+			got += problem.Cause.Reason
 		}
 		if d.Step != nil || len(d.Blocked) > 0 || got != want {
 			t.Errorf("want only the problem %q, got %q, %v and %q", want, got, d.Step, heard(d.Blocked))

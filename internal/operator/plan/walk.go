@@ -71,21 +71,21 @@ func (w *walk) wait(reason, message string) {
 // ask adds a problem that only an administrator can fix: what is wrong and what to do, in one sentence each.
 func (w *walk) ask(reason, what, do string) {
 	w.d.Blocked = append(w.d.Blocked, Blocked{
-		Reason: reason, Message: what + ". " + do, Trouble: &reasons.Trouble{Cause: reasons.Of(reason), What: what, Do: do},
+		Reason: reason, Message: what + ". " + do, Problem: &reasons.Problem{Cause: reasons.Of(reason), What: what, Do: do},
 	})
 	w.spoke()
 }
 
 // block adds a problem with a grace time or advice of its own, and forbids all steps to later rules.
-func (w *walk) block(reason string, t *reasons.Trouble) {
+func (w *walk) block(reason string, t *reasons.Problem) {
 	w.forbidden |= everything
-	w.d.Blocked = append(w.d.Blocked, Blocked{Reason: reason, Message: t.Text(), Trouble: t})
+	w.d.Blocked = append(w.d.Blocked, Blocked{Reason: reason, Message: t.Text(), Problem: t})
 	w.spoke()
 }
 
 // call reports what an administrator must do, for waits whose reason does not imply that action is required.
 func (w *walk) call(cause *reasons.Cause, about, do string) {
-	w.d.Troubles = append(w.d.Troubles, reasons.Trouble{Cause: cause, About: about, Do: do})
+	w.d.Problems = append(w.d.Problems, reasons.Problem{Cause: cause, About: about, Do: do})
 }
 
 // forbid adds something to wait for, and forbids classes of steps to later rules.

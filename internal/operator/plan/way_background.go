@@ -23,7 +23,7 @@ func (w *walk) joinBackground() {
 			w.d.Ensures = append(w.d.Ensures, b.Step)
 		}
 		w.d.Blocked = append(w.d.Blocked, b.Blocked...)
-		w.d.Troubles = append(w.d.Troubles, b.Troubles...)
+		w.d.Problems = append(w.d.Problems, b.Problems...)
 		if b.Wake > 0 {
 			w.wakeAfter(b.Wake)
 		}

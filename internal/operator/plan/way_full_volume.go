@@ -19,7 +19,7 @@ func (w *walk) reportFullVolumes(grow string) {
 			do = fmt.Sprintf("Look for files on PVC %s that are not etcd's and remove them, or %s", m.Volume.Name, grow)
 		}
 		w.ask(v1alpha1.ReasonVolumeFull, what, do)
-		w.d.Blocked[len(w.d.Blocked)-1].Trouble.Member = m.Name
+		w.d.Blocked[len(w.d.Blocked)-1].Problem.Member = m.Name
 	}
 }
 

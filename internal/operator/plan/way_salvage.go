@@ -83,13 +83,13 @@ func filledWith(report *state.SalvageReport) string {
 func (w *walk) reportRefusedRestore(s *state.Salvage) {
 	what := fmt.Sprintf("the restore was refused, and no data has been changed: %s. After a fix outside the spec, retry "+
 		"with kubectl -n %s delete pod %s", strings.TrimRight(s.Failure, ". "), w.c.Object.Namespace, s.Pod)
-	w.block(v1alpha1.ReasonRestoreRefused, &reasons.Trouble{Cause: reasons.RestoreRefused, What: what})
+	w.block(v1alpha1.ReasonRestoreRefused, &reasons.Problem{Cause: reasons.RestoreRefused, What: what})
 }
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
 // minutes.
 func (w *walk) reportFailedRestore(s *state.Salvage) {
-	w.block(v1alpha1.ReasonRestoring, &reasons.Trouble{
+	w.block(v1alpha1.ReasonRestoring, &reasons.Problem{
 		Cause: reasons.RestoreFailed, About: s.Failure,
 		Do: fmt.Sprintf("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
 			reasons.RestoreFailed.Do, w.c.Object.Namespace, s.Pod),
@@ -105,12 +105,12 @@ func (w *walk) reportFailedCopy(r *state.Recovery) {
 		w.forbid(everything, v1alpha1.ReasonTakingOver, "the copy failed, and is retried until spec.adopt.maxPause is "+
 			"over: "+failure+". "+w.c.GiveUp(r))
 	case s.Refused:
-		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Trouble{
+		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Problem{
 			Cause: reasons.TakeOverRefused,
 			What:  "the source is unchanged, and the move cannot begin: " + failure + ". " + retry,
 		})
 	default:
-		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Trouble{
+		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Problem{
 			Cause: reasons.SourceUnreachable, What: "the source is unchanged, and the trial copy failed: " + failure,
 			Do: "Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry + ". If the " +
 				"move finished long ago and this cluster was recreated, replace spec.adopt with spec.restore",
@@ -123,8 +123,8 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 	w.forbidden |= everything
 	words, waiting, do := r.Words(), r.Salvage.Waiting, w.c.GiveUp(r)
 	switch v := r.Volume; {
-	case v != nil && v.Trouble() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
-		waiting = state.What(v.Trouble())
+	case v != nil && v.Problem() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
+		waiting = state.What(v.Problem())
 		do = "If the spec now names a different StorageClass, delete the PVC " + v.Name + ", which will be recreated"
 	case waiting == "":
 		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)

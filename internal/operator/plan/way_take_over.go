@@ -102,7 +102,7 @@ func (w *walk) askForConsent(t *state.Trial) {
 	if pause >= c.MaxPause() {
 		do = fmt.Sprintf("Increase spec.adopt.maxPause (%s) first. %s", c.MaxPause(), do)
 	}
-	w.blockWith(reasons.Trouble{
+	w.blockWith(reasons.Problem{
 		Cause: reasons.Of(v1alpha1.ReasonTakeOverReady), Do: do,
 		What: fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and the source is unchanged. The "+
 			"move will pause writes for about %s", t.ClusterID, t.Version, count(len(t.Members), "member"), size(t.Size),
@@ -112,11 +112,11 @@ func (w *walk) askForConsent(t *state.Trial) {
 
 // refuse reports why the move cannot begin.
 func (w *walk) refuse(cause *reasons.Cause, why, do string) {
-	w.blockWith(reasons.Trouble{Cause: cause, What: "the source is unchanged, and the move cannot begin: " + why, Do: do})
+	w.blockWith(reasons.Problem{Cause: cause, What: "the source is unchanged, and the move cannot begin: " + why, Do: do})
 }
 
 // blockWith forbids all steps, and reports a problem under the reason of its cause.
-func (w *walk) blockWith(t reasons.Trouble) { w.block(t.Cause.Reason, &t) }
+func (w *walk) blockWith(t reasons.Problem) { w.block(t.Cause.Reason, &t) }
 
 // copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
 func (w *walk) copyBehindFence(r *state.Recovery) {
@@ -152,7 +152,7 @@ func (w *walk) awaitSilence(r *state.Recovery) bool {
 	case silent.After(c.PauseDeadline(r)):
 		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
 		longer := (silent.Sub(r.TakeOver.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
-		w.blockWith(reasons.Trouble{
+		w.blockWith(reasons.Problem{
 			Cause: reasons.TakeOverRefused,
 			What: "the source does not respond, but the operator did not see it stop before the deadline. If the fence " +
 				"was lifted by hand meanwhile, the copy lacks writes",
@@ -175,7 +175,7 @@ func (w *walk) awaitDrain() {
 
 // askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
 func (w *walk) askToStop(deadline time.Time, otherwise string) {
-	w.blockWith(reasons.Trouble{
+	w.blockWith(reasons.Problem{
 		Cause: reasons.StopSource, Deadline: deadline,
 		What: "the source is copied, and clients cannot write until all of its members have stopped. " + otherwise,
 		Do: fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
@@ -194,7 +194,7 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 		if !r.TakeOver.LaterWrites {
 			w.ensure(RecordLaterWrites{Record: r.Object})
 		}
-		w.blockWith(reasons.Trouble{
+		w.blockWith(reasons.Problem{
 			Cause: reasons.TakeOverRefused,
 			What:  "no member starts: the source has come back after the switch, and has accepted writes that the copy lacks",
 			Do: "Keep using the source, and move it into an EtcdCluster with another name. To discard those writes " +
@@ -224,7 +224,7 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 		w.propose(anyway, LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
 	case t.Trial != nil && !t.Lifted:
 		w.wakeAfter(2 * sourcePoll)
-		w.blockWith(reasons.Trouble{
+		w.blockWith(reasons.Problem{
 			Cause: reasons.SourceStillFenced, Do: reasons.SourceStillFenced.Do,
 			What: fmt.Sprintf("%s (%s), but the source may still reject writes, because the operator cannot reach it: %s",
 				why, t.Canceled, cmp.Or(source.Problem, source.Err)),
@@ -245,7 +245,7 @@ func (w *walk) discardCopy(r *state.Recovery) {
 		w.keepCopy(r)
 	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
 	case consentsTo(c, t.Trial):
-		w.blockWith(reasons.Trouble{
+		w.blockWith(reasons.Problem{
 			Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
 			What:  why + ", and the source accepts writes again: " + t.Canceled,
 			Do:    "If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again",
@@ -261,7 +261,7 @@ func (w *walk) discardCopy(r *state.Recovery) {
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
 func (w *walk) keepCopy(r *state.Recovery) {
-	w.blockWith(reasons.Trouble{
+	w.blockWith(reasons.Problem{
 		Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
 		What: fmt.Sprintf("the move was canceled (%s). The source may have lost data, because it is down, has an older "+
 			"revision or had lost the fence, so PVC %s is kept", r.TakeOver.Canceled, r.Volume.Name),
@@ -276,7 +276,7 @@ func (w *walk) reportUnattendedFence() {
 	if r == nil || r.TakeOver.Trial == nil || r.TakeOver.Lifted || w.c.Formed() || len(w.d.Blocked) == 0 {
 		return
 	}
-	w.d.Troubles = append(w.d.Troubles, reasons.Trouble{
+	w.d.Problems = append(w.d.Problems, reasons.Problem{
 		Cause: reasons.SourceStillFenced,
 		What: "the source may be rejecting writes, and the operator can neither finish nor cancel the move: " +
 			w.d.Blocked[0].Message,
@@ -289,7 +289,7 @@ func (w *walk) stopCopy(s *state.Salvage) {
 	if !s.Terminating {
 		w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
 	}
-	w.block(v1alpha1.ReasonTakingOver, &reasons.Trouble{
+	w.block(v1alpha1.ReasonTakingOver, &reasons.Problem{
 		Cause: reasons.CopyStillRunning, About: s.Pod,
 		Do: fmt.Sprintf("If its node is down, run kubectl -n %s delete pod %s --force", w.c.Object.Namespace, s.Pod),
 	})

@@ -113,11 +113,11 @@ func (s *Server) look(ctx context.Context, was page.Page) page.Page {
 	overview, err := s.Look(ctx, was.Place)
 	switch {
 	case err == nil:
-		was.Overview, was.Trouble = overview, ""
+		was.Overview, was.Problem = overview, ""
 	case apierrors.IsNotFound(err) && was.Name != "":
-		was.Overview, was.Trouble = view.Overview{Time: time.Now()}, ""
+		was.Overview, was.Problem = view.Overview{Time: time.Now()}, ""
 	default:
-		was.Trouble = s.Why(err)
+		was.Problem = s.Why(err)
 	}
 	return was
 }

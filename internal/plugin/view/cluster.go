@@ -117,7 +117,7 @@ func (c Cluster) ArchiveWaits() bool {
 }
 
 // trouble ranks a cluster for sorting. Lower is more urgent.
-func (c Cluster) trouble() int {
+func (c Cluster) problem() int {
 	place := len(order)
 	for i, s := range order {
 		if s == c.State {

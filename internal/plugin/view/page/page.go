@@ -35,8 +35,8 @@ type Page struct {
 	Context string
 	// Overview is what was read last. It is empty when nothing could ever be read.
 	Overview view.Overview
-	// Trouble is the error from the last refresh, if it failed.
-	Trouble string
+	// Problem is the error from the last refresh, if it failed.
+	Problem string
 }
 
 // Document is the whole page.

@@ -37,10 +37,10 @@ func TestPageOfAllClusters(t *testing.T) {
 
 func TestPageNamesWhatCannotBeRead(t *testing.T) {
 	for name, p := range map[string]page.Page{
-		"nothing-read": {Trouble: "dial tcp 192.0.2.1:6443: i/o timeout"},
+		"nothing-read": {Problem: "dial tcp 192.0.2.1:6443: i/o timeout"},
 		"not-read-any-more": {
 			Place:    page.Place{Namespace: "shop", Name: "demo"},
-			Overview: view.Look(*viewtest.In("serving")), Trouble: "the request timed out",
+			Overview: view.Look(*viewtest.In("serving")), Problem: "the request timed out",
 		},
 		"no-such-cluster": {
 			Place: page.Place{Namespace: "shop", Name: "demo"}, Overview: view.Overview{Time: viewtest.Now},

@@ -12,18 +12,18 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
-// Trouble returns what keeps the member from serving and may need an administrator; nil if no cause is known.
-func (c *Cluster) Trouble(m Member) *reasons.Trouble {
+// Problem returns what keeps the member from serving and may need an administrator; nil if no cause is known.
+func (c *Cluster) Problem(m Member) *reasons.Problem {
 	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy {
 		return nil
 	}
 	t := m.heldUp()
 	switch {
 	case c.wrongImage(&m):
-		t = &reasons.Trouble{Cause: reasons.WrongImage, About: fmt.Sprintf("etcd %s, but spec.version asks for %s",
+		t = &reasons.Problem{Cause: reasons.WrongImage, About: fmt.Sprintf("etcd %s, but spec.version asks for %s",
 			m.Probe.Version, m.Pod.Version)}
 	case m.refusesPeers():
-		t = &reasons.Trouble{Cause: reasons.DiffersFromPeers, Do: c.settleDifference()}
+		t = &reasons.Problem{Cause: reasons.DiffersFromPeers, Do: c.settleDifference()}
 	}
 	if t == nil {
 		return nil
@@ -39,12 +39,12 @@ const steady = 30 * time.Second
 // Lingering returns the problems that the status lists for the member, and that nothing has disproved since. The
 // kubelet shows a cause only at times: not while it restarts the container, and not between image pulls.
 // Invariant: a cause stays until the container runs steadily, the spec changes, or the kubelet names another cause.
-func (c *Cluster) Lingering(m Member) []reasons.Trouble {
+func (c *Cluster) Lingering(m Member) []reasons.Problem {
 	status := c.Object.Status
 	if ptr.Deref(status.ObservedGeneration, 0) != c.Object.Generation || c.Hibernated() {
 		return nil
 	}
-	var list []reasons.Trouble
+	var list []reasons.Problem
 	for _, w := range status.Waits {
 		if slices.Contains(w.Members, m.Name) && m.mayStillHave(w) {
 			list = append(list, reasons.OfWait(w, m.Name))
@@ -57,11 +57,11 @@ func (c *Cluster) Lingering(m Member) []reasons.Trouble {
 // that the problem is gone.
 func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
 	switch p := m.Pod; {
-	case p != nil && p.Trouble != nil && !p.Trouble.Vague:
+	case p != nil && p.Problem != nil && !p.Problem.Vague:
 		return false
 	case reasons.AboutImage(w.Reason): // a new Pod does not bring the image
 		return p == nil || !p.Running && strings.Contains(w.Message+" ", " "+p.Image+" ")
-	case p == nil, p.Terminating, p.Finished, p.Trouble != nil, p.LastExit == nil:
+	case p == nil, p.Terminating, p.Finished, p.Problem != nil, p.LastExit == nil:
 		return false
 	case p.Running:
 		return p.RunningFor < steady && p.LastExit.Code != 0 && (m.Health != Healthy || reasons.Due(w))
@@ -72,32 +72,32 @@ func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
 
 // heldUp returns what keeps the member's Pod from running, according to Kubernetes; nil if nothing does. Most
 // StorageClasses provision a volume only after its Pod is scheduled, so a scheduling problem comes first.
-func (m *Member) heldUp() *reasons.Trouble {
+func (m *Member) heldUp() *reasons.Problem {
 	if m.Volume == nil || m.Pod.Node != "" || m.Volume.PersistentVolume != "" {
-		return m.Pod.Trouble
+		return m.Pod.Problem
 	}
-	if t := m.Volume.Trouble(); t.Cause != reasons.VolumeNotProvisioned || m.Pod.Trouble == nil {
+	if t := m.Volume.Problem(); t.Cause != reasons.VolumeNotProvisioned || m.Pod.Problem == nil {
 		return t
 	}
-	return m.Pod.Trouble
+	return m.Pod.Problem
 }
 
-// Trouble returns what keeps a PVC from being bound, which the scheduler does not report; nil if it is bound.
-func (v *Volume) Trouble() *reasons.Trouble {
+// Problem returns what keeps a PVC from being bound, which the scheduler does not report; nil if it is bound.
+func (v *Volume) Problem() *reasons.Problem {
 	switch {
 	case v.PersistentVolume != "":
 		return nil
 	case v.ActualStorageClass == "":
-		return &reasons.Trouble{Cause: reasons.NoDefaultStorageClass}
+		return &reasons.Problem{Cause: reasons.NoDefaultStorageClass}
 	case v.ClassMissing:
-		return &reasons.Trouble{Cause: reasons.StorageClassNotFound, About: v.ActualStorageClass}
+		return &reasons.Problem{Cause: reasons.StorageClassNotFound, About: v.ActualStorageClass}
 	default:
-		return &reasons.Trouble{Cause: reasons.VolumeNotProvisioned, About: v.Name}
+		return &reasons.Problem{Cause: reasons.VolumeNotProvisioned, About: v.Name}
 	}
 }
 
 // What describes the problem, as part of a sentence.
-func What(t *reasons.Trouble) string { return t.Text() }
+func What(t *reasons.Problem) string { return t.Text() }
 
 // refusesPeers reports whether etcd refuses to start because its data differs from a peer's.
 func (m *Member) refusesPeers() bool {

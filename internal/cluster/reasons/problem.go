@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Trouble is one occurrence of a Cause: a problem that an administrator may have to fix.
-type Trouble struct {
+// Problem is one occurrence of a Cause: a problem that an administrator may have to fix.
+type Problem struct {
 	Cause *Cause
 	// About is the subject that the text of the cause names, such as an image.
 	About string
@@ -30,7 +30,7 @@ type Trouble struct {
 }
 
 // Text says what is wrong.
-func (t Trouble) Text() string {
+func (t Problem) Text() string {
 	if t.What != "" {
 		return t.What
 	}
@@ -38,7 +38,7 @@ func (t Trouble) Text() string {
 }
 
 // Advice says what to do; empty if the text already does.
-func (t Trouble) Advice() string {
+func (t Problem) Advice() string {
 	if t.Do != "" || t.Cause.OwnAdvice && strings.Contains(t.What, ". ") {
 		return t.Do
 	}
@@ -46,14 +46,14 @@ func (t Trouble) Advice() string {
 }
 
 // Within returns the same problem with a grace time of at most limit.
-func (t Trouble) Within(limit time.Duration) Trouble {
+func (t Problem) Within(limit time.Duration) Problem {
 	t.Cause = t.Cause.after(min(t.Cause.Passes, limit))
 	return t
 }
 
 // OfWait turns an entry of status.waits back into a problem of one of its members.
-func OfWait(w v1alpha1.Wait, member string) Trouble {
-	t := Trouble{Cause: Of(w.Reason).variant("", ptr.Deref(w.Action, "")), What: w.Message, Member: member}
+func OfWait(w v1alpha1.Wait, member string) Problem {
+	t := Problem{Cause: Of(w.Reason).variant("", ptr.Deref(w.Action, "")), What: w.Message, Member: member}
 	t.Cause.OwnAdvice = false
 	if Due(w) {
 		return t.Within(0)
@@ -62,12 +62,12 @@ func OfWait(w v1alpha1.Wait, member string) Trouble {
 }
 
 // OfBlocked returns the problem behind something that the operator waits for; nil if no administrator is needed.
-func OfBlocked(reason, message string, known *Trouble) *Trouble {
+func OfBlocked(reason, message string, known *Problem) *Problem {
 	switch {
 	case known != nil:
 		return known
 	case Of(reason).NeedsPerson:
-		return &Trouble{Cause: Of(reason), What: message}
+		return &Problem{Cause: Of(reason), What: message}
 	default:
 		return nil
 	}

@@ -15,15 +15,15 @@ import (
 func TestActionRequired_AfterGracePeriod(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	missing := func(member string) Trouble {
-		return Trouble{Cause: StorageClassNotFound, About: "fast", Member: member}
+	missing := func(member string) Problem {
+		return Problem{Cause: StorageClassNotFound, About: "fast", Member: member}
 	}
-	early := Waits(began, []Trouble{missing("demo-0"), missing("demo-1")}, nil)
+	early := Waits(began, []Problem{missing("demo-0"), missing("demo-1")}, nil)
 	if got := ActionRequired(early); got.Status != metav1.ConditionFalse || got.Reason != v1alpha1.ReasonNone {
 		t.Errorf("at once it is %s (%s)", got.Status, got.Reason)
 	}
 	// The status remembers when each wait began, and those that require action come first.
-	later := Waits(began.Add(applied), []Trouble{missing("demo-0"), missing("demo-1"), {Cause: ImageNotFound, About: "x"}},
+	later := Waits(began.Add(applied), []Problem{missing("demo-0"), missing("demo-1"), {Cause: ImageNotFound, About: "x"}},
 		early)
 	const want = "StorageClass fast does not exist (affects 2 members). Create it, or set " +
 		"spec.storage.storageClassName to an existing class; 1 more in status.waits"
@@ -39,8 +39,8 @@ func TestActionRequired_AfterGracePeriod(t *testing.T) {
 func TestWaits_NewCauseStartsOver(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	before := Waits(now.Add(-time.Hour), []Trouble{{Cause: StorageClassNotFound, About: "fast"}}, nil)
-	waits := Waits(now, []Trouble{{Cause: QuotaExceeded, About: "team-a"}}, before)
+	before := Waits(now.Add(-time.Hour), []Problem{{Cause: StorageClassNotFound, About: "fast"}}, nil)
+	waits := Waits(now, []Problem{{Cause: QuotaExceeded, About: "team-a"}}, before)
 	if waits[0].ActionRequired != nil || !waits[0].Since.Time.Equal(now) {
 		t.Errorf("a quota that was just exceeded requires action or is backdated: since %s", waits[0].Since)
 	}
@@ -49,7 +49,7 @@ func TestWaits_NewCauseStartsOver(t *testing.T) {
 func TestActionRequired_LongErrorKeepsCauseAndAdvice(t *testing.T) {
 	t.Parallel()
 	failure := "Get https://store.example/?" + strings.Repeat("list-type=2&", 100) + ": connection refused"
-	waits := Waits(time.Now(), []Trouble{OfError(errors.New(failure)).Within(0)}, nil)
+	waits := Waits(time.Now(), []Problem{OfError(errors.New(failure)).Within(0)}, nil)
 	if !strings.Contains(waits[0].Message, failure) {
 		t.Errorf("status.waits lacks the full error: %s", waits[0].Message)
 	}
@@ -71,18 +71,18 @@ func TestShortenCutsBetweenWords(t *testing.T) {
 func TestActionRequired_DueBeforeDeadline(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	reload := Trouble{Cause: ClientsMustReload, About: "demo-client-tls", Deadline: now.Add(time.Hour)}
-	if got := ActionRequired(Waits(now, []Trouble{reload}, nil)); got.Status != metav1.ConditionTrue ||
+	reload := Problem{Cause: ClientsMustReload, About: "demo-client-tls", Deadline: now.Add(time.Hour)}
+	if got := ActionRequired(Waits(now, []Problem{reload}, nil)); got.Status != metav1.ConditionTrue ||
 		!strings.HasPrefix(got.Message, "act before 2026-01-01T01:00:00Z: ") {
 		t.Errorf("it is %s: %s", got.Status, got.Message)
 	}
-	if got := ActionRequired(Waits(now, []Trouble{reload, {Cause: ImageNotFound}}, nil)); got.Reason != "ImageNotFound" {
+	if got := ActionRequired(Waits(now, []Problem{reload, {Cause: ImageNotFound}}, nil)); got.Reason != "ImageNotFound" {
 		t.Errorf("the reason is %s", got.Reason)
 	}
 }
 
 // said is the text that a user reads about a problem.
-func said(t Trouble) string {
+func said(t Problem) string {
 	w := t.wait()
 	return w.Message + ". " + ptr.Deref(w.Action, "")
 }
