@@ -133,7 +133,7 @@ func measure(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []pla
 func (m measures) setBlocked(blocked []plan.Blocked, waits []v1alpha1.Wait) {
 	for _, b := range blocked {
 		m.set(clusterBlocked, 1, b.Reason)
-		if reasons.Of(b.Reason).NeedsPerson && needsPerson(b, waits) {
+		if reasons.Of(b.Reason).NeedsAction && needsPerson(b, waits) {
 			m.set(clusterNeedsPerson, 1, b.Reason)
 		}
 	}

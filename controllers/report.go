@@ -190,13 +190,13 @@ func transition(was *metav1.Condition, is metav1.Condition) string {
 	case is.Type == v1alpha1.ConditionProgressing, is.Type == v1alpha1.ConditionReady,
 		is.Type == v1alpha1.ConditionActionRequired && is.Status != metav1.ConditionTrue:
 		return ""
-	case is.Type == v1alpha1.ConditionDegraded && (means.Asked || is.Status == metav1.ConditionUnknown):
+	case is.Type == v1alpha1.ConditionDegraded && (means.Requested || is.Status == metav1.ConditionUnknown):
 		return "" // the event about Available says it
 	case was == nil && is.Type == v1alpha1.ConditionAvailable && is.Status != metav1.ConditionTrue,
 		was == nil && is.Type == v1alpha1.ConditionCertificatesValid,
 		was == nil && is.Type == v1alpha1.ConditionDegraded && is.Status != metav1.ConditionTrue:
 		return ""
-	case means.Asked:
+	case means.Requested:
 	case is.Type == v1alpha1.ConditionAvailable && is.Status != metav1.ConditionTrue,
 		is.Type == v1alpha1.ConditionCertificatesValid && is.Status != metav1.ConditionTrue,
 		is.Type == v1alpha1.ConditionDegraded && is.Status == metav1.ConditionTrue,

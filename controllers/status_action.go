@@ -27,7 +27,7 @@ func withLingering(c *state.Cluster, d plan.Decision) plan.Decision {
 	var blocked []plan.Blocked
 	for _, m := range c.Members {
 		for _, t := range c.Lingering(m) {
-			if t.Cause.NeedsPerson && !listed(current, t) {
+			if t.Cause.NeedsAction && !listed(current, t) {
 				message := strings.TrimSuffix(t.Text()+". "+t.Advice(), ". ")
 				blocked = append(blocked, plan.Blocked{Reason: t.Cause.Reason, Message: message, Problem: &t})
 			}
@@ -44,10 +44,10 @@ func problems(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reaso
 	outage := unserved(c)
 	// A possible cause is reported no later than the outage, whose own advice is only general.
 	inTime := func(t reasons.Problem) reasons.Problem {
-		if outage == nil || outage.Cause.Passes == 0 {
+		if outage == nil || outage.Cause.GracePeriod == 0 {
 			return t
 		}
-		return t.Within(outage.Cause.Passes)
+		return t.Within(outage.Cause.GracePeriod)
 	}
 	for _, b := range blocked {
 		switch t := reasons.OfBlocked(b.Reason, b.Message, b.Problem); {
@@ -98,7 +98,7 @@ func deadlines(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) []reas
 		all = append(all, reasons.Problem{
 			Cause: reasons.ClientsMustReload, About: resources.ClientSecretName(c.Object.Name), Deadline: d.ClientsDeadline,
 			Do: fmt.Sprintf("%s, then run kubectl annotate --overwrite etcdclusters.quorate.dev %s -n %s %s=%s",
-				reasons.ClientsMustReload.Do, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
+				reasons.ClientsMustReload.Action, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
 				d.ClientsMustLoad),
 		})
 	}

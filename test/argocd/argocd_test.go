@@ -99,7 +99,7 @@ func TestHealth_DegradedWhenActionRequired(t *testing.T) {
 				map[string]any{"type": "Ready", "status": "False", "reason": reason, "message": "why"},
 			}},
 		})
-		if (got.Status == "Degraded") != reasons.Of(reason).NeedsPerson {
+		if (got.Status == "Degraded") != reasons.Of(reason).NeedsAction {
 			t.Errorf("a cluster with the reason %s is %s", reason, got.Status)
 		}
 	}

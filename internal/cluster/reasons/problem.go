@@ -34,7 +34,7 @@ func (t Problem) Text() string {
 	if t.What != "" {
 		return t.What
 	}
-	return strings.Replace(cmp.Or(t.Cause.Says, "%s"), "%s", t.About, 1)
+	return strings.Replace(cmp.Or(t.Cause.Message, "%s"), "%s", t.About, 1)
 }
 
 // Advice says what to do; empty if the text already does.
@@ -42,12 +42,12 @@ func (t Problem) Advice() string {
 	if t.Do != "" || t.Cause.OwnAdvice && strings.Contains(t.What, ". ") {
 		return t.Do
 	}
-	return t.Cause.Do
+	return t.Cause.Action
 }
 
 // Within returns the same problem with a grace time of at most limit.
 func (t Problem) Within(limit time.Duration) Problem {
-	t.Cause = t.Cause.after(min(t.Cause.Passes, limit))
+	t.Cause = t.Cause.after(min(t.Cause.GracePeriod, limit))
 	return t
 }
 
@@ -66,7 +66,7 @@ func OfBlocked(reason, message string, known *Problem) *Problem {
 	switch {
 	case known != nil:
 		return known
-	case Of(reason).NeedsPerson:
+	case Of(reason).NeedsAction:
 		return &Problem{Cause: Of(reason), What: message}
 	default:
 		return nil

@@ -55,7 +55,7 @@ func TestActionRequired_LongErrorKeepsCauseAndAdvice(t *testing.T) {
 	}
 	got := ActionRequired(waits).Message
 	if len(got) > maxSummary+len("...") || !strings.Contains(got, "Get https://store.example/") ||
-		!strings.HasSuffix(got, "connection refused. "+Failed.Do) {
+		!strings.HasSuffix(got, "connection refused. "+Failed.Action) {
 		t.Errorf("the condition has %d bytes: %s", len(got), got)
 	}
 }

@@ -17,25 +17,25 @@ type Cause struct {
 	// Reason is the word that appears in conditions, events and metrics.
 	Reason string
 
-	// NeedsPerson means that a wait with this reason blocks the operator until an administrator acts.
-	NeedsPerson bool
+	// NeedsAction means that a wait with this reason blocks the operator until an administrator acts.
+	NeedsAction bool
 	// Degrades means that a member, its data or its volume is affected, so the cluster is Degraded.
 	Degrades bool
-	// Asked means that the user requested this state, so it causes no warning.
-	Asked bool
-	// Works means that the operator is changing the cluster.
-	Works bool
-	// Standing means that the user may accept the problem for a long time, so it must not hide any other.
-	Standing bool
+	// Requested means that the user requested this state, so it causes no warning.
+	Requested bool
+	// InProgress means that the operator is changing the cluster.
+	InProgress bool
+	// Advisory means that the user may accept the problem for a long time, so it must not hide any other.
+	Advisory bool
 
-	// Passes is the grace time: how long the problem may clear by itself before ActionRequired becomes True.
-	Passes time.Duration
+	// GracePeriod is the grace time: how long the problem may clear by itself before ActionRequired becomes True.
+	GracePeriod time.Duration
 	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case.
 	Runbook string
-	// Says is what is wrong. A %s stands for Problem.About. If it is empty, About is the whole text.
-	Says string
-	// Do is the advice, unless the Problem has a more specific one. Only rows with advice can be ActionRequired.
-	Do string
+	// Message is what is wrong. A %s stands for Problem.About. If it is empty, About is the whole text.
+	Message string
+	// Action is the advice, unless the Problem has a more specific one. Only rows with advice can be ActionRequired.
+	Action string
 	// OwnAdvice means that a message of several sentences already ends with its advice, so Do is not repeated.
 	OwnAdvice bool
 }
@@ -66,14 +66,14 @@ func row(c Cause) *Cause {
 // variant is the same reason with another text and advice.
 func (c *Cause) variant(says, do string) *Cause {
 	v := *c
-	v.Says, v.Do = says, do
+	v.Message, v.Action = says, do
 	return &v
 }
 
 // after is the same cause with another grace time.
-func (c *Cause) after(passes time.Duration) *Cause {
+func (c *Cause) after(grace time.Duration) *Cause {
 	v := *c
-	v.Passes = passes
+	v.GracePeriod = grace
 	return &v
 }
 
@@ -89,7 +89,7 @@ func Of(reason string) *Cause {
 func Words() []string {
 	var words []string
 	for reason, c := range table {
-		if c.Do != "" {
+		if c.Action != "" {
 			words = append(words, reason)
 		}
 	}

@@ -25,8 +25,8 @@ func TestTable_HasEveryClusterReason(t *testing.T) {
 
 func TestTable_ProblemsHaveAdviceAndRunbook(t *testing.T) {
 	for reason, c := range table {
-		if problem := c.NeedsPerson || c.Passes > 0 || c.Says != "" || c.Do != ""; problem && (c.Do == "" || c.Runbook == "") {
-			t.Errorf("%s has the advice %q and the runbook %q", reason, c.Do, c.Runbook)
+		if problem := c.NeedsAction || c.GracePeriod > 0 || c.Message != "" || c.Action != ""; problem && (c.Action == "" || c.Runbook == "") {
+			t.Errorf("%s has the advice %q and the runbook %q", reason, c.Action, c.Runbook)
 		}
 	}
 }

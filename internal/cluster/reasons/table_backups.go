@@ -5,48 +5,48 @@ import "github.com/quorate/quorate/api/v1alpha1"
 // Reasons why an EtcdArchive or EtcdBackup is not Ready.
 var (
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNoCluster, Passes: unknown, Runbook: "archive-late",
-		Do: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
+		Reason: v1alpha1.ReasonNoCluster, GracePeriod: unknown, Runbook: "archive-late",
+		Action: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNoArchive, Passes: applied, Runbook: "archive-late",
-		Do: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
+		Reason: v1alpha1.ReasonNoArchive, GracePeriod: applied, Runbook: "archive-late",
+		Action: "Create it. If the name is wrong, delete this object and recreate it with the correct name",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonArchiverNotRunning, Passes: applied, Runbook: "archive-late",
-		Do: "Check the archiver Pod with kubectl describe pod, and that NetworkPolicies let the operator reach it",
+		Reason: v1alpha1.ReasonArchiverNotRunning, GracePeriod: applied, Runbook: "archive-late",
+		Action: "Check the archiver Pod with kubectl describe pod, and that NetworkPolicies let the operator reach it",
 	})
 	ClusterUnavailable = row(Cause{
-		Reason: "ClusterUnavailable", Passes: applied, Runbook: "archive-late",
-		Do: "Follow the advice in the cluster's status; backups resume automatically",
+		Reason: "ClusterUnavailable", GracePeriod: applied, Runbook: "archive-late",
+		Action: "Follow the advice in the cluster's status; backups resume automatically",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNotStored, Passes: applied, Runbook: "archive-late",
-		Do: "Correct spec.destination or its Secret, or make the object storage reachable",
+		Reason: v1alpha1.ReasonNotStored, GracePeriod: applied, Runbook: "archive-late",
+		Action: "Correct spec.destination or its Secret, or make the object storage reachable",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNotApplied, Runbook: "archive-late",
-		Do: "Correct the spec, or revert your last change to it",
+		Action: "Correct the spec, or revert your last change to it",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonBadSchedule, Runbook: "archive-late",
-		Do: "Correct spec.snapshots.schedule",
+		Action: "Correct spec.snapshots.schedule",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonSnapshotMissing, Passes: unknown, Runbook: "archive-late",
-		Do: "Check the logs of the snapshot Pods, and that the cluster and the object storage are available",
+		Reason: v1alpha1.ReasonSnapshotMissing, GracePeriod: unknown, Runbook: "archive-late",
+		Action: "Check the logs of the snapshot Pods, and that the cluster and the object storage are available",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonRehearsalFailed, Runbook: "archive-late",
-		Do: "Run a restore by hand to find the cause: docs/operate/restore.md",
+		Action: "Run a restore by hand to find the cause: docs/operate/restore.md",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonRetrying, Passes: unknown, Runbook: "archive-late",
-		Do: "Check the log of the backup Pod, and that the cluster and the object storage are available",
+		Reason: v1alpha1.ReasonRetrying, GracePeriod: unknown, Runbook: "archive-late",
+		Action: "Check the log of the backup Pod, and that the cluster and the object storage are available",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNothingStored, OwnAdvice: true, Runbook: "archive-late",
-		Do: "Fix the cause, then delete this EtcdBackup and create it again",
+		Action: "Fix the cause, then delete this EtcdBackup and create it again",
 	})
 )
 
@@ -55,11 +55,11 @@ var (
 var (
 	StartedEmpty = row(Cause{
 		Reason: "StartedEmpty", Runbook: "wrong-history",
-		Do: "Restore the earlier history, or confirm that you meant to start empty",
+		Action: "Restore the earlier history, or confirm that you meant to start empty",
 	})
 	SeveralHistories = row(Cause{
 		Reason: "SeveralHistories", Runbook: "wrong-history",
-		Do: "Stop the other cluster's backups to this folder, and declare its history superseded",
+		Action: "Stop the other cluster's backups to this folder, and declare its history superseded",
 	})
 )
 

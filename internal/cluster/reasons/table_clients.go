@@ -4,18 +4,18 @@ import "github.com/quorate/quorate/api/v1alpha1"
 
 // How clients reach the cluster. None of these blocks the operator.
 var (
-	_ = row(Cause{Reason: v1alpha1.ReasonEnablingTLS, Works: true})
+	_ = row(Cause{Reason: v1alpha1.ReasonEnablingTLS, InProgress: true})
 
 	PlainTextOpen = row(Cause{
-		Reason: v1alpha1.ReasonPlainTextOpen, Standing: true, Runbook: "authentication",
-		Says: "members accept http (spec.tls.plainClients) and etcd's authentication is off, so anyone who can " +
+		Reason: v1alpha1.ReasonPlainTextOpen, Advisory: true, Runbook: "authentication",
+		Message: "members accept http (spec.tls.plainClients) and etcd's authentication is off, so anyone who can " +
 			"connect can read and write all keys",
-		Do: "Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable authentication",
+		Action: "Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable authentication",
 	})
 	AliasNotSwitched = row(Cause{
-		Reason: v1alpha1.ReasonAliasNotSwitched, Standing: true, Passes: applied, Runbook: "stuck-change",
-		Says: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +
+		Reason: v1alpha1.ReasonAliasNotSwitched, Advisory: true, GracePeriod: applied, Runbook: "stuck-change",
+		Message: "Service %s is listed in spec.clientService.aliases, but the operator did not create it and it does not " +
 			"lead to this cluster, so its clients do not see this cluster's data",
-		Do: "Point the Service at the members, delete it so that the operator recreates it, or remove the alias",
+		Action: "Point the Service at the members, delete it so that the operator recreates it, or remove the alias",
 	})
 )

@@ -16,12 +16,12 @@ const (
 var (
 	NoProgress = row(Cause{
 		Reason: "NoProgress", Runbook: "stuck-change",
-		Says: "no progress since %s",
-		Do:   "Check the events of the cluster and the operator's log; kubectl quorate report collects both",
+		Message: "no progress since %s",
+		Action:  "Check the events of the cluster and the operator's log; kubectl quorate report collects both",
 	})
 	MemberHung = row(Cause{
 		Reason: "MemberHung", Runbook: "pod",
-		Says: "etcd in %s is hung, and the operator cannot restart it safely",
-		Do:   "Restart its container, and keep its Pod",
+		Message: "etcd in %s is hung, and the operator cannot restart it safely",
+		Action:  "Restart its container, and keep its Pod",
 	})
 )

@@ -3,7 +3,7 @@ package reasons
 // DeletionNotProtected is a cluster that asks for deletion protection while the admission policy is missing.
 var DeletionNotProtected = row(Cause{
 	Reason: "DeletionNotProtected", Runbook: "stuck-change",
-	Says: "spec.deletionProtection is set, but this cluster can still be deleted, because Quorate's " +
+	Message: "spec.deletionProtection is set, but this cluster can still be deleted, because Quorate's " +
 		"ValidatingAdmissionPolicy or its binding is missing",
-	Do: "Install both with the CRDs: kubectl apply --server-side -f quorate-crds.yaml, from the operator's release",
+	Action: "Install both with the CRDs: kubectl apply --server-side -f quorate-crds.yaml, from the operator's release",
 })

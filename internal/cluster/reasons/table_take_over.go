@@ -8,45 +8,45 @@ import (
 
 // What happens while a cluster takes over a running etcd, its source.
 var (
-	_ = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Asked: true, Works: true})
-	_ = row(Cause{Reason: v1alpha1.ReasonTakingOver, Asked: true, Works: true})
+	_ = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Requested: true, InProgress: true})
+	_ = row(Cause{Reason: v1alpha1.ReasonTakingOver, Requested: true, InProgress: true})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonTakeOverReady, NeedsPerson: true, Runbook: "take-over",
-		Do: "Set spec.adopt.takeOver to status.takeOver.sourceID, and be ready to stop the source",
+		Reason: v1alpha1.ReasonTakeOverReady, NeedsAction: true, Runbook: "take-over",
+		Action: "Set spec.adopt.takeOver to status.takeOver.sourceID, and be ready to stop the source",
 	})
 	StopSource = row(Cause{
-		Reason: v1alpha1.ReasonStopSource, NeedsPerson: true, Runbook: "take-over",
-		Do: "Stop all members of the source, and point its Service at this cluster",
+		Reason: v1alpha1.ReasonStopSource, NeedsAction: true, Runbook: "take-over",
+		Action: "Stop all members of the source, and point its Service at this cluster",
 	})
 	TakeOverRefused = row(Cause{
-		Reason: v1alpha1.ReasonTakeOverRefused, NeedsPerson: true, OwnAdvice: true, Runbook: "take-over",
-		Do: "Correct spec.adopt. If you remove it, a new cluster starts empty",
+		Reason: v1alpha1.ReasonTakeOverRefused, NeedsAction: true, OwnAdvice: true, Runbook: "take-over",
+		Action: "Correct spec.adopt. If you remove it, a new cluster starts empty",
 	})
 	// SourceUnreachable is TakeOverRefused for an error that the next attempt may not have.
 	SourceUnreachable = TakeOverRefused.after(time.Minute)
 	_                 = row(Cause{
-		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsPerson: true, Runbook: "take-over",
-		Do: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",
+		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsAction: true, Runbook: "take-over",
+		Action: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",
 	})
 	SourceStillFenced = row(Cause{
-		Reason: v1alpha1.ReasonSourceStillFenced, NeedsPerson: true, Runbook: "take-over",
-		Do: "Start the source again, so that the operator can lift the fence",
+		Reason: v1alpha1.ReasonSourceStillFenced, NeedsAction: true, Runbook: "take-over",
+		Action: "Start the source again, so that the operator can lift the fence",
 	})
 	// CopyStillRunning is SourceStillFenced while the Pod that could set the fence again is terminating.
 	CopyStillRunning = SourceStillFenced.after(30*time.Second).variant(
 		"the move was canceled, and the fence is lifted once Pod %s has terminated", "Check the Pod's node")
 	SourceRunning = row(Cause{
 		Reason: v1alpha1.ReasonSourceRunning, Runbook: "take-over",
-		Says: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
+		Message: "the source (cluster %s) responds again, although this cluster has replaced it, so its clients read " +
 			"outdated data",
-		Do: "Stop it, remove it from Helm or Git, and check that its Service selects this cluster. Do not disarm its " +
+		Action: "Stop it, remove it from Helm or Git, and check that its Service selects this cluster. Do not disarm its " +
 			"alarm: writes to it would be lost",
 	})
 	Fenced = row(Cause{
-		Reason: v1alpha1.ReasonFenced, NeedsPerson: true, Degrades: true, Runbook: "take-over",
-		Says: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +
+		Reason: v1alpha1.ReasonFenced, NeedsAction: true, Degrades: true, Runbook: "take-over",
+		Message: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +
 			"alarm CORRUPT for the ID %s. No data is corrupt",
-		Do: "Finish or cancel the move at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
+		Action: "Finish or cancel the move at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
 			"alarm disarm only if that cluster never started and no longer exists",
 	})
 )

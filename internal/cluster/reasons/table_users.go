@@ -5,27 +5,27 @@ import "github.com/quorate/quorate/api/v1alpha1"
 // Reasons why an EtcdUser is not Ready.
 var (
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNotPermitted, OwnAdvice: true, Passes: applied, Runbook: "certificates",
-		Do: "Request fewer permissions, or ask the cluster's owner to allow them in spec.access",
+		Reason: v1alpha1.ReasonNotPermitted, OwnAdvice: true, GracePeriod: applied, Runbook: "certificates",
+		Action: "Request fewer permissions, or ask the cluster's owner to allow them in spec.access",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonAuthenticationDisabled, OwnAdvice: true, Passes: applied, Runbook: "authentication",
-		Do: "Set spec.access.authentication of the EtcdCluster to Enabled",
+		Reason: v1alpha1.ReasonAuthenticationDisabled, OwnAdvice: true, GracePeriod: applied, Runbook: "authentication",
+		Action: "Set spec.access.authentication of the EtcdCluster to Enabled",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonUserExists, OwnAdvice: true, Runbook: "authentication",
-		Do: "Choose another name, or delete the existing user with etcdctl user delete",
+		Action: "Choose another name, or delete the existing user with etcdctl user delete",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonSecretNotWritten, Passes: applied, Runbook: "user-secrets",
-		Do: "Check the admission webhooks for Secrets in this namespace, and the finalizers of the Secret",
+		Reason: v1alpha1.ReasonSecretNotWritten, GracePeriod: applied, Runbook: "user-secrets",
+		Action: "Check the admission webhooks for Secrets in this namespace, and the finalizers of the Secret",
 	})
 	_ = row(Cause{
 		Reason: v1alpha1.ReasonNameTooLong, OwnAdvice: true, Runbook: "certificates",
-		Do: "Create an EtcdUser with a shorter name",
+		Action: "Create an EtcdUser with a shorter name",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNoCertificate, OwnAdvice: true, Passes: unknown, Runbook: "certificates",
-		Do: "Check the CertificatesValid condition of the EtcdCluster, and the issuer of its client certificates",
+		Reason: v1alpha1.ReasonNoCertificate, OwnAdvice: true, GracePeriod: unknown, Runbook: "certificates",
+		Action: "Check the CertificatesValid condition of the EtcdCluster, and the issuer of its client certificates",
 	})
 )

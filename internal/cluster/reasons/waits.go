@@ -61,7 +61,7 @@ func Waits(now time.Time, all []Problem, before []v1alpha1.Wait) []v1alpha1.Wait
 		}
 		since := began(now, t, before)
 		wait.Since = new(metav1.NewTime(since))
-		if !now.Before(since.Add(t.Cause.Passes)) {
+		if !now.Before(since.Add(t.Cause.GracePeriod)) {
 			wait.ActionRequired = new(true)
 		}
 		list = append(list, wait)
@@ -76,7 +76,7 @@ func rank(w v1alpha1.Wait) int {
 	switch {
 	case !Due(w):
 		return 0
-	case Of(w.Reason).Standing:
+	case Of(w.Reason).Advisory:
 		return 1
 	case w.Deadline != nil:
 		return 2
@@ -158,7 +158,7 @@ func OfReady(
 	now time.Time, ready metav1.Condition, before []v1alpha1.Wait, others ...Problem,
 ) ([]v1alpha1.Wait, metav1.Condition) {
 	var all []Problem
-	if cause := Of(ready.Reason); cause.Do != "" && ready.Status != metav1.ConditionTrue {
+	if cause := Of(ready.Reason); cause.Action != "" && ready.Status != metav1.ConditionTrue {
 		all = []Problem{{Cause: cause, What: ready.Message}}
 	}
 	waits := Waits(now, append(all, others...), before)

@@ -93,7 +93,7 @@ func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Cla
 	about := fmt.Sprintf("%s to %s: %s", was, wanted, reasonOf(cause))
 	return &RefusedError{Step: s, Blocked: []plan.Blocked{{
 		Reason:  v1alpha1.ReasonVolumeGrowthRefused,
-		Message: fmt.Sprintf(reasons.GrowthRefused.Says+". %s", about, advice),
+		Message: fmt.Sprintf(reasons.GrowthRefused.Message+". %s", about, advice),
 		Problem: &reasons.Problem{Cause: reasons.GrowthRefused, About: about, Do: advice},
 	}}}
 }

@@ -92,7 +92,7 @@ func (w *walk) reportFailedRestore(s *state.Salvage) {
 	w.block(v1alpha1.ReasonRestoring, &reasons.Problem{
 		Cause: reasons.RestoreFailed, About: s.Failure,
 		Do: fmt.Sprintf("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
-			reasons.RestoreFailed.Do, w.c.Object.Namespace, s.Pod),
+			reasons.RestoreFailed.Action, w.c.Object.Namespace, s.Pod),
 	})
 }
 

@@ -225,7 +225,7 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 	case t.Trial != nil && !t.Lifted:
 		w.wakeAfter(2 * sourcePoll)
 		w.blockWith(reasons.Problem{
-			Cause: reasons.SourceStillFenced, Do: reasons.SourceStillFenced.Do,
+			Cause: reasons.SourceStillFenced, Do: reasons.SourceStillFenced.Action,
 			What: fmt.Sprintf("%s (%s), but the source may still reject writes, because the operator cannot reach it: %s",
 				why, t.Canceled, cmp.Or(source.Problem, source.Err)),
 		})

@@ -113,7 +113,7 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 		return Serving
 	case conditions[v1alpha1.ConditionDegraded].Status == metav1.ConditionTrue:
 		return Degraded
-	case reasons.Of(progressing.Reason).Works && !reasons.Of(progressing.Reason).NeedsPerson:
+	case reasons.Of(progressing.Reason).InProgress && !reasons.Of(progressing.Reason).NeedsAction:
 		return Working
 	default:
 		return Waiting
@@ -176,7 +176,7 @@ func (c *Cluster) callAsFormerly(k Known, obj *v1alpha1.EtcdCluster, conditions 
 		v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionCertificatesValid,
 		v1alpha1.ConditionReady,
 	} {
-		if cond := conditions[name]; reasons.Of(cond.Reason).NeedsPerson {
+		if cond := conditions[name]; reasons.Of(cond.Reason).NeedsAction {
 			c.tell(cond)
 			c.act(AsTold)
 			return

@@ -107,7 +107,7 @@ func recent(k Known, obj *v1alpha1.EtcdCluster) []Happening {
 			means := reasons.Of(h.Reason)
 			list = append(list, Happening{
 				Time: ptr.Deref(h.Time, metav1.Time{}).Time, Reason: h.Reason, Message: h.Message,
-				Warning: means.NeedsPerson || means.Degrades && !means.Works,
+				Warning: means.NeedsAction || means.Degrades && !means.InProgress,
 			})
 		}
 	}
