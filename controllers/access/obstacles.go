@@ -54,7 +54,7 @@ func (o observation) againstOff(users []rights.User, record resources.RootUser) 
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
-		return Obstacle{What: stays + ", because these users would otherwise get full access: " + few(tenants),
+		return Obstacle{What: stays + ", because these users would otherwise get full access: " + abbreviate(tenants),
 			Do: "Delete them, or set spec.access.authentication: Enabled"}
 	case !o.accepts(record.TenantCAs):
 		return Obstacle{}
@@ -100,7 +100,7 @@ func overlap(a, b []string) bool {
 	return slices.ContainsFunc(a, func(s string) bool { return slices.Contains(b, s) })
 }
 
-func few(names []string) string {
+func abbreviate(names []string) string {
 	const most = 2
 	if len(names) <= most {
 		return strings.Join(names, ", ")

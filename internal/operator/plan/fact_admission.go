@@ -48,5 +48,5 @@ var cannotCreate = []string{"ErrImage", "ImagePullBackOff", "ImageInspectError",
 func stuckAfterPatch(c *state.Cluster, m state.Member) bool {
 	waits := func(reason string) bool { return strings.HasPrefix(m.Pod.Waiting, reason) }
 	return !c.Ephemeral() && m.Pod.PatchedContainer != "" && slices.ContainsFunc(cannotCreate, waits) &&
-		startObstacle(c, m) == "" && placementObstacle(c, m) == "" && !cordoned(c, m)
+		whyCannotStart(c, m) == "" && whyUnschedulable(c, m) == "" && !cordoned(c, m)
 }

@@ -32,9 +32,9 @@ func withoutTrust(c *state.Cluster) string {
 		return saveFirst + ": do not delete the Pods first, because they hold the data"
 	}
 	if names := onlyInPods(c); len(names) > 0 {
-		return saveFirst + ": do not delete the Pods first, because they hold the data of " + few(names)
+		return saveFirst + ": do not delete the Pods first, because they hold the data of " + abbreviate(names)
 	}
-	if why := restartAllObstacle(c); why != "" {
+	if why := whyCannotRestartAll(c); why != "" {
 		return "wait until all members can restart together, which gives them a new CA: " + why
 	}
 	return "delete all member Pods at once: they restart on their volumes with a new CA"
@@ -63,9 +63,9 @@ func holdsLostVolume(c *state.Cluster, p state.Pod) bool {
 		(c.Latch == nil || slices.Contains(c.Latch.Launched, p.MemberID))
 }
 
-// restartAllObstacle says which Pod could not terminate now, or which member could not restart on its volume; empty if
+// whyCannotRestartAll says which Pod could not terminate now, or which member could not restart on its volume; empty if
 // all could.
-func restartAllObstacle(c *state.Cluster) string {
+func whyCannotRestartAll(c *state.Cluster) string {
 	for _, p := range c.Pods() {
 		if n, known := c.Nodes[p.Node]; known && !n.Ready && !n.OutOfService {
 			return p.Name + " runs on node " + p.Node + ", which is not ready"
@@ -83,7 +83,7 @@ func restartAllObstacle(c *state.Cluster) string {
 		case cordoned(c, m) && !c.Attachable(m.Volume, m.Pod.Node):
 			return "node " + m.Pod.Node + " of " + m.Name + " is cordoned"
 		case m.Volume.Disk != nil && m.Volume.Disk.Excluded, fitsNoNode(c, m):
-			return m.Name + " would not start again: " + placementObstacle(c, m)
+			return m.Name + " would not start again: " + whyUnschedulable(c, m)
 		}
 	}
 	return ""
@@ -181,7 +181,7 @@ func formerVolumesAdvice(c *state.Cluster, m state.Member) string {
 		return ""
 	}
 	return "If no volume is available, delete the PVCs of removed members (the other members have all their data): " +
-		few(names)
+		abbreviate(names)
 }
 
 // unmountable is the advice for a Pod that cannot mount its volume, for example after a node restart, while the cluster
@@ -231,7 +231,7 @@ func byBootstrap(c *state.Cluster) string {
 	}
 	var groups []string
 	for _, token := range slices.Sorted(maps.Keys(names)) {
-		groups = append(groups, few(names[token]))
+		groups = append(groups, abbreviate(names[token]))
 	}
 	return strings.Join(groups, " / ")
 }

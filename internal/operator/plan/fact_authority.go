@@ -99,10 +99,10 @@ func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string 
 	}
 }
 
-// worthless reports whether there is nothing to lose: certificates from the signer are no longer accepted, or the
+// oldCAUnusable reports whether there is nothing to lose: certificates from the signer are no longer accepted, or the
 // cluster has no quorum and cannot regain it without a certificate that can no longer be issued. It is false while
 // members are serving over existing connections, which would be lost.
-func worthless(c *state.Cluster, side state.Side, a state.Authority) bool {
+func oldCAUnusable(c *state.Cluster, side state.Side, a state.Authority) bool {
 	needed := []state.CertificateName{state.PeerCertificate}
 	if side == state.ClientSide {
 		needed = []state.CertificateName{state.ServerCertificate, state.OperatorCertificate}
@@ -127,8 +127,8 @@ func cutsOff(c *state.Cluster, published state.Certificate, commonName string) b
 	})
 }
 
-// otherGoesOn reports whether the other side's rotation is behind this one.
-func otherGoesOn(c *state.Cluster, side state.Side) bool {
+// otherRotationPending reports whether the other side's rotation is behind this one.
+func otherRotationPending(c *state.Cluster, side state.Side) bool {
 	other := state.PeerSide
 	if side == state.PeerSide {
 		other = state.ClientSide

@@ -157,8 +157,8 @@ func unkillable(c *state.Cluster, p state.Pod) bool {
 
 // returnProblem says why a member that is stopped would not come back; empty when it would.
 func returnProblem(c *state.Cluster, m state.Member) string {
-	if problem := startObstacle(c, m); problem != "" {
+	if problem := whyCannotStart(c, m); problem != "" {
 		return problem
 	}
-	return placementObstacle(c, m)
+	return whyUnschedulable(c, m)
 }

@@ -67,7 +67,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 	case len(loss.Survivors) == 0 && len(broken) > 0:
 		e.needs("Repair the volume, or save its database (docs/operate/copy-data.md#damaged-data) and delete its PVC so "+
 			"that an empty cluster can start", "the remaining data is not usable as it is: %s",
-			state.Truncate(few(broken), 2*maxHeard))
+			state.Truncate(abbreviate(broken), 2*maxHeard))
 		return
 	case len(voters) == 0:
 		e.doubt("the newest surviving log lists no voters")

@@ -167,7 +167,7 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		e.needs("Set the operator's --image flag", "PVC %s cannot be inspected because the operator does not know "+
 			"its own image",
 			m.Volume.Name)
-	case p == nil && startObstacle(c, m) == "":
+	case p == nil && whyCannotStart(c, m) == "":
 		e.doubt("%s will be started first", m.Name)
 	case p != nil && p.Terminating:
 		e.doubt("the Pod of %s is being deleted", m.Name)

@@ -20,7 +20,7 @@ func beingFilled(m state.Member) bool {
 
 // reboundNotice says which members are on rebound volumes.
 func reboundNotice(members []string) string {
-	return "the data of " + few(members) + " was restored to different PersistentVolumes and may be an older copy"
+	return "the data of " + abbreviate(members) + " was restored to different PersistentVolumes and may be an older copy"
 }
 
 // reboundNames are the survivors on rebound volumes.

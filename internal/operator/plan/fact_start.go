@@ -144,8 +144,8 @@ func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
 	return Launch{}, false
 }
 
-// startObstacle says why the member's Pod cannot be created on its volume now; empty when it can.
-func startObstacle(c *state.Cluster, m state.Member) string {
+// whyCannotStart says why the member's Pod cannot be created on its volume now; empty when it can.
+func whyCannotStart(c *state.Cluster, m state.Member) string {
 	switch v := m.Volume; {
 	case c.PeerService == nil:
 		return "the peer Service does not exist yet"

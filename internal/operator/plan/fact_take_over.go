@@ -58,7 +58,7 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 	switch {
 	case len(hidden) > 0:
 		return "these members of the source do not respond at a client URL of their own, so the operator could not " +
-				"tell when they have stopped: " + few(hidden),
+				"tell when they have stopped: " + abbreviate(hidden),
 			"Start or remove them, or add their URLs to spec.adopt.endpoints"
 	case source.Authentication && unset && resources.TLSMode(c.Object) != v1alpha1.TLSSecrets:
 		return "the source has authentication enabled, but spec.access.authentication is not set",
@@ -78,7 +78,7 @@ func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
 	})
 	switch {
 	case len(unreached) > 0:
-		return "the operator cannot reach the source at " + few(unreached) + ", so it could not tell when the source " +
+		return "the operator cannot reach the source at " + abbreviate(unreached) + ", so it could not tell when the source " +
 				"has stopped",
 			"Check that these members run, and that NetworkPolicies let the operator connect. If the source's members " +
 				"have changed, run " + repeatTrial(c, r)

@@ -71,7 +71,7 @@ func templateChange(m state.Member, version string, d state.Difference) (activit
 	case slices.Contains(d.Recreate, resources.Unreadable):
 		return v1alpha1.ReasonRollingOut, resources.Unreadable
 	default:
-		return v1alpha1.ReasonRollingOut, "spec." + few(d.Recreate) + " changed"
+		return v1alpha1.ReasonRollingOut, "spec." + abbreviate(d.Recreate) + " changed"
 	}
 }
 
@@ -142,8 +142,8 @@ func fitsNoNode(c *state.Cluster, m state.Member) bool {
 	return unresizable(c, m, d) && nodeTooSmall(m, d)
 }
 
-// placementObstacle says why no node would take another Pod of the member; empty when one would, as far as is known.
-func placementObstacle(c *state.Cluster, m state.Member) string {
+// whyUnschedulable says why no node would take another Pod of the member; empty when one would, as far as is known.
+func whyUnschedulable(c *state.Cluster, m state.Member) string {
 	switch node, known := c.Nodes[m.Pod.Node]; {
 	case m.Volume != nil && m.Volume.Disk != nil && m.Volume.Disk.Excluded:
 		return "its volume cannot be attached to any node that spec.podTemplate allows"

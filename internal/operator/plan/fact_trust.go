@@ -64,7 +64,7 @@ func voterRejectingJoiners(c *state.Cluster) *state.Member {
 	}
 	for _, m := range voters {
 		dispensable := len(voters) == 1 || healthy-rank(m.Health == state.Healthy) >= quorum.Majority(len(voters))
-		if rejectsJoiners(c, m) && (m.ID == c.Etcd.Leader || dispensable && startObstacle(c, m) == "") {
+		if rejectsJoiners(c, m) && (m.ID == c.Etcd.Leader || dispensable && whyCannotStart(c, m) == "") {
 			return &m
 		}
 	}

@@ -104,7 +104,7 @@ func refuseUpgrade(c *state.Cluster) *refusal {
 				m.Probe.Version, floor)
 		}
 	}
-	if why := minorChangeObstacle(c); why != "" {
+	if why := whyMinorMustWait(c); why != "" {
 		return postpone("the upgrade to %s is waiting: %s", wanted, why)
 	}
 	if name := oldLogs(c); name != "" {
@@ -120,9 +120,9 @@ func behindAll(c *state.Cluster) bool {
 	})
 }
 
-// minorChangeObstacle says what has to be over before a member changes its minor. None of it is a reason to refuse the
+// whyMinorMustWait says what has to be over before a member changes its minor. None of it is a reason to refuse the
 // version: it may be the upgrade's own restart, and a problem that needs an administrator is reported by its own rule.
-func minorChangeObstacle(c *state.Cluster) string {
+func whyMinorMustWait(c *state.Cluster) string {
 	switch {
 	case restorePending(c):
 		return "a restore is about to replace the cluster"
@@ -181,7 +181,7 @@ func refuseDowngrade(c *state.Cluster) *refusal {
 		return refuse(wanted, "downgrading to a release before %s is not supported. Set spec.version to that "+
 			"release or later", floor)
 	}
-	why := minorChangeObstacle(c)
+	why := whyMinorMustWait(c)
 	for _, m := range c.Members {
 		if has := presentVersion(m); state.Older(nextMinor(wanted)+".999999", has) { // an upgrade was interrupted
 			return refuseSkip(wanted, has)

@@ -40,8 +40,8 @@ func namesOf(members []state.Member) string { return strings.Join(names(members)
 // sentence capitalizes the first letter.
 func sentence(text string) string { return strings.ToUpper(text[:1]) + text[1:] }
 
-// few lists the first few names, so that the message stays readable.
-func few(names []string) string {
+// abbreviate lists the first few names, so that the message stays readable.
+func abbreviate(names []string) string {
 	const most = 3
 	if len(names) <= most+1 {
 		return strings.Join(names, ", ")

@@ -109,7 +109,7 @@ func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
 		fault(!a.Recorded, "without a CA")
 	case plan.SwitchAuthority:
 		fault(a.Next == nil, "to nothing")
-		if a.Next == nil || worthless(c, s.Side) {
+		if a.Next == nil || oldCAUnusable(c, s.Side) {
 			break
 		}
 		fault(c.TLS.Managed && !a.Next.Key, "to one that cannot sign")
@@ -132,8 +132,8 @@ func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
 	return list
 }
 
-// worthless reports whether the signer's certificates have expired or are lost for good, so there is nothing to lose.
-func worthless(c *state.Cluster, side state.Side) bool {
+// oldCAUnusable reports whether the signer's certificates have expired or are lost for good, so there is nothing to lose.
+func oldCAUnusable(c *state.Cluster, side state.Side) bool {
 	a := c.TLS.Authority(side)
 	if !c.Now.Before(a.Signer.NotAfter) {
 		return true

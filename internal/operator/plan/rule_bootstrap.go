@@ -112,8 +112,8 @@ func form(w *walk) {
 		case m.Pod != nil:
 			w.tidyPod(m, v1alpha1.ReasonBootstrapping)
 		case c.SlotHeld(m.Slot):
-		case startObstacle(c, m) != "":
-			w.wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+startObstacle(c, m))
+		case whyCannotStart(c, m) != "":
+			w.wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+whyCannotStart(c, m))
 		default:
 			launches = append(launches, launch(c, m))
 		}
@@ -170,9 +170,9 @@ func bootstrapFailed(c *state.Cluster) string {
 	case len(c.Members)-len(gone)-len(waiting) >= quorum.Majority(c.Latch.Size):
 		return ""
 	case len(waiting) > 0:
-		return "the StorageClass in the spec changed while the PVCs of " + few(waiting) + " were pending"
+		return "the StorageClass in the spec changed while the PVCs of " + abbreviate(waiting) + " were pending"
 	default:
-		return "the data of " + few(gone) + " was lost"
+		return "the data of " + abbreviate(gone) + " was lost"
 	}
 }
 

@@ -221,7 +221,7 @@ func (w *walk) refresh() {
 		}
 	}
 	if len(waiting) > 0 {
-		w.pend(v1alpha1.ReasonCertificateRenewing, "members are loading renewed certificates: "+few(waiting))
+		w.pend(v1alpha1.ReasonCertificateRenewing, "members are loading renewed certificates: "+abbreviate(waiting))
 	}
 	if reached { // a connection to one that cannot be reached yet wakes us
 		w.wakeAfter(servedPoll)

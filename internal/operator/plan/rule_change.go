@@ -51,7 +51,7 @@ func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) stri
 	message := fmt.Sprintf("%s %s because %s", m.Name, fate, n.why)
 	rest := slices.DeleteFunc(slices.Clone(changing), func(other state.Member) bool { return other.ID == m.ID })
 	if len(rest) > 0 {
-		message += "; then " + few(names(rest))
+		message += "; then " + abbreviate(names(rest))
 	}
 	return message
 }

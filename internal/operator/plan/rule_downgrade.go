@@ -73,7 +73,7 @@ func (w *walk) forceSnapshots() bool {
 	}
 	below := c.DowngradeTarget()
 	switch {
-	case below == "" && c.Etcd.ClusterVersion == forgotten && minorChangeObstacle(c) == "" && uniform(c) &&
+	case below == "" && c.Etcd.ClusterVersion == forgotten && whyMinorMustWait(c) == "" && uniform(c) &&
 		joining(c) == "":
 		w.propose(membership, EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
 			"the log of %s may contain entries from etcd 3.5, which etcd %s cannot read", name, c.Version()))

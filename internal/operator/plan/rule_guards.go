@@ -57,7 +57,7 @@ func strayVolumes(w *walk) {
 		return
 	}
 	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonInvalidSpec, "PVCs from an earlier cluster with this name exist: "+few(names),
+	w.ask(v1alpha1.ReasonInvalidSpec, "PVCs from an earlier cluster with this name exist: "+abbreviate(names),
 		"Recreate it without storage.ephemeral to use their data, or "+unlabel+" them, which keeps their data, and delete "+
 			"the ConfigMap "+
 			resources.LatchName(c.Object.Name))
@@ -80,11 +80,11 @@ func ownership(w *walk) {
 	}
 	if len(others) > 0 {
 		w.ask(v1alpha1.ReasonOwnershipConflict, "objects with names that this cluster needs have a different owner: "+
-			few(others),
+			abbreviate(others),
 			"The operator continues once they are deleted")
 	}
 	if len(damaged) > 0 {
-		w.ask(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+few(damaged), "Correct that, but do not delete "+
+		w.ask(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+abbreviate(damaged), "Correct that, but do not delete "+
 			"anything, because data could be lost"+anotherLatch(w.c))
 	}
 	if !w.c.Formed() {
@@ -142,7 +142,7 @@ func wrongClusterID(w *walk) {
 	}
 	w.forbidden |= everything
 	w.ask(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to belong to another cluster: its cluster "+
-		"ID is not %x", few(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID), "Restore its original data")
+		"ID is not %x", abbreviate(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID), "Restore its original data")
 	w.end()
 }
 
@@ -157,7 +157,7 @@ func unmanagedMember(w *walk) {
 		list = append(list, fmt.Sprintf("%x at %s", f.ID, strings.Join(f.PeerURLs, ",")))
 	}
 	w.forbidden |= membership | cleanup
-	w.ask(v1alpha1.ReasonUnmanagedMember, "etcd lists members whose peer URLs do not belong to this cluster: "+few(list),
+	w.ask(v1alpha1.ReasonUnmanagedMember, "etcd lists members whose peer URLs do not belong to this cluster: "+abbreviate(list),
 		"Revert a changed peer URL (etcdctl member update), and remove only members that were added by hand (etcdctl "+
 			"member remove)")
 }

@@ -52,7 +52,7 @@ func (w *walk) stopAll() {
 		w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
 	case len(ending) > 0:
-		w.wait(v1alpha1.ReasonHibernating, "the members are stopping: "+few(ending)+hint)
+		w.wait(v1alpha1.ReasonHibernating, "the members are stopping: "+abbreviate(ending)+hint)
 	case all == 0:
 		w.asleep()
 	}

@@ -72,7 +72,7 @@ func logRoom(w *walk) {
 	}
 	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
 		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the write-ahead log of %s can fill their %s until they are "+
-			"restarted. To restart them one at a time, change spec.restartedAt", few(names(outgrown)), place))
+			"restarted. To restart them one at a time, change spec.restartedAt", abbreviate(names(outgrown)), place))
 	}
 	switch limit := resources.LogLimit(c.Object, quotaSize(c)); {
 	case storageBytes(c) < resources.SmallestVolume:

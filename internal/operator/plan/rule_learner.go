@@ -120,9 +120,9 @@ func learnerPod(w *walk) {
 		return
 	}
 	switch {
-	case l.Pod == nil && (c.SlotHeld(l.Slot) || startObstacle(c, *l) != ""):
+	case l.Pod == nil && (c.SlotHeld(l.Slot) || whyCannotStart(c, *l) != ""):
 		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+
-			cmp.Or(startObstacle(c, *l), "an old Pod with the same name still exists"))
+			cmp.Or(whyCannotStart(c, *l), "an old Pod with the same name still exists"))
 	case l.Pod == nil:
 		w.propose(creation, StartMembers{Members: []Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" has no Pod")

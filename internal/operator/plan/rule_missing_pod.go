@@ -60,12 +60,12 @@ func (w *walk) stageOf(m state.Member) (stage, string) {
 		return waits, "is healthy, but not ready for clients yet" + p.HeldUp()
 	case p != nil:
 		return serves, ""
-	case lost(c, m) != "" && (startObstacle(c, m) != "" || w.removable(m)):
+	case lost(c, m) != "" && (whyCannotStart(c, m) != "" || w.removable(m)):
 		return leaves, ""
 	case c.SlotHeld(m.Slot):
 		return waits, "cannot start until the old Pod with the same name is deleted"
-	case startObstacle(c, m) != "":
-		return waits, "cannot start: " + startObstacle(c, m)
+	case whyCannotStart(c, m) != "":
+		return waits, "cannot start: " + whyCannotStart(c, m)
 	default:
 		return starts, ""
 	}

@@ -27,11 +27,11 @@ func noSpace(w *walk) {
 	}
 	if slices.ContainsFunc(w.c.Members, func(m state.Member) bool { return corrupt(w.c, m) }) {
 		// etcd compacts nothing before that is settled (server/etcdserver/apply/corrupt.go, Compaction).
-		w.wait(v1alpha1.ReasonAlarm, few(names)+" has reached its quota. The member with corrupt data must be replaced "+
+		w.wait(v1alpha1.ReasonAlarm, abbreviate(names)+" has reached its quota. The member with corrupt data must be replaced "+
 			"first, so do not disarm any alarm yet")
 		return
 	}
-	full := few(names) + " has reached its quota, so etcd is rejecting writes. "
+	full := abbreviate(names) + " has reached its quota, so etcd is rejecting writes. "
 	if above := aboveQuota(w.c); len(above) == 1 && above[0].Learner {
 		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
 		w.wait(v1alpha1.ReasonAlarm, full+"Learner "+above[0].Name+" will be defragmented once it is promoted")

@@ -197,7 +197,7 @@ func openAliases(c *state.Cluster) []string {
 		return nil
 	}
 	return []string{"Writes through these Services can be lost until the new cluster is Ready, because the operator did " +
-		"not create them and cannot close them: " + few(names) + ". Stop their clients first."}
+		"not create them and cannot close them: " + abbreviate(names) + ". Stop their clients first."}
 }
 
 // copyPlan says which data the new cluster gets.
@@ -211,7 +211,7 @@ func copyPlan(loss state.QuorumLoss) string {
 	for _, s := range loss.Survivors {
 		volumes = append(volumes, s.Volume)
 	}
-	return "The logs on " + few(volumes) + " are read, and the data with the newest log is copied to a new volume, " +
+	return "The logs on " + abbreviate(volumes) + " are read, and the data with the newest log is copied to a new volume, " +
 		"under a new cluster ID and new member IDs."
 }
 

@@ -57,6 +57,6 @@ func keptRebound(w *walk) {
 		}
 	}
 	if len(kept) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, "these restored PVCs are no longer used, and you can delete them: "+few(kept))
+		w.pend(v1alpha1.ReasonAsSpecified, "these restored PVCs are no longer used, and you can delete them: "+abbreviate(kept))
 	}
 }

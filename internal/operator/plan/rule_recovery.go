@@ -126,7 +126,7 @@ func (w *walk) latchLostInRecovery() {
 // The rest of the evidence is not checked again.
 func contradiction(c *state.Cluster, r *state.Recovery) string {
 	for _, gone := range r.Loss.Missing {
-		if why := back(c, gone); why != "" {
+		if why := whatReturned(c, gone); why != "" {
 			return why
 		}
 	}
@@ -148,8 +148,8 @@ func contradiction(c *state.Cluster, r *state.Recovery) string {
 	return ""
 }
 
-// back says what has come back of a member that was missing; empty when nothing has.
-func back(c *state.Cluster, gone state.Missing) string {
+// whatReturned says what has come back of a member that was missing; empty when nothing has.
+func whatReturned(c *state.Cluster, gone state.Missing) string {
 	m := c.MemberByID(gone.MemberID)
 	switch {
 	case m == nil:
@@ -206,7 +206,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	w.forbid(everything, words.Activity, "the old cluster is stopping: "+few(waiting)+hint)
+	w.forbid(everything, words.Activity, "the old cluster is stopping: "+abbreviate(waiting)+hint)
 	return true
 }
 

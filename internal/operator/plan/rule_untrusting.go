@@ -24,7 +24,7 @@ func untrusting(w *walk) {
 		}
 		for _, m := range c.Members {
 			switch {
-			case m.Pod == nil || m.Pod.Terminating || startObstacle(c, m) != "" || c.TLS.PodTrusts(*m.Pod, side, a.Signer):
+			case m.Pod == nil || m.Pod.Terminating || whyCannotStart(c, m) != "" || c.TLS.PodTrusts(*m.Pod, side, a.Signer):
 			case !m.Pod.HasCertificates(), c.Etcd.Serving && !c.TLS.Knows(*m.Pod):
 			case (c.Etcd.Serving || majorityReady(c) && renewing(c)) &&
 				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):

@@ -45,7 +45,7 @@ func (w *walk) tellOtherReleases() {
 		}
 	}
 	if len(names) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, few(names)+". Check what is rewriting the images, such as an admission webhook")
+		w.pend(v1alpha1.ReasonAsSpecified, abbreviate(names)+". Check what is rewriting the images, such as an admission webhook")
 	}
 }
 

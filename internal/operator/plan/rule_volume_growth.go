@@ -95,7 +95,7 @@ func (w *walk) tellGrowth() {
 		}
 	}
 	w.tellFailedGrowth(failed, inUse)
-	message := "Kubernetes is expanding volumes: " + few(waiting)
+	message := "Kubernetes is expanding volumes: " + abbreviate(waiting)
 	switch {
 	case len(waiting) == 0:
 	case behind && !c.Hibernated(): // a file system grows when a Pod mounts it
@@ -112,12 +112,12 @@ func (w *walk) tellFailedGrowth(failed, inUse []string) {
 		if maxSize(w.c) > 0 {
 			field = "storage.maxSize" // up to which the PVCs keep their requests
 		}
-		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider failed to expand "+few(failed),
+		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider failed to expand "+abbreviate(failed),
 			"Add storage capacity, or set "+
 				field+" to a smaller value that is still above the current volume size")
 	}
 	if len(inUse) > 0 {
-		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider cannot expand volumes that are in use: "+few(inUse),
+		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider cannot expand volumes that are in use: "+abbreviate(inUse),
 			"Stop the cluster with spec.hibernated until they are expanded, or replace the members one at a time ("+
 				v1alpha1.AnnotationReplaceMember+")")
 	}

@@ -53,7 +53,7 @@ func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
 	}
 	accepts := func(other state.Member) bool { return other.Health == state.Healthy && !rejectsJoiners(c, other) }
 	fate := "restarted"
-	if startObstacle(c, m) != "" {
+	if whyCannotStart(c, m) != "" {
 		fate = "replaced"
 	}
 	if (len(c.Voters()) == 2 || fate == "replaced") && handsOver(c, m) && slices.ContainsFunc(c.Voters(), accepts) {

@@ -99,11 +99,11 @@ func (w *walk) introduce(side state.Side, a state.Authority) {
 	}
 	why, waiting := "all members and clients trust the new CA", distrusting(w.c, side, *a.Next)
 	switch {
-	case worthless(w.c, side, a):
+	case oldCAUnusable(w.c, side, a):
 		why = "the old CA has expired, or its certificates are lost"
 	case len(waiting) > 0:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, few(waiting)))
+			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, abbreviate(waiting)))
 		return
 	case side == state.ClientSide && !w.clientsLoaded(a):
 		return
@@ -125,12 +125,12 @@ func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 	switch {
 	case len(waiting) > 0:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these still have certificates from the old CA: %s", side, few(waiting)))
+			"the %s CA is being rotated: these still have certificates from the old CA: %s", side, abbreviate(waiting)))
 	case len(distrusting) > 0:
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, few(distrusting)))
+			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, abbreviate(distrusting)))
 	case side == state.ClientSide && !w.clientsLoaded(a):
-	case otherGoesOn(w.c, side):
+	case otherRotationPending(w.c, side):
 		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs",
 			side))
 	default:
@@ -161,9 +161,9 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 		w.wakeAfter(usersPoll)
 		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is being rotated: the Secrets of these EtcdUsers have not been "+
 			"updated yet: "+
-			few(behind))
+			abbreviate(behind))
 		if c.Etcd.Serving { // otherwise they wait for the cluster
-			w.call(reasons.UsersHoldRotation, few(behind), "")
+			w.call(reasons.UsersHoldRotation, abbreviate(behind), "")
 		}
 		return false
 	}

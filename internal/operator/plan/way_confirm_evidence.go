@@ -40,7 +40,7 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	message := "these PVCs are being inspected again: " + few(waiting)
+	message := "these PVCs are being inspected again: " + abbreviate(waiting)
 	if stuck {
 		message += ". " + w.c.GiveUp(r)
 	}

@@ -44,7 +44,7 @@ func (w *walk) tidyPod(m state.Member, activity string) bool {
 func hopelessPod(c *state.Cluster, m state.Member) string {
 	p := m.Pod
 	stopped := !p.Running && !m.Probe.Answered
-	renewable := stopped && startObstacle(c, m) == ""
+	renewable := stopped && whyCannotStart(c, m) == ""
 	switch {
 	case p.Node == "" && p.Pinned != pin(c, m):
 		return "it must be scheduled on a different node"
@@ -54,7 +54,7 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 		return "it is not running, and the spec has changed"
 	case stopped && stuckAfterPatch(c, m):
 		return "its new image does not start in place, and admission may treat a new Pod differently"
-	case c.TLS.Outdated(*p) && startObstacle(c, m) == "" && (!c.Formed() || stopped):
+	case c.TLS.Outdated(*p) && whyCannotStart(c, m) == "" && (!c.Formed() || stopped):
 		return "it must load the new CA bundle"
 	case renewable && undialable(m):
 		return "it is not running, and its peer URL was changed to https"

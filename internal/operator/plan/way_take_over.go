@@ -52,7 +52,7 @@ func (w *walk) tryCopy(r *state.Recovery) {
 	case trialOutdated(c, r):
 		w.giveUpRestore(r)
 	case len(source.Conflicts) > 0:
-		w.refuse(reasons.TakeOverRefused, "this cluster needs names that are already in use: "+few(source.Conflicts),
+		w.refuse(reasons.TakeOverRefused, "this cluster needs names that are already in use: "+abbreviate(source.Conflicts),
 			"Delete this EtcdCluster, and create it with a name other than the source's")
 	case source.Problem != "":
 		w.refuse(reasons.SourceUnreachable, source.Problem, "Correct that, or spec.adopt.clientSecret")
