@@ -20,7 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // azureContainer is a Store in Azure Blob Storage.
@@ -98,19 +98,19 @@ func (c *azureContainer) Open(ctx context.Context, name string) (io.ReadCloser, 
 		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	case bloberror.HasCode(err, bloberror.BlobArchived, bloberror.BlobBeingRehydrated):
 		return nil, fmt.Errorf("read %s: %w: it is in the archive tier. Rehydrate it to an online tier, and remove the "+
-			"lifecycle rule that moved it", name, archive.ErrUnreadable)
+			"lifecycle rule that moved it", name, store.ErrUnreadable)
 	default:
 		return nil, c.explain(err)
 	}
 }
 
 // List requests 5,000 names at a time. With a hierarchical namespace they include directories.
-func (c *azureContainer) List(ctx context.Context, prefix string) ([]archive.Object, error) {
+func (c *azureContainer) List(ctx context.Context, prefix string) ([]store.Object, error) {
 	client, err := c.client.get()
 	if err != nil {
 		return nil, err
 	}
-	var found []archive.Object
+	var found []store.Object
 	pages := client.NewListBlobsFlatPager(&container.ListBlobsFlatOptions{Prefix: &prefix})
 	for pages.More() {
 		page, err := pages.NextPage(ctx)
@@ -119,7 +119,7 @@ func (c *azureContainer) List(ctx context.Context, prefix string) ([]archive.Obj
 		}
 		for _, b := range page.Segment.BlobItems {
 			if ptr.Deref(b.Properties.ResourceType, "") != "directory" {
-				found = append(found, archive.Object{Name: *b.Name, Size: ptr.Deref(b.Properties.ContentLength, 0)})
+				found = append(found, store.Object{Name: *b.Name, Size: ptr.Deref(b.Properties.ContentLength, 0)})
 			}
 		}
 	}
@@ -139,7 +139,7 @@ func (c *azureContainer) Delete(ctx context.Context, name string) error {
 	case bloberror.HasCode(err, bloberror.AuthorizationPermissionMismatch, bloberror.AuthorizationFailure,
 		bloberror.BlobImmutableDueToPolicy, "BlobImmutableDueToLegalHold", bloberror.LeaseIDMissing,
 		bloberror.SnapshotsPresent):
-		return fmt.Errorf("delete %s: %w", name, archive.ErrKept)
+		return fmt.Errorf("delete %s: %w", name, store.ErrKept)
 	default:
 		return c.explain(err)
 	}
@@ -162,9 +162,9 @@ func (c *azureContainer) explain(err error) error {
 		(answer.StatusCode == http.StatusForbidden || answer.StatusCode == http.StatusUnauthorized):
 		return fmt.Errorf("%w the credentials (%s): check the Secret or the service account, and that they may list, read, "+
 			"write and delete blobs of container %s. A corrected Secret is used without a restart",
-			archive.ErrRefused, answer.ErrorCode, c.name)
+			store.ErrRefused, answer.ErrorCode, c.name)
 	case errors.As(err, &answer) && answer.StatusCode == http.StatusBadRequest:
-		return fmt.Errorf("%w the request (%s)", archive.ErrRefused, answer.ErrorCode)
+		return fmt.Errorf("%w the request (%s)", store.ErrRefused, answer.ErrorCode)
 	case errors.As(err, &answer):
 		return fmt.Errorf("the store returned %d %s", answer.StatusCode, answer.ErrorCode) // the whole is a page long
 	case errors.As(err, &request):

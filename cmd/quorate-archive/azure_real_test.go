@@ -11,8 +11,8 @@ import (
 	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/sas"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 var azureKey = base64.StdEncoding.EncodeToString([]byte("the key of the account"))
@@ -46,7 +46,7 @@ func TestAzure(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Run("a container works as a store", func(t *testing.T) {
-		storetest.KeepsPromises(t, archive.Within(keyed, "key"), partBytes)
+		storetest.KeepsPromises(t, store.Within(keyed, "key"), partBytes)
 	})
 	t.Run("a SAS token grants access", func(t *testing.T) {
 		rights := sas.ContainerPermissions{List: true, Read: true, Write: true, Delete: true}
@@ -65,7 +65,7 @@ func TestAzure(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		storetest.KeepsPromises(t, archive.Within(signed, "signature"), partBytes)
+		storetest.KeepsPromises(t, store.Within(signed, "signature"), partBytes)
 	})
 	elsewhere := d
 	elsewhere.Container = "missing"

@@ -12,7 +12,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 func TestAzureNeedsCredentials(t *testing.T) {
@@ -71,7 +71,7 @@ func TestAzure_ListSkipsDirectories(t *testing.T) {
 			fmt.Sprintf(entry, "point/before/1.json", 7, "file"))
 	})
 	got, err := c.List(t.Context(), "")
-	if want := []archive.Object{{Name: "point/before/1.json", Size: 7}}; err != nil || !slices.Equal(got, want) {
+	if want := []store.Object{{Name: "point/before/1.json", Size: 7}}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("the listing has %v, %v, want %v", got, err, want)
 	}
 }
@@ -86,7 +86,7 @@ func TestAzure_ReloadsSASToken(t *testing.T) {
 		}
 		w.WriteHeader(http.StatusAccepted)
 	})
-	if err := c.Delete(t.Context(), "log/1"); !errors.Is(err, archive.ErrRefused) {
+	if err := c.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("with the old signature the error is %v", err)
 	}
 	if err := os.WriteFile(filepath.Join(string(secret), "AZURE_STORAGE_SAS_TOKEN"), []byte("?sig=new\n"), 0o600); err != nil {
@@ -105,14 +105,14 @@ func TestAzure_UndeletableAndArchivedBlobs(t *testing.T) {
 		"BlobImmutableDueToLegalHold": http.StatusConflict, "SnapshotsPresent": http.StatusConflict,
 	} {
 		c := azureAnswers(t, secret, func(w http.ResponseWriter, _ *http.Request) { refusesAzure(w, status, code) })
-		if err := c.Delete(t.Context(), "log/1"); !errors.Is(err, archive.ErrKept) {
+		if err := c.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrKept) {
 			t.Errorf("%s: the error is %v", code, err)
 		}
 	}
 	c := azureAnswers(t, secret, func(w http.ResponseWriter, _ *http.Request) {
 		refusesAzure(w, http.StatusConflict, "BlobArchived")
 	})
-	if _, err := c.Open(t.Context(), "log/1"); !errors.Is(err, archive.ErrUnreadable) {
+	if _, err := c.Open(t.Context(), "log/1"); !errors.Is(err, store.ErrUnreadable) {
 		t.Errorf("the error of an object in the archive tier is %v", err)
 	}
 }

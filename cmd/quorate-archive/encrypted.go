@@ -12,6 +12,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Data encrypted by age begins with ageMagic, and data compressed by zstd begins with zstdMagic.
@@ -22,15 +23,15 @@ const (
 
 // encrypted is a store whose data cannot be read without the identity. Names and descriptions are not encrypted.
 type encrypted struct {
-	archive.Store
+	store.Store
 	identities *current[[]age.Identity]
 }
 
-func encrypt(store archive.Store, path string) (archive.Store, error) {
+func encrypt(storage store.Store, path string) (store.Store, error) {
 	if _, err := os.Stat(path); err != nil {
 		return nil, fmt.Errorf("read the identity of the archive: %w", err)
 	}
-	e := encrypted{Store: store, identities: &current[[]age.Identity]{
+	e := encrypted{Store: storage, identities: &current[[]age.Identity]{
 		read: func() map[string]string {
 			content, _ := os.ReadFile(path) // without content there is no identity
 			return map[string]string{path: string(content)}
@@ -144,7 +145,7 @@ func (d *decrypted) explain(err error) error {
 	case d.broke != nil:
 		return fmt.Errorf("read %s: %w", d.name, d.broke)
 	default:
-		return fmt.Errorf("read %s: %w: %w", d.name, archive.ErrUnreadable, err)
+		return fmt.Errorf("read %s: %w: %w", d.name, store.ErrUnreadable, err)
 	}
 }
 
@@ -160,7 +161,7 @@ func (s source) Read(b []byte) (int, error) {
 }
 
 // unencrypted is a store that is read without an identity.
-type unencrypted struct{ archive.Store }
+type unencrypted struct{ store.Store }
 
 func (u unencrypted) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 	object, err := u.Store.Open(ctx, name)

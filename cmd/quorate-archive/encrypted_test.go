@@ -12,8 +12,8 @@ import (
 
 	"filippo.io/age"
 
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // identityFile is what age-keygen prints.
@@ -42,8 +42,8 @@ func identities(t *testing.T) (classic *age.X25519Identity, hybrid *age.HybridId
 	return classic, hybrid
 }
 
-func readAll(ctx context.Context, store archive.Store, name string) (string, error) {
-	object, err := store.Open(ctx, name)
+func readAll(ctx context.Context, storage store.Store, name string) (string, error) {
+	object, err := storage.Open(ctx, name)
 	if err != nil {
 		return "", err
 	}
@@ -59,12 +59,12 @@ func TestEncrypt_ReadableWithEachIdentity(t *testing.T) {
 	for name, path := range map[string]string{
 		"classic": identityFile(t, classic), "hybrid": identityFile(t, hybrid), "both": both,
 	} {
-		store, err := encrypt(plain, path)
+		storage, err := encrypt(plain, path)
 		if err != nil {
 			t.Fatal(err)
 		}
 		object := "log/" + name + ".log.zst"
-		write(t, store, object, "the secret of a tenant")
+		write(t, storage, object, "the secret of a tenant")
 		for _, identity := range []string{path, both} {
 			reader, err := encrypt(plain, identity)
 			if err != nil {
@@ -85,7 +85,7 @@ func TestEncrypt_ReadErrors(t *testing.T) {
 	classic, hybrid := identities(t)
 	s := storetest.NewS3(t, storetest.Habits{})
 	plain := openBucket(t, s)
-	store, err := encrypt(plain, identityFile(t, classic))
+	storage, err := encrypt(plain, identityFile(t, classic))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -93,7 +93,7 @@ func TestEncrypt_ReadErrors(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	write(t, store, "right.zst", strings.Repeat("x", 100_000))
+	write(t, storage, "right.zst", strings.Repeat("x", 100_000))
 	whole := s.Content("right.zst")
 	changed := append([]byte{}, whole...)
 	changed[80_000] ^= 1
@@ -103,29 +103,29 @@ func TestEncrypt_ReadErrors(t *testing.T) {
 	s.Put("empty.zst", nil)
 	s.Put("plain.zst", []byte("\x28\xb5\x2f\xfd as zstd begins"))
 	for _, row := range []struct {
-		from       archive.Store
+		from       store.Store
 		name, want string
 		unreadable bool
 	}{
-		{store, "right.zst", "", false},
-		{store, "plain.zst", "", false},
+		{storage, "right.zst", "", false},
+		{storage, "plain.zst", "", false},
 		{unencrypted{plain}, "plain.zst", "", false},
-		{store, "changed.zst", "read changed.zst: its content is no longer readable", true},
-		{store, "cut.zst", "read cut.zst: its content is no longer readable", true},
-		{store, "beginning.zst", "read beginning.zst: its content is no longer readable", true},
-		{store, "empty.zst", "read empty.zst: its content is no longer readable", true},
+		{storage, "changed.zst", "read changed.zst: its content is no longer readable", true},
+		{storage, "cut.zst", "read cut.zst: its content is no longer readable", true},
+		{storage, "beginning.zst", "read beginning.zst: its content is no longer readable", true},
+		{storage, "empty.zst", "read empty.zst: its content is no longer readable", true},
 		{other, "right.zst", "right.zst was encrypted for a different identity", false},
 		{unencrypted{plain}, "right.zst", "the archive is encrypted: set encryption.identitySecret", false},
 	} {
 		_, err := readAll(t.Context(), row.from, row.name)
 		told := (err == nil) == (row.want == "") && strings.Contains(fmt.Sprint(err), row.want)
-		if !told || errors.Is(err, archive.ErrUnreadable) != row.unreadable {
+		if !told || errors.Is(err, store.ErrUnreadable) != row.unreadable {
 			t.Errorf("%s: the error is %v, want %q", row.name, err, row.want)
 		}
 	}
 	for _, end := range []int{20, 80_000} {
 		s.Become(storetest.Habits{Breaks: end})
-		if _, err := readAll(t.Context(), store, "right.zst"); err == nil || errors.Is(err, archive.ErrUnreadable) {
+		if _, err := readAll(t.Context(), storage, "right.zst"); err == nil || errors.Is(err, store.ErrUnreadable) {
 			t.Errorf("when the connection breaks after %d bytes the error is %v", end, err)
 		}
 	}
@@ -136,14 +136,14 @@ func TestEncrypt_ReloadsIdentity(t *testing.T) {
 	classic, hybrid := identities(t)
 	plain := openBucket(t, storetest.NewS3(t, storetest.Habits{}))
 	path := identityFile(t, classic)
-	store, err := encrypt(plain, path)
+	storage, err := encrypt(plain, path)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := os.WriteFile(path, []byte(hybrid.String()), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	write(t, store, "log/1.log.zst", "one")
+	write(t, storage, "log/1.log.zst", "one")
 	later, err := encrypt(plain, identityFile(t, hybrid))
 	if err != nil {
 		t.Fatal(err)
@@ -154,7 +154,7 @@ func TestEncrypt_ReloadsIdentity(t *testing.T) {
 	if err := os.WriteFile(path, []byte("no identity"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if err := store.Create(t.Context(), "log/2.log.zst", strings.NewReader("two")); err == nil {
+	if err := storage.Create(t.Context(), "log/2.log.zst", strings.NewReader("two")); err == nil {
 		t.Error("without an identity something was written")
 	}
 }

@@ -9,12 +9,12 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // files finds a file that another tool put in a store, whether its path is relative to the prefix or to the root.
 type files struct {
-	archive.Store
+	store.Store
 	prefix string
 }
 
@@ -31,7 +31,7 @@ func (f files) Open(ctx context.Context, path string) (io.ReadCloser, error) {
 		}
 		object, err := f.Store.Open(ctx, name)
 		// The credentials may be for what is below the prefix alone.
-		missing := errors.Is(err, fs.ErrNotExist) || len(tried) > 0 && errors.Is(err, archive.ErrRefused)
+		missing := errors.Is(err, fs.ErrNotExist) || len(tried) > 0 && errors.Is(err, store.ErrRefused)
 		if !missing {
 			return object, err
 		}

@@ -21,7 +21,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // googleBucket is a Store in Google Cloud Storage.
@@ -104,12 +104,12 @@ func (b *googleBucket) Open(ctx context.Context, name string) (io.ReadCloser, er
 }
 
 // List requests 1,000 names at a time.
-func (b *googleBucket) List(ctx context.Context, prefix string) ([]archive.Object, error) {
+func (b *googleBucket) List(ctx context.Context, prefix string) ([]store.Object, error) {
 	objects, err := b.client.get()
 	if err != nil {
 		return nil, err
 	}
-	var found []archive.Object
+	var found []store.Object
 	for token := ""; ; {
 		var page *storage.Objects
 		err := again(func() (err error) {
@@ -121,7 +121,7 @@ func (b *googleBucket) List(ctx context.Context, prefix string) ([]archive.Objec
 			return nil, b.explain(err)
 		}
 		for _, o := range page.Items {
-			found = append(found, archive.Object{Name: o.Name, Size: int64(o.Size)})
+			found = append(found, store.Object{Name: o.Name, Size: int64(o.Size)})
 		}
 		if token = page.NextPageToken; token == "" {
 			return found, nil
@@ -140,7 +140,7 @@ func (b *googleBucket) Delete(ctx context.Context, name string) error {
 	case answers(err, http.StatusNotFound):
 		return nil
 	case answers(err, http.StatusForbidden):
-		return fmt.Errorf("delete %s: %w", name, archive.ErrKept)
+		return fmt.Errorf("delete %s: %w", name, store.ErrKept)
 	default:
 		return b.explain(err)
 	}
@@ -170,10 +170,10 @@ func (b *googleBucket) explain(err error) error {
 	case answers(err, http.StatusNotFound):
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case answers(err, http.StatusBadRequest):
-		return fmt.Errorf("%w the request: %w", archive.ErrRefused, err)
+		return fmt.Errorf("%w the request: %w", store.ErrRefused, err)
 	case answers(err, http.StatusUnauthorized), answers(err, http.StatusForbidden), errors.As(err, &noToken):
 		return fmt.Errorf("%w the credentials: check the Secret or the service account, and that they may list, read, write "+
-			"and delete objects of bucket %s. A corrected Secret is used without a restart: %w", archive.ErrRefused, b.name, err)
+			"and delete objects of bucket %s. A corrected Secret is used without a restart: %w", store.ErrRefused, b.name, err)
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
 	}

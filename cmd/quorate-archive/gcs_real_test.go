@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // googleServer runs a server like Google Cloud Storage, with a bucket.
@@ -35,11 +35,11 @@ func googleServer(t *testing.T) v1alpha1.GCSDestination {
 }
 
 func TestGCS_StoreContract(t *testing.T) {
-	store, err := openGCS(googleServer(t))
+	storage, err := openGCS(googleServer(t))
 	if err != nil {
 		t.Fatal(err)
 	}
-	storetest.KeepsPromises(t, store, partBytes)
+	storetest.KeepsPromises(t, storage, partBytes)
 }
 
 func TestGCS_ErrorsAreExplained(t *testing.T) {

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // The service account key signs the tokens locally, so no token server is contacted.
@@ -45,7 +45,7 @@ func TestGCS_ReloadsKey(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); !errors.Is(err, archive.ErrRefused) {
+	if _, err := b.List(t.Context(), ""); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("with the former key the error is %v", err)
 	}
 	renewed := append(bytes.ReplaceAll(key, []byte("archive@test"), []byte("renewed@test")), '\r', '\n')
@@ -55,7 +55,7 @@ func TestGCS_ReloadsKey(t *testing.T) {
 	if _, err := b.List(t.Context(), ""); err != nil {
 		t.Errorf("with the new key: %v", err)
 	}
-	if err := b.Delete(t.Context(), "log/1"); !errors.Is(err, archive.ErrKept) {
+	if err := b.Delete(t.Context(), "log/1"); !errors.Is(err, store.ErrKept) {
 		t.Errorf("the error of a deletion is %v", err)
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // keeper maintains an archive without contacting the cluster.
@@ -43,42 +44,42 @@ func keep(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	store, err := at.open()
+	storage, err := at.open()
 	if err != nil {
 		return err
 	}
-	return k.keep(ctx, archive.Remember(store))
+	return k.keep(ctx, archive.Remember(storage))
 }
 
-func (k *keeper) keep(ctx context.Context, store archive.Store) error {
-	lineages, err := archive.Lineages(ctx, store)
+func (k *keeper) keep(ctx context.Context, storage store.Store) error {
+	lineages, err := archive.Lineages(ctx, storage)
 	if err != nil {
 		return err
 	}
 	var failed []error
 	for _, l := range lineages {
-		if err := k.lineage(ctx, archive.Within(store, l.ID)); err != nil {
+		if err := k.lineage(ctx, store.Within(storage, l.ID)); err != nil {
 			failed = append(failed, fmt.Errorf("lineage %s: %w", l.ID, err))
 		}
 	}
 	return errors.Join(failed...)
 }
 
-func (k *keeper) lineage(ctx context.Context, store archive.Store) error {
-	merged, err := archive.Merge(ctx, store, time.Now().Add(-time.Hour))
+func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
+	merged, err := archive.Merge(ctx, storage, time.Now().Add(-time.Hour))
 	if err != nil {
 		return err
 	}
-	proof, err := archive.Advance(ctx, store, k.work, k.programs.Rehearse(k.work))
+	proof, err := archive.Advance(ctx, storage, k.work, k.programs.Rehearse(k.work))
 	if err != nil && !errors.Is(err, archive.ErrNothingNew) {
 		return err
 	}
 	if k.owner != "" {
-		if err := archive.Release(ctx, store, k.owner, k.kept, time.Now()); err != nil {
+		if err := archive.Release(ctx, storage, k.owner, k.kept, time.Now()); err != nil {
 			return err
 		}
 	}
-	expired, err := archive.Expire(ctx, store, time.Now(), k.window)
+	expired, err := archive.Expire(ctx, storage, time.Now(), k.window)
 	if err != nil {
 		return err
 	}

@@ -50,11 +50,11 @@ func (p place) contents(ctx context.Context) (contents.Archive, error) {
 	if p.folder == "" {
 		return contents.Archive{}, p.elsewhere(ctx)
 	}
-	store, err := p.open()
+	storage, err := p.open()
 	if err != nil {
 		return contents.Archive{}, err
 	}
-	found, err := archive.Contents(ctx, store)
+	found, err := archive.Contents(ctx, storage)
 	if err == nil && len(found.Histories) == 0 {
 		err = p.elsewhere(ctx)
 	}
@@ -70,11 +70,11 @@ func (n nothingStored) Error() string { return string(n) }
 func (p place) elsewhere(ctx context.Context) error {
 	asked := p.folder
 	p.folder = ""
-	store, err := p.store()
+	storage, err := p.storage()
 	if err != nil {
 		return err
 	}
-	folders, err := archive.Folders(ctx, store)
+	folders, err := archive.Folders(ctx, storage)
 	if err != nil {
 		return err
 	}

@@ -86,12 +86,12 @@ func hasRoom(dir string, most int64) bool {
 func fillFromSnapshot(
 	ctx context.Context, at place, snapshot, work string,
 ) (data salvage.Data, found string, err error) {
-	store, err := at.store()
+	storage, err := at.storage()
 	if err != nil {
 		return data, "", err
 	}
 	data.Database, data.Bump = filepath.Join(work, "new.db"), salvage.RevisionBump
-	file, err := archive.ReadSnapshot(ctx, store, snapshot, data.Database)
+	file, err := archive.ReadSnapshot(ctx, storage, snapshot, data.Database)
 	if err == nil {
 		data.Digest, err = datadir.Digest(data.Database)
 	}

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 

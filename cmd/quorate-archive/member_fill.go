@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -40,18 +41,18 @@ func (o *fillOptions) flags(fs *flag.FlagSet) {
 func (o *fillOptions) fill(
 	ctx context.Context, at place, near, work string, quota int64,
 ) (data salvage.Data, found string, err error) {
-	store, err := at.open()
+	storage, err := at.open()
 	if err != nil {
 		return data, "", err
 	}
-	store = archive.Remember(store)
+	storage = archive.Remember(storage)
 	if o.startIfEmpty {
-		if err := awaitQuiet(ctx, store, work); err != nil {
+		if err := awaitQuiet(ctx, storage, work); err != nil {
 			return data, "", err
 		}
 	}
 	began := time.Now()
-	point, err := archive.Find(ctx, store, o.target)
+	point, err := archive.Find(ctx, storage, o.target)
 	if err != nil {
 		return data, "", err
 	}
@@ -59,7 +60,7 @@ func (o *fillOptions) fill(
 		near = work
 	}
 	data.Database, data.Origin = filepath.Join(near, "new.db"), point.Origin(o.target, began)
-	built, err := archive.BuildDatabase(ctx, store, point, near, data.Database)
+	built, err := archive.BuildDatabase(ctx, storage, point, near, data.Database)
 	data.Digest, data.Bump = built.Digest, point.Highest-point.Way.Revision+salvage.RevisionBump
 	return data, point.String(), err
 }
@@ -73,10 +74,10 @@ func (o *fillOptions) startsEmpty(err error) bool {
 // awaitQuiet waits until no other cluster is backed up to the folder. The first attempt that finds one fails, so that
 // the reason reaches the status. Later attempts keep waiting, because the kubelet's backoff would delay the restore by
 // up to five minutes. The working directory outlasts the container.
-func awaitQuiet(ctx context.Context, store archive.Store, work string) error {
+func awaitQuiet(ctx context.Context, storage store.Store, work string) error {
 	reported := filepath.Join(work, "still-written")
 	for {
-		err := archive.AwaitQuiet(ctx, store)
+		err := archive.AwaitQuiet(ctx, storage)
 		if !errors.As(err, new(*archive.StillWritten)) {
 			return err
 		}

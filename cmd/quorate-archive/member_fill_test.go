@@ -9,18 +9,19 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 func TestAwaitQuiet_ReportsRunningArchiverOnceThenWaits(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		store, err := archive.NewDirectory(t.TempDir())
+		storage, err := store.NewDirectory(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
 		create := func(format string) {
 			name := "19990101-000000-a/" + fmt.Sprintf(format, time.Now().UnixMilli())
-			if err := store.Create(t.Context(), name, strings.NewReader("x")); err != nil {
+			if err := storage.Create(t.Context(), name, strings.NewReader("x")); err != nil {
 				t.Error(err)
 			}
 		}
@@ -31,10 +32,10 @@ func TestAwaitQuiet_ReportsRunningArchiverOnceThenWaits(t *testing.T) {
 			time.AfterFunc(at, func() { create(head) })
 		}
 		time.AfterFunc(runs, func() { create(shutDown) })
-		if err := awaitQuiet(t.Context(), store, work); !errors.As(err, new(*archive.StillWritten)) {
+		if err := awaitQuiet(t.Context(), storage, work); !errors.As(err, new(*archive.StillWritten)) {
 			t.Errorf("the first attempt gives the error %v", err)
 		}
-		err = awaitQuiet(t.Context(), store, work)
+		err = awaitQuiet(t.Context(), storage, work)
 		if late := time.Since(began) - runs; err != nil || late < 0 || late > 5*time.Second {
 			t.Errorf("the second attempt returns %s after the archiver has shut down, with the error %v", late, err)
 		}

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // place is the location of an archive, which every command requires.
@@ -37,7 +37,7 @@ func (p *place) flags(fs *flag.FlagSet) {
 const volumePath = "/archive"
 
 // open is the archive.
-func (p *place) open() (archive.Store, error) {
+func (p *place) open() (store.Store, error) {
 	if p.folder == "" {
 		return nil, errors.New("--folder is missing: specify NAMESPACE/NAME of the EtcdArchive")
 	}
@@ -45,42 +45,42 @@ func (p *place) open() (archive.Store, error) {
 	if err != nil {
 		return nil, err
 	}
-	var places []archive.Store
+	var places []store.Store
 	for _, name := range spellings(prefix, p.folder) {
-		places = append(places, archive.Within(whole, name))
+		places = append(places, store.Within(whole, name))
 	}
-	store := archive.Places(places[0], places[1:]...)
+	storage := store.Places(places[0], places[1:]...)
 	if p.identity == "" {
-		return unencrypted{store}, nil
+		return unencrypted{storage}, nil
 	}
-	return encrypt(store, p.identity)
+	return encrypt(storage, p.identity)
 }
 
 // store holds a snapshot that another tool uploaded.
-func (p *place) store() (archive.Store, error) {
+func (p *place) storage() (store.Store, error) {
 	whole, prefix, err := p.whole()
 	return files{whole, prefix}, err
 }
 
 // whole returns the bucket, container or volume, and the prefix of Quorate's data in it.
-func (p *place) whole() (store archive.Store, prefix string, err error) {
+func (p *place) whole() (storage store.Store, prefix string, err error) {
 	secret := keys(p.credentials)
 	switch d := p.destination; {
 	case d.S3 != nil:
 		prefix = ptr.Deref(d.S3.Prefix, "")
-		store, err = openS3(*d.S3, secret)
+		storage, err = openS3(*d.S3, secret)
 	case d.GCS != nil:
 		prefix = ptr.Deref(d.GCS.Prefix, "")
-		store, err = openGCS(*d.GCS)
+		storage, err = openGCS(*d.GCS)
 	case d.Azure != nil:
 		prefix = ptr.Deref(d.Azure.Prefix, "")
-		store, err = openAzure(*d.Azure, secret)
+		storage, err = openAzure(*d.Azure, secret)
 	case d.Volume != nil:
-		store, err = archive.NewDirectory(volumePath)
+		storage, err = store.NewDirectory(volumePath)
 	default:
 		err = errors.New("--destination is missing: specify spec.destination of the EtcdArchive, as JSON")
 	}
-	return store, prefix, err
+	return storage, prefix, err
 }
 
 // spellings are the names that a folder below a prefix can have. The first has single slashes, however the prefix is

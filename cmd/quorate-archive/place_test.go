@@ -10,18 +10,18 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // archiveIn opens the archive shop/demo below a prefix.
-func archiveIn(t *testing.T, s *storetest.S3, prefix string) archive.Store {
+func archiveIn(t *testing.T, s *storetest.S3, prefix string) store.Store {
 	t.Helper()
-	store, err := placeIn(t, s, prefix).open()
+	storage, err := placeIn(t, s, prefix).open()
 	if err != nil {
 		t.Fatal(err)
 	}
-	return store
+	return storage
 }
 
 func placeIn(t *testing.T, s *storetest.S3, prefix string) *place {
@@ -33,9 +33,9 @@ func placeIn(t *testing.T, s *storetest.S3, prefix string) *place {
 	}
 }
 
-func names(t *testing.T, store archive.Store) []string {
+func names(t *testing.T, storage store.Store) []string {
 	t.Helper()
-	objects, err := store.List(t.Context(), "")
+	objects, err := storage.List(t.Context(), "")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,9 +51,9 @@ func TestPrefix_SlashesDoNotMatter(t *testing.T) {
 	for _, habits := range []storetest.Habits{{}, {RefusesEmptyFolders: true}, {Rights: "etcd/shop/"}} {
 		s := storetest.NewS3(t, habits)
 		for _, prefix := range []string{"etcd/", "etcd", "/etcd", "//etcd//"} {
-			store := archiveIn(t, s, prefix)
-			write(t, store, "first/log/1", "one")
-			if got := names(t, store); !slices.Equal(got, []string{"first/log/1"}) {
+			storage := archiveIn(t, s, prefix)
+			write(t, storage, "first/log/1", "one")
+			if got := names(t, storage); !slices.Equal(got, []string{"first/log/1"}) {
 				t.Errorf("%+v, %q: the archive has %q", habits, prefix, got)
 			}
 		}
@@ -71,16 +71,16 @@ func TestPrefix_LegacyArchiveContinuesInPlace(t *testing.T) {
 		s.Put("etcd//shop/demo/first/log/1", []byte("one"))
 		s.Put("etcd/shop/demo/other/log/1", []byte("of an archive with the prefix etcd"))
 		s.Put("etcd/shop/demo/other/", nil) // a folder that a console made
-		store := archiveIn(t, s, prefix)
-		write(t, store, "first/log/1", "changed")
-		write(t, store, "first/log/2", "two")
-		write(t, store, "other/log/2", "two")
-		write(t, store, "second/log/1", "one")
+		storage := archiveIn(t, s, prefix)
+		write(t, storage, "first/log/1", "changed")
+		write(t, storage, "first/log/2", "two")
+		write(t, storage, "other/log/2", "two")
+		write(t, storage, "second/log/1", "one")
 		want := []string{"first/log/1", "first/log/2", "other/log/1", "other/log/2", "second/log/1"}
-		if diff := cmp.Diff(want, names(t, store)); diff != "" {
+		if diff := cmp.Diff(want, names(t, storage)); diff != "" {
 			t.Errorf("%q: the archive has (-want +got)\n%s", prefix, diff)
 		}
-		if got := names(t, archive.Within(store, "first")); !slices.Equal(got, []string{"log/1", "log/2"}) {
+		if got := names(t, store.Within(storage, "first")); !slices.Equal(got, []string{"log/1", "log/2"}) {
 			t.Errorf("%q: the lineage has %q", prefix, got)
 		}
 		for name, content := range map[string]string{
@@ -91,7 +91,7 @@ func TestPrefix_LegacyArchiveContinuesInPlace(t *testing.T) {
 				t.Errorf("%q: %s has %q, want %q", prefix, name, got, content)
 			}
 		}
-		if err := store.Delete(t.Context(), "first/log/1"); err != nil || s.Content("etcd//shop/demo/first/log/1") != nil {
+		if err := storage.Delete(t.Context(), "first/log/1"); err != nil || s.Content("etcd//shop/demo/first/log/1") != nil {
 			t.Errorf("%q: what was deleted is there: %v", prefix, err)
 		}
 	}
@@ -102,12 +102,12 @@ func TestPrefix_LegacyPathFoundAfterCredentialsAreFixed(t *testing.T) {
 	t.Parallel()
 	s := storetest.NewS3(t, storetest.Habits{Keys: []string{"later"}})
 	s.Put("etcd//shop/demo/first/log/1", []byte("one"))
-	store := archiveIn(t, s, "etcd")
-	if err := store.Create(t.Context(), "first/log/2", strings.NewReader("two")); !errors.Is(err, archive.ErrRefused) {
+	storage := archiveIn(t, s, "etcd")
+	if err := storage.Create(t.Context(), "first/log/2", strings.NewReader("two")); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("the error is %v", err)
 	}
 	s.Become(storetest.Habits{})
-	write(t, store, "first/log/2", "two")
+	write(t, storage, "first/log/2", "two")
 	if s.Content("etcd//shop/demo/first/log/2") == nil {
 		t.Errorf("the store has %q", s.Names())
 	}
@@ -118,11 +118,11 @@ func TestPrefix_SnapshotPathIsRelativeOrAbsolute(t *testing.T) {
 	s := storetest.NewS3(t, storetest.Habits{})
 	s.Put("etcd/old.db", []byte("old"))
 	for _, path := range []string{"old.db", "/old.db", "etcd/old.db", "/etcd//old.db"} {
-		store, err := placeIn(t, s, "etcd/").store()
+		storage, err := placeIn(t, s, "etcd/").storage()
 		if err != nil {
 			t.Fatal(err)
 		}
-		object, err := store.Open(t.Context(), path)
+		object, err := storage.Open(t.Context(), path)
 		if err != nil {
 			t.Errorf("%s: %v", path, err)
 			continue
@@ -131,11 +131,11 @@ func TestPrefix_SnapshotPathIsRelativeOrAbsolute(t *testing.T) {
 			t.Errorf("%s has %q, %v", path, content, err)
 		}
 	}
-	store, err := placeIn(t, s, "etcd").store()
+	storage, err := placeIn(t, s, "etcd").storage()
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = store.Open(t.Context(), "new.db")
+	_, err = storage.Open(t.Context(), "new.db")
 	if err == nil || !strings.Contains(err.Error(), "the store has no file etcd/new.db, and no file new.db: correct path") {
 		t.Errorf("the error is %v", err)
 	}

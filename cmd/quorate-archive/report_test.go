@@ -32,8 +32,8 @@ func (s *slowStore) survey(ctx context.Context) (archive.Report, bool, error) {
 func TestReporter_AnswersDuringSlowListing(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		store := &slowStore{takes: 40 * time.Second}
-		r := &reporter{survey: store.survey, state: func() archive.State { return archive.State{Lineage: "l", Revision: 7} }}
+		storage := &slowStore{takes: 40 * time.Second}
+		r := &reporter{survey: storage.survey, state: func() archive.State { return archive.State{Lineage: "l", Revision: 7} }}
 		for asked := range 4 {
 			began := time.Now()
 			ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
@@ -47,8 +47,8 @@ func TestReporter_AnswersDuringSlowListing(t *testing.T) {
 			}
 			time.Sleep(15*time.Second - time.Since(began))
 		}
-		if store.listings != 1 {
-			t.Errorf("the store was listed %d times within a minute, want once", store.listings)
+		if storage.listings != 1 {
+			t.Errorf("the store was listed %d times within a minute, want once", storage.listings)
 		}
 	})
 }
@@ -56,8 +56,8 @@ func TestReporter_AnswersDuringSlowListing(t *testing.T) {
 func TestReporter_ListsAgainWhenStorageMayHaveChanged(t *testing.T) {
 	t.Parallel()
 	synctest.Test(t, func(t *testing.T) {
-		store, lineage := &slowStore{takes: time.Second}, "l"
-		r := &reporter{survey: store.survey, state: func() archive.State { return archive.State{Lineage: lineage} }}
+		storage, lineage := &slowStore{takes: time.Second}, "l"
+		r := &reporter{survey: storage.survey, state: func() archive.State { return archive.State{Lineage: lineage} }}
 		began := time.Now()
 		for _, step := range []struct {
 			what     string
@@ -77,16 +77,16 @@ func TestReporter_ListsAgainWhenStorageMayHaveChanged(t *testing.T) {
 			{what: "after a failure", listings: 5},
 		} {
 			time.Sleep(step.pass)
-			store.err, store.again = step.fails, step.again
+			storage.err, storage.again = step.fails, step.again
 			got := r.report(t.Context(), step.after)
-			if store.listings != step.listings || got.From.IsZero() {
-				t.Errorf("%s the store was listed %d times, want %d: %+v", step.what, store.listings, step.listings, got)
+			if storage.listings != step.listings || got.From.IsZero() {
+				t.Errorf("%s the store was listed %d times, want %d: %+v", step.what, storage.listings, step.listings, got)
 			}
 			if (got.Problem == "no route") != (step.fails != nil) {
 				t.Errorf("%s the problem is %q", step.what, got.Problem)
 			}
 		}
-		store.err, lineage = errors.New("no route"), "another"
+		storage.err, lineage = errors.New("no route"), "another"
 		if got := r.report(t.Context(), time.Time{}); !got.From.IsZero() {
 			t.Errorf("a new lineage reports the listing of the previous one: %+v", got)
 		}

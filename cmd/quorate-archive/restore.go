@@ -21,15 +21,15 @@ func restore(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	store, err := at.open()
+	storage, err := at.open()
 	if err != nil {
 		return err
 	}
-	point, err := archive.Find(ctx, store, target)
+	point, err := archive.Find(ctx, storage, target)
 	if err != nil {
 		return err
 	}
-	built, err := archive.Build(ctx, store, point, *work, *out)
+	built, err := archive.Build(ctx, storage, point, *work, *out)
 	if err != nil {
 		return err
 	}

@@ -39,11 +39,11 @@ func run(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	store, err := at.open()
+	storage, err := at.open()
 	if err != nil {
 		return err
 	}
-	o.Store = archive.Remember(store)
+	o.Store = archive.Remember(storage)
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	if to.certificates != "" {

@@ -21,7 +21,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 const (
@@ -173,7 +173,7 @@ func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 		return nil, fmt.Errorf("read %s: %w", name, fs.ErrNotExist)
 	case minio.InvalidObjectState:
 		return nil, fmt.Errorf("read %s: %w: a lifecycle rule has moved it to cold storage. Restore it there, and "+
-			"exclude the archive from that rule", name, archive.ErrUnreadable)
+			"exclude the archive from that rule", name, store.ErrUnreadable)
 	}
 	if err != nil {
 		return nil, b.explain(err)
@@ -182,19 +182,19 @@ func (b *bucket) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 }
 
 // List requests 1,000 names at a time.
-func (b *bucket) List(ctx context.Context, prefix string) ([]archive.Object, error) {
+func (b *bucket) List(ctx context.Context, prefix string) ([]store.Object, error) {
 	client, err := b.client.get()
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	var found []archive.Object
+	var found []store.Object
 	for o := range client.ListObjects(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
 		if o.Err != nil {
 			return nil, b.explain(o.Err)
 		}
-		found = append(found, archive.Object{Name: o.Key, Size: o.Size})
+		found = append(found, store.Object{Name: o.Key, Size: o.Size})
 	}
 	return found, nil
 }
@@ -211,7 +211,7 @@ func (b *bucket) Delete(ctx context.Context, name string) error {
 	case http.StatusForbidden, http.StatusMethodNotAllowed, http.StatusConflict:
 		// Each store has its own codes for a missing permission, a lock and a retention.
 		if !unknownKeys(answer.Code) {
-			return fmt.Errorf("delete %s: %w", name, archive.ErrKept)
+			return fmt.Errorf("delete %s: %w", name, store.ErrKept)
 		}
 	}
 	return b.explain(err)
@@ -243,9 +243,9 @@ func (b *bucket) advise(err error) error {
 		return fmt.Errorf("there is no bucket %s: create it, or specify another one in a new EtcdArchive", b.name)
 	case r.Code == minio.AccessDenied, unknownKeys(r.Code):
 		return fmt.Errorf("%w the credentials (%s): check the Secret, and that they may list, read, write and delete "+
-			"objects of bucket %s. A corrected Secret is used without a restart", archive.ErrRefused, r.Code, b.name)
+			"objects of bucket %s. A corrected Secret is used without a restart", store.ErrRefused, r.Code, b.name)
 	case r.StatusCode == http.StatusBadRequest:
-		return fmt.Errorf("%w the request: %w", archive.ErrRefused, err)
+		return fmt.Errorf("%w the request: %w", store.ErrRefused, err)
 	default:
 		return fmt.Errorf("the request to the store failed: %w", err)
 	}

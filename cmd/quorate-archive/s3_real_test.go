@@ -9,7 +9,7 @@ import (
 	"github.com/minio/minio-go/v7"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // gateway runs an S3 server with a bucket, and gives this process its keys.
@@ -35,11 +35,11 @@ func gateway(t *testing.T) v1alpha1.S3Destination {
 }
 
 func TestS3_StoreContract(t *testing.T) {
-	store, err := openS3(gateway(t), "")
+	storage, err := openS3(gateway(t), "")
 	if err != nil {
 		t.Fatal(err)
 	}
-	storetest.KeepsPromises(t, store, partBytes)
+	storetest.KeepsPromises(t, storage, partBytes)
 }
 
 func TestS3_ErrorsAreExplained(t *testing.T) {
@@ -67,12 +67,12 @@ func TestPrefix_LegacyOnFileBackedStore(t *testing.T) {
 	for _, prefix := range []string{"etcd/", "etcd"} {
 		d.Prefix = &prefix
 		p := place{destination: v1alpha1.ArchiveDestination{S3: &d}, folder: "shop/demo"}
-		store, err := p.open()
+		storage, err := p.open()
 		if err != nil {
 			t.Fatal(err)
 		}
-		write(t, store, "first/log/2", "two")
-		if got := names(t, store); !slices.Equal(got, []string{"first/log/1", "first/log/2"}) {
+		write(t, storage, "first/log/2", "two")
+		if got := names(t, storage); !slices.Equal(got, []string{"first/log/1", "first/log/2"}) {
 			t.Errorf("%q: the archive has %q", prefix, got)
 		}
 	}

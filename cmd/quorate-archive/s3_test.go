@@ -13,8 +13,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // secretFiles is a mounted Secret.
@@ -47,9 +47,9 @@ func openBucket(t *testing.T, s *storetest.S3) *bucket {
 	return b
 }
 
-func write(t *testing.T, store archive.Store, name, content string) {
+func write(t *testing.T, storage store.Store, name, content string) {
 	t.Helper()
-	if err := store.Create(t.Context(), name, strings.NewReader(content)); err != nil {
+	if err := storage.Create(t.Context(), name, strings.NewReader(content)); err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
 }
@@ -86,7 +86,7 @@ func TestS3_DeleteForbidden(t *testing.T) {
 	for _, code := range []string{"AccessDenied", "ObjectLocked", "InvalidAccessKeyId"} {
 		s := storetest.NewS3(t, storetest.Habits{RefusesDeletion: code})
 		err := openBucket(t, s).Delete(t.Context(), "log/1")
-		if errors.Is(err, archive.ErrKept) != (code != "InvalidAccessKeyId") || err == nil {
+		if errors.Is(err, store.ErrKept) != (code != "InvalidAccessKeyId") || err == nil {
 			t.Errorf("%s: the error is %v", code, err)
 		}
 	}
@@ -97,7 +97,7 @@ func TestS3_ColdObjectIsUnreadable(t *testing.T) {
 	s := storetest.NewS3(t, storetest.Habits{Cold: ".db.zst"})
 	b := openBucket(t, s)
 	write(t, b, "full/1.db.zst", "cold")
-	if _, err := b.Open(t.Context(), "full/1.db.zst"); !errors.Is(err, archive.ErrUnreadable) {
+	if _, err := b.Open(t.Context(), "full/1.db.zst"); !errors.Is(err, store.ErrUnreadable) {
 		t.Errorf("the error is %v", err)
 	}
 }
@@ -129,7 +129,7 @@ func TestS3_ReloadsCredentials(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := b.List(t.Context(), ""); !errors.Is(err, archive.ErrRefused) {
+	if _, err := b.List(t.Context(), ""); !errors.Is(err, store.ErrRefused) {
 		t.Errorf("with wrong keys the error is %v", err)
 	}
 	for _, id := range []string{"right", " right\r\n"} {

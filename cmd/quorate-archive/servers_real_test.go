@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -69,21 +69,21 @@ func (r refusals) explained(t *testing.T) {
 				t.Setenv(key, value)
 			}
 			p := place{destination: tt.at, folder: "shop/demo"}
-			store, err := p.open()
+			storage, err := p.open()
 			if err == nil {
-				err = store.Create(t.Context(), "log/1", strings.NewReader("x"))
+				err = storage.Create(t.Context(), "log/1", strings.NewReader("x"))
 			}
 			if err == nil || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("the error of writing is %v, want %q", err, tt.want)
 			}
-			if store == nil {
+			if storage == nil {
 				return
 			}
-			for what, ask := range map[string]func(archive.Store) error{
-				"listing": func(s archive.Store) error { _, err := s.List(t.Context(), ""); return err },
-				"reading": func(s archive.Store) error { _, err := s.Open(t.Context(), "log/1"); return err },
+			for what, ask := range map[string]func(store.Store) error{
+				"listing": func(s store.Store) error { _, err := s.List(t.Context(), ""); return err },
+				"reading": func(s store.Store) error { _, err := s.Open(t.Context(), "log/1"); return err },
 			} {
-				if err := ask(store); err == nil || !strings.Contains(err.Error(), tt.want) {
+				if err := ask(storage); err == nil || !strings.Contains(err.Error(), tt.want) {
 					t.Errorf("the error of %s is %v, want %q", what, err, tt.want)
 				}
 			}

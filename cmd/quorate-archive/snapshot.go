@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -31,14 +32,14 @@ func snapshot(ctx context.Context, args []string) error {
 	if err := fs.Parse(args); err != nil {
 		return fmt.Errorf("flags: %w", err)
 	}
-	store, err := at.open()
+	storage, err := at.open()
 	if err != nil {
 		return err
 	}
-	store, point.Owner = archive.Remember(store), k.owner
-	taken, err := archive.Recall(ctx, store, point) // an earlier attempt may not have reported it
+	storage, point.Owner = archive.Remember(storage), k.owner
+	taken, err := archive.Recall(ctx, storage, point) // an earlier attempt may not have reported it
 	if err == nil && taken == nil {
-		taken, err = take(ctx, store, to, k, point, *schedule)
+		taken, err = take(ctx, storage, to, k, point, *schedule)
 	}
 	if err != nil {
 		return err
@@ -46,13 +47,13 @@ func snapshot(ctx context.Context, args []string) error {
 	var failed error
 	var rivalry *archive.Rivalry
 	if *schedule && point.Name == "" {
-		found, err := archive.Rivals(ctx, store, taken.Lineage.ID, supersedes, time.Now())
+		found, err := archive.Rivals(ctx, storage, taken.Lineage.ID, supersedes, time.Now())
 		if err == nil {
 			rivalry = &found
 		}
-		failed = errors.Join(err, k.keep(ctx, store))
+		failed = errors.Join(err, k.keep(ctx, storage))
 	}
-	made, err := taken.Tell(ctx, store, failed)
+	made, err := taken.Tell(ctx, storage, failed)
 	if err != nil {
 		return err
 	}
@@ -61,7 +62,7 @@ func snapshot(ctx context.Context, args []string) error {
 }
 
 func take(
-	ctx context.Context, store archive.Store, to members, k keeper, point archive.Named, schedule bool,
+	ctx context.Context, storage store.Store, to members, k keeper, point archive.Named, schedule bool,
 ) (*archive.Taken, error) {
 	client, err := to.connect()
 	if err != nil {
@@ -69,18 +70,18 @@ func take(
 	}
 	defer func() { _ = client.Close() }() // the process is exiting
 	taken, err := archive.Take(ctx, archive.Options{
-		Client: client, Store: store, Work: k.work, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
+		Client: client, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	}, schedule)
 	if err != nil {
 		return nil, err
 	}
-	store = archive.Within(store, taken.Lineage.ID)
-	if _, err := archive.Prove(ctx, store, taken.Full, k.work, k.programs.Rehearse(k.work)); err != nil {
+	storage = store.Within(storage, taken.Lineage.ID)
+	if _, err := archive.Prove(ctx, storage, taken.Full, k.work, k.programs.Rehearse(k.work)); err != nil {
 		return nil, err
 	}
 	if point.Name != "" {
 		point.Full, point.Revision, point.Time = taken.Full.Name(), taken.Full.Revision, taken.Time
-		err = archive.Keep(ctx, store, point)
+		err = archive.Keep(ctx, storage, point)
 	}
 	return &taken, err
 }

@@ -12,6 +12,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 const (
@@ -33,7 +35,7 @@ type Options struct {
 	Client *clientv3.Client
 	// Metrics are the URLs of the members' metrics endpoints.
 	Metrics []string
-	Store   Store
+	Store   store.Store
 	// Work is a directory for data that is not uploaded yet, and for a full copy while it is being taken.
 	Work string
 	// Interval is the time that one segment spans. It is the most that is lost if the whole cluster is destroyed.
@@ -93,7 +95,7 @@ type Archiver struct {
 
 // New returns an Archiver that is ready to run.
 func New(o Options) (*Archiver, error) {
-	local, err := NewDirectory(filepath.Join(o.Work, "outbox"))
+	local, err := store.NewDirectory(filepath.Join(o.Work, "outbox"))
 	if err != nil {
 		return nil, err
 	}
@@ -102,7 +104,7 @@ func New(o Options) (*Archiver, error) {
 		hashes: &hashes{members: map[string]*compactions{}, votes: map[Hash]int{}}, lookInterval: lookInterval,
 		repairs: newRepairs(),
 	}
-	a.outbox = &outbox{local: local, store: o.Store, added: make(chan struct{}, 1), stored: a.stored}
+	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
 	a.outbox.failed = func(err error) { a.tell(func(s *State) { s.Problem = err.Error() }) }
 	return a, nil
 }
@@ -202,12 +204,12 @@ func (a *Archiver) resume(ctx context.Context) error {
 	if a.lineage, err = a.own(ctx, lineages); err != nil {
 		return err
 	}
-	store := Within(a.Store, a.lineage.ID)
-	return avoiding(ctx, store, func() error { return a.resumeFrom(ctx, store) })
+	storage := store.Within(a.Store, a.lineage.ID)
+	return avoiding(ctx, storage, func() error { return a.resumeFrom(ctx, storage) })
 }
 
-func (a *Archiver) resumeFrom(ctx context.Context, store Store) error {
-	c, err := ReadCatalogue(ctx, store)
+func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
+	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return err
 	}
@@ -225,7 +227,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, store Store) error {
 		}
 	}
 	if a.lastSegment.Last > 0 {
-		if err := readSegment(ctx, store, a.lastSegment.Name(), a.lastSegment, visitor{revision: func(r Revision) error {
+		if err := readSegment(ctx, storage, a.lastSegment.Name(), a.lastSegment, visitor{revision: func(r Revision) error {
 			a.last = r
 			return nil
 		}}); err != nil {

@@ -12,6 +12,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -33,7 +34,7 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 			return err
 		}
 	}
-	if err := pushFull(ctx, Within(a.outbox.local, a.lineage.ID), f, path); err != nil {
+	if err := pushFull(ctx, store.Within(a.outbox.local, a.lineage.ID), f, path); err != nil {
 		return err
 	}
 	a.outbox.wake()
@@ -120,7 +121,7 @@ func (a *Archiver) copyWhile(ctx context.Context, last Revision, avoided []strin
 	if last.Number > f.Compacted && len(last.Events) > 0 && !sameEvents(has, last) {
 		return f, fmt.Errorf("%w: revision %d has different content", errOther, last.Number)
 	}
-	return f, pushFull(ctx, Within(a.outbox.local, lineage), f, path)
+	return f, pushFull(ctx, store.Within(a.outbox.local, lineage), f, path)
 }
 
 // adopt continues with a copy that was taken meanwhile, or leaves the copy due.
@@ -168,9 +169,9 @@ func (a *Archiver) compare(ctx context.Context, path string, f Full) error {
 // readLast reads the last segment, from the store or from the files that are not uploaded yet.
 func (a *Archiver) readLast(ctx context.Context, each func(Revision) error) error {
 	v := visitor{revision: each}
-	err := readSegment(ctx, Within(a.outbox.local, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
+	err := readSegment(ctx, store.Within(a.outbox.local, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = readSegment(ctx, Within(a.Store, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
+		err = readSegment(ctx, store.Within(a.Store, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
 	}
 	return err
 }

@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -38,11 +39,11 @@ func TestLeases_LateTTL(t *testing.T) {
 		etcd := forwardingFollower{reachable: make(chan struct{})}
 		l := newLeases(etcd)
 		go l.retryAlways(t.Context())
-		store, err := NewDirectory(t.TempDir())
+		storage, err := store.NewDirectory(t.TempDir())
 		if err != nil {
 			t.Fatal(err)
 		}
-		a := &Archiver{leases: l, outbox: &outbox{local: store}}
+		a := &Archiver{leases: l, outbox: &outbox{local: storage}}
 		a.lineage.ID = "history"
 		write := func(number, lease int64) {
 			e, err := recordOf(&mvccpb.Event{Kv: &mvccpb.KeyValue{Key: []byte("k"), ModRevision: number, Lease: lease}})
@@ -70,7 +71,7 @@ func TestLeases_LateTTL(t *testing.T) {
 
 		got := map[int64]int64{}
 		v := visitor{lease: func(id, seconds int64) { got[id] = max(got[id], seconds) }}
-		if err := readSegment(t.Context(), store, "history/"+a.lastSegment.Name(), a.lastSegment, v); err != nil {
+		if err := readSegment(t.Context(), storage, "history/"+a.lastSegment.Name(), a.lastSegment, v); err != nil {
 			t.Fatal(err)
 		}
 		if diff := cmp.Diff(map[int64]int64{100: 100, 200: 200, 300: 300}, got); diff != "" {

@@ -14,6 +14,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Lineage is one history of revisions. A new one begins when the cluster does not continue where the archive ends, for
@@ -41,8 +43,8 @@ func newLineage(cluster uint64, parent string, revision int64) Lineage {
 
 // Lineages returns the lineages in the store, oldest first. If the description of one is missing or damaged, its
 // cluster ID is unknown and Created is derived from the folder name.
-func Lineages(ctx context.Context, store Store) ([]Lineage, error) {
-	objects, err := store.List(ctx, "")
+func Lineages(ctx context.Context, storage store.Store) ([]Lineage, error) {
+	objects, err := storage.List(ctx, "")
 	if err != nil {
 		return nil, err
 	}
@@ -57,7 +59,7 @@ func Lineages(ctx context.Context, store Store) ([]Lineage, error) {
 			continue
 		}
 		var l Lineage
-		err := readJSON(ctx, store, o.Name, &l)
+		err := readJSON(ctx, storage, o.Name, &l)
 		if err != nil && !errors.As(err, new(*Damaged)) {
 			return nil, err
 		}

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // retryStore is how long after a refusal the store is tried again, at least and at most.
@@ -15,8 +17,8 @@ const (
 
 // outbox keeps on a local disk what the store does not have yet. It survives a restart of the process.
 type outbox struct {
-	local *Directory
-	store Store
+	local   *store.Directory
+	storage store.Store
 	// added is signaled when there is something to upload.
 	added chan struct{}
 	// stored is called with the name of each uploaded object, and failed with each error from the store.
@@ -58,7 +60,7 @@ func (o *outbox) empty(ctx context.Context) (bool, error) {
 		if err != nil {
 			return true, err
 		}
-		err = o.store.Create(ctx, object.Name, content)
+		err = o.storage.Create(ctx, object.Name, content)
 		if err = errors.Join(err, content.Close()); err != nil {
 			return true, fmt.Errorf("upload the archive: %w", err)
 		}

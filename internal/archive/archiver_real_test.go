@@ -16,12 +16,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // flaky is a store whose writes can be made to fail.
 type flaky struct {
-	Store
+	store.Store
 	away atomic.Bool
 }
 
@@ -32,14 +33,14 @@ func (f *flaky) Create(ctx context.Context, name string, content io.Reader) erro
 	return f.Store.Create(ctx, name, content)
 }
 
-func catalogueOf(t *testing.T, store Store) (Lineage, Catalogue) {
+func catalogueOf(t *testing.T, storage store.Store) (Lineage, Catalogue) {
 	t.Helper()
-	lineages, err := Lineages(t.Context(), store)
+	lineages, err := Lineages(t.Context(), storage)
 	if err != nil || len(lineages) == 0 {
 		t.Fatalf("got lineages %v, %v", lineages, err)
 	}
 	newest := lineages[len(lineages)-1]
-	c, err := ReadCatalogue(t.Context(), Within(store, newest.ID))
+	c, err := ReadCatalogue(t.Context(), store.Within(storage, newest.ID))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,19 +52,19 @@ func TestArchiver_Resume(t *testing.T) {
 	random := rand.New(rand.NewPCG(2, 2))
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	first, _ := catalogueOf(t, store)
+	first, _ := catalogueOf(t, storage)
 	work(t, c, random, 50) // while no archiver runs
-	a, end = archived(t, source, store)
+	a, end = archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	lineage, catalogue := catalogueOf(t, store)
+	lineage, catalogue := catalogueOf(t, storage)
 	if spans := catalogue.Spans(); len(spans) != 1 || len(catalogue.Fulls) != 1 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v from %d full copies of lineage %s, want one of %s", spans,
 			len(catalogue.Fulls), lineage.ID, first.ID)
@@ -74,13 +75,13 @@ func TestArchiver_Resume(t *testing.T) {
 	if _, err := c.Compact(t.Context(), last-2); err != nil {
 		t.Fatal(err)
 	}
-	a, end = archived(t, source, store)
+	a, end = archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
 	if a.State().Gaps != 1 {
 		t.Errorf("the archiver reports %d gaps, want 1", a.State().Gaps)
 	}
 	end()
-	lineage, catalogue = catalogueOf(t, store)
+	lineage, catalogue = catalogueOf(t, storage)
 	if spans := catalogue.Spans(); len(spans) != 2 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v of lineage %s, want two of %s", spans, lineage.ID, first.ID)
 	}
@@ -93,24 +94,24 @@ func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.7", filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, rand.New(rand.NewPCG(3, 3)), 20))
 	if _, err := c.RoleAdd(t.Context(), "reader"); err != nil {
 		t.Fatal(err)
 	}
 	end()
-	a, end = archived(t, source, store) // it reads the members' metrics when it starts
+	a, end = archived(t, source, storage) // it reads the members' metrics when it starts
 	reaches(t, a, work(t, c, rand.New(rand.NewPCG(4, 4)), 20))
 	end()
-	again, _ := restored(t, "3.7", store, Target{})
+	again, _ := restored(t, "3.7", storage, Target{})
 	if r, err := again.Client().RoleList(t.Context()); err != nil || !slicesEqual(r.Roles, "reader") {
 		t.Errorf("the restored cluster has the roles %v (%v), want reader", r.Roles, err)
 	}
-	if _, catalogue := catalogueOf(t, store); len(catalogue.Fulls) != 2 {
+	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) != 2 {
 		t.Errorf("there are %d full copies, want 2: one more since the role was added", len(catalogue.Fulls))
 	}
 }
@@ -121,14 +122,14 @@ func TestArchiver_StoreOutage(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	c, random := source.Client(), rand.New(rand.NewPCG(5, 5))
-	dir, err := NewDirectory(t.TempDir())
+	dir, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	store := &flaky{Store: dir}
-	a, end := archived(t, source, store)
+	storage := &flaky{Store: dir}
+	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 20))
-	store.away.Store(true)
+	storage.away.Store(true)
 	last := work(t, c, random, 100)
 	if _, err := c.Compact(t.Context(), last); err != nil {
 		t.Fatal(err)
@@ -139,7 +140,7 @@ func TestArchiver_StoreOutage(t *testing.T) {
 		}
 		time.Sleep(20 * time.Millisecond)
 	}
-	store.away.Store(false)
+	storage.away.Store(false)
 	reaches(t, a, last)
 	if s := a.State(); s.Gaps != 0 || s.Problem != "" {
 		t.Errorf("the archiver says %+v, want neither a gap nor a problem", s)
@@ -152,13 +153,13 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 	random := rand.New(rand.NewPCG(8, 8))
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 20))
-	other, endOther := archived(t, source, store)
+	other, endOther := archived(t, source, storage)
 	truth := map[int64][]string{}
 	for range 3 {
 		revision := work(t, c, random, 100)
@@ -168,11 +169,11 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 	}
 	end()
 	endOther()
-	if lineage, catalogue := catalogueOf(t, store); len(catalogue.Spans()) != 1 || lineage.Parent != "" {
+	if lineage, catalogue := catalogueOf(t, storage); len(catalogue.Spans()) != 1 || lineage.Parent != "" {
 		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalogue.Spans(), lineage)
 	}
 	for revision, want := range truth {
-		again, _ := restored(t, "3.6", store, Target{Revision: revision})
+		again, _ := restored(t, "3.6", storage, Target{Revision: revision})
 		if diff := cmp.Diff(want, everything(t, again.Client(), 0)); diff != "" {
 			t.Errorf("revision %d: %s", revision, diff)
 		}
@@ -183,42 +184,42 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	t.Parallel()
 	random := rand.New(rand.NewPCG(6, 6))
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, source.Client(), random, 5)) // the archive has begun
 	last := work(t, source.Client(), random, 50)
 	reaches(t, a, last)
 	end()
-	first, _ := catalogueOf(t, store)
-	again, _ := restored(t, "3.6", store, Target{Revision: last - 20})
-	a, end = archived(t, again, store)
+	first, _ := catalogueOf(t, storage)
+	again, _ := restored(t, "3.6", storage, Target{Revision: last - 20})
+	a, end = archived(t, again, storage)
 	reaches(t, a, puts(t, again.Client(), 15)) // past the revision that is asked for below
 	end()
-	second, _ := catalogueOf(t, store)
+	second, _ := catalogueOf(t, storage)
 	if second.Parent != first.ID || second.ParentRevision != last {
 		t.Errorf("the new lineage is %+v, want one that names %s and revision %d", second, first.ID, last)
 	}
-	if _, err := Find(t.Context(), store, Target{Revision: last - 10}); err == nil || !strings.Contains(err.Error(), first.ID) {
+	if _, err := Find(t.Context(), storage, Target{Revision: last - 10}); err == nil || !strings.Contains(err.Error(), first.ID) {
 		t.Errorf("a revision that two histories have gives the error %v", err)
 	}
-	if p, err := Find(t.Context(), store, Target{Lineage: first.ID}); err != nil || p.Way.Revision != last {
+	if p, err := Find(t.Context(), storage, Target{Lineage: first.ID}); err != nil || p.Way.Revision != last {
 		t.Errorf("the newest state of the first lineage is %d (%v), want %d", p.Way.Revision, err, last)
 	}
 }
 
 // hashStored writes until the log has the hash of a compaction, and returns the last revision.
-func hashStored(t *testing.T, c *clientv3.Client, a *Archiver, store Store, compacted int64) int64 {
+func hashStored(t *testing.T, c *clientv3.Client, a *Archiver, storage store.Store, compacted int64) int64 {
 	t.Helper()
 	for end := time.Now().Add(long); time.Now().Before(end); {
 		last := puts(t, c, 1)
 		reaches(t, a, last)
-		_, catalogue := catalogueOf(t, store)
+		_, catalogue := catalogueOf(t, storage)
 		found := false
 		for _, s := range catalogue.Segments {
-			if err := readSegment(t.Context(), Within(store, a.State().Lineage), s.Name(), s, visitor{
+			if err := readSegment(t.Context(), store.Within(storage, a.State().Lineage), s.Name(), s, visitor{
 				hash: func(h Hash) { found = found || h.Revision == compacted },
 			}); err != nil {
 				t.Fatal(err)
@@ -240,27 +241,27 @@ func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 			random := rand.New(rand.NewPCG(7, 7))
 			source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
 			c := source.Client()
-			store, err := NewDirectory(t.TempDir())
+			storage, err := store.NewDirectory(t.TempDir())
 			if err != nil {
 				t.Fatal(err)
 			}
-			a, end := archived(t, source, store)
+			a, end := archived(t, source, storage)
 			reaches(t, a, work(t, c, random, 100))
 			for range 2 { // the second copy is made from the first, which has no history
 				compacted := work(t, c, random, 100)
 				if _, err := c.Compact(t.Context(), compacted); err != nil {
 					t.Fatal(err)
 				}
-				last := hashStored(t, c, a, store, compacted)
-				lineage, _ := catalogueOf(t, store)
-				p, err := Advance(t.Context(), Within(store, lineage.ID), t.TempDir(), nil)
+				last := hashStored(t, c, a, storage, compacted)
+				lineage, _ := catalogueOf(t, storage)
+				p, err := Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil)
 				if err != nil || !p.Hash || p.Revision >= last {
 					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)
 				}
 			}
 			end()
 			last := a.State().Revision
-			again, _ := restored(t, minor, store, Target{})
+			again, _ := restored(t, minor, storage, Target{})
 			if diff := cmp.Diff(everything(t, c, last), everything(t, again.Client(), 0)); diff != "" {
 				t.Error(diff)
 			}

@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // repairTime bounds one attempt to refetch revisions that the store has lost.
@@ -42,7 +44,7 @@ func newRepairs() *repairs {
 // is not safe for concurrent use.
 func (a *Archiver) Survey(ctx context.Context) (r Report, again bool, err error) {
 	stored := a.State()
-	r, err = survey(ctx, Within(a.Store, stored.Lineage), stored)
+	r, err = survey(ctx, store.Within(a.Store, stored.Lineage), stored)
 	if err != nil {
 		return r, false, err
 	}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -45,17 +46,17 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 			t.Parallel()
 			source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 			c := source.Client()
-			store, err := NewDirectory(t.TempDir())
+			storage, err := store.NewDirectory(t.TempDir())
 			if err != nil {
 				t.Fatal(err)
 			}
-			a, _ := archived(t, source, store)
+			a, _ := archived(t, source, storage)
 			last := int64(0)
 			for range 3 {
 				last = puts(t, c, 20)
 				reaches(t, a, last)
 			}
-			objects, err := store.List(t.Context(), "")
+			objects, err := storage.List(t.Context(), "")
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -64,7 +65,7 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 				names = append(names, o.Name)
 			}
 			for _, name := range tt.lost(names) {
-				if err := store.Delete(t.Context(), name); err != nil {
+				if err := storage.Delete(t.Context(), name); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -73,11 +74,11 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 					t.Fatal(err)
 				}
 			}
-			becomesWhole(t, a, store)
-			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", store, Target{})); diff != "" {
+			becomesWhole(t, a, storage)
+			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", storage, Target{})); diff != "" {
 				t.Errorf("the newest state differs: %s", diff)
 			}
-			if _, catalogue := catalogueOf(t, store); strings.Contains(name, "still has") && len(catalogue.Fulls) != 1 {
+			if _, catalogue := catalogueOf(t, storage); strings.Contains(name, "still has") && len(catalogue.Fulls) != 1 {
 				t.Errorf("there are %d full copies: etcd was asked for more than what is missing", len(catalogue.Fulls))
 			}
 		})
@@ -85,14 +86,14 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 }
 
 // becomesWhole lists the store until it has everything needed to restore the newest state.
-func becomesWhole(t *testing.T, a *Archiver, store Store) {
+func becomesWhole(t *testing.T, a *Archiver, storage store.Store) {
 	t.Helper()
 	for end := time.Now().Add(long); time.Now().Before(end); time.Sleep(50 * time.Millisecond) {
 		if _, _, err := a.Survey(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		_, lineageErr := store.Open(t.Context(), a.State().Lineage+"/"+lineageName)
-		c, err := ReadCatalogue(t.Context(), Within(store, a.State().Lineage))
+		_, lineageErr := storage.Open(t.Context(), a.State().Lineage+"/"+lineageName)
+		c, err := ReadCatalogue(t.Context(), store.Within(storage, a.State().Lineage))
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -109,19 +110,19 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	last := puts(t, source.Client(), 20)
 	dir := t.TempDir()
-	store, err := NewDirectory(dir)
+	storage, err := store.NewDirectory(dir)
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, _ := archived(t, source, store)
+	a, _ := archived(t, source, storage)
 	reaches(t, a, last)
-	lineage, catalogue := catalogueOf(t, store)
+	lineage, catalogue := catalogueOf(t, storage)
 	cut(t, filepath.Join(dir, lineage.ID, catalogue.Fulls[0].Name()))
-	if _, err := Advance(t.Context(), Within(store, lineage.ID), t.TempDir(), rehearsal(t, "3.6")); err == nil {
+	if _, err := Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), rehearsal(t, "3.6")); err == nil {
 		t.Error("the damage was not noticed")
 	}
-	becomesWhole(t, a, store)
-	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, "3.6", store, Target{})); diff != "" {
+	becomesWhole(t, a, storage)
+	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, "3.6", storage, Target{})); diff != "" {
 		t.Errorf("the newest state differs: %s", diff)
 	}
 }
@@ -131,11 +132,11 @@ func TestFind_TimeWithoutArchiver(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	before := puts(t, c, 10)
 	reaches(t, a, before)
 	time.Sleep(2 * askInterval) // lets the archiver confirm that nothing followed
@@ -144,18 +145,18 @@ func TestFind_TimeWithoutArchiver(t *testing.T) {
 	time.Sleep(sure)
 	during := puts(t, c, 10)
 	time.Sleep(sure)
-	a, end = archived(t, source, store)
+	a, end = archived(t, source, storage)
 	reaches(t, a, during)
 	after := puts(t, c, 10)
 	reaches(t, a, after)
 	end()
-	_, err = Find(t.Context(), store, Target{Time: away.Add(sure)})
+	_, err = Find(t.Context(), storage, Target{Time: away.Add(sure)})
 	var u *Unavailable
 	if !errors.As(err, &u) || u.Before.Revision != before || u.After.Revision != during {
 		t.Errorf("the refusal is %v, want one that names the revisions %d and %d", err, before, during)
 	}
 	for _, revision := range []int64{before, during - 3} {
-		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, "3.6", store, Target{Revision: revision})); diff != "" {
+		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, "3.6", storage, Target{Revision: revision})); diff != "" {
 			t.Errorf("revision %d differs: %s", revision, diff)
 		}
 	}
@@ -174,19 +175,19 @@ func cut(t *testing.T, path string) {
 }
 
 // late is a store whose listing is always stale.
-type late struct{ Store }
+type late struct{ store.Store }
 
-func (late) List(context.Context, string) ([]Object, error) { return nil, nil }
+func (late) List(context.Context, string) ([]store.Object, error) { return nil, nil }
 
 // Stored objects never appear in the listing. That may cost at most one extra full copy.
 func TestArchiver_StaleListing(t *testing.T) {
 	t.Parallel()
 	source := etcdtest.Start(t, "3.6", filepath.Join(t.TempDir(), "data"))
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, late{store})
+	a, end := archived(t, source, late{storage})
 	reaches(t, a, puts(t, source.Client(), 20))
 	for range 30 {
 		if _, _, err := a.Survey(t.Context()); err != nil {
@@ -196,7 +197,7 @@ func TestArchiver_StaleListing(t *testing.T) {
 		time.Sleep(100 * time.Millisecond)
 	}
 	end()
-	if _, catalogue := catalogueOf(t, store); len(catalogue.Fulls) > 2 {
+	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) > 2 {
 		t.Errorf("there are %d full copies, want the first and at most one more", len(catalogue.Fulls))
 	}
 }

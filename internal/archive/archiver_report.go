@@ -5,6 +5,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Report is what an archiver reports to the operator.
@@ -51,9 +53,9 @@ type Made struct {
 const maxProblem = 2000
 
 // Tell builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
-func (t Taken) Tell(ctx context.Context, store Store, failed error) (Made, error) {
-	store = Within(store, t.Lineage.ID)
-	survey, err := Survey(ctx, store)
+func (t Taken) Tell(ctx context.Context, storage store.Store, failed error) (Made, error) {
+	storage = store.Within(storage, t.Lineage.ID)
+	survey, err := Survey(ctx, storage)
 	if err != nil {
 		return Made{}, err
 	}
@@ -72,11 +74,13 @@ func (t Taken) Tell(ctx context.Context, store Store, failed error) (Made, error
 }
 
 // Survey reports the contents of a lineage.
-func Survey(ctx context.Context, store Store) (Report, error) { return survey(ctx, store, State{}) }
+func Survey(ctx context.Context, storage store.Store) (Report, error) {
+	return survey(ctx, storage, State{})
+}
 
 // survey checks for everything that an archiver knows it has stored.
-func survey(ctx context.Context, store Store, stored State) (Report, error) {
-	c, err := ReadCatalogue(ctx, store)
+func survey(ctx context.Context, storage store.Store, stored State) (Report, error) {
+	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return Report{}, err
 	}
@@ -89,7 +93,7 @@ func survey(ctx context.Context, store Store, stored State) (Report, error) {
 		last := spans[len(spans)-1]
 		r.From, r.Until, r.Revision = spans[0].From, last.Until, last.Last
 	}
-	proofs, err := readProofs(ctx, store)
+	proofs, err := readProofs(ctx, storage)
 	if err != nil || len(proofs) == 0 {
 		return r, err
 	}
@@ -107,15 +111,15 @@ func spared(spans []Span, points []Named) []Span {
 	return spans
 }
 
-func readProofs(ctx context.Context, store Store) ([]Proof, error) {
-	objects, err := store.List(ctx, proofDir)
+func readProofs(ctx context.Context, storage store.Store) ([]Proof, error) {
+	objects, err := storage.List(ctx, proofDir)
 	if err != nil {
 		return nil, err
 	}
 	var proofs []Proof
 	for _, o := range objects {
 		var p Proof
-		err := readJSON(ctx, store, o.Name, &p)
+		err := readJSON(ctx, storage, o.Name, &p)
 		if err != nil && !errors.As(err, new(*Damaged)) {
 			return nil, err
 		}

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Rivalry is what keeps a restore of the newest state from choosing an archiver's own history.
@@ -34,8 +36,10 @@ type Rival struct {
 
 // Rivals compares a lineage with the others in its folder. It first records that the lineage supersedes those that an
 // administrator has named, unless they are still being written.
-func Rivals(ctx context.Context, store Store, lineage string, supersedes []string, now time.Time) (Rivalry, error) {
-	all, err := histories(ctx, store)
+func Rivals(
+	ctx context.Context, storage store.Store, lineage string, supersedes []string, now time.Time,
+) (Rivalry, error) {
+	all, err := histories(ctx, storage)
 	own := slices.IndexFunc(all, func(h history) bool { return h.ID == lineage })
 	if err != nil || own < 0 || len(all[own].Fulls) == 0 { // without a copy, it supersedes nothing yet
 		return Rivalry{}, err
@@ -47,7 +51,7 @@ func Rivals(ctx context.Context, store Store, lineage string, supersedes []strin
 		case h.ID == lineage:
 		case slices.Contains(supersedes, h.ID) && !active:
 			name := supersedesName(h.ID, h.lastWritten())
-			if err := all[own].store.Create(ctx, name, strings.NewReader("superseded\n")); err != nil {
+			if err := all[own].storage.Create(ctx, name, strings.NewReader("superseded\n")); err != nil {
 				return Rivalry{}, err
 			}
 		default:

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Taken is an on-demand or scheduled copy.
@@ -52,17 +54,17 @@ func (a *Archiver) takeOne(ctx context.Context, schedule bool) (Taken, error) {
 	if err != nil {
 		return Taken{}, err
 	}
-	store, at := Within(a.Store, a.lineage.ID), f.Taken
+	storage, at := store.Within(a.Store, a.lineage.ID), f.Taken
 	if f.Revision == a.full.Revision && f.Authentication == a.full.Authentication {
 		f = a.full
-	} else if err := pushFull(ctx, store, f, path); err != nil {
+	} else if err := pushFull(ctx, storage, f, path); err != nil {
 		return Taken{}, err
 	}
 	if schedule {
 		if err := a.storeLast(ctx, path, f); err != nil {
 			return Taken{}, err
 		}
-		err = store.Create(ctx, markOf(momentDir, f.Revision, at), strings.NewReader("complete\n"))
+		err = storage.Create(ctx, markOf(momentDir, f.Revision, at), strings.NewReader("complete\n"))
 	}
 	return Taken{Lineage: a.lineage, Full: f, Time: at}, err
 }
@@ -85,9 +87,9 @@ func (a *Archiver) storeLast(ctx context.Context, path string, f Full) error {
 }
 
 // Prove downloads a copy, runs a restore test on it, and records the success.
-func Prove(ctx context.Context, store Store, f Full, work string, rehearse Rehearsal) (Proof, error) {
+func Prove(ctx context.Context, storage store.Store, f Full, work string, rehearse Rehearsal) (Proof, error) {
 	path := filepath.Join(work, "full.db")
-	if err := fetchFull(ctx, store, f, path, false); err != nil {
+	if err := fetchFull(ctx, storage, f, path, false); err != nil {
 		return Proof{}, err
 	}
 	whole := &folding{way: Way{Full: f, Revision: f.Revision}, base: path, chosen: newSelection()}
@@ -100,5 +102,5 @@ func Prove(ctx context.Context, store Store, f Full, work string, rehearse Rehea
 		return p, brokenCopy(f, err)
 	}
 	p.At = time.Now().UTC().Truncate(time.Millisecond)
-	return p, writeJSON(ctx, store, p.name(), p)
+	return p, writeJSON(ctx, storage, p.name(), p)
 }

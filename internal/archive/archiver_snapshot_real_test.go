@@ -17,19 +17,20 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // taken stores a full copy of a server and runs a restore test on it.
-func taken(t *testing.T, c *clientv3.Client, minor string, store Store, schedule bool) Taken {
+func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, schedule bool) Taken {
 	t.Helper()
 	got, err := Take(t.Context(), Options{
-		Client: c, Store: store, Work: t.TempDir(), Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
+		Client: c, Store: storage, Work: t.TempDir(), Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	}, schedule)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := Prove(t.Context(), Within(store, got.Lineage.ID), got.Full, t.TempDir(), rehearsal(t, minor))
+	p, err := Prove(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), rehearsal(t, minor))
 	if err != nil || !strings.HasPrefix(p.Etcd, minor) {
 		t.Fatalf("the restore test ran in etcd %s (%v), want %s", p.Etcd, err, minor)
 	}
@@ -50,9 +51,9 @@ func rehearsal(t *testing.T, minor string) Rehearsal {
 }
 
 // stateAt restores a target and returns its keys.
-func stateAt(t *testing.T, minor string, store Store, target Target) []string {
+func stateAt(t *testing.T, minor string, storage store.Store, target Target) []string {
 	t.Helper()
-	again, _ := restored(t, minor, store, target)
+	again, _ := restored(t, minor, storage, target)
 	return everything(t, again.Client(), 0)
 }
 
@@ -74,12 +75,12 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	const minor = "3.6"
 	source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	puts(t, c, 50)
-	first := taken(t, c, minor, store, true)
+	first := taken(t, c, minor, storage, true)
 	want := everything(t, c, first.Full.Revision)
 	time.Sleep(10 * time.Millisecond) // times have milliseconds
 	between := time.Now()
@@ -90,33 +91,33 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	if _, err := c.Compact(t.Context(), puts(t, c, 50)); err != nil {
 		t.Fatal(err)
 	}
-	second := taken(t, c, minor, store, true)
-	third := taken(t, c, minor, store, true)
+	second := taken(t, c, minor, storage, true)
+	third := taken(t, c, minor, storage, true)
 	if second.Lineage.ID != first.Lineage.ID || third.Full != second.Full || !third.Time.After(second.Time) {
 		t.Errorf("got copies %+v, %+v and %+v, want one lineage, and the same state in the last two", first, second, third)
 	}
-	if diff := cmp.Diff(want, stateAt(t, minor, store, Target{Time: between})); diff != "" {
+	if diff := cmp.Diff(want, stateAt(t, minor, storage, Target{Time: between})); diff != "" {
 		t.Errorf("a time between two snapshots does not restore the first: %s", diff)
 	}
-	p, err := Find(t.Context(), store, Target{Time: between})
+	p, err := Find(t.Context(), storage, Target{Time: between})
 	if err != nil || !strings.Contains(p.String(), first.Time.Format(time.RFC3339)+", the last snapshot") {
 		t.Errorf("the restore point is described as %s (%v)", p, err)
 	}
-	if _, err := Find(t.Context(), store, Target{Time: first.Time.Add(-time.Second)}); err == nil {
+	if _, err := Find(t.Context(), storage, Target{Time: first.Time.Add(-time.Second)}); err == nil {
 		t.Error("a time before the first snapshot is found")
 	}
-	report, err := Survey(t.Context(), Within(store, first.Lineage.ID))
+	report, err := Survey(t.Context(), store.Within(storage, first.Lineage.ID))
 	if err != nil || !report.Until.Equal(third.Time) || report.Proof == nil || report.Proof.Revision != third.Full.Revision {
 		t.Errorf("the report is %+v (%v), want one that ends at %s", report, err, third.Time)
 	}
 
 	// An archiver continues from the last snapshot.
-	_, catalogue := catalogueOf(t, store)
+	_, catalogue := catalogueOf(t, storage)
 	snapshots := len(catalogue.Fulls)
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	reaches(t, a, puts(t, c, 20))
 	end()
-	lineage, catalogue := catalogueOf(t, store)
+	lineage, catalogue := catalogueOf(t, storage)
 	if lineage.ID != first.Lineage.ID || len(catalogue.Fulls) != snapshots {
 		t.Errorf("the archiver wrote lineage %s with %d copies, want %s with %d", lineage.ID, len(catalogue.Fulls),
 			first.Lineage.ID, snapshots)
@@ -129,14 +130,14 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	random := rand.New(rand.NewPCG(9, 9))
 	source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
 	c := source.Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, end := archived(t, source, store)
+	a, end := archived(t, source, storage)
 	reaches(t, a, work(t, c, random, 50))
-	point := taken(t, c, minor, store, false) // while the archiver runs
-	inside := Within(store, point.Lineage.ID)
+	point := taken(t, c, minor, storage, false) // while the archiver runs
+	inside := store.Within(storage, point.Lineage.ID)
 	want := everything(t, c, point.Full.Revision)
 	if err := Keep(t.Context(), inside, Named{
 		Name: "before-upgrade", ID: "1", Owner: "demo", Full: point.Full.Name(), Revision: point.Full.Revision, Time: point.Time,
@@ -145,18 +146,18 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	}
 	reaches(t, a, work(t, c, random, 50))
 	end()
-	taken(t, c, minor, store, false)
+	taken(t, c, minor, storage, false)
 	later := time.Now().Add(100 * time.Hour)
 	if _, err := Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalogue := catalogueOf(t, store); len(catalogue.Fulls) != 2 || len(catalogue.Segments) > 1 {
+	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) != 2 || len(catalogue.Segments) > 1 {
 		t.Errorf("objects older than the retention window remain: %+v", catalogue)
 	}
-	if diff := cmp.Diff(want, stateAt(t, minor, store, Target{Name: "before-upgrade"})); diff != "" {
+	if diff := cmp.Diff(want, stateAt(t, minor, storage, Target{Name: "before-upgrade"})); diff != "" {
 		t.Error(diff)
 	}
-	if _, err := Find(t.Context(), store, Target{Name: "before"}); err == nil || !strings.Contains(err.Error(), "before-upgrade") {
+	if _, err := Find(t.Context(), storage, Target{Name: "before"}); err == nil || !strings.Contains(err.Error(), "before-upgrade") {
 		t.Errorf("an unknown name: got error %v, want it to list the existing name", err)
 	}
 	report, err := Survey(t.Context(), inside)
@@ -165,7 +166,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	}
 
 	names := func() (all []string) {
-		_, catalogue := catalogueOf(t, store)
+		_, catalogue := catalogueOf(t, storage)
 		for _, n := range catalogue.Points {
 			all = append(all, n.Name)
 		}
@@ -192,7 +193,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	if _, err := Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalogue := catalogueOf(t, store); slices.ContainsFunc(catalogue.Fulls, func(f Full) bool { return f == point.Full }) {
+	if _, catalogue := catalogueOf(t, storage); slices.ContainsFunc(catalogue.Fulls, func(f Full) bool { return f == point.Full }) {
 		t.Error("the copy of a released point was not deleted")
 	}
 }
@@ -216,27 +217,27 @@ func TestProve_AuthenticationEnabled(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = rooted.Close() }()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
-	taken(t, rooted, minor, store, true)
+	taken(t, rooted, minor, storage, true)
 }
 
 func TestAdvance_IdleClusterTestedOnce(t *testing.T) {
 	t.Parallel()
 	const minor = "3.7"
 	c := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data")).Client()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	last := puts(t, c, 10)
-	got, err := Take(t.Context(), Options{Client: c, Store: store, Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)}, false)
+	got, err := Take(t.Context(), Options{Client: c, Store: storage, Work: t.TempDir(), Log: slog.New(slog.DiscardHandler)}, false)
 	if err != nil {
 		t.Fatal(err)
 	}
-	inside := Within(store, got.Lineage.ID)
+	inside := store.Within(storage, got.Lineage.ID)
 	p, err := Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor))
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
 		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)

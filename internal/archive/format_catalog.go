@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -63,9 +64,9 @@ type Catalogue struct {
 }
 
 // ReadCatalogue lists the objects of a lineage.
-func ReadCatalogue(ctx context.Context, store Store) (Catalogue, error) {
+func ReadCatalogue(ctx context.Context, storage store.Store) (Catalogue, error) {
 	c := Catalogue{undescribed: true}
-	objects, err := store.List(ctx, "")
+	objects, err := storage.List(ctx, "")
 	if err != nil {
 		return c, err
 	}
@@ -74,7 +75,7 @@ func ReadCatalogue(ctx context.Context, store Store) (Catalogue, error) {
 			c.marked = append(c.marked, o.Name) // its name still shows what it contained
 		}
 		var d *Damaged
-		if err := c.add(ctx, store, o); errors.As(err, &d) {
+		if err := c.add(ctx, storage, o); errors.As(err, &d) {
 			c.Unread = append(c.Unread, d)
 		} else if err != nil {
 			return c, err
@@ -86,14 +87,14 @@ func ReadCatalogue(ctx context.Context, store Store) (Catalogue, error) {
 }
 
 // add notes an object. The error is Damaged when only that one cannot be read.
-func (c *Catalogue) add(ctx context.Context, store Store, o Object) error {
+func (c *Catalogue) add(ctx context.Context, storage store.Store, o store.Object) error {
 	dir, _, _ := strings.Cut(o.Name, "/")
 	switch dir += "/"; {
 	case o.Name == lineageName:
 		c.undescribed = false
 	case dir == fullDir && strings.HasSuffix(o.Name, describeSuffix):
 		var f Full
-		if err := readJSON(ctx, store, o.Name, &f); err != nil {
+		if err := readJSON(ctx, storage, o.Name, &f); err != nil {
 			return err
 		}
 		if f.description() == o.Name {
@@ -106,7 +107,7 @@ func (c *Catalogue) add(ctx context.Context, store Store, o Object) error {
 		}
 	case dir == pointDir && strings.HasSuffix(o.Name, describeSuffix):
 		var n Named
-		if err := readJSON(ctx, store, o.Name, &n); err != nil {
+		if err := readJSON(ctx, storage, o.Name, &n); err != nil {
 			return err
 		}
 		c.Points = append(c.Points, n)
@@ -142,7 +143,7 @@ func (c *Catalogue) addMark(dir, name string) {
 
 // nameUndescribed drops descriptions whose copy is missing, and adds copies whose description is missing. A copy is
 // self-describing, and its name identifies it.
-func (c *Catalogue) nameUndescribed(objects []Object) {
+func (c *Catalogue) nameUndescribed(objects []store.Object) {
 	var copies []Full
 	for _, o := range objects {
 		f, ok := parseFull(o.Name)

@@ -92,8 +92,8 @@ func TestCatalogue_Expired(t *testing.T) {
 
 func TestSurvey_Bytes(t *testing.T) {
 	t.Parallel()
-	store := memoryStore{"log/a": []byte("12345"), "full/b.db.zst": []byte("123"), "lineage.json": []byte("{}")}
-	r, err := Survey(t.Context(), store)
+	storage := memoryStore{"log/a": []byte("12345"), "full/b.db.zst": []byte("123"), "lineage.json": []byte("{}")}
+	r, err := Survey(t.Context(), storage)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,6 +13,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // former lists the keys that etcd 3.6.17 held when release a415592 archived it.
@@ -43,14 +45,14 @@ func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 	if err := json.Unmarshal(content, &f); err != nil {
 		t.Fatal(err)
 	}
-	store, err := NewDirectory(filepath.Join(root, "store"))
+	storage, err := store.NewDirectory(filepath.Join(root, "store"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	states := map[int64][]key{}
 	for _, s := range f.States {
 		states[s.Revision] = s.Keys
-		_, got := keysOf(t, store, Target{Revision: s.Revision})
+		_, got := keysOf(t, storage, Target{Revision: s.Revision})
 		if diff := cmp.Diff(s.Keys, got); diff != "" {
 			t.Errorf("revision %d: %s", s.Revision, diff)
 		}
@@ -65,33 +67,33 @@ func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 		"a name":     {Target{Name: "before-upgrade"}, f.Named, ""},
 		"a time":     {Target{Time: time.Date(2026, 12, 22, 11, 48, 10, 0, time.UTC)}, f.Named, "reached the archiver"},
 	} {
-		p, got := keysOf(t, store, tt.to)
+		p, got := keysOf(t, storage, tt.to)
 		if diff := cmp.Diff(states[tt.want], got); diff != "" || !strings.Contains(p.String(), tt.told) {
 			t.Errorf("%s restores %q, want revision %d: %s", name, p, tt.want, diff)
 		}
 	}
-	if r, err := Survey(t.Context(), Within(store, f.lineage(t, store))); err != nil || len(r.Holes) > 0 || r.Proof == nil {
+	if r, err := Survey(t.Context(), store.Within(storage, f.lineage(t, storage))); err != nil || len(r.Holes) > 0 || r.Proof == nil {
 		t.Errorf("Survey = %+v (%v), want a proof and no holes", r, err)
 	}
 }
 
-func (former) lineage(t *testing.T, store Store) string {
+func (former) lineage(t *testing.T, storage store.Store) string {
 	t.Helper()
-	lineages, err := Lineages(t.Context(), store)
+	lineages, err := Lineages(t.Context(), storage)
 	if err != nil || len(lineages) != 1 {
 		t.Fatalf("got lineages %v (%v), want one", lineages, err)
 	}
 	return lineages[0].ID
 }
 
-func keysOf(t *testing.T, store Store, to Target) (Point, []key) {
+func keysOf(t *testing.T, storage store.Store, to Target) (Point, []key) {
 	t.Helper()
-	p, err := Find(t.Context(), store, to)
+	p, err := Find(t.Context(), storage, to)
 	if err != nil {
 		t.Fatal(err)
 	}
 	out := filepath.Join(t.TempDir(), "out.db")
-	if _, err := Build(t.Context(), store, p, t.TempDir(), out); err != nil {
+	if _, err := Build(t.Context(), storage, p, t.TempDir(), out); err != nil {
 		t.Fatal(err)
 	}
 	var keys []key

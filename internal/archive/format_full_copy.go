@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -84,7 +85,7 @@ func checkSum(path string) (string, error) {
 }
 
 // pushFull stores a full copy, and then its description, without which the copy is not recognized.
-func pushFull(ctx context.Context, store Store, f Full, path string) error {
+func pushFull(ctx context.Context, storage store.Store, f Full, path string) error {
 	in, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("store a full copy: %w", err)
@@ -99,17 +100,17 @@ func pushFull(ctx context.Context, store Store, f Full, path string) error {
 		}
 		_ = pipe.CloseWithError(err) // returns no error
 	}()
-	err = store.Create(ctx, f.Name(), out)
+	err = storage.Create(ctx, f.Name(), out)
 	if err = errors.Join(err, out.Close()); err != nil {
 		return fmt.Errorf("store a full copy: %w", err)
 	}
-	return writeJSON(ctx, store, f.description(), f)
+	return writeJSON(ctx, storage, f.description(), f)
 }
 
 // fetchFull downloads a full copy to a file and verifies it. The error is Damaged if the copy is unusable. A file that
 // will be synced is flushed to disk early.
-func fetchFull(ctx context.Context, store Store, f Full, path string, early bool) error {
-	object, err := store.Open(ctx, f.Name())
+func fetchFull(ctx context.Context, storage store.Store, f Full, path string, early bool) error {
+	object, err := storage.Open(ctx, f.Name())
 	if err != nil {
 		return damaged(f.Name(), err)
 	}

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"testing"
 	"testing/iotest"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // cutOff is a store whose connection breaks while an object is read.
@@ -40,62 +42,62 @@ func smallCopy(t *testing.T) (memoryStore, Full) {
 	if f.Sum, err = checkSum(path); err != nil {
 		t.Fatal(err)
 	}
-	store := memoryStore{}
-	if err := pushFull(t.Context(), store, f, path); err != nil {
+	storage := memoryStore{}
+	if err := pushFull(t.Context(), storage, f, path); err != nil {
 		t.Fatal(err)
 	}
-	return store, f
+	return storage, f
 }
 
 func TestFetchFull_DamageOrStoreError(t *testing.T) {
 	t.Parallel()
 	away := errors.New("no route to the store")
 	for name, tt := range map[string]struct {
-		change  func(store memoryStore, f *Full) Store
+		change  func(storage memoryStore, f *Full) store.Store
 		damaged bool
 	}{
-		"gone": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"gone": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			delete(s, f.Name())
 			return s
 		}},
-		"cut": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"cut": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			s[f.Name()] = s[f.Name()][:len(s[f.Name()])/2]
 			return s
 		}},
-		"empty": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"empty": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			s[f.Name()] = nil
 			return s
 		}},
-		"changed": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"changed": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			s[f.Name()][len(s[f.Name()])/2] ^= 1
 			return s
 		}},
-		"another copy under its name": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"another copy under its name": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			content := s[f.Name()]
 			f.Sum = "0123"
 			s[f.Name()] = content
 			return s
 		}},
-		"another revision in its description": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"another revision in its description": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			content := s[f.Name()]
 			f.Revision++
 			s[f.Name()] = content
 			return s
 		}},
-		"other users in its description": {damaged: true, change: func(s memoryStore, f *Full) Store {
+		"other users in its description": {damaged: true, change: func(s memoryStore, f *Full) store.Store {
 			f.Authentication++
 			return s
 		}},
-		"in cold storage": {damaged: true, change: func(s memoryStore, _ *Full) Store {
-			return cutOff{s, ErrUnreadable}
+		"in cold storage": {damaged: true, change: func(s memoryStore, _ *Full) store.Store {
+			return cutOff{s, store.ErrUnreadable}
 		}},
-		"the connection breaks": {change: func(s memoryStore, _ *Full) Store { return cutOff{s, away} }},
-		"nothing is wrong":      {change: func(s memoryStore, _ *Full) Store { return s }},
+		"the connection breaks": {change: func(s memoryStore, _ *Full) store.Store { return cutOff{s, away} }},
+		"nothing is wrong":      {change: func(s memoryStore, _ *Full) store.Store { return s }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			store, f := smallCopy(t)
-			changed := tt.change(store, &f)
+			storage, f := smallCopy(t)
+			changed := tt.change(storage, &f)
 			err := fetchFull(t.Context(), changed, f, filepath.Join(t.TempDir(), "full.db"), false)
 			var damage *Damaged
 			if errors.As(err, &damage) != tt.damaged || tt.damaged && damage.Object != f.Name() {
@@ -110,8 +112,8 @@ func TestFetchFull_DamageOrStoreError(t *testing.T) {
 
 func TestFetchFull_UnwritableTargetIsNotDamage(t *testing.T) {
 	t.Parallel()
-	store, f := smallCopy(t)
-	err := fetchFull(t.Context(), store, f, filepath.Join(t.TempDir(), "absent", "full.db"), false)
+	storage, f := smallCopy(t)
+	err := fetchFull(t.Context(), storage, f, filepath.Join(t.TempDir(), "absent", "full.db"), false)
 	if err == nil || errors.As(err, new(*Damaged)) {
 		t.Errorf("the error is %v", err)
 	}

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // checkField is the last one of a description: the sum of all before it. Former releases do not write it, and pass over
@@ -16,18 +18,18 @@ const checkField = `,"check":"`
 // maxDescription is far above the size of any.
 const maxDescription = 1 << 20
 
-func writeJSON(ctx context.Context, store Store, name string, value any) error {
+func writeJSON(ctx context.Context, storage store.Store, name string, value any) error {
 	b, err := json.Marshal(value)
 	if err != nil {
 		return fmt.Errorf("write %s: %w", name, err)
 	}
 	end := checkField + sumOf(b) + "\"}\n"
-	return store.Create(ctx, name, bytes.NewReader(append(b[:len(b)-1], end...)))
+	return storage.Create(ctx, name, bytes.NewReader(append(b[:len(b)-1], end...)))
 }
 
 // readJSON reads a description. The error is Damaged when it is gone, or not as it was written.
-func readJSON(ctx context.Context, store Store, name string, into any) error {
-	object, err := store.Open(ctx, name)
+func readJSON(ctx context.Context, storage store.Store, name string, into any) error {
+	object, err := storage.Open(ctx, name)
 	if err != nil {
 		return damaged(name, err)
 	}
@@ -39,11 +41,11 @@ func readJSON(ctx context.Context, store Store, name string, into any) error {
 	if i := bytes.LastIndex(content, []byte(checkField)); i >= 0 {
 		written := append(bytes.Clone(content[:i]), '}')
 		if end := checkField + sumOf(written) + `"}`; string(content[i:]) != end {
-			return &Damaged{Object: name, Err: ErrUnreadable}
+			return &Damaged{Object: name, Err: store.ErrUnreadable}
 		}
 	}
 	if err := json.Unmarshal(content, into); err != nil {
-		return &Damaged{Object: name, Err: fmt.Errorf("%w: %w", ErrUnreadable, err)}
+		return &Damaged{Object: name, Err: fmt.Errorf("%w: %w", store.ErrUnreadable, err)}
 	}
 	return nil
 }

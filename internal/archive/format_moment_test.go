@@ -11,7 +11,7 @@ import (
 func TestFind_TimeDuringSlowCopy(t *testing.T) {
 	t.Parallel()
 	minute := func(n int) time.Time { return day(1).Add(time.Duration(n) * time.Minute) }
-	store := memoryStore{}
+	storage := memoryStore{}
 	c := Catalogue{Fulls: []Full{{Revision: 1, Taken: minute(0)}, {Revision: 3, Taken: minute(7)}}}
 	for first := int64(2); first < 8; first += 2 {
 		var open []Revision
@@ -19,13 +19,13 @@ func TestFind_TimeDuringSlowCopy(t *testing.T) {
 			open = append(open, Revision{Number: n, Time: minute(int(n)), Events: []Event{{Record: []byte("x")}}})
 		}
 		s, content := sealed(t, open)
-		if err := store.Create(t.Context(), s.Name(), bytes.NewReader(content)); err != nil {
+		if err := storage.Create(t.Context(), s.Name(), bytes.NewReader(content)); err != nil {
 			t.Fatal(err)
 		}
 		c.Segments = append(c.Segments, s)
 	}
 	for at, from := range map[int]int64{2: 1, 5: 3, 6: 3, 7: 3} {
-		p, err := history{Catalogue: c, store: store}.find(t.Context(), Target{Time: minute(at)})
+		p, err := history{Catalogue: c, storage: storage}.find(t.Context(), Target{Time: minute(at)})
 		way := p.Way
 		if err != nil || way.Revision != int64(at) || way.Full.Revision != from {
 			t.Errorf("minute %d: got revision %d (%v) from the copy of revision %d, want the copy of %d", at, way.Revision, err,
@@ -43,7 +43,7 @@ func TestFind_NoSnapshotFallbackInLogGap(t *testing.T) {
 		// One archiver ran from the second snapshot to revision 30, and another started at revision 50.
 		Segments: []Segment{{First: 21, Last: 30, From: hour(7), Until: hour(8)}},
 	}
-	h := history{Catalogue: c, store: memoryStore{}}
+	h := history{Catalogue: c, storage: memoryStore{}}
 	p, err := h.find(t.Context(), Target{Time: hour(3)})
 	way, at := p.Way, p.Time
 	if err != nil || way.Revision != 10 || !way.Snapshot || !at.Equal(hour(0)) {

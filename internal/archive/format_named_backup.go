@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // settled is how long a named point is always kept, because the caller may not know about it yet.
@@ -31,25 +33,25 @@ type Named struct {
 func (n Named) object() string { return pointDir + n.Name + "/" + n.ID + describeSuffix }
 
 // Keep gives a copy a name, once. Without an ID, the revision distinguishes it from others of the same name.
-func Keep(ctx context.Context, store Store, n Named) error {
+func Keep(ctx context.Context, storage store.Store, n Named) error {
 	if strings.Contains(n.Name, "/") || n.Name == "" {
 		return fmt.Errorf("%q is not a valid backup name", n.Name)
 	}
 	n.ID = cmp.Or(n.ID, strconv.FormatInt(n.Revision, 10))
-	return writeJSON(ctx, store, n.object(), n)
+	return writeJSON(ctx, storage, n.object(), n)
 }
 
 // Recall returns the existing named copy with this name and ID, or nil.
-func Recall(ctx context.Context, store Store, wanted Named) (*Taken, error) {
+func Recall(ctx context.Context, storage store.Store, wanted Named) (*Taken, error) {
 	if wanted.ID == "" {
 		return nil, nil //nolint:nilnil // there is none
 	}
-	lineages, err := Lineages(ctx, store)
+	lineages, err := Lineages(ctx, storage)
 	if err != nil {
 		return nil, err
 	}
 	for _, l := range lineages {
-		c, err := ReadCatalogue(ctx, Within(store, l.ID))
+		c, err := ReadCatalogue(ctx, store.Within(storage, l.ID))
 		if err != nil {
 			return nil, err
 		}
@@ -63,8 +65,8 @@ func Recall(ctx context.Context, store Store, wanted Named) (*Taken, error) {
 }
 
 // Release removes the owner's named copies whose IDs are not listed as kept, so that retention applies to them again.
-func Release(ctx context.Context, store Store, owner string, kept []string, now time.Time) error {
-	c, err := ReadCatalogue(ctx, store)
+func Release(ctx context.Context, storage store.Store, owner string, kept []string, now time.Time) error {
+	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return err
 	}
@@ -72,7 +74,7 @@ func Release(ctx context.Context, store Store, owner string, kept []string, now 
 		if n.Owner != owner || slices.Contains(kept, n.ID) || now.Sub(n.Time) < settled {
 			continue
 		}
-		if err := store.Delete(ctx, n.object()); errors.Is(err, ErrKept) {
+		if err := storage.Delete(ctx, n.object()); errors.Is(err, store.ErrKept) {
 			return nil // it stays, and its copy with it
 		} else if err != nil {
 			return err

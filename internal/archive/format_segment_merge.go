@@ -6,6 +6,8 @@ import (
 	"errors"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // mergedBytes is the size up to which segments are joined.
@@ -13,22 +15,22 @@ const mergedBytes = 16 << 20
 
 // Merge combines the segments that ended before a time into a few large ones, so that listing the archive stays cheap.
 // The small segments are deleted after the large one has been read back.
-func Merge(ctx context.Context, store Store, before time.Time) (merged int, err error) {
-	err = avoiding(ctx, store, func() error {
-		n, err := mergeAll(ctx, store, before)
+func Merge(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
+	err = avoiding(ctx, storage, func() error {
+		n, err := mergeAll(ctx, storage, before)
 		merged += n
 		return err
 	})
 	return merged, err
 }
 
-func mergeAll(ctx context.Context, store Store, before time.Time) (merged int, err error) {
-	c, err := ReadCatalogue(ctx, store)
+func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
+	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return 0, err
 	}
 	for _, group := range c.sound().mergeable(before) {
-		if err := merge(ctx, store, group); errors.Is(err, ErrKept) {
+		if err := merge(ctx, storage, group); errors.Is(err, store.ErrKept) {
 			return merged, nil // the small ones cannot be deleted, so merging gains nothing
 		} else if err != nil {
 			return merged, err
@@ -56,7 +58,7 @@ func (c Catalogue) mergeable(before time.Time) [][]Segment {
 	return slices.DeleteFunc(groups, func(g []Segment) bool { return len(g) < 2 })
 }
 
-func merge(ctx context.Context, store Store, group []Segment) error {
+func merge(ctx context.Context, storage store.Store, group []Segment) error {
 	w, err := newSegmentWriter()
 	if err != nil {
 		return err
@@ -68,7 +70,7 @@ func merge(ctx context.Context, store Store, group []Segment) error {
 		}
 	}
 	for _, s := range group {
-		if err := readSegment(ctx, store, s.Name(), s, visitor{
+		if err := readSegment(ctx, storage, s.Name(), s, visitor{
 			revision: w.revision,
 			lease:    func(id, seconds int64) { note(w.lease(id, seconds)) },
 			hash:     func(h Hash) { note(w.hash(h)) },
@@ -84,14 +86,14 @@ func merge(ctx context.Context, store Store, group []Segment) error {
 	if err != nil {
 		return err
 	}
-	if err := store.Create(ctx, whole.Name(), bytes.NewReader(content)); err != nil {
+	if err := storage.Create(ctx, whole.Name(), bytes.NewReader(content)); err != nil {
 		return err
 	}
-	if err := readSegment(ctx, store, whole.Name(), whole, visitor{}); err != nil {
+	if err := readSegment(ctx, storage, whole.Name(), whole, visitor{}); err != nil {
 		return err
 	}
 	for _, s := range group {
-		if err := store.Delete(ctx, s.Name()); err != nil {
+		if err := storage.Delete(ctx, s.Name()); err != nil {
 			return err
 		}
 	}

@@ -10,6 +10,8 @@ import (
 	"io"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // maxSegment bounds what is read into memory of an object that claims to be a segment. Segments end long before.
@@ -25,8 +27,8 @@ type visitor struct {
 
 // readSegment checks a segment's sum, then hands its content over. Nothing of a segment that is not what its name says
 // reaches the visitor, except what comes before the place where that shows.
-func readSegment(ctx context.Context, store Store, name string, s Segment, v visitor) error {
-	content, err := fetchSegment(ctx, store, name, s)
+func readSegment(ctx context.Context, storage store.Store, name string, s Segment, v visitor) error {
+	content, err := fetchSegment(ctx, storage, name, s)
 	if err != nil {
 		return err
 	}
@@ -34,8 +36,8 @@ func readSegment(ctx context.Context, store Store, name string, s Segment, v vis
 }
 
 // fetchSegment brings a segment into memory, and checks its sum.
-func fetchSegment(ctx context.Context, store Store, name string, s Segment) ([]byte, error) {
-	object, err := store.Open(ctx, name)
+func fetchSegment(ctx context.Context, storage store.Store, name string, s Segment) ([]byte, error) {
+	object, err := storage.Open(ctx, name)
 	if err != nil {
 		return nil, damaged(name, err)
 	}
@@ -46,7 +48,7 @@ func fetchSegment(ctx context.Context, store Store, name string, s Segment) ([]b
 		return nil, damaged(name, fmt.Errorf("read %s: %w", name, err))
 	}
 	if sum := sumOf(b.Bytes()); sum != s.Sum {
-		return nil, &Damaged{Object: name, Err: fmt.Errorf("%w: its checksum is %s", ErrUnreadable, sum)}
+		return nil, &Damaged{Object: name, Err: fmt.Errorf("%w: its checksum is %s", store.ErrUnreadable, sum)}
 	}
 	return b.Bytes(), nil
 }

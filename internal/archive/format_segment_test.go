@@ -74,8 +74,8 @@ func TestReadSegment_Damaged(t *testing.T) {
 		} else {
 			damaged[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
 		}
-		store := memoryStore{s.Name(): damaged}
-		if err := readSegment(t.Context(), store, s.Name(), s, visitor{}); err == nil {
+		storage := memoryStore{s.Name(): damaged}
+		if err := readSegment(t.Context(), storage, s.Name(), s, visitor{}); err == nil {
 			t.Fatal("a damaged segment was read without an error")
 		}
 	})

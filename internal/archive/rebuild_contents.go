@@ -11,12 +11,13 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Contents returns what can be restored from an archive. An unreadable history does not hide the others.
-func Contents(ctx context.Context, store Store) (contents.Archive, error) {
+func Contents(ctx context.Context, storage store.Store) (contents.Archive, error) {
 	var a contents.Archive
-	lineages, err := Lineages(ctx, store)
+	lineages, err := Lineages(ctx, storage)
 	if err != nil {
 		return a, err
 	}
@@ -26,7 +27,7 @@ func Contents(ctx context.Context, store Store) (contents.Archive, error) {
 	limited, cancel := context.WithTimeout(ctx, untimedBudget)
 	defer cancel()
 	for i, l := range slices.Backward(lineages) { // the newest get the budget first
-		h, within := &a.Histories[i], Within(store, l.ID)
+		h, within := &a.Histories[i], store.Within(storage, l.ID)
 		if c, err := ReadCatalogue(ctx, within); err == nil {
 			read = slices.Insert(read, 0, history{Lineage: l, Catalogue: c})
 			*h = c.history()
@@ -98,12 +99,12 @@ func (c Catalogue) history() contents.History {
 
 // tryNewest starts reading the newest full copy, and says what prevents that; empty if nothing does. A user who lacks
 // the identity of an encrypted archive finds out here, and not during a restore.
-func (c Catalogue) tryNewest(ctx context.Context, store Store) string {
+func (c Catalogue) tryNewest(ctx context.Context, storage store.Store) string {
 	if len(c.Fulls) == 0 {
 		return ""
 	}
 	newest := c.Fulls[len(c.Fulls)-1]
-	object, err := store.Open(ctx, newest.Name())
+	object, err := storage.Open(ctx, newest.Name())
 	head := make([]byte, len(ageMagic))
 	if err == nil {
 		_, err = io.ReadFull(object, head)
@@ -167,8 +168,8 @@ func lastSecond(s Span) time.Time {
 
 // Folders returns the folders of all archives in a store. Folders below an unspecified prefix have more than two path
 // elements.
-func Folders(ctx context.Context, store Store) ([]string, error) {
-	objects, err := store.List(ctx, "")
+func Folders(ctx context.Context, storage store.Store) ([]string, error) {
+	objects, err := storage.List(ctx, "")
 	if err != nil {
 		return nil, err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // at is half a second past an hour on January 1: archives store milliseconds, users write seconds.
@@ -93,7 +94,7 @@ func TestCatalogue_History(t *testing.T) {
 
 // unreadable is a store with an object that cannot be read.
 type unreadable struct {
-	Store
+	store.Store
 	name string
 }
 
@@ -106,7 +107,7 @@ func (u unreadable) Open(ctx context.Context, name string) (io.ReadCloser, error
 
 func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
 	t.Parallel()
-	store := stored(t, map[string][]byte{
+	storage := stored(t, map[string][]byte{
 		"first/" + Full{Revision: 10, Sum: "a"}.Name(): []byte("\x28\xb5\x2f\xfd and enough bytes of a copy"),
 	})
 	for i, id := range []string{"first", "second"} {
@@ -115,12 +116,12 @@ func TestContents_UnreadableHistoryHidesNoOther(t *testing.T) {
 			Full{Revision: 10, Sum: "a"}.description(): Full{Revision: 10, Sum: "a", Taken: day(i + 1)},
 			pointDir + "a/b" + ".json":                 Named{Name: "a"},
 		} {
-			if err := writeJSON(t.Context(), Within(store, id), name, value); err != nil {
+			if err := writeJSON(t.Context(), store.Within(storage, id), name, value); err != nil {
 				t.Fatal(err)
 			}
 		}
 	}
-	got, err := Contents(t.Context(), unreadable{store, "second/" + Full{Revision: 10, Sum: "a"}.description()})
+	got, err := Contents(t.Context(), unreadable{storage, "second/" + Full{Revision: 10, Sum: "a"}.description()})
 	if err != nil || len(got.Histories) != 2 {
 		t.Fatalf("Contents = %+v, %v, want two histories", got, err)
 	}
@@ -151,16 +152,16 @@ func TestTryNewest_ReportsObstacles(t *testing.T) {
 
 func TestFolders_FindsArchives(t *testing.T) {
 	t.Parallel()
-	store := stored(t, nil)
+	storage := stored(t, nil)
 	for _, name := range []string{
 		"shop/demo/20260101/lineage.json", "shop/demo/20260101/full/1.json", "shop/other/20260101/log/1", "old.db", "a/b/c/d",
 		"etcd/shop/demo/20260101/full/1.json",
 	} {
-		if err := store.Create(t.Context(), name, bytes.NewReader(nil)); err != nil {
+		if err := storage.Create(t.Context(), name, bytes.NewReader(nil)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	got, err := Folders(t.Context(), store)
+	got, err := Folders(t.Context(), storage)
 	if diff := cmp.Diff([]string{"etcd/shop/demo", "shop/demo", "shop/other"}, got); err != nil || diff != "" {
 		t.Error(err, diff)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"pgregory.net/rapid"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -25,19 +26,19 @@ func TestRestore_ExactOrRefused(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		seen.histories++
 		p := drawPast(t, work, 2, day(1))
-		store := memoryStore{}
+		storage := memoryStore{}
 		id := newLineage(1, "", 0).ID
-		lineage := Within(store, id)
+		lineage := store.Within(storage, id)
 		if err := writeJSON(t.Context(), lineage, lineageName, Lineage{ID: id, Created: day(1)}); err != nil {
 			t.Fatal(err)
 		}
 		p.archive(t, lineage)
 		for range rapid.IntRange(0, 3).Draw(t, "damages") {
-			damage(t, store)
+			damage(t, storage)
 			seen.damages++
 		}
 		for range 3 {
-			p.ask(t, store, &seen)
+			p.ask(t, storage, &seen)
 		}
 	})
 	t.Logf("%d histories, %d damaged objects, %d exact restores, %d refusals, %d that reported where the archive ends",
@@ -45,7 +46,7 @@ func TestRestore_ExactOrRefused(t *testing.T) {
 }
 
 // ask restores a random state and compares it.
-func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
+func (p *past) ask(t *rapid.T, storage memoryStore, seen *figures) {
 	target, want := Target{}, p.last()
 	switch rapid.SampledFrom([]string{"newest", "revision", "time", "name"}).Draw(t, "asked for") {
 	case "revision":
@@ -60,10 +61,10 @@ func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 		target.Name = "before-upgrade"
 		want = p.named
 	}
-	point, err := Find(t.Context(), store, target)
+	point, err := Find(t.Context(), storage, target)
 	out := filepath.Join(p.work, "out.db")
 	if err == nil {
-		err = buildEither(t, store, point, p.work, out)
+		err = buildEither(t, storage, point, p.work, out)
 	}
 	if err != nil {
 		p.refused(t, err)
@@ -71,7 +72,7 @@ func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 		return
 	}
 	got := point.Way.Revision
-	if target == (Target{}) && got < want && nothingTellsOfMore(store, got) {
+	if target == (Target{}) && got < want && nothingTellsOfMore(storage, got) {
 		if !strings.Contains(point.String(), "the newest in the archive") {
 			t.Fatalf("revision %d was restored as the newest instead of %d, and the message is only %q", got, want, point)
 		}
@@ -91,12 +92,12 @@ func (p *past) ask(t *rapid.T, store memoryStore, seen *figures) {
 }
 
 // buildEither builds a snapshot, or a member's database whose digest it checks.
-func buildEither(t *rapid.T, store Store, point Point, work, out string) error {
+func buildEither(t *rapid.T, storage store.Store, point Point, work, out string) error {
 	if rapid.Bool().Draw(t, "snapshot") {
-		_, err := Build(t.Context(), store, point, work, out)
+		_, err := Build(t.Context(), storage, point, work, out)
 		return err
 	}
-	folded, err := BuildDatabase(t.Context(), store, point, work, out)
+	folded, err := BuildDatabase(t.Context(), storage, point, work, out)
 	if err != nil {
 		return err
 	}
@@ -120,8 +121,8 @@ func (p *past) refused(t *rapid.T, err error) {
 }
 
 // nothingTellsOfMore reports whether no object name mentions a later revision.
-func nothingTellsOfMore(store memoryStore, revision int64) bool {
-	for name := range maps.Keys(store) {
+func nothingTellsOfMore(storage memoryStore, revision int64) bool {
+	for name := range maps.Keys(storage) {
 		_, name, _ = strings.Cut(name, "/")
 		f, isFull := parseFull(name)
 		s, isSegment := parseSegment(name)

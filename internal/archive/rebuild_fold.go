@@ -12,6 +12,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -24,12 +25,12 @@ const lostLease = 60
 // are written right away. The full copy comes last: its live records are added to the log's, or the other way around,
 // whichever is less work. The revision can also be within the full copy, whose later records are then omitted.
 type folding struct {
-	store  Store
-	way    Way
-	base   string // the full copy's database
-	chosen selection
-	leases map[int64]int64 // how long each was granted for, as the log says
-	out    *database
+	storage store.Store
+	way     Way
+	base    string // the full copy's database
+	chosen  selection
+	leases  map[int64]int64 // how long each was granted for, as the log says
+	out     *database
 	// sum is the checksum of the selected records, for a member's own database, which has no trailing checksum because
 	// that would cost another pass over all of it. It is nil for a snapshot.
 	sum *datadir.Sum
@@ -52,16 +53,16 @@ type Folded struct {
 
 // fold writes the state of a way to a new snapshot file. If a hash is given, it is the hash at this revision. The full
 // copy's file is consumed, because it can become the new file.
-func fold(ctx context.Context, store Store, way Way, base, out string, expected *Hash) (Folded, error) {
-	f := &folding{store: store, way: way, base: base, expected: expected}
+func fold(ctx context.Context, storage store.Store, way Way, base, out string, expected *Hash) (Folded, error) {
+	f := &folding{storage: storage, way: way, base: base, expected: expected}
 	return f.run(ctx, out, func(context.Context) error { return nil })
 }
 
 // rebuild does the same with a full copy that it downloads concurrently. With a sum, the database is for a member.
-func rebuild(ctx context.Context, store Store, way Way, base, out string, sum *datadir.Sum) (Folded, error) {
-	f := &folding{store: store, way: way, base: base, sum: sum}
+func rebuild(ctx context.Context, storage store.Store, way Way, base, out string, sum *datadir.Sum) (Folded, error) {
+	f := &folding{storage: storage, way: way, base: base, sum: sum}
 	return f.run(ctx, out, func(ctx context.Context) error {
-		return fetchFull(ctx, store, way.Full, base, sum != nil)
+		return fetchFull(ctx, storage, way.Full, base, sum != nil)
 	})
 }
 
@@ -129,7 +130,7 @@ type loggedEvent struct {
 func (f *folding) chooseLog(ctx context.Context) error {
 	newestFirst := slices.Clone(f.way.Segments)
 	slices.Reverse(newestFirst)
-	early, stop := readAhead(ctx, f.store, newestFirst)
+	early, stop := readAhead(ctx, f.storage, newestFirst)
 	defer stop()
 	for i, s := range slices.Backward(f.way.Segments) {
 		var events []loggedEvent
@@ -265,7 +266,10 @@ func (f *folding) addBase() error {
 
 func (f *folding) addRecords(bucket *bolt.Bucket) error {
 	cursor := bucket.Cursor()
-	for key, record := cursor.First(); key != nil && datadir.RevisionOf(key) <= f.way.Revision; key, record = cursor.Next() {
+	for key, record := cursor.First(); key != nil; key, record = cursor.Next() {
+		if datadir.RevisionOf(key) > f.way.Revision {
+			break
+		}
 		chosen := f.chosen.next()
 		if f.hasher != nil {
 			f.hasher.add(key, record, chosen)
@@ -283,7 +287,7 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 // hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
 	for i, s := range f.way.Segments {
-		err := readSegment(ctx, f.store, s.Name(), s, visitor{revision: f.within(i, func(r Revision) error {
+		err := readSegment(ctx, f.storage, s.Name(), s, visitor{revision: f.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				f.hasher.add(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.next())
 			}

@@ -123,16 +123,16 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 		h := drawHistory(t)
 		taken := rapid.Int64Range(1, h.last()).Draw(t, "taken")
 		f := h.copyOf(t, base, rapid.Int64Range(1, taken).Draw(t, "compacted"), taken)
-		store, log := memoryStore{}, []Segment(nil)
+		storage, log := memoryStore{}, []Segment(nil)
 		for part := range slices.Chunk(h.revisions[taken-1:], 4) {
 			s, content := sealed(t, part)
-			log, store[s.Name()] = append(log, s), content
+			log, storage[s.Name()] = append(log, s), content
 		}
 		for _, revision := range []int64{f.Compacted, rapid.Int64Range(f.Compacted, h.last()).Draw(t, "revision")} {
 			way := Way{Full: f, Revision: revision}
 			way.Segments = slices.DeleteFunc(slices.Clone(log), func(s Segment) bool { return s.First > revision })
 			h.copyOf(t, base, f.Compacted, taken) // fold consumed the previous file
-			folded, err := fold(t.Context(), store, way, base, out, nil)
+			folded, err := fold(t.Context(), storage, way, base, out, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -144,7 +144,7 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 				t.Errorf("revision %d became %+v with %d keys (%v)", revision, has, folded.Keys, err)
 			}
 		}
-		if _, err := fold(t.Context(), store, Way{Full: f, Revision: f.Compacted - 1}, base, out, nil); err == nil {
+		if _, err := fold(t.Context(), storage, Way{Full: f, Revision: f.Compacted - 1}, base, out, nil); err == nil {
 			t.Errorf("revision %d was restored, although the copy has compacted it", f.Compacted-1)
 		}
 	})
@@ -188,10 +188,10 @@ func leasesIn(t *testing.T, path string) map[int64]bool {
 
 func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 	t.Parallel()
-	dir, h, store := t.TempDir(), manyKeys(t), memoryStore{}
+	dir, h, storage := t.TempDir(), manyKeys(t), memoryStore{}
 	base, out := filepath.Join(dir, "full.db"), filepath.Join(dir, "out.db")
 	s, content := sealed(t, h.revisions[39:]) // from revision 41 on
-	store[s.Name()] = content
+	storage[s.Name()] = content
 	for _, revision := range []int64{25, 39, 40, 41, 50, h.last()} {
 		f := h.copyOf(t, base, 22, 40)
 		if sum, err := checkSum(base); err != nil {
@@ -201,7 +201,7 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 		if revision > f.Revision {
 			way.Segments = []Segment{s}
 		}
-		if _, err := fold(t.Context(), store, way, base, out, nil); err != nil {
+		if _, err := fold(t.Context(), storage, way, base, out, nil); err != nil {
 			t.Fatal(err)
 		}
 		before, errBefore := os.Stat(base)
@@ -226,25 +226,25 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 
 func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	t.Parallel()
-	dir, h, store := t.TempDir(), manyKeys(t), memoryStore{}
+	dir, h, storage := t.TempDir(), manyKeys(t), memoryStore{}
 	base, out := filepath.Join(dir, "full.db"), filepath.Join(dir, "out.db")
 	f := h.copyOf(t, base, 22, 40)
 	var err error
 	if f.Sum, err = checkSum(base); err != nil {
 		t.Fatal(err)
 	}
-	if err := pushFull(t.Context(), store, f, base); err != nil {
+	if err := pushFull(t.Context(), storage, f, base); err != nil {
 		t.Fatal(err)
 	}
 	s, content := sealed(t, h.revisions[39:])
-	store[s.Name()] = content
+	storage[s.Name()] = content
 	way := Way{Full: f, Revision: h.last(), Segments: []Segment{s}}
 	for _, bare := range []bool{false, true} {
 		var sum *datadir.Sum
 		if bare {
 			sum = datadir.NewSum()
 		}
-		folded, err := rebuild(t.Context(), store, way, base, out, sum)
+		folded, err := rebuild(t.Context(), storage, way, base, out, sum)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -262,13 +262,13 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 		}
 	}
 	var damage *Damaged
-	store[s.Name()] = content[1:]
-	if _, err := rebuild(t.Context(), store, way, base, out, datadir.NewSum()); err == nil {
+	storage[s.Name()] = content[1:]
+	if _, err := rebuild(t.Context(), storage, way, base, out, datadir.NewSum()); err == nil {
 		t.Error("a damaged segment was accepted")
 	}
-	delete(store, f.Name())
-	store[s.Name()] = content
-	if _, err := rebuild(t.Context(), store, way, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
+	delete(storage, f.Name())
+	storage[s.Name()] = content
+	if _, err := rebuild(t.Context(), storage, way, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
 		t.Errorf("a copy that is gone gives the error %v", err)
 	}
 }

@@ -6,24 +6,26 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // history is a lineage with what it holds.
 type history struct {
 	Lineage
 	Catalogue
-	store Store
+	storage store.Store
 }
 
-func histories(ctx context.Context, store Store) ([]history, error) {
-	lineages, err := Lineages(ctx, store)
+func histories(ctx context.Context, storage store.Store) ([]history, error) {
+	lineages, err := Lineages(ctx, storage)
 	if err != nil {
 		return nil, err
 	}
 	var all []history
 	for _, l := range lineages {
-		h := history{Lineage: l, store: Within(store, l.ID)}
-		if h.Catalogue, err = ReadCatalogue(ctx, h.store); err != nil {
+		h := history{Lineage: l, storage: store.Within(storage, l.ID)}
+		if h.Catalogue, err = ReadCatalogue(ctx, h.storage); err != nil {
 			return nil, err
 		}
 		all = append(all, h)

@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Proof records that a full copy was rebuilt from the previous copy and the log, and how it was verified. Only verified
@@ -41,16 +43,16 @@ type Rehearsal func(ctx context.Context, snapshot string, revision int64, keys i
 // Advance builds and verifies the next full copy of a lineage from the newest copy and the log, without contacting the
 // cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
 // written since the newest copy, it verifies that copy.
-func Advance(ctx context.Context, store Store, work string, rehearse Rehearsal) (p Proof, err error) {
-	err = avoiding(ctx, store, func() (err error) {
-		p, err = advance(ctx, store, work, rehearse)
+func Advance(ctx context.Context, storage store.Store, work string, rehearse Rehearsal) (p Proof, err error) {
+	err = avoiding(ctx, storage, func() (err error) {
+		p, err = advance(ctx, storage, work, rehearse)
 		return err
 	})
 	return p, err
 }
 
-func advance(ctx context.Context, store Store, work string, rehearse Rehearsal) (Proof, error) {
-	c, err := ReadCatalogue(ctx, store)
+func advance(ctx context.Context, storage store.Store, work string, rehearse Rehearsal) (Proof, error) {
+	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return Proof{}, err
 	}
@@ -58,18 +60,18 @@ func advance(ctx context.Context, store Store, work string, rehearse Rehearsal) 
 	if len(c.Fulls) == 0 {
 		return Proof{}, errors.New("the archive has no full copy yet")
 	}
-	way, expected, err := c.next(ctx, store)
+	way, expected, err := c.next(ctx, storage)
 	if errors.Is(err, ErrNothingNew) {
-		return c.proveNewest(ctx, store, work, rehearse)
+		return c.proveNewest(ctx, storage, work, rehearse)
 	}
 	if err != nil {
 		return Proof{}, err
 	}
 	base, out := filepath.Join(work, "full.db"), filepath.Join(work, "next.db")
-	if err := fetchFull(ctx, store, way.Full, base, false); err != nil {
+	if err := fetchFull(ctx, storage, way.Full, base, false); err != nil {
 		return Proof{}, err
 	}
-	folded, err := fold(ctx, store, way, base, out, expected)
+	folded, err := fold(ctx, storage, way, base, out, expected)
 	if err != nil {
 		return Proof{}, err
 	}
@@ -87,27 +89,29 @@ func advance(ctx context.Context, store Store, work string, rehearse Rehearsal) 
 			return p, brokenCopy(next, err)
 		}
 	}
-	if err := pushFull(ctx, store, next, out); err != nil {
+	if err := pushFull(ctx, storage, next, out); err != nil {
 		return p, err
 	}
-	if err := fetchFull(ctx, store, next, base, false); err != nil { // older ones are deleted on the word of this proof
+	if err := fetchFull(ctx, storage, next, base, false); err != nil { // older ones are deleted on the word of this proof
 		return p, err
 	}
 	p.At = time.Now().UTC().Truncate(time.Millisecond)
-	return p, writeJSON(ctx, store, p.name(), p)
+	return p, writeJSON(ctx, storage, p.name(), p)
 }
 
 // proveNewest proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
-func (c Catalogue) proveNewest(ctx context.Context, store Store, work string, rehearse Rehearsal) (Proof, error) {
+func (c Catalogue) proveNewest(
+	ctx context.Context, storage store.Store, work string, rehearse Rehearsal,
+) (Proof, error) {
 	newest := c.Fulls[len(c.Fulls)-1]
-	proofs, err := readProofs(ctx, store)
+	proofs, err := readProofs(ctx, storage)
 	if err != nil {
 		return Proof{}, err
 	}
 	if rehearse == nil || slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == newest.Name() }) {
 		return Proof{}, ErrNothingNew
 	}
-	return Prove(ctx, store, newest, work, rehearse)
+	return Prove(ctx, storage, newest, work, rehearse)
 }
 
 // until is when the last revision of the way came.
@@ -119,7 +123,7 @@ func (w Way) until() time.Time {
 }
 
 // next is the way to the next full copy, and the hash that it has to have.
-func (c Catalogue) next(ctx context.Context, store Store) (Way, *Hash, error) {
+func (c Catalogue) next(ctx context.Context, storage store.Store) (Way, *Hash, error) {
 	newest := c.Fulls[len(c.Fulls)-1]
 	chain, last := c.after(newest.Revision)
 	if last == newest.Revision {
@@ -127,7 +131,7 @@ func (c Catalogue) next(ctx context.Context, store Store) (Way, *Hash, error) {
 	}
 	var expected *Hash
 	for _, s := range slices.Backward(chain) {
-		err := readSegment(ctx, store, s.Name(), s, visitor{hash: func(h Hash) {
+		err := readSegment(ctx, storage, s.Name(), s, visitor{hash: func(h Hash) {
 			if h.Revision > newest.Revision && h.Revision <= last && h.Compacted >= newest.Compacted {
 				expected = &h
 			}

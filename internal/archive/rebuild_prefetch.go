@@ -1,6 +1,10 @@
 package archive
 
-import "context"
+import (
+	"context"
+
+	"github.com/quorate/quorate/internal/archive/store"
+)
 
 // readersAhead is how many segments are brought at the same time: a store far away takes its time for each.
 const readersAhead = 4
@@ -17,7 +21,7 @@ type fetched struct {
 }
 
 // readAhead begins to read segments. They are asked for in this order. Stop gives up what is left.
-func readAhead(ctx context.Context, store Store, segments []Segment) (_ ahead, stop func()) {
+func readAhead(ctx context.Context, storage store.Store, segments []Segment) (_ ahead, stop func()) {
 	ctx, cancel := context.WithCancel(ctx)
 	a := ahead{coming: make(chan chan fetched, readersAhead-1)}
 	go func() {
@@ -29,7 +33,7 @@ func readAhead(ctx context.Context, store Store, segments []Segment) (_ ahead, s
 				return
 			case a.coming <- one:
 				go func() {
-					content, err := fetchSegment(ctx, store, s.Name(), s)
+					content, err := fetchSegment(ctx, storage, s.Name(), s)
 					one <- fetched{content, err}
 				}()
 			}

@@ -8,15 +8,15 @@ import (
 
 func TestReadAhead_Order(t *testing.T) {
 	t.Parallel()
-	store, segments := memoryStore{}, []Segment(nil)
+	storage, segments := memoryStore{}, []Segment(nil)
 	for i := range int64(20) {
 		s := Segment{First: i + 1, Last: i + 1, Sum: sumOf([]byte{byte(i)})}
 		segments = append(segments, s)
-		store[s.Name()] = []byte{byte(i)}
+		storage[s.Name()] = []byte{byte(i)}
 	}
-	delete(store, segments[7].Name())
-	store[segments[9].Name()] = []byte("other content")
-	early, stop := readAhead(t.Context(), store, segments)
+	delete(storage, segments[7].Name())
+	storage[segments[9].Name()] = []byte("other content")
+	early, stop := readAhead(t.Context(), storage, segments)
 	defer stop()
 	for i, s := range segments {
 		content, err := early.next(t.Context())

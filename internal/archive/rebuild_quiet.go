@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // quietPoll is how often a folder is listed while its archiver may still be running.
@@ -24,10 +26,10 @@ func (s *StillWritten) Error() string {
 // AwaitQuiet returns when no archiver writes to the newest history of a folder. That is immediately if the last one
 // shut down cleanly, and otherwise when it has been silent for longer than a running one is. If it stores something in
 // the meantime, the error is StillWritten. With several candidates it does not wait, because Find refuses them anyway.
-func AwaitQuiet(ctx context.Context, store Store) error {
+func AwaitQuiet(ctx context.Context, storage store.Store) error {
 	var first time.Time
 	for {
-		all, err := histories(ctx, store)
+		all, err := histories(ctx, storage)
 		if err != nil {
 			return err
 		}

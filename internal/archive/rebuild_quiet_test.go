@@ -6,6 +6,8 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
@@ -40,9 +42,9 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			synctest.Test(t, func(t *testing.T) {
-				store := stored(t, nil)
+				storage := stored(t, nil)
 				create := func(name string) {
-					if err := store.Create(t.Context(), "19990101-000000-a/"+name, strings.NewReader("x")); err != nil {
+					if err := storage.Create(t.Context(), "19990101-000000-a/"+name, strings.NewReader("x")); err != nil {
 						t.Error(err)
 					}
 				}
@@ -53,7 +55,7 @@ func TestAwaitQuiet_WaitsOnlyForRunningArchiver(t *testing.T) {
 					time.AfterFunc(tt.later, func() { create(head(0)) })
 				}
 				began := time.Now()
-				err := AwaitQuiet(t.Context(), store)
+				err := AwaitQuiet(t.Context(), storage)
 				if time.Since(began) != tt.waits || errors.As(err, new(*StillWritten)) != (tt.later > 0) || Refused(err) {
 					t.Errorf("after %s the error is %v, want to wait %s", time.Since(began), err, tt.waits)
 				}
@@ -67,14 +69,14 @@ func TestFind_EmptyOnlyWithoutHistory(t *testing.T) {
 	const description = "19990101-000000-a/" + lineageName
 	begun := stored(t, map[string][]byte{description: []byte("damaged")})
 	for name, tt := range map[string]struct {
-		store          Store
+		storage        store.Store
 		empty, refused bool
 	}{
-		"nothing is stored":        {store: stored(t, nil), empty: true, refused: true},
-		"a history without a copy": {store: begun, refused: true},
-		"the store fails":          {store: unreadable{begun, description}},
+		"nothing is stored":        {storage: stored(t, nil), empty: true, refused: true},
+		"a history without a copy": {storage: begun, refused: true},
+		"the store fails":          {storage: unreadable{begun, description}},
 	} {
-		_, err := Find(t.Context(), tt.store, Target{})
+		_, err := Find(t.Context(), tt.storage, Target{})
 		if err == nil || errors.Is(err, ErrEmpty) != tt.empty || Refused(err) != tt.refused {
 			t.Errorf("%s: the error is %v", name, err)
 		}

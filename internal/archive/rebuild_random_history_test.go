@@ -14,6 +14,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // past is a cluster's history, revision by revision. Restores are compared with it.
@@ -164,7 +166,7 @@ func restoredKeys(t *rapid.T, path string) keyspace {
 }
 
 // archive stores the past as an archiver does: a full copy first, then the log, with further copies in between.
-func (p *past) archive(t *rapid.T, store Store) {
+func (p *past) archive(t *rapid.T, storage store.Store) {
 	note := func(err error) {
 		if err != nil {
 			t.Fatal(err)
@@ -174,23 +176,23 @@ func (p *past) archive(t *rapid.T, store Store) {
 	copies := append([]int64{from}, rapid.SliceOfN(rapid.Int64Range(from, p.last()), 0, 2).Draw(t, "copies")...)
 	for _, revision := range copies {
 		f, path := p.copyAt(t, revision, rapid.Int64Range(p.first()-1, revision).Draw(t, "compacted"))
-		note(pushFull(t.Context(), store, f, path))
+		note(pushFull(t.Context(), storage, f, path))
 		if p.named = revision; revision == copies[len(copies)-1] {
-			note(Keep(t.Context(), store, Named{Name: "before-upgrade", Full: f.Name(), Revision: revision, Time: f.Taken}))
+			note(Keep(t.Context(), storage, Named{Name: "before-upgrade", Full: f.Name(), Revision: revision, Time: f.Taken}))
 		}
 	}
 	for first := from + 1; first <= p.last(); {
 		last := min(p.last(), first+rapid.Int64Range(0, 8).Draw(t, "segment"))
 		s, content := sealed(t, p.revisions[first-p.first():last-p.first()+1])
-		note(store.Create(t.Context(), s.Name(), bytes.NewReader(content)))
+		note(storage.Create(t.Context(), s.Name(), bytes.NewReader(content)))
 		first = last + 1
 	}
 	if rapid.Bool().Draw(t, "told that it is complete") {
 		at := p.at(p.last()).Time.Add(time.Minute)
-		note(store.Create(t.Context(), markOf(headDir, p.last(), at), strings.NewReader("complete\n")))
+		note(storage.Create(t.Context(), markOf(headDir, p.last(), at), strings.NewReader("complete\n")))
 	}
 	if rapid.Bool().Draw(t, "next copy") {
-		_, err := Advance(t.Context(), store, p.work, nil)
+		_, err := Advance(t.Context(), storage, p.work, nil)
 		if err != nil && !errors.Is(err, ErrNothingNew) {
 			t.Fatal(err)
 		}
@@ -198,21 +200,21 @@ func (p *past) archive(t *rapid.T, store Store) {
 }
 
 // damage deletes, truncates, corrupts or duplicates a random object.
-func damage(t *rapid.T, store memoryStore) string {
-	name := rapid.SampledFrom(slices.Sorted(maps.Keys(store))).Draw(t, "object")
-	content := bytes.Clone(store[name])
+func damage(t *rapid.T, storage memoryStore) string {
+	name := rapid.SampledFrom(slices.Sorted(maps.Keys(storage))).Draw(t, "object")
+	content := bytes.Clone(storage[name])
 	how := rapid.SampledFrom([]string{"deleted", "cut", "changed", "doubled"}).Draw(t, "how")
 	at := rapid.IntRange(0, max(0, len(content)-1)).Draw(t, "at")
 	switch {
 	case how == "deleted":
-		delete(store, name)
+		delete(storage, name)
 	case how == "cut":
-		store[name] = content[:at]
+		storage[name] = content[:at]
 	case how == "changed" && len(content) > 0:
 		content[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
-		store[name] = content
+		storage[name] = content
 	case how == "doubled":
-		store[name+" (1)"] = content
+		storage[name+" (1)"] = content
 	}
 	return how
 }

@@ -9,6 +9,7 @@ import (
 
 	"pgregory.net/rapid"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -35,11 +36,11 @@ func (s *site) writes() []int { return s.has[len(s.has)-1] }
 
 // sites is everything that happened to the clusters of one folder.
 type sites struct {
-	t     *rapid.T
-	store memoryStore
-	now   time.Time
-	all   []*site
-	count int
+	t       *rapid.T
+	storage memoryStore
+	now     time.Time
+	all     []*site
+	count   int
 	// running has, for each past moment, the revisions of the clusters that were being backed up.
 	running map[time.Time]map[*site]int64
 }
@@ -95,11 +96,11 @@ func (w *sites) start(revision int64, writes []int, origin salvage.Origin) *site
 func (w *sites) archive(s *site) {
 	w.now = w.now.Add(time.Second)
 	s.lineage = fmt.Sprintf("%s-%08d", w.now.Format(lineageTime), s.id)
-	store := Within(w.store, s.lineage)
+	storage := store.Within(w.storage, s.lineage)
 	f := Full{Revision: s.revision(), Compacted: s.revision(), Size: 1, Sum: "a", Taken: w.now, Origin: s.origin}
-	w.must(writeJSON(w.t.Context(), store, lineageName, Lineage{ID: s.lineage, Created: w.now, Cluster: s.id}))
-	w.must(store.Create(w.t.Context(), f.Name(), strings.NewReader("a copy")))
-	w.must(writeJSON(w.t.Context(), store, f.description(), f))
+	w.must(writeJSON(w.t.Context(), storage, lineageName, Lineage{ID: s.lineage, Created: w.now, Cluster: s.id}))
+	w.must(storage.Create(w.t.Context(), f.Name(), strings.NewReader("a copy")))
+	w.must(writeJSON(w.t.Context(), storage, f.description(), f))
 	s.first, s.has = s.revision(), [][]int{s.writes()}
 }
 
@@ -109,7 +110,7 @@ func (w *sites) write(s *site) {
 	s.has = append(s.has, append(slices.Clone(s.writes()), w.count))
 	if isArchived(s) {
 		segment, content := sealed(w.t, []Revision{{Number: s.revision(), Time: w.now, Events: []Event{{Record: []byte("x")}}}})
-		w.must(w.store.Create(w.t.Context(), s.lineage+"/"+segment.Name(), bytes.NewReader(content)))
+		w.must(w.storage.Create(w.t.Context(), s.lineage+"/"+segment.Name(), bytes.NewReader(content)))
 	}
 }
 
@@ -119,7 +120,7 @@ func (w *sites) pass() {
 	w.running[w.now] = map[*site]int64{}
 	for _, s := range w.where(isBackedUp) {
 		w.running[w.now][s], s.dismissed = s.revision(), false
-		w.must(w.store.Create(w.t.Context(), s.lineage+"/"+markOf(headDir, s.revision(), w.now), strings.NewReader("x")))
+		w.must(w.storage.Create(w.t.Context(), s.lineage+"/"+markOf(headDir, s.revision(), w.now), strings.NewReader("x")))
 	}
 	w.now = w.now.Add(time.Second)
 }
@@ -142,7 +143,7 @@ func (w *sites) restore(target Target, replaced *site) *site {
 	if replaced != nil {
 		target.Replaces = replaced.id
 	}
-	p, err := Find(w.t.Context(), w.store, target)
+	p, err := Find(w.t.Context(), w.storage, target)
 	if err != nil {
 		return nil
 	}
@@ -171,13 +172,13 @@ func (w *sites) recover(lost *site) *site {
 
 // dismiss has the owner of a cluster declare another history superseded.
 func (w *sites) dismiss(own, other *site) {
-	r, err := Rivals(w.t.Context(), w.store, own.lineage, nil, w.now)
+	r, err := Rivals(w.t.Context(), w.storage, own.lineage, nil, w.now)
 	w.must(err)
 	isOther := func(r Rival) bool { return r.Lineage == other.lineage }
 	if !slices.ContainsFunc(r.Rivals, isOther) {
 		return // the status does not suggest it
 	}
-	r, err = Rivals(w.t.Context(), w.store, own.lineage, []string{other.lineage}, w.now)
+	r, err = Rivals(w.t.Context(), w.storage, own.lineage, []string{other.lineage}, w.now)
 	w.must(err)
 	if remains := slices.ContainsFunc(r.Rivals, isOther); remains && !other.running {
 		w.t.Fatalf("%s has stopped and was dismissed, but is still a rival", other.lineage)
@@ -221,7 +222,7 @@ func (w *sites) anything() {
 }
 
 func newSites(t *rapid.T) *sites {
-	w := &sites{t: t, store: memoryStore{}, now: day(1), running: map[time.Time]map[*site]int64{}}
+	w := &sites{t: t, storage: memoryStore{}, now: day(1), running: map[time.Time]map[*site]int64{}}
 	w.archive(w.start(1, nil, salvage.Origin{}))
 	w.pass()
 	return w

@@ -14,6 +14,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
@@ -22,10 +23,10 @@ import (
 const long = 2 * time.Minute
 
 // archived runs an archiver for a server until the returned function stops it.
-func archived(t *testing.T, s *etcdtest.Server, store Store) (a *Archiver, end func()) {
+func archived(t *testing.T, s *etcdtest.Server, storage store.Store) (a *Archiver, end func()) {
 	t.Helper()
 	a, err := New(Options{
-		Client: s.Client(), Metrics: []string{s.URL() + "/metrics"}, Store: store, Work: t.TempDir(),
+		Client: s.Client(), Metrics: []string{s.URL() + "/metrics"}, Store: storage, Work: t.TempDir(),
 		Interval: 300 * time.Millisecond, Buffer: 1 << 30, Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
 	})
 	if err != nil {
@@ -118,14 +119,14 @@ func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64
 }
 
 // restored runs a server on a state of the archive.
-func restored(t *testing.T, minor string, store Store, target Target) (*etcdtest.Server, Point) {
+func restored(t *testing.T, minor string, storage store.Store, target Target) (*etcdtest.Server, Point) {
 	t.Helper()
-	p, err := Find(t.Context(), store, target)
+	p, err := Find(t.Context(), storage, target)
 	if err != nil {
 		t.Fatal(err)
 	}
 	out := filepath.Join(t.TempDir(), "snapshot.db")
-	if _, err := Build(t.Context(), store, p, t.TempDir(), out); err != nil {
+	if _, err := Build(t.Context(), storage, p, t.TempDir(), out); err != nil {
 		t.Fatal(err)
 	}
 	return etcdtest.Restore(t, minor, out), p
@@ -140,11 +141,11 @@ func TestRestore_AnyRevision(t *testing.T) {
 			source := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
 			c := source.Client()
 			work(t, c, random, 100) // before the archive begins
-			store, err := NewDirectory(t.TempDir())
+			storage, err := store.NewDirectory(t.TempDir())
 			if err != nil {
 				t.Fatal(err)
 			}
-			a, end := archived(t, source, store)
+			a, end := archived(t, source, storage)
 			truth := map[int64][]string{}
 			for range 3 {
 				revision := work(t, c, random, 300)
@@ -156,7 +157,7 @@ func TestRestore_AnyRevision(t *testing.T) {
 			}
 			end()
 			for revision, want := range truth {
-				again, _ := restored(t, minor, store, Target{Revision: revision})
+				again, _ := restored(t, minor, storage, Target{Revision: revision})
 				if diff := cmp.Diff(want, everything(t, again.Client(), 0)); diff != "" {
 					t.Errorf("revision %d: %s", revision, diff)
 				}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
 
@@ -25,7 +26,7 @@ func (r *refusal) Unwrap() error { return r.error }
 // unreachable store, may be temporary.
 func Refused(err error) bool {
 	return errors.As(err, new(*refusal)) || errors.As(err, new(*Unavailable)) || errors.As(err, new(*Damaged)) ||
-		errors.Is(err, ErrRefused)
+		errors.Is(err, store.ErrRefused)
 }
 
 // maxListed bounds the histories or backups that a message names, so that it fits in a status.

@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -22,14 +23,14 @@ func TestRestore_OfRestoredCluster(t *testing.T) {
 	}
 	server := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
 	for restores := range 3 {
-		store, err := NewDirectory(t.TempDir())
+		storage, err := store.NewDirectory(t.TempDir())
 		must(err)
 		puts(t, server.Client(), 10)
-		taken(t, server.Client(), minor, store, true)
-		point, err := Find(t.Context(), store, Target{})
+		taken(t, server.Client(), minor, storage, true)
+		point, err := Find(t.Context(), storage, Target{})
 		must(err)
 		database := filepath.Join(t.TempDir(), "new.db")
-		built, err := BuildDatabase(t.Context(), store, point, t.TempDir(), database)
+		built, err := BuildDatabase(t.Context(), storage, point, t.TempDir(), database)
 		must(err)
 		if has, err := datadir.Digest(database); has != built.Digest || built.Keys != has.Keys {
 			t.Fatalf("after %d restores the database has %+v (%v), and the next restore expects %+v", restores, has, err, built)

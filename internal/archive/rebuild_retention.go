@@ -6,21 +6,23 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Expire deletes the objects that neither the retention window nor a named backup needs, and returns their number.
-func Expire(ctx context.Context, store Store, now time.Time, window time.Duration) (int, error) {
-	c, err := ReadCatalogue(ctx, store)
+func Expire(ctx context.Context, storage store.Store, now time.Time, window time.Duration) (int, error) {
+	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return 0, err
 	}
-	proofs, err := readProofs(ctx, store)
+	proofs, err := readProofs(ctx, storage)
 	if err != nil {
 		return 0, err
 	}
 	names := c.expired(proofs, now.Add(-window))
 	for i, name := range names {
-		if err := store.Delete(ctx, name); errors.Is(err, ErrKept) {
+		if err := storage.Delete(ctx, name); errors.Is(err, store.ErrKept) {
 			return i, nil
 		} else if err != nil {
 			return i, err

@@ -13,6 +13,7 @@ import (
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -42,15 +43,15 @@ func (s SnapshotFile) String() string {
 
 // ReadSnapshot downloads and decompresses a snapshot file to a path, and describes it. If the file is not a snapshot,
 // the error says what to do.
-func ReadSnapshot(ctx context.Context, store Store, name, path string) (SnapshotFile, error) {
+func ReadSnapshot(ctx context.Context, storage store.Store, name, path string) (SnapshotFile, error) {
 	name = strings.Trim(name, "/")
 	s := SnapshotFile{Name: name}
-	object, err := store.Open(ctx, name)
+	object, err := storage.Open(ctx, name)
 	if err == nil {
 		err = unpack(object, path)
 	}
 	if isMissing(err) {
-		err = whereElse(ctx, store, name, err)
+		err = whereElse(ctx, storage, name, err)
 	}
 	if err == nil {
 		s.Revision, s.Copied, err = checkSnapshot(path)

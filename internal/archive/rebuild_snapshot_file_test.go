@@ -16,6 +16,8 @@ import (
 	"github.com/klauspost/compress/zstd"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // lastRevision is the revision of the test databases.
@@ -117,18 +119,18 @@ func tarOf(t *testing.T, content []byte, name string) []byte {
 }
 
 // stored is a store with files.
-func stored(t *testing.T, files map[string][]byte) Store {
+func stored(t *testing.T, files map[string][]byte) store.Store {
 	t.Helper()
-	store, err := NewDirectory(t.TempDir())
+	storage, err := store.NewDirectory(t.TempDir())
 	if err != nil {
 		t.Fatal(err)
 	}
 	for name, content := range files {
-		if err := store.Create(t.Context(), name, bytes.NewReader(content)); err != nil {
+		if err := storage.Create(t.Context(), name, bytes.NewReader(content)); err != nil {
 			t.Fatal(err)
 		}
 	}
-	return store
+	return storage
 }
 
 func TestReadSnapshot_Formats(t *testing.T) {
@@ -149,8 +151,8 @@ func TestReadSnapshot_Formats(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			store, path := stored(t, map[string][]byte{"etcd/old": tt.content}), filepath.Join(t.TempDir(), "db")
-			got, err := ReadSnapshot(t.Context(), store, "/etcd/old", path)
+			storage, path := stored(t, map[string][]byte{"etcd/old": tt.content}), filepath.Join(t.TempDir(), "db")
+			got, err := ReadSnapshot(t.Context(), storage, "/etcd/old", path)
 			if want := (SnapshotFile{Name: "etcd/old", Revision: lastRevision, Copied: tt.copied}); err != nil || got != want {
 				t.Fatalf("it is read as %+v, %v, want %+v", got, err, want)
 			}
@@ -224,8 +226,8 @@ func withoutSum(saved []byte) []byte { return saved[:len(saved)-sha256.Size] }
 
 func TestReadSnapshot_PathRelativeToPrefix(t *testing.T) {
 	t.Parallel()
-	store := Within(stored(t, map[string][]byte{"backups/etcd/old.db": {1}}), "backups/etcd")
-	_, err := ReadSnapshot(t.Context(), store, "backups/etcd/old.db", filepath.Join(t.TempDir(), "db"))
+	storage := store.Within(stored(t, map[string][]byte{"backups/etcd/old.db": {1}}), "backups/etcd")
+	_, err := ReadSnapshot(t.Context(), storage, "backups/etcd/old.db", filepath.Join(t.TempDir(), "db"))
 	if err == nil || !strings.Contains(err.Error(), "use old.db") {
 		t.Errorf("got error %v, want it to suggest the right path", err)
 	}

@@ -32,7 +32,7 @@ func TestARestoreNeverGuessesBetweenHistories(t *testing.T) {
 // askNewest checks that a restore of the newest state drops only writes that someone knowingly gave up, and that a
 // refusal lists the choices.
 func (w *sites) askNewest() string {
-	p, err := Find(w.t.Context(), w.store, Target{})
+	p, err := Find(w.t.Context(), w.storage, Target{})
 	if err != nil {
 		for _, s := range w.where(isBackedUp) {
 			if text := err.Error(); !Refused(err) || !strings.Contains(text, s.lineage) && !strings.Contains(text, " more (") {
@@ -65,7 +65,7 @@ func (w *sites) askNewest() string {
 // askTime checks that a time returns the state of the only cluster that was running then.
 func (w *sites) askTime() string {
 	at := rapid.SampledFrom(slices.SortedFunc(maps.Keys(w.running), time.Time.Compare)).Draw(w.t, "time")
-	p, err := Find(w.t.Context(), w.store, Target{Time: at})
+	p, err := Find(w.t.Context(), w.storage, Target{Time: at})
 	if err != nil {
 		if !Refused(err) || len(w.running[at]) == 1 && !strings.Contains(err.Error(), "several histories") {
 			w.t.Fatalf("the time %s is refused: %v", at, err)
@@ -88,13 +88,13 @@ func (w *sites) askAgain() string {
 	}
 	target := s.target
 	target.Cluster = 0xbeef
-	_, err := Find(w.t.Context(), w.store, target)
+	_, err := Find(w.t.Context(), w.storage, target)
 	if !Refused(err) || !strings.Contains(err.Error(), "already ran") || !strings.Contains(err.Error(), `to "beef"`) ||
 		len(err.Error()) > 1600 {
 		w.t.Fatalf("a restore that was left in the manifest gives the error %v", err)
 	}
 	target.Replaces = target.Cluster
-	if p, err := Find(w.t.Context(), w.store, target); err != nil || p.Lineage.ID != target.Lineage {
+	if p, err := Find(w.t.Context(), w.storage, target); err != nil || p.Lineage.ID != target.Lineage {
 		w.t.Fatalf("the same restore on purpose gives %v, %v", p, err)
 	}
 	return "stale restore refused"
@@ -134,7 +134,7 @@ func TestFind_ConsecutiveDisasters(t *testing.T) {
 			}
 			w.archive(current)
 			w.pass()
-			r, err := Rivals(t.Context(), w.store, current.lineage, nil, w.now)
+			r, err := Rivals(t.Context(), w.storage, current.lineage, nil, w.now)
 			if outcome := w.askNewest(); outcome != "newest restored" || err != nil || len(r.Rivals) > 0 {
 				t.Fatalf("%s, and the rivals are %+v (%v)", outcome, r.Rivals, err)
 			}

@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
@@ -69,11 +70,11 @@ func (p Point) String() string {
 }
 
 // Find resolves a target, and reads as little of the archive as possible.
-func Find(ctx context.Context, store Store, t Target) (Point, error) {
+func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
 	if t.Time.After(time.Now()) {
 		return Point{}, Refuse(fmt.Errorf("the time %s is in the future", timeText(t.Time)))
 	}
-	all, err := histories(ctx, store)
+	all, err := histories(ctx, storage)
 	if err != nil {
 		return Point{}, err
 	}
@@ -114,24 +115,24 @@ func (h history) find(ctx context.Context, t Target) (p Point, err error) {
 }
 
 // Build writes the state of a point to an etcd snapshot file. The directory is used for temporary files.
-func Build(ctx context.Context, store Store, p Point, work, out string) (Folded, error) {
-	return p.build(ctx, store, work, out, func() *datadir.Sum { return nil })
+func Build(ctx context.Context, storage store.Store, p Point, work, out string) (Folded, error) {
+	return p.build(ctx, storage, work, out, func() *datadir.Sum { return nil })
 }
 
 // BuildDatabase is like Build, but writes a member's database, which has no trailing checksum.
-func BuildDatabase(ctx context.Context, store Store, p Point, work, out string) (Folded, error) {
-	return p.build(ctx, store, work, out, datadir.NewSum)
+func BuildDatabase(ctx context.Context, storage store.Store, p Point, work, out string) (Folded, error) {
+	return p.build(ctx, storage, work, out, datadir.NewSum)
 }
 
 // build tries another way if an object turns out to be damaged. Every way produces the same state.
 func (p Point) build(
-	ctx context.Context, store Store, work, out string, sum func() *datadir.Sum,
+	ctx context.Context, storage store.Store, work, out string, sum func() *datadir.Sum,
 ) (Folded, error) {
-	store = Within(store, p.Lineage.ID)
+	storage = store.Within(storage, p.Lineage.ID)
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // it only takes room
 	for {
-		folded, err := rebuild(ctx, store, p.Way, base, out, sum())
+		folded, err := rebuild(ctx, storage, p.Way, base, out, sum())
 		var d *Damaged
 		if !errors.As(err, &d) {
 			return folded, err

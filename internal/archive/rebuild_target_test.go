@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // A time is found unless the clock went back over it. The test writes segments of three revisions.
@@ -27,7 +29,7 @@ func TestFind_Time(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			store, err := NewDirectory(t.TempDir())
+			storage, err := store.NewDirectory(t.TempDir())
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -39,12 +41,12 @@ func TestFind_Time(t *testing.T) {
 					continue
 				}
 				s, content := sealed(t, open)
-				if err := store.Create(t.Context(), s.Name(), bytes.NewReader(content)); err != nil {
+				if err := storage.Create(t.Context(), s.Name(), bytes.NewReader(content)); err != nil {
 					t.Fatal(err)
 				}
 				c.Segments, open = append(c.Segments, s), nil
 			}
-			p, err := history{Catalogue: c, store: store}.find(t.Context(), Target{Time: minute(tt.at)})
+			p, err := history{Catalogue: c, storage: storage}.find(t.Context(), Target{Time: minute(tt.at)})
 			switch {
 			case tt.problem != "" && (err == nil || !strings.Contains(err.Error(), tt.problem)):
 				t.Errorf("the error is %v, want %q", err, tt.problem)

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // at finds the last revision that had been written by a time. Where the archive does not know it for sure, it refuses,
 // and names the states next to that time.
 func (h history) at(ctx context.Context, t time.Time) (Point, error) {
-	l := timeline{Catalogue: h.Catalogue, named: h.Segments, store: h.store, t: t}
+	l := timeline{Catalogue: h.Catalogue, named: h.Segments, storage: h.storage, t: t}
 	for {
 		p, err := l.find(ctx)
 		var d *Damaged
@@ -26,9 +28,9 @@ func (h history) at(ctx context.Context, t time.Time) (Point, error) {
 type timeline struct {
 	Catalogue
 	// named are all segments, including damaged ones, whose names still show what was written by when.
-	named []Segment
-	store Store
-	t     time.Time
+	named   []Segment
+	storage store.Store
+	t       time.Time
 }
 
 func (l timeline) find(ctx context.Context) (Point, error) {
@@ -89,7 +91,7 @@ func (l timeline) newestBy(ctx context.Context) (Moment, error) {
 		}
 	}
 	later := Revision{}
-	err := readSegment(ctx, l.store, s.Name(), s, visitor{revision: func(r Revision) error {
+	err := readSegment(ctx, l.storage, s.Name(), s, visitor{revision: func(r Revision) error {
 		if r.Time.After(l.t) && later.Number == 0 {
 			later = r
 		}
@@ -117,7 +119,7 @@ func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err 
 	}
 	var in *Stretch
 	s := l.Segments[i]
-	err = readSegment(ctx, l.store, s.Name(), s, visitor{times: func(unsure []Stretch) {
+	err = readSegment(ctx, l.storage, s.Name(), s, visitor{times: func(unsure []Stretch) {
 		for _, u := range unsure {
 			if u.First <= revision+1 && revision+1 <= u.Last {
 				in = &u

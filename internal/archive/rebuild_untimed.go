@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/contents"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 const (
@@ -19,7 +20,7 @@ const (
 
 // untimed returns the stretches whose times a restore refuses, in order. It reads the start of each segment, newest
 // first, until the context expires. Unchecked is the end of the newest segment that was not read; zero if all were.
-func (c Catalogue) untimed(ctx context.Context, store Store) (all []Stretch, unchecked time.Time) {
+func (c Catalogue) untimed(ctx context.Context, storage store.Store) (all []Stretch, unchecked time.Time) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	readers := make(chan struct{}, untimedReaders)
@@ -27,7 +28,7 @@ func (c Catalogue) untimed(ctx context.Context, store Store) (all []Stretch, unc
 		readers <- struct{}{}
 		group.Go(func() {
 			defer func() { <-readers }()
-			found, err := readTimes(ctx, store, s)
+			found, err := readTimes(ctx, storage, s)
 			mu.Lock()
 			defer mu.Unlock()
 			if err != nil && s.Until.After(unchecked) {
@@ -54,11 +55,11 @@ func (c Catalogue) untimed(ctx context.Context, store Store) (all []Stretch, unc
 }
 
 // readTimes reads only the frame with which a segment begins.
-func readTimes(ctx context.Context, store Store, s Segment) ([]Stretch, error) {
+func readTimes(ctx context.Context, storage store.Store, s Segment) ([]Stretch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	object, err := store.Open(ctx, s.Name())
+	object, err := storage.Open(ctx, s.Name())
 	if err != nil {
 		return nil, err
 	}

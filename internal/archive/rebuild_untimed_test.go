@@ -5,6 +5,8 @@ import (
 	"time"
 
 	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // TestContents_OfferedTimesCanBeRestored uses histories whose archiver was late or down for some revisions.
@@ -12,9 +14,9 @@ func TestContents_OfferedTimesCanBeRestored(t *testing.T) {
 	t.Parallel()
 	work, offered, untimed := workplace(t), 0, 0
 	rapid.Check(t, func(t *rapid.T) {
-		store := memoryStore{}
-		drawPast(t, work, 2, day(1)).archive(t, Within(store, newLineage(1, "", 0).ID))
-		listed, err := Contents(t.Context(), store)
+		storage := memoryStore{}
+		drawPast(t, work, 2, day(1)).archive(t, store.Within(storage, newLineage(1, "", 0).ID))
+		listed, err := Contents(t.Context(), storage)
 		if err != nil || !listed.Histories[0].Unchecked.IsZero() {
 			t.Fatalf("the listing is %+v, %v", listed, err)
 		}
@@ -22,7 +24,7 @@ func TestContents_OfferedTimesCanBeRestored(t *testing.T) {
 		for _, s := range listed.Histories[0].Stretches {
 			middle := s.From.Time.Add(s.To.Time.Sub(s.From.Time) / 2).Truncate(time.Second)
 			for _, at := range []time.Time{s.From.Time, middle, s.To.Time} {
-				if _, err := Find(t.Context(), store, Target{Time: at}); err != nil {
+				if _, err := Find(t.Context(), storage, Target{Time: at}); err != nil {
 					t.Fatalf("%s is offered in %+v, but: %v", at, s, err)
 				}
 				offered++

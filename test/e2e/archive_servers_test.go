@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 // storePort is that of all servers of stores.

@@ -1,4 +1,4 @@
-// Package storetest is the conformance test for implementations of archive.Store.
+// Package storetest is the conformance test for implementations of store.Store.
 package storetest
 
 import (
@@ -13,34 +13,34 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
-// KeepsPromises tests the contract of archive.Store on an empty store. Objects larger than the given size must use a
+// KeepsPromises tests the contract of store.Store on an empty store. Objects larger than the given size must use a
 // multipart upload.
-func KeepsPromises(t *testing.T, store archive.Store, part int) {
+func KeepsPromises(t *testing.T, storage store.Store, part int) {
 	t.Helper()
 	large := make([]byte, part+1)
 	_, _ = rand.Read(large) // it returns no error
 	content := map[string][]byte{"log/2": []byte("two"), "log/1": []byte("one"), "full/1-a.db": large, "head/1": {}}
 	for name, b := range content {
-		create(t, store, name, b)
+		create(t, storage, name, b)
 	}
 	t.Run("what was written comes back", func(t *testing.T) {
 		for name, want := range content {
-			if got := read(t, store, name); !bytes.Equal(got, want) {
+			if got := read(t, storage, name); !bytes.Equal(got, want) {
 				t.Errorf("%s has %d bytes, want %d, and the same", name, len(got), len(want))
 			}
 		}
 	})
 	t.Run("what is there is listed in order", func(t *testing.T) {
-		all := []archive.Object{
+		all := []store.Object{
 			{Name: "full/1-a.db", Size: int64(len(large))}, {Name: "head/1"}, {Name: "log/1", Size: 3}, {Name: "log/2", Size: 3},
 		}
-		for prefix, want := range map[string][]archive.Object{
+		for prefix, want := range map[string][]store.Object{
 			"": all, "log/": all[2:], "lo": all[2:], "full/1-": all[:1], "proof/": nil,
 		} {
-			got, err := store.List(t.Context(), prefix)
+			got, err := storage.List(t.Context(), prefix)
 			if diff := cmp.Diff(want, got); diff != "" || err != nil {
 				t.Errorf("below %q: %s %v", prefix, diff, err)
 			}
@@ -49,32 +49,32 @@ func KeepsPromises(t *testing.T, store archive.Store, part int) {
 	t.Run("what is there is not replaced", func(t *testing.T) {
 		other := bytes.Repeat([]byte("x"), len(large))
 		for _, name := range []string{"log/1", "full/1-a.db"} {
-			create(t, store, name, other)
-			if !bytes.Equal(read(t, store, name), content[name]) {
+			create(t, storage, name, other)
+			if !bytes.Equal(read(t, storage, name), content[name]) {
 				t.Errorf("%s has other content than was written first", name)
 			}
 		}
 	})
-	t.Run("what breaks off is not there", func(t *testing.T) { breaksOff(t, store, large) })
-	t.Run("of two writers one wins", func(t *testing.T) { twoWriters(t, store) })
+	t.Run("what breaks off is not there", func(t *testing.T) { breaksOff(t, storage, large) })
+	t.Run("of two writers one wins", func(t *testing.T) { twoWriters(t, storage) })
 	t.Run("what is deleted is gone", func(t *testing.T) {
-		if err := errors.Join(store.Delete(t.Context(), "log/1"), store.Delete(t.Context(), "log/1")); err != nil {
+		if err := errors.Join(storage.Delete(t.Context(), "log/1"), storage.Delete(t.Context(), "log/1")); err != nil {
 			t.Error(err)
 		}
-		missing(t, store, "log/1")
+		missing(t, storage, "log/1")
 	})
 }
 
-func create(t *testing.T, store archive.Store, name string, content []byte) {
+func create(t *testing.T, storage store.Store, name string, content []byte) {
 	t.Helper()
-	if err := store.Create(t.Context(), name, bytes.NewReader(content)); err != nil {
+	if err := storage.Create(t.Context(), name, bytes.NewReader(content)); err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
 }
 
-func read(t *testing.T, store archive.Store, name string) []byte {
+func read(t *testing.T, storage store.Store, name string) []byte {
 	t.Helper()
-	object, err := store.Open(t.Context(), name)
+	object, err := storage.Open(t.Context(), name)
 	if err != nil {
 		t.Fatalf("%s: %v", name, err)
 	}
@@ -85,9 +85,9 @@ func read(t *testing.T, store archive.Store, name string) []byte {
 	return content
 }
 
-func missing(t *testing.T, store archive.Store, name string) {
+func missing(t *testing.T, storage store.Store, name string) {
 	t.Helper()
-	if object, err := store.Open(t.Context(), name); !errors.Is(err, fs.ErrNotExist) {
+	if object, err := storage.Open(t.Context(), name); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("the error of an object that is not there is %v", err)
 		if err == nil {
 			_ = object.Close() // the test has failed
@@ -96,15 +96,15 @@ func missing(t *testing.T, store archive.Store, name string) {
 }
 
 // breaksOff has the source of an upload fail in its middle: before and after the first part is full.
-func breaksOff(t *testing.T, store archive.Store, large []byte) {
+func breaksOff(t *testing.T, storage store.Store, large []byte) {
 	t.Helper()
 	broken := errors.New("the pipe broke")
 	for name, begun := range map[string][]byte{"log/small": []byte("begun"), "log/large": large} {
 		source := io.MultiReader(bytes.NewReader(begun), failing{broken})
-		if err := store.Create(t.Context(), name, source); !errors.Is(err, broken) {
+		if err := storage.Create(t.Context(), name, source); !errors.Is(err, broken) {
 			t.Errorf("%s: the error is %v, want the one of its source", name, err)
 		}
-		missing(t, store, name)
+		missing(t, storage, name)
 	}
 }
 
@@ -113,18 +113,18 @@ type failing struct{ err error }
 func (f failing) Read([]byte) (int, error) { return 0, f.err }
 
 // twoWriters has two archivers write the same name at once.
-func twoWriters(t *testing.T, store archive.Store) {
+func twoWriters(t *testing.T, storage store.Store) {
 	t.Helper()
 	var writers sync.WaitGroup
 	for _, letter := range []string{"a", "b"} {
 		writers.Go(func() {
-			if err := store.Create(t.Context(), "log/3", strings.NewReader(strings.Repeat(letter, 1000))); err != nil {
+			if err := storage.Create(t.Context(), "log/3", strings.NewReader(strings.Repeat(letter, 1000))); err != nil {
 				t.Error(err)
 			}
 		})
 	}
 	writers.Wait()
-	got := string(read(t, store, "log/3"))
+	got := string(read(t, storage, "log/3"))
 	if got != strings.Repeat("a", 1000) && got != strings.Repeat("b", 1000) {
 		t.Errorf("the object is of neither writer: %q", got)
 	}

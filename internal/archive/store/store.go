@@ -1,13 +1,6 @@
-// Package archive continuously backs up every revision of an etcd cluster to a store, and rebuilds the database at any
-// revision.
-//
-// A watch on all keys provides the log, which is recorded in etcd's own encoding. A full copy is an ordinary etcd
-// snapshot. A restore combines both into one database file while no etcd runs, so no lease expires, no request limit
-// applies, and no revision is renumbered.
-//
-// The prefix of a file name says what it holds: format_ is the stored format and its catalog, store_ the Store
-// interface and its wrappers, archiver_ the writing of an archive, and rebuild_ restores, restore tests and retention.
-package archive
+// Package store is the interface to object storage, its implementation for a directory, and wrappers that select or
+// combine locations. It knows nothing about what the objects contain.
+package store
 
 import (
 	"context"
@@ -35,6 +28,10 @@ var ErrKept = errors.New("the store does not allow deletion")
 // ErrRefused means that the store rejected a request because of the credentials or the name. Retrying does not help
 // until an administrator changes something.
 var ErrRefused = errors.New("the store rejected")
+
+// ErrUnreadable means that an object exists but no longer has its original content: it was truncated, modified, or
+// moved to a storage class that cannot be read. Retrying does not help.
+var ErrUnreadable = errors.New("its content is no longer readable")
 
 // Object is an entry of a listing.
 type Object struct {

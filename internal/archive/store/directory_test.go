@@ -1,4 +1,4 @@
-package archive_test
+package store_test
 
 import (
 	"os"
@@ -6,18 +6,18 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/archive/storetest"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
 func TestDirectory_ImplementsStore(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
-	d, err := archive.NewDirectory(root)
+	d, err := store.NewDirectory(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	storetest.KeepsPromises(t, archive.Within(d, "a"), 1<<20)
+	storetest.KeepsPromises(t, store.Within(d, "a"), 1<<20)
 	if err := d.Create(t.Context(), "../outside", strings.NewReader("")); err == nil {
 		t.Error("a name outside the directory was accepted")
 	}

@@ -7,13 +7,17 @@ import (
 	"io"
 	"strings"
 	"sync"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // Remember caches the descriptions in a store. They never change, and object storage charges per request.
-func Remember(store Store) Store { return &remembered{Store: store, known: map[string][]byte{}} }
+func Remember(storage store.Store) store.Store {
+	return &remembered{Store: storage, known: map[string][]byte{}}
+}
 
 type remembered struct {
-	Store
+	store.Store
 	mu    sync.Mutex
 	known map[string][]byte
 }

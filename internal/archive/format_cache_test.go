@@ -24,9 +24,9 @@ func TestRemember_ReadsDescriptionOnce(t *testing.T) {
 	counted := &counting{memoryStore: memoryStore{
 		"full/0000000000000001-a.json": []byte(`{"revision":1,"sum":"a"}`), "full/0000000000000001-a.db.zst": []byte("x"),
 	}}
-	store := Remember(counted)
+	storage := Remember(counted)
 	for range 3 {
-		c, err := ReadCatalogue(t.Context(), store)
+		c, err := ReadCatalogue(t.Context(), storage)
 		if err != nil || len(c.Fulls) != 1 || c.Fulls[0].Revision != 1 {
 			t.Fatalf("the copies are %+v (%v), want one of revision 1", c.Fulls, err)
 		}
@@ -34,10 +34,10 @@ func TestRemember_ReadsDescriptionOnce(t *testing.T) {
 	if counted.reads != 1 {
 		t.Errorf("it was read %d times", counted.reads)
 	}
-	if err := store.Delete(t.Context(), "full/0000000000000001-a.json"); err != nil {
+	if err := storage.Delete(t.Context(), "full/0000000000000001-a.json"); err != nil {
 		t.Fatal(err)
 	}
-	if _, err := store.Open(t.Context(), "full/0000000000000001-a.json"); !errors.Is(err, fs.ErrNotExist) {
+	if _, err := storage.Open(t.Context(), "full/0000000000000001-a.json"); !errors.Is(err, fs.ErrNotExist) {
 		t.Errorf("after its deletion the error is %v", err)
 	}
 }

@@ -8,6 +8,8 @@ import (
 	"maps"
 	"slices"
 	"strings"
+
+	"github.com/quorate/quorate/internal/archive/store"
 )
 
 // memoryStore is a Store in memory.
@@ -29,11 +31,11 @@ func (m memoryStore) Open(_ context.Context, name string) (io.ReadCloser, error)
 	return io.NopCloser(bytes.NewReader(b)), nil
 }
 
-func (m memoryStore) List(_ context.Context, prefix string) ([]Object, error) {
-	var found []Object
+func (m memoryStore) List(_ context.Context, prefix string) ([]store.Object, error) {
+	var found []store.Object
 	for _, name := range slices.Sorted(maps.Keys(m)) {
 		if strings.HasPrefix(name, prefix) {
-			found = append(found, Object{Name: name, Size: int64(len(m[name]))})
+			found = append(found, store.Object{Name: name, Size: int64(len(m[name]))})
 		}
 	}
 	return found, nil

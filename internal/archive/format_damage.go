@@ -6,11 +6,9 @@ import (
 	"fmt"
 	"io/fs"
 	"strings"
-)
 
-// ErrUnreadable means that an object exists but no longer has its original content: it was truncated, modified, or
-// moved to a storage class that cannot be read. Retrying does not help.
-var ErrUnreadable = errors.New("its content is no longer readable")
+	"github.com/quorate/quorate/internal/archive/store"
+)
 
 // Damaged is the error for an object that is missing, truncated or modified. The requested state can often be rebuilt
 // without it. An unreachable store causes a different error.
@@ -26,7 +24,7 @@ func (d *Damaged) Unwrap() error { return d.Err }
 
 // damaged is the error as Damaged where the object itself is the cause, and else as it is.
 func damaged(object string, err error) error {
-	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, ErrUnreadable) {
+	if errors.Is(err, fs.ErrNotExist) || errors.Is(err, store.ErrUnreadable) {
 		return &Damaged{Object: object, Err: err}
 	}
 	return err
@@ -34,12 +32,12 @@ func damaged(object string, err error) error {
 
 // mark notes in the store that a reader found an object damaged. So the archiver learns of it, and archives again what
 // was in there.
-func (d *Damaged) mark(ctx context.Context, store Store) error {
-	return store.Create(ctx, damagedDir+d.Object, strings.NewReader(d.Error()+"\n"))
+func (d *Damaged) mark(ctx context.Context, storage store.Store) error {
+	return storage.Create(ctx, damagedDir+d.Object, strings.NewReader(d.Error()+"\n"))
 }
 
 // avoiding does something with an archive until it meets no damaged object any more, and marks those that it meets.
-func avoiding(ctx context.Context, store Store, do func() error) error {
+func avoiding(ctx context.Context, storage store.Store, do func() error) error {
 	for marked := ""; ; {
 		var d *Damaged
 		err := do()
@@ -47,7 +45,7 @@ func avoiding(ctx context.Context, store Store, do func() error) error {
 			return err
 		}
 		marked = d.Object
-		if err := d.mark(ctx, store); err != nil {
+		if err := d.mark(ctx, storage); err != nil {
 			return err
 		}
 	}

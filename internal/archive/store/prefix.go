@@ -1,4 +1,4 @@
-package archive
+package store
 
 import (
 	"context"
@@ -7,28 +7,28 @@ import (
 )
 
 // Within returns the part of a store below a prefix, as a Store.
-func Within(store Store, prefix string) Store {
+func Within(whole Store, prefix string) Store {
 	if prefix = strings.Trim(prefix, "/"); prefix == "" {
-		return store
+		return whole
 	}
-	return part{store: store, prefix: prefix + "/"}
+	return part{whole: whole, prefix: prefix + "/"}
 }
 
 type part struct {
-	store  Store
+	whole  Store
 	prefix string
 }
 
 func (p part) Create(ctx context.Context, name string, content io.Reader) error {
-	return p.store.Create(ctx, p.prefix+name, content)
+	return p.whole.Create(ctx, p.prefix+name, content)
 }
 
 func (p part) Open(ctx context.Context, name string) (io.ReadCloser, error) {
-	return p.store.Open(ctx, p.prefix+name)
+	return p.whole.Open(ctx, p.prefix+name)
 }
 
 func (p part) List(ctx context.Context, prefix string) ([]Object, error) {
-	objects, err := p.store.List(ctx, p.prefix+prefix)
+	objects, err := p.whole.List(ctx, p.prefix+prefix)
 	var found []Object
 	for _, o := range objects {
 		// Storage consoles represent a folder as an object whose name ends with a slash.
@@ -40,5 +40,5 @@ func (p part) List(ctx context.Context, prefix string) ([]Object, error) {
 }
 
 func (p part) Delete(ctx context.Context, name string) error {
-	return p.store.Delete(ctx, p.prefix+name)
+	return p.whole.Delete(ctx, p.prefix+name)
 }
