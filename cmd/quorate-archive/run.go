@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/archiver"
 )
 
 const (
@@ -25,7 +26,7 @@ const (
 // run archives until the context is canceled, and reports its progress over HTTP.
 func run(ctx context.Context, args []string) error {
 	var at place
-	o := archive.Options{Log: slog.New(slog.NewTextHandler(os.Stderr, nil))}
+	o := archiver.Options{Log: slog.New(slog.NewTextHandler(os.Stderr, nil))}
 	fs := flag.NewFlagSet("quorate-archive run", flag.ContinueOnError)
 	at.flags(fs)
 	var to members
@@ -54,7 +55,7 @@ func run(ctx context.Context, args []string) error {
 	}
 	defer func() { _ = o.Client.Close() }() // the process is exiting
 	o.Metrics = strings.Split(*metrics, ",")
-	a, err := archive.New(o)
+	a, err := archiver.New(o)
 	if err != nil {
 		return err
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/archiver"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/salvage"
 )
@@ -69,7 +70,7 @@ func take(
 		return nil, err
 	}
 	defer func() { _ = client.Close() }() // the process is exiting
-	taken, err := archive.Take(ctx, archive.Options{
+	taken, err := archiver.Take(ctx, archiver.Options{
 		Client: client, Store: storage, Work: k.work, Log: slog.New(slog.NewTextHandler(os.Stderr, nil)),
 	}, schedule)
 	if err != nil {

@@ -50,6 +50,8 @@ type Catalogue struct {
 	Points []Named
 	// Unread are the damaged descriptions.
 	Unread []*Damaged
+	// Marked are the names of objects that a reader found damaged.
+	Marked []string
 
 	// heads are names of which only the newest is needed.
 	heads []string
@@ -57,8 +59,6 @@ type Catalogue struct {
 	writers []writer
 	// supersedes are the lineages that were declared superseded, with the time at which each was last written then.
 	supersedes map[string]time.Time
-	// marked are the names of objects that a reader found damaged.
-	marked []string
 	// undescribed means that the lineage's own description is missing.
 	undescribed bool
 }
@@ -72,7 +72,7 @@ func ReadCatalogue(ctx context.Context, storage store.Store) (Catalogue, error) 
 	}
 	for _, o := range objects {
 		if c.Bytes += o.Size; o.Size == 0 && strings.HasSuffix(o.Name, packedSuffix) {
-			c.marked = append(c.marked, o.Name) // its name still shows what it contained
+			c.Marked = append(c.Marked, o.Name) // its name still shows what it contained
 		}
 		var d *Damaged
 		if err := c.add(ctx, storage, o); errors.As(err, &d) {
@@ -137,7 +137,7 @@ func (c *Catalogue) addMark(dir, name string) {
 	case supersedesDir:
 		c.noteSupersedes(name)
 	case damagedDir:
-		c.marked = append(c.marked, strings.TrimPrefix(name, damagedDir))
+		c.Marked = append(c.Marked, strings.TrimPrefix(name, damagedDir))
 	}
 }
 
@@ -191,10 +191,10 @@ func (c Catalogue) without(object string) Catalogue {
 	return c
 }
 
-// sound returns the catalog without the objects that a reader found damaged. A restore still tries those objects,
+// Sound returns the catalog without the objects that a reader found damaged. A restore still tries those objects,
 // because they may have been replaced.
-func (c Catalogue) sound() Catalogue {
-	for _, name := range c.marked {
+func (c Catalogue) Sound() Catalogue {
+	for _, name := range c.Marked {
 		c = c.without(name)
 	}
 	return c

@@ -93,7 +93,7 @@ func TestCatalogue_Expired(t *testing.T) {
 func TestSurvey_Bytes(t *testing.T) {
 	t.Parallel()
 	storage := memoryStore{"log/a": []byte("12345"), "full/b.db.zst": []byte("123"), "lineage.json": []byte("{}")}
-	r, err := Survey(t.Context(), storage)
+	r, err := Survey(t.Context(), storage, State{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -72,7 +72,7 @@ func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 			t.Errorf("%s restores %q, want revision %d: %s", name, p, tt.want, diff)
 		}
 	}
-	if r, err := Survey(t.Context(), store.Within(storage, f.lineage(t, storage))); err != nil || len(r.Holes) > 0 || r.Proof == nil {
+	if r, err := Survey(t.Context(), store.Within(storage, f.lineage(t, storage)), State{}); err != nil || len(r.Holes) > 0 || r.Proof == nil {
 		t.Errorf("Survey = %+v (%v), want a proof and no holes", r, err)
 	}
 }
@@ -97,7 +97,7 @@ func keysOf(t *testing.T, storage store.Store, to Target) (Point, []key) {
 		t.Fatal(err)
 	}
 	var keys []key
-	if err := revisionsAfter(out, 0, func(r Revision) error {
+	if err := RevisionsAfter(out, 0, func(r Revision) error {
 		for _, e := range r.Events {
 			var kv mvccpb.KeyValue
 			if err := proto.Unmarshal(e.Record, &kv); err != nil {

@@ -36,8 +36,8 @@ func (d *Damaged) mark(ctx context.Context, storage store.Store) error {
 	return storage.Create(ctx, damagedDir+d.Object, strings.NewReader(d.Error()+"\n"))
 }
 
-// avoiding does something with an archive until it meets no damaged object any more, and marks those that it meets.
-func avoiding(ctx context.Context, storage store.Store, do func() error) error {
+// AvoidDamaged does something with an archive until it meets no damaged object any more, and marks those that it meets.
+func AvoidDamaged(ctx context.Context, storage store.Store, do func() error) error {
 	for marked := ""; ; {
 		var d *Damaged
 		err := do()

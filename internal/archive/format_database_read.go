@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"bytes"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -54,9 +55,9 @@ func describe(path string) (Full, error) {
 	return f, err
 }
 
-// revisionsAfter yields, in order, the revisions in a database that follow the given one. Compacted revisions may lack
+// RevisionsAfter yields, in order, the revisions in a database that follow the given one. Compacted revisions may lack
 // events.
-func revisionsAfter(path string, after int64, each func(Revision) error) error {
+func RevisionsAfter(path string, after int64, each func(Revision) error) error {
 	return datadir.View(path, func(tx *bolt.Tx) error {
 		var r Revision
 		flush := func() error {
@@ -82,10 +83,10 @@ func revisionsAfter(path string, after int64, each func(Revision) error) error {
 // errStop stops a walk early.
 var errStop = errors.New("stop")
 
-// revisionIn is a single revision of a database, as far as that is left; without events when nothing is.
-func revisionIn(path string, number int64) (Revision, error) {
+// RevisionIn is a single revision of a database, as far as that is left; without events when nothing is.
+func RevisionIn(path string, number int64) (Revision, error) {
 	found := Revision{Number: number}
-	err := revisionsAfter(path, number-1, func(r Revision) error {
+	err := RevisionsAfter(path, number-1, func(r Revision) error {
 		if r.Number == number {
 			found = r
 		}
@@ -95,4 +96,16 @@ func revisionIn(path string, number int64) (Revision, error) {
 		return found, fmt.Errorf("read revision %d: %w", number, err)
 	}
 	return found, nil
+}
+
+// Mismatches counts the events that a database records differently, or lacks although they are not compacted.
+func (r Revision) Mismatches(tx *bolt.Tx, compacted int64) int {
+	keys, count := tx.Bucket([]byte(keyBucket)), 0
+	for i, e := range r.Events {
+		record := keys.Get(recordKey(r.Number, i, e.Deleted))
+		if gone := record == nil && r.Number <= compacted; !gone && !bytes.Equal(record, e.Record) {
+			count++
+		}
+	}
+	return count
 }

@@ -161,9 +161,9 @@ func appendSum(path string) error {
 	return nil
 }
 
-// renew gives a snapshot a new checksum, and so a new name, without changing its contents. The object with the old name
-// is damaged, and no object is ever replaced.
-func renew(path string) (string, error) {
+// RenewSum gives a snapshot a new checksum, and so a new name, without changing its contents. The object with the old
+// name is damaged, and no object is ever replaced.
+func RenewSum(path string) (string, error) {
 	d, err := openSnapshot(path)
 	if err != nil {
 		return "", err

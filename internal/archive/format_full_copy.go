@@ -18,9 +18,9 @@ import (
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
 
-// takeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
+// TakeFull saves a snapshot of etcd to a file. What it holds is read from the file: etcd can have written more between
 // any two calls.
-func takeFull(ctx context.Context, client *clientv3.Client, path string) (Full, error) {
+func TakeFull(ctx context.Context, client *clientv3.Client, path string) (Full, error) {
 	snapshot, err := client.SnapshotWithVersion(ctx)
 	if err != nil {
 		return Full{}, fmt.Errorf("take a snapshot: %w", err)
@@ -84,8 +84,8 @@ func checkSum(path string) (string, error) {
 	return hex.EncodeToString(end[:sha256.Size/2]), nil
 }
 
-// pushFull stores a full copy, and then its description, without which the copy is not recognized.
-func pushFull(ctx context.Context, storage store.Store, f Full, path string) error {
+// PushFull stores a full copy, and then its description, without which the copy is not recognized.
+func PushFull(ctx context.Context, storage store.Store, f Full, path string) error {
 	in, err := os.Open(path)
 	if err != nil {
 		return fmt.Errorf("store a full copy: %w", err)

@@ -43,7 +43,7 @@ func smallCopy(t *testing.T) (memoryStore, Full) {
 		t.Fatal(err)
 	}
 	storage := memoryStore{}
-	if err := pushFull(t.Context(), storage, f, path); err != nil {
+	if err := PushFull(t.Context(), storage, f, path); err != nil {
 		t.Fatal(err)
 	}
 	return storage, f

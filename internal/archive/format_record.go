@@ -16,8 +16,8 @@ const (
 	leaseTTLField = 2
 )
 
-// recordOf encodes a key as etcd's store does: fields in ascending order, and of a deletion the key alone.
-func recordOf(e *mvccpb.Event) (Event, error) {
+// NewEvent encodes a key as etcd's store does: fields in ascending order, and of a deletion the key alone.
+func NewEvent(e *mvccpb.Event) (Event, error) {
 	deleted, kv := e.GetType() == mvccpb.Event_DELETE, e.GetKv()
 	if deleted {
 		kv = &mvccpb.KeyValue{Key: kv.GetKey()}
@@ -35,8 +35,8 @@ func keyOf(record []byte) []byte {
 	return key
 }
 
-// leaseOf is the lease in a record; 0 when there is none.
-func leaseOf(record []byte) int64 {
+// LeaseOf is the lease in a record; 0 when there is none.
+func LeaseOf(record []byte) int64 {
 	_, lease := field(record, keyLeaseField)
 	return int64(lease) //nolint:gosec // leases are signed, and encoded like this
 }

@@ -62,8 +62,8 @@ const (
 	recordEnd = 'E'
 )
 
-// segmentWriter builds a segment in memory.
-type segmentWriter struct {
+// SegmentWriter builds a segment in memory.
+type SegmentWriter struct {
 	segment   Segment
 	content   bytes.Buffer
 	zip       *zstd.Encoder
@@ -74,8 +74,9 @@ type segmentWriter struct {
 	unsure []Stretch
 }
 
-func newSegmentWriter() (*segmentWriter, error) {
-	w := &segmentWriter{leases: map[int64]bool{}}
+// NewSegmentWriter begins a segment.
+func NewSegmentWriter() (*SegmentWriter, error) {
+	w := &SegmentWriter{leases: map[int64]bool{}}
 	zip, err := zstd.NewWriter(&w.content, zstd.WithEncoderConcurrency(1), zstd.WithWindowSize(1<<20))
 	if err != nil {
 		return nil, fmt.Errorf("compress a segment: %w", err)
@@ -84,7 +85,10 @@ func newSegmentWriter() (*segmentWriter, error) {
 	return w, w.write([]byte(segmentMagic))
 }
 
-func (w *segmentWriter) write(b []byte) error {
+// Size returns the number of bytes so far, before compression.
+func (w *SegmentWriter) Size() int { return w.raw }
+
+func (w *SegmentWriter) write(b []byte) error {
 	w.raw += len(b)
 	if _, err := w.zip.Write(b); err != nil {
 		return fmt.Errorf("compress a segment: %w", err)
@@ -92,7 +96,7 @@ func (w *segmentWriter) write(b []byte) error {
 	return nil
 }
 
-func (w *segmentWriter) record(kind byte, payload []byte) error {
+func (w *SegmentWriter) record(kind byte, payload []byte) error {
 	head := binary.AppendUvarint([]byte{kind}, uint64(len(payload)))
 	if err := w.write(head); err != nil {
 		return err
@@ -100,8 +104,8 @@ func (w *segmentWriter) record(kind byte, payload []byte) error {
 	return w.write(payload)
 }
 
-// lease names a lease before it is used, once in each segment: a later full copy may not know it.
-func (w *segmentWriter) lease(id, seconds int64) error {
+// AddLease names a lease before it is used, once in each segment: a later full copy may not know it.
+func (w *SegmentWriter) AddLease(id, seconds int64) error {
 	if w.leases[id] {
 		return nil
 	}
@@ -109,12 +113,14 @@ func (w *segmentWriter) lease(id, seconds int64) error {
 	return w.record(recordLease, binary.AppendVarint(binary.AppendVarint(nil, id), seconds))
 }
 
-func (w *segmentWriter) hash(h Hash) error {
+// AddHash records the hash of a compaction.
+func (w *SegmentWriter) AddHash(h Hash) error {
 	b := binary.AppendVarint(binary.AppendVarint(nil, h.Revision), h.Compacted)
 	return w.record(recordHash, binary.AppendUvarint(b, uint64(h.Sum)))
 }
 
-func (w *segmentWriter) revision(r Revision) error {
+// AddRevision records a revision, which must follow the previous one.
+func (w *SegmentWriter) AddRevision(r Revision) error {
 	if w.revisions > 0 && r.Number != w.segment.Last+1 {
 		return fmt.Errorf("revision %d does not follow revision %d", r.Number, w.segment.Last)
 	}
@@ -135,8 +141,8 @@ func (w *segmentWriter) revision(r Revision) error {
 	return w.record(recordRevision, b)
 }
 
-// seal closes the segment. Its content becomes the content of the object.
-func (w *segmentWriter) seal() (Segment, []byte, error) {
+// Seal closes the segment. Its content becomes the content of the object.
+func (w *SegmentWriter) Seal() (Segment, []byte, error) {
 	if err := w.record(recordEnd, binary.AppendVarint(nil, int64(w.revisions))); err != nil {
 		return Segment{}, nil, err
 	}

@@ -16,7 +16,7 @@ const mergedBytes = 16 << 20
 // Merge combines the segments that ended before a time into a few large ones, so that listing the archive stays cheap.
 // The small segments are deleted after the large one has been read back.
 func Merge(ctx context.Context, storage store.Store, before time.Time) (merged int, err error) {
-	err = avoiding(ctx, storage, func() error {
+	err = AvoidDamaged(ctx, storage, func() error {
 		n, err := mergeAll(ctx, storage, before)
 		merged += n
 		return err
@@ -29,7 +29,7 @@ func mergeAll(ctx context.Context, storage store.Store, before time.Time) (merge
 	if err != nil {
 		return 0, err
 	}
-	for _, group := range c.sound().mergeable(before) {
+	for _, group := range c.Sound().mergeable(before) {
 		if err := merge(ctx, storage, group); errors.Is(err, store.ErrKept) {
 			return merged, nil // the small ones cannot be deleted, so merging gains nothing
 		} else if err != nil {
@@ -59,7 +59,7 @@ func (c Catalogue) mergeable(before time.Time) [][]Segment {
 }
 
 func merge(ctx context.Context, storage store.Store, group []Segment) error {
-	w, err := newSegmentWriter()
+	w, err := NewSegmentWriter()
 	if err != nil {
 		return err
 	}
@@ -70,16 +70,16 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 		}
 	}
 	for _, s := range group {
-		if err := readSegment(ctx, storage, s.Name(), s, visitor{
-			revision: w.revision,
-			lease:    func(id, seconds int64) { note(w.lease(id, seconds)) },
-			hash:     func(h Hash) { note(w.hash(h)) },
-			times:    func(unsure []Stretch) { w.unsure = append(w.unsure, unsure...) },
+		if err := ReadSegment(ctx, storage, s, Visitor{
+			Revision: w.AddRevision,
+			Lease:    func(id, seconds int64) { note(w.AddLease(id, seconds)) },
+			Hash:     func(h Hash) { note(w.AddHash(h)) },
+			Times:    func(unsure []Stretch) { w.unsure = append(w.unsure, unsure...) },
 		}); err != nil {
 			return err
 		}
 	}
-	whole, content, err := w.seal()
+	whole, content, err := w.Seal()
 	if err == nil {
 		err = failed
 	}
@@ -89,7 +89,7 @@ func merge(ctx context.Context, storage store.Store, group []Segment) error {
 	if err := storage.Create(ctx, whole.Name(), bytes.NewReader(content)); err != nil {
 		return err
 	}
-	if err := readSegment(ctx, storage, whole.Name(), whole, visitor{}); err != nil {
+	if err := ReadSegment(ctx, storage, whole, Visitor{}); err != nil {
 		return err
 	}
 	for _, s := range group {

@@ -17,26 +17,27 @@ import (
 // maxSegment bounds what is read into memory of an object that claims to be a segment. Segments end long before.
 const maxSegment = 1 << 30
 
-// visitor receives the contents of a segment in order. Records that it has no function for are skipped.
-type visitor struct {
-	revision func(Revision) error
-	lease    func(id, seconds int64)
-	hash     func(Hash)
-	times    func([]Stretch)
+// Visitor receives the contents of a segment in order. Records that it has no function for are skipped.
+type Visitor struct {
+	Revision func(Revision) error
+	Lease    func(id, seconds int64)
+	Hash     func(Hash)
+	Times    func([]Stretch)
 }
 
-// readSegment checks a segment's sum, then hands its content over. Nothing of a segment that is not what its name says
+// ReadSegment checks a segment's sum, then hands its content over. Nothing of a segment that is not what its name says
 // reaches the visitor, except what comes before the place where that shows.
-func readSegment(ctx context.Context, storage store.Store, name string, s Segment, v visitor) error {
-	content, err := fetchSegment(ctx, storage, name, s)
+func ReadSegment(ctx context.Context, storage store.Store, s Segment, v Visitor) error {
+	content, err := fetchSegment(ctx, storage, s)
 	if err != nil {
 		return err
 	}
-	return visitSegment(content, name, s, v)
+	return visitSegment(content, s, v)
 }
 
 // fetchSegment brings a segment into memory, and checks its sum.
-func fetchSegment(ctx context.Context, storage store.Store, name string, s Segment) ([]byte, error) {
+func fetchSegment(ctx context.Context, storage store.Store, s Segment) ([]byte, error) {
+	name := s.Name()
 	object, err := storage.Open(ctx, name)
 	if err != nil {
 		return nil, damaged(name, err)
@@ -53,20 +54,20 @@ func fetchSegment(ctx context.Context, storage store.Store, name string, s Segme
 	return b.Bytes(), nil
 }
 
-func visitSegment(content []byte, name string, s Segment, v visitor) error {
+func visitSegment(content []byte, s Segment, v Visitor) error {
 	if err := decodeSegment(content, s, v); err != nil {
-		return fmt.Errorf("%s: %w", name, err)
+		return fmt.Errorf("%s: %w", s.Name(), err)
 	}
 	return nil
 }
 
-func decodeSegment(content []byte, s Segment, v visitor) error {
-	if v.times != nil {
+func decodeSegment(content []byte, s Segment, v Visitor) error {
+	if v.Times != nil {
 		unsure, err := timesOf(content, s)
 		if err != nil {
 			return err
 		}
-		v.times(unsure)
+		v.Times(unsure)
 	}
 	zip, err := zstd.NewReader(bytes.NewReader(content), zstd.WithDecoderConcurrency(1),
 		zstd.WithDecoderMaxMemory(maxSegment))
@@ -93,7 +94,7 @@ func decodeSegment(content []byte, s Segment, v visitor) error {
 type segmentDecoder struct {
 	in        *bufio.Reader
 	segment   Segment
-	visitor   visitor
+	visitor   Visitor
 	revisions int64
 	ended     bool
 }
@@ -115,13 +116,13 @@ func (d *segmentDecoder) record() error {
 	switch kind {
 	case recordLease:
 		id, seconds := f.number(), f.number()
-		if d.visitor.lease != nil && f.err == nil {
-			d.visitor.lease(id, seconds)
+		if d.visitor.Lease != nil && f.err == nil {
+			d.visitor.Lease(id, seconds)
 		}
 	case recordHash:
 		h := Hash{Revision: f.number(), Compacted: f.number(), Sum: uint32(f.length())} //nolint:gosec // as it was written
-		if d.visitor.hash != nil && f.err == nil {
-			d.visitor.hash(h)
+		if d.visitor.Hash != nil && f.err == nil {
+			d.visitor.Hash(h)
 		}
 	case recordRevision:
 		return d.revision(&f)
@@ -159,8 +160,8 @@ func (d *segmentDecoder) revision(f *fields) error {
 		return fmt.Errorf("found revision %d, expected revision %d", r.Number, want)
 	}
 	d.revisions++
-	if f.err != nil || d.visitor.revision == nil {
+	if f.err != nil || d.visitor.Revision == nil {
 		return f.err
 	}
-	return d.visitor.revision(r)
+	return d.visitor.Revision(r)
 }

@@ -26,16 +26,16 @@ func drawRevisions(t *rapid.T) []Revision {
 }
 
 func sealed(t interface{ Fatal(args ...any) }, revisions []Revision) (Segment, []byte) {
-	w, err := newSegmentWriter()
+	w, err := NewSegmentWriter()
 	if err != nil {
 		t.Fatal(err)
 	}
 	for _, r := range revisions {
-		if err := w.revision(r); err != nil {
+		if err := w.AddRevision(r); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s, content, err := w.seal()
+	s, content, err := w.Seal()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -51,7 +51,7 @@ func TestSegment_RoundTrip(t *testing.T) {
 			t.Fatalf("the name %s is read as %+v, want %+v", s.Name(), again, s)
 		}
 		var got []Revision
-		if err := decodeSegment(content, s, visitor{revision: func(r Revision) error {
+		if err := decodeSegment(content, s, Visitor{Revision: func(r Revision) error {
 			got = append(got, r)
 			return nil
 		}}); err != nil {
@@ -75,7 +75,7 @@ func TestReadSegment_Damaged(t *testing.T) {
 			damaged[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
 		}
 		storage := memoryStore{s.Name(): damaged}
-		if err := readSegment(t.Context(), storage, s.Name(), s, visitor{}); err == nil {
+		if err := ReadSegment(t.Context(), storage, s, Visitor{}); err == nil {
 			t.Fatal("a damaged segment was read without an error")
 		}
 	})
@@ -83,14 +83,14 @@ func TestReadSegment_Damaged(t *testing.T) {
 
 func TestSegmentWriter_RejectsGap(t *testing.T) {
 	t.Parallel()
-	w, err := newSegmentWriter()
+	w, err := NewSegmentWriter()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := w.revision(Revision{Number: 5}); err != nil {
+	if err := w.AddRevision(Revision{Number: 5}); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.revision(Revision{Number: 7}); err == nil {
+	if err := w.AddRevision(Revision{Number: 7}); err == nil {
 		t.Error("revision 7 was accepted after revision 5")
 	}
 }
@@ -100,7 +100,7 @@ func FuzzDecodeSegment(f *testing.F) {
 	f.Add(content)
 	f.Fuzz(func(t *testing.T, content []byte) {
 		revisions := 0
-		err := decodeSegment(content, s, visitor{revision: func(Revision) error {
+		err := decodeSegment(content, s, Visitor{Revision: func(Revision) error {
 			revisions++
 			return nil
 		}})

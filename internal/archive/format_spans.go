@@ -45,6 +45,9 @@ type Hole struct {
 	Open bool `json:"open,omitempty"`
 }
 
+// Reason says which revisions are missing.
+func (h Hole) Reason() string { return missing(h.First, h.Last) }
+
 // holes lie between the spans, and after the last one when more was stored than can be restored.
 func (c Catalogue) holes(spans []Span) []Hole {
 	var holes []Hole

@@ -1,9 +1,19 @@
 package archive
 
 import (
+	"context"
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive/store"
+)
+
+const (
+	// HeadInterval is how often the archiver records in the store that nothing has changed.
+	HeadInterval = time.Minute
+	// ClockStep is how far the clock can go back without a trace: nodes differ by that, and are corrected by it.
+	ClockStep = time.Minute
 )
 
 // writer is the mark that an archiver leaves when it starts and when it shuts down.
@@ -11,6 +21,30 @@ type writer struct {
 	At time.Time
 	// Silence is the longest time for which the running archiver stores nothing. It is 0 once it has shut down.
 	Silence time.Duration
+}
+
+// MarkRunning records in a lineage that an archiver has started, which closes a segment at the given interval.
+func MarkRunning(ctx context.Context, storage store.Store, interval time.Duration) error {
+	return markWriter(ctx, storage, silence(interval))
+}
+
+// MarkStopped records in a lineage that its archiver has shut down.
+func MarkStopped(ctx context.Context, storage store.Store) error { return markWriter(ctx, storage, 0) }
+
+func markWriter(ctx context.Context, storage store.Store, silence time.Duration) error {
+	// Names have milliseconds. Rounding up keeps the mark after everything that was recorded before it.
+	w := writer{At: time.Now().Add(time.Millisecond), Silence: silence}
+	return storage.Create(ctx, w.name(), strings.NewReader("writer\n"))
+}
+
+// MarkComplete records in a lineage that a revision was the newest until a time.
+func MarkComplete(ctx context.Context, storage store.Store, revision int64, until time.Time) error {
+	return storage.Create(ctx, markOf(headDir, revision, until), strings.NewReader("complete\n"))
+}
+
+// MarkSnapshot records in a lineage that a scheduled snapshot of a revision was taken.
+func MarkSnapshot(ctx context.Context, storage store.Store, revision int64, at time.Time) error {
+	return storage.Create(ctx, markOf(momentDir, revision, at), strings.NewReader("complete\n"))
 }
 
 func (w writer) name() string {
@@ -26,7 +60,7 @@ func parseWriter(name string) (writer, bool) {
 
 // silence returns the longest time between two uploads of a healthy archiver: a write just before the next head is due
 // stays in its segment for the whole interval. The rest allows for the upload and for clock skew.
-func silence(interval time.Duration) time.Duration { return headInterval + interval + 10*time.Second }
+func silence(interval time.Duration) time.Duration { return HeadInterval + interval + 10*time.Second }
 
 // activeUntil returns the time until which the lineage's archiver counts as running, unless it stores more.
 func (c Catalogue) activeUntil() time.Time {

@@ -134,8 +134,8 @@ func (f *folding) chooseLog(ctx context.Context) error {
 	defer stop()
 	for i, s := range slices.Backward(f.way.Segments) {
 		var events []loggedEvent
-		v := visitor{lease: func(id, seconds int64) { f.leases[id] = max(f.leases[id], seconds) }}
-		v.revision = f.within(i, func(r Revision) error {
+		v := Visitor{Lease: func(id, seconds int64) { f.leases[id] = max(f.leases[id], seconds) }}
+		v.Revision = f.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				events = append(events, loggedEvent{Event: e, revision: r.Number, number: n})
 			}
@@ -143,7 +143,7 @@ func (f *folding) chooseLog(ctx context.Context) error {
 		})
 		content, err := early.next(ctx)
 		if err == nil {
-			err = visitSegment(content, s.Name(), s, v)
+			err = visitSegment(content, s, v)
 		}
 		if err != nil {
 			return err
@@ -176,7 +176,7 @@ func (f *folding) chooses(key, record []byte) bool {
 	if !f.chosen.note(keyOf(record), len(key) == tombstoneBytes) {
 		return false
 	}
-	if lease := leaseOf(record); lease != 0 {
+	if lease := LeaseOf(record); lease != 0 {
 		f.chosen.leases[lease] = true
 	}
 	if f.sum != nil && len(record) > 0 {
@@ -287,7 +287,7 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 // hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
 	for i, s := range f.way.Segments {
-		err := readSegment(ctx, f.storage, s.Name(), s, visitor{revision: f.within(i, func(r Revision) error {
+		err := ReadSegment(ctx, f.storage, s, Visitor{Revision: f.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				f.hasher.add(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.next())
 			}

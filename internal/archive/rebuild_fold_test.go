@@ -44,7 +44,7 @@ func (r *Revision) change(t rapid.TB, state map[string]string, key string, lease
 	if deleted {
 		kind = mvccpb.Event_DELETE
 	}
-	e, err := recordOf(&mvccpb.Event{Type: kind, Kv: &mvccpb.KeyValue{
+	e, err := NewEvent(&mvccpb.Event{Type: kind, Kv: &mvccpb.KeyValue{
 		Key: []byte(key), Value: fmt.Appendf(nil, "%d/%d/%0300d", r.Number, len(r.Events), 0), ModRevision: r.Number,
 		Lease: lease,
 	}})
@@ -217,7 +217,7 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 		}
 		known := leasesIn(t, out)
 		for key, record := range h.states[revision] {
-			if lease := leaseOf([]byte(record)); lease != 0 && !known[lease] {
+			if lease := LeaseOf([]byte(record)); lease != 0 && !known[lease] {
 				t.Errorf("revision %d: the lease of %s is missing, so the key never expires", revision, key)
 			}
 		}
@@ -233,7 +233,7 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	if f.Sum, err = checkSum(base); err != nil {
 		t.Fatal(err)
 	}
-	if err := pushFull(t.Context(), storage, f, base); err != nil {
+	if err := PushFull(t.Context(), storage, f, base); err != nil {
 		t.Fatal(err)
 	}
 	s, content := sealed(t, h.revisions[39:])

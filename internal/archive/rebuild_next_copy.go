@@ -44,7 +44,7 @@ type Rehearsal func(ctx context.Context, snapshot string, revision int64, keys i
 // cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
 // written since the newest copy, it verifies that copy.
 func Advance(ctx context.Context, storage store.Store, work string, rehearse Rehearsal) (p Proof, err error) {
-	err = avoiding(ctx, storage, func() (err error) {
+	err = AvoidDamaged(ctx, storage, func() (err error) {
 		p, err = advance(ctx, storage, work, rehearse)
 		return err
 	})
@@ -56,7 +56,7 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 	if err != nil {
 		return Proof{}, err
 	}
-	c = c.sound()
+	c = c.Sound()
 	if len(c.Fulls) == 0 {
 		return Proof{}, errors.New("the archive has no full copy yet")
 	}
@@ -89,7 +89,7 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 			return p, brokenCopy(next, err)
 		}
 	}
-	if err := pushFull(ctx, storage, next, out); err != nil {
+	if err := PushFull(ctx, storage, next, out); err != nil {
 		return p, err
 	}
 	if err := fetchFull(ctx, storage, next, base, false); err != nil { // older ones are deleted on the word of this proof
@@ -131,7 +131,7 @@ func (c Catalogue) next(ctx context.Context, storage store.Store) (Way, *Hash, e
 	}
 	var expected *Hash
 	for _, s := range slices.Backward(chain) {
-		err := readSegment(ctx, storage, s.Name(), s, visitor{hash: func(h Hash) {
+		err := ReadSegment(ctx, storage, s, Visitor{Hash: func(h Hash) {
 			if h.Revision > newest.Revision && h.Revision <= last && h.Compacted >= newest.Compacted {
 				expected = &h
 			}
@@ -146,4 +146,42 @@ func (c Catalogue) next(ctx context.Context, storage store.Store) (Way, *Hash, e
 	}
 	way, err := c.To(last)
 	return way, expected, err
+}
+
+// Prove downloads a copy, runs a restore test on it, and records the success.
+func Prove(ctx context.Context, storage store.Store, f Full, work string, rehearse Rehearsal) (Proof, error) {
+	path := filepath.Join(work, "full.db")
+	if err := fetchFull(ctx, storage, f, path, false); err != nil {
+		return Proof{}, err
+	}
+	whole := &folding{way: Way{Full: f, Revision: f.Revision}, base: path, chosen: newSelection()}
+	if err := whole.choose(ctx); err != nil {
+		return Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
+	}
+	p := Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
+	var err error
+	if p.Etcd, err = rehearse(ctx, path, p.Revision, p.Keys); err != nil {
+		return p, brokenCopy(f, err)
+	}
+	p.At = time.Now().UTC().Truncate(time.Millisecond)
+	return p, writeJSON(ctx, storage, p.name(), p)
+}
+
+func readProofs(ctx context.Context, storage store.Store) ([]Proof, error) {
+	objects, err := storage.List(ctx, proofDir)
+	if err != nil {
+		return nil, err
+	}
+	var proofs []Proof
+	for _, o := range objects {
+		var p Proof
+		err := readJSON(ctx, storage, o.Name, &p)
+		if err != nil && !errors.As(err, new(*Damaged)) {
+			return nil, err
+		}
+		if err == nil { // what cannot be read proves nothing
+			proofs = append(proofs, p)
+		}
+	}
+	return proofs, nil
 }

@@ -33,7 +33,7 @@ func readAhead(ctx context.Context, storage store.Store, segments []Segment) (_ 
 				return
 			case a.coming <- one:
 				go func() {
-					content, err := fetchSegment(ctx, storage, s.Name(), s)
+					content, err := fetchSegment(ctx, storage, s)
 					one <- fetched{content, err}
 				}()
 			}

@@ -46,7 +46,9 @@ func AwaitQuiet(ctx context.Context, storage store.Store) error {
 		case until.After(first):
 			return &StillWritten{Lineage: newest[0].Lineage}
 		}
-		if sleep(ctx, min(quietPoll, time.Until(until))); ctx.Err() != nil {
+		select {
+		case <-time.After(min(quietPoll, time.Until(until))):
+		case <-ctx.Done():
 			return fmt.Errorf("wait for the previous archiver to stop: %w", ctx.Err())
 		}
 	}

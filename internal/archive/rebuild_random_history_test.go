@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/writetime"
 )
 
 // past is a cluster's history, revision by revision. Restores are compared with it.
@@ -45,7 +46,7 @@ func drawPast(t *rapid.T, work string, begin int64, at time.Time) *past {
 				e.Type, versions[key] = mvccpb.Event_DELETE, 0
 			}
 			e.Kv.Version, e.Kv.Value = versions[key], []byte(fmt.Sprint("value ", r.Number))
-			event, err := recordOf(e)
+			event, err := NewEvent(e)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -59,19 +60,19 @@ func drawPast(t *rapid.T, work string, begin int64, at time.Time) *past {
 
 // watch delivers the revisions to an archiver, some late, and polls the cluster every second unless it is down.
 func (p *past) watch(t *rapid.T) {
-	w := &witness{}
+	w := &writetime.Witness{}
 	now := p.wrote[0].Add(-time.Second)
-	w.begin(1, p.first()-1, now)
+	w.Begin(1, p.first()-1, now)
 	for i := range p.revisions {
 		late := time.Duration(rapid.SampledFrom([]int{0, 0, 0, 7}).Draw(t, "late")) * time.Second
 		away := rapid.IntRange(0, 5).Draw(t, "away") == 0
 		for end := p.wrote[i].Add(late); now.Before(end); {
 			if now = now.Add(time.Second); !away {
-				w.heard(reading{cluster: 1, revision: p.by(now), began: now, ended: now})
+				w.Observe(writetime.Reading{Cluster: 1, Revision: p.by(now), Began: now, Ended: now})
 			}
 		}
 		r := &p.revisions[i]
-		r.After, r.Time = w.written(r.Number, now)
+		r.After, r.Time = w.Written(r.Number, now)
 	}
 }
 
@@ -150,7 +151,7 @@ func (p *past) copyAt(t *rapid.T, revision, compacted int64) (Full, string) {
 // restoredKeys returns the live keys in a snapshot.
 func restoredKeys(t *rapid.T, path string) keyspace {
 	held := keyspace{}
-	if err := revisionsAfter(path, 0, func(r Revision) error {
+	if err := RevisionsAfter(path, 0, func(r Revision) error {
 		for _, e := range r.Events {
 			if e.Deleted {
 				delete(held, string(keyOf(e.Record)))
@@ -176,7 +177,7 @@ func (p *past) archive(t *rapid.T, storage store.Store) {
 	copies := append([]int64{from}, rapid.SliceOfN(rapid.Int64Range(from, p.last()), 0, 2).Draw(t, "copies")...)
 	for _, revision := range copies {
 		f, path := p.copyAt(t, revision, rapid.Int64Range(p.first()-1, revision).Draw(t, "compacted"))
-		note(pushFull(t.Context(), storage, f, path))
+		note(PushFull(t.Context(), storage, f, path))
 		if p.named = revision; revision == copies[len(copies)-1] {
 			note(Keep(t.Context(), storage, Named{Name: "before-upgrade", Full: f.Name(), Revision: revision, Time: f.Taken}))
 		}

@@ -57,7 +57,7 @@ func (c Catalogue) expired(proofs []Proof, begin time.Time) []string {
 			names = append(names, markOf(momentDir, m.Revision, m.Time))
 		}
 	}
-	for _, name := range c.marked {
+	for _, name := range c.Marked {
 		if slices.Contains(names, name) {
 			names = append(names, damagedDir+name)
 		}
@@ -92,7 +92,7 @@ func (c Catalogue) spared() []string {
 func (c Catalogue) firstNeeded(proofs []Proof, begin time.Time) (first Full) {
 	for _, f := range c.Fulls {
 		proven := slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == f.Name() })
-		if proven && !f.Taken.IsZero() && !f.Taken.After(begin) && !slices.Contains(c.marked, f.Name()) {
+		if proven && !f.Taken.IsZero() && !f.Taken.After(begin) && !slices.Contains(c.Marked, f.Name()) {
 			first = f
 		}
 	}

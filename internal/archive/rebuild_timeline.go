@@ -86,16 +86,16 @@ func (l timeline) newestBy(ctx context.Context) (Moment, error) {
 	}
 	s := l.Segments[last]
 	for _, before := range l.Segments[:last] {
-		if before.Until.After(l.t) && before.Until.Sub(s.From) >= clockStep {
+		if before.Until.After(l.t) && before.Until.Sub(s.From) >= ClockStep {
 			return newest, clockWentBack(l.t, before.First, s.First)
 		}
 	}
 	later := Revision{}
-	err := readSegment(ctx, l.storage, s.Name(), s, visitor{revision: func(r Revision) error {
+	err := ReadSegment(ctx, l.storage, s, Visitor{Revision: func(r Revision) error {
 		if r.Time.After(l.t) && later.Number == 0 {
 			later = r
 		}
-		if later.Number > 0 && !r.Time.After(l.t) && later.Time.Sub(r.Time) >= clockStep {
+		if later.Number > 0 && !r.Time.After(l.t) && later.Time.Sub(r.Time) >= ClockStep {
 			return clockWentBack(l.t, later.Number, r.Number)
 		}
 		note(r.Number, r.Time)
@@ -119,7 +119,7 @@ func (l timeline) isNewest(ctx context.Context, revision int64) (came bool, err 
 	}
 	var in *Stretch
 	s := l.Segments[i]
-	err = readSegment(ctx, l.storage, s.Name(), s, visitor{times: func(unsure []Stretch) {
+	err = ReadSegment(ctx, l.storage, s, Visitor{Times: func(unsure []Stretch) {
 		for _, u := range unsure {
 			if u.First <= revision+1 && revision+1 <= u.Last {
 				in = &u

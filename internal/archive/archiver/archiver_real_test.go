@@ -1,6 +1,6 @@
 //go:build integration
 
-package archive
+package archiver
 
 import (
 	"context"
@@ -16,6 +16,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -33,14 +34,14 @@ func (f *flaky) Create(ctx context.Context, name string, content io.Reader) erro
 	return f.Store.Create(ctx, name, content)
 }
 
-func catalogueOf(t *testing.T, storage store.Store) (Lineage, Catalogue) {
+func catalogueOf(t *testing.T, storage store.Store) (archive.Lineage, archive.Catalogue) {
 	t.Helper()
-	lineages, err := Lineages(t.Context(), storage)
+	lineages, err := archive.Lineages(t.Context(), storage)
 	if err != nil || len(lineages) == 0 {
 		t.Fatalf("got lineages %v, %v", lineages, err)
 	}
 	newest := lineages[len(lineages)-1]
-	c, err := ReadCatalogue(t.Context(), store.Within(storage, newest.ID))
+	c, err := archive.ReadCatalogue(t.Context(), store.Within(storage, newest.ID))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -85,7 +86,7 @@ func TestArchiver_Resume(t *testing.T) {
 	if spans := catalogue.Spans(); len(spans) != 2 || lineage.ID != first.ID {
 		t.Errorf("got spans %+v of lineage %s, want two of %s", spans, lineage.ID, first.ID)
 	}
-	if _, err := catalogue.To(last - 10); !errors.As(err, new(*Unavailable)) {
+	if _, err := catalogue.To(last - 10); !errors.As(err, new(*archive.Unavailable)) {
 		t.Errorf("a revision in the gap: got error %v, want Unavailable", err)
 	}
 }
@@ -107,7 +108,7 @@ func TestArchiver_FullCopyAfterAuthChange(t *testing.T) {
 	a, end = archived(t, source, storage) // it reads the members' metrics when it starts
 	reaches(t, a, work(t, c, rand.New(rand.NewPCG(4, 4)), 20))
 	end()
-	again, _ := restored(t, "3.7", storage, Target{})
+	again, _ := restored(t, "3.7", storage, archive.Target{})
 	if r, err := again.Client().RoleList(t.Context()); err != nil || !slicesEqual(r.Roles, "reader") {
 		t.Errorf("the restored cluster has the roles %v (%v), want reader", r.Roles, err)
 	}
@@ -173,7 +174,7 @@ func TestArchiver_TwoAtOnce(t *testing.T) {
 		t.Errorf("got spans %+v of lineage %+v, want one span and no parent lineage", catalogue.Spans(), lineage)
 	}
 	for revision, want := range truth {
-		again, _ := restored(t, "3.6", storage, Target{Revision: revision})
+		again, _ := restored(t, "3.6", storage, archive.Target{Revision: revision})
 		if diff := cmp.Diff(want, everything(t, again.Client(), 0)); diff != "" {
 			t.Errorf("revision %d: %s", revision, diff)
 		}
@@ -194,7 +195,7 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	reaches(t, a, last)
 	end()
 	first, _ := catalogueOf(t, storage)
-	again, _ := restored(t, "3.6", storage, Target{Revision: last - 20})
+	again, _ := restored(t, "3.6", storage, archive.Target{Revision: last - 20})
 	a, end = archived(t, again, storage)
 	reaches(t, a, puts(t, again.Client(), 15)) // past the revision that is asked for below
 	end()
@@ -202,10 +203,10 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	if second.Parent != first.ID || second.ParentRevision != last {
 		t.Errorf("the new lineage is %+v, want one that names %s and revision %d", second, first.ID, last)
 	}
-	if _, err := Find(t.Context(), storage, Target{Revision: last - 10}); err == nil || !strings.Contains(err.Error(), first.ID) {
+	if _, err := archive.Find(t.Context(), storage, archive.Target{Revision: last - 10}); err == nil || !strings.Contains(err.Error(), first.ID) {
 		t.Errorf("a revision that two histories have gives the error %v", err)
 	}
-	if p, err := Find(t.Context(), storage, Target{Lineage: first.ID}); err != nil || p.Way.Revision != last {
+	if p, err := archive.Find(t.Context(), storage, archive.Target{Lineage: first.ID}); err != nil || p.Way.Revision != last {
 		t.Errorf("the newest state of the first lineage is %d (%v), want %d", p.Way.Revision, err, last)
 	}
 }
@@ -219,8 +220,8 @@ func hashStored(t *testing.T, c *clientv3.Client, a *Archiver, storage store.Sto
 		_, catalogue := catalogueOf(t, storage)
 		found := false
 		for _, s := range catalogue.Segments {
-			if err := readSegment(t.Context(), store.Within(storage, a.State().Lineage), s.Name(), s, visitor{
-				hash: func(h Hash) { found = found || h.Revision == compacted },
+			if err := archive.ReadSegment(t.Context(), store.Within(storage, a.State().Lineage), s, archive.Visitor{
+				Hash: func(h archive.Hash) { found = found || h.Revision == compacted },
 			}); err != nil {
 				t.Fatal(err)
 			}
@@ -254,14 +255,14 @@ func TestAdvance_VerifiedByMemberHash(t *testing.T) {
 				}
 				last := hashStored(t, c, a, storage, compacted)
 				lineage, _ := catalogueOf(t, storage)
-				p, err := Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil)
+				p, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), nil)
 				if err != nil || !p.Hash || p.Revision >= last {
 					t.Fatalf("got copy %+v (%v), want it verified by a hash", p, err)
 				}
 			}
 			end()
 			last := a.State().Revision
-			again, _ := restored(t, minor, storage, Target{})
+			again, _ := restored(t, minor, storage, archive.Target{})
 			if diff := cmp.Diff(everything(t, c, last), everything(t, again.Client(), 0)); diff != "" {
 				t.Error(diff)
 			}

@@ -2,12 +2,39 @@ package archive
 
 import (
 	"context"
-	"errors"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/quorate/quorate/internal/archive/store"
 )
+
+// State is the progress that an archiver reports.
+type State struct {
+	Lineage string `json:"lineage,omitempty"`
+	// Until is the time up to which all writes can be restored from the store, and Revision is the last of them.
+	Until    time.Time `json:"until,omitzero"`
+	Revision int64     `json:"revision,omitempty"`
+	// Gaps is the number of gaps that began while this archiver was running.
+	Gaps int `json:"gaps,omitempty"`
+	// Problem is the error that currently blocks the archiver, or "".
+	Problem string `json:"problem,omitempty"`
+}
+
+// NoteStored advances the state when an object has been uploaded. Its name begins with the lineage.
+func (s *State) NoteStored(name string) {
+	lineage, name, _ := strings.Cut(name, "/")
+	if s.Lineage != lineage {
+		*s = State{Lineage: lineage, Gaps: s.Gaps}
+	}
+	if segment, ok := parseSegment(name); ok && segment.Last > s.Revision {
+		s.Revision, s.Until = segment.Last, segment.Until
+	}
+	if revision, at, ok := parseMark(headDir, name); ok && at.After(s.Until) {
+		s.Revision, s.Until = revision, at
+	}
+	s.Problem = ""
+}
 
 // Report is what an archiver reports to the operator.
 type Report struct {
@@ -22,12 +49,20 @@ type Report struct {
 	Bytes int64 `json:"bytes,omitempty"`
 	// Proof is the newest verification, or nil before the first.
 	Proof *Proof `json:"proof,omitempty"`
-	// lost are revisions that no segment has, between others that are there.
-	lost []Hole
-	// marked are names of objects that a reader found damaged.
-	marked []string
-	// undescribed means that the lineage's own description is missing.
-	undescribed bool
+	// Lost are revisions that no segment has, between others that are there.
+	Lost []Hole `json:"-"`
+	// Marked are names of objects that a reader found damaged.
+	Marked []string `json:"-"`
+	// Undescribed means that the lineage's own description is missing.
+	Undescribed bool `json:"-"`
+}
+
+// Taken is an on-demand or scheduled copy.
+type Taken struct {
+	Lineage Lineage
+	Full    Full
+	// Time is when the cluster had this state. The copy is older if nothing was written since it was taken.
+	Time time.Time
 }
 
 // Made is the result of an on-demand or scheduled copy, as reported to the operator.
@@ -55,7 +90,7 @@ const maxProblem = 2000
 // Tell builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
 func (t Taken) Tell(ctx context.Context, storage store.Store, failed error) (Made, error) {
 	storage = store.Within(storage, t.Lineage.ID)
-	survey, err := Survey(ctx, storage)
+	survey, err := Survey(ctx, storage, State{})
 	if err != nil {
 		return Made{}, err
 	}
@@ -73,21 +108,16 @@ func (t Taken) Tell(ctx context.Context, storage store.Store, failed error) (Mad
 	return m, nil
 }
 
-// Survey reports the contents of a lineage.
-func Survey(ctx context.Context, storage store.Store) (Report, error) {
-	return survey(ctx, storage, State{})
-}
-
-// survey checks for everything that an archiver knows it has stored.
-func survey(ctx context.Context, storage store.Store, stored State) (Report, error) {
+// Survey reports the contents of a lineage. It checks for everything that an archiver knows it has stored, if any.
+func Survey(ctx context.Context, storage store.Store, stored State) (Report, error) {
 	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return Report{}, err
 	}
-	c = c.sound()
+	c = c.Sound()
 	c.reached(stored.Revision, stored.Until)
 	spans := spared(c.Spans(), c.Points)
-	r := Report{Bytes: c.Bytes, lost: c.lost(spans), marked: c.marked, undescribed: c.undescribed}
+	r := Report{Bytes: c.Bytes, Lost: c.lost(spans), Marked: c.Marked, Undescribed: c.undescribed}
 	r.Lineage = stored.Lineage
 	if r.Holes = c.holes(spans); len(spans) > 0 {
 		last := spans[len(spans)-1]
@@ -109,23 +139,4 @@ func spared(spans []Span, points []Named) []Span {
 		spans = spans[1:]
 	}
 	return spans
-}
-
-func readProofs(ctx context.Context, storage store.Store) ([]Proof, error) {
-	objects, err := storage.List(ctx, proofDir)
-	if err != nil {
-		return nil, err
-	}
-	var proofs []Proof
-	for _, o := range objects {
-		var p Proof
-		err := readJSON(ctx, storage, o.Name, &p)
-		if err != nil && !errors.As(err, new(*Damaged)) {
-			return nil, err
-		}
-		if err == nil { // what cannot be read proves nothing
-			proofs = append(proofs, p)
-		}
-	}
-	return proofs, nil
 }

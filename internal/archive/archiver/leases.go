@@ -1,4 +1,4 @@
-package archive
+package archiver
 
 import (
 	"context"
@@ -9,6 +9,8 @@ import (
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive"
 )
 
 const (
@@ -106,11 +108,11 @@ func (l *leases) retry(ctx context.Context) bool {
 }
 
 // writeLate adds the TTLs that arrived after their leases were first recorded.
-func (l *leases) writeLate(w *segmentWriter) error {
+func (l *leases) writeLate(w *archive.SegmentWriter) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	for lease, seconds := range l.late {
-		if err := w.lease(lease, seconds); err != nil {
+		if err := w.AddLease(lease, seconds); err != nil {
 			return err
 		}
 	}

@@ -1,4 +1,4 @@
-package archive
+package archiver
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 )
 
@@ -19,8 +20,8 @@ const repairPause = 5 * time.Minute
 
 // repairs pass what the store has lost from the listing code to the archiving code.
 type repairs struct {
-	former Report // what the listing before said
-	wanted chan Report
+	former archive.Report // what the listing before said
+	wanted chan archive.Report
 	due    chan dueCopy
 	// began is when the last repair did.
 	began time.Time
@@ -36,19 +37,19 @@ type dueCopy struct {
 }
 
 func newRepairs() *repairs {
-	return &repairs{wanted: make(chan Report, 1), due: make(chan dueCopy), hopeless: map[int64]bool{}}
+	return &repairs{wanted: make(chan archive.Report, 1), due: make(chan dueCopy), hopeless: map[int64]bool{}}
 }
 
 // Survey lists the current lineage. Missing revisions are archived again once two listings agree, because a single
 // listing can miss objects that were merged or uploaded meanwhile. The result again asks for another call soon. Survey
 // is not safe for concurrent use.
-func (a *Archiver) Survey(ctx context.Context) (r Report, again bool, err error) {
+func (a *Archiver) Survey(ctx context.Context) (r archive.Report, again bool, err error) {
 	stored := a.State()
-	r, err = survey(ctx, store.Within(a.Store, stored.Lineage), stored)
+	r, err = archive.Survey(ctx, store.Within(a.Store, stored.Lineage), stored)
 	if err != nil {
 		return r, false, err
 	}
-	rivalry, err := Rivals(ctx, a.Store, stored.Lineage, a.Supersedes, time.Now())
+	rivalry, err := archive.Rivals(ctx, a.Store, stored.Lineage, a.Supersedes, time.Now())
 	if err != nil {
 		return r, false, err
 	}
@@ -57,33 +58,33 @@ func (a *Archiver) Survey(ctx context.Context) (r Report, again bool, err error)
 	}
 	former := a.repairs.former
 	if a.repairs.former = r; former.Lineage != r.Lineage {
-		former = Report{}
+		former = archive.Report{}
 	}
-	found := len(r.Holes) + len(r.lost)
-	r.Holes, r.lost = inBoth(r.Holes, former.Holes), inBoth(r.lost, former.lost)
-	r.undescribed = r.undescribed && former.undescribed
-	open := slices.ContainsFunc(r.Holes, func(h Hole) bool { return h.Open })
-	if len(r.lost) > 0 || r.undescribed || open {
+	found := len(r.Holes) + len(r.Lost)
+	r.Holes, r.Lost = inBoth(r.Holes, former.Holes), inBoth(r.Lost, former.Lost)
+	r.Undescribed = r.Undescribed && former.Undescribed
+	open := slices.ContainsFunc(r.Holes, func(h archive.Hole) bool { return h.Open })
+	if len(r.Lost) > 0 || r.Undescribed || open {
 		select {
 		case a.repairs.wanted <- r:
 		default: // a repair is in progress
 		}
 	}
-	return r, open || len(r.Holes)+len(r.lost) < found, nil
+	return r, open || len(r.Holes)+len(r.Lost) < found, nil
 }
 
-func inBoth(now, before []Hole) []Hole {
-	return slices.DeleteFunc(slices.Clone(now), func(h Hole) bool { return !slices.ContainsFunc(before, h.same) })
+// inBoth returns the holes that two listings show. An open hole grows between listings.
+func inBoth(now, before []archive.Hole) []archive.Hole {
+	return slices.DeleteFunc(slices.Clone(now), func(h archive.Hole) bool {
+		return !slices.ContainsFunc(before, func(b archive.Hole) bool { return b.First == h.First && b.Open == h.Open })
+	})
 }
-
-// same reports whether two listings show the same hole. An open hole grows between listings.
-func (h Hole) same(other Hole) bool { return h.First == other.First && h.Open == other.Open }
 
 // repairAlways archives again what the store has lost, as far as etcd still has it. It requests a full copy only if the
 // newest state cannot be restored otherwise.
-func (a *Archiver) repairAlways(ctx context.Context, lineage Lineage) {
+func (a *Archiver) repairAlways(ctx context.Context, lineage archive.Lineage) {
 	for {
-		var r Report
+		var r archive.Report
 		select {
 		case <-ctx.Done():
 			return
@@ -93,24 +94,24 @@ func (a *Archiver) repairAlways(ctx context.Context, lineage Lineage) {
 			continue
 		}
 		a.repairs.began = time.Now()
-		if r.undescribed {
+		if r.Undescribed {
 			if err := a.describe(ctx, lineage); err != nil {
 				a.Log.Warn("cannot rewrite the description of the history", "error", err)
 			}
 		}
-		open := slices.IndexFunc(r.Holes, func(h Hole) bool { return h.Open })
-		if closed := a.fillAll(ctx, lineage, r.lost); open < 0 || closed >= r.Holes[open].First {
+		open := slices.IndexFunc(r.Holes, func(h archive.Hole) bool { return h.Open })
+		if closed := a.fillAll(ctx, lineage, r.Lost); open < 0 || closed >= r.Holes[open].First {
 			continue
 		}
 		select {
-		case a.repairs.due <- dueCopy{because: missing(r.Holes[open].First, r.Holes[open].Last), avoided: r.marked}:
+		case a.repairs.due <- dueCopy{because: r.Holes[open].Reason(), avoided: r.Marked}:
 		case <-ctx.Done():
 		}
 	}
 }
 
 // fillAll returns the first revision of those that it could fill and that no other hole follows; 0 when there is none.
-func (a *Archiver) fillAll(ctx context.Context, lineage Lineage, lost []Hole) (closed int64) {
+func (a *Archiver) fillAll(ctx context.Context, lineage archive.Lineage, lost []archive.Hole) (closed int64) {
 	for _, h := range lost {
 		if a.repairs.hopeless[h.First] {
 			closed = 0
@@ -131,7 +132,7 @@ func (a *Archiver) fillAll(ctx context.Context, lineage Lineage, lost []Hole) (c
 }
 
 // fill watches a range of revisions again, and stores it. Its write times are bounded by the adjacent revisions.
-func (a *Archiver) fill(ctx context.Context, lineage Lineage, h Hole) error {
+func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h archive.Hole) error {
 	if h.Last-h.First > maxBehind {
 		return fmt.Errorf("%w: too many revisions to fetch with a watch", errGap)
 	}
@@ -141,11 +142,11 @@ func (a *Archiver) fill(ctx context.Context, lineage Lineage, h Hole) error {
 	if err != nil {
 		return err
 	}
-	w, err := newSegmentWriter()
+	w, err := archive.NewSegmentWriter()
 	if err != nil {
 		return err
 	}
-	f := &follower{cluster: lineage.Cluster, last: Revision{Number: h.First - 1}}
+	f := &follower{cluster: lineage.Cluster, last: archive.Revision{Number: h.First - 1}}
 	for f.last.Number < h.Last {
 		answer, err := stream.Recv()
 		if err != nil {

@@ -1,4 +1,4 @@
-package archive
+package archiver
 
 import (
 	"errors"
@@ -8,6 +8,8 @@ import (
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
 	"pgregory.net/rapid"
+
+	"github.com/quorate/quorate/internal/archive"
 )
 
 const testCluster = 7
@@ -35,7 +37,7 @@ func TestFollower_FragmentedResponses(t *testing.T) {
 				events = append(events, put(r, fmt.Sprint(i)))
 			}
 		}
-		f := &follower{cluster: testCluster, last: Revision{Number: 1}}
+		f := &follower{cluster: testCluster, last: archive.Revision{Number: 1}}
 		got := map[int64]int{}
 		for len(events) > 0 {
 			n := rapid.IntRange(1, len(events)).Draw(t, "cut")
@@ -58,7 +60,7 @@ func TestFollower_FragmentedResponses(t *testing.T) {
 
 func TestFollower_DetectsGapsAndDivergence(t *testing.T) {
 	t.Parallel()
-	known, err := recordOf(put(5, "a"))
+	known, err := archive.NewEvent(put(5, "a"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +80,7 @@ func TestFollower_DetectsGapsAndDivergence(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			f := &follower{cluster: testCluster, last: Revision{Number: 5, Events: []Event{known}}}
+			f := &follower{cluster: testCluster, last: archive.Revision{Number: 5, Events: []archive.Event{known}}}
 			if _, err := f.take(tt.answer); !errors.Is(err, tt.want) {
 				t.Errorf("the error is %v, want %v", err, tt.want)
 			}

@@ -68,33 +68,3 @@ func Rivals(
 	}
 	return r, nil
 }
-
-// announce records in the lineage that this archiver is running, once.
-func (a *Archiver) announce(ctx context.Context) error {
-	if a.announced == a.lineage.ID {
-		return nil
-	}
-	if err := a.mark(ctx, silence(a.Interval)); err != nil {
-		return err
-	}
-	a.announced = a.lineage.ID
-	return nil
-}
-
-// signOff records that this archiver has shut down, so that a restore need not wait to find out.
-func (a *Archiver) signOff(ctx context.Context) error {
-	if a.announced == "" || a.announced != a.lineage.ID {
-		return nil
-	}
-	return a.mark(ctx, 0)
-}
-
-func (a *Archiver) mark(ctx context.Context, silence time.Duration) error {
-	// Names have milliseconds. Rounding up keeps the mark after everything that was recorded before it.
-	w := writer{At: time.Now().Add(time.Millisecond), Silence: silence}
-	if err := a.outbox.local.Create(ctx, a.lineage.ID+"/"+w.name(), strings.NewReader("writer\n")); err != nil {
-		return err
-	}
-	a.outbox.wake()
-	return nil
-}

@@ -1,7 +1,6 @@
-package archive
+package archiver
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -12,6 +11,7 @@ import (
 
 	bolt "go.etcd.io/bbolt"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 )
@@ -34,29 +34,29 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 			return err
 		}
 	}
-	if err := pushFull(ctx, store.Within(a.outbox.local, a.lineage.ID), f, path); err != nil {
+	if err := archive.PushFull(ctx, a.pending(), f, path); err != nil {
 		return err
 	}
 	a.outbox.wake()
 	if !whole {
 		a.Log.Warn("the archive has a gap", "after", a.last.Number, "until", f.Revision)
-		a.tell(func(s *State) { s.Gaps++ })
+		a.tell(func(s *archive.State) { s.Gaps++ })
 	}
-	if a.last, err = revisionIn(path, f.Revision); err != nil {
+	if a.last, err = archive.RevisionIn(path, f.Revision); err != nil {
 		return err
 	}
 	if f.Revision <= f.Compacted {
 		a.last.Events = nil // some may be gone
 	}
 	a.last.Time = f.Taken
-	a.witness.skip(f.Revision)
+	a.witness.Skip(f.Revision)
 	a.full, a.gap, a.due = f, "", ""
 	return nil
 }
 
 // copyTo takes a full copy of the archived history. The cluster had already reached the revision, so a member with a
 // lower one is lagging.
-func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (Full, error) {
+func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (archive.Full, error) {
 	f, err := a.copyNow(ctx, path, revision, a.avoided)
 	if err != nil {
 		return f, err
@@ -68,8 +68,8 @@ func (a *Archiver) copyTo(ctx context.Context, path string, revision int64) (Ful
 	return f, a.compare(ctx, path, f)
 }
 
-func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avoided []string) (Full, error) {
-	f, err := takeFull(ctx, a.Client, path)
+func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avoided []string) (archive.Full, error) {
+	f, err := archive.TakeFull(ctx, a.Client, path)
 	if err != nil {
 		return f, err
 	}
@@ -78,14 +78,14 @@ func (a *Archiver) copyNow(ctx context.Context, path string, revision int64, avo
 			revision)
 	}
 	if slices.Contains(avoided, f.Name()) {
-		f.Sum, err = renew(path)
+		f.Sum, err = archive.RenewSum(path)
 	}
 	return f, err
 }
 
 // copied is the outcome of a copy that was taken while the log continued.
 type copied struct {
-	full Full
+	full archive.Full
 	err  error
 }
 
@@ -100,28 +100,30 @@ func (a *Archiver) copyBeside(ctx context.Context, w *watched) {
 	w.group.Go(func() {
 		f, err := a.copyWhile(ctx, last, avoided, lineage)
 		if err != nil && !errors.Is(err, errOther) {
-			a.tell(func(s *State) { s.Problem = err.Error() })
+			a.tell(func(s *archive.State) { s.Problem = err.Error() })
 			sleep(ctx, retryCopy)
 		}
 		w.copied <- copied{f, err}
 	})
 }
 
-func (a *Archiver) copyWhile(ctx context.Context, last Revision, avoided []string, lineage string) (Full, error) {
+func (a *Archiver) copyWhile(
+	ctx context.Context, last archive.Revision, avoided []string, lineage string,
+) (archive.Full, error) {
 	path, remove := a.database()
 	defer remove()
 	f, err := a.copyNow(ctx, path, last.Number, avoided)
 	if err != nil {
 		return f, err
 	}
-	has, err := revisionIn(path, last.Number)
+	has, err := archive.RevisionIn(path, last.Number)
 	if err != nil {
 		return f, err
 	}
 	if last.Number > f.Compacted && len(last.Events) > 0 && !sameEvents(has, last) {
 		return f, fmt.Errorf("%w: revision %d has different content", errOther, last.Number)
 	}
-	return f, pushFull(ctx, store.Within(a.outbox.local, lineage), f, path)
+	return f, archive.PushFull(ctx, store.Within(a.outbox.local, lineage), f, path)
 }
 
 // adopt continues with a copy that was taken meanwhile, or leaves the copy due.
@@ -139,20 +141,14 @@ func (a *Archiver) adopt(c copied) error {
 // compare checks whether a copy continues the archived history, because a cluster that was rolled back has the same ID.
 // Whatever the copy still contains of the last segment must match. If etcd has compacted all of it, the copy starts
 // another stretch of the same lineage, since nothing remains in a cluster that keeps overwriting the same keys.
-func (a *Archiver) compare(ctx context.Context, path string, f Full) error {
+func (a *Archiver) compare(ctx context.Context, path string, f archive.Full) error {
 	if a.lastSegment.Last == 0 {
 		return nil
 	}
 	other := 0
 	err := datadir.View(path, func(tx *bolt.Tx) error {
-		keys := tx.Bucket([]byte(keyBucket))
-		return a.readLast(ctx, func(r Revision) error {
-			for i, e := range r.Events {
-				record := keys.Get(recordKey(r.Number, i, e.Deleted))
-				if compacted := record == nil && r.Number <= f.Compacted; !compacted && !bytes.Equal(record, e.Record) {
-					other++
-				}
-			}
+		return a.readLast(ctx, func(r archive.Revision) error {
+			other += r.Mismatches(tx, f.Compacted)
 			return nil
 		})
 	})
@@ -167,16 +163,16 @@ func (a *Archiver) compare(ctx context.Context, path string, f Full) error {
 }
 
 // readLast reads the last segment, from the store or from the files that are not uploaded yet.
-func (a *Archiver) readLast(ctx context.Context, each func(Revision) error) error {
-	v := visitor{revision: each}
-	err := readSegment(ctx, store.Within(a.outbox.local, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
+func (a *Archiver) readLast(ctx context.Context, each func(archive.Revision) error) error {
+	v := archive.Visitor{Revision: each}
+	err := archive.ReadSegment(ctx, a.pending(), a.lastSegment, v)
 	if errors.Is(err, fs.ErrNotExist) {
-		err = readSegment(ctx, store.Within(a.Store, a.lineage.ID), a.lastSegment.Name(), a.lastSegment, v)
+		err = archive.ReadSegment(ctx, store.Within(a.Store, a.lineage.ID), a.lastSegment, v)
 	}
 	return err
 }
 
 // extract records the revisions in a copy that follow the last archived revision.
 func (a *Archiver) extract(ctx context.Context, path string) error {
-	return revisionsAfter(path, a.last.Number, func(r Revision) error { return a.write(ctx, a.dated(r)) })
+	return archive.RevisionsAfter(path, a.last.Number, func(r archive.Revision) error { return a.write(ctx, a.dated(r)) })
 }

@@ -1,24 +1,26 @@
-package archive
+package archiver
 
 import (
 	"bytes"
 	"context"
 	"time"
+
+	"github.com/quorate/quorate/internal/archive"
 )
 
 // segmentBytes is the uncompressed size at which a segment is closed early.
 const segmentBytes = 8 << 20
 
 // write adds a revision to the open segment.
-func (a *Archiver) write(ctx context.Context, r Revision) (err error) {
+func (a *Archiver) write(ctx context.Context, r archive.Revision) (err error) {
 	if a.open == nil {
-		if a.open, err = newSegmentWriter(); err != nil {
+		if a.open, err = archive.NewSegmentWriter(); err != nil {
 			return err
 		}
 		a.begun = time.Now()
 	}
 	if a.hash != nil {
-		if err := a.open.hash(*a.hash); err != nil {
+		if err := a.open.AddHash(*a.hash); err != nil {
 			return err
 		}
 		a.hash = nil
@@ -27,22 +29,22 @@ func (a *Archiver) write(ctx context.Context, r Revision) (err error) {
 		return err
 	}
 	a.last = r
-	if a.open.raw >= segmentBytes {
+	if a.open.Size() >= segmentBytes {
 		return a.seal(ctx)
 	}
 	return nil
 }
 
 // write adds a revision to a segment, after the leases that it uses.
-func (l *leases) write(ctx context.Context, w *segmentWriter, r Revision) error {
+func (l *leases) write(ctx context.Context, w *archive.SegmentWriter, r archive.Revision) error {
 	for _, e := range r.Events {
-		if lease := leaseOf(e.Record); lease != 0 {
-			if err := w.lease(lease, l.granted(ctx, lease)); err != nil {
+		if lease := archive.LeaseOf(e.Record); lease != 0 {
+			if err := w.AddLease(lease, l.granted(ctx, lease)); err != nil {
 				return err
 			}
 		}
 	}
-	return w.revision(r)
+	return w.AddRevision(r)
 }
 
 // seal closes the open segment, if there is one, and queues it for upload.
@@ -63,8 +65,8 @@ func (a *Archiver) seal(ctx context.Context) error {
 }
 
 // handOver queues a segment for upload.
-func (a *Archiver) handOver(ctx context.Context, lineage string, w *segmentWriter) (Segment, error) {
-	segment, content, err := w.seal()
+func (a *Archiver) handOver(ctx context.Context, lineage string, w *archive.SegmentWriter) (archive.Segment, error) {
+	segment, content, err := w.Seal()
 	if err != nil {
 		return segment, err
 	}

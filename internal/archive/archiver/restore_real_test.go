@@ -1,6 +1,6 @@
 //go:build integration
 
-package archive
+package archiver
 
 import (
 	"context"
@@ -14,7 +14,9 @@ import (
 	"github.com/google/go-cmp/cmp"
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 	"github.com/quorate/quorate/test/verdict"
@@ -119,14 +121,14 @@ func work(t *testing.T, c *clientv3.Client, random *rand.Rand, writes int) int64
 }
 
 // restored runs a server on a state of the archive.
-func restored(t *testing.T, minor string, storage store.Store, target Target) (*etcdtest.Server, Point) {
+func restored(t *testing.T, minor string, storage store.Store, target archive.Target) (*etcdtest.Server, archive.Point) {
 	t.Helper()
-	p, err := Find(t.Context(), storage, target)
+	p, err := archive.Find(t.Context(), storage, target)
 	if err != nil {
 		t.Fatal(err)
 	}
 	out := filepath.Join(t.TempDir(), "snapshot.db")
-	if _, err := Build(t.Context(), storage, p, t.TempDir(), out); err != nil {
+	if _, err := archive.Build(t.Context(), storage, p, t.TempDir(), out); err != nil {
 		t.Fatal(err)
 	}
 	return etcdtest.Restore(t, minor, out), p
@@ -157,11 +159,39 @@ func TestRestore_AnyRevision(t *testing.T) {
 			}
 			end()
 			for revision, want := range truth {
-				again, _ := restored(t, minor, storage, Target{Revision: revision})
+				again, _ := restored(t, minor, storage, archive.Target{Revision: revision})
 				if diff := cmp.Diff(want, everything(t, again.Client(), 0)); diff != "" {
 					t.Errorf("revision %d: %s", revision, diff)
 				}
 			}
 		})
+	}
+}
+
+// Each restore and recovery raises the revision, and etcdutl does that with a record that has no key.
+func TestRestore_OfRestoredCluster(t *testing.T) {
+	t.Parallel()
+	const minor = "3.6"
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	server := etcdtest.Start(t, minor, filepath.Join(t.TempDir(), "data"))
+	for restores := range 3 {
+		storage, err := store.NewDirectory(t.TempDir())
+		must(err)
+		puts(t, server.Client(), 10)
+		taken(t, server.Client(), minor, storage, true)
+		point, err := archive.Find(t.Context(), storage, archive.Target{})
+		must(err)
+		database := filepath.Join(t.TempDir(), "new.db")
+		built, err := archive.BuildDatabase(t.Context(), storage, point, t.TempDir(), database)
+		must(err)
+		if has, err := datadir.Digest(database); has != built.Digest || built.Keys != has.Keys {
+			t.Fatalf("after %d restores the database has %+v (%v), and the next restore expects %+v", restores, has, err, built)
+		}
+		server = etcdtest.Restore(t, minor, database, "--skip-hash-check", "--bump-revision=1000", "--mark-compacted")
 	}
 }

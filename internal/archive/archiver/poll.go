@@ -1,4 +1,4 @@
-package archive
+package archiver
 
 import (
 	"cmp"
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -17,7 +18,7 @@ const lookInterval = 15 * time.Second
 type facts struct {
 	authentication uint64
 	version        string
-	hash           *Hash
+	hash           *archive.Hash
 }
 
 // lookAlways reads the members' metrics. Unreachable members do not delay the others.

@@ -1,26 +1,21 @@
-package archive
+package archiver
 
 import (
 	"context"
 	"fmt"
 	"math"
-	"strings"
 	"sync"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"google.golang.org/grpc"
+
+	"github.com/quorate/quorate/internal/archive"
 )
 
-const (
-	// progressInterval is how often etcd is asked whether it has sent everything.
-	progressInterval = time.Second
-	// headInterval is how often the archiver records in the store that nothing has changed.
-	headInterval = time.Minute
-	// clockStep is how far the clock can go back without a trace: nodes differ by that, and are corrected by it.
-	clockStep = time.Minute
-)
+// progressInterval is how often etcd is asked whether it has sent everything.
+const progressInterval = time.Second
 
 // watched is the work that runs alongside a watch. All of it stops with the watch.
 type watched struct {
@@ -129,7 +124,8 @@ func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchR
 			return err
 		}
 	}
-	if err != nil || a.open != nil || time.Since(*told) < headInterval || !a.witness.complete().After(a.last.Time) {
+	if err != nil || a.open != nil || time.Since(*told) < archive.HeadInterval ||
+		!a.witness.Complete().After(a.last.Time) {
 		return err
 	}
 	*told = time.Now()
@@ -137,8 +133,8 @@ func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchR
 }
 
 // dated returns the revision that just arrived, with the bounds on when it was written.
-func (a *Archiver) dated(r Revision) Revision {
-	r.After, r.Time = a.witness.written(r.Number, time.Now())
+func (a *Archiver) dated(r archive.Revision) archive.Revision {
+	r.After, r.Time = a.witness.Written(r.Number, time.Now())
 	r.Time = steady(r.Time, a.last.Time)
 	return r
 }
@@ -146,7 +142,7 @@ func (a *Archiver) dated(r Revision) Revision {
 // steady returns the time, or the last revision's time if the clock has moved back slightly, because times in the log
 // must increase.
 func steady(now, last time.Time) time.Time {
-	if behind := last.Sub(now); behind > 0 && behind < clockStep {
+	if behind := last.Sub(now); behind > 0 && behind < archive.ClockStep {
 		return last
 	}
 	return now
@@ -154,12 +150,11 @@ func steady(now, last time.Time) time.Time {
 
 // tellComplete records in the store the time up to which the last revision was the newest.
 func (a *Archiver) tellComplete(ctx context.Context) error {
-	until := a.witness.complete()
+	until := a.witness.Complete()
 	if a.lineage.ID == "" || a.last.Number == 0 || !until.After(a.last.Time) {
 		return nil
 	}
-	name := a.lineage.ID + "/" + markOf(headDir, a.last.Number, until)
-	if err := a.outbox.local.Create(ctx, name, strings.NewReader("complete\n")); err != nil {
+	if err := archive.MarkComplete(ctx, a.pending(), a.last.Number, until); err != nil {
 		return err
 	}
 	a.outbox.wake()

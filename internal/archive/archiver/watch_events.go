@@ -1,4 +1,4 @@
-package archive
+package archiver
 
 import (
 	"bytes"
@@ -8,6 +8,8 @@ import (
 
 	"go.etcd.io/etcd/api/v3/etcdserverpb"
 	"go.etcd.io/etcd/api/v3/mvccpb"
+
+	"github.com/quorate/quorate/internal/archive"
 )
 
 // errGap stops a watch after which etcd can no longer provide the next revisions.
@@ -22,12 +24,12 @@ var errOther = errors.New("the cluster's history differs from the archived one")
 // does not report otherwise, and it proves that the history is still the same.
 type follower struct {
 	cluster uint64
-	last    Revision // without events when they are not known
+	last    archive.Revision // without events when they are not known
 	pending []*mvccpb.Event
 }
 
 // take returns the revisions that an answer completes.
-func (f *follower) take(r *etcdserverpb.WatchResponse) ([]Revision, error) {
+func (f *follower) take(r *etcdserverpb.WatchResponse) ([]archive.Revision, error) {
 	switch {
 	case r.GetHeader().GetClusterId() != f.cluster:
 		return nil, fmt.Errorf("%w: the cluster ID is %x", errOther, r.GetHeader().GetClusterId())
@@ -49,16 +51,16 @@ func (f *follower) take(r *etcdserverpb.WatchResponse) ([]Revision, error) {
 }
 
 // revisions groups the pending events. The events of one revision arrive together and in order.
-func (f *follower) revisions() ([]Revision, error) {
-	var done []Revision
+func (f *follower) revisions() ([]archive.Revision, error) {
+	var done []archive.Revision
 	for len(f.pending) > 0 {
-		r := Revision{Number: f.pending[0].GetKv().GetModRevision()}
+		r := archive.Revision{Number: f.pending[0].GetKv().GetModRevision()}
 		n := slices.IndexFunc(f.pending, func(e *mvccpb.Event) bool { return e.GetKv().GetModRevision() != r.Number })
 		if n < 0 {
 			n = len(f.pending)
 		}
 		for _, e := range f.pending[:n] {
-			event, err := recordOf(e)
+			event, err := archive.NewEvent(e)
 			if err != nil {
 				return nil, err
 			}
@@ -79,8 +81,8 @@ func (f *follower) revisions() ([]Revision, error) {
 	return done, nil
 }
 
-func sameEvents(a, b Revision) bool {
-	return slices.EqualFunc(a.Events, b.Events, func(x, y Event) bool {
+func sameEvents(a, b archive.Revision) bool {
+	return slices.EqualFunc(a.Events, b.Events, func(x, y archive.Event) bool {
 		return x.Deleted == y.Deleted && bytes.Equal(x.Record, y.Record)
 	})
 }

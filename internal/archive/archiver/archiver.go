@@ -1,4 +1,6 @@
-package archive
+// Package archiver writes an archive as a client of a running cluster: continuously from a watch on all keys (Run), or
+// as a single full copy (Take). It also archives again what the store has lost.
+package archiver
 
 import (
 	"context"
@@ -7,13 +9,14 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
-	"strings"
 	"sync"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/writetime"
 )
 
 const (
@@ -47,50 +50,38 @@ type Options struct {
 	Log        *slog.Logger
 }
 
-// State is the progress that an Archiver reports.
-type State struct {
-	Lineage string `json:"lineage,omitempty"`
-	// Until is the time up to which all writes can be restored from the store, and Revision is the last of them.
-	Until    time.Time `json:"until,omitzero"`
-	Revision int64     `json:"revision,omitempty"`
-	// Gaps is the number of gaps that began while this archiver was running.
-	Gaps int `json:"gaps,omitempty"`
-	// Problem is the error that currently blocks the archiver, or "".
-	Problem string `json:"problem,omitempty"`
-}
-
 // Archiver continuously backs up a cluster.
 type Archiver struct {
 	Options
 	outbox  *outbox
-	lineage Lineage
+	lineage archive.Lineage
 	// announced is the lineage in which this archiver has recorded that it runs.
 	announced string
 	// last is the last recorded revision, with its events if they are known.
-	last Revision
+	last archive.Revision
 	// lastSegment is where it is.
-	lastSegment Segment
+	lastSegment archive.Segment
 	// gap says why the log cannot continue without a new full copy; empty if it can.
 	gap string
 	// due says why a full copy is needed while the log continues; empty if none is.
 	due  string
-	full Full // the newest
+	full archive.Full // the newest
 	// version is the minor that the cluster ran when the members were asked last.
 	version string
 	// avoided are names of objects that are damaged in the store.
 	avoided []string
-	open    *segmentWriter
+	open    *archive.SegmentWriter
 	begun   time.Time // when the open segment was
-	witness *witness
+	witness *writetime.Witness
 	leases  *leases
-	hash    *Hash // goes into the log with the next revision
+	hash    *archive.Hash // goes into the log with the next revision
 	hashes  *hashes
 	// lookInterval is how often the members' metrics are read.
 	lookInterval time.Duration
 	repairs      *repairs
 
 	mu    sync.Mutex
-	state State
+	state archive.State
 }
 
 // New returns an Archiver that is ready to run.
@@ -100,23 +91,23 @@ func New(o Options) (*Archiver, error) {
 		return nil, err
 	}
 	a := &Archiver{
-		Options: o, witness: &witness{}, leases: newLeases(o.Client),
-		hashes: &hashes{members: map[string]*compactions{}, votes: map[Hash]int{}}, lookInterval: lookInterval,
+		Options: o, witness: &writetime.Witness{}, leases: newLeases(o.Client),
+		hashes: &hashes{members: map[string]*compactions{}, votes: map[archive.Hash]int{}}, lookInterval: lookInterval,
 		repairs: newRepairs(),
 	}
 	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
-	a.outbox.failed = func(err error) { a.tell(func(s *State) { s.Problem = err.Error() }) }
+	a.outbox.failed = func(err error) { a.tell(func(s *archive.State) { s.Problem = err.Error() }) }
 	return a, nil
 }
 
 // State returns the current progress. It is safe for concurrent use.
-func (a *Archiver) State() State {
+func (a *Archiver) State() archive.State {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.state
 }
 
-func (a *Archiver) tell(change func(*State)) {
+func (a *Archiver) tell(change func(*archive.State)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	before := a.state.Problem
@@ -157,7 +148,7 @@ func (a *Archiver) judge(err error) {
 	case errors.Is(err, errGap):
 		a.gap = err.Error()
 	}
-	a.tell(func(s *State) { s.Problem = err.Error() })
+	a.tell(func(s *archive.State) { s.Problem = err.Error() })
 }
 
 // follow archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.
@@ -197,7 +188,7 @@ func (a *Archiver) resume(ctx context.Context) error {
 	if _, err := a.outbox.empty(ctx); err != nil {
 		return err
 	}
-	lineages, err := Lineages(ctx, a.Store)
+	lineages, err := archive.Lineages(ctx, a.Store)
 	if err != nil || len(lineages) == 0 {
 		return err
 	}
@@ -205,29 +196,29 @@ func (a *Archiver) resume(ctx context.Context) error {
 		return err
 	}
 	storage := store.Within(a.Store, a.lineage.ID)
-	return avoiding(ctx, storage, func() error { return a.resumeFrom(ctx, storage) })
+	return archive.AvoidDamaged(ctx, storage, func() error { return a.resumeFrom(ctx, storage) })
 }
 
 func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
-	c, err := ReadCatalogue(ctx, storage)
+	c, err := archive.ReadCatalogue(ctx, storage)
 	if err != nil {
 		return err
 	}
-	a.avoided, c = c.marked, c.sound()
-	a.full, a.last, a.lastSegment = Full{}, Revision{}, Segment{}
+	a.avoided, c = c.Marked, c.Sound()
+	a.full, a.last, a.lastSegment = archive.Full{}, archive.Revision{}, archive.Segment{}
 	if n := len(c.Fulls); n > 0 {
 		a.full = c.Fulls[n-1]
-		a.last = Revision{Number: a.full.Revision, Time: a.full.Taken}
+		a.last = archive.Revision{Number: a.full.Revision, Time: a.full.Taken}
 	} else {
 		a.due = "the archive has no full copy"
 	}
 	for _, s := range c.Segments { // one can have the last revision of the copy
 		if s.Last >= a.last.Number {
-			a.lastSegment, a.last = s, Revision{Number: s.Last, Time: s.Until}
+			a.lastSegment, a.last = s, archive.Revision{Number: s.Last, Time: s.Until}
 		}
 	}
 	if a.lastSegment.Last > 0 {
-		if err := readSegment(ctx, storage, a.lastSegment.Name(), a.lastSegment, visitor{revision: func(r Revision) error {
+		if err := archive.ReadSegment(ctx, storage, a.lastSegment, archive.Visitor{Revision: func(r archive.Revision) error {
 			a.last = r
 			return nil
 		}}); err != nil {
@@ -242,19 +233,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 
 // stored notes what can be restored by now.
 func (a *Archiver) stored(name string) {
-	lineage, name, _ := strings.Cut(name, "/")
-	a.tell(func(s *State) {
-		if s.Lineage != lineage {
-			*s = State{Lineage: lineage, Gaps: s.Gaps}
-		}
-		if segment, ok := parseSegment(name); ok && segment.Last > s.Revision {
-			s.Revision, s.Until = segment.Last, segment.Until
-		}
-		if revision, at, ok := parseMark(headDir, name); ok && at.After(s.Until) {
-			s.Revision, s.Until = revision, at
-		}
-		s.Problem = ""
-	})
+	a.tell(func(s *archive.State) { s.NoteStored(name) })
 }
 
 // database is the path of a database copy while it is being taken.

@@ -1,6 +1,6 @@
 //go:build integration
 
-package archive
+package archiver
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -36,10 +37,10 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 		lost      func(names []string) []string
 		compacted bool
 	}{
-		"a segment that etcd still has":      {lost: first(logDir)},
-		"a segment that etcd has compacted":  {lost: first(logDir), compacted: true},
-		"the only full copy":                 {lost: first(fullDir)},
-		"the description of the history":     {lost: first(lineageName)},
+		"a segment that etcd still has":      {lost: first("log/")},
+		"a segment that etcd has compacted":  {lost: first("log/"), compacted: true},
+		"the only full copy":                 {lost: first("full/")},
+		"the description of the history":     {lost: first("lineage.json")},
 		"everything, as in an emptied store": {lost: all},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -75,7 +76,7 @@ func TestArchiver_RepairsLostObjects(t *testing.T) {
 				}
 			}
 			becomesWhole(t, a, storage)
-			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", storage, Target{})); diff != "" {
+			if diff := cmp.Diff(everything(t, c, last), stateAt(t, "3.6", storage, archive.Target{})); diff != "" {
 				t.Errorf("the newest state differs: %s", diff)
 			}
 			if _, catalogue := catalogueOf(t, storage); strings.Contains(name, "still has") && len(catalogue.Fulls) != 1 {
@@ -92,12 +93,12 @@ func becomesWhole(t *testing.T, a *Archiver, storage store.Store) {
 		if _, _, err := a.Survey(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		_, lineageErr := storage.Open(t.Context(), a.State().Lineage+"/"+lineageName)
-		c, err := ReadCatalogue(t.Context(), store.Within(storage, a.State().Lineage))
+		_, lineageErr := storage.Open(t.Context(), a.State().Lineage+"/lineage.json")
+		c, err := archive.ReadCatalogue(t.Context(), store.Within(storage, a.State().Lineage))
 		if err != nil {
 			t.Fatal(err)
 		}
-		if _, err := c.sound().To(a.State().Revision); err == nil && lineageErr == nil {
+		if _, err := c.Sound().To(a.State().Revision); err == nil && lineageErr == nil {
 			return
 		}
 	}
@@ -118,11 +119,11 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	reaches(t, a, last)
 	lineage, catalogue := catalogueOf(t, storage)
 	cut(t, filepath.Join(dir, lineage.ID, catalogue.Fulls[0].Name()))
-	if _, err := Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), rehearsal(t, "3.6")); err == nil {
+	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), rehearsal(t, "3.6")); err == nil {
 		t.Error("the damage was not noticed")
 	}
 	becomesWhole(t, a, storage)
-	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, "3.6", storage, Target{})); diff != "" {
+	if diff := cmp.Diff(everything(t, source.Client(), last), stateAt(t, "3.6", storage, archive.Target{})); diff != "" {
 		t.Errorf("the newest state differs: %s", diff)
 	}
 }
@@ -142,6 +143,7 @@ func TestFind_TimeWithoutArchiver(t *testing.T) {
 	time.Sleep(2 * askInterval) // lets the archiver confirm that nothing followed
 	end()
 	away := time.Now()
+	const sure = 2 * time.Second // write times that are less exact are recorded as uncertain
 	time.Sleep(sure)
 	during := puts(t, c, 10)
 	time.Sleep(sure)
@@ -150,13 +152,13 @@ func TestFind_TimeWithoutArchiver(t *testing.T) {
 	after := puts(t, c, 10)
 	reaches(t, a, after)
 	end()
-	_, err = Find(t.Context(), storage, Target{Time: away.Add(sure)})
-	var u *Unavailable
+	_, err = archive.Find(t.Context(), storage, archive.Target{Time: away.Add(sure)})
+	var u *archive.Unavailable
 	if !errors.As(err, &u) || u.Before.Revision != before || u.After.Revision != during {
 		t.Errorf("the refusal is %v, want one that names the revisions %d and %d", err, before, during)
 	}
 	for _, revision := range []int64{before, during - 3} {
-		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, "3.6", storage, Target{Revision: revision})); diff != "" {
+		if diff := cmp.Diff(everything(t, c, revision), stateAt(t, "3.6", storage, archive.Target{Revision: revision})); diff != "" {
 			t.Errorf("revision %d differs: %s", revision, diff)
 		}
 	}

@@ -1,6 +1,6 @@
 //go:build integration
 
-package archive
+package archiver
 
 import (
 	"errors"
@@ -17,12 +17,13 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/archive/store"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // taken stores a full copy of a server and runs a restore test on it.
-func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, schedule bool) Taken {
+func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, schedule bool) archive.Taken {
 	t.Helper()
 	got, err := Take(t.Context(), Options{
 		Client: c, Store: storage, Work: t.TempDir(), Log: slog.New(slog.NewTextHandler(t.Output(), nil)),
@@ -30,7 +31,7 @@ func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := Prove(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), rehearsal(t, minor))
+	p, err := archive.Prove(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), rehearsal(t, minor))
 	if err != nil || !strings.HasPrefix(p.Etcd, minor) {
 		t.Fatalf("the restore test ran in etcd %s (%v), want %s", p.Etcd, err, minor)
 	}
@@ -38,20 +39,20 @@ func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, 
 }
 
 // rehearsal returns a restore test that uses a real etcd.
-func rehearsal(t *testing.T, minor string) Rehearsal {
+func rehearsal(t *testing.T, minor string) archive.Rehearsal {
 	t.Helper()
 	first := etcdtest.Port(t)
 	for range 2 {
 		etcdtest.Port(t)
 	}
 	programs := etcdtest.Programs(t, minor)
-	return Programs{
+	return archive.Programs{
 		Etcd: filepath.Join(programs, "etcd"), Etcdutl: filepath.Join(programs, "etcdutl"), FirstPort: first,
 	}.Rehearse(t.TempDir())
 }
 
 // stateAt restores a target and returns its keys.
-func stateAt(t *testing.T, minor string, storage store.Store, target Target) []string {
+func stateAt(t *testing.T, minor string, storage store.Store, target archive.Target) []string {
 	t.Helper()
 	again, _ := restored(t, minor, storage, target)
 	return everything(t, again.Client(), 0)
@@ -96,17 +97,17 @@ func TestFind_TimeBetweenSnapshots(t *testing.T) {
 	if second.Lineage.ID != first.Lineage.ID || third.Full != second.Full || !third.Time.After(second.Time) {
 		t.Errorf("got copies %+v, %+v and %+v, want one lineage, and the same state in the last two", first, second, third)
 	}
-	if diff := cmp.Diff(want, stateAt(t, minor, storage, Target{Time: between})); diff != "" {
+	if diff := cmp.Diff(want, stateAt(t, minor, storage, archive.Target{Time: between})); diff != "" {
 		t.Errorf("a time between two snapshots does not restore the first: %s", diff)
 	}
-	p, err := Find(t.Context(), storage, Target{Time: between})
+	p, err := archive.Find(t.Context(), storage, archive.Target{Time: between})
 	if err != nil || !strings.Contains(p.String(), first.Time.Format(time.RFC3339)+", the last snapshot") {
 		t.Errorf("the restore point is described as %s (%v)", p, err)
 	}
-	if _, err := Find(t.Context(), storage, Target{Time: first.Time.Add(-time.Second)}); err == nil {
+	if _, err := archive.Find(t.Context(), storage, archive.Target{Time: first.Time.Add(-time.Second)}); err == nil {
 		t.Error("a time before the first snapshot is found")
 	}
-	report, err := Survey(t.Context(), store.Within(storage, first.Lineage.ID))
+	report, err := archive.Survey(t.Context(), store.Within(storage, first.Lineage.ID), archive.State{})
 	if err != nil || !report.Until.Equal(third.Time) || report.Proof == nil || report.Proof.Revision != third.Full.Revision {
 		t.Errorf("the report is %+v (%v), want one that ends at %s", report, err, third.Time)
 	}
@@ -139,7 +140,7 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	point := taken(t, c, minor, storage, false) // while the archiver runs
 	inside := store.Within(storage, point.Lineage.ID)
 	want := everything(t, c, point.Full.Revision)
-	if err := Keep(t.Context(), inside, Named{
+	if err := archive.Keep(t.Context(), inside, archive.Named{
 		Name: "before-upgrade", ID: "1", Owner: "demo", Full: point.Full.Name(), Revision: point.Full.Revision, Time: point.Time,
 	}); err != nil {
 		t.Fatal(err)
@@ -148,19 +149,19 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 	end()
 	taken(t, c, minor, storage, false)
 	later := time.Now().Add(100 * time.Hour)
-	if _, err := Expire(t.Context(), inside, later, time.Hour); err != nil {
+	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
 	if _, catalogue := catalogueOf(t, storage); len(catalogue.Fulls) != 2 || len(catalogue.Segments) > 1 {
 		t.Errorf("objects older than the retention window remain: %+v", catalogue)
 	}
-	if diff := cmp.Diff(want, stateAt(t, minor, storage, Target{Name: "before-upgrade"})); diff != "" {
+	if diff := cmp.Diff(want, stateAt(t, minor, storage, archive.Target{Name: "before-upgrade"})); diff != "" {
 		t.Error(diff)
 	}
-	if _, err := Find(t.Context(), storage, Target{Name: "before"}); err == nil || !strings.Contains(err.Error(), "before-upgrade") {
+	if _, err := archive.Find(t.Context(), storage, archive.Target{Name: "before"}); err == nil || !strings.Contains(err.Error(), "before-upgrade") {
 		t.Errorf("an unknown name: got error %v, want it to list the existing name", err)
 	}
-	report, err := Survey(t.Context(), inside)
+	report, err := archive.Survey(t.Context(), inside, archive.State{})
 	if err != nil || len(report.Holes) != 0 || !report.From.After(point.Time) {
 		t.Errorf("the report is %+v (%v), want one that begins after the point", report, err)
 	}
@@ -183,17 +184,17 @@ func TestExpire_KeepsNamedPoint(t *testing.T) {
 		{"that is new", "demo", nil, time.Now(), 1},
 		{"that is no longer wanted", "demo", nil, later, 0},
 	} {
-		if err := Release(t.Context(), inside, tt.owner, tt.kept, tt.at); err != nil {
+		if err := archive.Release(t.Context(), inside, tt.owner, tt.kept, tt.at); err != nil {
 			t.Fatal(err)
 		}
 		if got := names(); len(got) != tt.left {
 			t.Errorf("after Release of a point %s, the points are %v", tt.what, got)
 		}
 	}
-	if _, err := Expire(t.Context(), inside, later, time.Hour); err != nil {
+	if _, err := archive.Expire(t.Context(), inside, later, time.Hour); err != nil {
 		t.Fatal(err)
 	}
-	if _, catalogue := catalogueOf(t, storage); slices.ContainsFunc(catalogue.Fulls, func(f Full) bool { return f == point.Full }) {
+	if _, catalogue := catalogueOf(t, storage); slices.ContainsFunc(catalogue.Fulls, func(f archive.Full) bool { return f == point.Full }) {
 		t.Error("the copy of a released point was not deleted")
 	}
 }
@@ -238,11 +239,11 @@ func TestAdvance_IdleClusterTestedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	inside := store.Within(storage, got.Lineage.ID)
-	p, err := Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor))
+	p, err := archive.Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor))
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
 		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
 	}
-	if _, err := Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor)); !errors.Is(err, ErrNothingNew) {
+	if _, err := archive.Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor)); !errors.Is(err, archive.ErrNothingNew) {
 		t.Errorf("second Advance: got error %v, want ErrNothingNew", err)
 	}
 }
@@ -259,7 +260,7 @@ func TestTakeFull_MemberDown(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = c.Close() })
-	f, err := takeFull(t.Context(), c, filepath.Join(t.TempDir(), "full.db"))
+	f, err := archive.TakeFull(t.Context(), c, filepath.Join(t.TempDir(), "full.db"))
 	if err != nil || !strings.HasPrefix(f.Etcd, "3.5.") || f.Revision != 4 {
 		t.Errorf("the copy is %+v (%v), want one of etcd 3.5 at revision 4", f, err)
 	}

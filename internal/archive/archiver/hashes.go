@@ -1,4 +1,4 @@
-package archive
+package archiver
 
 import (
 	"context"
@@ -10,6 +10,7 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
+	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 )
 
@@ -39,12 +40,14 @@ func (c *compactions) remembers(now compaction) int64 {
 // hashes collects the data hashes that members compute when they compact.
 type hashes struct {
 	members map[string]*compactions // by the URL of their metrics
-	votes   map[Hash]int
+	votes   map[archive.Hash]int
 }
 
 // look reads the metrics of all members concurrently, and requests the hash from those that have a new one. A hash is
 // agreed if a majority has it.
-func (h *hashes) look(ctx context.Context, client *clientv3.Client, metrics []string) (seen []marks, agreed *Hash) {
+func (h *hashes) look(
+	ctx context.Context, client *clientv3.Client, metrics []string,
+) (seen []marks, agreed *archive.Hash) {
 	var mu sync.Mutex
 	var group sync.WaitGroup
 	for _, address := range metrics {
@@ -77,7 +80,7 @@ func (h *hashes) look(ctx context.Context, client *clientv3.Client, metrics []st
 }
 
 // vote counts a hash. Hashes of earlier compactions no longer matter.
-func (h *hashes) vote(hash Hash) {
+func (h *hashes) vote(hash archive.Hash) {
 	for other := range h.votes {
 		if other.Revision < hash.Revision {
 			delete(h.votes, other)
@@ -87,18 +90,18 @@ func (h *hashes) vote(hash Hash) {
 }
 
 // hashOf returns the cached compaction hash of the member with these metrics.
-func hashOf(ctx context.Context, client *clientv3.Client, metrics string, revision int64) (Hash, bool) {
+func hashOf(ctx context.Context, client *clientv3.Client, metrics string, revision int64) (archive.Hash, bool) {
 	endpoint := endpointOf(metrics, client.Endpoints())
 	if revision == 0 || endpoint == "" {
-		return Hash{}, false
+		return archive.Hash{}, false
 	}
 	ctx, cancel := context.WithTimeout(ctx, hashTimeout)
 	defer cancel()
 	r, err := client.HashKV(ctx, endpoint, revision)
 	if err != nil || r.CompactRevision >= revision {
-		return Hash{}, false
+		return archive.Hash{}, false
 	}
-	return Hash{Revision: revision, Compacted: max(0, r.CompactRevision), Sum: r.Hash}, true
+	return archive.Hash{Revision: revision, Compacted: max(0, r.CompactRevision), Sum: r.Hash}, true
 }
 
 // endpointOf is the client URL of the member with these metrics: the same address, or another Service with the name of

@@ -1,0 +1,143 @@
+package archiver
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/internal/archive"
+	"github.com/quorate/quorate/internal/archive/store"
+	"github.com/quorate/quorate/internal/archive/writetime"
+)
+
+// own returns the last lineage of the archived cluster, because another cluster may write to the same folder. If there
+// is none, it returns the last of all, which meet then leaves.
+func (a *Archiver) own(ctx context.Context, lineages []archive.Lineage) (archive.Lineage, error) {
+	now, err := a.ask(ctx)
+	if err != nil {
+		return archive.Lineage{}, err
+	}
+	for _, l := range slices.Backward(lineages) {
+		if l.Cluster == now.Cluster {
+			return l, nil
+		}
+	}
+	return lineages[len(lineages)-1], nil
+}
+
+// meet requests the cluster's revision, and verifies that the lineage belongs to the responding cluster. It starts a
+// lineage if there is none yet.
+func (a *Archiver) meet(ctx context.Context) (revision int64, err error) {
+	now, err := a.ask(ctx)
+	if err != nil {
+		return 0, err
+	}
+	known := len(a.last.Events) > 0 // so the watch shows whether it is the same history
+	switch {
+	case a.lineage.ID == "":
+		err = a.begin(ctx, now.Cluster)
+	case a.lineage.Cluster == 0 && known && now.Revision >= a.last.Number:
+		a.lineage.Cluster = now.Cluster // its description was lost
+		err = a.describe(ctx, a.lineage)
+	case a.lineage.Cluster != now.Cluster || now.Revision < a.last.Number:
+		err = fmt.Errorf("%w: cluster %x is at revision %d", errOther, now.Cluster, now.Revision)
+	}
+	if err != nil {
+		return 0, err
+	}
+	a.witness.Begin(a.lineage.Cluster, a.last.Number, a.last.Time)
+	a.witness.Observe(now)
+	return now.Revision, nil
+}
+
+// ask returns the ID of the responding cluster and its revision, as known to a majority.
+func (a *Archiver) ask(ctx context.Context) (writetime.Reading, error) {
+	ctx, cancel := context.WithTimeout(ctx, askTimeout)
+	defer cancel()
+	began := time.Now()
+	r, err := a.Client.Get(ctx, "\x00", clientv3.WithCountOnly())
+	if err != nil {
+		return writetime.Reading{}, fmt.Errorf("ask etcd for its Revision: %w", err)
+	}
+	return writetime.Reading{
+		Cluster: r.Header.ClusterId, Revision: r.Header.Revision, Began: began, Ended: time.Now(),
+	}, nil
+}
+
+// askAlways sends a request every second, even while one is pending, because the next member may respond.
+func (a *Archiver) askAlways(ctx context.Context) {
+	var group sync.WaitGroup
+	defer group.Wait()
+	places := make(chan struct{}, int(askTimeout/askInterval))
+	tick := time.NewTicker(askInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		select {
+		case places <- struct{}{}:
+			group.Go(func() {
+				defer func() { <-places }()
+				if now, err := a.ask(ctx); err == nil { // connecting to the cluster reports why it does not respond
+					a.witness.Observe(now)
+				}
+			})
+		default: // no member has responded for a long time
+		}
+	}
+}
+
+// begin starts a lineage, whose parent is known already.
+func (a *Archiver) begin(ctx context.Context, cluster uint64) error {
+	a.lineage = archive.NewLineage(cluster, a.lineage.Parent, a.lineage.ParentRevision)
+	a.Log.Info("starting a new history", "lineage", a.lineage.ID, "parent", a.lineage.Parent)
+	return a.describe(ctx, a.lineage)
+}
+
+// describe stores the description of a lineage, unless it exists.
+func (a *Archiver) describe(ctx context.Context, l archive.Lineage) error {
+	if err := archive.WriteLineage(ctx, a.outbox.local, l); err != nil {
+		return err
+	}
+	a.outbox.wake()
+	return nil
+}
+
+// leave closes the lineage. The next one names it as its parent.
+func (a *Archiver) leave() {
+	a.lineage = archive.Lineage{Parent: a.lineage.ID, ParentRevision: a.last.Number}
+	a.full, a.last, a.lastSegment = archive.Full{}, archive.Revision{}, archive.Segment{}
+	a.avoided, a.gap, a.due = nil, "", ""
+}
+
+// announce records in the lineage that this archiver is running, once.
+func (a *Archiver) announce(ctx context.Context) error {
+	if a.announced == a.lineage.ID {
+		return nil
+	}
+	if err := archive.MarkRunning(ctx, a.pending(), a.Interval); err != nil {
+		return err
+	}
+	a.outbox.wake()
+	a.announced = a.lineage.ID
+	return nil
+}
+
+// signOff records that this archiver has shut down, so that a restore need not wait to find out.
+func (a *Archiver) signOff(ctx context.Context) error {
+	if a.announced == "" || a.announced != a.lineage.ID {
+		return nil
+	}
+	defer a.outbox.wake()
+	return archive.MarkStopped(ctx, a.pending())
+}
+
+// pending is the part of the outbox that belongs to the current lineage.
+func (a *Archiver) pending() store.Store { return store.Within(a.outbox.local, a.lineage.ID) }

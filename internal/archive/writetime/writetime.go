@@ -1,0 +1,91 @@
+// Package writetime bounds the times at which revisions were written, from the revisions that a cluster reports.
+package writetime
+
+import (
+	"sync"
+	"time"
+)
+
+// Reading is the revision that a majority of the cluster reported, and when it was requested.
+type Reading struct {
+	Cluster      uint64
+	Revision     int64
+	Began, Ended time.Time
+}
+
+// Witness bounds the times at which revisions were written, because etcd records none and a watch can deliver them
+// late. A revision that was acknowledged before a request began is at most the response, and any higher revision was
+// written after that.
+type Witness struct {
+	mu      sync.Mutex
+	cluster uint64
+	last    int64     // the last recorded revision
+	since   time.Time // the cluster had nothing newer then
+	above   []Reading // that refer to newer revisions
+}
+
+// Begin continues after a revision. Since is a time at which that revision was the newest, as far as is known.
+func (w *Witness) Begin(cluster uint64, last int64, since time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if w.cluster != cluster {
+		w.above = nil
+	} else if w.last == last && w.since.After(since) {
+		since = w.since
+	}
+	w.cluster, w.last, w.since = cluster, last, since
+	w.reach(last)
+}
+
+// Skip continues after a later revision of the same history.
+func (w *Witness) Skip(last int64) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.reach(last)
+}
+
+// Observe takes a reading. One from another cluster is ignored.
+func (w *Witness) Observe(a Reading) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	if a.Cluster == w.cluster {
+		w.above = append(w.above, a)
+		w.reach(w.last)
+	}
+}
+
+// reach drops the entries that say nothing about later revisions, except for the latest time.
+func (w *Witness) reach(last int64) {
+	w.last = last
+	left := w.above[:0]
+	for _, a := range w.above {
+		switch {
+		case a.Revision > last:
+			left = append(left, a)
+		case a.Began.After(w.since):
+			w.since = a.Began
+		}
+	}
+	w.above = left
+}
+
+// Written takes the revision that just arrived, and returns the bounds on when it was written.
+func (w *Witness) Written(revision int64, came time.Time) (after, by time.Time) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	after, by = w.since, came
+	for _, a := range w.above {
+		if a.Revision >= revision && a.Ended.Before(by) {
+			by = a.Ended
+		}
+	}
+	w.reach(revision)
+	return after, by
+}
+
+// Complete is the latest time up to which all writes are known.
+func (w *Witness) Complete() time.Time {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.since
+}
