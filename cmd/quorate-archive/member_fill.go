@@ -56,12 +56,12 @@ func (o *fillOptions) fill(
 	if err != nil {
 		return data, "", err
 	}
-	if size := point.Way.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {
+	if size := point.Path.Full.Size; size == 0 || !hasRoom(near, max(size, quota)) {
 		near = work
 	}
 	data.Database, data.Origin = filepath.Join(near, "new.db"), point.Origin(o.target, began)
 	built, err := archive.BuildDatabase(ctx, storage, point, near, data.Database)
-	data.Digest, data.Bump = built.Digest, point.Highest-point.Way.Revision+salvage.RevisionBump
+	data.Digest, data.Bump = built.Digest, point.Highest-point.Path.Revision+salvage.RevisionBump
 	return data, point.String(), err
 }
 

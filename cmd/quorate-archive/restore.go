@@ -34,6 +34,6 @@ func restore(ctx context.Context, args []string) error {
 		return err
 	}
 	fmt.Printf("%s has the %d keys of %s. Continue with etcdutl snapshot restore from etcd %s or newer\n",
-		*out, built.Keys, point, point.Way.Full.Etcd)
+		*out, built.Keys, point, point.Path.Full.Etcd)
 	return nil
 }

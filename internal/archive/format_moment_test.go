@@ -26,10 +26,10 @@ func TestFind_TimeDuringSlowCopy(t *testing.T) {
 	}
 	for at, from := range map[int]int64{2: 1, 5: 3, 6: 3, 7: 3} {
 		p, err := history{Catalogue: c, storage: storage}.find(t.Context(), Target{Time: minute(at)})
-		way := p.Way
-		if err != nil || way.Revision != int64(at) || way.Full.Revision != from {
-			t.Errorf("minute %d: got revision %d (%v) from the copy of revision %d, want the copy of %d", at, way.Revision, err,
-				way.Full.Revision, from)
+		path := p.Path
+		if err != nil || path.Revision != int64(at) || path.Full.Revision != from {
+			t.Errorf("minute %d: got revision %d (%v) from the copy of revision %d, want the copy of %d", at, path.Revision, err,
+				path.Full.Revision, from)
 		}
 	}
 }
@@ -45,9 +45,9 @@ func TestFind_NoSnapshotFallbackInLogGap(t *testing.T) {
 	}
 	h := history{Catalogue: c, storage: memoryStore{}}
 	p, err := h.find(t.Context(), Target{Time: hour(3)})
-	way, at := p.Way, p.Time
-	if err != nil || way.Revision != 10 || !way.Snapshot || !at.Equal(hour(0)) {
-		t.Errorf("between two snapshots: got revision %d of %s (%v), want the first snapshot", way.Revision, at, err)
+	path, at := p.Path, p.Time
+	if err != nil || path.Revision != 10 || !path.Snapshot || !at.Equal(hour(0)) {
+		t.Errorf("between two snapshots: got revision %d of %s (%v), want the first snapshot", path.Revision, at, err)
 	}
 	if _, err := h.find(t.Context(), Target{Time: hour(12)}); err == nil || !strings.Contains(err.Error(), "cannot be restored") {
 		t.Errorf("a time in a gap of the log gives the error %v", err)

@@ -88,11 +88,11 @@ func (c Catalogue) full(name string) int {
 	return slices.IndexFunc(c.Fulls, func(f Full) bool { return f.Name() == name })
 }
 
-// named is the way to the newest point with a name.
-func (c Catalogue) named(name string) (Way, time.Time, error) {
+// named is the path to the newest point with a name.
+func (c Catalogue) named(name string) (Path, time.Time, error) {
 	for _, d := range c.Unread {
 		if strings.HasPrefix(d.Object, pointDir+name+"/") {
-			return Way{}, time.Time{}, fmt.Errorf("the revision of backup %s is unknown: %w. Specify a revision or a time",
+			return Path{}, time.Time{}, fmt.Errorf("the revision of backup %s is unknown: %w. Specify a revision or a time",
 				name, d)
 		}
 	}
@@ -103,14 +103,14 @@ func (c Catalogue) named(name string) (Way, time.Time, error) {
 			continue
 		}
 		if i := c.full(n.Full); i >= 0 {
-			return Way{Full: c.Fulls[i], Revision: n.Revision}, n.Time, nil
+			return Path{Full: c.Fulls[i], Revision: n.Revision}, n.Time, nil
 		}
-		way, err := c.To(n.Revision) // the copy is gone, but the log may lead there
-		return way, n.Time, err
+		path, err := c.To(n.Revision) // the copy is gone, but the log may lead there
+		return path, n.Time, err
 	}
 	if len(names) == 0 {
 		names = []string{"no other named backups"}
 	}
-	return Way{}, time.Time{}, Refuse(fmt.Errorf("backup %s does not exist; the archive has %s", name,
+	return Path{}, time.Time{}, Refuse(fmt.Errorf("backup %s does not exist; the archive has %s", name,
 		listed(names, ", ")))
 }

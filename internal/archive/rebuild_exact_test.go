@@ -71,7 +71,7 @@ func (p *past) ask(t *rapid.T, storage memoryStore, seen *figures) {
 		seen.refusals++
 		return
 	}
-	got := point.Way.Revision
+	got := point.Path.Revision
 	if target == (Target{}) && got < want && nothingTellsOfMore(storage, got) {
 		if !strings.Contains(point.String(), "the newest in the archive") {
 			t.Fatalf("revision %d was restored as the newest instead of %d, and the message is only %q", got, want, point)

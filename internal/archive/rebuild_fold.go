@@ -26,7 +26,7 @@ const lostLease = 60
 // whichever is less work. The revision can also be within the full copy, whose later records are then omitted.
 type folding struct {
 	storage store.Store
-	way     Way
+	path    Path
 	base    string // the full copy's database
 	chosen  selection
 	leases  map[int64]int64 // how long each was granted for, as the log says
@@ -51,25 +51,25 @@ type Folded struct {
 	Digest state.DataDigest
 }
 
-// fold writes the state of a way to a new snapshot file. If a hash is given, it is the hash at this revision. The full
+// fold writes the state of a path to a new snapshot file. If a hash is given, it is the hash at this revision. The full
 // copy's file is consumed, because it can become the new file.
-func fold(ctx context.Context, storage store.Store, way Way, base, out string, expected *Hash) (Folded, error) {
-	f := &folding{storage: storage, way: way, base: base, expected: expected}
+func fold(ctx context.Context, storage store.Store, path Path, base, out string, expected *Hash) (Folded, error) {
+	f := &folding{storage: storage, path: path, base: base, expected: expected}
 	return f.run(ctx, out, func(context.Context) error { return nil })
 }
 
 // rebuild does the same with a full copy that it downloads concurrently. With a sum, the database is for a member.
-func rebuild(ctx context.Context, storage store.Store, way Way, base, out string, sum *datadir.Sum) (Folded, error) {
-	f := &folding{storage: storage, way: way, base: base, sum: sum}
+func rebuild(ctx context.Context, storage store.Store, path Path, base, out string, sum *datadir.Sum) (Folded, error) {
+	f := &folding{storage: storage, path: path, base: base, sum: sum}
 	return f.run(ctx, out, func(ctx context.Context) error {
-		return fetchFull(ctx, storage, way.Full, base, sum != nil)
+		return fetchFull(ctx, storage, path.Full, base, sum != nil)
 	})
 }
 
 func (f *folding) run(ctx context.Context, out string, fetch func(context.Context) error) (Folded, error) {
-	if f.way.Revision < f.way.Full.Compacted {
-		return Folded{}, fmt.Errorf("the copy of revision %d has no state before revision %d", f.way.Full.Revision,
-			f.way.Full.Compacted)
+	if f.path.Revision < f.path.Full.Compacted {
+		return Folded{}, fmt.Errorf("the copy of revision %d has no state before revision %d", f.path.Full.Revision,
+			f.path.Full.Compacted)
 	}
 	f.chosen, f.leases = newSelection(), map[int64]int64{}
 	var err error
@@ -80,7 +80,7 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 	if err := f.readAll(ctx, fetch); err != nil {
 		return Folded{}, err
 	}
-	hashed := f.expected != nil && f.expected.Revision == f.way.Revision && f.expected.Compacted >= f.way.Full.Compacted
+	hashed := f.expected != nil && f.expected.Revision == f.path.Revision && f.expected.Compacted >= f.path.Full.Compacted
 	if hashed && f.chosen.count > 0 {
 		f.hasher = newHasher(*f.expected)
 	}
@@ -89,7 +89,7 @@ func (f *folding) run(ctx context.Context, out string, fetch func(context.Contex
 	}
 	if f.hasher != nil && f.hasher.Sum32() != f.expected.Sum {
 		return Folded{}, fmt.Errorf("the data of revision %d has the hash %d, but the members reported %d: the archive "+
-			"differs from the cluster's data", f.way.Revision, f.hasher.Sum32(), f.expected.Sum)
+			"differs from the cluster's data", f.path.Revision, f.hasher.Sum32(), f.expected.Sum)
 	}
 	folded := Folded{Keys: f.chosen.keys, Proven: f.hasher != nil}
 	if f.sum != nil {
@@ -128,11 +128,11 @@ type loggedEvent struct {
 
 // chooseLog takes the last record of each key that the log has, unless it was deleted.
 func (f *folding) chooseLog(ctx context.Context) error {
-	newestFirst := slices.Clone(f.way.Segments)
+	newestFirst := slices.Clone(f.path.Segments)
 	slices.Reverse(newestFirst)
 	early, stop := readAhead(ctx, f.storage, newestFirst)
 	defer stop()
-	for i, s := range slices.Backward(f.way.Segments) {
+	for i, s := range slices.Backward(f.path.Segments) {
 		var events []loggedEvent
 		v := Visitor{Lease: func(id, seconds int64) { f.leases[id] = max(f.leases[id], seconds) }}
 		v.Revision = f.within(i, func(r Revision) error {
@@ -190,7 +190,7 @@ func (f *folding) choose(context.Context) error {
 	return datadir.ViewAll(f.base, func(tx *bolt.Tx) error {
 		cursor := tx.Bucket([]byte(keyBucket)).Cursor()
 		for key, record := cursor.Last(); key != nil; key, record = cursor.Prev() {
-			if datadir.RevisionOf(key) <= f.way.Revision && f.chooses(key, record) {
+			if datadir.RevisionOf(key) <= f.path.Revision && f.chooses(key, record) {
 				f.live += int64(len(record))
 			} else {
 				f.dead += int64(len(record))
@@ -203,12 +203,12 @@ func (f *folding) choose(context.Context) error {
 
 // within passes on the revisions of a segment that no segment before it has, up to the one that is wanted.
 func (f *folding) within(i int, each func(Revision) error) func(Revision) error {
-	last := f.way.Full.Revision
+	last := f.path.Full.Revision
 	if i > 0 {
-		last = f.way.Segments[i-1].Last
+		last = f.path.Segments[i-1].Last
 	}
 	return func(r Revision) error {
-		if r.Number <= last || r.Number > f.way.Revision {
+		if r.Number <= last || r.Number > f.path.Revision {
 			return nil
 		}
 		return each(r)
@@ -231,7 +231,7 @@ func (f *folding) join(ctx context.Context) error {
 		return err
 	}
 	for _, name := range []string{scheduledCompact, finishedCompact} {
-		if err := f.out.put(metaBucket, []byte(name), recordKey(f.way.Revision, 0, false)); err != nil {
+		if err := f.out.put(metaBucket, []byte(name), recordKey(f.path.Revision, 0, false)); err != nil {
 			return err
 		}
 	}
@@ -255,7 +255,7 @@ func (f *folding) addBase() error {
 			case alarmBucket:
 				return nil
 			case leaseBucket:
-				if f.way.Full.Folded {
+				if f.path.Full.Folded {
 					return nil // those in use are there
 				}
 			}
@@ -267,7 +267,7 @@ func (f *folding) addBase() error {
 func (f *folding) addRecords(bucket *bolt.Bucket) error {
 	cursor := bucket.Cursor()
 	for key, record := cursor.First(); key != nil; key, record = cursor.Next() {
-		if datadir.RevisionOf(key) > f.way.Revision {
+		if datadir.RevisionOf(key) > f.path.Revision {
 			break
 		}
 		chosen := f.chosen.next()
@@ -286,7 +286,7 @@ func (f *folding) addRecords(bucket *bolt.Bucket) error {
 
 // hashLog hashes all records of the log, including superseded ones.
 func (f *folding) hashLog(ctx context.Context) error {
-	for i, s := range f.way.Segments {
+	for i, s := range f.path.Segments {
 		err := ReadSegment(ctx, f.storage, s, Visitor{Revision: f.within(i, func(r Revision) error {
 			for n, e := range r.Events {
 				f.hasher.add(recordKey(r.Number, n, e.Deleted), e.Record, f.chosen.next())

@@ -129,10 +129,10 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 			log, storage[s.Name()] = append(log, s), content
 		}
 		for _, revision := range []int64{f.Compacted, rapid.Int64Range(f.Compacted, h.last()).Draw(t, "revision")} {
-			way := Way{Full: f, Revision: revision}
-			way.Segments = slices.DeleteFunc(slices.Clone(log), func(s Segment) bool { return s.First > revision })
+			path := Path{Full: f, Revision: revision}
+			path.Segments = slices.DeleteFunc(slices.Clone(log), func(s Segment) bool { return s.First > revision })
 			h.copyOf(t, base, f.Compacted, taken) // fold consumed the previous file
-			folded, err := fold(t.Context(), storage, way, base, out, nil)
+			folded, err := fold(t.Context(), storage, path, base, out, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -144,7 +144,7 @@ func TestFold_AnyRevisionSinceCompaction(t *testing.T) {
 				t.Errorf("revision %d became %+v with %d keys (%v)", revision, has, folded.Keys, err)
 			}
 		}
-		if _, err := fold(t.Context(), storage, Way{Full: f, Revision: f.Compacted - 1}, base, out, nil); err == nil {
+		if _, err := fold(t.Context(), storage, Path{Full: f, Revision: f.Compacted - 1}, base, out, nil); err == nil {
 			t.Errorf("revision %d was restored, although the copy has compacted it", f.Compacted-1)
 		}
 	})
@@ -197,11 +197,11 @@ func TestFold_ReusesMostlyLiveCopy(t *testing.T) {
 		if sum, err := checkSum(base); err != nil {
 			t.Fatalf("the copy has the sum %s: %v", sum, err)
 		}
-		way := Way{Full: f, Revision: revision}
+		path := Path{Full: f, Revision: revision}
 		if revision > f.Revision {
-			way.Segments = []Segment{s}
+			path.Segments = []Segment{s}
 		}
-		if _, err := fold(t.Context(), storage, way, base, out, nil); err != nil {
+		if _, err := fold(t.Context(), storage, path, base, out, nil); err != nil {
 			t.Fatal(err)
 		}
 		before, errBefore := os.Stat(base)
@@ -238,13 +238,13 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	}
 	s, content := sealed(t, h.revisions[39:])
 	storage[s.Name()] = content
-	way := Way{Full: f, Revision: h.last(), Segments: []Segment{s}}
+	path := Path{Full: f, Revision: h.last(), Segments: []Segment{s}}
 	for _, bare := range []bool{false, true} {
 		var sum *datadir.Sum
 		if bare {
 			sum = datadir.NewSum()
 		}
-		folded, err := rebuild(t.Context(), storage, way, base, out, sum)
+		folded, err := rebuild(t.Context(), storage, path, base, out, sum)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -263,12 +263,12 @@ func TestRebuild_MemberDatabaseHasNoChecksum(t *testing.T) {
 	}
 	var damage *Damaged
 	storage[s.Name()] = content[1:]
-	if _, err := rebuild(t.Context(), storage, way, base, out, datadir.NewSum()); err == nil {
+	if _, err := rebuild(t.Context(), storage, path, base, out, datadir.NewSum()); err == nil {
 		t.Error("a damaged segment was accepted")
 	}
 	delete(storage, f.Name())
 	storage[s.Name()] = content
-	if _, err := rebuild(t.Context(), storage, way, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
+	if _, err := rebuild(t.Context(), storage, path, base, out, datadir.NewSum()); !errors.As(err, &damage) || damage.Object != f.Name() {
 		t.Errorf("a copy that is gone gives the error %v", err)
 	}
 }

@@ -70,7 +70,7 @@ func (f *folding) removeDead(whole *database) error {
 	if err := whole.clear(alarmBucket); err != nil {
 		return err
 	}
-	if f.way.Full.Folded { // those in use are added
+	if f.path.Full.Folded { // those in use are added
 		if err := whole.clear(leaseBucket); err != nil {
 			return err
 		}
@@ -81,7 +81,7 @@ func (f *folding) removeDead(whole *database) error {
 	var dead [][]byte
 	cursor := whole.tx.Bucket([]byte(keyBucket)).Cursor()
 	for key, _ := cursor.First(); key != nil; key, _ = cursor.Next() {
-		if datadir.RevisionOf(key) > f.way.Revision || !f.chosen.next() {
+		if datadir.RevisionOf(key) > f.path.Revision || !f.chosen.next() {
 			dead = append(dead, slices.Clone(key))
 		}
 	}

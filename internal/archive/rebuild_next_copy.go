@@ -60,7 +60,7 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 	if len(c.Fulls) == 0 {
 		return Proof{}, errors.New("the archive has no full copy yet")
 	}
-	way, expected, err := c.next(ctx, storage)
+	path, expected, err := c.next(ctx, storage)
 	if errors.Is(err, ErrNothingNew) {
 		return c.proveNewest(ctx, storage, work, rehearse)
 	}
@@ -68,10 +68,10 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 		return Proof{}, err
 	}
 	base, out := filepath.Join(work, "full.db"), filepath.Join(work, "next.db")
-	if err := fetchFull(ctx, storage, way.Full, base, false); err != nil {
+	if err := fetchFull(ctx, storage, path.Full, base, false); err != nil {
 		return Proof{}, err
 	}
-	folded, err := fold(ctx, storage, way, base, out, expected)
+	folded, err := fold(ctx, storage, path, base, out, expected)
 	if err != nil {
 		return Proof{}, err
 	}
@@ -82,7 +82,7 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 	if next.Sum, err = checkSum(out); err != nil {
 		return Proof{}, err
 	}
-	next.Folded, next.Etcd, next.Taken = true, way.Full.Etcd, way.until()
+	next.Folded, next.Etcd, next.Taken = true, path.Full.Etcd, path.until()
 	p := Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
 	if rehearse != nil {
 		if p.Etcd, err = rehearse(ctx, out, next.Revision, folded.Keys); err != nil {
@@ -114,20 +114,20 @@ func (c Catalogue) proveNewest(
 	return Prove(ctx, storage, newest, work, rehearse)
 }
 
-// until is when the last revision of the way came.
-func (w Way) until() time.Time {
+// until is when the last revision of the path came.
+func (w Path) until() time.Time {
 	if n := len(w.Segments); n > 0 {
 		return w.Segments[n-1].Until
 	}
 	return w.Full.Taken
 }
 
-// next is the way to the next full copy, and the hash that it has to have.
-func (c Catalogue) next(ctx context.Context, storage store.Store) (Way, *Hash, error) {
+// next is the path to the next full copy, and the hash that it has to have.
+func (c Catalogue) next(ctx context.Context, storage store.Store) (Path, *Hash, error) {
 	newest := c.Fulls[len(c.Fulls)-1]
 	chain, last := c.after(newest.Revision)
 	if last == newest.Revision {
-		return Way{}, nil, ErrNothingNew
+		return Path{}, nil, ErrNothingNew
 	}
 	var expected *Hash
 	for _, s := range slices.Backward(chain) {
@@ -137,30 +137,30 @@ func (c Catalogue) next(ctx context.Context, storage store.Store) (Way, *Hash, e
 			}
 		}})
 		if err != nil {
-			return Way{}, nil, err
+			return Path{}, nil, err
 		}
 		if expected != nil {
 			last = expected.Revision
 			break
 		}
 	}
-	way, err := c.To(last)
-	return way, expected, err
+	path, err := c.To(last)
+	return path, expected, err
 }
 
 // Prove downloads a copy, runs a restore test on it, and records the success.
 func Prove(ctx context.Context, storage store.Store, f Full, work string, rehearse Rehearsal) (Proof, error) {
-	path := filepath.Join(work, "full.db")
-	if err := fetchFull(ctx, storage, f, path, false); err != nil {
+	base := filepath.Join(work, "full.db")
+	if err := fetchFull(ctx, storage, f, base, false); err != nil {
 		return Proof{}, err
 	}
-	whole := &folding{way: Way{Full: f, Revision: f.Revision}, base: path, chosen: newSelection()}
+	whole := &folding{path: Path{Full: f, Revision: f.Revision}, base: base, chosen: newSelection()}
 	if err := whole.choose(ctx); err != nil {
 		return Proof{}, fmt.Errorf("read the copy of revision %d: %w", f.Revision, err)
 	}
 	p := Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
 	var err error
-	if p.Etcd, err = rehearse(ctx, path, p.Revision, p.Keys); err != nil {
+	if p.Etcd, err = rehearse(ctx, base, p.Revision, p.Keys); err != nil {
 		return p, brokenCopy(f, err)
 	}
 	p.At = time.Now().UTC().Truncate(time.Millisecond)

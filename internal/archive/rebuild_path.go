@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// Way describes how to rebuild a revision: from a full copy and the log after it.
-type Way struct {
+// Path describes how to rebuild a revision: from a full copy and the log after it.
+type Path struct {
 	Full     Full
 	Segments []Segment
 	Revision int64
@@ -16,24 +16,24 @@ type Way struct {
 	Snapshot bool
 }
 
-// To finds a way to a revision, starting from the newest earlier full copy that the log connects to it. Failing that, a
-// later copy may have the revision in its history. If there is no way, the error is Unavailable.
-func (c Catalogue) To(revision int64) (Way, error) {
+// To finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing that, a
+// later copy may have the revision in its history. If there is no path, the error is Unavailable.
+func (c Catalogue) To(revision int64) (Path, error) {
 	for _, f := range slices.Backward(c.Fulls) {
 		if f.Revision > revision {
 			continue
 		}
 		if chain, last := c.after(f.Revision); last >= revision {
 			segments := slices.DeleteFunc(chain, func(s Segment) bool { return s.First > revision })
-			return Way{Full: f, Segments: segments, Revision: revision}, nil
+			return Path{Full: f, Segments: segments, Revision: revision}, nil
 		}
 	}
 	for _, f := range c.Fulls {
 		if f.holds(revision) {
-			return Way{Full: f, Revision: revision}, nil
+			return Path{Full: f, Revision: revision}, nil
 		}
 	}
-	return Way{}, c.unavailable(fmt.Sprintf("revision %d", revision), revision, revision)
+	return Path{}, c.unavailable(fmt.Sprintf("revision %d", revision), revision, revision)
 }
 
 // first is the earliest revision of which the copy has the state. What a member sends has all since its last

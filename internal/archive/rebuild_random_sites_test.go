@@ -148,7 +148,7 @@ func (w *sites) restore(target Target, replaced *site) *site {
 		return nil
 	}
 	from := w.of(p.Lineage.ID)
-	s := w.start(p.Highest+salvage.RevisionBump, from.has[p.Way.Revision-from.first], p.Origin(target, w.now))
+	s := w.start(p.Highest+salvage.RevisionBump, from.has[p.Path.Revision-from.first], p.Origin(target, w.now))
 	if s.target = target; target.asked() != "" {
 		s.gaveUp = w.archivedWrites()
 	}

@@ -78,7 +78,7 @@ func (t Target) asked() string {
 // Origin returns the record for a cluster that starts with the point's data.
 func (p Point) Origin(t Target, now time.Time) salvage.Origin {
 	return salvage.Origin{
-		At: now.UTC(), Replaces: t.Replaces, Lineage: p.Lineage.ID, Revision: p.Way.Revision, Asked: t.asked(),
+		At: now.UTC(), Replaces: t.Replaces, Lineage: p.Lineage.ID, Revision: p.Path.Revision, Asked: t.asked(),
 	}
 }
 

@@ -45,8 +45,8 @@ func (w *sites) askNewest() string {
 		return "newest refused"
 	}
 	chosen := w.of(p.Lineage.ID)
-	if p.Way.Revision != chosen.revision() {
-		w.t.Fatalf("revision %d of %s is restored, want %d", p.Way.Revision, chosen.lineage, chosen.revision())
+	if p.Path.Revision != chosen.revision() {
+		w.t.Fatalf("revision %d of %s is restored, want %d", p.Path.Revision, chosen.lineage, chosen.revision())
 	}
 	known := slices.Clone(chosen.writes())
 	for _, s := range w.where(isArchived) {
@@ -73,8 +73,8 @@ func (w *sites) askTime() string {
 		return "time refused"
 	}
 	for s, revision := range w.running[at] {
-		if s.lineage == p.Lineage.ID && revision != p.Way.Revision || s.lineage != p.Lineage.ID && !s.dismissed {
-			w.t.Fatalf("revision %d of %s is restored, but %s was at %d then", p.Way.Revision, p.Lineage.ID, s.lineage, revision)
+		if s.lineage == p.Lineage.ID && revision != p.Path.Revision || s.lineage != p.Lineage.ID && !s.dismissed {
+			w.t.Fatalf("revision %d of %s is restored, but %s was at %d then", p.Path.Revision, p.Lineage.ID, s.lineage, revision)
 		}
 	}
 	return "time restored"

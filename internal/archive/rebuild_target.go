@@ -39,7 +39,7 @@ func (t *Target) Flags(fs *flag.FlagSet) {
 // Point is a state that can be restored.
 type Point struct {
 	Lineage Lineage
-	Way     Way
+	Path    Path
 	// Time is when the last revision was written, or when the snapshot that represents the requested time was taken.
 	Time time.Time
 	// Came reports whether an earlier release wrote the log, and recorded only when revisions reached the archiver.
@@ -49,15 +49,15 @@ type Point struct {
 	// Highest is the highest revision in any lineage. Clients may have seen it.
 	Highest int64
 
-	// held is what the lineage holds, for another way when an object of this one is damaged.
+	// held is what the lineage holds, for another path when an object of this one is damaged.
 	held Catalogue
 }
 
 // String describes the state for users.
 func (p Point) String() string {
-	state := Moment{Revision: p.Way.Revision, Time: p.Time}
+	state := Moment{Revision: p.Path.Revision, Time: p.Time}
 	switch {
-	case p.Way.Snapshot:
+	case p.Path.Snapshot:
 		return state.String() + ", the last snapshot before the requested time"
 	case p.Newest:
 		return state.String() + ", the newest in the archive"
@@ -100,15 +100,15 @@ func Find(ctx context.Context, storage store.Store, t Target) (Point, error) {
 func (h history) find(ctx context.Context, t Target) (p Point, err error) {
 	switch {
 	case t.Name != "":
-		p.Way, p.Time, err = h.named(t.Name)
+		p.Path, p.Time, err = h.named(t.Name)
 	case !t.Time.IsZero():
 		return h.at(ctx, t.Time)
 	case t.Revision > 0:
-		p.Way, err = h.To(t.Revision)
+		p.Path, err = h.To(t.Revision)
 		p.Time = h.timeOf(t.Revision)
 	default:
 		newest, at := h.newest()
-		p.Way, err = h.To(newest)
+		p.Path, err = h.To(newest)
 		p.Time, p.Newest = at, true
 	}
 	return p, err
@@ -124,7 +124,7 @@ func BuildDatabase(ctx context.Context, storage store.Store, p Point, work, out 
 	return p.build(ctx, storage, work, out, datadir.NewSum)
 }
 
-// build tries another way if an object turns out to be damaged. Every way produces the same state.
+// build tries another path if an object turns out to be damaged. Every path produces the same state.
 func (p Point) build(
 	ctx context.Context, storage store.Store, work, out string, sum func() *datadir.Sum,
 ) (Folded, error) {
@@ -132,16 +132,16 @@ func (p Point) build(
 	base := filepath.Join(work, "full.db")
 	defer func() { _ = os.Remove(base) }() // it only takes room
 	for {
-		folded, err := rebuild(ctx, storage, p.Way, base, out, sum())
+		folded, err := rebuild(ctx, storage, p.Path, base, out, sum())
 		var d *Damaged
 		if !errors.As(err, &d) {
 			return folded, err
 		}
 		p.held = p.held.without(d.Object)
-		way, none := p.held.To(p.Way.Revision)
+		path, none := p.held.To(p.Path.Revision)
 		if none != nil {
 			return Folded{}, fmt.Errorf("%w. Cause: %w", none, d)
 		}
-		p.Way = way
+		p.Path = path
 	}
 }

@@ -50,8 +50,8 @@ func TestFind_Time(t *testing.T) {
 			switch {
 			case tt.problem != "" && (err == nil || !strings.Contains(err.Error(), tt.problem)):
 				t.Errorf("the error is %v, want %q", err, tt.problem)
-			case tt.problem == "" && (err != nil || p.Way.Revision != tt.want):
-				t.Errorf("revision %d is found (%v), want %d", p.Way.Revision, err, tt.want)
+			case tt.problem == "" && (err != nil || p.Path.Revision != tt.want):
+				t.Errorf("revision %d is found (%v), want %d", p.Path.Revision, err, tt.want)
 			}
 		})
 	}

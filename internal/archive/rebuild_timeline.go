@@ -41,8 +41,8 @@ func (l timeline) find(ctx context.Context) (Point, error) {
 	p := Point{Time: newest.Time}
 	came, err := l.isNewest(ctx, newest.Revision)
 	if errors.Is(err, errNotInLog) && l.snapshotStands(newest.Revision) {
-		p.Way, err = l.To(newest.Revision)
-		p.Way.Snapshot = true
+		p.Path, err = l.To(newest.Revision)
+		p.Path.Snapshot = true
 		return p, err
 	}
 	if errors.Is(err, errNotInLog) {
@@ -52,7 +52,7 @@ func (l timeline) find(ctx context.Context) (Point, error) {
 		return p, err
 	}
 	p.Came = came
-	p.Way, err = l.To(newest.Revision)
+	p.Path, err = l.To(newest.Revision)
 	return p, err
 }
 

@@ -206,8 +206,8 @@ func TestArchiver_NewLineageAfterRollback(t *testing.T) {
 	if _, err := archive.Find(t.Context(), storage, archive.Target{Revision: last - 10}); err == nil || !strings.Contains(err.Error(), first.ID) {
 		t.Errorf("a revision that two histories have gives the error %v", err)
 	}
-	if p, err := archive.Find(t.Context(), storage, archive.Target{Lineage: first.ID}); err != nil || p.Way.Revision != last {
-		t.Errorf("the newest state of the first lineage is %d (%v), want %d", p.Way.Revision, err, last)
+	if p, err := archive.Find(t.Context(), storage, archive.Target{Lineage: first.ID}); err != nil || p.Path.Revision != last {
+		t.Errorf("the newest state of the first lineage is %d (%v), want %d", p.Path.Revision, err, last)
 	}
 }
 
