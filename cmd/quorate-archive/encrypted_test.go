@@ -118,8 +118,8 @@ func TestEncrypt_ReadErrors(t *testing.T) {
 		{unencrypted{plain}, "right.zst", "the archive is encrypted: set encryption.identitySecret", false},
 	} {
 		_, err := readAll(t.Context(), row.from, row.name)
-		told := (err == nil) == (row.want == "") && strings.Contains(fmt.Sprint(err), row.want)
-		if !told || errors.Is(err, store.ErrUnreadable) != row.unreadable {
+		reported := (err == nil) == (row.want == "") && strings.Contains(fmt.Sprint(err), row.want)
+		if !reported || errors.Is(err, store.ErrUnreadable) != row.unreadable {
 			t.Errorf("%s: the error is %v, want %q", row.name, err, row.want)
 		}
 	}

@@ -54,7 +54,7 @@ func snapshot(ctx context.Context, args []string) error {
 		}
 		failed = errors.Join(err, k.keep(ctx, storage))
 	}
-	made, err := taken.Tell(ctx, storage, failed)
+	made, err := taken.Report(ctx, storage, failed)
 	if err != nil {
 		return err
 	}

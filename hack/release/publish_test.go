@@ -57,10 +57,10 @@ func made(t *testing.T, host, program, chart string) Release {
 	}
 }
 
-// told collects the messages of a release.
-type told []string
+// messages collects the messages of a release.
+type messages []string
 
-func (s *told) say(format string, args ...any) { *s = append(*s, fmt.Sprintf(format, args...)) }
+func (s *messages) say(format string, args ...any) { *s = append(*s, fmt.Sprintf(format, args...)) }
 
 func TestPublish_Idempotent(t *testing.T) {
 	for name, handler := range map[string]http.Handler{
@@ -70,7 +70,7 @@ func TestPublish_Idempotent(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			host := serve(t, handler)
 			r := made(t, host, "program", "version: 0.2.0")
-			var first, second told
+			var first, second messages
 			published, err := r.Publish(t.Context(), first.say)
 			if err != nil {
 				t.Fatal(err)
@@ -147,7 +147,7 @@ func TestPublish_NeverOverwritesVersion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			host := serve(t, quiet())
-			var said told
+			var said messages
 			published, err := made(t, host, "program", "version: 0.2.0").Publish(t.Context(), said.say)
 			if err != nil {
 				t.Fatal(err)
@@ -179,7 +179,7 @@ func TestPublish_RegistryRejectsSBOM(t *testing.T) {
 		}
 		images.ServeHTTP(w, r)
 	}))
-	var said told
+	var said messages
 	published, err := made(t, host, "program", "version: 0.2.0").Publish(t.Context(), said.say)
 	if err != nil || len(published) != 2 {
 		t.Fatalf("published %v: %v", published, err)

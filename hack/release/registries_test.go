@@ -147,7 +147,7 @@ func TestPublish_HostedRegistries(t *testing.T) {
 			}
 			r := made(t, host, "program", "version: 0.2.0")
 			r.Charts = host + "/" + test.charts
-			var first, second told
+			var first, second messages
 			published, err := r.Publish(t.Context(), first.say)
 			if err != nil {
 				t.Fatal(err)
@@ -188,7 +188,7 @@ func TestPublish_RejectedPush(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			host := test.registry.start(t)
 			test.registry.repositories.Store(imageRepository, true)
-			var said told
+			var said messages
 			_, err := made(t, host, "program", "version: 0.2.0").Publish(t.Context(), said.say)
 			for _, err := range []error{err, Check(t.Context(), host+"/"+imageRepository, host+"/"+chartRepository)} {
 				if err == nil || !strings.Contains(err.Error(), test.advice) {
@@ -205,7 +205,7 @@ func TestPublish_RejectedPush(t *testing.T) {
 func TestPublish_NeverOverwritesUnreadableVersion(t *testing.T) {
 	registry := &hosted{hidesAll: true}
 	host := registry.start(t)
-	var said told
+	var said messages
 	if _, err := made(t, host, "program", "version: 0.2.0").Publish(t.Context(), said.say); err != nil {
 		t.Fatal(err)
 	}

@@ -59,16 +59,16 @@ func TestRestore_ArchiveOfEarlierRelease(t *testing.T) {
 	}
 	last := f.States[len(f.States)-1].Revision
 	for name, tt := range map[string]struct {
-		to   Target
-		want int64
-		told string
+		to          Target
+		want        int64
+		description string
 	}{
 		"the newest": {Target{}, last, "the newest in the archive"},
 		"a name":     {Target{Name: "before-upgrade"}, f.Named, ""},
 		"a time":     {Target{Time: time.Date(2026, 12, 22, 11, 48, 10, 0, time.UTC)}, f.Named, "reached the archiver"},
 	} {
 		p, got := keysOf(t, storage, tt.to)
-		if diff := cmp.Diff(states[tt.want], got); diff != "" || !strings.Contains(p.String(), tt.told) {
+		if diff := cmp.Diff(states[tt.want], got); diff != "" || !strings.Contains(p.String(), tt.description) {
 			t.Errorf("%s restores %q, want revision %d: %s", name, p, tt.want, diff)
 		}
 	}

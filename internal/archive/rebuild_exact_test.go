@@ -72,7 +72,7 @@ func (p *past) ask(t *rapid.T, storage memoryStore, seen *figures) {
 		return
 	}
 	got := point.Path.Revision
-	if target == (Target{}) && got < want && nothingTellsOfMore(storage, got) {
+	if target == (Target{}) && got < want && mentionsNoLaterRevision(storage, got) {
 		if !strings.Contains(point.String(), "the newest in the archive") {
 			t.Fatalf("revision %d was restored as the newest instead of %d, and the message is only %q", got, want, point)
 		}
@@ -120,8 +120,8 @@ func (p *past) refused(t *rapid.T, err error) {
 	}
 }
 
-// nothingTellsOfMore reports whether no object name mentions a later revision.
-func nothingTellsOfMore(storage memoryStore, revision int64) bool {
+// mentionsNoLaterRevision reports whether no object name mentions a later revision.
+func mentionsNoLaterRevision(storage memoryStore, revision int64) bool {
 	for name := range maps.Keys(storage) {
 		_, name, _ = strings.Cut(name, "/")
 		f, isFull := parseFull(name)

@@ -162,7 +162,7 @@ func TestReadSnapshot_Formats(t *testing.T) {
 			if left, err := os.ReadDir(filepath.Dir(path)); err != nil || len(left) != 1 {
 				t.Errorf("%d files are left, %v, want only the database", len(left), err)
 			}
-			if told := strings.Contains(got.String(), "has no checksum"); told != tt.copied {
+			if reported := strings.Contains(got.String(), "has no checksum"); reported != tt.copied {
 				t.Errorf("the description is %q", got)
 			}
 		})

@@ -87,8 +87,8 @@ type Made struct {
 // maxProblem leaves room for the rest in the termination message of a container.
 const maxProblem = 2000
 
-// Tell builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
-func (t Taken) Tell(ctx context.Context, storage store.Store, failed error) (Made, error) {
+// Report builds the report for the copy. The argument failed is an error that occurred after the copy was stored.
+func (t Taken) Report(ctx context.Context, storage store.Store, failed error) (Made, error) {
 	storage = store.Within(storage, t.Lineage.ID)
 	survey, err := Survey(ctx, storage, State{})
 	if err != nil {

@@ -96,7 +96,7 @@ func New(o Options) (*Archiver, error) {
 		repairs: newRepairs(),
 	}
 	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}
-	a.outbox.failed = func(err error) { a.tell(func(s *archive.State) { s.Problem = err.Error() }) }
+	a.outbox.failed = func(err error) { a.report(func(s *archive.State) { s.Problem = err.Error() }) }
 	return a, nil
 }
 
@@ -107,7 +107,7 @@ func (a *Archiver) State() archive.State {
 	return a.state
 }
 
-func (a *Archiver) tell(change func(*archive.State)) {
+func (a *Archiver) report(change func(*archive.State)) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	before := a.state.Problem
@@ -129,7 +129,7 @@ func (a *Archiver) Run(ctx context.Context) error {
 			sleep(ctx, retryWatch)
 		}
 	}
-	err := errors.Join(a.tellComplete(storing), a.signOff(storing)) // records when the watch stopped
+	err := errors.Join(a.reportComplete(storing), a.signOff(storing)) // records when the watch stopped
 	stop()
 	group.Wait()
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), drainTime)
@@ -148,7 +148,7 @@ func (a *Archiver) judge(err error) {
 	case errors.Is(err, errGap):
 		a.gap = err.Error()
 	}
-	a.tell(func(s *archive.State) { s.Problem = err.Error() })
+	a.report(func(s *archive.State) { s.Problem = err.Error() })
 }
 
 // follow archives until it is interrupted. It resumes at the end of the archive, or starts with a full copy.
@@ -233,7 +233,7 @@ func (a *Archiver) resumeFrom(ctx context.Context, storage store.Store) error {
 
 // stored notes what can be restored by now.
 func (a *Archiver) stored(name string) {
-	a.tell(func(s *archive.State) { s.NoteStored(name) })
+	a.report(func(s *archive.State) { s.NoteStored(name) })
 }
 
 // database is the path of a database copy while it is being taken.

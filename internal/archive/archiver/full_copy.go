@@ -40,7 +40,7 @@ func (a *Archiver) beginWithCopy(ctx context.Context, revision int64) error {
 	a.outbox.wake()
 	if !whole {
 		a.Log.Warn("the archive has a gap", "after", a.last.Number, "until", f.Revision)
-		a.tell(func(s *archive.State) { s.Gaps++ })
+		a.report(func(s *archive.State) { s.Gaps++ })
 	}
 	if a.last, err = archive.RevisionIn(path, f.Revision); err != nil {
 		return err
@@ -100,7 +100,7 @@ func (a *Archiver) copyBeside(ctx context.Context, w *watched) {
 	w.group.Go(func() {
 		f, err := a.copyWhile(ctx, last, avoided, lineage)
 		if err != nil && !errors.Is(err, errOther) {
-			a.tell(func(s *archive.State) { s.Problem = err.Error() })
+			a.report(func(s *archive.State) { s.Problem = err.Error() })
 			sleep(ctx, retryCopy)
 		}
 		w.copied <- copied{f, err}

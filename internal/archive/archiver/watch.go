@@ -47,7 +47,7 @@ func (a *Archiver) watch(ctx context.Context) error {
 	beat := time.NewTicker(progressInterval)
 	defer beat.Stop()
 	f := &follower{cluster: a.lineage.Cluster, last: a.last}
-	var told time.Time // so that the store immediately shows the archive as complete
+	var reported time.Time // so that the store immediately shows the archive as complete
 	for {
 		a.copyBeside(ctx, w)
 		select {
@@ -56,7 +56,7 @@ func (a *Archiver) watch(ctx context.Context) error {
 		case err := <-w.ended:
 			return fmt.Errorf("watch etcd: %w", err)
 		case r := <-w.answers:
-			err = a.take(ctx, f, r, &told)
+			err = a.take(ctx, f, r, &reported)
 		case facts := <-w.facts:
 			a.learn(facts)
 		case due := <-a.repairs.due:
@@ -116,20 +116,20 @@ func receive(
 }
 
 // take records the revisions in a response. It periodically records in the store that nothing has changed since.
-func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, told *time.Time) error {
+func (a *Archiver) take(ctx context.Context, f *follower, r *etcdserverpb.WatchResponse, reported *time.Time) error {
 	revisions, err := f.take(r)
 	for _, revision := range revisions {
-		*told = time.Now()
+		*reported = time.Now()
 		if err := a.write(ctx, a.dated(revision)); err != nil {
 			return err
 		}
 	}
-	if err != nil || a.open != nil || time.Since(*told) < archive.HeadInterval ||
+	if err != nil || a.open != nil || time.Since(*reported) < archive.HeadInterval ||
 		!a.witness.Complete().After(a.last.Time) {
 		return err
 	}
-	*told = time.Now()
-	return a.tellComplete(ctx)
+	*reported = time.Now()
+	return a.reportComplete(ctx)
 }
 
 // dated returns the revision that just arrived, with the bounds on when it was written.
@@ -148,8 +148,8 @@ func steady(now, last time.Time) time.Time {
 	return now
 }
 
-// tellComplete records in the store the time up to which the last revision was the newest.
-func (a *Archiver) tellComplete(ctx context.Context) error {
+// reportComplete records in the store the time up to which the last revision was the newest.
+func (a *Archiver) reportComplete(ctx context.Context) error {
 	until := a.witness.Complete()
 	if a.lineage.ID == "" || a.last.Number == 0 || !until.After(a.last.Time) {
 		return nil

@@ -99,8 +99,8 @@ func (c Client) write(
 	}
 	defer func() { err = errors.Join(err, out.Close()) }()
 	hash := sha256.New()
-	told := &counter{size: size, name: path.Base(file.Address), tell: progress}
-	if _, err := io.Copy(io.MultiWriter(out, hash, told), body); err != nil {
+	counted := &counter{size: size, name: path.Base(file.Address), report: progress}
+	if _, err := io.Copy(io.MultiWriter(out, hash, counted), body); err != nil {
 		return "", fmt.Errorf("download %s: %w", c.url(file.Address), err)
 	}
 	return hex.EncodeToString(hash.Sum(nil)), nil
@@ -157,16 +157,16 @@ func (w *watched) Close() error {
 	return w.ReadCloser.Close()
 }
 
-// counter tells how much of a file is there.
+// counter reports how much of a file is there.
 type counter struct {
 	name       string
 	done, size int64
-	tell       func(text string)
+	report     func(text string)
 }
 
 func (c *counter) Write(p []byte) (int, error) {
 	const megabyte = 1 << 20
 	c.done += int64(len(p))
-	c.tell(fmt.Sprintf("%s, %d of %d MB", c.name, c.done/megabyte, c.size/megabyte))
+	c.report(fmt.Sprintf("%s, %d of %d MB", c.name, c.done/megabyte, c.size/megabyte))
 	return len(p), nil
 }
