@@ -70,7 +70,7 @@ func (k *keeper) lineage(ctx context.Context, storage store.Store) error {
 	if err != nil {
 		return err
 	}
-	proof, err := archive.Advance(ctx, storage, k.work, k.programs.Rehearse(k.work))
+	proof, err := archive.Advance(ctx, storage, k.work, k.programs.RestoreTest(k.work))
 	if err != nil && !errors.Is(err, archive.ErrNothingNew) {
 		return err
 	}

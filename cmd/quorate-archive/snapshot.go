@@ -77,7 +77,7 @@ func take(
 		return nil, err
 	}
 	storage = store.Within(storage, taken.Lineage.ID)
-	if _, err := archive.Prove(ctx, storage, taken.Full, k.work, k.programs.Rehearse(k.work)); err != nil {
+	if _, err := archive.Prove(ctx, storage, taken.Full, k.work, k.programs.RestoreTest(k.work)); err != nil {
 		return nil, err
 	}
 	if point.Name != "" {

@@ -36,22 +36,22 @@ func brokenCopy(f Full, err error) error {
 // ErrNothingNew means that there are no new revisions to build a full copy from.
 var ErrNothingNew = errors.New("the log has no new revisions")
 
-// Rehearsal is a restore test. It starts etcd on a snapshot and returns the etcd version, or an error if etcd does not
-// serve the snapshot's data.
-type Rehearsal func(ctx context.Context, snapshot string, revision int64, keys int) (etcd string, err error)
+// RestoreTest starts etcd on a snapshot and returns the etcd version, or an error if etcd does not serve the
+// snapshot's data.
+type RestoreTest func(ctx context.Context, snapshot string, revision int64, keys int) (etcd string, err error)
 
 // Advance builds and verifies the next full copy of a lineage from the newest copy and the log, without contacting the
 // cluster. It uses the newest revision for which the members reported a hash, or else the last revision. If nothing was
 // written since the newest copy, it verifies that copy.
-func Advance(ctx context.Context, storage store.Store, work string, rehearse Rehearsal) (p Proof, err error) {
+func Advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (p Proof, err error) {
 	err = AvoidDamaged(ctx, storage, func() (err error) {
-		p, err = advance(ctx, storage, work, rehearse)
+		p, err = advance(ctx, storage, work, test)
 		return err
 	})
 	return p, err
 }
 
-func advance(ctx context.Context, storage store.Store, work string, rehearse Rehearsal) (Proof, error) {
+func advance(ctx context.Context, storage store.Store, work string, test RestoreTest) (Proof, error) {
 	c, err := ReadCatalogue(ctx, storage)
 	if err != nil {
 		return Proof{}, err
@@ -62,7 +62,7 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 	}
 	path, expected, err := c.next(ctx, storage)
 	if errors.Is(err, ErrNothingNew) {
-		return c.proveNewest(ctx, storage, work, rehearse)
+		return c.proveNewest(ctx, storage, work, test)
 	}
 	if err != nil {
 		return Proof{}, err
@@ -84,8 +84,8 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 	}
 	next.Folded, next.Etcd, next.Taken = true, path.Full.Etcd, path.until()
 	p := Proof{Full: next.Name(), Revision: next.Revision, Keys: folded.Keys, Hash: folded.Proven}
-	if rehearse != nil {
-		if p.Etcd, err = rehearse(ctx, out, next.Revision, folded.Keys); err != nil {
+	if test != nil {
+		if p.Etcd, err = test(ctx, out, next.Revision, folded.Keys); err != nil {
 			return p, brokenCopy(next, err)
 		}
 	}
@@ -101,17 +101,17 @@ func advance(ctx context.Context, storage store.Store, work string, rehearse Reh
 
 // proveNewest proves the newest full copy, unless that was done: it came from a member, and nothing was written since.
 func (c Catalogue) proveNewest(
-	ctx context.Context, storage store.Store, work string, rehearse Rehearsal,
+	ctx context.Context, storage store.Store, work string, test RestoreTest,
 ) (Proof, error) {
 	newest := c.Fulls[len(c.Fulls)-1]
 	proofs, err := readProofs(ctx, storage)
 	if err != nil {
 		return Proof{}, err
 	}
-	if rehearse == nil || slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == newest.Name() }) {
+	if test == nil || slices.ContainsFunc(proofs, func(p Proof) bool { return p.Full == newest.Name() }) {
 		return Proof{}, ErrNothingNew
 	}
-	return Prove(ctx, storage, newest, work, rehearse)
+	return Prove(ctx, storage, newest, work, test)
 }
 
 // until is when the last revision of the path came.
@@ -149,7 +149,7 @@ func (c Catalogue) next(ctx context.Context, storage store.Store) (Path, *Hash, 
 }
 
 // Prove downloads a copy, runs a restore test on it, and records the success.
-func Prove(ctx context.Context, storage store.Store, f Full, work string, rehearse Rehearsal) (Proof, error) {
+func Prove(ctx context.Context, storage store.Store, f Full, work string, test RestoreTest) (Proof, error) {
 	base := filepath.Join(work, "full.db")
 	if err := fetchFull(ctx, storage, f, base, false); err != nil {
 		return Proof{}, err
@@ -160,7 +160,7 @@ func Prove(ctx context.Context, storage store.Store, f Full, work string, rehear
 	}
 	p := Proof{Full: f.Name(), Revision: f.Revision, Keys: whole.chosen.keys}
 	var err error
-	if p.Etcd, err = rehearse(ctx, base, p.Revision, p.Keys); err != nil {
+	if p.Etcd, err = test(ctx, base, p.Revision, p.Keys); err != nil {
 		return p, brokenCopy(f, err)
 	}
 	p.At = time.Now().UTC().Truncate(time.Millisecond)

@@ -21,8 +21,8 @@ type Programs struct {
 	FirstPort int
 }
 
-// Rehearse runs a restore test: it restores a snapshot into a separate directory, starts etcd on it, and queries it.
-func (p Programs) Rehearse(work string) Rehearsal {
+// RestoreTest returns a test that restores a snapshot into a separate directory, starts etcd on it, and queries it.
+func (p Programs) RestoreTest(work string) RestoreTest {
 	return func(ctx context.Context, snapshot string, revision int64, keys int) (string, error) {
 		dir := filepath.Join(work, "rehearsal")
 		defer func() { _ = os.RemoveAll(dir) }() // the next one clears it

@@ -119,7 +119,7 @@ func TestArchiver_ReplacesDamagedCopy(t *testing.T) {
 	reaches(t, a, last)
 	lineage, catalogue := catalogueOf(t, storage)
 	cut(t, filepath.Join(dir, lineage.ID, catalogue.Fulls[0].Name()))
-	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), rehearsal(t, "3.6")); err == nil {
+	if _, err := archive.Advance(t.Context(), store.Within(storage, lineage.ID), t.TempDir(), restoreTest(t, "3.6")); err == nil {
 		t.Error("the damage was not noticed")
 	}
 	becomesWhole(t, a, storage)

@@ -31,15 +31,15 @@ func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, 
 	if err != nil {
 		t.Fatal(err)
 	}
-	p, err := archive.Prove(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), rehearsal(t, minor))
+	p, err := archive.Prove(t.Context(), store.Within(storage, got.Lineage.ID), got.Full, t.TempDir(), restoreTest(t, minor))
 	if err != nil || !strings.HasPrefix(p.Etcd, minor) {
 		t.Fatalf("the restore test ran in etcd %s (%v), want %s", p.Etcd, err, minor)
 	}
 	return got
 }
 
-// rehearsal returns a restore test that uses a real etcd.
-func rehearsal(t *testing.T, minor string) archive.Rehearsal {
+// restoreTest returns a restore test that uses a real etcd.
+func restoreTest(t *testing.T, minor string) archive.RestoreTest {
 	t.Helper()
 	first := etcdtest.Port(t)
 	for range 2 {
@@ -48,7 +48,7 @@ func rehearsal(t *testing.T, minor string) archive.Rehearsal {
 	programs := etcdtest.Programs(t, minor)
 	return archive.Programs{
 		Etcd: filepath.Join(programs, "etcd"), Etcdutl: filepath.Join(programs, "etcdutl"), FirstPort: first,
-	}.Rehearse(t.TempDir())
+	}.RestoreTest(t.TempDir())
 }
 
 // stateAt restores a target and returns its keys.
@@ -239,11 +239,11 @@ func TestAdvance_IdleClusterTestedOnce(t *testing.T) {
 		t.Fatal(err)
 	}
 	inside := store.Within(storage, got.Lineage.ID)
-	p, err := archive.Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor))
+	p, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor))
 	if err != nil || p.Full != got.Full.Name() || p.Revision != last || !strings.HasPrefix(p.Etcd, minor) {
 		t.Errorf("got proof %+v (%v), want the copy of revision %d in etcd %s", p, err, last, minor)
 	}
-	if _, err := archive.Advance(t.Context(), inside, t.TempDir(), rehearsal(t, minor)); !errors.Is(err, archive.ErrNothingNew) {
+	if _, err := archive.Advance(t.Context(), inside, t.TempDir(), restoreTest(t, minor)); !errors.Is(err, archive.ErrNothingNew) {
 		t.Errorf("second Advance: got error %v, want ErrNothingNew", err)
 	}
 }
