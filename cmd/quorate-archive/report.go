@@ -50,7 +50,7 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	wait := time.NewTimer(surveyWait)
 	defer wait.Stop()
 	select {
-	case <-r.look(ctx, state.Lineage, after):
+	case <-r.refresh(ctx, state.Lineage, after):
 	case <-wait.C:
 	case <-ctx.Done():
 	}
@@ -67,9 +67,9 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	return report
 }
 
-// look lists the lineage if the last result is stale, one listing at a time. The channel is closed once no newer result
+// refresh lists the lineage if the last result is stale, one listing at a time. The channel is closed once no newer result
 // is coming.
-func (r *reporter) look(ctx context.Context, lineage string, after time.Time) <-chan struct{} {
+func (r *reporter) refresh(ctx context.Context, lineage string, after time.Time) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.listing != nil {

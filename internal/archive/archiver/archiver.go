@@ -76,8 +76,8 @@ type Archiver struct {
 	leases  *leases
 	hash    *archive.Hash // goes into the log with the next revision
 	hashes  *hashes
-	// lookInterval is how often the members' metrics are read.
-	lookInterval time.Duration
+	// pollInterval is how often the members' metrics are read.
+	pollInterval time.Duration
 	repairs      *repairs
 
 	mu    sync.Mutex
@@ -92,7 +92,7 @@ func New(o Options) (*Archiver, error) {
 	}
 	a := &Archiver{
 		Options: o, witness: &writetime.Witness{}, leases: newLeases(o.Client),
-		hashes: &hashes{members: map[string]*compactions{}, votes: map[archive.Hash]int{}}, lookInterval: lookInterval,
+		hashes: &hashes{members: map[string]*compactions{}, votes: map[archive.Hash]int{}}, pollInterval: pollInterval,
 		repairs: newRepairs(),
 	}
 	a.outbox = &outbox{local: local, storage: o.Store, added: make(chan struct{}, 1), stored: a.stored}

@@ -43,9 +43,9 @@ type hashes struct {
 	votes   map[archive.Hash]int
 }
 
-// look reads the metrics of all members concurrently, and requests the hash from those that have a new one. A hash is
+// poll reads the metrics of all members concurrently, and requests the hash from those that have a new one. A hash is
 // agreed if a majority has it.
-func (h *hashes) look(
+func (h *hashes) poll(
 	ctx context.Context, client *clientv3.Client, metrics []string,
 ) (seen []marks, agreed *archive.Hash) {
 	var mu sync.Mutex

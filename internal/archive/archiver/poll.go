@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// lookInterval is how often the members' metrics are read.
-const lookInterval = 15 * time.Second
+// pollInterval is how often the members' metrics are read.
+const pollInterval = 15 * time.Second
 
 // facts are what no watch reports: changes to users and roles, a new minor version of the cluster, and compactions,
 // whose hash the members remember.
@@ -21,14 +21,14 @@ type facts struct {
 	hash           *archive.Hash
 }
 
-// lookAlways reads the members' metrics. Unreachable members do not delay the others.
-func (a *Archiver) lookAlways(ctx context.Context, out chan<- facts) {
-	tick := time.NewTicker(a.lookInterval)
+// pollAlways reads the members' metrics. Unreachable members do not delay the others.
+func (a *Archiver) pollAlways(ctx context.Context, out chan<- facts) {
+	tick := time.NewTicker(a.pollInterval)
 	defer tick.Stop()
 	for {
 		var f facts
 		var seen []marks
-		seen, f.hash = a.hashes.look(ctx, a.Client, a.Metrics)
+		seen, f.hash = a.hashes.poll(ctx, a.Client, a.Metrics)
 		for _, m := range seen {
 			f.authentication = max(f.authentication, m.authentication)
 			f.version = cmp.Or(f.version, m.version)

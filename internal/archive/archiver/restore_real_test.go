@@ -34,7 +34,7 @@ func archived(t *testing.T, s *etcdtest.Server, storage store.Store) (a *Archive
 	if err != nil {
 		t.Fatal(err)
 	}
-	a.lookInterval = 100 * time.Millisecond
+	a.pollInterval = 100 * time.Millisecond
 	ctx, cancel := context.WithCancel(t.Context())
 	ended := make(chan error, 1)
 	go func() { ended <- a.Run(ctx) }()

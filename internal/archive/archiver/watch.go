@@ -41,7 +41,7 @@ func (a *Archiver) watch(ctx context.Context) error {
 		return err
 	}
 	w.group.Go(func() { receive(ctx, stream, w.answers, w.ended) })
-	w.group.Go(func() { a.lookAlways(ctx, w.facts) })
+	w.group.Go(func() { a.pollAlways(ctx, w.facts) })
 	w.group.Go(func() { a.repairAlways(ctx, a.lineage) })
 	w.group.Go(func() { a.leases.retryAlways(ctx) })
 	beat := time.NewTicker(progressInterval)

@@ -30,8 +30,8 @@ type places struct {
 	home map[string]Store
 }
 
-// look finds the places that are used. Most often it is the first alone, and all this costs is one listing.
-func (p *places) look(ctx context.Context) ([]Store, error) {
+// findUsed finds the places that are used. Most often it is the first alone, and all this costs is one listing.
+func (p *places) findUsed(ctx context.Context) ([]Store, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.used != nil {
@@ -73,7 +73,7 @@ func folder(name string) string {
 }
 
 func (p *places) Create(ctx context.Context, name string, content io.Reader) error {
-	if _, err := p.look(ctx); err != nil {
+	if _, err := p.findUsed(ctx); err != nil {
 		return err
 	}
 	if place, elsewhere := p.home[folder(name)]; elsewhere {
@@ -83,7 +83,7 @@ func (p *places) Create(ctx context.Context, name string, content io.Reader) err
 }
 
 func (p *places) Open(ctx context.Context, name string) (io.ReadCloser, error) {
-	used, err := p.look(ctx)
+	used, err := p.findUsed(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -97,7 +97,7 @@ func (p *places) Open(ctx context.Context, name string) (io.ReadCloser, error) {
 }
 
 func (p *places) List(ctx context.Context, prefix string) ([]Object, error) {
-	used, err := p.look(ctx)
+	used, err := p.findUsed(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -117,7 +117,7 @@ func (p *places) List(ctx context.Context, prefix string) ([]Object, error) {
 }
 
 func (p *places) Delete(ctx context.Context, name string) error {
-	used, err := p.look(ctx)
+	used, err := p.findUsed(ctx)
 	for _, place := range used {
 		err = errors.Join(err, place.Delete(ctx, name))
 	}
