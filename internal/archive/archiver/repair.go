@@ -165,6 +165,6 @@ func (a *Archiver) fill(ctx context.Context, lineage archive.Lineage, h archive.
 			}
 		}
 	}
-	_, err = a.handOver(ctx, lineage.ID, w)
+	_, err = a.enqueue(ctx, lineage.ID, w)
 	return err
 }

@@ -57,15 +57,15 @@ func (a *Archiver) seal(ctx context.Context) error {
 	if err := a.leases.writeLate(w); err != nil {
 		return err
 	}
-	segment, err := a.handOver(ctx, a.lineage.ID, w)
+	segment, err := a.enqueue(ctx, a.lineage.ID, w)
 	if err == nil {
 		a.lastSegment = segment
 	}
 	return err
 }
 
-// handOver queues a segment for upload.
-func (a *Archiver) handOver(ctx context.Context, lineage string, w *archive.SegmentWriter) (archive.Segment, error) {
+// enqueue queues a segment for upload.
+func (a *Archiver) enqueue(ctx context.Context, lineage string, w *archive.SegmentWriter) (archive.Segment, error) {
 	segment, content, err := w.Seal()
 	if err != nil {
 		return segment, err
