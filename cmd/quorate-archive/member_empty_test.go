@@ -21,7 +21,7 @@ func TestFill_StartsEmptyOnlyIfStorageConfirmsNoHistory(t *testing.T) {
 		"the spec says to wait":            {waits: true},
 		"the bucket does not exist":        {bucket: "misspelled"},
 		"the credentials are wrong":        {habits: storetest.Habits{Keys: []string{"other"}}},
-		"the folder may not be listed":     {habits: storetest.Habits{Rights: "other/"}},
+		"the folder may not be listed":     {habits: storetest.Habits{AllowedPrefix: "other/"}},
 		"a history cannot be read":         {object: "shop/demo/" + lineage + "/lineage.json"},
 		"a history is encrypted":           {object: "shop/demo/" + lineage + "/lineage.json.age"},
 		"a history has lost its record":    {object: "shop/demo/" + lineage + "/full/0000000000000007-20260101T120000Z.db.zst"},

@@ -48,7 +48,7 @@ func names(t *testing.T, storage store.Store) []string {
 
 func TestPrefix_SlashesDoNotMatter(t *testing.T) {
 	t.Parallel()
-	for _, habits := range []storetest.Habits{{}, {RefusesEmptyFolders: true}, {Rights: "etcd/shop/"}} {
+	for _, habits := range []storetest.Habits{{}, {RefusesEmptyFolders: true}, {AllowedPrefix: "etcd/shop/"}} {
 		s := storetest.NewS3(t, habits)
 		for _, prefix := range []string{"etcd/", "etcd", "/etcd", "//etcd//"} {
 			storage := archiveIn(t, s, prefix)

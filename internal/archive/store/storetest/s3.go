@@ -29,8 +29,8 @@ type Habits struct {
 	RefusesDeletion string
 	// RefusesEmptyFolders rejects names that contain //, as MinIO does (IsValidObjectPrefix in cmd/object-api-utils.go).
 	RefusesEmptyFolders bool
-	// Rights are the prefixes that the credentials may list, like a policy with the condition s3:prefix.
-	Rights string
+	// AllowedPrefix is the prefix that the credentials may list, like a policy with the condition s3:prefix.
+	AllowedPrefix string
 	// Keys are the access keys that are accepted; empty for any.
 	Keys []string
 	// Page is the page size of listings. 0 means 1000, as at Amazon.
@@ -139,7 +139,7 @@ func (s *S3) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, http.StatusNotFound, "NoSuchBucket")
 	case s.habits.RefusesEmptyFolders && strings.Contains(name+prefix, "//"):
 		refuse(w, http.StatusBadRequest, "XMinioInvalidObjectName")
-	case name == "" && !strings.HasPrefix(prefix, s.habits.Rights):
+	case name == "" && !strings.HasPrefix(prefix, s.habits.AllowedPrefix):
 		refuse(w, http.StatusForbidden, "AccessDenied")
 	case name == "":
 		s.list(w, r)
