@@ -24,7 +24,7 @@ func Contents(ctx context.Context, storage store.Store) (contents.Archive, error
 	var problems []error
 	var read []history
 	a.Histories = make([]contents.History, len(lineages))
-	limited, cancel := context.WithTimeout(ctx, untimedBudget)
+	limited, cancel := context.WithTimeout(ctx, untimedTimeout)
 	defer cancel()
 	for i, l := range slices.Backward(lineages) { // the newest get the budget first
 		h, within := &a.Histories[i], store.Within(storage, l.ID)

@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	// untimedBudget bounds the time that a listing spends on reading segments, and untimedReaders its parallel requests.
-	untimedBudget  = 15 * time.Second
+	// untimedTimeout bounds the time that a listing spends on reading segments, and untimedReaders its parallel requests.
+	untimedTimeout = 15 * time.Second
 	untimedReaders = 16
 )
 
