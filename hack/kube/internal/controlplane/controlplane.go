@@ -73,31 +73,31 @@ func (c ControlPlane) Prepare() error {
 	return nil
 }
 
-// ClusterAuthority is the name of the authority that signs everything but the front proxy's certificate.
-const ClusterAuthority = "ca"
+// ClusterCA is the name of the CA that signs everything but the front proxy's certificate.
+const ClusterCA = "ca"
 
 func (c ControlPlane) issueCertificates() error {
 	if _, err := pki.NewSigningKey(c.Layout.PKI(), "service-accounts"); err != nil {
 		return err
 	}
-	frontProxy, err := pki.NewAuthority(c.Layout.PKI(), "front-proxy-ca")
+	frontProxy, err := pki.NewCA(c.Layout.PKI(), "front-proxy-ca")
 	if err != nil {
 		return err
 	}
 	if _, err := frontProxy.Issue(pki.Subject{File: "front-proxy-client", CommonName: "front-proxy-client"}); err != nil {
 		return err
 	}
-	authority, err := pki.NewAuthority(c.Layout.PKI(), ClusterAuthority)
+	ca, err := pki.NewCA(c.Layout.PKI(), ClusterCA)
 	if err != nil {
 		return err
 	}
 	for _, subject := range c.servers() {
-		if _, err := authority.Issue(subject); err != nil {
+		if _, err := ca.Issue(subject); err != nil {
 			return err
 		}
 	}
 	for file, subject := range c.users() {
-		if err := authority.WriteKubeconfig(file, c.Server(), subject); err != nil {
+		if err := ca.WriteKubeconfig(file, c.Server(), subject); err != nil {
 			return err
 		}
 	}

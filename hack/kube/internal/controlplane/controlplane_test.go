@@ -42,12 +42,12 @@ func TestPrepare_ValidCertificates(t *testing.T) {
 	if err := plane.Prepare(); err != nil {
 		t.Fatal(err)
 	}
-	authority, err := os.ReadFile(plane.certificate(ClusterAuthority))
+	ca, err := os.ReadFile(plane.certificate(ClusterCA))
 	if err != nil {
 		t.Fatal(err)
 	}
 	roots := x509.NewCertPool()
-	if !roots.AppendCertsFromPEM(authority) {
+	if !roots.AppendCertsFromPEM(ca) {
 		t.Fatal("the CA file has no certificate")
 	}
 	for server, names := range map[string][]string{

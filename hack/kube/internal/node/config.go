@@ -23,7 +23,7 @@ func (n Nodes) kubeletDir(name string) string { return n.file(name, "kubelet") }
 
 func (n Nodes) issueCertificates(number int) error {
 	name := layout.NodeName(number)
-	authority, err := pki.LoadAuthority(n.Layout.PKI(), controlplane.ClusterAuthority)
+	ca, err := pki.LoadCA(n.Layout.PKI(), controlplane.ClusterCA)
 	if err != nil {
 		return err
 	}
@@ -31,17 +31,17 @@ func (n Nodes) issueCertificates(number int) error {
 		File: name + "-kubelet-serving", CommonName: "system:node:" + name, Organization: "system:nodes",
 		Names: []string{name}, Addresses: []netip.Addr{n.Network.Ranges.Node(number)},
 	}
-	if _, err := authority.Issue(serving); err != nil {
+	if _, err := ca.Issue(serving); err != nil {
 		return err
 	}
 	client := pki.Subject{
 		File: name + "-kubelet", CommonName: "system:node:" + name, Organization: "system:nodes",
 	}
-	if err := authority.WriteKubeconfig(n.file(name, "kubelet.kubeconfig"), n.Server, client); err != nil {
+	if err := ca.WriteKubeconfig(n.file(name, "kubelet.kubeconfig"), n.Server, client); err != nil {
 		return err
 	}
 	proxy := pki.Subject{File: name + "-kube-proxy", CommonName: "system:kube-proxy"}
-	return authority.WriteKubeconfig(n.file(name, "kube-proxy.kubeconfig"), n.Server, proxy)
+	return ca.WriteKubeconfig(n.file(name, "kube-proxy.kubeconfig"), n.Server, proxy)
 }
 
 // configFiles maps the paths of a node's configuration files to their contents.
@@ -139,7 +139,7 @@ func (n Nodes) kubeletConfig(name string) string {
 		n.Network.Ranges.DNSService(), n.file(name, "resolv.conf"),
 		filepath.Join(n.Layout.PKI(), name+"-kubelet-serving.crt"),
 		filepath.Join(n.Layout.PKI(), name+"-kubelet-serving.key"),
-		filepath.Join(n.Layout.PKI(), controlplane.ClusterAuthority+".crt"),
+		filepath.Join(n.Layout.PKI(), controlplane.ClusterCA+".crt"),
 		timeout.Seconds(120).Setting(), timeout.Seconds(4).Setting(), timeout.Seconds(16).Setting(),
 		n.file(name, "volume-plugins"))
 }

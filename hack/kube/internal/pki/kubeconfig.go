@@ -26,7 +26,7 @@ users:
 `
 
 // WriteKubeconfig issues a client certificate and writes a kubeconfig that holds it.
-func (a *Authority) WriteKubeconfig(file, server string, subject Subject) error {
+func (a *CA) WriteKubeconfig(file, server string, subject Subject) error {
 	pair, err := a.Issue(subject)
 	if err != nil {
 		return err

@@ -22,8 +22,8 @@ import (
 // validity is long enough for any test cluster.
 const validity = 365 * 24 * time.Hour
 
-// Authority signs certificates and writes them into one directory.
-type Authority struct {
+// CA signs certificates and writes them into one directory.
+type CA struct {
 	dir         string
 	name        string
 	certificate *x509.Certificate
@@ -42,8 +42,8 @@ type Subject struct {
 	Addresses    []netip.Addr
 }
 
-// NewAuthority creates an authority in dir.
-func NewAuthority(dir, name string) (*Authority, error) {
+// NewCA creates a CA in dir.
+func NewCA(dir, name string) (*CA, error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
 		return nil, fmt.Errorf("create authority %s: %w", name, err)
@@ -62,12 +62,12 @@ func NewAuthority(dir, name string) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create authority %s: %w", name, err)
 	}
-	authority := &Authority{dir: dir, name: name, certificate: certificate, key: key}
-	return authority, writePair(authority.Files(), der, key)
+	ca := &CA{dir: dir, name: name, certificate: certificate, key: key}
+	return ca, writePair(ca.Files(), der, key)
 }
 
-// LoadAuthority reads an authority that NewAuthority has written.
-func LoadAuthority(dir, name string) (*Authority, error) {
+// LoadCA reads a CA that NewCA has written.
+func LoadCA(dir, name string) (*CA, error) {
 	files := pairIn(dir, name)
 	certPEM, certErr := os.ReadFile(files.Certificate)
 	keyPEM, keyErr := os.ReadFile(files.Key)
@@ -87,14 +87,14 @@ func LoadAuthority(dir, name string) (*Authority, error) {
 	if err != nil {
 		return nil, fmt.Errorf("load authority %s: %w", name, err)
 	}
-	return &Authority{dir: dir, name: name, certificate: certificate, key: key}, nil
+	return &CA{dir: dir, name: name, certificate: certificate, key: key}, nil
 }
 
-// Files are the authority's own certificate and key.
-func (a *Authority) Files() Pair { return pairIn(a.dir, a.name) }
+// Files are the CA's own certificate and key.
+func (a *CA) Files() Pair { return pairIn(a.dir, a.name) }
 
 // Issue writes a certificate and key for subject.
-func (a *Authority) Issue(subject Subject) (Pair, error) {
+func (a *CA) Issue(subject Subject) (Pair, error) {
 	files := pairIn(a.dir, subject.File)
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
