@@ -132,11 +132,11 @@ func inheritCpuset(parent, child string) error {
 // single is the weight of a cgroup by default, and that of any single process.
 const single = 100
 
-// GoFirst gives the processes in a cgroup as much of the processors as ten others, while those want them, too.
-func (c Cgroups) GoFirst(path string) { c.weigh(path, 10*single) }
+// RaisePriority gives the processes in a cgroup as much CPU time as ten others while the CPUs are busy.
+func (c Cgroups) RaisePriority(path string) { c.weigh(path, 10*single) }
 
-// GiveWay gives the processes in a cgroup little of the processors while others want them.
-func (c Cgroups) GiveWay(path string) { c.weigh(path, single/50) }
+// LowerPriority gives the processes in a cgroup little CPU time while the CPUs are busy.
+func (c Cgroups) LowerPriority(path string) { c.weigh(path, single/50) }
 
 // weigh sets the weight of a cgroup among its neighbours. Version 1 has 1024 where version 2 has 100.
 func (c Cgroups) weigh(path string, weight int) {

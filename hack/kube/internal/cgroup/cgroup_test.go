@@ -113,8 +113,8 @@ func TestWeights_CgroupV1AndV2(t *testing.T) {
 		set            func(Cgroups, string)
 		shares, weight string
 	}{
-		"low priority":  {Cgroups.GiveWay, "20", "2"},
-		"high priority": {Cgroups.GoFirst, "10240", "1000"},
+		"low priority":  {Cgroups.LowerPriority, "20", "2"},
+		"high priority": {Cgroups.RaisePriority, "10240", "1000"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			old, unified := t.TempDir(), t.TempDir()

@@ -178,7 +178,7 @@ func (c *Cluster) prepare(
 		return err
 	}
 	// Beside compilers it would starve otherwise: leases run out, and etcd elects leaders again and again.
-	c.Cgroups.GoFirst(c.Layout.CgroupRoot())
+	c.Cgroups.RaisePriority(c.Layout.CgroupRoot())
 	if err := plane.Prepare(); err != nil {
 		return err
 	}

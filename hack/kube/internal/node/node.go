@@ -108,7 +108,7 @@ func (n Nodes) startKubeProxy(name string, placement process.Placement) error {
 	if err := n.Cgroups.Create(placement.Cgroup); err != nil {
 		return err
 	}
-	n.Cgroups.GiveWay(n.Layout.KubeProxiesCgroup())
+	n.Cgroups.LowerPriority(n.Layout.KubeProxiesCgroup())
 	return n.startUnlessRunning(kubeProxyName(name), n.kubeProxyArgv(name), placement)
 }
 
