@@ -23,15 +23,15 @@ import (
 // provisionedBy is how the controller library marks the volumes of a provisioner.
 const provisionedBy = "pv.kubernetes.io/provisioned-by"
 
-// Resizer expands volumes to what their claims ask for, as the external-resizer of a CSI driver does: online, and also
-// when no Pod uses the claim.
+// Resizer expands volumes to what their PVCs ask for, as the external-resizer of a CSI driver does: online, and also
+// when no Pod uses the PVC.
 type Resizer struct {
 	Client kubernetes.Interface
 	// Grow makes the volume of a PersistentVolume larger; see volume.Store.
 	Grow func(ctx context.Context, node, name string, size int64) error
 
-	claims corelisters.PersistentVolumeClaimLister
-	queue  workqueue.TypedRateLimitingInterface[string]
+	pvcs  corelisters.PersistentVolumeClaimLister
+	queue workqueue.TypedRateLimitingInterface[string]
 }
 
 // Run expands volumes until ctx ends.
@@ -39,9 +39,9 @@ func (r *Resizer) Run(ctx context.Context) error {
 	r.queue = workqueue.NewTypedRateLimitingQueue(workqueue.NewTypedItemExponentialFailureRateLimiter[string](
 		100*time.Millisecond, 5*time.Second))
 	factory := informers.NewSharedInformerFactory(r.Client, 0)
-	claims := factory.Core().V1().PersistentVolumeClaims()
-	r.claims = claims.Lister()
-	_, err := claims.Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{
+	pvcs := factory.Core().V1().PersistentVolumeClaims()
+	r.pvcs = pvcs.Lister()
+	_, err := pvcs.Informer().AddEventHandler(cache.ResourceEventHandlerFuncs{
 		AddFunc:    r.enqueue,
 		UpdateFunc: func(_, obj any) { r.enqueue(obj) },
 	})
@@ -60,8 +60,8 @@ func (r *Resizer) Run(ctx context.Context) error {
 }
 
 func (r *Resizer) enqueue(obj any) {
-	if claim, ok := obj.(*corev1.PersistentVolumeClaim); ok && needsGrowth(claim) {
-		r.queue.Add(claim.Namespace + "/" + claim.Name)
+	if pvc, ok := obj.(*corev1.PersistentVolumeClaim); ok && needsGrowth(pvc) {
+		r.queue.Add(pvc.Namespace + "/" + pvc.Name)
 	}
 }
 
@@ -72,13 +72,13 @@ func (r *Resizer) next(ctx context.Context) bool {
 	}
 	defer r.queue.Done(key)
 	namespace, name, _ := cache.SplitMetaNamespaceKey(key)
-	claim, err := r.claims.PersistentVolumeClaims(namespace).Get(name)
+	pvc, err := r.pvcs.PersistentVolumeClaims(namespace).Get(name)
 	if apierrors.IsNotFound(err) {
 		r.queue.Forget(key)
 		return true
 	}
 	if err == nil {
-		err = r.resize(ctx, claim)
+		err = r.resize(ctx, pvc)
 	}
 	if err != nil {
 		r.queue.AddRateLimited(key)
@@ -88,28 +88,28 @@ func (r *Resizer) next(ctx context.Context) bool {
 	return true
 }
 
-// needsGrowth reports whether the claim is bound and asks for more than its status says that it has.
-func needsGrowth(claim *corev1.PersistentVolumeClaim) bool {
-	return claim.Status.Phase == corev1.ClaimBound && claim.Spec.VolumeName != "" &&
-		claim.Status.Capacity.Storage().Cmp(*claim.Spec.Resources.Requests.Storage()) < 0
+// needsGrowth reports whether the PVC is bound and asks for more than its status says that it has.
+func needsGrowth(pvc *corev1.PersistentVolumeClaim) bool {
+	return pvc.Status.Phase == corev1.ClaimBound && pvc.Spec.VolumeName != "" &&
+		pvc.Status.Capacity.Storage().Cmp(*pvc.Spec.Resources.Requests.Storage()) < 0
 }
 
-// resize makes the file system larger first, then says so in the PersistentVolume, then in the claim.
-func (r *Resizer) resize(ctx context.Context, claim *corev1.PersistentVolumeClaim) error {
-	if !needsGrowth(claim) {
+// resize makes the file system larger first, then says so in the PersistentVolume, then in the PVC.
+func (r *Resizer) resize(ctx context.Context, pvc *corev1.PersistentVolumeClaim) error {
+	if !needsGrowth(pvc) {
 		return nil
 	}
-	pv, err := r.Client.CoreV1().PersistentVolumes().Get(ctx, claim.Spec.VolumeName, metav1.GetOptions{})
+	pv, err := r.Client.CoreV1().PersistentVolumes().Get(ctx, pvc.Spec.VolumeName, metav1.GetOptions{})
 	if err != nil {
-		return fmt.Errorf("read PersistentVolume %s: %w", claim.Spec.VolumeName, err)
+		return fmt.Errorf("read PersistentVolume %s: %w", pvc.Spec.VolumeName, err)
 	}
 	if pv.Annotations[provisionedBy] != ProvisionerName {
 		return nil
 	}
-	size := volume.Size(claim.Spec.Resources.Requests.Storage().Value())
+	size := volume.Size(pvc.Spec.Resources.Requests.Storage().Value())
 	capacity := map[string]any{"storage": resource.NewQuantity(size, resource.BinarySI).String()}
 	if err := r.Grow(ctx, pv.Annotations[nodeAnnotation], pv.Name, size); err != nil {
-		return r.report(ctx, claim, map[string]any{"conditions": []any{map[string]any{
+		return r.report(ctx, pvc, map[string]any{"conditions": []any{map[string]any{
 			"type": corev1.PersistentVolumeClaimControllerResizeError, "status": corev1.ConditionTrue,
 			"message": err.Error(),
 		}}}, err)
@@ -124,21 +124,21 @@ func (r *Resizer) resize(ctx context.Context, claim *corev1.PersistentVolumeClai
 			return fmt.Errorf("change PersistentVolume %s: %w", pv.Name, err)
 		}
 	}
-	return r.report(ctx, claim, map[string]any{"capacity": capacity, "conditions": nil}, nil)
+	return r.report(ctx, pvc, map[string]any{"capacity": capacity, "conditions": nil}, nil)
 }
 
-// report writes the claim's status, and returns the cause of the report, if it is a failure.
+// report writes the PVC's status, and returns the cause of the report, if it is a failure.
 func (r *Resizer) report(
-	ctx context.Context, claim *corev1.PersistentVolumeClaim, status map[string]any, cause error,
+	ctx context.Context, pvc *corev1.PersistentVolumeClaim, status map[string]any, cause error,
 ) error {
 	patch, err := json.Marshal(map[string]any{"status": status})
 	if err != nil {
 		return fmt.Errorf("encode the patch: %w", err)
 	}
-	_, err = r.Client.CoreV1().PersistentVolumeClaims(claim.Namespace).Patch(ctx, claim.Name, types.MergePatchType, patch,
+	_, err = r.Client.CoreV1().PersistentVolumeClaims(pvc.Namespace).Patch(ctx, pvc.Name, types.MergePatchType, patch,
 		metav1.PatchOptions{}, "status")
 	if err != nil {
-		return fmt.Errorf("write the status of claim %s: %w", claim.Name, err)
+		return fmt.Errorf("write the status of claim %s: %w", pvc.Name, err)
 	}
 	return cause
 }

@@ -15,9 +15,9 @@ func storageOf(size string) corev1.ResourceList {
 	return corev1.ResourceList{corev1.ResourceStorage: resource.MustParse(size)}
 }
 
-// boundClaim asks for 2Gi and has 1Gi.
-func boundClaim() (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
-	claim := &corev1.PersistentVolumeClaim{
+// boundPVC asks for 2Gi and has 1Gi.
+func boundPVC() (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
+	pvc := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{Namespace: "default", Name: "data"},
 		Spec: corev1.PersistentVolumeClaimSpec{
 			VolumeName: "pvc-1", Resources: corev1.VolumeResourceRequirements{Requests: storageOf("2Gi")},
@@ -30,12 +30,12 @@ func boundClaim() (*corev1.PersistentVolumeClaim, *corev1.PersistentVolume) {
 		}},
 		Spec: corev1.PersistentVolumeSpec{Capacity: storageOf("1Gi")},
 	}
-	return claim, pv
+	return pvc, pv
 }
 
 func TestResize_Expands(t *testing.T) {
-	claim, pv := boundClaim()
-	client, grown := fake.NewClientset(claim, pv), int64(0)
+	pvc, pv := boundPVC()
+	client, grown := fake.NewClientset(pvc, pv), int64(0)
 	r := &Resizer{Client: client, Grow: func(_ context.Context, node, name string, size int64) error {
 		if node != "worker-1" || name != "pvc-1" {
 			t.Errorf("volume %s of %s grows, want pvc-1 of worker-1", name, node)
@@ -43,7 +43,7 @@ func TestResize_Expands(t *testing.T) {
 		grown = size
 		return nil
 	}}
-	if err := r.resize(t.Context(), claim); err != nil {
+	if err := r.resize(t.Context(), pvc); err != nil {
 		t.Fatal(err)
 	}
 	if grown != 2<<30 {
@@ -58,10 +58,10 @@ func TestResize_Expands(t *testing.T) {
 }
 
 func TestResize_ReportsFailureInPVC(t *testing.T) {
-	claim, pv := boundClaim()
-	client := fake.NewClientset(claim, pv)
+	pvc, pv := boundPVC()
+	client := fake.NewClientset(pvc, pv)
 	r := &Resizer{Client: client, Grow: func(context.Context, string, string, int64) error { return errors.New("disk full") }}
-	if err := r.resize(t.Context(), claim); err == nil {
+	if err := r.resize(t.Context(), pvc); err == nil {
 		t.Error("got no error, so the expansion would not be retried")
 	}
 	got, _ := client.CoreV1().PersistentVolumeClaims("default").Get(t.Context(), "data", metav1.GetOptions{})
@@ -82,13 +82,13 @@ func TestResize_OnlyOwnBoundVolumes(t *testing.T) {
 			c.Status.Capacity = storageOf("2Gi")
 		},
 	} {
-		claim, pv := boundClaim()
-		change(claim, pv)
-		r := &Resizer{Client: fake.NewClientset(claim, pv), Grow: func(context.Context, string, string, int64) error {
+		pvc, pv := boundPVC()
+		change(pvc, pv)
+		r := &Resizer{Client: fake.NewClientset(pvc, pv), Grow: func(context.Context, string, string, int64) error {
 			t.Errorf("expanded a volume that is %s", name)
 			return nil
 		}}
-		if err := r.resize(t.Context(), claim); err != nil {
+		if err := r.resize(t.Context(), pvc); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
