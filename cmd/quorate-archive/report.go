@@ -67,8 +67,8 @@ func (r *reporter) report(ctx context.Context, after time.Time) archive.Report {
 	return report
 }
 
-// refresh lists the lineage if the last result is stale, one listing at a time. The channel is closed once no newer result
-// is coming.
+// refresh lists the lineage if the last result is stale, one listing at a time. The channel is closed once no newer
+// result is coming.
 func (r *reporter) refresh(ctx context.Context, lineage string, after time.Time) <-chan struct{} {
 	r.mu.Lock()
 	defer r.mu.Unlock()

@@ -16,8 +16,8 @@ type Path struct {
 	Snapshot bool
 }
 
-// To finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing that, a
-// later copy may have the revision in its history. If there is no path, the error is Unavailable.
+// To finds a path to a revision, starting from the newest earlier full copy that the log connects to it. Failing that,
+// a later copy may have the revision in its history. If there is no path, the error is Unavailable.
 func (c Catalogue) To(revision int64) (Path, error) {
 	for _, f := range slices.Backward(c.Fulls) {
 		if f.Revision > revision {
