@@ -58,9 +58,6 @@ func parseMounts(mountinfo string) []hierarchy {
 	return found
 }
 
-// Unified reports whether this is a pure cgroup v2 machine.
-func (c Cgroups) Unified() bool { return len(c.hierarchies) == 1 && c.hierarchies[0].v2 }
-
 // Create makes a cgroup in every hierarchy, ready to hold processes or (on v2) children with all controllers.
 func (c Cgroups) Create(path string) error {
 	for _, h := range c.hierarchies {
