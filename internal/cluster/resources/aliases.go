@@ -15,30 +15,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// Aliases returns the names in spec.clientService.aliases, without those that ValidateBeside rejects.
-func Aliases(c *v1alpha1.EtcdCluster) []string {
-	if c.Spec.ClientService == nil {
-		return nil
-	}
-	return slices.DeleteFunc(slices.Clone(c.Spec.ClientService.Aliases), func(name string) bool {
-		return reservedService(c.Name, name)
-	})
-}
-
-// reservedService reports whether the cluster needs the Service name for another purpose, now or after scaling.
-func reservedService(cluster, name string) bool {
-	_, member := ParseSlot(cluster, name)
-	return member || name == ClientServiceName(cluster) || name == PeerServiceName(cluster)
-}
-
-func (f *findings) aliases(cluster string, names []string) {
-	for _, name := range names {
-		if reservedService(cluster, name) {
-			f.addf("spec.clientService.aliases", "lists %s, which is one of the cluster's own Services: remove it", name)
-		}
-	}
-}
-
 // AliasTarget returns the selector and target port with which any Service leads to the cluster's ready voters.
 func AliasTarget(cluster string) (selector map[string]string, targetPort intstr.IntOrString) {
 	return VoterSelector(cluster), intstr.FromString(ClientPortName)

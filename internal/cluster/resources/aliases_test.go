@@ -71,38 +71,3 @@ func TestParseAlias_ForeignService(t *testing.T) {
 		t.Error("the operator's own Service counts as foreign")
 	}
 }
-
-func TestPlainClients_RestartsOnlyIfEffective(t *testing.T) {
-	with := func(mode v1alpha1.TLSMode, plain *bool) string {
-		return Applied(cluster(func(c *v1alpha1.EtcdCluster) {
-			c.Spec.TLS = &v1alpha1.TLSSpec{Mode: &mode, PlainClients: plain}
-		}), "3.6.16")
-	}
-	before := Applied(cluster(), "3.6.16")
-	if with(v1alpha1.TLSManaged, new(false)) != before || with(v1alpha1.TLSDisabled, new(true)) != before {
-		t.Error("a setting without effect changes the Pod's record")
-	}
-	after := with(v1alpha1.TLSManaged, new(true))
-	for _, d := range []state.Difference{Compare(before, after), Compare(after, before)} {
-		if !slices.Equal(d.Recreate, []string{"tls.plainClients"}) {
-			t.Errorf("the difference is %+v", d)
-		}
-	}
-}
-
-func TestRecoveredMember_UnchangedByEnablingTLS(t *testing.T) {
-	plain := cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)} })
-	r := state.Recovery{From: "a-1", To: "b-2", Generation: 2, Size: 1, Version: "3.6.16", PeerScheme: PeerScheme(plain)}
-	r.Loss.ID = LossID(r.Loss)
-	cm, err := RecoveryRecord(plain, r)
-	if err != nil {
-		t.Fatal(err)
-	}
-	stored, err := ParseRecovery("demo", cm)
-	if err != nil {
-		t.Fatal(err)
-	}
-	if before, after := RecoveredMember(plain, r), RecoveredMember(cluster(), *stored); before != after {
-		t.Errorf("the new member was %+v, and is now %+v", before, after)
-	}
-}

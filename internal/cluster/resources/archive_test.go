@@ -15,17 +15,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// archive of the cluster, in a bucket for which there are keys.
-func archive() *v1alpha1.EtcdArchive {
-	a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{
-		ClusterName: "demo", Destination: v1alpha1.ArchiveDestination{
-			S3: &v1alpha1.S3Destination{Bucket: "backups", CredentialsSecret: &v1alpha1.SecretName{Name: "s3"}},
-		},
-	}}
-	a.Namespace, a.Name, a.UID = "shop", "demo", "uid-archive"
-	return a
-}
-
 // A single member's node must not be scaled down, and where ephemeral storage is limited, members request what they need.
 func TestArchivePods_EvictionAndEphemeralStorage(t *testing.T) {
 	disk := corev1.ResourceList{corev1.ResourceEphemeralStorage: *quantity("8Gi")}

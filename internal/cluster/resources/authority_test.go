@@ -228,3 +228,32 @@ func TestIssuerID(t *testing.T) {
 		}
 	}
 }
+
+// certOnly is the pair without its key, like an external CA or one whose key is lost.
+func certOnly(pairs ...pki.Pair) pki.Pair {
+	var certs [][]byte
+	for _, p := range pairs {
+		certs = append(certs, p.Cert)
+	}
+	return pki.Pair{Cert: bytes.Join(certs, nil)}
+}
+
+// authoritySecret is the Secret of the peer CA.
+func authoritySecret(t *testing.T, a Authority) *corev1.Secret {
+	t.Helper()
+	s, err := AuthoritySecret(cluster(), state.PeerSide, a)
+	if err != nil {
+		t.Fatalf("make the Secret: %v", err)
+	}
+	return s
+}
+
+// expectNoKey fails when the text shows the private key of one of the pairs.
+func expectNoKey(t *testing.T, text string, pairs ...pki.Pair) {
+	t.Helper()
+	for _, p := range pairs {
+		if how := pkitest.Leak(text, p.Key); how != "" {
+			t.Errorf("the message shows a private key (%s): %s", how, text)
+		}
+	}
+}

@@ -96,3 +96,52 @@ func golden(t *testing.T, name string, obj any) {
 		t.Errorf("%s differs (-golden +built):\n%s", file, diff)
 	}
 }
+
+// observed is the cluster as seen by an operator that knows its own image.
+func observed(c *v1alpha1.EtcdCluster) *state.Cluster {
+	return &state.Cluster{Object: c, OperatorImage: "quorate.dev/quorate:v1"}
+}
+
+func testRecovery() state.Recovery {
+	loss := state.QuorumLoss{
+		ClusterID: 0xc, Chosen: 0xa,
+		Survivors: []state.Survivor{{Name: "demo-0", MemberID: 0xa, Volume: "demo-0-a", VolumeUID: "u", Version: "3.6.16",
+			LastTerm: 4, LastIndex: 120, Commit: 119}},
+		Missing: []state.Missing{{Name: "demo-1", MemberID: 0xb, Why: "its volume is gone"}},
+	}
+	loss.ID = LossID(loss)
+	return state.Recovery{
+		Loss: loss, Confirmed: []string{"demo-1"}, From: testToken, To: "lineage-2", Generation: 2, Size: 1, Version: "3.6.16",
+	}
+}
+
+func waitingFor(reason, message string) corev1.ContainerState {
+	return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}
+}
+
+// archive of the cluster, in a bucket for which there are keys.
+func archive() *v1alpha1.EtcdArchive {
+	a := &v1alpha1.EtcdArchive{Spec: v1alpha1.EtcdArchiveSpec{
+		ClusterName: "demo", Destination: v1alpha1.ArchiveDestination{
+			S3: &v1alpha1.S3Destination{Bucket: "backups", CredentialsSecret: &v1alpha1.SecretName{Name: "s3"}},
+		},
+	}}
+	a.Namespace, a.Name, a.UID = "shop", "demo", "uid-archive"
+	return a
+}
+
+// restoreFrom is the Pod that restores the latest state of an archive.
+func restoreFrom(c *state.Cluster, a *v1alpha1.EtcdArchive) *corev1.Pod {
+	return SalvagePod(c, state.Recovery{
+		Restore: &state.Restore{ID: "1a", Archive: v1alpha1.ArchiveLocation{
+			Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name,
+		}},
+		To: "token-2", Generation: 2, Size: 1, Version: "3.6.17",
+	})
+}
+
+func inherits(labels, annotations map[string]string) func(*v1alpha1.EtcdCluster) {
+	return func(c *v1alpha1.EtcdCluster) {
+		c.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: labels, Annotations: annotations}
+	}
+}

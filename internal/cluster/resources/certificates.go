@@ -60,13 +60,6 @@ func lifetime(d *metav1.Duration, byDefault time.Duration) time.Duration {
 	return d.Duration
 }
 
-func tlsSpec(c *v1alpha1.EtcdCluster) v1alpha1.TLSSpec {
-	if c.Spec.TLS == nil {
-		return v1alpha1.TLSSpec{}
-	}
-	return *c.Spec.TLS
-}
-
 // CertificateRequest describes the desired certificate or, in mode Secrets, what the provided one must cover. Addresses
 // are those of the client Service's load balancer. The highest slot covers members numbered beyond the usual range.
 func CertificateRequest(
@@ -193,4 +186,20 @@ func LoadBalancerAddresses(svc *corev1.Service) []string {
 // ClientsLoad identifies the content of the client Secret, so that users can acknowledge that clients have loaded it.
 func ClientsLoad(bundle, issuer string) string {
 	return shortHash(fmt.Sprintf("%s/%s", bundle, issuer))
+}
+
+// Aliases returns the names in spec.clientService.aliases, without those that ValidateBeside rejects.
+func Aliases(c *v1alpha1.EtcdCluster) []string {
+	if c.Spec.ClientService == nil {
+		return nil
+	}
+	return slices.DeleteFunc(slices.Clone(c.Spec.ClientService.Aliases), func(name string) bool {
+		return reservedService(c.Name, name)
+	})
+}
+
+// reservedService reports whether the cluster needs the Service name for another purpose, now or after scaling.
+func reservedService(cluster, name string) bool {
+	_, member := ParseSlot(cluster, name)
+	return member || name == ClientServiceName(cluster) || name == PeerServiceName(cluster)
 }

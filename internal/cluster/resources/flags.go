@@ -14,7 +14,6 @@ import (
 
 const (
 	flagQuota         = "quota-backend-bytes"
-	flagPeerName      = "peer-cert-allowed-cn"
 	flagSnapshotCount = "snapshot-count"
 	flagMaxWALs       = "max-wals"
 	flagMaxRequest    = "max-request-bytes"

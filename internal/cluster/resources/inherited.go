@@ -68,3 +68,37 @@ func keySet(list string) map[string]string {
 	}
 	return set
 }
+
+// ownKey reports whether the key of a label or annotation is the operator's. The API refuses most such keys; this is
+// also for specs from before it did.
+func ownKey(key string) bool {
+	prefix, _, _ := strings.Cut(key, "/")
+	_, label := objectLabels("", "")[key]
+	return label || prefix == "quorate.dev" || strings.HasSuffix(prefix, ".quorate.dev")
+}
+
+func edited(seen, applied, desired map[string]string) map[string]string {
+	out := merged(seen, nil)
+	for key := range applied {
+		if !ownKey(key) {
+			delete(out, key)
+		}
+	}
+	for key, value := range desired {
+		if !ownKey(key) {
+			out[key] = value
+		}
+	}
+	return out
+}
+
+// maxInherited limits the size in bytes of the inherited annotations. A Pod has them twice, and at most 256 KiB in all.
+const maxInherited = 32 << 10
+
+func annotationsSize(annotations map[string]string) int {
+	total := 0
+	for key, value := range annotations {
+		total += len(key) + len(value)
+	}
+	return total
+}

@@ -14,12 +14,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func inherits(labels, annotations map[string]string) func(*v1alpha1.EtcdCluster) {
-	return func(c *v1alpha1.EtcdCluster) {
-		c.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: labels, Annotations: annotations}
-	}
-}
-
 // objectsOf are objects of every kind that the operator makes for a cluster.
 func objectsOf(t *testing.T, c *v1alpha1.EtcdCluster) map[string]client.Object {
 	t.Helper()

@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -74,33 +73,6 @@ func TestNewLatchDerivesWhatEtcdDerives(t *testing.T) {
 	}
 	if other := NewLatch(cluster(), 2, "other", 3, "3.6.16"); other.ClusterID == l.ClusterID {
 		t.Error("two tokens give one cluster ID")
-	}
-}
-
-func TestDataOwner_FollowsReclaimPolicy(t *testing.T) {
-	for name, tc := range map[string]struct {
-		cluster *v1alpha1.EtcdCluster
-		owned   bool
-	}{
-		"by default volumes are retained":   {cluster(), false},
-		"Retain":                            {cluster(reclaim(v1alpha1.ReclaimRetain)), false},
-		"Delete":                            {cluster(reclaim(v1alpha1.ReclaimDelete)), true},
-		"ephemeral data goes with its Pods": {cluster(ephemeral(v1alpha1.EphemeralDisk, "")), true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			l := NewLatch(tc.cluster, 1, testToken, 3, "3.6.16")
-			for _, obj := range []metav1.Object{
-				Latch(tc.cluster, l), Volume(tc.cluster, bootstrapped(tc.cluster, 0, "3.6.16")),
-			} {
-				owner := metav1.GetControllerOf(obj)
-				if (owner != nil) != tc.owned || len(obj.GetOwnerReferences()) > 1 {
-					t.Fatalf("%s has the owners %v", obj.GetName(), obj.GetOwnerReferences())
-				}
-				if tc.owned && (owner.UID != testUID || owner.Kind != "EtcdCluster" || !*owner.BlockOwnerDeletion) {
-					t.Errorf("%s has the owner %v", obj.GetName(), owner)
-				}
-			}
-		})
 	}
 }
 

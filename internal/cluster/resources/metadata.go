@@ -118,6 +118,12 @@ const (
 	AnnotationDesired = "quorate.dev/desired"
 )
 
+// Labels of the operator's own Pods; see config/manager.
+const (
+	operatorName      = "quorate"
+	operatorComponent = "controller-manager"
+)
+
 const clusterKind = "EtcdCluster"
 
 // Selector selects the member Pods of a cluster.

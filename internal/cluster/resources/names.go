@@ -22,6 +22,13 @@ const (
 	MetricsPort = 2381
 )
 
+// Names of the ports, in the container and in the Services.
+const (
+	ClientPortName  = "client"
+	PeerPortName    = "peer"
+	MetricsPortName = "metrics"
+)
+
 // OperatorLease is the Lease that the active operator holds. It shows that the operator is running.
 const OperatorLease = "quorate.quorate.dev"
 
@@ -178,4 +185,11 @@ func ParseID(s string) (uint64, error) {
 		return 0, fmt.Errorf("%q is not an etcd ID of up to 16 hexadecimal digits", s)
 	}
 	return id, nil
+}
+
+func tlsSpec(c *v1alpha1.EtcdCluster) v1alpha1.TLSSpec {
+	if c.Spec.TLS == nil {
+		return v1alpha1.TLSSpec{}
+	}
+	return *c.Spec.TLS
 }

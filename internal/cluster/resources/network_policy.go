@@ -9,12 +9,6 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Labels of the operator's own Pods; see config/manager.
-const (
-	operatorName      = "quorate"
-	operatorComponent = "controller-manager"
-)
-
 // NetworkPolicyName is the name of the NetworkPolicy.
 func NetworkPolicyName(cluster string) string { return cluster }
 

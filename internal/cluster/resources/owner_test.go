@@ -28,3 +28,30 @@ func TestDataObjects_NotPrunable(t *testing.T) {
 		})
 	}
 }
+
+func TestDataOwner_FollowsReclaimPolicy(t *testing.T) {
+	for name, tc := range map[string]struct {
+		cluster *v1alpha1.EtcdCluster
+		owned   bool
+	}{
+		"by default volumes are retained":   {cluster(), false},
+		"Retain":                            {cluster(reclaim(v1alpha1.ReclaimRetain)), false},
+		"Delete":                            {cluster(reclaim(v1alpha1.ReclaimDelete)), true},
+		"ephemeral data goes with its Pods": {cluster(ephemeral(v1alpha1.EphemeralDisk, "")), true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			l := NewLatch(tc.cluster, 1, testToken, 3, "3.6.16")
+			for _, obj := range []metav1.Object{
+				Latch(tc.cluster, l), Volume(tc.cluster, bootstrapped(tc.cluster, 0, "3.6.16")),
+			} {
+				owner := metav1.GetControllerOf(obj)
+				if (owner != nil) != tc.owned || len(obj.GetOwnerReferences()) > 1 {
+					t.Fatalf("%s has the owners %v", obj.GetName(), obj.GetOwnerReferences())
+				}
+				if tc.owned && (owner.UID != testUID || owner.Kind != "EtcdCluster" || !*owner.BlockOwnerDeletion) {
+					t.Errorf("%s has the owner %v", obj.GetName(), owner)
+				}
+			}
+		})
+	}
+}

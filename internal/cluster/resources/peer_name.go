@@ -65,3 +65,5 @@ func AcceptsAnyPeerName(c *state.Cluster) bool {
 		return !cert.Accepted() || !shown || unreadable || c.TLS.Peer.Previous != nil
 	}
 }
+
+const flagPeerName = "peer-cert-allowed-cn"

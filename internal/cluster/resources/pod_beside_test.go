@@ -8,10 +8,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func waitingFor(reason, message string) corev1.ContainerState {
-	return corev1.ContainerState{Waiting: &corev1.ContainerStateWaiting{Reason: reason, Message: message}}
-}
-
 func TestParsePod_OtherContainers(t *testing.T) {
 	pulls := waitingFor("ImagePullBackOff", "Back-off pulling image")
 	runs := corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}

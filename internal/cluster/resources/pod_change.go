@@ -43,29 +43,6 @@ func ChangeMetadata(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
 	setAnnotation(pod, AnnotationApplied, withMetadata(applied, desired))
 }
 
-func edited(seen, applied, desired map[string]string) map[string]string {
-	out := merged(seen, nil)
-	for key := range applied {
-		if !ownKey(key) {
-			delete(out, key)
-		}
-	}
-	for key, value := range desired {
-		if !ownKey(key) {
-			out[key] = value
-		}
-	}
-	return out
-}
-
-// ownKey reports whether the key of a label or annotation is the operator's. The API refuses most such keys; this is
-// also for specs from before it did.
-func ownKey(key string) bool {
-	prefix, _, _ := strings.Cut(key, "/")
-	_, label := objectLabels("", "")[key]
-	return label || prefix == "quorate.dev" || strings.HasSuffix(prefix, ".quorate.dev")
-}
-
 // ChangeImage sets the version's image on the running Pod and records the current container. The new image is running
 // once a different container is.
 func ChangeImage(pod *corev1.Pod, c *state.Cluster, version string) {

@@ -28,13 +28,6 @@ const (
 	envInitialClusterState = "INITIAL_CLUSTER_STATE"
 )
 
-// Names of the ports, in the container and in the Services.
-const (
-	ClientPortName  = "client"
-	PeerPortName    = "peer"
-	MetricsPortName = "metrics"
-)
-
 func container(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) corev1.Container {
 	return corev1.Container{
 		Name:            EtcdContainer,

@@ -220,3 +220,21 @@ func TestParsePod_TrustAndCertificates(t *testing.T) {
 		t.Errorf("without TLS it trusts %q and got %q, %v", plain.Trust, plain.Certificates, err)
 	}
 }
+
+func TestPlainClients_RestartsOnlyIfEffective(t *testing.T) {
+	with := func(mode v1alpha1.TLSMode, plain *bool) string {
+		return Applied(cluster(func(c *v1alpha1.EtcdCluster) {
+			c.Spec.TLS = &v1alpha1.TLSSpec{Mode: &mode, PlainClients: plain}
+		}), "3.6.16")
+	}
+	before := Applied(cluster(), "3.6.16")
+	if with(v1alpha1.TLSManaged, new(false)) != before || with(v1alpha1.TLSDisabled, new(true)) != before {
+		t.Error("a setting without effect changes the Pod's record")
+	}
+	after := with(v1alpha1.TLSManaged, new(true))
+	for _, d := range []state.Difference{Compare(before, after), Compare(after, before)} {
+		if !slices.Equal(d.Recreate, []string{"tls.plainClients"}) {
+			t.Errorf("the difference is %+v", d)
+		}
+	}
+}

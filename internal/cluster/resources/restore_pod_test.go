@@ -12,16 +12,6 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// restoreFrom is the Pod that restores the latest state of an archive.
-func restoreFrom(c *state.Cluster, a *v1alpha1.EtcdArchive) *corev1.Pod {
-	return SalvagePod(c, state.Recovery{
-		Restore: &state.Restore{ID: "1a", Archive: v1alpha1.ArchiveLocation{
-			Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name,
-		}},
-		To: "token-2", Generation: 2, Size: 1, Version: "3.6.17",
-	})
-}
-
 func onPool() func(*v1alpha1.EtcdCluster) {
 	return podSpec(v1alpha1.PodSpec{
 		PriorityClassName: new("high"), SchedulerName: new("custom"), NodeSelector: map[string]string{"disk": "ssd"},

@@ -132,21 +132,10 @@ func (f *findings) keys(field string, values map[string]string) {
 	}
 }
 
-// maxAnnotations and maxInherited limit the size in bytes of a Pod's annotations from podTemplate and
-// inheritedMetadata. The operator records a second copy next to its own, and Kubernetes allows 256 KiB in total
-// (k8s.io/apimachinery pkg/api/validation, TotalAnnotationSizeLimitB).
-const (
-	maxAnnotations = 64 << 10
-	maxInherited   = 32 << 10
-)
-
-func annotationsSize(annotations map[string]string) int {
-	total := 0
-	for key, value := range annotations {
-		total += len(key) + len(value)
-	}
-	return total
-}
+// maxAnnotations limits the size in bytes of a Pod's annotations from podTemplate. The operator records a second copy
+// next to its own, and Kubernetes allows 256 KiB in total (k8s.io/apimachinery pkg/api/validation,
+// TotalAnnotationSizeLimitB).
+const maxAnnotations = 64 << 10
 
 func (f *findings) podAnnotations(field string, annotations map[string]string, most int) {
 	for _, key := range sortedKeys(annotations) {
@@ -186,4 +175,12 @@ func MemoryOfData(c *v1alpha1.EtcdCluster) int64 {
 
 func sortedKeys[K ~string, V any](m map[K]V) []K {
 	return slices.Sorted(maps.Keys(m))
+}
+
+func (f *findings) aliases(cluster string, names []string) {
+	for _, name := range names {
+		if reservedService(cluster, name) {
+			f.addf("spec.clientService.aliases", "lists %s, which is one of the cluster's own Services: remove it", name)
+		}
+	}
 }
