@@ -55,7 +55,7 @@ test-azure: $(AZURE_SERVER) ## Test backups to Azure Blob Storage against Azurit
 .PHONY: conformance
 conformance: kube-build ## Compare the etcd model with real servers on random sequences of requests (SEQUENCES)
 	QUORATE_TEST_FULL=yes QUORATE_CONFORMANCE=$(or $(SEQUENCES),20) $(TESTCOUNT) -v -- -tags=integration -count=1 -timeout 60m \
-		-run TestTheModelAnswersLikeEtcd -parallel 6 ./internal/etcd $(ARGS)
+		-run TestTheModelAnswersLikeEtcd -parallel 6 ./test/etcdmodel $(ARGS)
 
 # The last -run wins, so one in ARGS can select any end-to-end test.
 .PHONY: e2e

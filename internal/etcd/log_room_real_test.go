@@ -3,7 +3,6 @@
 package etcd_test
 
 import (
-	"context"
 	"os"
 	"path/filepath"
 	"slices"
@@ -18,43 +17,40 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // The test writes more than the WAL's share of the smallest volume that causes no warning. etcd purges WAL files at
 // startup and then every 30 s, so the test restarts it instead of waiting.
 func TestRealEtcd_WALFitsSmallestVolume(t *testing.T) {
 	t.Parallel()
-	w := newRealWorld(t, "3.7")
-	w.flags = logFlags("3.7.3")
-	w.start("a", false, "a")
-	serves(t, w)
-	writeLarge(t, w, 450)
-	w.start("a", true, "a")
-	serves(t, w)
+	c := etcdtest.NewCluster(t, "3.7")
+	m := c.Member("a")
+	m.Flags = logFlags("3.7.3")
+	c.Bootstrap("a")
+	c.AwaitServing("a")
+	writeLarge(t, c.Client("a"), 450)
+	c.Start("a")
+	c.AwaitServing("a")
 	room, log := resources.LogRoom(resources.SmallestVolume), int64(0)
 	for range 60 {
-		if log = diskUsage(t, filepath.Join(w.dir, "a", "member", "wal")); log <= room {
+		if log = diskUsage(t, filepath.Join(m.Dir, "member", "wal")); log <= room {
 			return
 		}
 		time.Sleep(time.Second)
 	}
-	t.Errorf("with %q the log takes %d bytes, want at most %d", w.flags, log, room)
+	t.Errorf("with %q the log takes %d bytes, want at most %d", m.Flags, log, room)
 }
 
 // writeLarge writes that many 1 MiB values concurrently.
-func writeLarge(t *testing.T, w *realWorld, values int) {
+func writeLarge(t *testing.T, c *clientv3.Client, values int) {
 	t.Helper()
-	c, err := clientv3.New(clientv3.Config{Endpoints: []string{w.clientURL("a")}})
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer func() { _ = c.Close() }()
 	const writers = 8
 	var wg sync.WaitGroup
 	for range writers {
 		wg.Go(func() {
 			for range (values + writers - 1) / writers {
-				if _, err := c.Put(t.Context(), "large", strings.Repeat("x", largeValue)); err != nil {
+				if _, err := c.Put(t.Context(), "large", strings.Repeat("x", 1<<20)); err != nil {
 					t.Error(err)
 					return
 				}
@@ -72,23 +68,6 @@ func logFlags(version string) []string {
 	return slices.DeleteFunc(flags, func(flag string) bool {
 		return !strings.HasPrefix(flag, "--snapshot-count=") && !strings.HasPrefix(flag, "--max-wals=")
 	})
-}
-
-// serves waits until the member answers a read.
-func serves(t *testing.T, w *realWorld) {
-	t.Helper()
-	var err error
-	for range 60 {
-		err = w.kv("a", func(ctx context.Context, c *clientv3.Client) error {
-			_, err := c.Get(ctx, "any")
-			return err
-		})
-		if err == nil {
-			return
-		}
-		time.Sleep(time.Second)
-	}
-	t.Fatalf("it serves no reads: %v\n%s", err, w.processes["a"].log.String())
 }
 
 // diskUsage is how large the files in the directory are, in bytes.

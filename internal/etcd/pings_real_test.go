@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // etcd closes connections that ping more often than grpc-keepalive-min-time, except with TLS. The flag that the
@@ -35,14 +36,15 @@ func TestRealEtcd_KeepaliveMinTime(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			w := newRealWorld(t, "3.7")
-			w.flags = pingFlags(c.minTime)
+			cluster := etcdtest.NewCluster(t, "3.7")
+			m := cluster.Member("a")
+			m.Flags = pingFlags(c.minTime)
 			if c.tls {
-				w.scheme, w.flags = "https", append(w.flags, "--auto-tls")
+				m.ClientURL, m.Flags = "https://"+m.Address(), append(m.Flags, "--auto-tls")
 			}
-			w.start("a", false, "a")
-			if ended := endsPinged(t, w, c.tls); ended != c.ends {
-				t.Errorf("with %q it closed the connection: %t, want %t", w.flags, ended, c.ends)
+			cluster.Bootstrap("a")
+			if ended := endsPinged(t, m, c.tls); ended != c.ends {
+				t.Errorf("with %q it closed the connection: %t, want %t", m.Flags, ended, c.ends)
 			}
 		})
 	}
@@ -59,18 +61,18 @@ func pingFlags(minTime string) []string {
 }
 
 // endsPinged reports whether the member closes a watch connection that pings ten times in half a second.
-func endsPinged(t *testing.T, w *realWorld, withTLS bool) bool {
+func endsPinged(t *testing.T, m *etcdtest.Member, withTLS bool) bool {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	var conn net.Conn
-	untilReal(t, "the member listens", func() (listens bool) {
+	etcdtest.Until(t, "the member listens", func() (listens bool) {
 		var err error
 		if withTLS { // its certificate is self-signed at startup
 			config := &tls.Config{InsecureSkipVerify: true, NextProtos: []string{http2.NextProtoTLS}, MinVersion: tls.VersionTLS12}
-			conn, err = (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", w.address("a"))
+			conn, err = (&tls.Dialer{Config: config}).DialContext(ctx, "tcp", m.Address())
 		} else {
-			conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", w.address("a"))
+			conn, err = (&net.Dialer{}).DialContext(ctx, "tcp", m.Address())
 		}
 		return err == nil
 	})
@@ -84,7 +86,7 @@ func endsPinged(t *testing.T, w *realWorld, withTLS bool) bool {
 	}
 	body, write := io.Pipe()
 	defer func() { _ = write.Close() }()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, w.clientURL("a")+"/etcdserverpb.Watch/Watch", body)
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, m.ClientURL+"/etcdserverpb.Watch/Watch", body)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +97,7 @@ func endsPinged(t *testing.T, w *realWorld, withTLS bool) bool {
 			_ = response.Body.Close() // nothing is watched
 		}
 	}()
-	untilReal(t, "it watches", func() bool { return client.State().StreamsActive > 0 })
+	etcdtest.Until(t, "it watches", func() bool { return client.State().StreamsActive > 0 })
 	for range 10 {
 		time.Sleep(50 * time.Millisecond)
 		if client.Ping(ctx) != nil || !client.CanTakeNewRequest() {

@@ -41,12 +41,13 @@ func TestRealEtcd_DisjointCipherSuites(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			t.Parallel()
-			w, ca := newRealWorld(t, minor), pkitest.CA(t, "ca", time.Now())
-			w.scheme = "https"
+			c, ca := etcdtest.NewCluster(t, minor), pkitest.CA(t, "ca", time.Now())
 			for name, m := range members {
-				w.flags = slices.Concat(mutualTLSFlags(t, w, name, ca, m.rsa), restrictionFlags(m.spec, minor))
-				w.start(name, false)
+				server := c.Member(name)
+				server.ClientURL, server.PeerURL = "https://"+server.Address(), "https://"+server.PeerAddress()
+				server.Flags = slices.Concat(mutualTLSFlags(t, name, ca, m.rsa), restrictionFlags(m.spec, minor))
 			}
+			c.Bootstrap("a", "b", "c")
 			pair := pkitest.Leaf(t, ca, time.Now())
 			certificate, err := tls.X509KeyPair(pair.Cert, pair.Key)
 			if err != nil {
@@ -55,9 +56,10 @@ func TestRealEtcd_DisjointCipherSuites(t *testing.T) {
 			credentials := &etcd.Credentials{}
 			credentials.Set("ns/demo", certificate, pkitest.Bundle(t, ca).Pool())
 			for name, m := range members {
-				servesOverTLS(t, w, name, credentials)
+				server := c.Member(name)
+				servesOverTLS(t, server, credentials)
 				want := append([]string{etcdtest.TLS13}, m.spec.CipherSuites...)
-				for _, address := range []string{w.address(name), peerAddress(w, name)} {
+				for _, address := range []string{server.Address(), server.PeerAddress()} {
 					if got, err := etcdtest.Negotiable(t.Context(), address, certificate); err != nil || !slices.Equal(got, want) {
 						t.Errorf("%s accepts %q at %s (%v), want %q", name, got, address, err, want)
 					}
@@ -65,10 +67,6 @@ func TestRealEtcd_DisjointCipherSuites(t *testing.T) {
 			}
 		})
 	}
-}
-
-func peerAddress(w *realWorld, name string) string {
-	return strings.TrimPrefix(w.peerURL(name), "http://")
 }
 
 // restrictionFlags are the flags that the operator adds for the spec.
@@ -79,20 +77,16 @@ func restrictionFlags(spec v1alpha1.TLSSpec, minor string) []string {
 	return slices.DeleteFunc(flags, func(f string) bool { return slices.Contains(byDefault, f) })
 }
 
-// mutualTLSFlags give one of the members a, b and c a certificate for both ports.
-func mutualTLSFlags(t *testing.T, w *realWorld, name string, ca pki.Pair, rsa bool) []string {
+// mutualTLSFlags give a member a certificate for both ports.
+func mutualTLSFlags(t *testing.T, name string, ca pki.Pair, rsa bool) []string {
 	t.Helper()
 	pair := pkitest.Issue(t, ca, pki.Request{
 		CommonName: name, IPs: []string{"127.0.0.1"}, Server: true, Client: true, Lifetime: time.Hour,
 		Key: pki.KeyKind{RSA: rsa},
 	}, time.Now())
-	url := func(name string) string { return "https://" + peerAddress(w, name) }
-	flags := []string{
-		"--listen-peer-urls=" + url(name), "--initial-advertise-peer-urls=" + url(name),
-		"--initial-cluster=a=" + url("a") + ",b=" + url("b") + ",c=" + url("c"),
-	}
+	var flags []string
 	for flag, content := range map[string][]byte{"cert-file": pair.Cert, "key-file": pair.Key, "trusted-ca-file": ca.Cert} {
-		file := filepath.Join(w.dir, name+"-"+flag)
+		file := filepath.Join(t.TempDir(), flag)
 		if err := os.WriteFile(file, content, 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -102,12 +96,12 @@ func mutualTLSFlags(t *testing.T, w *realWorld, name string, ca pki.Pair, rsa bo
 }
 
 // servesOverTLS reads linearizably through the member, with the operator's client and through the JSON gateway.
-func servesOverTLS(t *testing.T, w *realWorld, name string, credentials *etcd.Credentials) {
+func servesOverTLS(t *testing.T, m *etcdtest.Member, credentials *etcd.Credentials) {
 	t.Helper()
 	pool := etcd.NewPool(etcd.PoolOptions{Credentials: credentials.Config})
 	defer pool.Close()
 	c, err := pool.Client(etcd.Target{
-		Cluster: "ns/demo", PodUID: name, Address: w.address(name), TLS: true, ServerName: "127.0.0.1",
+		Cluster: "ns/demo", PodUID: m.Name, Address: m.Address(), TLS: true, ServerName: "127.0.0.1",
 	})
 	if err != nil {
 		t.Fatal(err)
@@ -116,16 +110,16 @@ func servesOverTLS(t *testing.T, w *realWorld, name string, credentials *etcd.Cr
 		Transport: &http.Transport{TLSClientConfig: credentials.Config("ns/demo"), DisableKeepAlives: true},
 		Timeout:   10 * time.Second,
 	}
-	untilReal(t, name+" serves gRPC and JSON", func() bool {
-		if code, log, exited := w.exited(name); exited {
-			t.Fatalf("%s exited with code %d:\n%s", name, code, log)
+	etcdtest.Until(t, m.Name+" serves gRPC and JSON", func() bool {
+		if code, exited := m.Exited(); exited {
+			t.Fatalf("%s exited with code %d:\n%s", m.Name, code, m.Log())
 		}
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		defer cancel()
 		if c.Read(ctx) != nil {
 			return false
 		}
-		response, err := gateway.Post(w.clientURL(name)+"/v3/kv/range", "application/json", strings.NewReader(`{"key":"eA=="}`))
+		response, err := gateway.Post(m.ClientURL+"/v3/kv/range", "application/json", strings.NewReader(`{"key":"eA=="}`))
 		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
 	})
 }

@@ -1,5 +1,5 @@
-// Package etcdmodel is a fake etcd for tests and simulations. The tests of package etcd run the same scenarios against
-// the model and against real servers.
+// Package etcdmodel is a fake etcd for tests and simulations. Its tests run the same scenarios against the model and
+// against real servers.
 package etcdmodel
 
 import (

@@ -41,10 +41,7 @@ func taken(t *testing.T, c *clientv3.Client, minor string, storage store.Store, 
 // restoreTest returns a restore test that uses a real etcd.
 func restoreTest(t *testing.T, minor string) archive.RestoreTest {
 	t.Helper()
-	first := etcdtest.Port(t)
-	for range 2 {
-		etcdtest.Port(t)
-	}
+	first := etcdtest.Ports(t, 3)
 	programs := etcdtest.Programs(t, minor)
 	return archive.Programs{
 		Etcd: filepath.Join(programs, "etcd"), Etcdutl: filepath.Join(programs, "etcdutl"), FirstPort: first,

@@ -66,8 +66,8 @@ func TestFence_BlocksWritesUntilLifted(t *testing.T) {
 		}
 		time.Sleep(7 * time.Second)
 		fenced("after the lease's TTL")
-		s.members[0].kill()
-		s.members[0].start()
+		s.members[0].Kill()
+		must(t, s.members[0].Start())
 		s.ask()
 		fenced("after a crash")
 
@@ -114,7 +114,7 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		defer sources.Forget("shop/other")
 		becomes := func(cluster string, id uint64, want etcd.Presence) {
 			t.Helper()
-			want.URL = member.url
+			want.URL = member.ClientURL
 			eventually(t, "the presence", func(ctx context.Context) error {
 				if got := sources.Watch(ctx, cluster, withoutPassword, id); !slices.Equal(got, []etcd.Presence{want}) {
 					return fmt.Errorf("it is %+v, want %+v", got, want)
@@ -144,7 +144,7 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 		for len(woken) > 0 {
 			<-woken
 		}
-		must(t, member.cmd.Process.Signal(syscall.SIGTERM))
+		must(t, member.Signal(syscall.SIGTERM))
 		if cluster := <-woken; cluster != "shop/demo" {
 			t.Errorf("%s was woken", cluster)
 		}
@@ -152,11 +152,11 @@ func TestSourcesWatch_AnswersUntilProcessExits(t *testing.T) {
 			t.Error("the member counts as silent, but still serves a client")
 		}
 		becomes("shop/demo", s.id, etcd.Presence{Proven: true, Revision: revision})
-		<-member.ended
-		member.start()
+		<-member.Done()
+		must(t, member.Start())
 		becomes("shop/demo", s.id, etcd.Presence{Answers: true, Proven: true, Revision: revision})
 
-		must(t, member.cmd.Process.Signal(syscall.SIGSTOP))
+		must(t, member.Signal(syscall.SIGSTOP))
 		time.Sleep(time.Second) // signals are asynchronous
 		becomes("shop/other", s.id, etcd.Presence{Answers: true})
 	})

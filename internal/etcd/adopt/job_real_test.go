@@ -21,6 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // writeUntilFenced writes until the fence stops it, and then sends the revisions that were acknowledged.
@@ -80,7 +81,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			must(t, err)
 			var members []state.SourceMember
 			for i, m := range s.members {
-				members = append(members, state.SourceMember{Name: fmt.Sprintf("old-%d", i), URL: m.url})
+				members = append(members, state.SourceMember{Name: fmt.Sprintf("old-%d", i), URL: m.ClientURL})
 			}
 			r := report.Source
 			slices.SortFunc(r.Members, func(a, b state.SourceMember) int { return strings.Compare(a.Name, b.Name) })
@@ -99,7 +100,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 				t.Fatalf("the copy reports %+v, and the source %+v", r, a)
 			}
 			for _, m := range s.members {
-				m.kill()
+				m.Kill()
 			}
 			again, err := job.Run(patiently(t), restore)
 			if err != nil || again.Source.Revision != report.Source.Revision || !again.Source.Fenced {
@@ -112,8 +113,10 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 
 // checkNewCluster starts the new member with http for password clients, and https for the operator.
 func checkNewCluster(t *testing.T, minor string, restore salvage.Job, acknowledged []int64, last int64, lease clientv3.LeaseID) {
-	ca, plain, secure := newAuthority(t), freeURL("http"), freeURL("https")
-	newProcess(t, minor, restore.Target, plain+","+secure, restore.NewPeerURL, append(ca.flags, "--name=new")...)
+	ca, plain, secure := newAuthority(t), freeURL(t, "http"), freeURL(t, "https")
+	m := etcdtest.NewCluster(t, minor).Member("new")
+	m.Dir, m.ClientURL, m.PeerURL = restore.Target, plain+","+secure, restore.NewPeerURL
+	must(t, m.Start(append(ca.flags, cheapPasswords)...))
 	operator, ctx := connect(t, clientv3.Config{Endpoints: []string{secure}, TLS: ca.root}), patiently(t)
 	eventually(t, "root signs in by certificate", func(ctx context.Context) error {
 		_, err := operator.UserList(ctx)
@@ -216,7 +219,7 @@ func TestTakeover_RefusalLeavesSourceUntouched(t *testing.T) {
 func TestTakeover_NoFenceWhileMemberUnreachable(t *testing.T) {
 	t.Parallel()
 	s := newSource(t, "3.6", 3, nil)
-	s.members[1].kill()
+	s.members[1].Kill()
 	s.ask()
 	job, restore := s.move("3.6")
 	if _, err := job.Run(patiently(t), restore); err == nil || !strings.Contains(err.Error(), "member old-1") {
@@ -231,19 +234,19 @@ func TestSourcesAsk_ReusesTokenUntilRejected(t *testing.T) {
 		s.protect()
 		entries := func() uint64 { // each sign-in adds one to the raft log
 			t.Helper()
-			before, err := s.root.Status(patiently(t), s.members[0].url)
+			before, err := s.root.Status(patiently(t), s.members[0].ClientURL)
 			must(t, err)
 			_, err = sources.Ask(patiently(t), s.access, s.id)
 			must(t, err)
-			after, err := s.root.Status(patiently(t), s.members[0].url)
+			after, err := s.root.Status(patiently(t), s.members[0].ClientURL)
 			must(t, err)
 			return after.RaftIndex - before.RaftIndex
 		}
 		if first, second := entries(), entries(); second >= first && minor != "3.4" { // 3.4 answers anyone
 			t.Errorf("the first request added %d entries, and the second %d", first, second)
 		}
-		s.members[0].kill()
-		s.members[0].start()
+		s.members[0].Kill()
+		must(t, s.members[0].Start())
 		s.ask()
 		_, err := sources.Ask(patiently(t), s.access, s.id)
 		must(t, err)

@@ -6,13 +6,8 @@ import (
 	"context"
 	"crypto/tls"
 	"fmt"
-	"math/rand/v2"
-	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -24,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 const rootPassword = "secret"
@@ -56,86 +52,10 @@ func eventually(t *testing.T, what string, check func(context.Context) error) {
 	}
 }
 
-// programs returns the directory with the binaries of a minor version.
-func programs(t *testing.T, minor string) string {
-	t.Helper()
-	cache := os.Getenv("QUORATE_CACHE")
-	if cache == "" {
-		home, err := os.UserHomeDir()
-		must(t, err)
-		cache = filepath.Join(home, ".cache", "quorate")
-	}
-	pattern := "etcd-v" + minor + ".*/etcd"
-	if minor == "3.4" {
-		pattern = "tools/etcd-3.4-debian/usr/bin/etcd"
-	}
-	found, _ := filepath.Glob(filepath.Join(cache, pattern))
-	if len(found) == 0 {
-		t.Fatalf("no etcd %s in %s: run make test", minor, cache)
-	}
-	if minor == "3.4" {
-		version, err := exec.Command(found[0], "--version").Output()
-		if must(t, err); !strings.Contains(string(version), "Version: 3.4.") {
-			t.Fatalf("%s is not etcd 3.4: delete it, and run make test again", found[0])
-		}
-	}
-	return filepath.Dir(found[0])
-}
+func freeURL(t *testing.T, scheme string) string { return scheme + "://" + etcdtest.UnusedAddress(t) }
 
-// Ports are below those of the other packages' tests, and below those of outgoing connections.
-var firstPort, portsTaken = 5_000 + rand.Int32N(6_000), atomic.Int32{}
-
-func freeURL(scheme string) string {
-	for {
-		address := fmt.Sprintf("127.0.0.1:%d", firstPort+portsTaken.Add(1))
-		if l, err := net.Listen("tcp", address); err == nil && l.Close() == nil {
-			return scheme + "://" + address
-		}
-	}
-}
-
-// process is an etcd member.
-type process struct {
-	t       *testing.T
-	url     string
-	command []string
-	cmd     *exec.Cmd
-	ended   chan struct{}
-	log     string
-}
-
-func newProcess(t *testing.T, minor, dir, url, peer string, flags ...string) *process {
-	p := &process{t: t, url: url, log: filepath.Join(t.TempDir(), "log"), command: append([]string{
-		filepath.Join(programs(t, minor), "etcd"), "--data-dir=" + dir, "--listen-client-urls=" + url,
-		"--advertise-client-urls=" + url, "--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
-		"--bcrypt-cost=4",
-	}, flags...)}
-	p.start()
-	t.Cleanup(func() {
-		if p.kill(); t.Failed() {
-			log, _ := os.ReadFile(p.log)
-			t.Logf("the log of %s ends with:\n%s", url, log[max(0, len(log)-1500):])
-		}
-	})
-	return p
-}
-
-func (p *process) start() {
-	log, err := os.Create(p.log)
-	must(p.t, err)
-	p.cmd, p.ended = exec.Command(p.command[0], p.command[1:]...), make(chan struct{})
-	p.cmd.Stderr = log
-	must(p.t, p.cmd.Start())
-	go func() {
-		_, _ = p.cmd.Wait(), log.Close() // it is killed
-		close(p.ended)
-	}()
-}
-
-func (p *process) kill() {
-	_ = p.cmd.Process.Kill() // it may have exited
-	<-p.ended
-}
+// cheapPasswords makes signing in fast.
+const cheapPasswords = "--bcrypt-cost=4"
 
 func connect(t *testing.T, config clientv3.Config) (c *clientv3.Client) {
 	t.Helper()
@@ -151,7 +71,7 @@ func connect(t *testing.T, config clientv3.Config) (c *clientv3.Client) {
 // source is a running etcd that the operator does not manage.
 type source struct {
 	t       *testing.T
-	members []*process
+	members []*etcdtest.Member
 	id      uint64
 	access  etcd.SourceAccess
 	root    *clientv3.Client
@@ -166,18 +86,18 @@ func newSource(t *testing.T, minor string, size int, ca *authority, flags ...str
 		scheme, flags, config.TLS = "https", append(flags, ca.flags...), ca.root
 		s.access.Secret = ca.secret
 	}
-	var peers, list []string
+	cluster, shared := etcdtest.NewCluster(t, minor), freeURL(t, scheme)
 	for i := range size {
-		peers, s.access.URLs = append(peers, freeURL("http")), append(s.access.URLs, freeURL(scheme))
-		list = append(list, fmt.Sprintf("old-%d=%s", i, peers[i]))
+		m := cluster.Member(fmt.Sprintf("old-%d", i))
+		m.ClientURL = scheme + "://" + m.Address()
+		s.members, s.access.URLs = append(s.members, m), append(s.access.URLs, m.ClientURL)
 	}
-	shared := freeURL(scheme)
-	for i, url := range s.access.URLs {
-		own := append([]string{fmt.Sprintf("--name=old-%d", i), "--initial-cluster=" + strings.Join(list, ",")}, flags...)
+	for _, m := range s.members {
+		m.Flags = append([]string{cheapPasswords, etcdtest.InitialCluster(s.members...)}, flags...)
 		if size > 1 {
-			own = append(own, "--advertise-client-urls="+shared+","+url)
+			m.Flags = append(m.Flags, "--advertise-client-urls="+shared+","+m.ClientURL)
 		}
-		s.members = append(s.members, newProcess(t, minor, filepath.Join(t.TempDir(), "data"), url, peers[i], own...))
+		must(t, m.Start())
 	}
 	for _, url := range s.access.URLs {
 		config.Endpoints = []string{url}
@@ -236,7 +156,7 @@ func (s *source) fence(id uint64) {
 
 // move returns the jobs that take over the source through its first member's URL.
 func (s *source) move(minor string) (adopt.Job, salvage.Job) {
-	peer, access := freeURL("http"), s.access
+	peer, access := freeURL(s.t, "http"), s.access
 	access.URLs = access.URLs[:1]
 	job := adopt.Job{
 		Move: adopt.Move{Consent: s.id, Tried: true, Version: minor + ".0"}, Access: access,
@@ -245,7 +165,7 @@ func (s *source) move(minor string) (adopt.Job, salvage.Job) {
 	return job, salvage.Job{
 		QuorumLossID: "1a2b", Work: s.t.TempDir(), Target: filepath.Join(s.t.TempDir(), "data"), NewName: "new",
 		NewPeerURL: peer, NewToken: "new", NewMemberID: state.BootstrapMemberID(peer, "new"),
-		Etcdutl: filepath.Join(programs(s.t, minor), "etcdutl"),
+		Etcdutl: filepath.Join(etcdtest.Programs(s.t, minor), "etcdutl"),
 	}
 }
 

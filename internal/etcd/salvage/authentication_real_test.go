@@ -23,7 +23,7 @@ func TestSalvage_AppliesCurrentAuthentication(t *testing.T) {
 			w.start("a")
 			w.addRoot("ann")
 			w.addRoot("web.former", "quorate:web.former", "quorate-password:web.former:0")
-			w.kill("a")
+			w.Kill("a")
 			job := w.job("a")
 			job.Authentication = salvage.Authentication{Enabled: true, ClientHasAllRights: true}
 			w.salvage(job)
@@ -60,7 +60,7 @@ func TestSalvage_DisablesManagedAuthentication(t *testing.T) {
 	w.start("a")
 	keys := w.write("a", 3)
 	w.addRoot("root", "quorate:root")
-	_, err := w.client("a").AuthEnable(w.ctx())
+	_, err := w.Client("a").AuthEnable(w.ctx())
 	w.must(err)
 	w.recovered("a")
 	w.has(keys)
@@ -69,7 +69,7 @@ func TestSalvage_DisablesManagedAuthentication(t *testing.T) {
 // addRoot adds a user with the role root, and some empty roles.
 func (w *world) addRoot(name string, roles ...string) {
 	w.t.Helper()
-	c := w.client("a")
+	c := w.Client("a")
 	_, err := c.UserAdd(w.ctx(), name, "secret")
 	w.must(err)
 	_, err = c.UserGrantRole(w.ctx(), name, "root")

@@ -23,7 +23,7 @@ func TestInspect_ReportsDamage(t *testing.T) {
 	w.start("a")
 	w.write("a", 200)
 	w.commit("a")
-	w.kill("a")
+	w.Kill("a")
 	db, log := filepath.Join("member", "snap", "db"), filepath.Join("member", "wal", "0000000000000000-0000000000000000.wal")
 	tests := map[string]struct {
 		damage  func(dir string) error
@@ -52,7 +52,7 @@ func TestInspect_ReportsDamage(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			dir := filepath.Join(t.TempDir(), "data")
-			w.must(datadir.Copy(filepath.Join(w.dir, "a"), dir))
+			w.must(datadir.Copy(filepath.Join(w.Dir, "a"), dir))
 			w.must(test.damage(dir))
 			r, err := datadir.Inspect(dir)
 			w.must(err)
@@ -71,11 +71,11 @@ func TestManualRestore_DamagedLog(t *testing.T) {
 			w.start("a")
 			acked := w.write("a", 20)
 			w.commit("a")
-			w.kill("a")
-			w.must(os.RemoveAll(filepath.Join(w.dir, "a", "member", "wal")))
-			restored := filepath.Join(w.dir, "restored")
-			out, err := exec.Command(filepath.Join(w.programs, "etcdutl"), "snapshot", "restore",
-				filepath.Join(w.dir, "a", "member", "snap", "db"), "--skip-hash-check", "--data-dir", restored,
+			w.Kill("a")
+			w.must(os.RemoveAll(filepath.Join(w.Dir, "a", "member", "wal")))
+			restored := filepath.Join(w.Dir, "restored")
+			out, err := exec.Command(filepath.Join(w.Programs, "etcdutl"), "snapshot", "restore",
+				filepath.Join(w.Dir, "a", "member", "snap", "db"), "--skip-hash-check", "--data-dir", restored,
 				"--bump-revision=1000000000", "--mark-compacted").CombinedOutput()
 			if err != nil {
 				t.Fatalf("%v: %s", err, out)

@@ -27,24 +27,24 @@ func TestRestore_MatchesEtcdutl(t *testing.T) {
 			w.start("a")
 			w.write("a", 100)
 			w.commit("a")
-			w.kill("a")
-			content, err := os.ReadFile(datadir.Database(filepath.Join(w.dir, "a")))
+			w.Kill("a")
+			content, err := os.ReadFile(datadir.Database(filepath.Join(w.Dir, "a")))
 			w.must(err)
-			database := filepath.Join(w.dir, "whole.db")
+			database := filepath.Join(w.Dir, "whole.db")
 			w.must(os.WriteFile(database, content, 0o600))
 			digest, err := datadir.Digest(database)
 			w.must(err)
 
 			job := salvage.Job{
-				Work: filepath.Join(w.dir, "work"), Target: filepath.Join(w.dir, "ours"), NewName: "m",
-				NewPeerURL: "http://127.0.0.1:2380", NewToken: "restored", Etcdutl: filepath.Join(w.programs, "etcdutl"),
+				Work: filepath.Join(w.Dir, "work"), Target: filepath.Join(w.Dir, "ours"), NewName: "m",
+				NewPeerURL: "http://127.0.0.1:2380", NewToken: "restored", Etcdutl: filepath.Join(w.Programs, "etcdutl"),
 				Fill: func(_ context.Context, near string) (salvage.Data, error) {
 					path := filepath.Join(near, "new.db")
 					return salvage.Data{Database: path, Bump: 1000, Digest: digest}, os.WriteFile(path, content, 0o600)
 				},
 			}
 			w.salvage(job)
-			theirs := filepath.Join(w.dir, "theirs")
+			theirs := filepath.Join(w.Dir, "theirs")
 			out, err := exec.Command(job.Etcdutl, "snapshot", "restore", database, "--skip-hash-check", "--data-dir="+theirs,
 				"--name=m", "--initial-cluster=m="+job.NewPeerURL, "--initial-advertise-peer-urls="+job.NewPeerURL,
 				"--initial-cluster-token="+job.NewToken, "--bump-revision=1000", "--mark-compacted").CombinedOutput()
@@ -56,7 +56,7 @@ func TestRestore_MatchesEtcdutl(t *testing.T) {
 			}
 
 			digest.Keys++
-			job.Work, job.Target = filepath.Join(w.dir, "more"), filepath.Join(w.dir, "other")
+			job.Work, job.Target = filepath.Join(w.Dir, "more"), filepath.Join(w.Dir, "other")
 			if _, err := salvage.Run(w.ctx(), job); err == nil || !strings.Contains(err.Error(), "differs from the source") {
 				t.Errorf("a key is missing, and the error is %v", err)
 			}

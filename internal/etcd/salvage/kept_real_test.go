@@ -21,7 +21,7 @@ func TestSalvage_OldRevisionsAreCompacted(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")
 			key := w.write("a", 1)[0]
-			last, err := w.client("a").Get(w.ctx(), key)
+			last, err := w.Client("a").Get(w.ctx(), key)
 			w.must(err)
 			c := w.recovered("a")
 			_, err = c.Get(w.ctx(), key, clientv3.WithRev(last.Header.Revision))
@@ -40,7 +40,7 @@ func TestSalvage_KeepsLeasesAndUsers(t *testing.T) {
 	const hour = 3600
 	w := newWorld(t, "3.6")
 	w.start("a")
-	ctx, c := w.ctx(), w.client("a")
+	ctx, c := w.ctx(), w.Client("a")
 	lease, err := c.Grant(ctx, hour)
 	w.must(err)
 	_, err = c.Put(ctx, "leased", "", clientv3.WithLease(lease.ID))
@@ -69,9 +69,9 @@ func TestSalvage_KeepsLeasesAndUsers(t *testing.T) {
 // recovered kills the only member, salvages its data, and returns a client of the new cluster.
 func (w *world) recovered(name string) *clientv3.Client {
 	w.t.Helper()
-	w.kill(name)
+	w.Kill(name)
 	job := w.job(name)
 	w.salvage(job)
 	w.startRestored(job)
-	return w.client("new")
+	return w.Client("new")
 }

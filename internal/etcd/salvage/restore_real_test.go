@@ -24,14 +24,14 @@ func TestSalvage_PasswordClientReauthenticates(t *testing.T) {
 			w.start("a")
 			w.write("a", 50)
 			w.addRoot("root")
-			_, err := w.client("a").AuthEnable(w.ctx())
+			_, err := w.Client("a").AuthEnable(w.ctx())
 			w.must(err)
 			c, err := clientv3.New(clientv3.Config{
 				Endpoints: []string{w.address("a")}, Username: "root", Password: "secret", Logger: zap.NewNop(),
 			})
 			w.must(err)
 			defer func() { _ = c.Close() }()
-			w.kill("a")
+			w.Kill("a")
 			job := w.job("a")
 			w.salvage(job)
 			for _, when := range []string{"the restore", "a restart"} {
@@ -41,7 +41,7 @@ func TestSalvage_PasswordClientReauthenticates(t *testing.T) {
 					t.Errorf("the client cannot write after %s: %v", when, err)
 				}
 				cancel()
-				w.kill("a")
+				w.Kill("a")
 			}
 		})
 	}
@@ -53,17 +53,16 @@ func TestBlank_StartsEmptyJoinableCluster(t *testing.T) {
 			w := newWorld(t, minor)
 			w.start("a")
 			w.write("a", 1)
-			w.kill("a")
+			w.Kill("a")
 			job := w.job("a")
-			w.members["new"] = &member{port: freePorts(t)}
-			job.NewPeerURL = w.peerURL("new")
+			job.NewPeerURL = w.Member("new").PeerURL
 			job.NewMemberID = state.BootstrapMemberID(job.NewPeerURL, job.NewToken)
 			job.Fill = func(ctx context.Context, _ string) (salvage.Data, error) { return job.Blank(ctx) }
 			if report := w.salvage(job); !report.Empty {
 				t.Errorf("the report is %+v, want it to say that the database is new", report)
 			}
 			w.run("new", job.Target)
-			r, err := w.client("new").Get(w.ctx(), "", clientv3.WithPrefix())
+			r, err := w.Client("new").Get(w.ctx(), "", clientv3.WithPrefix())
 			w.must(err)
 			if r.Count != 0 || r.Header.Revision != 1 {
 				t.Errorf("there are %d keys at revision %d, want none at revision 1", r.Count, r.Header.Revision)
@@ -79,9 +78,9 @@ func TestSalvage_NeverDisablesAuthenticationByDefault(t *testing.T) {
 	w.start("a")
 	keys := w.write("a", 3)
 	w.addRoot("root", "quorate:root")
-	_, err := w.client("a").AuthEnable(w.ctx())
+	_, err := w.Client("a").AuthEnable(w.ctx())
 	w.must(err)
-	w.kill("a")
+	w.Kill("a")
 	job := w.job("a")
 	job.Authentication.Unset = true
 	_, err = salvage.Run(w.ctx(), job)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/scope"
 )
 
@@ -19,7 +20,7 @@ func TestSalvage_KeepsUncommittedEntries(t *testing.T) {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
 			before := w.inspectRunning("a")
-			w.kill("a")
+			w.Kill("a")
 			job := w.job("a")
 			report := w.salvage(job)
 			if before.LastIndex != job.LastIndex || before.LastTerm != job.LastTerm {
@@ -43,11 +44,11 @@ func TestManualSalvage_KeepsUncommittedEntries(t *testing.T) {
 	for _, minor := range scope.EtcdMinors() {
 		t.Run("etcd "+minor, func(t *testing.T) {
 			w, acked := survivor(t, minor)
-			w.kill("a")
+			w.Kill("a")
 			job := salvage.Job{
-				Source: filepath.Join(w.dir, "a"), Work: filepath.Join(w.dir, "work"), Target: filepath.Join(w.dir, "restored"),
-				NewName: "salvaged", NewPeerURL: "http://127.0.0.1:2380", NewToken: "salvaged", FirstPort: freePorts(t),
-				Etcd: filepath.Join(w.programs, "etcd"), Etcdutl: filepath.Join(w.programs, "etcdutl"),
+				Source: filepath.Join(w.Dir, "a"), Work: filepath.Join(w.Dir, "work"), Target: filepath.Join(w.Dir, "restored"),
+				NewName: "salvaged", NewPeerURL: "http://127.0.0.1:2380", NewToken: "salvaged", FirstPort: etcdtest.Ports(t, 3),
+				Etcd: filepath.Join(w.Programs, "etcd"), Etcdutl: filepath.Join(w.Programs, "etcdutl"),
 			}
 			w.salvage(job)
 			again := job
@@ -70,11 +71,11 @@ func survivor(t *testing.T, minor string) (w *world, acked []string) {
 		w.start("a", "b", "c")
 		acked = w.write("a", 100)
 		w.lead("a")
-		w.kill("b", "c")
+		w.Kill("b", "c")
 		if w.writeWithoutQuorum("a", "unconfirmed") {
 			return w, acked
 		}
-		w.kill("a")
+		w.Kill("a")
 	}
 	t.Fatal("nothing in the log is uncommitted")
 	return nil, nil
@@ -87,7 +88,7 @@ func TestSalvage_Learner(t *testing.T) {
 			w.start("a")
 			acked := w.write("a", 100)
 			w.learn("b", "a")
-			w.kill("a", "b")
+			w.Kill("a", "b")
 			job := w.job("b")
 			w.salvage(job)
 			w.startRestored(job)
@@ -100,7 +101,7 @@ func TestSalvage_RestartsAfterInterruption(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a", "b", "c")
 	acked := w.write("a", 10)
-	w.kill("a", "b", "c")
+	w.Kill("a", "b", "c")
 	job := w.job("b")
 	for _, left := range []string{job.Target, job.Target + ".half", filepath.Join(job.Work, "data")} {
 		w.must(os.MkdirAll(filepath.Join(left, "member", "wal"), 0o700))
@@ -114,7 +115,7 @@ func TestSalvage_RefusesLogWithoutConsent(t *testing.T) {
 	w := newWorld(t, "3.6")
 	w.start("a", "b", "c")
 	w.write("a", 10)
-	w.kill("a", "b", "c")
+	w.Kill("a", "b", "c")
 	tests := map[string]func(*salvage.Job){
 		"ends with":                              func(j *salvage.Job) { j.LastIndex-- },
 		"belongs to member":                      func(j *salvage.Job) { j.MemberID++ },

@@ -3,16 +3,10 @@
 package salvage_test
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"io"
-	"math/rand/v2"
-	"net"
-	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 	"time"
 
@@ -21,45 +15,20 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 const readyPoll = 100 * time.Millisecond
 
 type world struct {
-	t        *testing.T
-	programs string
-	dir      string
-	members  map[string]*member
-	voters   int
-}
-
-type member struct {
-	port int
-	cmd  *exec.Cmd
-	log  bytes.Buffer
+	*etcdtest.Cluster
+	t      *testing.T
+	voters int
 }
 
 func newWorld(t *testing.T, minor string) *world {
 	t.Helper()
-	w := &world{t: t, dir: t.TempDir(), members: map[string]*member{}}
-	cache := os.Getenv("QUORATE_CACHE")
-	if cache == "" {
-		home, err := os.UserHomeDir()
-		w.must(err)
-		cache = filepath.Join(home, ".cache", "quorate")
-	}
-	found, err := filepath.Glob(filepath.Join(cache, "etcd-v"+minor+".*", "etcdutl"))
-	w.must(err)
-	if len(found) == 0 {
-		t.Fatalf("no etcd %s in %s: build it from hack/tools/etcd-%s, or set QUORATE_CACHE", minor, cache, minor)
-	}
-	w.programs = filepath.Dir(found[0])
-	t.Cleanup(func() {
-		for name := range w.members {
-			w.kill(name)
-		}
-	})
-	return w
+	return &world{Cluster: etcdtest.NewCluster(t, minor), t: t}
 }
 
 func (w *world) must(err error) {
@@ -79,44 +48,30 @@ func (w *world) ctx() context.Context {
 func (w *world) start(names ...string) {
 	w.t.Helper()
 	w.voters = len(names)
-	var list []string
-	for _, name := range names {
-		w.members[name] = &member{port: freePorts(w.t)}
-		list = append(list, fmt.Sprintf("%s=http://127.0.0.1:%d", name, w.members[name].port+1))
-	}
-	for _, name := range names {
-		w.run(name, filepath.Join(w.dir, name), "--initial-cluster="+strings.Join(list, ","))
-	}
+	w.Bootstrap(names...)
 }
 
-func (w *world) run(name, dir string, args ...string) {
+// run starts a member on another data directory.
+func (w *world) run(name, dir string) {
 	w.t.Helper()
-	m := w.members[name]
-	client, peer := fmt.Sprintf("http://127.0.0.1:%d", m.port), fmt.Sprintf("http://127.0.0.1:%d", m.port+1)
-	m.cmd = exec.Command(filepath.Join(w.programs, "etcd"), append([]string{"--name=" + name, "--data-dir=" + dir,
-		"--listen-client-urls=" + client, "--advertise-client-urls=" + client, "--listen-peer-urls=" + peer,
-		"--initial-advertise-peer-urls=" + peer}, args...)...)
-	m.cmd.Stderr = &m.log
-	w.must(m.cmd.Start())
+	w.Member(name).Dir = dir
+	w.Start(name)
 }
 
 // learn adds a learner beside the only voter, and waits until it has all that the voter has committed.
 func (w *world) learn(name, from string) {
 	w.t.Helper()
 	ctx := w.ctx()
-	w.members[name] = &member{port: freePorts(w.t)}
-	peer := w.peerURL
-	_, err := w.client(from).MemberAddAsLearner(ctx, []string{peer(name)})
+	_, err := w.Client(from).MemberAddAsLearner(ctx, []string{w.Member(name).PeerURL})
 	w.must(err)
-	w.run(name, filepath.Join(w.dir, name), "--initial-cluster-state=existing",
-		"--initial-cluster="+from+"="+peer(from)+","+name+"="+peer(name))
-	leader, err := w.client(from).Status(ctx, w.address(from))
+	w.Start(name, "--initial-cluster-state=existing", w.InitialCluster(from, name))
+	leader, err := w.Client(from).Status(ctx, w.address(from))
 	w.must(err)
 	for ctx.Err() == nil {
 		asked, stop := context.WithTimeout(ctx, time.Second)
-		s, err := w.client(name).Status(asked, w.address(name))
+		s, err := w.Client(name).Status(asked, w.address(name))
 		stop()
-		_, _ = w.client(from).AlarmList(ctx) // as the operator does: after a snapshot, a member needs one more entry
+		_, _ = w.Client(from).AlarmList(ctx) // as the operator does: after a snapshot, a member needs one more entry
 		if err == nil && s.RaftAppliedIndex >= leader.RaftIndex {
 			return
 		}
@@ -125,28 +80,11 @@ func (w *world) learn(name, from string) {
 	w.t.Fatalf("learner %s does not catch up", name)
 }
 
-func (w *world) kill(names ...string) {
-	for _, name := range names {
-		if m := w.members[name]; m.cmd.ProcessState == nil {
-			_ = m.cmd.Process.Kill() // it may have exited
-			_ = m.cmd.Wait()         // it was killed
-		}
-	}
-}
-
-func (w *world) client(name string) *clientv3.Client {
-	w.t.Helper()
-	c, err := clientv3.New(clientv3.Config{Endpoints: []string{w.address(name)}})
-	w.must(err)
-	w.t.Cleanup(func() { _ = c.Close() })
-	return c
-}
-
 // write writes keys, one of which is then deleted, and returns those that are there.
 func (w *world) write(name string, n int) []string {
 	w.t.Helper()
 	ctx := w.ctx()
-	c := w.client(name)
+	c := w.Client(name)
 	var keys []string
 	for i := range n + 1 {
 		key := fmt.Sprintf("key-%03d", i)
@@ -163,7 +101,7 @@ func (w *world) write(name string, n int) []string {
 // have written with the next batch.
 func (w *world) commit(name string) {
 	w.t.Helper()
-	snapshot, err := w.client(name).Snapshot(w.ctx())
+	snapshot, err := w.Client(name).Snapshot(w.ctx())
 	w.must(err)
 	_, err = io.Copy(io.Discard, snapshot)
 	w.must(err)
@@ -173,24 +111,20 @@ func (w *world) commit(name string) {
 func (w *world) lead(name string) {
 	w.t.Helper()
 	ctx := w.ctx()
-	status, err := w.client(name).Status(ctx, w.address(name))
+	status, err := w.Client(name).Status(ctx, w.address(name))
 	w.must(err)
 	if status.Leader == status.Header.MemberId {
 		return
 	}
-	for other := range w.members {
-		c := w.client(other)
+	for other := range w.Members {
+		c := w.Client(other)
 		if s, err := c.Status(ctx, w.address(other)); err == nil && s.Leader == s.Header.MemberId {
 			_, _ = c.MoveLeader(ctx, status.Header.MemberId) // writeWithoutQuorum detects a failure
 		}
 	}
 }
 
-func (w *world) address(name string) string { return fmt.Sprintf("127.0.0.1:%d", w.members[name].port) }
-
-func (w *world) peerURL(name string) string {
-	return fmt.Sprintf("http://127.0.0.1:%d", w.members[name].port+1)
-}
+func (w *world) address(name string) string { return w.Member(name).Address() }
 
 // writeWithoutQuorum reports whether the write reached the member's log: not when the member does not lead any more.
 func (w *world) writeWithoutQuorum(name, key string) bool {
@@ -198,7 +132,7 @@ func (w *world) writeWithoutQuorum(name, key string) bool {
 	index := w.inspectRunning(name).LastIndex
 	ctx, cancel := context.WithTimeout(w.t.Context(), 300*time.Millisecond)
 	defer cancel()
-	if _, err := w.client(name).Put(ctx, key, key); err == nil {
+	if _, err := w.Client(name).Put(ctx, key, key); err == nil {
 		w.t.Fatal("a write succeeded without a quorum")
 	}
 	after := w.inspectRunning(name)
@@ -208,7 +142,7 @@ func (w *world) writeWithoutQuorum(name, key string) bool {
 
 func (w *world) inspectRunning(name string) state.DataReport {
 	w.t.Helper()
-	r, err := datadir.Inspect(filepath.Join(w.dir, name))
+	r, err := datadir.Inspect(filepath.Join(w.Dir, name))
 	w.must(err)
 	if r.Problem != "" {
 		w.t.Fatalf("the data of %s cannot be read: %s", name, r.Problem)
@@ -220,17 +154,17 @@ func (w *world) inspectRunning(name string) state.DataReport {
 func (w *world) job(name string) salvage.Job {
 	w.t.Helper()
 	r := w.inspectRunning(name)
-	if len(r.Voters) != w.voters || len(r.Names) != len(w.members) {
-		w.t.Errorf("the voters are %x and the names %v, want %d of %d", r.Voters, r.Names, w.voters, len(w.members))
+	if len(r.Voters) != w.voters || len(r.Names) != len(w.Members) {
+		w.t.Errorf("the voters are %x and the names %v, want %d of %d", r.Voters, r.Names, w.voters, len(w.Members))
 	}
-	url := fmt.Sprintf("http://127.0.0.1:%d", freePorts(w.t)+1)
+	url := "http://" + etcdtest.UnusedAddress(w.t)
 	token := "new-" + w.t.Name()
 	return salvage.Job{
-		QuorumLossID: "0123456789abcdef", Source: filepath.Join(w.dir, name), Work: w.t.TempDir(),
+		QuorumLossID: "0123456789abcdef", Source: filepath.Join(w.Dir, name), Work: w.t.TempDir(),
 		Target: filepath.Join(w.t.TempDir(), "data"), ClusterID: r.ClusterID, MemberID: r.MemberID,
 		LastTerm: r.LastTerm, LastIndex: r.LastIndex, NewName: "new", NewPeerURL: url, NewToken: token,
-		NewMemberID: state.BootstrapMemberID(url, token), FirstPort: freePorts(w.t),
-		Etcd: filepath.Join(w.programs, "etcd"), Etcdutl: filepath.Join(w.programs, "etcdutl"),
+		NewMemberID: state.BootstrapMemberID(url, token), FirstPort: etcdtest.Ports(w.t, 3),
+		Etcd: filepath.Join(w.Programs, "etcd"), Etcdutl: filepath.Join(w.Programs, "etcdutl"),
 	}
 }
 
@@ -243,7 +177,6 @@ func (w *world) salvage(job salvage.Job) state.SalvageReport {
 
 func (w *world) startRestored(job salvage.Job) {
 	w.t.Helper()
-	w.members["new"] = &member{port: freePorts(w.t)}
 	w.run("new", job.Target)
 }
 
@@ -251,7 +184,7 @@ func (w *world) startRestored(job salvage.Job) {
 func (w *world) has(keys []string) {
 	w.t.Helper()
 	ctx := w.ctx()
-	c := w.client("new")
+	c := w.Client("new")
 	r, err := c.Get(ctx, "", clientv3.WithPrefix())
 	w.must(err)
 	got := map[string]string{}
@@ -271,29 +204,4 @@ func (w *world) has(keys []string) {
 	if len(list.Members) != 1 {
 		w.t.Errorf("there are %d members, want 1", len(list.Members))
 	}
-}
-
-// lastPorts is the last result of freePorts.
-var lastPorts = 12_000 + rand.IntN(7_000)
-
-// freePorts returns the first of three unused ports. They are below those of the tests of internal/etcd and below the
-// ephemeral range, so that nothing takes them before a server does.
-func freePorts(t *testing.T) int {
-	t.Helper()
-	for range 100 {
-		lastPorts += 3
-		if free(lastPorts) && free(lastPorts+1) && free(lastPorts+2) {
-			return lastPorts
-		}
-	}
-	t.Fatal("no three ports in a row are free")
-	return 0
-}
-
-func free(port int) bool {
-	l, err := net.Listen("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-	if err != nil {
-		return false
-	}
-	return l.Close() == nil
 }

@@ -14,6 +14,8 @@ import (
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"go.uber.org/zap"
+
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 const (
@@ -36,7 +38,7 @@ func credentials() []string {
 type world struct {
 	*bench
 	dir    string
-	etcd   *process
+	etcd   etcdtest.Member
 	store  *process
 	client *clientv3.Client
 	// restoreMemory is what the last restore took.
@@ -69,13 +71,12 @@ func (b *bench) world(ctx context.Context, etcdFlags ...string) (_ *world, err e
 
 // serve starts etcd on a data directory, and connects to it.
 func (w *world) serve(ctx context.Context, dir string, flags ...string) (err error) {
-	peer := "http://" + peerAddress
-	w.etcd, err = start(filepath.Join(w.programs.etcd, "etcd"), nil, append([]string{
-		"--name=m", "--data-dir=" + dir, "--log-level=error", "--quota-backend-bytes=17179869184",
-		"--listen-client-urls=http://" + etcdAddress, "--advertise-client-urls=http://" + etcdAddress,
-		"--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer, "--initial-cluster=m=" + peer,
-	}, flags...)...)
-	if err != nil {
+	w.etcd = etcdtest.Member{
+		Programs: w.programs.etcd, Name: "m", Dir: dir,
+		ClientURL: "http://" + etcdAddress, PeerURL: "http://" + peerAddress,
+		Flags: append([]string{"--log-level=error", "--quota-backend-bytes=17179869184"}, flags...),
+	}
+	if err := w.etcd.Start(etcdtest.InitialCluster(&w.etcd)); err != nil {
 		return err
 	}
 	if err := listens(etcdAddress); err != nil {
@@ -93,10 +94,9 @@ func (w *world) close() {
 	if w.client != nil {
 		_ = w.client.Close() // its server ends
 	}
-	for _, p := range []*process{w.etcd, w.store} {
-		if p != nil && p.cmd.ProcessState == nil {
-			p.kill()
-		}
+	w.etcd.Kill()
+	if w.store != nil {
+		w.store.Kill()
 	}
 	_ = os.RemoveAll(w.dir) // a temporary directory
 }
@@ -123,7 +123,7 @@ func (w *world) stored(ctx context.Context, part string, by *process) error {
 			return errors.Join(err, ctx.Err())
 		}
 	}
-	return fmt.Errorf("the store has no object %s\n%s", part, by.output.String())
+	return fmt.Errorf("the store has no object %s\n%s", part, by.Log())
 }
 
 // objects of the bucket and their sizes.

@@ -57,7 +57,7 @@ func load(ctx context.Context, b *bench) ([]line, error) {
 
 // busy writes for a while, and tells the time that etcd spent on it.
 func (w *world) busy(ctx context.Context) (time.Duration, []time.Duration, error) {
-	before, err := w.etcd.cpu()
+	before, err := cpuTime(w.etcd.PID())
 	if err != nil {
 		return 0, nil, err
 	}
@@ -67,6 +67,6 @@ func (w *world) busy(ctx context.Context) (time.Duration, []time.Duration, error
 	if err != nil {
 		return 0, nil, err
 	}
-	after, err := w.etcd.cpu()
+	after, err := cpuTime(w.etcd.PID())
 	return after - before, latencies, err
 }

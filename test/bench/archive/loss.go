@@ -57,8 +57,8 @@ func (b *bench) loseEverything(ctx context.Context) (time.Duration, error) {
 	_, acknowledged, err := w.write(ctx, count, lossRate, workers, func(i int) (string, string) {
 		return fmt.Sprintf("key/%08d", i), object(i)
 	})
-	archiver.kill()
-	w.etcd.kill()
+	archiver.Kill()
+	w.etcd.Kill()
 	ended := time.Now()
 	if err != nil {
 		return 0, err
@@ -91,13 +91,13 @@ func (w *world) restoreTo(path string) (revision int64, keys int, err error) {
 	if err != nil {
 		return 0, 0, err
 	}
-	if err := p.finish(); err != nil {
+	if err := p.Wait(); err != nil {
 		return 0, 0, err
 	}
 	w.restoreMemory = <-p.memory
-	found := told.FindStringSubmatch(p.output.String())
+	found := told.FindStringSubmatch(p.Log())
 	if found == nil {
-		return 0, 0, fmt.Errorf("the program does not tell what it restored: %s", p.output.String())
+		return 0, 0, fmt.Errorf("the program does not tell what it restored: %s", p.Log())
 	}
 	keys, _ = strconv.Atoi(found[1])                 // digits
 	revision, _ = strconv.ParseInt(found[2], 10, 64) // digits

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"syscall"
 	"time"
+
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 const (
@@ -23,65 +25,40 @@ const (
 // programs are where those lie that are measured.
 type programs struct{ etcd, s3, archive string }
 
-// process is a program that runs.
+// process is a running program whose memory is measured.
 type process struct {
-	cmd    *exec.Cmd
-	output bytes.Buffer
-	ended  chan error
+	*etcdtest.Process
 	// memory is the most that it had for itself: pages of files are the kernel's, which takes them back when it wants.
 	memory chan int64
 }
 
 func start(program string, env []string, args ...string) (*process, error) {
-	p := &process{cmd: exec.Command(program, args...), ended: make(chan error, 1), memory: make(chan int64, 1)}
-	p.cmd.Env = append(os.Environ(), env...)
-	p.cmd.Stdout, p.cmd.Stderr = &p.output, &p.output
-	if err := p.cmd.Start(); err != nil {
-		return nil, fmt.Errorf("start %s: %w", program, err)
+	started, err := etcdtest.StartProcess(program, env, args...)
+	if err != nil {
+		return nil, err
 	}
-	stop := make(chan struct{})
-	go func() { p.memory <- p.watchMemory(stop) }()
-	go func() {
-		err := p.cmd.Wait()
-		close(stop)
-		p.ended <- err
-	}()
+	p := &process{Process: started, memory: make(chan int64, 1)}
+	go func() { p.memory <- p.watchMemory() }()
 	return p, nil
-}
-
-// finish waits for a program that ends by itself.
-func (p *process) finish() error {
-	if err := <-p.ended; err != nil {
-		return fmt.Errorf("%s: %w\n%s", p.cmd.Path, err, p.output.String())
-	}
-	return nil
-}
-
-// kill ends it at once, as a machine does that breaks.
-func (p *process) kill() {
-	_ = p.cmd.Process.Kill() // it may have ended
-	if err := <-p.ended; err == nil {
-		return // it had ended by itself
-	}
 }
 
 // end lets it finish what it does.
 func (p *process) end() error {
-	if err := p.cmd.Process.Signal(syscall.SIGTERM); err != nil {
-		return fmt.Errorf("end %s: %w", p.cmd.Path, err)
+	if err := p.Signal(syscall.SIGTERM); err != nil {
+		return err
 	}
-	err := <-p.ended
+	err := p.Wait()
 	if exit := new(exec.ExitError); errors.As(err, &exit) && !exit.Exited() {
 		return nil // it ended by the signal
 	}
 	return err
 }
 
-// cpu is how much time it has had on processors.
-func (p *process) cpu() (time.Duration, error) {
-	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", p.cmd.Process.Pid))
+// cpuTime is how much CPU time a process has used.
+func cpuTime(pid int) (time.Duration, error) {
+	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
-		return 0, fmt.Errorf("read the time of %s: %w", p.cmd.Path, err)
+		return 0, fmt.Errorf("read the time of process %d: %w", pid, err)
 	}
 	fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
 	user, errUser := strconv.Atoi(fields[11])
@@ -89,15 +66,15 @@ func (p *process) cpu() (time.Duration, error) {
 	return time.Duration(user+system) * time.Second / ticks, errors.Join(errUser, errSystem)
 }
 
-func (p *process) watchMemory(stop <-chan struct{}) (most int64) {
+func (p *process) watchMemory() (most int64) {
 	tick := time.NewTicker(poll)
 	defer tick.Stop()
 	for {
 		select {
-		case <-stop:
+		case <-p.Done():
 			return most
 		case <-tick.C:
-			status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.cmd.Process.Pid)) // it may have ended just now
+			status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", p.PID())) // it may have ended just now
 			if _, after, found := strings.Cut(string(status), "RssAnon:"); found {
 				kilobytes, _ := strconv.ParseInt(strings.Fields(after)[0], 10, 64) // the kernel writes a number
 				most = max(most, kilobytes<<10)

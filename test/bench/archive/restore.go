@@ -127,7 +127,7 @@ func (w *world) save(path string) error {
 	if err != nil {
 		return err
 	}
-	return p.finish()
+	return p.Wait()
 }
 
 // begin makes the data directory of a new cluster from a snapshot, and tells how long that took.
@@ -138,7 +138,7 @@ func (w *world) begin(snapshot string) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := p.finish(); err != nil {
+	if err := p.Wait(); err != nil {
 		return 0, err
 	}
 	took := time.Since(began)
@@ -158,7 +158,7 @@ func (w *world) beginFromStore() (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := p.finish(); err != nil {
+	if err := p.Wait(); err != nil {
 		return 0, err
 	}
 	took := time.Since(began)

@@ -87,7 +87,7 @@ func (w *world) restoreInPlace(ctx context.Context) error {
 		return err
 	}
 	_ = w.client.Close() // its server ends
-	w.etcd.kill()
+	w.etcd.Kill()
 	peer := "http://" + peerAddress
 	p, err := start(filepath.Join(w.programs.etcd, "etcdutl"), nil, "snapshot", "restore", snapshot, "--data-dir="+dir,
 		"--name=m", "--initial-cluster=m="+peer, "--initial-advertise-peer-urls="+peer, "--bump-revision=1000000000",
@@ -95,7 +95,7 @@ func (w *world) restoreInPlace(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := p.finish(); err != nil {
+	if err := p.Wait(); err != nil {
 		return err
 	}
 	return w.serve(ctx, dir)

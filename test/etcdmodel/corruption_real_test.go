@@ -1,6 +1,6 @@
 //go:build integration
 
-package etcd_test
+package etcdmodel_test
 
 import (
 	"bytes"
@@ -8,12 +8,11 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
-	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/test/verdict"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 // The model says the same (TestModel_CorruptAlarmMemberID).
@@ -31,43 +30,32 @@ func TestRealEtcd_CorruptAlarmMemberID(t *testing.T) {
 			for _, name := range []string{"a", "b", "c"} {
 				w.start(name, false, "a", "b", "c")
 			}
-			untilReal(t, "a write succeeds", func() bool { return w.put("a", "truth") == nil })
-			untilReal(t, "b has written its database", func() bool { return w.commit("b") == nil && falsified(t, w, "b", "truth") })
+			etcdtest.Until(t, "a write succeeds", func() bool { return w.put("a", "truth") == nil })
+			etcdtest.Until(t, "b has written its database", func() bool { return w.commit("b") == nil && falsified(t, w, "b", "truth") })
 			id := memberID(t, w, "b")
 			compact(t, w)
 			want := etcd.Alarm{Type: etcd.AlarmCorrupt, MemberID: id}
 			if minor == "3.5" {
 				want.MemberID = 0
 			}
-			untilReal(t, "an alarm is raised", func() bool {
+			etcdtest.Until(t, "an alarm is raised", func() bool {
 				alarms, err := w.client("a").Alarms(t.Context())
 				if err == nil && len(alarms) > 0 && alarms[0] != want {
 					t.Fatalf("the alarms are %v, want %v", alarms, want)
 				}
 				return err == nil && len(alarms) > 0
 			})
-			untilReal(t, "b is removed", func() bool { return w.client("a").Remove(t.Context(), id) == nil })
-			untilReal(t, "the alarm is disarmed", func() bool { return w.client("a").Disarm(t.Context(), want) == nil })
-			untilReal(t, "etcd accepts writes", func() bool { return w.put("a", "again") == nil })
+			etcdtest.Until(t, "b is removed", func() bool { return w.client("a").Remove(t.Context(), id) == nil })
+			etcdtest.Until(t, "the alarm is disarmed", func() bool { return w.client("a").Disarm(t.Context(), want) == nil })
+			etcdtest.Until(t, "etcd accepts writes", func() bool { return w.put("a", "again") == nil })
 		})
 	}
-}
-
-func untilReal(t *testing.T, what string, done func() bool) {
-	t.Helper()
-	for range 600 {
-		if done() {
-			return
-		}
-		time.Sleep(200 * time.Millisecond)
-	}
-	verdict.TimedOut(t, "timed out waiting until %s", what)
 }
 
 // falsified corrupts the text in a running member's database file, and reports whether it was there.
 func falsified(t *testing.T, w *realWorld, name, text string) bool {
 	t.Helper()
-	path := filepath.Join(w.dir, name, "member", "snap", "db")
+	path := filepath.Join(w.cluster.Dir, name, "member", "snap", "db")
 	content, err := os.ReadFile(path)
 	if err != nil {
 		t.Fatal(err)
@@ -100,7 +88,7 @@ func memberID(t *testing.T, w *realWorld, name string) uint64 {
 // compact compacts the history, which makes all members hash their data.
 func compact(t *testing.T, w *realWorld) {
 	t.Helper()
-	untilReal(t, "the history is compacted", func() bool {
+	etcdtest.Until(t, "the history is compacted", func() bool {
 		return w.kv("a", func(ctx context.Context, c *clientv3.Client) error {
 			r, err := c.Get(ctx, "truth")
 			if err == nil {

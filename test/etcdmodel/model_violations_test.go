@@ -1,4 +1,4 @@
-package etcd_test
+package etcdmodel_test
 
 import (
 	"strings"

@@ -1,6 +1,6 @@
 //go:build integration
 
-package etcd_test
+package etcdmodel_test
 
 import (
 	"context"
@@ -66,7 +66,7 @@ func newGuardedWorld(t *testing.T, minor string) *guardedWorld {
 
 func (w *guardedWorld) file(name string, content []byte) string {
 	w.t.Helper()
-	path := filepath.Join(w.dir, name)
+	path := filepath.Join(w.cluster.Dir, name)
 	if err := os.WriteFile(path, content, 0o600); err != nil {
 		w.t.Fatal(err)
 	}

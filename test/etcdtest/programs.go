@@ -1,0 +1,37 @@
+package etcdtest
+
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// Programs returns the directory in $QUORATE_CACHE with etcd, etcdctl and etcdutl of a minor version, such as 3.6.
+// Version 3.4 comes from Debian, and has no etcdutl.
+func Programs(t *testing.T, minor string) string {
+	t.Helper()
+	cache := os.Getenv("QUORATE_CACHE")
+	if cache == "" {
+		home, err := os.UserHomeDir()
+		if err != nil {
+			t.Fatal(err)
+		}
+		cache = filepath.Join(home, ".cache", "quorate")
+	}
+	if minor == "3.4" {
+		dir := filepath.Join(cache, "tools", "etcd-3.4-debian", "usr", "bin")
+		version, err := exec.Command(filepath.Join(dir, "etcd"), "--version").Output()
+		if err != nil || !strings.Contains(string(version), "Version: 3.4.") {
+			t.Fatalf("no etcd 3.4 in %s (%v): delete any other version there, and run make test", dir, err)
+		}
+		return dir
+	}
+	found, _ := filepath.Glob(filepath.Join(cache, "etcd-v"+minor+".*", "etcdutl")) // the pattern is well formed
+	if len(found) == 0 {
+		t.Fatalf("no etcd %s in %s: run make kube-build, or set QUORATE_CACHE", minor, cache)
+	}
+	return filepath.Dir(slices.Max(found))
+}
