@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/client-go/rest"
+
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 func TestAwaitAPI(t *testing.T) {
@@ -44,7 +46,7 @@ func TestAwaitAPI_Canceled(t *testing.T) {
 	t.Parallel()
 	ctx, stop := context.WithCancel(t.Context())
 	stop()
-	if err := awaitAPI(ctx, &rest.Config{Host: "http://127.0.0.1:1"}); !errors.Is(err, context.Canceled) {
+	if err := awaitAPI(ctx, &rest.Config{Host: "http://" + etcdtest.UnusedAddress(t)}); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v, want context.Canceled", err)
 	}
 }

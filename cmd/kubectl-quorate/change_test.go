@@ -14,13 +14,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/plugin/gather"
+	"github.com/quorate/quorate/test/etcdtest"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
 // at is a plugin whose Kubernetes holds one cluster, and whose user types the answers.
 func at(t *testing.T, c *v1alpha1.EtcdCluster, answers string) (*plugin, *bytes.Buffer) {
 	t.Helper()
-	source, err := gather.NewSource(&rest.Config{Host: "127.0.0.1:1"})
+	source, err := gather.NewSource(&rest.Config{Host: etcdtest.UnusedAddress(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 const memberHost = "demo-0.demo-peers.ns.svc"
@@ -258,7 +259,7 @@ func TestServed_Errors(t *testing.T) {
 		}
 	}()
 	for name, address := range map[string]string{
-		"nothing listens": "127.0.0.1:1", "it speaks plain text": plain.Addr().String(), "it hangs": hanging.Addr().String(),
+		"nothing listens": etcdtest.UnusedAddress(t), "it speaks plain text": plain.Addr().String(), "it hangs": hanging.Addr().String(),
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), 300*time.Millisecond)

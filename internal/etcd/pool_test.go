@@ -21,6 +21,8 @@ import (
 	"golang.org/x/net/http2"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/credentials"
+
+	"github.com/quorate/quorate/test/etcdtest"
 )
 
 func TestPool_ReusesClientUntilAddressChanges(t *testing.T) {
@@ -234,7 +236,7 @@ func TestPoolClose_LeaksNothing(t *testing.T) {
 	before := runtime.NumGoroutine()
 	pool := NewPool(PoolOptions{})
 	clients := []Client{mustClient(t, pool, targetOf(s, "pod-a")), mustClient(t, pool, targetOf(s, "pod-b"))}
-	clients = append(clients, mustClient(t, pool, Target{Cluster: "ns/x", PodUID: "pod-d", Address: "127.0.0.1:1"}))
+	clients = append(clients, mustClient(t, pool, Target{Cluster: "ns/x", PodUID: "pod-d", Address: etcdtest.UnusedAddress(t)}))
 	for _, c := range clients[:2] {
 		requireWorks(t, "a client before Close", c, true)
 	}
