@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"strings"
 	"testing"
 	"time"
@@ -10,6 +9,8 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/test/recorder"
 )
 
 // running3 are members 1 to 3, of which one leads.
@@ -102,46 +103,23 @@ func TestRecord_LongestGap(t *testing.T) {
 		"nothing was ever acknowledged":       {nil, 700, 700 * time.Millisecond},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := record{acknowledged: map[string]string{}, last: start, failed: 2, repeated: 5}
-			for i, ms := range tc.acknowledged {
-				r.acknowledge(strings.Repeat("k", i+1), "v", at(ms))
+			// The warm-up's long pause and its failed attempt do not count.
+			requests := []recorder.Request{{End: at(-5000), Err: errNotYet}, {Key: "warm-up", End: start}}
+			warmUp := recorder.NewRecord(at(-9000), requests)
+			for i := range 5 {
+				requests = append(requests, recorder.Request{End: at(i), Err: errNotYet, GivenUp: i < 2})
 			}
-			figures := r.ended(at(tc.ended)).measured(upgradeDone)
+			for i, ms := range tc.acknowledged {
+				requests = append(requests, recorder.Request{Key: strings.Repeat("k", i+1), End: at(ms)})
+			}
+			figures := afterWarmUp(warmUp, recorder.NewRecord(at(-9000), requests), at(tc.ended)).measured(upgradeDone)
 			for figure, want := range map[string]float64{
-				longestGap: tc.want.Seconds(), writesDone: float64(len(tc.acknowledged)), writesFailed: 2, writesRepeated: 5,
+				longestGap: tc.want.Seconds(), writesDone: float64(len(tc.acknowledged) + 1), writesFailed: 2, writesRepeated: 5,
 			} {
 				if got := figures[upgradeDone+figure]; got != want {
 					t.Errorf("%s is %g, want %g", figure, got, want)
 				}
 			}
 		})
-	}
-}
-
-func TestWriter_StopsDuringUnansweredWrite(t *testing.T) {
-	c, err := dialEtcd("127.0.0.1:1", credentials{}, "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	ctx, stop := context.WithCancel(t.Context())
-	w := &writer{client: c, giveUp: giveUpAfter, stop: stop, done: make(chan struct{}), record: record{
-		acknowledged: map[string]string{}, last: time.Now(),
-	}}
-	go func() {
-		defer close(w.done)
-		w.run(ctx)
-	}()
-	if err := repeat(t.Context(), "fail once", func(context.Context) error {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if w.record.repeated == 0 {
-			return errNotYet
-		}
-		return nil
-	}); err != nil {
-		t.Fatal(err)
-	}
-	if r := w.end(); r.failed != 0 || len(r.acknowledged) != 0 || r.failure == nil || r.longest == 0 {
-		t.Errorf("the record is %+v, want attempts that failed, no write given up yet and none acknowledged", r)
 	}
 }

@@ -3,11 +3,9 @@ package main
 import (
 	"context"
 	"fmt"
-	"maps"
 	"net"
 	"strconv"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -17,6 +15,7 @@ import (
 	"google.golang.org/grpc/backoff"
 
 	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/test/recorder"
 )
 
 const (
@@ -32,67 +31,44 @@ const (
 	reconnectEvery = 250 * time.Millisecond
 )
 
-// writer writes keys, each once and with a value of its own, through one client that knows all members by name, as an
-// application would. What fails is tried again, which is safe: a second attempt writes the same.
+// writer writes through one client that knows all members by name, as an application would.
 type writer struct {
+	*recorder.Writer
 	client *clientv3.Client
-	prefix string
-	// giveUp is how long a write is retried before it counts as failed.
-	giveUp time.Duration
-	stop   context.CancelFunc
-	done   chan struct{}
-
-	mu     sync.Mutex
-	record record
+	// warmUp is the record after the first writes, whose pauses and retries come from connecting and do not count.
+	warmUp recorder.Record
 }
 
 // record is what a writer has done.
 type record struct {
-	acknowledged map[string]string
-	// failed counts writes that were given up, repeated attempts that had to be made again.
-	failed, repeated int
-	// longest is the longest time between two acknowledgements.
-	longest time.Duration
-	last    time.Time
-	failure error
+	recorder.Record
+	// repeated counts the failed attempts since the warm-up, and longest is the longest pause since then.
+	repeated int
+	longest  time.Duration
 }
 
-func (r *record) acknowledge(key, value string, now time.Time) {
-	r.longest = max(r.longest, now.Sub(r.last))
-	r.acknowledged[key], r.last = value, now
+// afterWarmUp returns the record of a writer that stops now. The time since the last acknowledgment counts as a pause.
+func afterWarmUp(warmUp, r recorder.Record, now time.Time) record {
+	longest := r.LongestPause(warmUp.LastAcknowledged, now).Duration()
+	return record{Record: r, repeated: r.Failed - warmUp.Failed, longest: longest}
 }
 
-// ended is the record of a writer that has stopped now. Nobody knows how the time since the last acknowledgement would
-// have gone on, so it counts.
-func (r record) ended(now time.Time) record {
-	r.longest = max(r.longest, now.Sub(r.last))
-	r.acknowledged = maps.Clone(r.acknowledged)
-	return r
-}
-
-// write starts a writer and returns when its first writes are acknowledged.
+// write starts a writer that retries a write for giveUp, and returns when its first writes are acknowledged.
 func (o *observer) write(ctx context.Context, members int, giveUp time.Duration) (*writer, error) {
 	c, err := o.clientOfAll(ctx, members)
 	if err != nil {
 		return nil, err
 	}
-	running, stop := context.WithCancel(ctx)
-	w := &writer{
-		client: c, prefix: "/bench/" + uuid.NewString() + "/", giveUp: giveUp, stop: stop, done: make(chan struct{}),
-		record: record{acknowledged: map[string]string{}, last: time.Now()},
-	}
-	go func() {
-		defer close(w.done)
-		w.run(running)
-	}()
+	w := &writer{client: c, Writer: recorder.Start(ctx, recorder.Through(c), recorder.Options{
+		Prefix: "/bench/" + uuid.NewString() + "/", ValueSuffix: "=",
+		Interval: pace, Timeout: attemptTimeout, RetryFor: giveUp, RetryDelay: tick,
+	})}
 	const first = 20
 	err = repeat(ctx, "begin to write", func(context.Context) error {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if n := len(w.record.acknowledged); n < first {
-			return fmt.Errorf("%d writes of %d are acknowledged, the last failure is: %w", n, first, w.record.failure)
+		w.warmUp = w.Record()
+		if n := len(w.warmUp.Acknowledged); n < first {
+			return fmt.Errorf("%d writes of %d are acknowledged, the last failure is: %w", n, first, w.warmUp.LastFailure)
 		}
-		w.record.longest, w.record.repeated = 0, 0 // of the first connections
 		return nil
 	})
 	if err != nil {
@@ -148,60 +124,12 @@ func (o *observer) dialByName(ctx context.Context, address string) (net.Conn, er
 	return nil, fmt.Errorf("no Pod %s has an address", name)
 }
 
-func (w *writer) run(ctx context.Context) {
-	ticker := time.NewTicker(pace)
-	defer ticker.Stop()
-	for n := 0; ; n++ {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
-		w.put(ctx, fmt.Sprintf("%s%08d", w.prefix, n))
-	}
-}
-
-// put tries until the write is acknowledged or given up.
-func (w *writer) put(ctx context.Context, key string) {
-	begun, value := time.Now(), key+"="
-	for {
-		err := w.attempt(ctx, key, value)
-		now := time.Now()
-		w.mu.Lock()
-		switch {
-		case err == nil:
-			w.record.acknowledge(key, value, now)
-		case ctx.Err() != nil: // whether the last write took place is not known, and nothing was acknowledged
-		default:
-			w.record.repeated++
-			w.record.failure = err
-			if now.Sub(begun) < w.giveUp {
-				w.mu.Unlock()
-				pause(ctx, tick)
-				continue
-			}
-			w.record.failed++
-		}
-		w.mu.Unlock()
-		return
-	}
-}
-
-func (w *writer) attempt(ctx context.Context, key, value string) error {
-	ctx, cancel := context.WithTimeout(ctx, attemptTimeout)
-	defer cancel()
-	_, err := w.client.Put(ctx, key, value)
-	return err
-}
-
 // resumed returns after the next acknowledgement, so that a write in progress is counted and its pause is complete.
 func (w *writer) resumed(ctx context.Context) error {
 	since := time.Now()
 	return repeat(ctx, "write after the operation", func(context.Context) error {
-		w.mu.Lock()
-		defer w.mu.Unlock()
-		if w.record.last.Before(since) {
-			return fmt.Errorf("no write is acknowledged, the last failure is: %w", w.record.failure)
+		if r := w.Record(); r.LastAcknowledged.Before(since) {
+			return fmt.Errorf("no write is acknowledged, the last failure is: %w", r.LastFailure)
 		}
 		return nil
 	})
@@ -209,11 +137,9 @@ func (w *writer) resumed(ctx context.Context) error {
 
 // end stops the writer and returns what it has done.
 func (w *writer) end() record {
-	w.mu.Lock()
-	r := w.record.ended(time.Now())
-	w.mu.Unlock()
-	w.stop()
-	<-w.done
+	now := time.Now()
+	r := afterWarmUp(w.warmUp, w.Record(), now)
+	w.Stop()
 	_ = w.client.Close() // always reports that its own context has ended
 	return r
 }

@@ -29,9 +29,9 @@ func pauseLimit(operation string) float64 {
 // measured are the figures of a record by name.
 func (r record) measured(name string) map[string]float64 {
 	return map[string]float64{
-		name + writesDone:     float64(len(r.acknowledged)),
+		name + writesDone:     float64(len(r.Acknowledged)),
 		name + writesRepeated: float64(r.repeated),
-		name + writesFailed:   float64(r.failed),
+		name + writesFailed:   float64(r.GivenUp),
 		name + longestGap:     r.longest.Seconds(),
 	}
 }
@@ -67,8 +67,8 @@ func (s *stage) whileWriting(ctx context.Context, l *sample, name string, do fun
 	if err != nil {
 		return err
 	}
-	if r.failed > 0 {
-		s.say("%s: %d writes failed, the last attempt with: %v", name, r.failed, r.failure)
+	if r.GivenUp > 0 {
+		s.say("%s: %d writes failed, the last attempt with: %v", name, r.GivenUp, r.LastFailure)
 	}
 	members, err := s.observer.members(ctx)
 	if err != nil {
@@ -78,7 +78,7 @@ func (s *stage) whileWriting(ctx context.Context, l *sample, name string, do fun
 	for _, m := range members {
 		readers = append(readers, keyReader{m})
 	}
-	return framework.CheckWrites(ctx, readers, w.prefix, r.acknowledged)
+	return framework.CheckWrites(ctx, readers, w.Prefix(), r.Acknowledged)
 }
 
 // keyReader reads from one member.

@@ -4,9 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/recorder"
 )
 
 const settingsPrefix = "/config/"
@@ -100,16 +101,11 @@ func (d *demo) count(ctx context.Context) error {
 
 // report prints the result, and fails if any member lacks an acknowledged write or holds another value.
 func (s *screen) report(acknowledged map[string]string, members []map[string]string, pause string) error {
-	var lost []string
-	for key, value := range acknowledged {
-		if slices.ContainsFunc(members, func(held map[string]string) bool { return held[key] != value }) {
-			lost = append(lost, key)
-		}
-	}
+	lost := recorder.Lost(acknowledged, members...)
 	s.say("%d writes acknowledged, %d lost, checked on %d members. The longest pause was %s.",
 		len(acknowledged), len(lost), len(members), pause)
 	if len(lost) > 0 {
-		return fmt.Errorf("acknowledged writes were lost, such as %s", slices.Min(lost))
+		return fmt.Errorf("acknowledged writes were lost, such as %s", lost[0])
 	}
 	return nil
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/recorder"
 )
 
 // KeyReader reads all keys below a prefix from one member.
@@ -50,17 +50,15 @@ func CheckWrites(ctx context.Context, readers []KeyReader, prefix string, acknow
 	return nil
 }
 
-// compare returns ErrLost with the acknowledged writes that are missing or differ. A key that was found beyond them is
-// no fault: a write may take place without its acknowledgement arriving.
+// compare returns ErrLost with the acknowledged writes that are missing or differ.
 func compare(acknowledged, found map[string]string) error {
 	const shown = 5
 	var faults []string
-	for _, key := range slices.Sorted(maps.Keys(acknowledged)) {
-		switch value, there := found[key]; {
-		case !there:
-			faults = append(faults, key+" is missing")
-		case value != acknowledged[key]:
+	for _, key := range recorder.Lost(acknowledged, found) {
+		if value, there := found[key]; there {
 			faults = append(faults, fmt.Sprintf("%s is %q, acknowledged was %q", key, value, acknowledged[key]))
+		} else {
+			faults = append(faults, key+" is missing")
 		}
 	}
 	if len(faults) == 0 {

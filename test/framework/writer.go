@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/recorder"
 )
 
 const (
@@ -21,64 +21,19 @@ const (
 	turns = 10
 )
 
-// Writer writes keys, each once and with a value that is unique, through one member after the other, and keeps what
-// was acknowledged. A write that failed is tried again, with the same value, through another member until it is
-// acknowledged: so the longest time between two acknowledgements is how long the cluster was not available.
-type Writer struct {
-	members *Members
-	prefix  string
-	stop    context.CancelFunc
-	done    chan struct{}
-
-	mu     sync.Mutex
-	record Record
-}
+// Writer writes through one member after the other. It retries a failed write through another member until it is
+// acknowledged, so the longest gap is how long the cluster was unavailable.
+type Writer struct{ *recorder.Writer }
 
 // Record is what a Writer has done.
-type Record struct {
-	// Acknowledged maps the key to the value of each write that etcd acknowledged.
-	Acknowledged map[string]string
-	// Failed counts the attempts that were not acknowledged.
-	Failed int
-	// LastFailure is the error of the last of them.
-	LastFailure error
-	// LongestGap is the longest time between two acknowledgements, that since the last one included.
-	LongestGap time.Duration
-	// LastAcknowledged is when the last write was acknowledged.
-	LastAcknowledged time.Time
-}
+type Record = recorder.Record
 
 // Write starts a Writer below a prefix of its own.
 func (m *Members) Write(ctx context.Context) *Writer {
-	ctx, stop := context.WithCancel(ctx)
-	w := &Writer{
-		members: m, prefix: "/writer/" + uuid.NewString() + "/", stop: stop, done: make(chan struct{}),
-		record: Record{Acknowledged: map[string]string{}, LastAcknowledged: time.Now()},
-	}
-	go func() {
-		defer close(w.done)
-		w.run(ctx)
-	}()
-	return w
-}
-
-// Prefix is that of the Writer's keys.
-func (w *Writer) Prefix() string { return w.prefix }
-
-// Stop ends the writing and returns what was done. It may be called more than once.
-func (w *Writer) Stop() Record {
-	w.stop()
-	<-w.done
-	return w.Record()
-}
-
-// Record is what was done so far.
-func (w *Writer) Record() Record {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	r := w.record
-	r.Acknowledged = maps.Clone(r.Acknowledged)
-	return r
+	prefix := "/writer/" + uuid.NewString() + "/"
+	return &Writer{recorder.Start(ctx, (&rotation{members: m}).route, recorder.Options{
+		Prefix: prefix, ValueSuffix: "=" + prefix, Interval: pace, Timeout: putTimeout, RetryFor: recorder.Forever,
+	})}
 }
 
 // MoreAcknowledged waits until so many further writes are acknowledged.
@@ -93,74 +48,37 @@ func (w *Writer) MoreAcknowledged(ctx context.Context, n int) error {
 	})
 }
 
-func (w *Writer) run(ctx context.Context) {
-	ticker := time.NewTicker(pace)
-	defer ticker.Stop()
-	var through *clientv3.Client
-	for n, turn := 0, 0; ; {
-		select {
-		case <-ctx.Done():
-			return
-		case <-ticker.C:
-		}
-		var err error
-		if through == nil || n%turns == 0 {
-			turn++
-			through, err = w.next(ctx, turn, through)
-		}
-		key := fmt.Sprintf("%s%08d", w.prefix, n)
-		if err == nil {
-			err = put(ctx, through, key, key+"="+w.prefix)
-		}
-		if ctx.Err() != nil {
-			return // whether the last write took place is not known, and nothing was acknowledged
-		}
-		if err != nil {
-			through = nil
-			w.failed(err)
-			continue
-		}
-		w.acknowledged(key, key+"="+w.prefix)
-		n++
+// rotation gives the ready members their turns.
+type rotation struct {
+	members *Members
+	turn    int
+	current *clientv3.Client
+}
+
+func (r *rotation) route(ctx context.Context, n int, retry bool) (_ *clientv3.Client, err error) {
+	if retry {
+		r.current = nil
 	}
+	if r.current == nil || n%turns == 0 {
+		r.turn++
+		r.current, err = r.next(ctx)
+	}
+	return r.current, err
 }
 
-func put(ctx context.Context, c *clientv3.Client, key, value string) error {
+// next returns the ready member whose turn it is. If the API server does not answer, which is no failure of etcd, the
+// current member has another turn.
+func (r *rotation) next(ctx context.Context) (*clientv3.Client, error) {
 	ctx, cancel := context.WithTimeout(ctx, putTimeout)
 	defer cancel()
-	_, err := c.Put(ctx, key, value)
-	return err
-}
-
-// next is the member whose turn it is, of those that are ready. While the API server does not tell, which is no failure
-// of etcd, the last one has another turn.
-func (w *Writer) next(ctx context.Context, turn int, last *clientv3.Client) (*clientv3.Client, error) {
-	ctx, cancel := context.WithTimeout(ctx, putTimeout)
-	defer cancel()
-	ready, err := w.members.ready(ctx)
+	ready, err := r.members.ready(ctx)
 	switch {
-	case err != nil && last != nil:
-		return last, nil
+	case err != nil && r.current != nil:
+		return r.current, nil
 	case err != nil:
 		return nil, err
 	case len(ready) == 0:
 		return nil, errors.New("no member is ready")
 	}
-	return w.members.ClientOf(ctx, &ready[turn%len(ready)])
-}
-
-func (w *Writer) failed(err error) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.record.Failed++
-	w.record.LastFailure = err
-	w.record.LongestGap = max(w.record.LongestGap, time.Since(w.record.LastAcknowledged))
-}
-
-func (w *Writer) acknowledged(key, value string) {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	now := time.Now()
-	w.record.LongestGap = max(w.record.LongestGap, now.Sub(w.record.LastAcknowledged))
-	w.record.Acknowledged[key], w.record.LastAcknowledged = value, now
+	return r.members.ClientOf(ctx, &ready[r.turn%len(ready)])
 }

@@ -11,6 +11,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 
 	"github.com/quorate/quorate/test/framework"
+	"github.com/quorate/quorate/test/recorder"
 )
 
 // The application's user and keys.
@@ -28,11 +29,11 @@ const writeInterval = 20 * time.Millisecond
 // Clients are a writer, a watcher and a lease holder. Each has its own connection to the source's Service, and none is
 // reconfigured or restarted. The watch and the lease are opened once and never again.
 type Clients struct {
-	source     *Source
-	stop       context.CancelFunc
-	stopWriter func()
-	running    sync.WaitGroup
-	lease      clientv3.LeaseID
+	source  *Source
+	stop    context.CancelFunc
+	writer  *recorder.Writer
+	running sync.WaitGroup
+	lease   clientv3.LeaseID
 	// prefix is unique, so that clients do not count the writes of earlier ones.
 	prefix string
 	// history are the revisions at which historyKey had the values "0", "1" and so on.
@@ -42,12 +43,9 @@ type Clients struct {
 	seen observations
 }
 
-// observations are what the clients were told.
+// observations are what the watcher and the lease holder received.
 type observations struct {
-	writes []write
-	// failures counts the puts that failed, by error.
-	failures map[string]int
-	events   []write
+	events []write
 	// renewed is the time of the last confirmed renewal of the lease.
 	renewed              time.Time
 	watchEnded, leaseEnd error
@@ -56,12 +54,11 @@ type observations struct {
 type write struct {
 	key      string
 	revision int64
-	at       time.Time
 }
 
 // StartClients returns once writes are acknowledged. After an error, nothing is left running.
 func (s *Source) StartClients(ctx context.Context, leaseTTL time.Duration) (_ *Clients, err error) {
-	c := &Clients{source: s, prefix: appPrefix + rand.Text() + "/", seen: observations{failures: map[string]int{}}}
+	c := &Clients{source: s, prefix: appPrefix + rand.Text() + "/"}
 	ctx, c.stop = context.WithCancel(ctx)
 	defer func() {
 		if err != nil {
@@ -95,6 +92,9 @@ func (s *Source) asApplication(ctx context.Context) (*clientv3.Client, error) {
 // Close stops the clients.
 func (c *Clients) Close() {
 	c.stop()
+	if c.writer != nil {
+		c.writer.Stop()
+	}
 	c.running.Wait()
 }
 
@@ -157,45 +157,18 @@ func (c *Clients) startWriter(ctx context.Context, etcd *clientv3.Client) error 
 		}
 		c.history = append(c.history, put.Header.Revision)
 	}
-	// Stopping lets the last put finish, so that none is applied after the final comparison.
-	stop, stopped := make(chan struct{}), make(chan struct{})
-	c.stopWriter = sync.OnceFunc(func() { close(stop); <-stopped })
-	c.running.Go(func() {
-		defer close(stopped)
-		for i := 0; ; i++ {
-			c.put(ctx, etcd, fmt.Sprintf("%s%08d", c.prefix, i))
-			select {
-			case <-time.After(writeInterval):
-			case <-stop:
-				return
-			case <-ctx.Done():
-				return
-			}
-		}
+	c.writer = recorder.Start(ctx, recorder.Through(etcd), recorder.Options{
+		Prefix: c.prefix, Delay: writeInterval, Timeout: callTimeout,
 	})
 	return nil
 }
 
-func (c *Clients) put(ctx context.Context, etcd *clientv3.Client, key string) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	put, err := etcd.Put(ctx, key, key)
-	c.with(func(o *observations) {
-		if err != nil {
-			o.failures[err.Error()]++
-			return
-		}
-		o.writes = append(o.writes, write{key, put.Header.Revision, time.Now()})
-	})
-}
-
 // Writing waits until 20 more writes are acknowledged.
 func (c *Clients) Writing(ctx context.Context) error {
-	want := 0
-	c.with(func(o *observations) { want = len(o.writes) + 20 })
-	return c.await(ctx, func(o *observations) string {
-		if len(o.writes) < want {
-			return fmt.Sprintf("%d writes are acknowledged, want %d. Failures: %v", len(o.writes), want, o.failures)
+	want := len(c.writer.Record().Acknowledged) + 20
+	return framework.Eventually(ctx, func(context.Context) string {
+		if r := c.writer.Record(); len(r.Acknowledged) < want {
+			return fmt.Sprintf("%d writes are acknowledged, want %d. Failures: %v", len(r.Acknowledged), want, r.Failures())
 		}
 		return ""
 	})

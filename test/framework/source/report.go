@@ -4,11 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"time"
 
 	"go.etcd.io/etcd/api/v3/v3rpc/rpctypes"
 	clientv3 "go.etcd.io/etcd/client/v3"
+
+	"github.com/quorate/quorate/test/recorder"
 )
 
 // Report compares what the clients were told with what the etcd behind the Service holds now.
@@ -51,7 +52,7 @@ func (c *Clients) Finish(ctx context.Context) (Report, error) {
 	if err := c.Writing(ctx); err != nil {
 		return Report{}, err
 	}
-	c.stopWriter()
+	written := c.writer.Finish() // lets the last put finish, so that none is applied after the comparison
 	etcd, err := c.source.asApplication(ctx)
 	if err != nil {
 		return Report{}, err
@@ -71,7 +72,7 @@ func (c *Clients) Finish(ctx context.Context) (Report, error) {
 		return Report{}, err
 	}
 	var r Report
-	c.with(func(o *observations) { r = o.compare(stored) })
+	c.with(func(o *observations) { r = o.compare(written, stored) })
 	r.Lease = errors.Join(r.Lease, c.checkLock(ctx, etcd))
 	r.History, r.Users = c.checkHistory(ctx, etcd), c.source.checkUsers(ctx, etcd)
 	return r, nil
@@ -89,15 +90,11 @@ func (o *observations) behind(revision int64, renewal time.Time) string {
 }
 
 // compare takes the revision of each stored key.
-func (o *observations) compare(stored map[string]int64) Report {
-	r := Report{Acknowledged: len(o.writes), Seen: len(o.events), Failures: maps.Clone(o.failures)}
-	for i, w := range o.writes {
-		if stored[w.key] != w.revision {
-			r.Lost++
-		}
-		if i > 0 && w.at.Sub(o.writes[i-1].at) > r.Pause() {
-			r.PausedAt, r.ResumedAt = o.writes[i-1].at, w.at
-		}
+func (o *observations) compare(written recorder.Record, stored map[string]int64) Report {
+	pause := written.LongestPause(written.FirstAcknowledged, written.LastAcknowledged)
+	r := Report{
+		Acknowledged: len(written.Acknowledged), Lost: len(recorder.Lost(written.Revisions(), stored)),
+		Seen: len(o.events), Failures: written.Failures(), PausedAt: pause.From, ResumedAt: pause.To,
 	}
 	r.Missed = len(stored)
 	last := int64(0)
