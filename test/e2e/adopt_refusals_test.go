@@ -83,7 +83,7 @@ func (o *oldEtcd) storePods() {
 		defer func() { _ = etcd.Close() }()
 		for event := range pods.ResultChan() { // closed with the test's context
 			if pod, ok := event.Object.(*corev1.Pod); ok {
-				// If either fails, the move is not refused and the test fails.
+				// If either fails, the takeover is not refused and the test fails.
 				stored, _ := pod.Marshal()
 				_, _ = etcd.Put(o.ctx, "/registry/pods/"+pod.Namespace+"/"+pod.Name, "k8s\x00"+string(stored))
 			}

@@ -65,7 +65,7 @@ func (o *oldEtcd) stateAt(endpoint string) (state source.State) {
 	return state
 }
 
-// adopting is what a manifest needs to take over the StatefulSet.
+// adopting is the spec that takes over the StatefulSet.
 func (o *oldEtcd) adopting(s *v1alpha1.EtcdClusterSpec) {
 	s.Adopt = &v1alpha1.AdoptSpec{
 		Endpoints:    []string{o.source.Endpoint},
@@ -150,7 +150,7 @@ func (o *oldEtcd) leadServiceTo(selector map[string]string) {
 		fmt.Sprintf(`--patch=[{"op":"replace","path":"/spec/selector","value":%s}]`, asJSON(selector)))
 }
 
-// movedTo checks that the old Service name leads to the Ready cluster, and that the clients lost nothing.
+// takenOverBy checks that the old Service name leads to the Ready cluster, and that the clients lost nothing.
 func (o *oldEtcd) movedTo(c *cluster) {
 	o.t.Helper()
 	obj := c.ready()

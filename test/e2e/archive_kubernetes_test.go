@@ -19,8 +19,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestAKubernetesWhoseDatastoreIsRestoredSeesTheTruth puts the datastore of a running kube-apiserver back to a moment
-// before a mistake. Neither it nor its clients are restarted.
+// The datastore of a running kube-apiserver is restored to the time before a mistake. Neither the API server nor its
+// clients are restarted.
 func TestAKubernetesWhoseDatastoreIsRestoredSeesTheTruth(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -54,7 +54,7 @@ func TestAKubernetesWhoseDatastoreIsRestoredSeesTheTruth(t *testing.T) {
 		return cmp.Diff(kept, valuesOf(seen))
 	})
 	if diff := cmp.Diff(kept, k.values()); diff != "" {
-		t.Errorf("the API server lists something else than was there (-want +got):\n%s", diff)
+		t.Errorf("the API server lists other values than at the restored time (-want +got):\n%s", diff)
 	}
 	k.write("after", "first")
 	w.eventually("waiting until an informer has what was written since", settle, func(context.Context) string {
@@ -62,15 +62,15 @@ func TestAKubernetesWhoseDatastoreIsRestoredSeesTheTruth(t *testing.T) {
 	})
 }
 
-// replaceBy puts restored data in the place of what the cluster has, and waits until it is ready with that.
+// replaceBy restores over the cluster's data, and waits until the restored cluster is Ready.
 func (c *cluster) replaceBy(restore *v1alpha1.RestoreSpec) {
 	c.t.Helper()
 	former := c.get().Status.ClusterID
 	restore.Replaces = former
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = restore })
-	c.await("waiting until another cluster has taken the place", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the restored cluster has replaced the old one", func(obj *v1alpha1.EtcdCluster) string {
 		if ptr.Deref(obj.Status.ClusterID, "") == *former {
-			return "it is still the former one"
+			return "the cluster ID is unchanged"
 		}
 		return ""
 	})
@@ -85,7 +85,7 @@ func (k *onTop) write(name, value string) {
 	k.must(err)
 }
 
-// values are those of the test's ConfigMaps, as the API server reads them from etcd.
+// values returns the values of the test's ConfigMaps, as the API server reads them from etcd.
 func (k *onTop) values() map[string]string {
 	k.t.Helper()
 	list, err := k.clientset.CoreV1().ConfigMaps(metav1.NamespaceDefault).List(k.ctx, metav1.ListOptions{})

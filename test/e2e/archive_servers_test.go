@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/archive/store/storetest"
 )
 
-// storePort is that of all servers of stores.
+// storePort is the port of every object storage server.
 const storePort = "7070"
 
 // storeServer is a program that serves the directories below /data as buckets.
@@ -24,7 +24,7 @@ type storeServer struct {
 	variable string
 	args     []string
 	env      []corev1.EnvVar
-	// credentials are the Secret of the server's name, for those who use the store.
+	// credentials are the data of the clients' Secret, which is named after the server.
 	credentials map[string]string
 	destination func(endpoint *string, credentials *v1alpha1.SecretName) v1alpha1.ArchiveDestination
 }
@@ -59,7 +59,7 @@ func googleServer(t *testing.T) storeServer {
 	}
 }
 
-// serve runs a server in a Pod, and is a bucket of it.
+// serve runs a server in a Pod, and returns one of its buckets.
 func (w *world) serve(s storeServer) v1alpha1.ArchiveDestination {
 	w.t.Helper()
 	ref := "quorate.dev/" + s.name + ":test"
@@ -89,7 +89,7 @@ func (w *world) serve(s storeServer) v1alpha1.ArchiveDestination {
 			Volumes: []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}}},
 			Containers: []corev1.Container{{
 				Name: "server", Image: ref, Args: s.args, Env: append(s.env, corev1.EnvVar{Name: "ADDRESS", Value: address}),
-				// Each directory below the one that is served is a bucket.
+				// Each subdirectory of the served directory is a bucket.
 				VolumeMounts: []corev1.VolumeMount{
 					{Name: "data", MountPath: "/data"}, {Name: "data", MountPath: "/data/backups", SubPath: "backups"},
 				},

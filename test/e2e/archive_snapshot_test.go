@@ -15,8 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// TestASnapshotFileIsRestoredOnceItsPathIsRight begins a cluster with a file that etcdctl has saved, after a restore of
-// a file that does not exist.
+// A cluster is created from a file that etcdctl saved, after a first attempt with a path that does not exist.
 func TestASnapshotFileIsRestoredOnceItsPathIsRight(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -38,14 +37,14 @@ func TestASnapshotFileIsRestoredOnceItsPathIsRight(t *testing.T) {
 				return ""
 			}
 		}
-		return "no condition does"
+		return "no condition names it"
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = from("saved/old.db") })
 	c.ready()
 	c.holds(kept)
 }
 
-// TestARestoreThatIsTakenBackLeavesAnEmptyCluster removes a restore that could not be carried out.
+// Removing a restore that cannot run leaves an empty cluster.
 func TestARestoreThatIsTakenBackLeavesAnEmptyCluster(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -54,20 +53,20 @@ func TestARestoreThatIsTakenBackLeavesAnEmptyCluster(t *testing.T) {
 			Archive: &v1alpha1.ArchiveLocation{Destination: w.archiveVolume(), Folder: "shop/demo"},
 		}}
 	}))
-	c.await("waiting until the status tells that there is no archive", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status reports that there is no archive", func(obj *v1alpha1.EtcdCluster) string {
 		for _, condition := range obj.Status.Conditions {
 			if strings.Contains(condition.Message, "there is no archive") {
 				return ""
 			}
 		}
-		return "no condition does"
+		return "no condition names it"
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = nil })
 	c.ready()
 	c.holds(c.fill())
 }
 
-// saveSnapshot has etcdctl save the cluster, which speaks plain text, to a file on a volume.
+// saveSnapshot runs etcdctl to save a snapshot of a plain-text cluster to a file on a volume.
 func (c *cluster) saveSnapshot(claim, path string) {
 	c.t.Helper()
 	endpoint := "http://" + resources.ClientServiceName(c.key.Name) + ":2379"

@@ -27,7 +27,7 @@ func TestEverythingIsLostAndComesBackFromGoogle(t *testing.T) {
 	everythingIsLost(t, googleServer(t))
 }
 
-// everythingIsLost loses a cluster with its namespace, and restores it from an encrypted archive in another one.
+// everythingIsLost deletes a cluster with its namespace, and restores it from an encrypted archive in another one.
 func everythingIsLost(t *testing.T, server storeServer) {
 	t.Helper()
 	store := newWorld(t)
@@ -96,14 +96,14 @@ func (w *world) archive(cluster string, to v1alpha1.ArchiveDestination, encrypti
 	w.archiveIs(cluster, v1alpha1.ConditionArchiving)
 }
 
-// archived waits until what was written by now has to be in the store: the interval is a second.
+// archived waits until all writes so far must be in object storage, given an interval of one second.
 func (w *world) archived(name string) {
 	w.t.Helper()
 	time.Sleep(5 * time.Second)
 	w.archiveIs(name, v1alpha1.ConditionArchiving)
 }
 
-// rehearse has a restore tried now.
+// runRestoreTest requests a restore test now.
 func (w *world) rehearse(name string) {
 	w.t.Helper()
 	w.kubectl("create", "job", "rehearsal", "--from=cronjob/"+name+"-archive-keeper")

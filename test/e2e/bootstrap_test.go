@@ -69,11 +69,11 @@ func (c *cluster) answersAtEndpoints(members int) {
 	}
 }
 
-// isProtectedFromEvictions checks the disruption budget as the disruption controller sees it.
+// isProtectedFromEvictions checks the PDB as the disruption controller sees it.
 func (c *cluster) isProtectedFromEvictions(minAvailable int) {
 	c.t.Helper()
 	voters := int32(len(c.get().Status.Members))
-	c.eventually("waiting for the disruption budget", settle, func(ctx context.Context) string {
+	c.eventually("waiting for the PDB", settle, func(ctx context.Context) string {
 		pdb := &policyv1.PodDisruptionBudget{}
 		if err := c.Client.Get(ctx, c.key, pdb); err != nil {
 			return err.Error()
@@ -86,7 +86,7 @@ func (c *cluster) isProtectedFromEvictions(minAvailable int) {
 	})
 }
 
-// isSealed checks that no member can start empty under its ID any more.
+// isSealed checks that no member can start empty under its ID again.
 func (c *cluster) isSealed() {
 	c.t.Helper()
 	pods, err := c.members.Pods(c.ctx)
@@ -96,7 +96,7 @@ func (c *cluster) isSealed() {
 			c.broken("%s starts with initial-cluster-state %q, want existing", p.Name, got)
 		}
 		if got := p.Annotations[resources.AnnotationInitialCluster]; strings.Contains(got, ",") || !strings.HasPrefix(got, p.Name+"=") {
-			c.broken("%s starts with initial-cluster %q, want itself only", p.Name, got)
+			c.broken("%s starts with initial-cluster %q, want only itself", p.Name, got)
 		}
 	}
 }
@@ -131,6 +131,6 @@ func TestTheCheckForLostWritesFindsADeletedKey(t *testing.T) {
 		break
 	}
 	if err := c.members.CheckWrites(c.ctx, d.prefix, d.keys); err == nil || !strings.Contains(err.Error(), "is missing") {
-		t.Errorf("the check says %v, want that a key is missing", err)
+		t.Errorf("the check returned %v, want a missing key", err)
 	}
 }

@@ -22,8 +22,8 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// settle is how long a cluster may take to become as its spec wants it. A rotation of CAs takes a good minute on two
-// idle cores, and several tests run at a time.
+// settle is how long a cluster may take to match its spec. A CA rotation takes over a minute on two idle cores, and
+// several tests run at a time.
 const settle = 3 * time.Minute
 
 // cluster is one EtcdCluster of a test.
@@ -33,7 +33,7 @@ type cluster struct {
 	members *framework.Members
 }
 
-// spec of a cluster with so many members on small volumes, changed as asked.
+// spec returns the spec of a cluster on small volumes, with the changes applied.
 func spec(replicas int32, changes ...func(*v1alpha1.EtcdClusterSpec)) v1alpha1.EtcdClusterSpec {
 	s := v1alpha1.EtcdClusterSpec{
 		Replicas: &replicas,
@@ -53,7 +53,7 @@ func version(v string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Version = &v }
 }
 
-// create creates an EtcdCluster; it waits for nothing.
+// create creates an EtcdCluster without waiting.
 func (w *world) create(name string, s v1alpha1.EtcdClusterSpec) *cluster {
 	w.t.Helper()
 	c := &cluster{world: w, key: types.NamespacedName{Namespace: w.namespace, Name: name}}
@@ -63,7 +63,7 @@ func (w *world) create(name string, s v1alpha1.EtcdClusterSpec) *cluster {
 	return c
 }
 
-// createAgain creates the EtcdCluster under the name that it had.
+// createAgain recreates the EtcdCluster under the same name.
 func (c *cluster) createAgain(s v1alpha1.EtcdClusterSpec) {
 	c.t.Helper()
 	c.must(c.Client.Create(c.ctx, &v1alpha1.EtcdCluster{
@@ -78,7 +78,7 @@ func (c *cluster) get() *v1alpha1.EtcdCluster {
 	return obj
 }
 
-// delete deletes the EtcdCluster; it does not wait.
+// delete deletes the EtcdCluster without waiting.
 func (c *cluster) delete() *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	obj := c.get()
@@ -86,7 +86,7 @@ func (c *cluster) delete() *v1alpha1.EtcdCluster {
 	return obj
 }
 
-// edit changes the spec as a person would.
+// edit changes the spec as a user would.
 func (c *cluster) edit(change func(*v1alpha1.EtcdClusterSpec)) {
 	c.t.Helper()
 	obj := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}}
@@ -99,7 +99,7 @@ func (c *cluster) scale(replicas int) {
 	c.kubectl("scale", "etcd", c.key.Name, fmt.Sprintf("--replicas=%d", replicas))
 }
 
-// await waits until check finds the EtcdCluster as it should be.
+// await waits until check accepts the EtcdCluster.
 func (c *cluster) await(what string, check func(*v1alpha1.EtcdCluster) string) *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	ctx, cancel := c.within(settle)
@@ -111,7 +111,7 @@ func (c *cluster) await(what string, check func(*v1alpha1.EtcdCluster) string) *
 	return obj
 }
 
-// ready waits until the cluster is as its spec wants it, and etcd itself lists nothing but that many voters.
+// ready waits until the cluster matches its spec, and etcd lists exactly that many voters and no learner.
 func (c *cluster) ready() *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	c.await("waiting until the cluster is Ready", framework.Ready)
@@ -131,7 +131,7 @@ func (c *cluster) ready() *v1alpha1.EtcdCluster {
 	return obj
 }
 
-// notReady names a member whose Pod is not ready. Right after a Pod was lost the status may still be from before.
+// notReady names a member whose Pod is not ready. Right after a Pod is lost, the status may be stale.
 func (c *cluster) notReady(ctx context.Context) string {
 	pods, err := c.members.Pods(ctx)
 	if err != nil {
@@ -169,7 +169,7 @@ func (c *cluster) ids() map[string]uint64 {
 	return ids
 }
 
-// sameCluster checks that nothing was bootstrapped over the data: the cluster ID is that of before.
+// sameCluster checks that the cluster ID is unchanged, so nothing was bootstrapped over the data.
 func (c *cluster) sameCluster(before *v1alpha1.EtcdCluster) {
 	c.t.Helper()
 	if got, want := ptr.Deref(c.get().Status.ClusterID, ""), ptr.Deref(before.Status.ClusterID, ""); got != want {
@@ -184,12 +184,12 @@ func (c *cluster) pod(member string) *corev1.Pod {
 	return pod
 }
 
-// claims are the volume claims of the cluster, by name.
+// pvcs returns the cluster's PVCs by name.
 func (c *cluster) claims(ctx context.Context) (map[string]corev1.PersistentVolumeClaim, error) {
 	var list corev1.PersistentVolumeClaimList
 	err := c.Client.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{resources.LabelCluster: c.key.Name})
 	if err != nil {
-		return nil, fmt.Errorf("list the volume claims: %w", err)
+		return nil, fmt.Errorf("list the PVCs: %w", err)
 	}
 	claims := map[string]corev1.PersistentVolumeClaim{}
 	for _, item := range list.Items {
@@ -218,7 +218,7 @@ func (c *cluster) onlyVolumesOfMembers() {
 	})
 }
 
-// leader is the name of the member that leads, as the status has it.
+// leader returns the name of the leader according to the status.
 func (c *cluster) leader() string {
 	c.t.Helper()
 	obj := c.await("waiting for a leader", func(obj *v1alpha1.EtcdCluster) string {
@@ -254,7 +254,7 @@ func (c *cluster) deletePod(member string, grace int64) {
 	c.must(c.Client.Delete(c.ctx, pod, options...))
 }
 
-// replaced waits until the member runs in another Pod than this one and all is Ready; it returns that Pod.
+// replaced waits until the member runs in a new Pod and the cluster is Ready, and returns that Pod.
 func (c *cluster) replaced(old *corev1.Pod) *corev1.Pod {
 	c.t.Helper()
 	c.eventually("waiting for a new Pod "+old.Name, settle, func(ctx context.Context) string {
@@ -265,7 +265,7 @@ func (c *cluster) replaced(old *corev1.Pod) *corev1.Pod {
 		if pod.UID == old.UID {
 			return "the old Pod is still there"
 		}
-		// The condition of the cluster may still be from before the deletion.
+		// The cluster's condition may predate the deletion.
 		if !framework.PodReady(pod) {
 			return "the new Pod is not ready"
 		}
@@ -275,8 +275,7 @@ func (c *cluster) replaced(old *corev1.Pod) *corev1.Pod {
 	return c.pod(old.Name)
 }
 
-// etcdctl runs etcdctl in a member's Pod, and has it wait as long as other clients do: by itself it gives up after two
-// seconds.
+// etcdctl runs etcdctl in a member's Pod, with the timeout of other clients instead of its default of two seconds.
 func (c *cluster) etcdctl(member string, args ...string) string {
 	c.t.Helper()
 	return c.kubectl(append([]string{

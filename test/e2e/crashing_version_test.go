@@ -12,14 +12,14 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// crashingVersion is no release of etcd.
+// crashingVersion is not a real etcd release.
 const crashingVersion = "3.7.98"
 
-// A release that ends as soon as it starts reaches one member; the version edited back heals it.
+// A version that crashes on start reaches only one member, and reverting the version repairs it.
 func TestAVersionThatCrashesStopsAtOneMemberAndIsMendedByEditingItBack(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.localOnly() // into which an image can be loaded
+	w.localOnly() // only there can an image be loaded
 	w.loadCrashingVersion()
 	c := w.create("demo", spec(3, version("3.6.17")))
 	c.ready()
@@ -58,7 +58,7 @@ func TestAVersionThatCrashesStopsAtOneMemberAndIsMendedByEditingItBack(t *testin
 	writing.gapAtMost(tolerable)
 }
 
-// loadCrashingVersion puts the operator into an image in the place of etcd, whose flags it does not know.
+// loadCrashingVersion builds an image with the operator in place of etcd. It exits on etcd's flags.
 func (w *world) loadCrashingVersion() {
 	w.t.Helper()
 	tarball := filepath.Join(w.t.TempDir(), "etcd.tar")

@@ -43,7 +43,7 @@ func (c *cluster) left(ctx context.Context) (map[string][]string, error) {
 	return left, nil
 }
 
-// onlyLeft waits until exactly these kinds of objects of the cluster are left, and so many of each.
+// onlyLeft waits until the cluster's remaining objects have exactly these counts by kind.
 func (c *cluster) onlyLeft(want map[string]int) {
 	c.t.Helper()
 	c.eventually("waiting for the deletion", settle, func(ctx context.Context) string {
@@ -56,7 +56,7 @@ func (c *cluster) onlyLeft(want map[string]int) {
 			got[kind] = len(list)
 		}
 		if fmt.Sprint(got) != fmt.Sprint(want) {
-			return fmt.Sprintf("left are %v, want %v", left, want)
+			return fmt.Sprintf("the remaining objects are %v, want %v", left, want)
 		}
 		return ""
 	})
@@ -71,7 +71,7 @@ func TestAClusterRecreatedAtOnceResumesOrStartsEmpty(t *testing.T) {
 			before := c.ready()
 			d := c.fill()
 			c.delete()
-			c.eventually("creating it again at once", settle, func(ctx context.Context) string {
+			c.eventually("recreating the cluster immediately", settle, func(ctx context.Context) string {
 				err := c.Client.Create(ctx, &v1alpha1.EtcdCluster{
 					ObjectMeta: metav1.ObjectMeta{Namespace: c.key.Namespace, Name: c.key.Name}, Spec: spec(3, reclaim(policy)),
 				})
@@ -95,7 +95,7 @@ func TestAClusterRecreatedAtOnceResumesOrStartsEmpty(t *testing.T) {
 	}
 }
 
-// hold keeps deleted volume claims in existence.
+// hold is a finalizer that keeps deleted PVCs.
 const hold = "example.com/hold"
 
 func TestVolumesRetiredByAScaleDownNeverStartAgain(t *testing.T) {

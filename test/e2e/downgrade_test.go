@@ -19,13 +19,13 @@ func TestADowngradeIsCancelledForARepairAndGoesOnAfterwards(t *testing.T) {
 	ids := c.ids()
 	w := c.write()
 	seen := c.downgrades()
-	// What is lost is looked up before: the downgrade does not wait for it.
+	// Look up the objects to delete first, because the downgrade does not wait.
 	victim := c.pod(c.follower())
 	volume := c.volumeOf(victim)
 	c.edit(version("3.6.17"))
 	c.eventually("waiting until the downgrade is enabled", settle, func(context.Context) string {
 		if !slices.Contains(seen.so(), "enabled") {
-			return "it is not"
+			return "it is not enabled"
 		}
 		return ""
 	})
@@ -34,7 +34,7 @@ func TestADowngradeIsCancelledForARepairAndGoesOnAfterwards(t *testing.T) {
 	c.onlyReplaced(ids, victim.Name)
 	c.runs("3.6.17")
 	if got, want := seen.so(), []string{"enabled", "disabled", "enabled"}; len(got) < len(want) || !slices.Equal(got[:3], want) {
-		t.Errorf("members told that the downgrade is %v, want %v: it is cancelled for the repair, and goes on", got, want)
+		t.Errorf("members reported the downgrade as %v, want %v: it is canceled for the repair, and then continues", got, want)
 	}
 	w.goesOn()
 
@@ -50,14 +50,14 @@ func TestADowngradeIsCancelledForARepairAndGoesOnAfterwards(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-// downgrades is what the members told, one after the other, of a downgrade of etcd.
+// downgrades is the sequence of downgrade states that the members reported.
 type downgrades struct {
 	mu   sync.Mutex
 	told []string
 }
 
-// downgrades follows what the members tell: "enabled" while any of them tells so, then "disabled" when all that answer
-// do.
+// downgrades polls the members: "enabled" while any of them reports a downgrade, and "disabled" once none that answers
+// does.
 func (c *cluster) downgrades() *downgrades {
 	c.t.Helper()
 	ctx, stop := context.WithCancel(c.ctx)
@@ -76,7 +76,7 @@ func (c *cluster) downgrades() *downgrades {
 	return d
 }
 
-// downgradeTold is empty when too few members answer.
+// reportedDowngrade is empty when too few members answer.
 func (c *cluster) downgradeTold(ctx context.Context) string {
 	pods, err := c.members.Pods(ctx)
 	if err != nil {
@@ -115,7 +115,7 @@ func (d *downgrades) add(told string) {
 	d.told = append(d.told, told)
 }
 
-// so is what was told so far, without repetitions.
+// history returns the states reported so far, without repetitions.
 func (d *downgrades) so() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -19,8 +19,8 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// These tests cordon nodes that all tests share: they do not run in parallel with others. The local Kubernetes has
-// volumes that stay on their node: an evicted member waits until its node is open again.
+// These tests cordon nodes that all tests share, so they do not run in parallel. The local Kubernetes has node-local
+// volumes, so an evicted member waits until its node is uncordoned.
 
 // drain evicts the cluster's members from a node, as kubectl does, and cordons it first.
 func (c *cluster) drain(ctx context.Context, node string, limit time.Duration) error {
@@ -29,7 +29,7 @@ func (c *cluster) drain(ctx context.Context, node string, limit time.Duration) e
 	return err
 }
 
-// cordon closes the node to new Pods until the end of the test, or open.
+// cordon cordons the node until the test ends or open is called.
 func (w *world) cordon(node string) {
 	w.t.Helper()
 	w.openLater(node)
@@ -48,7 +48,7 @@ func (w *world) openLater(node string) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
 		if _, err := w.Run(ctx, w.Kubectl("uncordon", node)...); err != nil {
-			w.t.Errorf("open node %s again: %v", node, err)
+			w.t.Errorf("uncordon node %s: %v", node, err)
 		}
 	})
 }
@@ -124,7 +124,7 @@ func TestAnUpgradeGoesOnWhileAllNodesAreDrained(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
-// versions are those that the members run, as the status has them.
+// versions returns the members' versions according to the status.
 func (c *cluster) versions() map[string]string {
 	c.t.Helper()
 	versions := map[string]string{}
@@ -134,7 +134,7 @@ func (c *cluster) versions() map[string]string {
 	return versions
 }
 
-// drained is how the drain of a node ended.
+// drained is the result of a node's drain.
 type drained struct {
 	node string
 	err  error
@@ -201,7 +201,7 @@ func TestTheLeaderLeavesANodeThatKarpenterRemoves(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 		defer cancel()
 		if err := taint(ctx, "-"); err != nil {
-			t.Errorf("take the taint off node %s: %v", node, err)
+			t.Errorf("remove the taint from node %s: %v", node, err)
 		}
 	})
 	c.must(taint(c.ctx, ""))

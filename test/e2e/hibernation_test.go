@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// It kills the operator that all tests share: it does not run in parallel with others.
+// It kills the operator that all tests share, so it does not run in parallel.
 func TestAHibernatedClusterKeepsItsDataAndWakesAsTheSameMembers(t *testing.T) {
 	w := newWorld(t)
 	c := w.create("demo", spec(3))
@@ -33,16 +33,16 @@ func TestAHibernatedClusterKeepsItsDataAndWakesAsTheSameMembers(t *testing.T) {
 	c.hibernate(true)
 	c.must(w.KillOperator(w.ctx))
 	c.asleep()
-	t.Logf("asleep after %s, the operator killed in between", time.Since(start).Round(100*time.Millisecond))
+	t.Logf("hibernated after %s, including a kill of the operator", time.Since(start).Round(100*time.Millisecond))
 	if got := c.kept("Service"); !slices.Equal(got, services) {
-		t.Errorf("asleep there are the Services %v, want %v as before", got, services)
+		t.Errorf("the hibernated cluster has the Services %v, want %v as before", got, services)
 	}
 	if got := c.get().Status.Endpoints; !slices.Equal(got, before.Status.Endpoints) {
-		t.Errorf("asleep the endpoints are %v, want %v as before", got, before.Status.Endpoints)
+		t.Errorf("the hibernated cluster has the endpoints %v, want %v as before", got, before.Status.Endpoints)
 	}
 	c.restsWithoutWrites(15 * time.Second)
 	c.scale(5)
-	c.await("waiting until the message tells that the scaling waits", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status reports that scaling is postponed", func(obj *v1alpha1.EtcdCluster) string {
 		cond := meta.FindStatusCondition(obj.Status.Conditions, v1alpha1.ConditionProgressing)
 		if !strings.Contains(cond.Message, "the spec asks for 5 voters, and etcd has 3") {
 			return "it says " + cond.Message
@@ -61,13 +61,13 @@ func TestAHibernatedClusterKeepsItsDataAndWakesAsTheSameMembers(t *testing.T) {
 	})
 	c.must(w.KillOperator(w.ctx))
 	c.ready()
-	t.Logf("awake after %s, the operator killed in between", time.Since(start).Round(100*time.Millisecond))
+	t.Logf("awake after %s, including a kill of the operator", time.Since(start).Round(100*time.Millisecond))
 	c.sameMembers(ids)
 	after, err := c.claims(c.ctx)
 	c.must(err)
 	for name, claim := range claims {
 		if after[name].UID != claim.UID {
-			c.broken("claim %s is another one after the sleep", name)
+			c.broken("PVC %s was replaced during hibernation", name)
 		}
 	}
 	c.sameCluster(before)
@@ -85,7 +85,7 @@ func TestACreatedClusterThatIsHibernatedFormsFirst(t *testing.T) {
 	d := c.fill()
 	c.hibernate(true)
 	c.asleep()
-	// Deleted asleep and created again, it goes on sleeping, and wakes on its data.
+	// A hibernated cluster that is deleted and recreated stays hibernated, and wakes with its data.
 	c.onlyLeftAfterDeletion()
 	c.createAgain(spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))
 	c.asleep()
@@ -105,7 +105,7 @@ func (c *cluster) hibernate(asleep bool) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(asleep) })
 }
 
-// asleep waits until the cluster is hibernated: Ready as its spec wants it, not Available, without Pods and budget.
+// asleep waits until the cluster is hibernated: Ready, not Available, and without Pods or a PDB.
 func (c *cluster) asleep() {
 	c.t.Helper()
 	c.condition(v1alpha1.ConditionReady, metav1.ConditionTrue, v1alpha1.ReasonHibernated)
@@ -113,7 +113,7 @@ func (c *cluster) asleep() {
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonHibernated)
 	for _, kind := range []string{"Pod", "PodDisruptionBudget"} {
 		if got := c.kept(kind); len(got) > 0 {
-			c.t.Errorf("asleep there are the %ss %v, want none", kind, got)
+			c.t.Errorf("the hibernated cluster has the %ss %v, want none", kind, got)
 		}
 	}
 }
@@ -126,13 +126,13 @@ func (c *cluster) kept(kind string) []string {
 	return slices.Sorted(slices.Values(left[kind]))
 }
 
-// restsWithoutWrites checks that the operator writes nothing, where the audit log of the local Kubernetes shows it.
+// restsWithoutWrites checks that the operator writes nothing, if the audit log of the local Kubernetes is available.
 func (c *cluster) restsWithoutWrites(rest time.Duration) {
 	c.t.Helper()
 	if c.Provider != framework.Local {
 		return
 	}
 	if got := c.atRestFor(rest); len(got) > 0 {
-		c.t.Errorf("the operator wrote %d times in %s asleep, want never: %v", len(got), rest, got)
+		c.t.Errorf("the operator wrote %d times in %s of hibernation, want no writes: %v", len(got), rest, got)
 	}
 }

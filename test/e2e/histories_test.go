@@ -99,7 +99,7 @@ func TestHistoriesADrillNeverBecomesTheNewestState(t *testing.T) {
 	w.archive("drill", volume, nil)
 	second := w.archiveElsewhere("drill", "demo")
 	w.pluginSays(plugin, []string{"archive", "list", "demo"}, "with a restore of "+own)
-	w.kubectl("delete", "pod", "-l", "quorate.dev/archive=demo") // or else it lists the folder in five minutes
+	w.kubectl("delete", "pod", "-l", "quorate.dev/archive=demo") // otherwise it lists the folder only after five minutes
 	t.Log(production.waitSays("still being written by a second archiver").message)
 	w.kubectl("delete", "pod/"+second, "etcdarchive/drill")
 	drill.delete()

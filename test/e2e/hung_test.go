@@ -46,7 +46,7 @@ func TestFrozenMembersAreRestartedWithoutAQuorumAndKeepEphemeralData(t *testing.
 		c.restarted(pod)
 	}
 	c.ready()
-	t.Logf("whole again after %s", time.Since(began).Round(time.Second))
+	t.Logf("healthy again after %s", time.Since(began).Round(time.Second))
 	w.goesOn()
 	w.nothingLost()
 }
@@ -65,7 +65,7 @@ func TestTheOperatorRestartsFrozenMembersThatHaveNoLivenessProbe(t *testing.T) {
 		}
 		c.replaced(pod)
 	}
-	t.Logf("whole again after %s", time.Since(began).Round(time.Second))
+	t.Logf("healthy again after %s", time.Since(began).Round(time.Second))
 	writer.goesOn()
 	writer.nothingLost()
 }
@@ -95,7 +95,7 @@ func (w *world) removeLivenessProbes() {
 	w.atLast("remove the webhook", func(ctx context.Context) error { return w.Client.Delete(ctx, webhook) })
 	w.eventually("waiting until the API server calls the webhook", settle, func(context.Context) string {
 		if _, _ = w.tryKubectl("run", "trial", "--image=trial", "--dry-run=server"); !asked.Load() {
-			return "it does not"
+			return "the webhook was not called"
 		}
 		return ""
 	})

@@ -18,17 +18,17 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// These tests install a release in place of the operator that all tests share: they do not run in parallel with others.
+// These tests install a release in place of the operator that all tests share, so they do not run in parallel.
 
 const releaseVersion, releaseImage = "v0.0.1", "registry.example/quorate"
 
-// absence is a time in which the operator was taken away. Its rights go before its process does.
+// absence is a period in which the operator was uninstalled. It loses its permissions before its process exits.
 type absence struct{ from, to time.Time }
 
-// absences are those up to now. Tests that add one do not run in parallel.
+// absences lists the absences so far. Tests that add one do not run in parallel.
 var absences []absence
 
-// absent notes that the operator is taken away by something.
+// absent records the period in which something uninstalls the operator.
 func absent(by func()) {
 	from := time.Now()
 	by()
@@ -41,7 +41,7 @@ type install struct {
 	dir string
 }
 
-// releaseDir is where the release of this checkout is, which is made once for all tests.
+// releaseDir returns the directory of this checkout's release, which is built once for all tests.
 var releaseDir = sync.OnceValues(func() (string, error) {
 	const made = "bin/e2e-dist"
 	e, err := environment()
@@ -59,7 +59,7 @@ var releaseDir = sync.OnceValues(func() (string, error) {
 	return filepath.Join(e.Root, made), err
 })
 
-// release is one whose image the nodes have already.
+// release returns a release whose image is already on the nodes.
 func (w *world) release() *install {
 	w.t.Helper()
 	made, err := releaseDir()
@@ -67,7 +67,7 @@ func (w *world) release() *install {
 	return w.outside(made)
 }
 
-// outside copies a release out of the checkout. The operator that all tests share comes back after the test.
+// outside copies a release out of the checkout. The shared operator is reinstalled after the test.
 func (w *world) outside(made string) *install {
 	w.t.Helper()
 	r := &install{world: w, dir: w.t.TempDir()}
@@ -133,7 +133,7 @@ func (r *install) deployment() *appsv1.Deployment {
 	return d
 }
 
-// runs waits until the operator runs from this image, and no other one.
+// runs waits until the only operator runs this image.
 func (r *install) runs(image string) {
 	r.t.Helper()
 	r.eventually("waiting for the operator "+image, settle, func(ctx context.Context) string {
@@ -142,7 +142,7 @@ func (r *install) runs(image string) {
 			return err.Error()
 		}
 		if len(pods) != 1 || !framework.PodReady(&pods[0]) || !strings.HasPrefix(pods[0].Spec.Containers[0].Image, image) {
-			return "it does not run yet, or a former one still does"
+			return "it is not running yet, or an old one still is"
 		}
 		return ""
 	})
@@ -174,13 +174,13 @@ func TestHelmTakesOverUpgradesAndLeavesClustersWhenItGoes(t *testing.T) {
 	c.ready()
 	before, writing := c.incarnations(), c.write()
 
-	r.upgrade() // from what make deploy had installed
+	r.upgrade() // over what make deploy installed
 	r.runs(releaseImage + ":" + releaseVersion + "@sha256:")
 	c.ready()
 	r.upgrade("--set=extraArgs={--zap-log-level=debug}", "--set=podLabels.upgraded=yes")
 	r.eventually("waiting for the upgraded operator", settle, func(ctx context.Context) string {
 		if pods, err := r.OperatorPods(ctx); err != nil || len(pods) != 1 || pods[0].Labels["upgraded"] != "yes" {
-			return "it is not the only one"
+			return "it is not the only operator"
 		}
 		return ""
 	})

@@ -16,18 +16,18 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// trouble is a mistake that a person makes, and what the status says about it.
+// problem is a user's mistake, and what the status says about it.
 type trouble struct {
 	cause       func(w *world, s *v1alpha1.EtcdClusterSpec)
 	reason      string
 	says, cures string
-	// passes reports whether it may end by itself, so that nobody is called at once.
+	// passes is set if the problem may resolve itself, so that no action is required at first.
 	passes bool
 }
 
 func podSpec(s v1alpha1.PodSpec) *v1alpha1.PodTemplate { return &v1alpha1.PodTemplate{Spec: &s} }
 
-// troubles are what people meet most. Kubernetes itself words them.
+// problems are the most common ones. Their messages come from Kubernetes itself.
 var troubles = map[string]trouble{
 	"memory": {
 		reason: "OutOfMemory", says: "limit of 7Mi", cures: "limits.memory to 14Mi or more",
@@ -85,12 +85,12 @@ func TestJourneyTheStatusSaysWhatAPersonHasToDo(t *testing.T) {
 			w := newWorld(t)
 			s := spec(1)
 			test.cause(w, &s)
-			w.create("demo", s).await("that the status says what is wrong and what ends it", test.untold)
+			w.create("demo", s).await("waiting until the status reports the problem and its fix", test.untold)
 		})
 	}
 }
 
-// untold is what the status lacks; empty when it says who has to do what.
+// unreported returns what the status lacks, or "" once it reports the problem and its fix.
 func (t trouble) untold(c *v1alpha1.EtcdCluster) string {
 	i := slices.IndexFunc(c.Status.Waits, func(w v1alpha1.Wait) bool { return w.Reason == t.reason })
 	if i < 0 {
@@ -102,7 +102,7 @@ func (t trouble) untold(c *v1alpha1.EtcdCluster) string {
 	case !strings.Contains(w.Message, t.says), !strings.Contains(ptr.Deref(w.Action, ""), t.cures):
 		return "it says: " + w.Message + ". " + ptr.Deref(w.Action, "")
 	case !t.passes && !called:
-		return "nobody is called"
+		return "ActionRequired is not reported"
 	default:
 		return ""
 	}

@@ -13,7 +13,7 @@ import (
 func TestJourneyOnlyCertificatesOfTheClustersOwnCAsGetIn(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
-	neighbour := newWorld(t).create("demo", spec(1)) // its name is the same, its namespace another
+	neighbour := newWorld(t).create("demo", spec(1)) // the same name in another namespace
 	c.ready()
 	neighbour.ready()
 

@@ -12,7 +12,7 @@ import (
 
 func TestJourneyADeletedClusterComesBackOnItsDataUnlessThatWasToGo(t *testing.T) {
 	t.Parallel()
-	const old = "3.5.36" // another minor than the operator's default
+	const old = "3.5.36" // not the operator's default minor version
 	c := newWorld(t).create("demo", spec(3, version(old), reclaim(v1alpha1.ReclaimDelete)))
 	before := c.ready()
 	ids := c.ids()
@@ -22,7 +22,7 @@ func TestJourneyADeletedClusterComesBackOnItsDataUnlessThatWasToGo(t *testing.T)
 	c.delete()
 	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})
 
-	c.createAgain(spec(1)) // another size, and no version
+	c.createAgain(spec(1)) // a different size, and no version
 	after := c.ready()
 	c.sameCluster(before)
 	if got := ptr.Deref(after.Status.Version, ""); got != old {

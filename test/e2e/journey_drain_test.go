@@ -36,7 +36,7 @@ func TestJourneyTheLeaderLeavesANodeBeforeItIsDrained(t *testing.T) {
 		if m.Name != victim {
 			other := c.pod(m.Name)
 			if err := c.drain(c.ctx, other.Spec.NodeName, 8*time.Second); err == nil {
-				c.broken("the drain of %s, where %s runs, went through while %s was down", other.Spec.NodeName, m.Name, victim)
+				c.broken("the drain of %s, where %s runs, succeeded while %s was down", other.Spec.NodeName, m.Name, victim)
 			}
 			c.open(other.Spec.NodeName)
 			break

@@ -17,7 +17,7 @@ func TestJourneyLostPodsComeBackOnTheirVolumesAsTheSameMembers(t *testing.T) {
 
 	c.podComesBack(c.follower(), 30)
 	w.goesOn()
-	c.podComesBack(c.leader(), 0) // without a word: an election follows
+	c.podComesBack(c.leader(), 0) // no graceful shutdown, so an election follows
 	w.goesOn()
 	c.locally("kill etcd of the leader", func() {
 		before := c.pod(c.leader())
@@ -49,6 +49,6 @@ func (c *cluster) podComesBack(member string, grace int64) {
 	volume := c.volumeOf(old)
 	c.deletePod(member, grace)
 	if now := c.volumeOf(c.replaced(old)); now.UID != volume.UID {
-		c.broken("%s runs on claim %s (%s), want %s (%s) as before", member, now.Name, now.UID, volume.Name, volume.UID)
+		c.broken("%s runs on PVC %s (%s), want %s (%s) as before", member, now.Name, now.UID, volume.Name, volume.UID)
 	}
 }

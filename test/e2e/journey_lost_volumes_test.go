@@ -27,7 +27,7 @@ func TestJourneyMembersWithoutTheirDataAreReplacedInTheirSlots(t *testing.T) {
 	c.onlyReplaced(ids, victim)
 	w.goesOn()
 
-	// As after "kubectl delete pvc --all": members that run still are moved before their volumes go.
+	// As after "kubectl delete pvc --all": running members are relocated before their volumes are deleted.
 	ids = c.ids()
 	c.movedFirst(ids, slices.Sorted(maps.Keys(ids))...)
 	c.isSealed()

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-// It runs instead of the operator that all tests share: it does not run in parallel with others.
+// It replaces the operator that all tests share, so it does not run in parallel.
 func TestJourneyAnOperatorThatIsRestrictedToNamespacesNeedsRightsInTheseOnly(t *testing.T) {
 	shop, stock, other := newWorld(t), newWorld(t), newWorld(t)
 	start := time.Now()
@@ -38,7 +38,7 @@ func TestJourneyAnOperatorThatIsRestrictedToNamespacesNeedsRightsInTheseOnly(t *
 			left, status.Conditions)
 	}
 	if shop.Provider != framework.Local {
-		t.Log("that nothing forbidden was attempted was not checked: only the local Kubernetes has an audit log of reads")
+		t.Log("skipped the check for forbidden requests: only the local Kubernetes has an audit log of reads")
 		return
 	}
 	requests, err := shop.Requests(framework.OperatorUser+namespacedSuffix, start)
@@ -46,16 +46,16 @@ func TestJourneyAnOperatorThatIsRestrictedToNamespacesNeedsRightsInTheseOnly(t *
 	granted, err := shop.RightsOf(shop.ctx, framework.OperatorUser+namespacedSuffix)
 	shop.must(err)
 	if len(requests) == 0 || len(granted) == 0 {
-		t.Fatalf("the audit log has %d requests of the operator, which has %d rights: want some", len(requests), len(granted))
+		t.Fatalf("the audit log has %d requests of the operator, which has %d permissions: want some of each", len(requests), len(granted))
 	}
 	for _, right := range granted {
 		if right.Namespace == "" && !strings.HasSuffix(right.Resource, "reviews") {
-			t.Errorf("it is granted everywhere to %s", right)
+			t.Errorf("the operator has the cluster-wide permission to %s", right)
 		}
 	}
 	found := audit.Compare(granted, requests)
 	for _, q := range append(found.Refused, found.Unexplained...) {
-		t.Errorf("it asked for what it was not granted: %s (%s)", q, q.Refused)
+		t.Errorf("the operator made a request that its roles do not allow: %s (%s)", q, q.Refused)
 	}
-	t.Logf("%d requests, all within its rights", len(requests))
+	t.Logf("%d requests, all permitted", len(requests))
 }

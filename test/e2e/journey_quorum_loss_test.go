@@ -14,7 +14,7 @@ import (
 
 func TestJourneyAQuorumThatIsLostForEverIsRecoveredByConsentOnly(t *testing.T) {
 	t.Parallel()
-	// What examines a survivor's volume must go to its node, from which the members keep others away.
+	// The Pod that examines a survivor's volume must run on that node, despite the members' anti-affinity.
 	c := newWorld(t).create("demo", spec(3, spread))
 	before := c.ready()
 	kept := c.fill()

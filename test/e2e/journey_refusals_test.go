@@ -53,7 +53,7 @@ func TestJourneyWhatCannotWorkIsRefusedAndRunningMembersGoOn(t *testing.T) {
 	w.nothingLost()
 }
 
-// refusesAtOnce checks what the API server refuses, because the schema can see it.
+// refusesAtOnce checks the edits that the API server rejects by the schema.
 func (c *cluster) refusesAtOnce() {
 	c.t.Helper()
 	generation := c.get().Generation

@@ -30,7 +30,7 @@ func TestJourneyTheStateBeforeAMistakeComesBackUnderTheSameName(t *testing.T) {
 		From: v1alpha1.RestoreSource{ArchiveName: ptr.To("demo")}, To: &v1alpha1.RestoreTarget{Time: &before},
 	}
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = restore })
-	c.await("waiting until the restore is refused for want of consent", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the restore is refused for lack of consent", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.HasCondition(obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonRestoreRefused)
 	})
 	c.replaceBy(restore)

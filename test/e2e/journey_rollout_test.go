@@ -74,7 +74,7 @@ func (w *world) resizesInPlace() bool {
 	return slices.ContainsFunc(core.APIResources, func(r metav1.APIResource) bool { return r.Name == "pods/resize" })
 }
 
-// hasTemplate checks labels, annotations and resources of a member's Pod; its own labels stay.
+// hasTemplate checks the labels, annotations and resources of a member's Pod, and that it keeps the operator's labels.
 func (c *cluster) hasTemplate(p *corev1.Pod, team, note, cpu string) {
 	c.t.Helper()
 	if p.Labels["team"] != team || p.Annotations["note"] != note || p.Labels[resources.LabelRole] != resources.RoleVoter {
@@ -92,7 +92,7 @@ func (c *cluster) hasTemplate(p *corev1.Pod, team, note, cpu string) {
 	}
 }
 
-// badImageStopsAtOneMember asks for an image that nobody can pull, and takes it back.
+// badImageStopsAtOneMember sets an image that cannot be pulled, and reverts the edit.
 func (c *cluster) badImageStopsAtOneMember(w *writing) {
 	c.t.Helper()
 	before := c.incarnations()

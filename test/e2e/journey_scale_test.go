@@ -16,7 +16,7 @@ func TestJourneyAClusterGrowsAndShrinksWhileItIsWrittenTo(t *testing.T) {
 	growAndShrink(t, 5, 3, 1, 3, 5)
 }
 
-// growAndShrink creates a cluster of the first size, and gives it one after the other.
+// growAndShrink creates a cluster of the first size, and scales it to each of the others in turn.
 func growAndShrink(t *testing.T, sizes ...int) {
 	t.Helper()
 	c := newWorld(t).create("demo", spec(int32(sizes[0])))
@@ -42,7 +42,7 @@ func growAndShrink(t *testing.T, sizes ...int) {
 	w.gapAtMost(tolerable)
 }
 
-// blocksNoDrain checks that a single member says that it is one, and that no disruption budget holds up evictions.
+// blocksNoDrain checks that the status reports a single member, and that no PDB blocks evictions.
 func (c *cluster) blocksNoDrain() {
 	c.t.Helper()
 	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonSingleMember)

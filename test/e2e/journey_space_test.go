@@ -20,7 +20,7 @@ func TestJourneyAFullQuotaTellsWhatToDoAndVolumesGrowOnline(t *testing.T) {
 	pods := c.podUIDs()
 	w := c.write()
 	c.putUntilNoSpace(100)
-	c.await("waiting until the status tells what to do", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status says what to do", func(obj *v1alpha1.EtcdCluster) string {
 		if why := framework.HasCondition(
 			obj, v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonAlarm); why != "" {
 			return why
@@ -35,7 +35,7 @@ func TestJourneyAFullQuotaTellsWhatToDoAndVolumesGrowOnline(t *testing.T) {
 	w.goesOn()
 	for member, status := range c.statuses() {
 		if status.DbSize > 24*mebibyte {
-			t.Errorf("the database of %s has %d bytes still, want less than half of the quota", member, status.DbSize)
+			t.Errorf("the database of %s still has %d bytes, want less than half of the quota", member, status.DbSize)
 		}
 	}
 

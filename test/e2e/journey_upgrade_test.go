@@ -29,7 +29,7 @@ func TestJourneyUpgradesGoMinorByMinor(t *testing.T) {
 	c.eventually("waiting until the Pod is created again", settle, func(ctx context.Context) string {
 		p := &corev1.Pod{}
 		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(old), p); err != nil || p.UID == old.UID {
-			return "it is not"
+			return "it is not recreated yet"
 		}
 		if image := p.Spec.Containers[0].Image; !strings.HasSuffix(image, ":v3.5.36") {
 			c.broken("while the version is refused, a Pod is created with the image %s", image)

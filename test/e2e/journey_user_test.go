@@ -60,14 +60,14 @@ func TestJourneyAnApplicationOfAnotherNamespaceKeepsItsAccessThroughARotation(t 
 	}
 }
 
-// permits gives namespaces all rights.
+// permits gives namespaces full access.
 func permits(namespaces ...string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) {
 		s.Access = &v1alpha1.AccessSpec{Users: []v1alpha1.UserAccess{{Namespaces: namespaces, AllRights: new(true)}}}
 	}
 }
 
-// createUser creates an EtcdUser for a cluster, perhaps of another namespace.
+// createUser creates an EtcdUser for a cluster, which may be in another namespace.
 func (w *world) createUser(name string, c *cluster, changes ...func(*v1alpha1.EtcdUserSpec)) {
 	w.t.Helper()
 	u := &v1alpha1.EtcdUser{
@@ -96,7 +96,7 @@ func (w *world) userIs(name string, status metav1.ConditionStatus, reason string
 		is := meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady)
 		switch {
 		case is == nil || is.ObservedGeneration != u.Generation:
-			return "it has no status for its spec"
+			return "its status is out of date"
 		case is.Status != status || is.Reason != reason:
 			return "it is " + is.Reason + ": " + is.Message
 		default:

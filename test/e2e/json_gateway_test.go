@@ -23,13 +23,13 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// gateway lets clients in that speak HTTP and JSON.
+// gateway enables the JSON gateway.
 func gateway(s *v1alpha1.EtcdClusterSpec) {
 	s.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{{Name: "enable-grpc-gateway", Value: "true"}}}
 }
 
-// TestPatroniKeepsItsLeader runs Debian's Patroni, PostgreSQL and OpenStack's client of etcd. Patroni ends the leadership
-// of a PostgreSQL that cannot renew its key in etcd, and another one begins a new timeline.
+// This test runs Debian's Patroni, PostgreSQL and OpenStack's etcd client. Patroni demotes a PostgreSQL leader that
+// cannot renew its key in etcd, and the next leader starts a new timeline.
 func TestPatroniKeepsItsLeader(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -51,7 +51,7 @@ func TestPatroniWithAPasswordKeepsItsLeader(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni says when there is none
+	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni handles a missing Patroni
 	_, installed, _ = strings.Cut(strings.TrimSpace(installed), " ")
 	old, release := state.Older(installed, "4.1.1"), "3.6.17"
 	if old {
@@ -80,7 +80,7 @@ func TestPatroniWithAPasswordKeepsItsLeader(t *testing.T) {
 		w.userIs("patroni", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	})
 	if old {
-		t.Logf("left out, because Patroni %s is too old for it: enabling authentication while it runs, and member restarts", installed)
+		t.Logf("skipped, because Patroni %s is too old: enabling authentication while it runs, and member restarts", installed)
 		return
 	}
 	p.outlivesChanges("3.7.4")
@@ -107,11 +107,11 @@ func (p *patroni) outlivesChanges(upgrade string) {
 	})
 }
 
-// patroni is two PostgreSQL servers that keep in etcd which of them leads.
+// patroni is two PostgreSQL servers that elect their leader through etcd.
 type patroni struct {
 	*cluster
 	node, address, dir string
-	// programs is where those of PostgreSQL are.
+	// programs is the directory of PostgreSQL's binaries.
 	programs string
 	// last is when a row was written last, and longest the longest time between two rows.
 	last    time.Time
@@ -128,18 +128,18 @@ const (
 func (c *cluster) patroni(node int, etcdOptions ...string) *patroni {
 	c.t.Helper()
 	if _, err := exec.LookPath("patroni"); err != nil {
-		c.t.Skip("Patroni is not installed: make e2e-full does it")
+		c.t.Skip("Patroni is not installed: make e2e-full installs it")
 	}
 	var nodes corev1.NodeList
 	c.must(c.Client.List(c.ctx, &nodes))
-	dir, err := os.MkdirTemp("", "patroni-") // t.TempDir is closed to the user postgres
+	dir, err := os.MkdirTemp("", "patroni-") // the user postgres cannot access t.TempDir
 	c.must(err)
 	c.t.Cleanup(func() { _ = os.RemoveAll(dir) })
 	p := &patroni{cluster: c, node: nodes.Items[node].Name, address: nodes.Items[node].Status.Addresses[0].Address, dir: dir}
 	installed, err := filepath.Glob("/usr/lib/postgresql/*/bin")
 	c.must(err)
 	if len(installed) == 0 {
-		c.t.Skip("PostgreSQL is not installed: make e2e-full does it")
+		c.t.Skip("PostgreSQL is not installed: make e2e-full installs it")
 	}
 	p.programs = installed[len(installed)-1]
 	s := c.secret("patroni-etcd")
@@ -189,7 +189,7 @@ postgresql:
 		strings.Join(etcdOptions, ", "))
 }
 
-// start starts Patroni in the network of a node, with the cluster's DNS. Patroni starts PostgreSQL, and ends it.
+// start starts Patroni in the network of a node, with the cluster's DNS. Patroni starts and stops PostgreSQL.
 func (p *patroni) start(i int) {
 	p.t.Helper()
 	log, err := os.Create(filepath.Join(p.dir, fmt.Sprintf("%d.log", i)))
@@ -208,7 +208,7 @@ func (p *patroni) start(i int) {
 	})
 }
 
-// serverState is what Patroni says of a PostgreSQL.
+// serverState is the state of a PostgreSQL server according to Patroni.
 type serverState struct {
 	State    string `json:"state"`
 	Role     string `json:"role"`
@@ -220,7 +220,7 @@ func (p *patroni) state(ctx context.Context, i int) (s serverState, err error) {
 	if err != nil {
 		return s, err
 	}
-	return s, json.Unmarshal([]byte(strings.ReplaceAll(body, `"primary"`, `"master"`)), &s) // the word of Patroni 4
+	return s, json.Unmarshal([]byte(strings.ReplaceAll(body, `"primary"`, `"master"`)), &s) // its name since Patroni 4
 }
 
 func (p *patroni) awaitRole(i int, role string) {
@@ -268,7 +268,7 @@ func (p *patroni) keepsItsLeader(what string, do func()) {
 	start := time.Now()
 	do()
 	took := time.Since(start)
-	time.Sleep(15 * time.Second) // three rounds of Patroni
+	time.Sleep(15 * time.Second) // three iterations of Patroni's loop
 	stop()
 	if err := <-done; err != nil {
 		p.t.Errorf("%s: a row could not be written: %v", what, err)

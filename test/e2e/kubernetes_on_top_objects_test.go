@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// populate creates objects of many kinds, and waits until kube-controller-manager has made of them what it should.
+// populate creates objects of many kinds, and waits until kube-controller-manager has reconciled them.
 func (k *onTop) populate() {
 	k.t.Helper()
 	c, err := client.New(k.plane.Config(), client.Options{Scheme: k.Client.Scheme()})
@@ -49,7 +49,7 @@ func (k *onTop) populate() {
 	for _, obj := range objects {
 		k.must(c.Create(k.ctx, obj))
 	}
-	// Pods are admitted once kube-controller-manager has made their service account.
+	// Pods are admitted once kube-controller-manager has created their service account.
 	k.eventually("waiting for the namespace's service account", settle, func(ctx context.Context) string {
 		return errorText(c.Get(ctx, client.ObjectKey{Namespace: namespace, Name: "default"}, &corev1.ServiceAccount{}))
 	})
@@ -86,7 +86,7 @@ func (k *onTop) canRead(c client.Client, namespace string) {
 		return errorText(as.List(ctx, &list, client.InNamespace(namespace)))
 	})
 	if len(list.Items) < 5 {
-		k.t.Errorf("the service account lists %d ConfigMaps, want those 5 that were created and more", len(list.Items))
+		k.t.Errorf("the service account lists %d ConfigMaps, want the 5 that were created and more", len(list.Items))
 	}
 	if err := as.List(k.ctx, &corev1.SecretList{}, client.InNamespace(namespace)); err == nil {
 		k.t.Error("the service account lists Secrets, which no role allows")

@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// The test measures gaps: it does not run in parallel with others.
+// The test measures gaps, so it does not run in parallel.
 
 func TestAKubernetesOnTopMissesNothingWhateverHappensToItsDatastore(t *testing.T) {
 	w := newWorld(t)
@@ -58,7 +58,7 @@ func TestAKubernetesOnTopMissesNothingWhateverHappensToItsDatastore(t *testing.T
 	k.keysAreInEveryMember()
 }
 
-// onTop is a Kubernetes whose datastore is the cluster of a test, and what is seen of it.
+// onTop is a Kubernetes that uses the test's cluster as its datastore, and the observations of it.
 type onTop struct {
 	*cluster
 	plane     *tenant.ControlPlane
@@ -72,7 +72,7 @@ type onTop struct {
 	rows      []row
 }
 
-// row is what a fault has cost.
+// row is the measured impact of a fault.
 type row struct {
 	fault                    string
 	took, unready, unwritten time.Duration
@@ -120,25 +120,25 @@ func (k *onTop) observe() {
 		k.watches[kind.Resource], revision, err = tenant.OpenWatch(ctx, k.objects, kind, namespace)
 		k.must(err)
 	}
-	obj := k.get() // before a move, only the spec has a version
+	obj := k.get() // before a takeover, only the spec has a version
 	k.etcd, err = k.plane.WatchEtcd(ptr.Deref(obj.Status.Version, ptr.Deref(obj.Spec.Version, "")), revision, k.writer)
 	k.must(err)
 	k.writer.Run(ctx)
 	k.t.Cleanup(func() { stop(); k.writer.Stop() })
 }
 
-// noLeader is how a member refuses a watch that is opened while it knows of no leader. Whose connection ends with the
-// leader's Pod may open it on a member that is about to be elected (server/etcdserver/api/v3rpc/interceptor.go,
-// newStreamInterceptor); the API server lists again then, and the writer's watches tell that nothing was missed.
+// noLeader is the error for a watch that is opened on a member without a leader. A client that loses its connection to
+// the leader's Pod may reconnect to a member during the election (server/etcdserver/api/v3rpc/interceptor.go,
+// newStreamInterceptor). The API server then lists again, and the writer's watches show that nothing was missed.
 const noLeader = "etcdserver: no leader"
 
-// ending is what a client hears that opens a watch in the instant in which a member stops: over TLS etcd serves gRPC by
-// an HTTP server (server/embed/serve.go), which answers a handler that returns before it wrote anything with 200 and no
-// header. The API server lists again then, too.
+// ending is the error for a watch that is opened just as a member stops. Over TLS, etcd serves gRPC through an HTTP
+// server (server/embed/serve.go), which answers 200 without headers if a handler returns before it writes. The API
+// server then lists again, too.
 const ending = "malformed header: missing HTTP content-type"
 
-// fault does something to the datastore. Afterwards the API server must be ready and written to, and its own watches
-// of etcd must not have been cut, but for a reason that is expected.
+// fault disturbs the datastore. Afterwards the API server must be ready and accept writes, and its own watches on etcd
+// may only have been closed for an expected reason.
 func (k *onTop) fault(name string, act func(), expected ...string) {
 	k.t.Helper()
 	caches, cuts := k.watchCacheStarts(), k.cutWatches()
@@ -214,7 +214,7 @@ func (k *onTop) podDeleted() {
 	k.replaced(old)
 }
 
-// podsDeleted has the clients of these members connect anew.
+// podsDeleted deletes these members' Pods, so that their clients reconnect.
 func (k *onTop) podsDeleted(these func(name string) bool) {
 	for _, m := range k.get().Status.Members {
 		if !these(m.Name) {
@@ -234,7 +234,7 @@ func (k *onTop) memberReplaced() {
 		if k.ids()[victim] != id {
 			return ""
 		}
-		// Etcd refuses it for some seconds after a member was away.
+		// etcd rejects this for a few seconds after a member was unreachable.
 		_, err := k.tryKubectl("exec", k.memberBeside(victim), "--", "etcdctl", "member", "remove", fmt.Sprintf("%x", id))
 		return errorText(err)
 	})
@@ -247,7 +247,7 @@ func (k *onTop) memberReplaced() {
 	k.ready()
 }
 
-// keysAreInEveryMember lists the keys in each member as a person would, and compares them with the objects that the API
+// keysAreInEveryMember lists the keys in each member as a user would, and compares them with the objects that the API
 // server lists.
 func (k *onTop) keysAreInEveryMember() {
 	k.t.Helper()
@@ -266,7 +266,7 @@ func (k *onTop) keysAreInEveryMember() {
 	}
 }
 
-// difference tells what only one of two sorted lists holds; empty when they are the same.
+// difference describes the entries that only one of two sorted lists has, or returns "".
 func difference(objects, keys []string) string {
 	var faults []string
 	for _, key := range objects {
@@ -276,7 +276,7 @@ func difference(objects, keys []string) string {
 	}
 	for _, key := range keys {
 		if _, found := slices.BinarySearch(objects, key); !found {
-			faults = append(faults, key+" is in etcd and no object")
+			faults = append(faults, key+" is in etcd, but is not an object")
 		}
 	}
 	return strings.Join(faults[:min(10, len(faults))], ", ")
@@ -327,7 +327,7 @@ func (k *onTop) sawEverything(kind tenant.Kind, acknowledged []tenant.Entry) {
 	for _, fault := range k.etcd.History(kind).Check(acknowledged, pending) {
 		k.broken("etcd's own watch of %s: %s", kind.Resource, fault)
 	}
-	k.t.Logf("%s: %d writes acknowledged and seen by both watches; that of the API server resumed %d times by "+
+	k.t.Logf("%s: %d writes acknowledged and seen by both watches; the API server's watch resumed %d times by "+
 		"resourceVersion and %d times by a list", kind.Resource, len(acknowledged), history.Resumed, len(history.Holes))
 }
 
@@ -339,6 +339,6 @@ func (k *onTop) table() string {
 		_, _ = fmt.Fprintf(table, "%s\t%s\t%s\t%s\t\n", r.fault, r.unready.Round(time.Millisecond),
 			r.unwritten.Round(time.Millisecond), r.took.Round(100*time.Millisecond))
 	}
-	_ = table.Flush() // a buffer takes everything
+	_ = table.Flush() // writing to a buffer cannot fail
 	return b.String()
 }

@@ -23,7 +23,7 @@ func (k *onTop) mustSpeakTLS() {
 	}
 }
 
-// certificatesRenewed changes how long certificates live, and waits until every member serves another one.
+// certificatesRenewed changes the certificate lifetime, and waits until every member serves a new certificate.
 func (k *onTop) certificatesRenewed() {
 	clients := resources.ClientSecretName(k.key.Name)
 	before := map[string]string{}
@@ -40,7 +40,7 @@ func (k *onTop) certificatesRenewed() {
 	k.certificatesValid()
 }
 
-// served is the fingerprint of the certificate that a member serves to one who trusts what the Secret says.
+// served returns the fingerprint of a member's certificate, verified against the CAs in the Secret.
 func (k *onTop) served(secret, member string) string {
 	k.t.Helper()
 	identity, err := k.IdentityIn(k.ctx, k.secretKey(secret))
@@ -51,8 +51,8 @@ func (k *onTop) served(secret, member string) string {
 	return fingerprint
 }
 
-// rotateCA rotates the certificate authorities on request. Kube-apiserver reads its CA once: it is restarted when the
-// new one is published beside the old one, and again before the old one is dropped.
+// rotateCA requests a CA rotation. kube-apiserver reads its CA only once, so it is restarted when the new CA is
+// published next to the old one, and again before the old one is dropped.
 func (k *onTop) rotateCA() {
 	old := k.authorities()
 	var first, second string
@@ -79,12 +79,12 @@ func (k *onTop) rotateCA() {
 	})
 	for serial := range k.authorities() {
 		if old[serial] {
-			k.t.Errorf("after the rotation clients still trust the CA %s from before", serial)
+			k.t.Errorf("after the rotation, clients still trust the old CA %s", serial)
 		}
 	}
 }
 
-// clientsMustLoad waits until the status asks for something else to be loaded than before.
+// clientsMustLoad waits until status.tls.clientsMustLoad changes.
 func (k *onTop) clientsMustLoad(before string) string {
 	k.t.Helper()
 	obj := k.await("waiting until clients must load the client Secret", func(obj *v1alpha1.EtcdCluster) string {
@@ -96,13 +96,13 @@ func (k *onTop) clientsMustLoad(before string) string {
 	return *obj.Status.TLS.ClientsMustLoad
 }
 
-// acknowledge tells the operator that all clients have loaded what it asked for.
+// acknowledge confirms that all clients have loaded what the operator asked for.
 func (k *onTop) acknowledge(loaded string) {
 	k.t.Helper()
 	k.kubectl("annotate", "--overwrite", "etcd", k.key.Name, v1alpha1.AnnotationClientsLoaded+"="+loaded)
 }
 
-// authorities are the serial numbers of the CAs that the client Secret tells clients to trust.
+// cas returns the serial numbers of the CAs in the client Secret.
 func (k *onTop) authorities() map[string]bool {
 	k.t.Helper()
 	serials := map[string]bool{}

@@ -95,11 +95,11 @@ func (c *cluster) lacks(ctx context.Context, label, value string) string {
 func TestANewClusterNamesTheStorageClassThatItWaitsFor(t *testing.T) {
 	t.Parallel()
 	for name, mend := range map[string]func(*cluster, string){
-		"and starts when the spec names another": func(c *cluster, _ string) { c.edit(storageClass(c.anotherClass())) },
-		"and starts when the spec names none": func(c *cluster, _ string) {
+		"the spec names another class": func(c *cluster, _ string) { c.edit(storageClass(c.anotherClass())) },
+		"the spec names no class": func(c *cluster, _ string) {
 			c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil })
 		},
-		"and starts when there is one": func(c *cluster, class string) {
+		"the class is created": func(c *cluster, class string) {
 			var made storagev1.StorageClass
 			c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: c.anotherClass()}, &made))
 			made.ObjectMeta = metav1.ObjectMeta{Name: class}
@@ -112,7 +112,7 @@ func TestANewClusterNamesTheStorageClassThatItWaitsFor(t *testing.T) {
 			w := newWorld(t)
 			class := "later-" + w.namespace
 			c := w.create("demo", spec(3, storageClass(class)))
-			c.await("waiting until it is told what is missing", func(obj *v1alpha1.EtcdCluster) string {
+			c.await("waiting until the status reports the missing StorageClass", func(obj *v1alpha1.EtcdCluster) string {
 				return framework.Mentions(obj, v1alpha1.ConditionProgressing, "StorageClass "+class+" does not exist")
 			})
 			mend(c, class)

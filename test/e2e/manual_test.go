@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/manual"
 )
 
-// elsewhere is in commands that need more than a plain cluster and kubectl.
+// elsewhere matches commands that need more than a plain cluster and kubectl.
 var elsewhere = regexp.MustCompile(`etcdarchive|tenant|(?m:^etcd(ctl|utl)? )|> */`)
 
 func TestTheManualsCommandsThatOnlyReadWork(t *testing.T) {

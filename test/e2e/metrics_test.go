@@ -24,8 +24,8 @@ const (
 	healthPort  = 8081
 )
 
-// fetch gets a page of the operator, as soon as that answers; the token may be empty. The operator's certificate is its
-// own.
+// fetch gets a page from the operator, retrying until it answers. The token may be empty. The operator's certificate is
+// self-signed.
 func (w *world) fetch(url, token string) (code int, body string) {
 	w.t.Helper()
 	w.eventually("getting "+url, time.Minute, func(ctx context.Context) string {
@@ -58,7 +58,7 @@ func tryFetch(ctx context.Context, url, token string) (int, string, error) {
 	return response.StatusCode, string(body), err
 }
 
-// token is one of a new service account.
+// token returns the token of a new service account.
 func (w *world) token(account string) string {
 	w.t.Helper()
 	accounts := w.Clientset.CoreV1().ServiceAccounts(w.namespace)
@@ -82,12 +82,12 @@ func (w *world) metricsReader(account string) string {
 	return w.token(account)
 }
 
-// lacksSeries says that the metrics do not have the text; empty when they do.
+// lacksSeries returns a message if the metrics lack the text, or "".
 func (w *world) lacksSeries(url, token, series string) string {
 	w.t.Helper()
 	code, body := w.fetch(url, token)
 	if code != http.StatusOK || !strings.Contains(body, series) {
-		return fmt.Sprintf("an authorised client gets %d without %s", code, series)
+		return fmt.Sprintf("an authorized client gets %d without %s", code, series)
 	}
 	return ""
 }
@@ -115,7 +115,7 @@ func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
 		t.Errorf("an anonymous client gets %d, want %d", code, http.StatusUnauthorized)
 	}
 	if code, _ := w.fetch(url, stranger); code != http.StatusForbidden {
-		t.Errorf("a client without the right gets %d, want %d", code, http.StatusForbidden)
+		t.Errorf("a client without permission gets %d, want %d", code, http.StatusForbidden)
 	}
 	series := fmt.Sprintf(`quorate_cluster_available{name="demo",namespace=%q} 1`, w.namespace)
 	w.eventually("waiting for the metrics of the cluster", settle, func(context.Context) string {
@@ -124,7 +124,7 @@ func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
 	c.delete()
 	w.eventually("waiting until the metrics of the deleted cluster are gone", settle, func(context.Context) string {
 		if _, body := w.fetch(url, reader); strings.Contains(body, w.namespace) {
-			return "there are still series of it"
+			return "its series still exist"
 		}
 		return ""
 	})

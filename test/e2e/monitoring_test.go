@@ -34,8 +34,8 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// TestAnUntouchedClusterFillsTheDashboardsAndRaisesNoAlert has a real Prometheus read what the monitors of config/
-// select. QUORATE_SOAK=50m makes it go on for so long, and tells what fired.
+// A real Prometheus scrapes what the monitors in config/ select. With QUORATE_SOAK=50m, the test continues for that
+// long and reports the alerts that fired.
 func TestAnUntouchedClusterFillsTheDashboardsAndRaisesNoAlert(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -43,7 +43,7 @@ func TestAnUntouchedClusterFillsTheDashboardsAndRaisesNoAlert(t *testing.T) {
 	c, waiting := w.create("demo", spec(3)), w.create("paused", spec(1))
 	c.ready()
 	waiting.ready()
-	waiting.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }) // a dashboard tells what is waited for
+	waiting.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }) // a dashboard shows what the cluster waits for
 	w.archive("demo", w.archiveVolume(), nil)
 	go c.writeNowAndThen(t.Context())
 	p := w.prometheus()
@@ -68,11 +68,11 @@ func TestAnUntouchedClusterFillsTheDashboardsAndRaisesNoAlert(t *testing.T) {
 	}
 }
 
-// writeNowAndThen gives disks and network something to do.
+// writeNowAndThen generates some disk and network traffic.
 func (c *cluster) writeNowAndThen(ctx context.Context) {
 	for n := 0; ctx.Err() == nil; n++ {
 		if etcd, err := c.members.Client(ctx, "demo-0"); err == nil {
-			_, _ = etcd.Put(ctx, "now-and-then", strconv.Itoa(n)) // the next one will do
+			_, _ = etcd.Put(ctx, "now-and-then", strconv.Itoa(n)) // the next write is enough
 		}
 		select {
 		case <-ctx.Done():
@@ -81,7 +81,7 @@ func (c *cluster) writeNowAndThen(ctx context.Context) {
 	}
 }
 
-// prometheus is one that runs on this machine, for this machine only.
+// prometheus is a Prometheus that runs on this machine and listens only locally.
 type prometheus struct {
 	*world
 	url string
@@ -113,7 +113,7 @@ func (w *world) prometheus() prometheus {
 	go func() {
 		for w.t.Context().Err() == nil {
 			time.Sleep(10 * time.Second)
-			_ = w.discover(w.t.Context(), at) // the next time will do
+			_ = w.discover(w.t.Context(), at) // the next round retries
 		}
 	}()
 	address := freeAddress(w)
@@ -124,7 +124,7 @@ func (w *world) prometheus() prometheus {
 	server.Stdout, server.Stderr = log, log
 	w.must(server.Start())
 	w.t.Cleanup(func() {
-		_ = server.Process.Kill() // it may have ended
+		_ = server.Process.Kill() // it may have exited
 		_ = server.Wait()         // it was killed
 		if text, err := os.ReadFile(log.Name()); err == nil && w.t.Failed() {
 			verdict.Diagnose(w.t, "Prometheus:\n%s", text[max(0, len(text)-4000):])
@@ -142,14 +142,14 @@ func (w *world) discover(ctx context.Context, at monitoring.Place) error {
 	operators := client.InNamespace(framework.OperatorNamespace)
 	if err := errors.Join(w.Client.List(ctx, &pods, client.InNamespace(w.namespace)), w.Client.List(ctx, &nodes),
 		w.Client.List(ctx, &services, operators)); err != nil {
-		return fmt.Errorf("find what can be scraped: %w", err)
+		return fmt.Errorf("discover scrape targets: %w", err)
 	}
 	var all []monitoring.Target
 	for _, service := range services.Items {
 		var parts discoveryv1.EndpointSliceList
 		err := w.Client.List(ctx, &parts, operators, client.MatchingLabels{discoveryv1.LabelServiceName: service.Name})
 		if err != nil {
-			return fmt.Errorf("find what can be scraped: %w", err)
+			return fmt.Errorf("discover scrape targets: %w", err)
 		}
 		all = append(all, monitoring.OfSlices(&service, parts.Items)...)
 	}
@@ -157,12 +157,12 @@ func (w *world) discover(ctx context.Context, at monitoring.Place) error {
 		at.WriteTargets(monitoring.Nodes, monitoring.OfNodes(nodes.Items)), at.WriteTargets(monitoring.EndpointSlices, all))
 }
 
-// freeAddress is one of this machine that only it can reach.
+// freeAddress returns an unused loopback address.
 func freeAddress(w *world) string {
 	w.t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	w.must(err)
-	defer func() { _ = listener.Close() }() // only its port was wanted
+	defer func() { _ = listener.Close() }() // only the port is needed
 	return listener.Addr().String()
 }
 
@@ -183,15 +183,15 @@ func (w *world) readKubelets(account string) {
 	w.t.Cleanup(func() { _ = w.Client.Delete(context.Background(), binding) })
 }
 
-// ask decodes the data of an answer.
+// ask queries Prometheus and decodes the response's data.
 func (p prometheus) ask(ctx context.Context, path string, into any) error {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, p.url+path, http.NoBody)
 	if err != nil {
-		return fmt.Errorf("ask Prometheus: %w", err)
+		return fmt.Errorf("query Prometheus: %w", err)
 	}
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
-		return fmt.Errorf("ask Prometheus: %w", err)
+		return fmt.Errorf("query Prometheus: %w", err)
 	}
 	defer func() { _ = response.Body.Close() }() // it was read
 	answer := struct {
@@ -199,15 +199,15 @@ func (p prometheus) ask(ctx context.Context, path string, into any) error {
 		Error string `json:"error"`
 	}{Data: into}
 	if err := json.NewDecoder(response.Body).Decode(&answer); err != nil {
-		return fmt.Errorf("ask Prometheus, which answers %s: %w", response.Status, err)
+		return fmt.Errorf("query Prometheus, status %s: %w", response.Status, err)
 	}
 	if answer.Error != "" {
-		return fmt.Errorf("ask Prometheus: %s", answer.Error)
+		return fmt.Errorf("query Prometheus: %s", answer.Error)
 	}
 	return nil
 }
 
-// lacks says why a query shows nothing; empty when it shows something.
+// lacks returns why a query has no data, or "".
 func (p prometheus) lacks(ctx context.Context, expr string) string {
 	var data struct {
 		Result []struct {
@@ -225,10 +225,10 @@ func (p prometheus) lacks(ctx context.Context, expr string) string {
 	return "no data"
 }
 
-// ofTheMachine are alerts that tell of this machine, on which other tests run, and not of the clusters.
+// ofTheMachine are alerts caused by the load of other tests on this machine, not by the clusters.
 var ofTheMachine = []string{"QuorateSlowDisk", "QuorateSlowNetwork", "QuorateLeaderUnstable"}
 
-// alerts are those about the test's namespace, or about none, that are in one of the states.
+// alerts returns the alerts in one of the states that concern the test's namespace or no namespace.
 func (p prometheus) alerts(ctx context.Context, states ...string) []string {
 	var data struct {
 		Alerts []struct {
@@ -251,7 +251,7 @@ func (p prometheus) alerts(ctx context.Context, states ...string) []string {
 	return found
 }
 
-// watch tells what fires within a time.
+// watch reports the alerts that fire within a period.
 func (p prometheus) watch(ctx context.Context, soak time.Duration) {
 	p.t.Helper()
 	told, end := map[string]bool{}, time.Now().Add(soak)

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// anotherClass makes a storage class like the default one, for the time of the test.
+// anotherClass creates a copy of the default StorageClass for the duration of the test.
 func (w *world) anotherClass() string {
 	w.t.Helper()
 	var list storagev1.StorageClassList
@@ -69,7 +69,7 @@ func moveToAnotherClass(t *testing.T, replicas int32) {
 	c.must(err)
 	for name, claim := range claims {
 		if got := ptr.Deref(claim.Spec.StorageClassName, ""); got != class {
-			t.Errorf("claim %s is of class %s, want %s", name, got, class)
+			t.Errorf("PVC %s has the class %s, want %s", name, got, class)
 		}
 	}
 }
@@ -88,14 +88,14 @@ func TestVolumesOnWhichTheDataWouldNotFitAreKeptAndThatIsTold(t *testing.T) {
 	ids := c.ids()
 	c.putAll(24)
 	c.edit(volumeSize("800Mi"))
-	c.await("waiting until it is told that the data has to shrink first", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status reports that the data must shrink first", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the volumes are 1Gi and storage.size asks for 800Mi")
 	})
 	c.sameMembers(ids)
 	c.volumesHave("1Gi")
 }
 
-// movesBy edits the spec of a cluster that is being written to, and expects that new members have taken all places.
+// relocatesBy edits the spec of a cluster under writes, and expects every member to be replaced.
 func (c *cluster) movesBy(edit func(*v1alpha1.EtcdClusterSpec)) {
 	c.t.Helper()
 	before := c.ready()
@@ -106,14 +106,14 @@ func (c *cluster) movesBy(edit func(*v1alpha1.EtcdClusterSpec)) {
 	start := time.Now()
 	c.edit(edit)
 	after := c.ready()
-	c.t.Logf("%d members moved in %s", len(ids), time.Since(start).Round(100*time.Millisecond))
+	c.t.Logf("%d members relocated in %s", len(ids), time.Since(start).Round(100*time.Millisecond))
 	now := c.ids()
 	if got, want := slices.Sorted(maps.Keys(now)), slices.Sorted(maps.Keys(ids)); !slices.Equal(got, want) {
 		c.t.Errorf("the members are %v, want %v as before", got, want)
 	}
 	for name, id := range now {
 		if ids[name] == id {
-			c.t.Errorf("%s is member %x still: it did not move", name, id)
+			c.t.Errorf("%s is still member %x: it was not relocated", name, id)
 		}
 	}
 	if !slices.Equal(after.Status.Endpoints, before.Status.Endpoints) {
@@ -128,7 +128,7 @@ func (c *cluster) movesBy(edit func(*v1alpha1.EtcdClusterSpec)) {
 	writing.gapAtMost(tolerable)
 }
 
-// memberServices are the UIDs of the Services by which clients know the members, by name.
+// memberServices returns the UIDs of the per-member Services by name.
 func (c *cluster) memberServices() map[string]string {
 	c.t.Helper()
 	var list corev1.ServiceList
@@ -149,7 +149,7 @@ func TestAMoveToAStorageClassThatDoesNotExistIsReportedAndEndsWithTheEdit(t *tes
 	ids := c.ids()
 	writing := c.write()
 	c.edit(storageClass("there-is-none"))
-	c.await("waiting until it is told what is missing", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status reports the missing StorageClass", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "StorageClass there-is-none does not exist")
 	})
 	t.Log(framework.ShortStatus(c.get()))
@@ -165,7 +165,7 @@ func TestAMoveToAStorageClassThatDoesNotExistIsReportedAndEndsWithTheEdit(t *tes
 func TestAMemberIsMovedWhenTheSpecNoLongerAdmitsTheNodeOfItsVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.localOnly() // where volumes stay on their nodes
+	w.localOnly() // it has node-local volumes
 	c := w.create("demo", spec(3))
 	c.ready()
 	ids := c.ids()
@@ -175,7 +175,7 @@ func TestAMemberIsMovedWhenTheSpecNoLongerAdmitsTheNodeOfItsVolume(t *testing.T)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Affinity: &corev1.Affinity{NodeAffinity: notOn(node)}}}
 	})
-	c.eventually("waiting until the member is moved", settle, func(ctx context.Context) string {
+	c.eventually("waiting until the member is relocated", settle, func(ctx context.Context) string {
 		list, err := c.members.Listed(ctx)
 		if err != nil {
 			return err.Error()
@@ -188,13 +188,13 @@ func TestAMemberIsMovedWhenTheSpecNoLongerAdmitsTheNodeOfItsVolume(t *testing.T)
 		return fmt.Sprintf("etcd lists %v: %s", list.Members, framework.ShortStatus(c.get()))
 	})
 	if now := c.pod(victim).Spec.NodeName; now == node {
-		t.Errorf("%s is on node %s still, which the spec does not admit", victim, node)
+		t.Errorf("%s is still on node %s, which the spec excludes", victim, node)
 	}
 	writing.nothingLost()
 	writing.gapAtMost(tolerable)
 }
 
-// notOn admits all nodes but one.
+// notOn allows all nodes but one.
 func notOn(node string) *corev1.NodeAffinity {
 	return &corev1.NodeAffinity{RequiredDuringSchedulingIgnoredDuringExecution: &corev1.NodeSelector{
 		NodeSelectorTerms: []corev1.NodeSelectorTerm{{MatchExpressions: []corev1.NodeSelectorRequirement{

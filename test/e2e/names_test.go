@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// names are those of the list's objects, sorted.
+// names returns the sorted names of the list's objects.
 func names(list client.ObjectList) ([]string, error) {
 	var found []string
 	err := meta.EachListItem(list, func(obj runtime.Object) error {

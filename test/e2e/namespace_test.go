@@ -19,7 +19,7 @@ import (
 func TestANamespaceThatIsDeletedIsLeftToKubernetes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.localOnly() // its audit log tells what the operator was refused
+	w.localOnly() // its audit log shows the operator's forbidden requests
 	w.create("demo", spec(3)).ready()
 	ns := &corev1.Namespace{}
 	w.must(w.Client.Get(w.ctx, types.NamespacedName{Name: w.namespace}, ns))
@@ -32,11 +32,11 @@ func TestANamespaceThatIsDeletedIsLeftToKubernetes(t *testing.T) {
 	requests, err := w.Requests(framework.OperatorUser, since)
 	w.must(err)
 	requests = slices.DeleteFunc(requests, func(r audit.Request) bool { return r.Namespace != w.namespace || !r.Change() })
-	// An event of what was seen and decided before the deletion may come after it.
+	// An event about a decision from before the deletion may be sent after it.
 	decided := since.Add(2 * time.Second)
 	for _, r := range requests {
 		if r.Refused != "" && (r.Resource != "events" || r.Time.After(decided)) {
-			t.Errorf("after the deletion the operator was refused: %s (%s)", r, r.Refused)
+			t.Errorf("after the deletion, a request of the operator was forbidden: %s (%s)", r, r.Refused)
 		}
 	}
 	t.Logf("after the deletion of the namespace the operator sent %d changes: %v", len(requests), requests)
@@ -47,7 +47,7 @@ func TestANamespaceThatIsDeletedIsLeftToKubernetes(t *testing.T) {
 		}
 		w.must(json.Unmarshal([]byte(line), &entry))
 		if entry.TS.Before(since.Truncate(time.Second)) || entry.Logger == "events" {
-			continue // the requests for events were looked at above
+			continue // the requests for events were checked above
 		}
 		if strings.Contains(line, "being terminated") || strings.Contains(line, `"level":"error"`) {
 			t.Errorf("after the deletion the operator logged: %s", strings.TrimSpace(line))

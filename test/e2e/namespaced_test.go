@@ -23,7 +23,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// namespacedSuffix tells the restricted operator from the one that all tests share, in whose namespace it runs.
+// namespacedSuffix distinguishes the restricted operator from the shared one, in whose namespace it runs.
 const namespacedSuffix = "-namespaced"
 
 // namespacedOperator renders what "make deploy NAMESPACES=..." applies, with another name, and without what is there
@@ -34,7 +34,7 @@ func (w *world) namespacedOperator(namespaces ...string) []*unstructured.Unstruc
 	w.must(w.Client.Get(w.ctx, types.NamespacedName{
 		Namespace: framework.OperatorNamespace, Name: framework.OperatorDeployment,
 	}, shared))
-	const base = "bin/deploy-namespaced" // two directories below the top, as make wants it
+	const base = "bin/deploy-namespaced" // two directories below the root, as make requires
 	overlay := base + namespacedSuffix
 	w.t.Cleanup(func() {
 		w.must(errors.Join(os.RemoveAll(filepath.Join(w.Root, base)), os.RemoveAll(filepath.Join(w.Root, overlay))))
@@ -61,8 +61,8 @@ func (w *world) namespacedOperator(namespaces ...string) []*unstructured.Unstruc
 	}
 }
 
-// replaceOperator installs another operator instead of the one that all tests share, which comes back after the test.
-// Both find the Kubernetes as if none had been there before: without a Lease.
+// replaceOperator replaces the shared operator with another one until the test ends. Each starts without an existing
+// Lease, as in a new installation.
 func (w *world) replaceOperator(objects []*unstructured.Unstructured) {
 	w.t.Helper()
 	w.t.Cleanup(func() {
@@ -74,7 +74,7 @@ func (w *world) replaceOperator(objects []*unstructured.Unstructured) {
 		}
 		errs = append(errs, w.awaitNoOperator(ctx), w.removeLease(ctx), w.ScaleOperator(ctx, 1))
 		if err := errors.Join(errs...); err != nil {
-			w.t.Errorf("bring the operator back that all tests share: %v", err)
+			w.t.Errorf("restart the shared operator: %v", err)
 		}
 	})
 	w.must(w.ScaleOperator(w.ctx, 0))

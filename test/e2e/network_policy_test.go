@@ -15,10 +15,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// wantedPorts are open to members and the operator; to archivers and clients as well; to the operator and archivers.
+// wantedPorts: 2380 for members and the operator, 2379 for archivers and clients too, 2381 for the operator and
+// archivers.
 const wantedPorts = "2380 for 2, 2379 for 4, 2381 for 2"
 
-// TestANetworkPolicyIsKeptAsTheSpecAsks looks at the object only: the network of the local Kubernetes enforces none.
+// This test checks only the object, because the local Kubernetes does not enforce NetworkPolicies.
 func TestANetworkPolicyIsKeptAsTheSpecAsks(t *testing.T) {
 	t.Parallel()
 	clients := networkingv1.NetworkPolicyPeer{
@@ -31,16 +32,16 @@ func TestANetworkPolicyIsKeptAsTheSpecAsks(t *testing.T) {
 	policy := c.networkPolicy()
 	c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(policy), policy))
 	if got := ingressPorts(policy); got != wantedPorts {
-		t.Errorf("it lets in to %s, want %s", got, wantedPorts)
+		t.Errorf("the policy allows %s, want %s", got, wantedPorts)
 	}
 
 	c.must(c.Edit(c.ctx, policy, func() { policy.Spec.Ingress = []networkingv1.NetworkPolicyIngressRule{{}} }))
-	c.eventually("waiting until a policy that somebody opened is mended", settle, func(ctx context.Context) string {
+	c.eventually("waiting until an edited policy is repaired", settle, func(ctx context.Context) string {
 		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(policy), policy); err != nil {
 			return err.Error()
 		}
 		if got := ingressPorts(policy); got != wantedPorts {
-			return "it lets in to " + got
+			return "the policy allows " + got
 		}
 		return ""
 	})
@@ -70,7 +71,7 @@ func (c *cluster) networkPolicy() *networkingv1.NetworkPolicy {
 	}}
 }
 
-// ingressPorts tells to how many peers each port is open; an open rule has neither.
+// ingressPorts describes how many peers may reach each port. An allow-all rule has neither ports nor peers.
 func ingressPorts(p *networkingv1.NetworkPolicy) string {
 	out := ""
 	for i, rule := range p.Spec.Ingress {

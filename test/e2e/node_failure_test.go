@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// These tests take a node from all: they do not run in parallel with others.
+// These tests stop nodes that all tests share, so they do not run in parallel.
 
 func TestAClusterServesWhileANodeIsDownAndIsWholeAgainAfterwards(t *testing.T) {
 	nodeFault(t, "kill", "start", func(c *cluster) string { return c.follower() })
@@ -46,11 +46,11 @@ func TestAllNodesRebootAndTheSameMembersComeBack(t *testing.T) {
 	for _, node := range nodes {
 		w.must(w.Node(w.ctx, "kill", node))
 	}
-	w.eventually("waiting until Kubernetes gives all nodes up", settle, func(ctx context.Context) string {
+	w.eventually("waiting until Kubernetes marks all nodes as failed", settle, func(ctx context.Context) string {
 		states, err := w.Run(ctx, w.Kubectl("get", "nodes", "-o",
 			`jsonpath={.items[*].status.conditions[?(@.type=="Ready")].status}`)...)
 		if err != nil || strings.Contains(states, "True") {
-			return fmt.Sprintf("their conditions Ready are %s (%v)", states, err)
+			return fmt.Sprintf("their Ready conditions are %s (%v)", states, err)
 		}
 		return ""
 	})
@@ -96,7 +96,7 @@ func nodeFault(t *testing.T, fault, remedy string, choose func(*cluster) string)
 	})
 	w.givenUp(node)
 	writing.goesOn()
-	c.sameMembers(ids) // nobody is removed for a failed node
+	c.sameMembers(ids) // a failed node removes no member
 
 	w.must(w.Node(w.ctx, remedy, node))
 	c.ready()
@@ -113,13 +113,13 @@ func (w *world) givenUp(node string) {
 		ready, err := w.Run(ctx, w.Kubectl("get", "node", node, "-o",
 			`jsonpath={.status.conditions[?(@.type=="Ready")].status}`)...)
 		if err != nil || ready == "True" {
-			return fmt.Sprintf("its condition Ready is %s (%v)", ready, err)
+			return fmt.Sprintf("its Ready condition is %s (%v)", ready, err)
 		}
 		return ""
 	})
 }
 
-// awayFromOperator moves the operator to another node than this one, so that the fault does not hit it too.
+// awayFromOperator moves the operator off this node, so that the fault does not affect it.
 func (w *world) awayFromOperator(node string) {
 	w.t.Helper()
 	w.must(framework.Eventually(w.ctx, func(ctx context.Context) string {

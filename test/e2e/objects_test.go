@@ -138,7 +138,7 @@ func TestObjectsOfOthersAreReportedAndNeverOverwritten(t *testing.T) {
 				Spec:       corev1.ServiceSpec{Selector: foreign, Ports: []corev1.ServicePort{{Port: 80}}},
 			}
 		},
-		"a Pod of a member's name": func(ns string) client.Object {
+		"a Pod with a member's name": func(ns string) client.Object {
 			return &corev1.Pod{
 				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.MemberName("demo", 0), Labels: foreign},
 				Spec: corev1.PodSpec{
@@ -157,7 +157,7 @@ func TestObjectsOfOthersAreReportedAndNeverOverwritten(t *testing.T) {
 				},
 			}
 		},
-		"a disruption budget of the cluster's name": func(ns string) client.Object {
+		"a PDB with the cluster's name": func(ns string) client.Object {
 			return &policyv1.PodDisruptionBudget{
 				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.DisruptionBudgetName("demo"), Labels: foreign},
 				Spec:       policyv1.PodDisruptionBudgetSpec{MinAvailable: ptr.To(intstr.FromInt32(1))},
@@ -179,8 +179,7 @@ func TestObjectsOfOthersAreReportedAndNeverOverwritten(t *testing.T) {
 	}
 }
 
-// leavesAlone waits until the cluster reports that the object belongs to somebody else, and checks that it is as it
-// was.
+// leavesAlone waits until the cluster reports that the object has another owner, and checks that it is unchanged.
 func (c *cluster) leavesAlone(obj client.Object) {
 	c.t.Helper()
 	created, labels := obj.GetUID(), obj.GetLabels()

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// These tests stop the operator that all tests share: they do not run in parallel with others.
+// These tests stop the operator that all tests share, so they do not run in parallel.
 
 func TestAnOperatorThatIsKilledGoesOnWhereItWas(t *testing.T) {
 	w := newWorld(t)
@@ -41,7 +41,7 @@ func TestAnOperatorThatIsKilledGoesOnWhereItWas(t *testing.T) {
 	c.ready()
 
 	c.scale(1)
-	c.await("waiting until the removal of a member goes on", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until a member is being removed", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.HasCondition(obj, v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonScalingDown)
 	})
 	w.must(w.KillOperator(w.ctx))

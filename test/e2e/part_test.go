@@ -59,6 +59,6 @@ func valueOf(name string) string { return flag.Lookup(name).Value.String() }
 // set gives a flag of package testing a value.
 func set(name, value string) {
 	if err := flag.Set(name, value); err != nil {
-		panic(err) // there is such a flag
+		panic(err) // the flag exists
 	}
 }

@@ -33,15 +33,15 @@ func TestAPausedClusterIsReportedButNotChanged(t *testing.T) {
 		return framework.HasCondition(obj, v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonMemberUnhealthy)
 	})
 	w.goesOn()
-	c.staysSo("nothing is to be changed while the cluster is paused", 8*time.Second, func(ctx context.Context) string {
+	c.staysSo("nothing may change while the cluster is paused", 8*time.Second, func(ctx context.Context) string {
 		left, err := c.left(ctx)
 		switch {
 		case err != nil:
 			return err.Error()
 		case len(left["Pod"]) != 2:
-			return "there are the Pods " + strings.Join(left["Pod"], ", ") + ", want two: the deleted one is not to be created again"
+			return "there are the Pods " + strings.Join(left["Pod"], ", ") + ", want two: the deleted one must not be recreated"
 		case len(left["Service"]) != 4:
-			return "there are the Services " + strings.Join(left["Service"], ", ") + ", want four: the deleted one is not to be created again"
+			return "there are the Services " + strings.Join(left["Service"], ", ") + ", want four: the deleted one must not be recreated"
 		}
 		return ""
 	})
@@ -54,7 +54,7 @@ func TestAPausedClusterIsReportedButNotChanged(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-// staysSo fails the test when check finds something missing within d.
+// staysSo fails the test if check reports anything within d.
 func (w *world) staysSo(what string, d time.Duration, check func(context.Context) string) {
 	w.t.Helper()
 	ticker := time.NewTicker(500 * time.Millisecond)

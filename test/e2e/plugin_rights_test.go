@@ -26,10 +26,10 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// changing is the first command in the line of those that change a cluster.
+// changing is the first command in the table's row of commands that change a cluster.
 const changing = "move-leader"
 
-// pluginCommands are those that the table of rights is tried with, by the first word of its lines.
+// pluginCommands are the commands that test the table of permissions, by the first word of each row.
 var pluginCommands = map[string][]string{
 	"status":  {"status", "demo"},
 	"ctl":     {"env", "demo", "--", "true"},
@@ -41,11 +41,11 @@ var pluginCommands = map[string][]string{
 	"check":   {"check"},
 }
 
-// complaint is what the plugin says of everything that it may not read.
+// complaint is what the plugin prints when it may not read something.
 const complaint = "do not have permission"
 
-// TestThePluginNeedsTheRightsThatTheManualLists runs commands as users who have exactly these rights. Without any one of
-// them the command fails, or says what it may not read.
+// This test runs each command as a user with exactly the permissions that the manual lists. Without any one of them,
+// the command must fail or say what it may not read.
 func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -59,29 +59,29 @@ func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
 		}},
 	}))
 	rows := rightsInManual(t)
-	// These need a running source, so TestAdoptThreeMembersThatStayFencedWhenTheyAreStartedAgain tries them.
+	// These need a running source, so TestAdopt_SourceStaysFencedAfterRestart covers them.
 	delete(rows, "import")
 	delete(rows, "adopt")
 	for name, row := range rows {
 		command := pluginCommands[name]
 		if command == nil {
-			t.Errorf("the rights of %s are not tried", name)
+			t.Errorf("the permissions of %s are not tested", name)
 			continue
 		}
 		user := pluginUser{world: w, name: name}
 		user.grant(row)
 		config := user.kubeconfig()
-		// It takes the API server a moment to know of new rights.
+		// New permissions take a moment to reach the API server's authorizer.
 		w.must(framework.Eventually(w.ctx, func(ctx context.Context) string {
 			output, err := exec.CommandContext(ctx, binary, append([]string{"--kubeconfig", config}, command...)...).CombinedOutput()
 			if err != nil || strings.Contains(string(output), complaint) {
-				return fmt.Sprintf("%s with all rights of the manual: %v\n%s", name, err, output)
+				return fmt.Sprintf("%s with all permissions in the manual: %v\n%s", name, err, output)
 			}
 			return ""
 		}))
 		for i, right := range row {
 			if (name == changing || name == "restart") && !right.needed {
-				continue // less is told of the progress then, and nobody complains
+				continue // the plugin then silently shows less progress
 			}
 			user := pluginUser{world: w, name: fmt.Sprintf("%s-%d", name, i)}
 			user.grant(slices.Delete(slices.Clone(row), i, i+1))
@@ -92,7 +92,7 @@ func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
 		}
 	}
 	if len(rows) != len(pluginCommands) {
-		t.Errorf("the manual has rights for %d groups of commands, want %d", len(rows), len(pluginCommands))
+		t.Errorf("the manual has permissions for %d groups of commands, want %d", len(rows), len(pluginCommands))
 	}
 }
 
@@ -101,13 +101,13 @@ var (
 	oneRight  = regexp.MustCompile("`([a-z]+) ([a-z/]+)`")
 )
 
-// pluginRight is a right in the table of the manual.
+// pluginPermission is a permission in the manual's table.
 type pluginRight struct {
 	verb, resource     string
 	needed, everywhere bool
 }
 
-// rightsInManual are those of each line, by the first command in it.
+// permissionsInManual returns the permissions of each row, by the row's first command.
 func rightsInManual(t *testing.T) map[string][]pluginRight {
 	t.Helper()
 	page, err := docs.Pages.ReadFile("operate/plugin.md")
@@ -141,7 +141,7 @@ func (w *world) userWithPermissionsOf(command string) string {
 	return user.kubeconfig()
 }
 
-// pluginUser is a service account with rights of its own.
+// pluginUser is a service account with its own permissions.
 type pluginUser struct {
 	*world
 	name string
@@ -153,7 +153,7 @@ var groups = map[string]string{
 	"poddisruptionbudgets": "policy",
 }
 
-// grant gives the rights, in the namespace or everywhere.
+// grant grants the permissions, in the namespace or cluster-wide.
 func (u pluginUser) grant(rights []pluginRight) {
 	u.t.Helper()
 	rules := map[bool][]rbacv1.PolicyRule{}
@@ -175,12 +175,12 @@ func (u pluginUser) grant(rights []pluginRight) {
 	} {
 		u.must(u.Client.Create(u.ctx, object))
 		if object.GetNamespace() == "" {
-			u.t.Cleanup(func() { _ = u.Client.Delete(context.Background(), object) }) // nobody uses it any more
+			u.t.Cleanup(func() { _ = u.Client.Delete(context.Background(), object) }) // it is no longer used
 		}
 	}
 }
 
-// kubeconfig is a file with which the plugin is that user.
+// kubeconfig returns a file that makes the plugin act as this user.
 func (u pluginUser) kubeconfig() string {
 	u.t.Helper()
 	token, err := u.Clientset.CoreV1().ServiceAccounts(u.namespace).CreateToken(u.ctx, u.name,

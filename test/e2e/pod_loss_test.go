@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// volumeOf is the claim that a Pod mounts.
+// volumeOf returns the PVC that a Pod mounts.
 func (c *cluster) volumeOf(pod *corev1.Pod) *corev1.PersistentVolumeClaim {
 	c.t.Helper()
 	claim, err := c.ClaimOf(c.ctx, pod)

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// As after a loss of power on disks that lie: the volumes are there, but etcd cannot run on them.
+// As after a power loss on disks that ignore fsync: the volumes exist, but etcd cannot start from them.
 func TestAMajorityWhoseDatabasesAreDamagedIsALossThatConsentRecovers(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
@@ -23,7 +23,7 @@ func TestAMajorityWhoseDatabasesAreDamagedIsALossThatConsentRecovers(t *testing.
 	for _, name := range missing {
 		pod := c.pod(name)
 		c.damageDatabase(pod)
-		_ = framework.KillEtcd(pod) // it may have crashed by itself
+		_ = framework.KillEtcd(pod) // it may have crashed already
 	}
 	loss := c.lossOf(survivor, missing)
 	c.nothingHappens(5 * time.Second)

@@ -12,7 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 )
 
-// It takes two nodes from all: it does not run in parallel with others.
+// It stops two nodes that all tests share, so it does not run in parallel.
 func TestConsentNamesNobodyOnceTheNodesOfLostMembersAreKnownToBeOff(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
@@ -77,13 +77,13 @@ func (c *cluster) memberOn(node string) string {
 		}
 	}
 	if len(found) != 1 {
-		c.t.Fatalf("on %s run the members %v, want one", node, found)
+		c.t.Fatalf("node %s runs the members %v, want one", node, found)
 	}
 	return found[0]
 }
 
-// loseDisk gives a PersistentVolume to a claim that does not exist, so that its own has none. It returns what gives it
-// back.
+// loseDisk binds a PersistentVolume to a nonexistent PVC, so that the real PVC loses it. The returned function undoes
+// that.
 func (w *world) loseDisk(name string) (find func()) {
 	w.t.Helper()
 	pv := &corev1.PersistentVolume{}
@@ -99,7 +99,7 @@ func (w *world) loseDisk(name string) (find func()) {
 	return w.atLast("give "+name+" back", claimedBy(pv.Spec.ClaimRef.UID, pv.Spec.PersistentVolumeReclaimPolicy))
 }
 
-// outOfService vouches that the node is off, and returns what ends that.
+// outOfService taints the node as out of service. The returned function undoes that.
 func (w *world) outOfService(node string) (end func()) {
 	w.t.Helper()
 	taint := func(ctx context.Context, change string) error {

@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// deleteVolumesBeside deletes the claims that were not made for the cluster of this token.
+// deleteVolumesBeside deletes the PVCs that were not created for the cluster with this token.
 func (c *cluster) deleteVolumesBeside(token string) {
 	c.t.Helper()
 	claims, err := c.claims(c.ctx)
@@ -50,7 +50,7 @@ func TestABadImageOnAllMembersLosesNothing(t *testing.T) {
 	}
 	obj := c.condition(v1alpha1.ConditionAvailable, metav1.ConditionFalse, v1alpha1.ReasonQuorumLost)
 	if obj.Status.QuorumLoss != nil {
-		t.Errorf("with all volumes there, status.quorumLoss is %+v, want none", obj.Status.QuorumLoss)
+		t.Errorf("all volumes exist, but status.quorumLoss is %+v, want none", obj.Status.QuorumLoss)
 	}
 	c.edit(image(nil))
 	c.ready()
@@ -58,7 +58,7 @@ func TestABadImageOnAllMembersLosesNothing(t *testing.T) {
 	c.holds(kept)
 }
 
-// others are the names of the members beside this one, in order.
+// others returns the names of the other members, in order.
 func (c *cluster) others(than string) []string {
 	c.t.Helper()
 	var names []string
@@ -71,7 +71,7 @@ func (c *cluster) others(than string) []string {
 	return names
 }
 
-// unseen does something while the operator looks away: it is quick enough to replace a first lost member before a
+// unseen does something without the operator reacting. It would otherwise replace the first lost member before the
 // second one is lost.
 func (c *cluster) unseen(do func()) {
 	c.t.Helper()
@@ -81,7 +81,7 @@ func (c *cluster) unseen(do func()) {
 	do()
 }
 
-// lose deletes the claims of members, and then their Pods, so that the volumes go for good.
+// lose deletes the members' PVCs and then their Pods, so that the volumes are destroyed.
 func (c *cluster) lose(members ...string) {
 	c.t.Helper()
 	c.unseen(func() {
@@ -94,8 +94,8 @@ func (c *cluster) lose(members ...string) {
 	})
 }
 
-// lossOf waits until the status tells the loss, and checks its evidence. Of the missing members only those that are
-// fenced are known to run nowhere.
+// lossOf waits until the status reports the loss, and checks its evidence. Of the missing members, only the fenced ones
+// are known not to run.
 func (c *cluster) lossOf(survivor string, missing []string, fenced ...string) v1alpha1.QuorumLossStatus {
 	c.t.Helper()
 	obj := c.await("waiting for status.quorumLoss", func(obj *v1alpha1.EtcdCluster) string {
@@ -120,7 +120,7 @@ func (c *cluster) lossOf(survivor string, missing []string, fenced ...string) v1
 	}
 	s := loss.Survivors[0]
 	if s.Name != survivor || *s.Term < 1 || *s.Index < 50 || *s.Index < *s.Committed || len(loss.Plan) < 3 || loss.MayBeLost == "" {
-		c.t.Errorf("the evidence is %+v, plan %q, lost may be %q: not what the survivor's log has", s, loss.Plan, loss.MayBeLost)
+		c.t.Errorf("the evidence is %+v, the plan %q and the possible loss %q, which does not match the survivor's log", s, loss.Plan, loss.MayBeLost)
 	}
 	return loss
 }
@@ -132,10 +132,10 @@ func (c *cluster) consent(id string, confirm ...string) {
 	})
 }
 
-// tells waits until the cluster says so.
+// reports waits until the status contains the text.
 func (c *cluster) tells(what string) {
 	c.t.Helper()
-	c.await("waiting until it is told that "+what, func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status reports: "+what, func(obj *v1alpha1.EtcdCluster) string {
 		for _, cond := range obj.Status.Conditions {
 			if cond.Type == v1alpha1.ConditionProgressing && strings.Contains(cond.Message, what) &&
 				cond.ObservedGeneration == obj.Generation {
@@ -146,7 +146,7 @@ func (c *cluster) tells(what string) {
 	})
 }
 
-// nothingHappens watches for a while that no member Pod and no volume comes, goes or changes its identity.
+// nothingHappens checks for a while that no member Pod or PVC is created, deleted or replaced.
 func (c *cluster) nothingHappens(d time.Duration) {
 	c.t.Helper()
 	look := func() map[string]types.UID {
@@ -174,7 +174,7 @@ func (c *cluster) nothingHappens(d time.Duration) {
 	}
 }
 
-// appears tells whether an object of the namespace is there.
+// appears waits until an object exists in the namespace.
 func (c *cluster) appears(obj client.Object, name string) func(context.Context) string {
 	return func(ctx context.Context) string {
 		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, obj); err != nil {
@@ -190,21 +190,21 @@ func (c *cluster) killOperatorOnce(when string, check func(context.Context) stri
 	c.must(c.KillOperator(c.ctx))
 }
 
-// isKeptAside checks that a volume of the lost cluster is there as it was, and is not used.
+// isKeptAside checks that a volume of the lost cluster is unchanged and unused.
 func (c *cluster) isKeptAside(volume *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
 	claims, err := c.claims(c.ctx)
 	c.must(err)
 	now, found := claims[volume.Name]
 	if !found || now.UID != volume.UID || now.Spec.VolumeName != volume.Spec.VolumeName || now.DeletionTimestamp != nil {
-		c.broken("claim %s is %+v, want it kept as it was", volume.Name, now.ObjectMeta)
+		c.broken("PVC %s is %+v, want it unchanged", volume.Name, now.ObjectMeta)
 	}
 	if now.Annotations[resources.AnnotationRetired] != "true" {
-		c.broken("claim %s is not marked as retired: %v", volume.Name, now.Annotations)
+		c.broken("PVC %s is not marked as retired: %v", volume.Name, now.Annotations)
 	}
 	for _, m := range c.get().Status.Members {
 		if ptr.Deref(m.Volume, "") == volume.Name {
-			c.broken("%s runs on claim %s of the lost cluster", m.Name, volume.Name)
+			c.broken("%s runs on PVC %s of the lost cluster", m.Name, volume.Name)
 		}
 	}
 }
@@ -219,14 +219,14 @@ func (c *cluster) isTidied() {
 		}
 		for _, p := range pods.Items {
 			if p.Labels[resources.ComponentLabel] != resources.ComponentMember {
-				return "Pod " + p.Name + " is there"
+				return "Pod " + p.Name + " still exists"
 			}
 		}
 		return ""
 	})
 }
 
-// retainPersistentVolume keeps what the claim is bound to when the claim goes.
+// retainPersistentVolume keeps the PVC's PersistentVolume when the PVC is deleted.
 func (c *cluster) retainPersistentVolume(claim *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
 	c.kubectl("patch", "pv", claim.Spec.VolumeName, "--type=merge",
@@ -241,7 +241,7 @@ func (c *cluster) retainPersistentVolume(claim *corev1.PersistentVolumeClaim) {
 	})
 }
 
-// bringBack makes a claim again that is bound to the PersistentVolume that it had.
+// bringBack recreates a PVC that is bound to its former PersistentVolume.
 func (c *cluster) bringBack(claim *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
 	c.kubectl("patch", "pv", claim.Spec.VolumeName, "--type=merge", "--patch", `{"spec":{"claimRef":null}}`)

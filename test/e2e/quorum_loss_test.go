@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// It kills the operator that all tests share: it does not run in parallel with others.
+// It kills the operator that all tests share, so it does not run in parallel.
 func TestARecoveryGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -59,7 +59,7 @@ func TestAMissingMemberThatReturnsStopsTheRecovery(t *testing.T) {
 	c.bringBack(returning)
 	c.tells("which was missing, is back")
 
-	// Whoever gives the recovery up gets the cluster that was lost: it has its quorum again.
+	// Canceling the recovery brings back the old cluster, which has its quorum again.
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate, s.Recovery = nil, nil })
 	c.kubectl("delete", "pod", resources.SalvageName("demo", loss.ID), "--wait=false")
 	c.kubectl("delete", "configmap", resources.RecoveryName("demo", loss.ID))
@@ -68,7 +68,7 @@ func TestAMissingMemberThatReturnsStopsTheRecovery(t *testing.T) {
 	c.deleteVolumesBeside(returning.Annotations[resources.AnnotationToken])
 	for name, id := range c.ids() {
 		if name == missing[1] {
-			// It is lost all the same. Where it is replaced without a person, this comes too late, and fails.
+			// The member is lost either way. If the operator has already replaced it, this fails.
 			_, _ = c.tryKubectl("exec", survivor, "--", "etcdctl", "member", "remove", fmt.Sprintf("%x", id))
 		}
 	}
@@ -97,7 +97,7 @@ func TestAnEphemeralClusterThatIsLostStartsEmptyByConsentOnly(t *testing.T) {
 	})
 	loss := obj.Status.QuorumLoss
 	if loss.Chosen != nil || len(loss.Survivors) > 0 || len(loss.Missing) != 3 || !strings.HasPrefix(loss.MayBeLost, "everything") {
-		t.Errorf("the loss is %+v, want that nothing is left", loss)
+		t.Errorf("the loss is %+v, want no survivor", loss)
 	}
 	c.nothingHappens(10 * time.Second)
 	c.consent(loss.ID, names...)

@@ -27,7 +27,7 @@ func TestAnImageThatCannotBeHadIsReportedAndMendedByAnEdit(t *testing.T) {
 			good:    func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil },
 			message: "cannot be pulled",
 		},
-		"a version of which there is no image": {
+		"a version without an image": {
 			bad: func(s *v1alpha1.EtcdClusterSpec) {
 				s.Version = ptr.To("3.6.99")
 				s.Image = &v1alpha1.ImageSpec{PullPolicy: ptr.To(corev1.PullNever)}
@@ -43,11 +43,11 @@ func TestAnImageThatCannotBeHadIsReportedAndMendedByAnEdit(t *testing.T) {
 			c.await("waiting until the image is reported", func(obj *v1alpha1.EtcdCluster) string {
 				for _, m := range obj.Status.Members {
 					if message := ptr.Deref(m.Message, ""); !strings.Contains(message, test.message) {
-						return fmt.Sprintf("the message of %s does not tell %s: %s", m.Name, test.message, message)
+						return fmt.Sprintf("the message of %s does not mention %s: %s", m.Name, test.message, message)
 					}
 				}
 				if status := framework.ShortStatus(obj); !strings.Contains(status, test.message) || len(obj.Status.Members) != 3 {
-					return fmt.Sprintf("the conditions do not tell %s: %s", test.message, status)
+					return fmt.Sprintf("the conditions do not mention %s: %s", test.message, status)
 				}
 				return ""
 			})

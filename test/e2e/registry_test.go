@@ -19,7 +19,8 @@ import (
 )
 
 const (
-	// registryHost is the registry on the host's loopback, and on that of each node: runtimes speak plain HTTP to no other.
+	// registryHost is the registry on the loopback of the host and of each node. Runtimes use plain HTTP only for
+	// loopback.
 	registryHost     = "127.0.0.1:5055"
 	publishedVersion = "v0.0.2"
 )

@@ -39,8 +39,8 @@ func TestAMemberThatEtcdCallsCorruptIsReplacedAndItsVolumeKept(t *testing.T) {
 	}
 }
 
-// As a disk does that lies. etcd 3.5 finds it when it compares what it has hashed for a compaction, which it does every
-// minute, and names nobody.
+// This imitates silent disk corruption. etcd 3.5 detects it when it compares compaction hashes, once a minute, and
+// names no member.
 func TestAMemberWhoseDataDiffersIsReplacedAlsoWhereEtcdNamesNobody(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
@@ -72,14 +72,14 @@ func TestReadsGoOnWhileNobodyKnowsWhoseDataIsRight(t *testing.T) {
 	kept := c.fill()
 	c.raiseCorrupt(c.leader(), 0)
 	c.condition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonAlarm)
-	c.remain(ids, 10*time.Second) // longer than a kubelet takes to find a member not ready
+	c.remain(ids, 10*time.Second) // longer than a kubelet takes to mark a member not ready
 	if !framework.PodReady(c.pod("demo-0")) {
 		t.Error("the member is not ready, so that no Service leads to it")
 	}
 	c.holds(kept)
 }
 
-// falsify changes a letter of each value in the member's database, below the running etcd, which reads it from there.
+// falsify changes one letter of each value in the member's database file, while etcd runs and reads from it.
 func (c *cluster) falsify(pod *corev1.Pod, d data) {
 	c.t.Helper()
 	path := filepath.Join(c.pathOf(pod), "data", "member", "snap", "db")

@@ -57,11 +57,11 @@ func TestAMemberThatCrashesOnItsLogIsOnlyReportedWhereRepairIsManualUntilAPerson
 	w.goesOn()
 	c.remain(ids, 5*time.Second)
 	if now := c.volumeOf(c.pod(victim.Name)); now.UID != volume.UID {
-		c.broken("%s runs on the claim %s, want %s as before", victim.Name, now.Name, volume.Name)
+		c.broken("%s runs on the PVC %s, want %s as before", victim.Name, now.Name, volume.Name)
 	}
 
 	command := strings.Fields(c.commandIn(obj))
-	t.Logf("a person runs: %s", strings.Join(command, " "))
+	t.Logf("the user runs: %s", strings.Join(command, " "))
 	if !slices.Contains(command, v1alpha1.AnnotationReplaceMember+"="+resources.FormatID(ids[victim.Name])) {
 		t.Fatalf("the command %q does not ask for the replacement of member %x", command, ids[victim.Name])
 	}
@@ -73,14 +73,13 @@ func TestAMemberThatCrashesOnItsLogIsOnlyReportedWhereRepairIsManualUntilAPerson
 	w.gapAtMost(tolerable)
 }
 
-// damageDatabase overwrites the member's database with zeros, below the running etcd.
+// damageDatabase overwrites the member's database with zeros while etcd runs.
 func (c *cluster) damageDatabase(pod *corev1.Pod) {
 	c.t.Helper()
 	c.must(framework.DamageDatabase(c.pathOf(pod)))
 }
 
-// damageLog changes a byte of an entry in the member's write-ahead log, below the running etcd, so that its checksum is
-// wrong.
+// damageLog changes a byte of an entry in the member's write-ahead log while etcd runs, so that its checksum is wrong.
 func (w *writing) damageLog(pod *corev1.Pod) {
 	w.t.Helper()
 	logs, err := filepath.Glob(filepath.Join(w.pathOf(pod), "data", "member", "wal", "*.wal"))
@@ -102,7 +101,7 @@ func (w *writing) damageLog(pod *corev1.Pod) {
 	w.must(err)
 }
 
-// commandIn is the command that the status tells a person to run.
+// commandIn returns the command that the status asks the user to run.
 func (c *cluster) commandIn(obj *v1alpha1.EtcdCluster) string {
 	c.t.Helper()
 	message := ""
@@ -116,13 +115,13 @@ func (c *cluster) commandIn(obj *v1alpha1.EtcdCluster) string {
 	return command
 }
 
-// keptAsEvidence waits until the status says that the volume is kept, and checks that it is, retired and marked.
+// keptAsEvidence waits until the status reports that the volume is kept, and checks that it is retired and marked.
 func (c *cluster) keptAsEvidence(volume *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
 	c.await("waiting until the status names the volume that is kept", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the PVC "+volume.Name+" of a removed member is kept")
 	})
-	c.staysSo("the volume is to be kept", 3*time.Second, func(ctx context.Context) string {
+	c.staysSo("the volume must be kept", 3*time.Second, func(ctx context.Context) string {
 		claims, err := c.claims(ctx)
 		if err != nil {
 			return err.Error()

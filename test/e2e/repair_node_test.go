@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// These tests take a node from all, or the operator's view: they do not run in parallel with others.
+// These tests stop a shared node or cut the operator off, so they do not run in parallel.
 
 // evictedSoon has Kubernetes delete the Pods of a node that is not ready after two seconds instead of five minutes.
 func evictedSoon(s *v1alpha1.EtcdClusterSpec) {
@@ -28,8 +28,8 @@ func evictedSoon(s *v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-// stuck is for how long etcd may hold up all writes while it drops a member whose machine has just gone: it gives up
-// what it wrote to it after 5 s, on each of two connections (server/etcdserver/api/rafthttp, RemovePeer).
+// stuck is how long etcd may block all writes while it removes a member whose machine has just failed: its writes time
+// out after 5 s on each of two connections (server/etcdserver/api/rafthttp, RemovePeer).
 const stuck = 10 * time.Second
 
 func TestAMemberWhoseNodeIsOffForTooLongIsReplacedElsewhere(t *testing.T) {
@@ -150,7 +150,7 @@ func TestAnOperatorThatIsCutOffFromEtcdRemovesNobody(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
-// fail cuts the node's power, and returns what brings it back.
+// fail cuts the node's power. The returned function boots it again.
 func (w *world) fail(node string) (bringBack func()) {
 	w.t.Helper()
 	w.must(w.Node(w.ctx, "kill", node))
@@ -158,7 +158,7 @@ func (w *world) fail(node string) (bringBack func()) {
 	return w.atLast("bring "+node+" back", func(ctx context.Context) error { return w.Node(ctx, "start", node) })
 }
 
-// atLast returns what undoes something that the test has done to all. It is done after the test at the latest.
+// atLast returns a function that undoes a change to shared state. It runs after the test at the latest.
 func (w *world) atLast(what string, undo func(context.Context) error) func() {
 	done := false
 	now := func() {
@@ -195,24 +195,24 @@ func (w *world) nodeNotReady(node string) func(context.Context) string {
 		ready, err := w.Run(ctx, w.Kubectl("get", "node", node, "-o",
 			`jsonpath={.status.conditions[?(@.type=="Ready")].status}`)...)
 		if err != nil || ready != "True" {
-			return fmt.Sprintf("its condition Ready is %q (%v)", ready, err)
+			return fmt.Sprintf("its Ready condition is %q (%v)", ready, err)
 		}
 		return ""
 	}
 }
 
-// operatorNode is the node on which the operator that acts runs.
+// operatorNode returns the node of the active operator.
 func (w *world) operatorNode() string {
 	w.t.Helper()
 	pods, err := w.OperatorPods(w.ctx)
 	w.must(err)
 	if len(pods) != 1 {
-		w.t.Skipf("%d operators run: it is not known which one acts", len(pods))
+		w.t.Skipf("%d operators are running, and the active one is unknown", len(pods))
 	}
 	return pods[0].Spec.NodeName
 }
 
-// remain checks for a while that the members stay those that they are.
+// remain checks for a while that the membership does not change.
 func (c *cluster) remain(ids map[string]uint64, d time.Duration) {
 	c.t.Helper()
 	for end := time.Now().Add(d); time.Now().Before(end); {

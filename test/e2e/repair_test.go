@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// repairAfter sets how long a member that may come back is waited for.
+// repairAfter sets how long the operator waits for a member that may come back.
 func repairAfter(d time.Duration) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) {
 		s.Repair = &v1alpha1.RepairSpec{After: &metav1.Duration{Duration: d}}
@@ -43,8 +43,7 @@ func TestTwoOfFiveLostMembersAreReplacedOneAfterTheOther(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-// movedFirst deletes the claims of running members, and checks that another takes the place of each before it is
-// removed.
+// relocatedFirst deletes the PVCs of running members, and checks that each gets a successor before it is removed.
 func (c *cluster) movedFirst(ids map[string]uint64, victims ...string) {
 	c.t.Helper()
 	fewest := c.fewestVoters()
@@ -87,13 +86,13 @@ func TestAPersonHasAHealthyMemberMovedAndChoosesTheLeader(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-// annotate sets an annotation of the EtcdCluster as a person would.
+// annotate sets an annotation of the EtcdCluster as a user would.
 func (c *cluster) annotate(name, value string) {
 	c.t.Helper()
 	c.kubectl("annotate", "--overwrite", "etcdcluster", c.key.Name, name+"="+value)
 }
 
-// loseVolumes deletes the Pods, claims and PersistentVolumes of the members at once, while the operator looks away.
+// loseVolumes deletes the members' Pods, PVCs and PersistentVolumes before the operator can react.
 func (c *cluster) loseVolumes(members ...string) {
 	c.t.Helper()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })
@@ -112,7 +111,7 @@ func (c *cluster) loseVolumes(members ...string) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = nil })
 }
 
-// onlyReplaced waits until these members, and no others, are new ones, and all is Ready.
+// onlyReplaced waits until exactly these members are replaced and the cluster is Ready.
 func (c *cluster) onlyReplaced(before map[string]uint64, members ...string) {
 	c.t.Helper()
 	c.eventually("waiting until the members are replaced", limit, func(ctx context.Context) string {
@@ -122,7 +121,7 @@ func (c *cluster) onlyReplaced(before map[string]uint64, members ...string) {
 		}
 		for _, m := range list.Members {
 			if slices.Contains(members, m.Name) && before[m.Name] == m.ID {
-				return m.Name + " is the member that it was"
+				return m.Name + " has not been replaced"
 			}
 		}
 		if len(list.Members) != len(before) {
@@ -134,7 +133,7 @@ func (c *cluster) onlyReplaced(before map[string]uint64, members ...string) {
 	now := c.ids()
 	for name, id := range before {
 		if got := now[name]; slices.Contains(members, name) != (got != id) || got == 0 {
-			c.broken("%s is member %x, before it was %x; replaced should be %v", name, got, id, members)
+			c.broken("%s is member %x, and was %x; want only %v replaced", name, got, id, members)
 		}
 	}
 }
@@ -145,7 +144,7 @@ func (c *cluster) fewestVoters() func() int {
 	return func() int { return end().fewestVoters }
 }
 
-// membership is how the list of members was while it was watched.
+// membership summarizes the member list over the time in which it was watched.
 type membership struct{ fewestVoters, mostMembers int }
 
 // membership watches the members that etcd lists, until the returned function is called.

@@ -21,7 +21,7 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 	ids, before := c.ids(), c.incarnations()
 	w := c.write()
 	c.edit(cpu("4k"))
-	obj := c.await("waiting until it is told that no node has so much", func(obj *v1alpha1.EtcdCluster) string {
+	obj := c.await("waiting until the status reports that no node has enough CPU", func(obj *v1alpha1.EtcdCluster) string {
 		if why := framework.HasCondition(
 			obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonResizing); why != "" {
 			return why
@@ -29,7 +29,7 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "no known node has the CPU")
 	})
 	t.Log(framework.ShortStatus(obj))
-	c.staysSo("the members are to run on", 5*time.Second, c.notReady)
+	c.staysSo("the members must keep running", 5*time.Second, c.notReady)
 	c.staysAsItIs()
 	asked := 0
 	for name := range before {
@@ -37,8 +37,8 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 			asked++
 		}
 	}
-	if asked > 1 { // Kubernetes 1.36 asks nobody: its API server refuses it already
-		t.Errorf("%d Pods ask for what no node has, want that it stops at the first", asked)
+	if asked > 1 { // since Kubernetes 1.36, the API server itself rejects the resize
+		t.Errorf("%d Pods request more than any node has, want the change to stop at the first", asked)
 	}
 	w.goesOn()
 	c.edit(cpu("150m"))
@@ -48,7 +48,7 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 		p := c.pod(name)
 		for _, cond := range p.Status.Conditions {
 			if cond.Type == corev1.PodResizePending {
-				t.Errorf("the resize of %s is pending still: %s", name, cond.Message)
+				t.Errorf("the resize of %s is still pending: %s", name, cond.Message)
 			}
 		}
 		if got := p.Status.ContainerStatuses[0].Resources.Requests.Cpu().String(); got != "150m" {
@@ -60,7 +60,7 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-// Most sizes with a decimal place, such as 1.2Gi, are no whole number of bytes, in which kubelets report them.
+// Most fractional sizes, such as 1.2Gi, are not a whole number of bytes, but kubelets report whole bytes.
 func TestMemoryWithADecimalPlaceIsGivenInPlace(t *testing.T) {
 	t.Parallel()
 	memory := func(request, limit string) func(*v1alpha1.EtcdClusterSpec) {

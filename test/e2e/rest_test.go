@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-// It does not run in parallel with others: a member that is slow because the machine is busy is worth a status write.
+// It does not run in parallel, because a member that is slow on a busy machine causes a legitimate status write.
 func TestAtRestTheOperatorWritesNothing(t *testing.T) {
 	const rest = time.Minute
 	w := newWorld(t)
@@ -26,12 +26,12 @@ func TestAtRestTheOperatorWritesNothing(t *testing.T) {
 		c.ready()
 	}
 	if made := w.writes(start); len(made) == 0 {
-		t.Fatal("the audit log shows no write while three clusters were created: it cannot show that there is none later")
+		t.Fatal("the audit log shows no write while three clusters were created, so it cannot prove the absence of writes later")
 	} else {
 		t.Logf("%d writes while three clusters were created", len(made))
 	}
 	if got := w.atRestFor(rest); len(got) > 0 {
-		t.Errorf("the operator wrote %d times in %s of rest, want never: %v", len(got), rest, got)
+		t.Errorf("the operator wrote %d times in %s at rest, want no writes: %v", len(got), rest, got)
 	}
 	edited := time.Now()
 	clusters[0].edit(func(s *v1alpha1.EtcdClusterSpec) {
@@ -45,7 +45,7 @@ func TestAtRestTheOperatorWritesNothing(t *testing.T) {
 	})
 }
 
-// atRestFor waits until all is at rest, and returns what the operator wrote in the time after that.
+// atRestFor waits until the operator is idle, and returns its writes in the following period.
 func (w *world) atRestFor(rest time.Duration) []audit.Request {
 	w.t.Helper()
 	w.atRest()
@@ -58,7 +58,7 @@ func (w *world) atRestFor(rest time.Duration) []audit.Request {
 func (w *world) atRest() {
 	w.t.Helper()
 	const quiet = 10 * time.Second
-	w.eventually("waiting until all is at rest", settle, func(context.Context) string {
+	w.eventually("waiting until the operator is idle", settle, func(context.Context) string {
 		if last := w.writes(time.Now().Add(-quiet)); len(last) > 0 {
 			return fmt.Sprintf("%d writes in the last %s: %v", len(last), quiet, last)
 		}
@@ -66,7 +66,7 @@ func (w *world) atRest() {
 	})
 }
 
-// writes are those of the operator in the test's namespace.
+// writes returns the operator's writes in the test's namespace.
 func (w *world) writes(since time.Time) []audit.Request {
 	w.t.Helper()
 	all, err := w.OperatorWrites(since)

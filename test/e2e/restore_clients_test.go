@@ -93,7 +93,7 @@ func TestPatroniWithAPasswordAuthenticatesAgainAfterARestore(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
-	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni says when there is none
+	installed, _ := w.Run(w.ctx, "patroni", "--version") // c.patroni handles a missing Patroni
 	_, installed, _ = strings.Cut(strings.TrimSpace(installed), " ")
 	old, release := state.Older(installed, "4.1.1"), "3.6.17"
 	if old {

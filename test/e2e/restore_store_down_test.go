@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// TestAClusterIsRepairedWhileARestoreWaitsForItsStore starts a restore while the object storage is down, and deletes a
-// majority of the Pods meanwhile. Then it does what the status asks for.
+// This test starts a restore while the object storage is down, and deletes a majority of the Pods meanwhile. Then it
+// does what the status asks for.
 func TestAClusterIsRepairedWhileARestoreWaitsForItsStore(t *testing.T) {
 	t.Parallel()
 	w, server := newWorld(t), s3Server()

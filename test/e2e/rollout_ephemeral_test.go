@@ -35,7 +35,7 @@ func TestEphemeralMembersAreMovedForATemplateAndUpgradedInPlace(t *testing.T) {
 		t.Spec = &v1alpha1.PodSpec{TerminationGracePeriodSeconds: ptr.To[int64](40)}
 	}))
 	c.ready()
-	t.Logf("three members were moved in %s", time.Since(start).Round(100*time.Millisecond))
+	t.Logf("three members were relocated in %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, true, true)
 	if seen := watched(); seen.fewestVoters < 3 || seen.mostMembers > 4 {
 		c.broken("etcd listed %d voters at least and %d members at most, want 3 and 4: one at a time is added, and then "+
@@ -43,7 +43,7 @@ func TestEphemeralMembersAreMovedForATemplateAndUpgradedInPlace(t *testing.T) {
 	}
 	for name, id := range c.ids() {
 		if ids[name] == id {
-			c.broken("%s is member %x still: it did not move, and its data went with its Pod", name, id)
+			c.broken("%s is still member %x: it was not relocated, and its data was lost with its Pod", name, id)
 		}
 		if got := ptr.Deref(c.pod(name).Spec.TerminationGracePeriodSeconds, 0); got != 40 {
 			t.Errorf("%s has a grace period of %d s, want 40", name, got)

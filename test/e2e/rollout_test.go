@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/test/verdict"
 )
 
-// incarnations are the member Pods with what tells whether they, or their containers, were started anew.
+// incarnations identify the member Pods and their containers, to detect restarts.
 type incarnations map[string]struct {
 	pod       types.UID
 	container string
@@ -49,20 +49,20 @@ func (c *cluster) incarnations() incarnations {
 	return found
 }
 
-// remade checks that every Pod, or every container, is another one than before, or that none is.
+// remade checks that all Pods, or all containers, were recreated, or that none was.
 func (c *cluster) remade(before incarnations, pods, containers bool) {
 	c.t.Helper()
 	for name, now := range c.incarnations() {
 		if (now.pod != before[name].pod) != pods {
-			c.broken("%s: Pod %s, before %s; want another one: %t", name, now.pod, before[name].pod, pods)
+			c.broken("%s: the Pod is %s, and was %s; want it recreated: %t", name, now.pod, before[name].pod, pods)
 		}
 		if (now.container != before[name].container) != containers {
-			c.broken("%s: container %s, before %s; want another one: %t", name, now.container, before[name].container, containers)
+			c.broken("%s: the container is %s, and was %s; want it restarted: %t", name, now.container, before[name].container, containers)
 		}
 	}
 }
 
-// staysAsItIs checks for a while that nothing is started anew.
+// staysAsItIs checks for a while that nothing is restarted.
 func (c *cluster) staysAsItIs() {
 	c.t.Helper()
 	c.staysUntouched(5*time.Second, c.incarnations(), "")
@@ -93,7 +93,7 @@ func repository(name string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Image = &v1alpha1.ImageSpec{Repository: &name} }
 }
 
-// untouched ends the test when a member other than this one runs in another Pod or container than before.
+// untouched fails the test if the Pod or container of any other member has changed.
 func (c *cluster) untouched(before incarnations, besides string) {
 	c.t.Helper()
 	for name, now := range c.incarnations() {
@@ -103,10 +103,10 @@ func (c *cluster) untouched(before incarnations, besides string) {
 	}
 }
 
-// staysUntouched is untouched for a while.
+// staysUntouched repeats the check of untouched for a while.
 func (c *cluster) staysUntouched(d time.Duration, before incarnations, besides string) {
 	c.t.Helper()
-	c.staysSo("no member is to be restarted", d, func(context.Context) string {
+	c.staysSo("no member may be restarted", d, func(context.Context) string {
 		c.untouched(before, besides)
 		return ""
 	})
@@ -118,7 +118,7 @@ func TestAnImageThatSomebodyRewritesCausesNoLoop(t *testing.T) {
 	c.ready()
 	p := c.pod("demo-0")
 	before := p.Status.ContainerStatuses[0]
-	// What a webhook or a registry mirror does: the same image under another name.
+	// A webhook or a registry mirror does this: the same image under another name.
 	c.must(c.Edit(c.ctx, p, func() { p.Spec.Containers[0].Image = before.ImageID }))
 	c.eventually("waiting until the container runs from the other name", settle, func(context.Context) string {
 		s := c.pod("demo-0").Status.ContainerStatuses[0]
@@ -146,7 +146,7 @@ func TestASingleMemberIsChangedToo(t *testing.T) {
 	c.remade(before, false, true)
 	before = c.incarnations()
 	c.edit(cpu("150m"))
-	c.edit(template(func(t *v1alpha1.PodTemplate) { // another QoS class, which no running Pod can change to
+	c.edit(template(func(t *v1alpha1.PodTemplate) { // a different QoS class, which a running Pod cannot change to
 		r := t.Spec.Resources
 		r.Limits = r.Requests
 	}))
@@ -155,7 +155,7 @@ func TestASingleMemberIsChangedToo(t *testing.T) {
 	c.holds(d)
 }
 
-// runs waits until the cluster is Ready with all members of the version.
+// runs waits until the cluster is Ready and all members run the version.
 func (c *cluster) runs(v string) {
 	c.t.Helper()
 	c.await("waiting for etcd "+v, func(obj *v1alpha1.EtcdCluster) string {

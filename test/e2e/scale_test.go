@@ -14,8 +14,8 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// tolerable is the longest time without an acknowledged write that a change may cause which stops no majority: an
-// election and a client that tries the next member, on a machine that runs several tests.
+// tolerable is the longest write pause for a change that keeps the quorum: an election and a client's failover to the
+// next member, on a machine that runs several tests.
 const tolerable = 10 * time.Second
 
 func TestSevenMembersFormAndShrinkToOneAndGrowAgainInOneEditEach(t *testing.T) {
@@ -52,7 +52,7 @@ func TestALearnerThatCannotStartIsReportedAndRemovedWhenNoLongerWanted(t *testin
 	w.gapAtMost(tolerable)
 }
 
-// sameMembers checks that etcd lists the very members that it listed before.
+// sameMembers checks that etcd lists the same members as before.
 func (c *cluster) sameMembers(want map[string]uint64) {
 	c.t.Helper()
 	if got := c.ids(); fmt.Sprint(got) != fmt.Sprint(want) {

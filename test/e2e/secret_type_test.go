@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// A backup that is restored by hand may bring a Secret back with another type, which can never be changed.
+// A manually restored backup may bring a Secret back with a different type, which is immutable.
 func TestASecretThatCameBackWithAnotherTypeIsReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))

@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// TestNamedPointsAndSnapshotsBySchedule names a state, deletes all keys, has the archive go on with a snapshot each
-// minute, restores one of those into another cluster, and the named state under the same name.
+// This test creates a named backup, deletes all keys, and switches the archive to a snapshot every minute. It restores
+// one snapshot into another cluster, and the named backup in place.
 func TestNamedPointsAndSnapshotsBySchedule(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -37,7 +37,7 @@ func TestNamedPointsAndSnapshotsBySchedule(t *testing.T) {
 	w.archiveIs("demo", v1alpha1.ConditionReady)
 	err := w.Client.Get(w.ctx, client.ObjectKey{Namespace: w.namespace, Name: "demo-archiver"}, &appsv1.Deployment{})
 	if !apierrors.IsNotFound(err) {
-		t.Errorf("beside the snapshots an archiver runs still: %v", err)
+		t.Errorf("an archiver still runs although snapshots are scheduled: %v", err)
 	}
 	from := v1alpha1.RestoreSource{ArchiveName: ptr.To("demo")}
 	again := w.create("again", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Restore = &v1alpha1.RestoreSpec{From: from} }))
@@ -49,9 +49,9 @@ func TestNamedPointsAndSnapshotsBySchedule(t *testing.T) {
 			From: from, To: &v1alpha1.RestoreTarget{BackupName: ptr.To("before-upgrade")}, Replaces: mistaken.Status.ClusterID,
 		}
 	})
-	c.await("waiting until another cluster has taken the place", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the restored cluster has replaced the old one", func(obj *v1alpha1.EtcdCluster) string {
 		if ptr.Deref(obj.Status.ClusterID, "") == *mistaken.Status.ClusterID {
-			return "it is still the former one"
+			return "the cluster ID is unchanged"
 		}
 		return ""
 	})
@@ -60,7 +60,7 @@ func TestNamedPointsAndSnapshotsBySchedule(t *testing.T) {
 	c.empty(later)
 }
 
-// backup names the present state of the cluster demo, and waits until it is stored.
+// backup creates a named backup of the cluster demo, and waits until it is stored.
 func (w *world) backup(name string) {
 	w.t.Helper()
 	b := &v1alpha1.EtcdBackup{
@@ -80,7 +80,7 @@ func (w *world) backup(name string) {
 	w.t.Log(w.kubectl("get", "etcdbackup"))
 }
 
-// snapshotAfter waits until an archive has a snapshot of a later time.
+// snapshotAfter waits until an archive has a snapshot from after the time.
 func (w *world) snapshotAfter(name string, at time.Time) {
 	w.t.Helper()
 	w.eventually("waiting for a snapshot after "+at.Format(time.TimeOnly), 2*settle, func(ctx context.Context) string {

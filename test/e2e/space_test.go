@@ -79,7 +79,7 @@ func TestAFragmentedDatabaseIsDefragmentedWithTheLeaderLast(t *testing.T) {
 	})
 	c.ready()
 	if followed, led := framework.WhileLeading(log.Lines(), defragments); followed < 3 || led > 0 {
-		t.Errorf("%d members were defragmented while they followed and %d while they led, want all 3 and none:\n%s", followed,
+		t.Errorf("%d members were defragmented as followers and %d as leaders, want 3 and 0:\n%s", followed,
 			led, strings.Join(log.Lines(), "\n"))
 	}
 	c.event(v1alpha1.ReasonDefragmenting)
@@ -87,7 +87,7 @@ func TestAFragmentedDatabaseIsDefragmentedWithTheLeaderLast(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-// defragments is what etcd logs when it does (server/etcdserver/api/v3rpc/maintenance.go).
+// defragments is what etcd logs when it defragments (server/etcdserver/api/v3rpc/maintenance.go).
 const defragments = "starting defragment"
 
 // deleteFiller deletes what putAll wrote, and its history.
@@ -110,7 +110,7 @@ func (c *cluster) deleteFiller() {
 	})
 }
 
-// putUntilNoSpace overwrites a value of 1 MiB until etcd accepts no more; n times are more than enough.
+// putUntilNoSpace overwrites a value of 1 MiB, at most n times, until etcd rejects writes.
 func (c *cluster) putUntilNoSpace(n int) {
 	c.t.Helper()
 	value := strings.Repeat("x", mebibyte)
@@ -134,7 +134,7 @@ func (c *cluster) putUntilNoSpace(n int) {
 	c.t.Fatalf("the quota was not reached with %d writes of 1 MiB", n)
 }
 
-// putAll writes n values of 1 MiB to different keys, each again and again until etcd has taken it.
+// putAll writes n values of 1 MiB to different keys, and retries each until etcd accepts it.
 func (c *cluster) putAll(n int) {
 	c.t.Helper()
 	value, refused := strings.Repeat("x", mebibyte), 0
@@ -173,7 +173,7 @@ func (c *cluster) withoutAlarm() {
 	})
 }
 
-// statuses are what the members that can be reached say of themselves, by name.
+// statuses returns the status of each reachable member by name.
 func (c *cluster) statuses() map[string]*clientv3.StatusResponse {
 	c.t.Helper()
 	pods, err := c.members.Pods(c.ctx)

@@ -25,10 +25,10 @@ import (
 
 func onlyClientsGetIn(t *testing.T, c, neighbour *cluster) {
 	for name, id := range map[string]framework.Identity{
-		"the users of the cluster":             c.identity(state.ClientCertificate),
-		"the operator":                         c.identity(state.OperatorCertificate),
-		"members, for etcdctl in their Pods":   c.identity(state.ServerCertificate),
-		"whoever the client CA has signed for": c.signed(state.ClientSide, "somebody", time.Now()),
+		"the users of the cluster":                        c.identity(state.ClientCertificate),
+		"the operator":                                    c.identity(state.OperatorCertificate),
+		"members, for etcdctl in their Pods":              c.identity(state.ServerCertificate),
+		"all clients with a certificate of the client CA": c.signed(state.ClientSide, "somebody", time.Now()),
 	} {
 		t.Run(name+" get in", func(t *testing.T) {
 			c.everyMember(func(member string) {
@@ -40,13 +40,13 @@ func onlyClientsGetIn(t *testing.T, c, neighbour *cluster) {
 		})
 	}
 	c.turnedAway(t, resources.ClientPort, map[string]framework.Identity{
-		"a client without a certificate":                          {},
-		"a client with a certificate of another cluster's CA":     neighbour.identity(state.ClientCertificate),
-		"the operator with its certificate for another cluster":   neighbour.identity(state.OperatorCertificate),
-		"a member with its certificate for other members":         c.identity(state.PeerCertificate),
-		"a client with a certificate of a CA that anybody made":   stranger(t, "client"),
-		"a client with a certificate that is no longer valid":     c.signed(state.ClientSide, "late", time.Now().Add(-3*time.Minute)),
-		"a client with a certificate that only a server may show": c.serverOnly(state.ClientSide),
+		"a client without a certificate":                        {},
+		"a client with a certificate of another cluster's CA":   neighbour.identity(state.ClientCertificate),
+		"the operator with its certificate for another cluster": neighbour.identity(state.OperatorCertificate),
+		"a member with its certificate for other members":       c.identity(state.PeerCertificate),
+		"a client with a certificate of an unknown CA":          stranger(t, "client"),
+		"a client with an expired certificate":                  c.signed(state.ClientSide, "late", time.Now().Add(-3*time.Minute)),
+		"a client with a server-only certificate":               c.serverOnly(state.ClientSide),
 	})
 }
 
@@ -62,23 +62,23 @@ func onlyMembersGetIn(t *testing.T, c, neighbour *cluster) {
 		})
 	})
 	c.turnedAway(t, resources.PeerPort, map[string]framework.Identity{
-		"a peer without a certificate":                             {},
-		"a peer with a client's certificate":                       c.identity(state.ClientCertificate),
-		"a peer with the operator's certificate":                   c.identity(state.OperatorCertificate),
-		"a peer with a member's certificate for clients":           c.identity(state.ServerCertificate),
-		"a member of another cluster":                              neighbour.identity(state.PeerCertificate),
-		"a peer with a certificate of a CA that anybody made":      stranger(t, c.peerName()),
-		"a peer with a certificate of the CA in another's name":    c.signed(state.PeerSide, "etcd-peer-other", time.Now()),
-		"a peer with a certificate that is no longer valid":        c.signed(state.PeerSide, c.peerName(), time.Now().Add(-3*time.Minute)),
-		"a peer with a certificate that only a server may present": c.serverOnly(state.PeerSide),
+		"a peer without a certificate":                               {},
+		"a peer with a client's certificate":                         c.identity(state.ClientCertificate),
+		"a peer with the operator's certificate":                     c.identity(state.OperatorCertificate),
+		"a peer with a member's certificate for clients":             c.identity(state.ServerCertificate),
+		"a member of another cluster":                                neighbour.identity(state.PeerCertificate),
+		"a peer with a certificate of an unknown CA":                 stranger(t, c.peerName()),
+		"a peer with a certificate of the right CA for another name": c.signed(state.PeerSide, "etcd-peer-other", time.Now()),
+		"a peer with an expired certificate":                         c.signed(state.PeerSide, c.peerName(), time.Now().Add(-3*time.Minute)),
+		"a peer with a server-only certificate":                      c.serverOnly(state.PeerSide),
 	})
 }
 
-// turnedAway checks that every member refuses each of the identities in the handshake.
+// turnedAway checks that every member rejects each of the identities in the handshake.
 func (c *cluster) turnedAway(t *testing.T, port int, who map[string]framework.Identity) {
 	t.Helper()
 	for name, id := range who {
-		t.Run(name+" is turned away", func(t *testing.T) {
+		t.Run(name+" is rejected", func(t *testing.T) {
 			c.everyMember(func(member string) {
 				address, _ := c.address(member, port)
 				err := id.TurnedAway(t.Context(), address)
@@ -93,13 +93,13 @@ func (c *cluster) turnedAway(t *testing.T, port int, who map[string]framework.Id
 	}
 }
 
-// signed is a certificate that the cluster's CA really signed at that time, for two minutes.
+// signed returns a certificate of the cluster's CA that is valid for two minutes from that time.
 func (c *cluster) signed(side state.Side, commonName string, at time.Time) framework.Identity {
 	c.t.Helper()
 	return c.issued(side, pki.Request{CommonName: commonName, Client: true, Lifetime: 2 * time.Minute}, at)
 }
 
-// serverOnly is a certificate of the CA for servers alone.
+// serverOnly returns a certificate of the CA that is valid only for server authentication.
 func (c *cluster) serverOnly(side state.Side) framework.Identity {
 	c.t.Helper()
 	return c.issued(side, pki.Request{
@@ -117,7 +117,7 @@ func (c *cluster) issued(side state.Side, r pki.Request, at time.Time) framework
 	return id
 }
 
-// peerName is the common name that members demand of one another.
+// peerName is the common name that members require of each other.
 func (c *cluster) peerName() string { return resources.PeerCommonName(c.get()) }
 
 func stranger(t *testing.T, commonName string) framework.Identity {
@@ -166,7 +166,7 @@ func metricsHoldNoData(t *testing.T, c *cluster) {
 
 func readPlain(t *testing.T, address string) error {
 	t.Helper()
-	const long = 2 * time.Second // a connection that does not speak gRPC is tried again until then
+	const long = 2 * time.Second // a connection that does not speak gRPC is retried until then
 	etcd, err := clientv3.New(clientv3.Config{Endpoints: []string{"http://" + address}, Logger: zap.NewNop()})
 	if err != nil {
 		return fmt.Errorf("connect: %w", err)

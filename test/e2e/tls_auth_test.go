@@ -54,16 +54,16 @@ func TestAuthenticationInPlainTextLocksTheOperatorOutAndItSaysSo(t *testing.T) {
 
 	obj := c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonAuthRequired)
 	if status := framework.ShortStatus(obj); !strings.Contains(status, "etcdctl auth disable") {
-		t.Errorf("the status does not tell what to do: %s", status)
+		t.Errorf("the status does not say what to do: %s", status)
 	}
 	c.event(v1alpha1.ReasonAuthRequired)
 	if got := c.pod("demo-0"); got.UID != pod.UID {
-		c.broken("the member was replaced although nothing can be known of it")
+		c.broken("the member was replaced although its state is unknown")
 	}
 	pods, err := c.members.Pods(c.ctx)
 	c.must(err)
 	if len(pods) != 1 {
-		t.Errorf("there are %d Pods, want 1: nothing is to be changed", len(pods))
+		t.Errorf("there are %d Pods, want 1: nothing may change", len(pods))
 	}
 
 	c.etcdctl("demo-0", "--user=root:secret", "auth", "disable")
@@ -71,7 +71,7 @@ func TestAuthenticationInPlainTextLocksTheOperatorOutAndItSaysSo(t *testing.T) {
 	c.holds(d)
 }
 
-// Such a certificate is let in to ask for nearly everything, and may change nothing.
+// Such a certificate may read nearly everything, but change nothing.
 func TestAuthenticationThatDoesNotKnowTheOperatorIsToldWithTheUser(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, withTLS(mode(v1alpha1.TLSSecrets), clientGrace(0), func(s *v1alpha1.TLSSpec) {
@@ -96,7 +96,7 @@ func TestAuthenticationThatDoesNotKnowTheOperatorIsToldWithTheUser(t *testing.T)
 	c.ready()
 }
 
-// switchAuthOn makes the user root with the role root, and has etcd demand authentication.
+// switchAuthOn creates the user root with the role root, and enables authentication.
 func (c *cluster) switchAuthOn() {
 	c.t.Helper()
 	c.etcdctl("demo-0", "user", "add", "root:secret")

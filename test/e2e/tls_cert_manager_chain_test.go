@@ -20,11 +20,11 @@ import (
 const (
 	// companyIssuer has the root, which signs the CAs of the other issuers.
 	companyIssuer = "company"
-	// outsider has a certificate of another issuer than the cluster.
+	// outsider has a certificate from a different issuer than the cluster's.
 	outsider = "outsider"
 )
 
-// The CAs of the issuers end in two hours, and the certificates are to live for a year.
+// The issuers' CAs expire in two hours, but the certificates are requested for a year.
 func TestCertificatesOfCertManagerEndBeforeTheIntermediateCAAboveThem(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
@@ -47,10 +47,10 @@ func TestCertificatesOfCertManagerEndBeforeTheIntermediateCAAboveThem(t *testing
 	c.certificatesValid()
 	c.sameProcesses(processes)
 	if end := c.get().Status.TLS.CertificatesExpire; end == nil || time.Until(end.Time) > 2*time.Hour {
-		t.Errorf("the status tells %v as the end of the first certificate, want one within two hours", end)
+		t.Errorf("the status reports %v as the earliest certificate expiry, want it within two hours", end)
 	}
 
-	// The manual says so: all issuers below the root open the cluster.
+	// As the manual says, every issuer below the root grants access to the cluster.
 	w.certManager("Certificate", outsider, map[string]any{
 		"commonName": outsider, "secretName": outsider, "usages": []any{"client auth"},
 		"issuerRef": issuerReference("sibling"),
@@ -67,7 +67,7 @@ func TestCertificatesOfCertManagerEndBeforeTheIntermediateCAAboveThem(t *testing
 	}
 }
 
-// intermediateIssuer makes an Issuer whose CA the company's has signed.
+// intermediateIssuer creates an Issuer whose CA is signed by the company's root.
 func (w *world) intermediateIssuer(name string, lives time.Duration) {
 	w.t.Helper()
 	w.certManager("Certificate", name, map[string]any{
@@ -77,13 +77,13 @@ func (w *world) intermediateIssuer(name string, lives time.Duration) {
 	w.certManager("Issuer", name, map[string]any{"ca": map[string]any{"secretName": name}})
 }
 
-// endsInTime waits until the published certificate ends before the CA that has signed it. That comes behind it, and
+// endsInTime waits until the published certificate expires before its issuing CA. That CA follows it in the chain, and
 // members trust the root.
 func (c *cluster) endsInTime(name state.CertificateName) {
 	c.t.Helper()
 	root, err := pki.ParseBundle(c.secret(companyIssuer).Data[corev1.TLSCertKey])
 	c.must(err)
-	c.eventually(fmt.Sprintf("waiting until the %s certificate ends before its CA", name), settle,
+	c.eventually(fmt.Sprintf("waiting until the %s certificate expires before its CA", name), settle,
 		func(ctx context.Context) string {
 			s := &corev1.Secret{}
 			if err := c.Client.Get(ctx, c.secretKey(resources.CertificateSecretName(c.key.Name, name)), s); err != nil {
@@ -95,7 +95,7 @@ func (c *cluster) endsInTime(name state.CertificateName) {
 			}
 			way := bundle.Way(s.Data[corev1.TLSCertKey])
 			if len(way) != 3 || !pki.FirstToEnd(way).Equal(way[0]) {
-				return fmt.Sprintf("of the %d certificates on the way to the root another one ends first", len(way))
+				return fmt.Sprintf("another of the %d certificates in the chain expires first", len(way))
 			}
 			return ""
 		})

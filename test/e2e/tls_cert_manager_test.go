@@ -55,7 +55,7 @@ func TestCertManagerIssuesCertificatesAndAnotherCA(t *testing.T) {
 	for _, issuer := range []string{peerIssuer, clientIssuer} {
 		w.renewIssuer(issuer)
 	}
-	// cert-manager does not issue certificates again because the CA of their issuer is another one.
+	// cert-manager does not reissue certificates when their issuer's CA changes.
 	for _, name := range state.CertificateNames() {
 		c.deleteSecret(c.issuedName(name))
 	}
@@ -80,8 +80,8 @@ func TestCertManagerIssuesCertificatesAndAnotherCA(t *testing.T) {
 	})
 }
 
-// installCertManager does so in the Kubernetes that all tests share, and makes an Issuer for CAs that sign themselves.
-// Compiling cert-manager may take minutes.
+// installCertManager installs cert-manager in the shared Kubernetes, and creates a self-signing Issuer. Compiling
+// cert-manager may take minutes.
 func (w *world) installCertManager() {
 	w.t.Helper()
 	ctx, cancel := context.WithTimeout(w.t.Context(), 15*time.Minute)
@@ -92,8 +92,8 @@ func (w *world) installCertManager() {
 	w.certManager("Issuer", selfSigned, map[string]any{"selfSigned": map[string]any{}})
 }
 
-// disowned has somebody take the owner from a Certificate, and waits until the operator has given it back. It looks at
-// Certificates every five minutes, and when what they were issued changes.
+// disowned removes a Certificate's owner reference, and waits until the operator restores it. The operator checks
+// Certificates every five minutes, and when their Secrets change.
 func (c *cluster) disowned(name state.CertificateName) {
 	c.t.Helper()
 	obj := c.get()
@@ -114,11 +114,11 @@ func (c *cluster) disowned(name state.CertificateName) {
 	c.healed(before, name)
 }
 
-// Issuers of type CA. Each has a certificate of its own name, in a Secret of its own name.
+// Issuers of type CA. Each has a Certificate and a Secret with its own name.
 const (
 	peerIssuer   = "etcd-peers"
 	clientIssuer = "etcd-clients"
-	// selfSigned has none: it is for CAs that sign themselves.
+	// selfSigned has neither: it issues self-signed CAs.
 	selfSigned = "self-signed"
 )
 
@@ -133,7 +133,7 @@ func (w *world) certManager(kind, name string, spec map[string]any) {
 	w.must(w.Client.Create(w.ctx, u))
 }
 
-// issuer makes a CA that signed itself, and an Issuer of it.
+// issuer creates a self-signed CA and an Issuer for it.
 func (w *world) issuer(name string) {
 	w.t.Helper()
 	w.certManager("Certificate", name, map[string]any{
@@ -149,13 +149,13 @@ func issuerReference(name string) map[string]any {
 	return map[string]any{"name": name, "kind": "Issuer", "group": "cert-manager.io"}
 }
 
-// renewIssuer has the CA of an Issuer made anew, with another key.
+// renewIssuer has an Issuer's CA reissued with a new key.
 func (w *world) renewIssuer(name string) {
 	w.t.Helper()
 	old := &corev1.Secret{}
 	w.must(w.Client.Get(w.ctx, types.NamespacedName{Namespace: w.namespace, Name: name}, old))
 	w.must(w.Client.Delete(w.ctx, old))
-	w.eventually("waiting until the CA of issuer "+name+" is another one", settle, func(ctx context.Context) string {
+	w.eventually("waiting until the CA of issuer "+name+" is replaced", settle, func(ctx context.Context) string {
 		s := &corev1.Secret{}
 		err := w.Client.Get(ctx, types.NamespacedName{Namespace: w.namespace, Name: name}, s)
 		switch {
@@ -164,7 +164,7 @@ func (w *world) renewIssuer(name string) {
 		case err != nil:
 			return err.Error()
 		case s.UID == old.UID || len(s.Data[corev1.TLSCertKey]) == 0:
-			return "it is the one of before"
+			return "it is unchanged"
 		default:
 			return ""
 		}
@@ -176,7 +176,7 @@ func (c *cluster) issuedName(name state.CertificateName) string {
 	return resources.SourceSecretName(c.get(), name)
 }
 
-// signedByIssuers checks that every published certificate is of the CA of the issuer that the spec names.
+// signedByIssuers checks that every published certificate is signed by the issuer that the spec names.
 func (c *cluster) signedByIssuers() {
 	c.t.Helper()
 	for _, name := range state.CertificateNames() {

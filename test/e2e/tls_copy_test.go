@@ -24,7 +24,7 @@ func TestACopyOfTheClientSecretInAnotherNamespaceStays(t *testing.T) {
 	c.must(yaml.Unmarshal([]byte(written), kept))
 	c.must(shop.Client.Create(shop.ctx, kept))
 
-	// The next one is deleted only after Kubernetes had as much time for the first.
+	// This copy is created second, so once it is deleted, Kubernetes has had as much time for the first.
 	original := c.secret("demo-client-tls")
 	dropped.ObjectMeta = metav1.ObjectMeta{
 		Namespace: shop.namespace, Name: "with-owner", OwnerReferences: original.OwnerReferences,

@@ -43,7 +43,7 @@ func TestDamagedCertificatesHealWithoutARestart(t *testing.T) {
 	c.certificatesValid()
 	c.sameProcesses(processes)
 	if differs := cmp.Diff(authorities, c.credentials().authorities); differs != "" {
-		t.Errorf("other CAs sign than before (-before +now):\n%s", differs)
+		t.Errorf("the signing CAs changed (-before +now):\n%s", differs)
 	}
 	w.goesOn()
 	w.nothingLost()
@@ -103,7 +103,7 @@ func TestAllSecretsOfTheNamespaceAreDeletedAndComeBack(t *testing.T) {
 	c.shutOut(old)
 }
 
-// secretNames are those of all Secrets of a cluster whose certificates the operator issues.
+// secretNames lists all Secrets of a cluster whose certificates the operator issues.
 func (c *cluster) secretNames() []string {
 	return append(c.certificateSecrets(),
 		resources.AuthorityName(c.key.Name, state.PeerSide), resources.AuthorityName(c.key.Name, state.ClientSide))
@@ -118,7 +118,7 @@ func (c *cluster) certificateSecrets() []string {
 	return all
 }
 
-// deleteSecret deletes a Secret of the cluster's namespace and returns what it was known by.
+// deleteSecret deletes a Secret in the cluster's namespace and returns its UID.
 func (c *cluster) deleteSecret(name string) types.UID {
 	c.t.Helper()
 	s := c.secret(name)
@@ -126,29 +126,29 @@ func (c *cluster) deleteSecret(name string) types.UID {
 	return s.UID
 }
 
-// overwriteKey puts something into the Secret that is no private key.
+// overwriteKey replaces the Secret's private key with garbage.
 func (c *cluster) overwriteKey(name string) {
 	c.t.Helper()
 	s := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
 	c.must(c.Edit(c.ctx, s, func() { s.Data[corev1.TLSPrivateKeyKey] = []byte("garbage") }))
 }
 
-// healed waits until the certificate is another one than before, with a key that belongs to it, and is served by every
-// member that serves it. The others must be as before.
+// healed waits until the certificate is replaced, matches its key, and is served by every member that uses it. The
+// other certificates must be unchanged.
 func (c *cluster) healed(before map[state.CertificateName]string, name state.CertificateName) {
 	c.t.Helper()
 	c.renewed(map[state.CertificateName]string{name: before[name]})
-	c.identity(name) // refuses a key that does not belong to the certificate
+	c.identity(name) // rejects a key that does not match the certificate
 	c.served()
 	after := c.fingerprints()
 	for other := range before {
 		if other != name && after[other] != before[other] {
-			c.t.Errorf("the %s certificate is another one as well, want only that whose Secret was damaged", other)
+			c.t.Errorf("the %s certificate was replaced too, want only the one in the damaged Secret replaced", other)
 		}
 	}
 }
 
-// back waits until there is a Secret of this name again.
+// back waits until the Secret is recreated.
 func (c *cluster) back(name string, deleted types.UID) {
 	c.t.Helper()
 	c.eventually("waiting until Secret "+name+" is back", settle, func(ctx context.Context) string {
@@ -163,7 +163,7 @@ func (c *cluster) back(name string, deleted types.UID) {
 	})
 }
 
-// trustComesBack deletes what members are told to trust, and waits until there is the same again.
+// trustComesBack deletes the members' trust bundle, and waits until it is recreated with the same content.
 func (c *cluster) trustComesBack() {
 	c.t.Helper()
 	name := trustOf(c.pod(c.follower()))
@@ -182,7 +182,7 @@ func (c *cluster) trustComesBack() {
 	})
 }
 
-// signs checks that the CA's Secret holds a key, by which it signs what members and clients accept.
+// signs checks that the CA's Secret holds a key whose signatures members and clients accept.
 func (c *cluster) signs(side state.Side) {
 	c.t.Helper()
 	ca := c.secret(resources.AuthorityName(c.key.Name, side))

@@ -24,7 +24,7 @@ func TestAClusterInPlainTextIsCreatedScaledAndHealed(t *testing.T) {
 		}
 	}
 	if obj.Status.TLS != nil {
-		t.Errorf("the status tells of certificates: %v", obj.Status.TLS)
+		t.Errorf("the status reports certificates: %v", obj.Status.TLS)
 	}
 	var secrets corev1.SecretList
 	c.must(c.Client.List(c.ctx, &secrets, client.InNamespace(c.namespace)))
@@ -62,7 +62,7 @@ func TestAClusterDoesNotGoBackToPlainText(t *testing.T) {
 	d := c.fill()
 	_, err := c.tryKubectl("patch", "etcd", "demo", "--type=merge", "-p", `{"spec":{"tls":{"mode":"Disabled"}}}`)
 	if err == nil || !strings.Contains(err.Error(), "tls.mode cannot be changed to Disabled") {
-		t.Errorf("kubectl patch gives\n%v\nwant a refusal that speaks of Disabled", err)
+		t.Errorf("kubectl patch gives\n%v\nwant a refusal that mentions Disabled", err)
 	}
 	c.delete()
 	c.onlyLeft(map[string]int{"PersistentVolumeClaim": 3, "ConfigMap": 1})

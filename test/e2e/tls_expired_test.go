@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// It stops the operator that all tests share: it does not run in parallel with others.
+// It stops the operator that all tests share, so it does not run in parallel.
 func TestMembersThatAreDownWithExpiredCertificatesHealByThemselves(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
@@ -26,7 +26,7 @@ func TestMembersThatAreDownWithExpiredCertificatesHealByThemselves(t *testing.T)
 	w.ctx = ctx
 	short := certificateLifetime(2 * time.Minute)
 	leaves := w.create("leaves", spec(3, withTLS(short)))
-	// With time for clients, CAs that live so short would always be in the course of a rotation.
+	// With a grace period for clients, such short-lived CAs would always be in a rotation.
 	cas := w.create("cas", spec(3, withTLS(short, caLifetime(5*time.Minute), clientGrace(0))))
 	withLeaves, withCAs := leaves.beforeExpiry(), cas.beforeExpiry()
 
@@ -52,8 +52,8 @@ func TestMembersThatAreDownWithExpiredCertificatesHealByThemselves(t *testing.T)
 	cas.rotated(withCAs.credentials)
 }
 
-// Without the keys of its CAs, and without a certificate of its own that members accept, the operator can prove
-// nothing, and no member could start again: new CAs sign at once, which costs an interruption of seconds.
+// Without the CA keys or a certificate that members accept, the operator cannot authenticate, and no member could
+// restart. So new CAs sign immediately, which costs a few seconds of downtime.
 func TestAllSecretsThatAreDeletedWhileNoOperatorRunsComeBack(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
@@ -76,7 +76,7 @@ func TestAllSecretsThatAreDeletedWhileNoOperatorRunsComeBack(t *testing.T) {
 	c.holds(c.fill())
 }
 
-// expiring is what a cluster was before its certificates expired.
+// expiring is the state of a cluster before its certificates expired.
 type expiring struct {
 	data        data
 	ids         map[string]uint64
@@ -89,7 +89,7 @@ func (c *cluster) beforeExpiry() expiring {
 	return expiring{c.fill(), c.ids(), c.credentials()}
 }
 
-// stopOperator stops the operator; after the test it runs again.
+// stopOperator stops the operator until the test ends.
 func (w *world) stopOperator() {
 	w.t.Helper()
 	w.t.Cleanup(func() {
@@ -135,7 +135,7 @@ func (c *cluster) killAll() {
 	}
 }
 
-// servesNobody checks that no member of the cluster finds a majority: no Pod is ready any more.
+// isUnavailable checks that no member has a quorum, so that no Pod is ready.
 func (c *cluster) servesNobody() {
 	c.t.Helper()
 	c.eventually("waiting until no member is ready", settle, func(ctx context.Context) string {

@@ -19,8 +19,8 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// underIntermediates is a single member with certificates of an intermediate CA, which members trust through the root
-// or by itself.
+// underIntermediates creates a single member with certificates from an intermediate CA, which members trust directly or
+// through the root.
 func (w *world) underIntermediates(ca pki.Pair, trusted []byte) *cluster {
 	w.t.Helper()
 	c := w.create("demo", spec(1, withTLS(mode(v1alpha1.TLSSecrets), clientGrace(0), func(s *v1alpha1.TLSSpec) {
@@ -31,7 +31,7 @@ func (w *world) underIntermediates(ca pki.Pair, trusted []byte) *cluster {
 	return c
 }
 
-// bringFrom brings certificates of an hour from the CA, however long that lives itself.
+// bringFrom supplies one-hour certificates from the CA, regardless of the CA's own lifetime.
 func (c *cluster) bringFrom(ca pki.Pair, trusted []byte) {
 	c.t.Helper()
 	o := c.owner("any")
@@ -57,7 +57,7 @@ func TestTheEndOfAnIntermediateCAIsToldBeforeItComes(t *testing.T) {
 	short := intermediate(2 * time.Minute)
 	end := pkitest.Certificate(t, short).NotAfter
 	c.bringFrom(short, root.Cert)
-	obj := c.await("waiting until the status has the end of the intermediate", func(obj *v1alpha1.EtcdCluster) string {
+	obj := c.await("waiting until the status has the expiry of the intermediate CA", func(obj *v1alpha1.EtcdCluster) string {
 		if s := obj.Status.TLS; s == nil || s.CertificatesExpire == nil || !s.CertificatesExpire.Time.Equal(end) {
 			return fmt.Sprintf("want %s: %+v", end, s)
 		}
@@ -72,13 +72,13 @@ func TestTheEndOfAnIntermediateCAIsToldBeforeItComes(t *testing.T) {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, told+end.UTC().Format(time.RFC3339))
 	})
 	if left := time.Until(end); left <= 0 {
-		t.Errorf("the status warned %s after the end", -left)
+		t.Errorf("the status warned %s after the expiry", -left)
 	}
 
 	c.bringFrom(intermediate(2*time.Hour), root.Cert)
-	c.await("waiting until nothing is warned of any more", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the warning is gone", func(obj *v1alpha1.EtcdCluster) string {
 		if framework.Mentions(obj, v1alpha1.ConditionProgressing, told) == "" {
-			return "it still does: " + framework.ShortStatus(obj)
+			return "the status still warns: " + framework.ShortStatus(obj)
 		}
 		return ""
 	})

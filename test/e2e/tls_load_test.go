@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// load is everything that must not notice what is done to certificates: a writer, and a watch of what it writes. What
-// members log about certificates is followed.
+// load is a writer and a watch of its writes, which certificate changes must not disturb. It also follows what members
+// log about certificates.
 type load struct {
 	*writing
 	watch      *framework.Watch
@@ -30,8 +30,8 @@ func (c *cluster) load() *load {
 	return l
 }
 
-// unnoticed ends the load: every acknowledged write is read back from every member and was seen by the watch, and no
-// member complained about a certificate. It returns what the writer has done.
+// unnoticed stops the load and returns the writer's results. Every acknowledged write must be in every member and seen
+// by the watch, and no member may have logged a certificate error.
 func (l *load) unnoticed() framework.Record {
 	l.t.Helper()
 	record := l.nothingLost()
@@ -48,13 +48,13 @@ func (l *load) unnoticed() framework.Record {
 	return record
 }
 
-// halfRead tells of a handshake at which etcd read a certificate and its key while the kubelet exchanged them: it reads
-// two files (client/pkg/transport, ServerConfig), and whoever was refused tries again.
+// halfRead recognizes a handshake in which etcd read a certificate and its key while the kubelet replaced them. They
+// are two files (client/pkg/transport, ServerConfig), and the rejected client retries.
 func halfRead(line string) bool {
 	return strings.Contains(line, "private key does not match public key")
 }
 
-// processes tell the member Pods and how often their containers were restarted.
+// processes describes the member Pods and their containers' restart counts.
 func (c *cluster) processes() map[string]string {
 	c.t.Helper()
 	pods, err := c.members.Pods(c.ctx)

@@ -10,8 +10,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// The certificates of somebody else have a common name of their own. A member that demanded the operator's before all
-// show it would be cut off from the others.
+// External certificates have their own common name. A member that required the operator's common name before all
+// members present it would be cut off from the others.
 func TestTheOperatorTakesOverTheCertificatesOfSomebodyElse(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(mode(v1alpha1.TLSSecrets), clientGrace(0), func(s *v1alpha1.TLSSpec) {
@@ -34,7 +34,7 @@ func TestTheOperatorTakesOverTheCertificatesOfSomebodyElse(t *testing.T) {
 	demand := "--peer-cert-allowed-cn=" + resources.PeerCommonName(obj)
 	for name := range ids {
 		if args := c.pod(name).Spec.Containers[0].Args; !slices.Contains(args, demand) {
-			t.Errorf("%s demands no common name of its peers after the change, want %s:\n%q", name, demand, args)
+			t.Errorf("%s requires no common name of its peers after the change, want %s:\n%q", name, demand, args)
 		}
 	}
 	c.shutOut(old)

@@ -26,7 +26,7 @@ func TestCertificatesAreRenewedUnderLoadWithoutARestart(t *testing.T) {
 	for range 2 {
 		before, start := c.fingerprints(), time.Now()
 		c.renewed(before)
-		t.Logf("other certificates are published and served after %s", time.Since(start).Round(time.Second))
+		t.Logf("new certificates are published and served after %s", time.Since(start).Round(time.Second))
 		c.served()
 		l.goesOn()
 	}
@@ -39,12 +39,12 @@ func TestCertificatesAreRenewedUnderLoadWithoutARestart(t *testing.T) {
 		t.Errorf("%d writes failed, want none; the last: %v", record.Failed, record.LastFailure)
 	}
 	if got := l.watch.Connections(); got != 1 {
-		t.Errorf("the watch needed %d connections, want that of before the renewals to hold", got)
+		t.Errorf("the watch needed %d connections, want the first one to survive the renewals", got)
 	}
 	c.sameProcesses(processes)
 }
 
-// renewed waits until every certificate is another one than before.
+// renewed waits until every certificate is replaced.
 func (c *cluster) renewed(before map[state.CertificateName]string) {
 	c.t.Helper()
 	c.eventually("waiting until certificates are renewed", settle, func(ctx context.Context) string {
@@ -77,7 +77,7 @@ func (c *cluster) served() {
 				}
 				for _, p := range pods {
 					if got, err := c.servedBy(ctx, &p, name); err != nil || got != want {
-						return fmt.Sprintf("%s serves %.16s (%v), published is %.16s", p.Name, got, err, want)
+						return fmt.Sprintf("%s serves %.16s (%v), but %.16s is published", p.Name, got, err, want)
 					}
 				}
 				return ""

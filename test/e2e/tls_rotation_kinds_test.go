@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// It kills the operator that all tests share: it does not run in parallel with others.
+// It kills the operator that all tests share, so it does not run in parallel.
 func TestARotationOfTheCAsGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(0))))
 	c.ready()
@@ -27,10 +27,10 @@ func TestARotationOfTheCAsGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
 	c.restartedMembers(processes, 1)
 	c.must(c.KillOperator(c.ctx)) // while members learn to trust the new CAs
 	c.signedByAnother(old, state.ClientSide)
-	c.must(c.KillOperator(c.ctx)) // while new certificates are brought to members
+	c.must(c.KillOperator(c.ctx)) // while members get their new certificates
 	processes = c.processes()
 	c.restartedMembers(processes, 1)
-	c.must(c.KillOperator(c.ctx)) // while members forget the old CAs
+	c.must(c.KillOperator(c.ctx)) // while members drop the old CAs
 
 	c.rotated(old)
 	l.goesOn()
@@ -40,7 +40,7 @@ func TestARotationOfTheCAsGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
 	c.shutOut(old)
 }
 
-// restartedMembers waits until so many members run in other processes than before.
+// restartedMembers waits until this many members have restarted.
 func (c *cluster) restartedMembers(before map[string]string, want int) {
 	c.t.Helper()
 	c.eventually(fmt.Sprintf("waiting until %d members were restarted", want), settle, func(context.Context) string {
@@ -57,12 +57,12 @@ func (c *cluster) restartedMembers(before map[string]string, want int) {
 	})
 }
 
-// signedByAnother waits until another CA signs on the side.
+// signedByAnother waits until a new CA signs for the side.
 func (c *cluster) signedByAnother(old credentials, side state.Side) {
 	c.t.Helper()
-	c.eventually(fmt.Sprintf("waiting until another %s CA signs", side), settle, func(context.Context) string {
+	c.eventually(fmt.Sprintf("waiting until a new %s CA signs", side), settle, func(context.Context) string {
 		if c.authority(side) == old.authorities[side] {
-			return "it is the one of before"
+			return "it is unchanged"
 		}
 		return ""
 	})

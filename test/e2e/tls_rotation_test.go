@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// toldToStop is what etcd logs when it is.
+// shutdownMessage is what etcd logs when it receives a signal to stop.
 const toldToStop = "received signal; shutting down"
 
 // stops follows when members stop, and which of them leads.
@@ -32,8 +32,8 @@ func (c *cluster) stops() *framework.Log {
 	return stops
 }
 
-// rolled checks that each of three members was restarted at most so many times, and never while it led. One that has no
-// Pod when the next CA is taken up is spared a restart: it starts with what is trusted by then.
+// rolled checks that each of three members was restarted at most this many times, and never as the leader. A member
+// without a Pod when the trusted CAs change needs one restart less, because it starts with the new ones.
 func (c *cluster) rolled(stops *framework.Log, times int) {
 	c.t.Helper()
 	restarts := stops.Processes() - 3
@@ -41,12 +41,12 @@ func (c *cluster) rolled(stops *framework.Log, times int) {
 		c.broken("there were %d restarts, want at most %d: each member %d times", restarts, most, times)
 	}
 	if followed, led := framework.WhileLeading(stops.Lines(), toldToStop); followed == 0 || led > 0 {
-		c.t.Errorf("of the members that were told to stop %d did not lead and %d did, want none that led:\n%s", followed, led,
+		c.t.Errorf("%d members were stopped as followers and %d as leaders, want no leader:\n%s", followed, led,
 			strings.Join(stops.Lines(), "\n"))
 	}
 }
 
-// credentials are what a client and a member held at a time, and whom they trusted.
+// credentials are the certificates of a client and a member at one time, and the signing CAs.
 type credentials struct {
 	client, peer framework.Identity
 	authorities  map[state.Side]string
@@ -62,7 +62,7 @@ func (c *cluster) credentials() credentials {
 	}
 }
 
-// authority is the fingerprint of the CA that signs on the side.
+// signingCA returns the fingerprint of the CA that signs for the side.
 func (c *cluster) authority(side state.Side) string {
 	c.t.Helper()
 	certificate, err := pki.ParseCertificate(c.secret(resources.AuthorityName(c.key.Name, side)).Data[corev1.TLSCertKey])
@@ -70,7 +70,7 @@ func (c *cluster) authority(side state.Side) string {
 	return pki.Fingerprint(certificate)
 }
 
-// sameAuthority checks that nothing is signed by another CA yet.
+// sameCA checks that the signing CA has not changed yet.
 func (c *cluster) sameAuthority(old credentials, side state.Side) {
 	c.t.Helper()
 	if got := c.authority(side); got != old.authorities[side] {
@@ -78,10 +78,10 @@ func (c *cluster) sameAuthority(old credentials, side state.Side) {
 	}
 }
 
-// pending waits until the status tells that the operator waits for this, in the course of a rotation.
+// pending waits until the status reports that the rotation waits for this.
 func (c *cluster) pending(what string) {
 	c.t.Helper()
-	c.await("waiting until the status tells of "+what, func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the status reports "+what, func(obj *v1alpha1.EtcdCluster) string {
 		for _, kind := range []string{v1alpha1.ConditionCertificatesValid, v1alpha1.ConditionProgressing} {
 			status := metav1.ConditionTrue
 			if differs := framework.HasCondition(obj, kind, status, v1alpha1.ReasonRotatingCA); differs != "" {
@@ -89,13 +89,13 @@ func (c *cluster) pending(what string) {
 			}
 		}
 		if status := framework.ShortStatus(obj); !strings.Contains(status, what) {
-			return "it does not: " + status
+			return "it does not yet: " + status
 		}
 		return ""
 	})
 }
 
-// mustLoad waits until the status asks for something else to be loaded by clients than before.
+// mustLoad waits until status.tls.clientsMustLoad changes.
 func (c *cluster) mustLoad(before string) string {
 	c.t.Helper()
 	obj := c.await("waiting until clients must load the client Secret", func(obj *v1alpha1.EtcdCluster) string {
@@ -107,14 +107,14 @@ func (c *cluster) mustLoad(before string) string {
 	return *obj.Status.TLS.ClientsMustLoad
 }
 
-// acknowledge tells the operator what all clients have loaded.
+// acknowledge confirms what all clients have loaded.
 func (c *cluster) acknowledge(loaded string) {
 	c.t.Helper()
 	c.kubectl("annotate", "--overwrite", "etcd", c.key.Name, v1alpha1.AnnotationClientsLoaded+"="+loaded)
 }
 
-// waitsFor checks that the rotation does not go on by itself, nor by a wrong acknowledgement: after the operator has
-// dealt with a later change of the spec, it still waits for the same.
+// waitsFor checks that the rotation does not continue without an acknowledgment, or with a wrong one: it still waits
+// after the operator has applied a later spec change.
 func (c *cluster) waitsFor(load string) {
 	c.t.Helper()
 	c.acknowledge("something-else")
@@ -123,7 +123,7 @@ func (c *cluster) waitsFor(load string) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Annotations: map[string]string{annotation: load}}
 	})
-	c.eventually("waiting until a change of the spec is dealt with", settle, func(ctx context.Context) string {
+	c.eventually("waiting until a spec change is applied", settle, func(ctx context.Context) string {
 		svc := c.service(resources.ClientServiceName(c.key.Name))
 		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(svc), svc); err != nil {
 			return err.Error()
@@ -133,18 +133,18 @@ func (c *cluster) waitsFor(load string) {
 		}
 		return ""
 	})
-	obj := c.await("waiting until the status speaks of the changed spec", func(obj *v1alpha1.EtcdCluster) string {
+	obj := c.await("waiting until the status reflects the changed spec", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.HasCondition(obj, v1alpha1.ConditionProgressing, metav1.ConditionTrue, v1alpha1.ReasonRotatingCA)
 	})
 	if got := ptr.Deref(obj.Status.TLS.ClientsMustLoad, ""); got != load {
-		c.t.Errorf("clients must load %q, want %q as before: nobody has acknowledged it", got, load)
+		c.t.Errorf("clients must load %q, want %q as before: it was not acknowledged", got, load)
 	}
 	if got := []string{c.authority(state.PeerSide), c.authority(state.ClientSide)}; !slices.Equal(got, authorities) {
-		c.t.Errorf("the rotation went on although it had to wait: %.16s sign, before it was %.16s", got, authorities)
+		c.t.Errorf("the rotation continued although it had to wait: the signing CAs are %.16s, and were %.16s", got, authorities)
 	}
 }
 
-// trusts checks that every member, and what clients are given, trusts so many CAs of clients.
+// trusts checks that every member and the client Secret trust this many client CAs.
 func (c *cluster) trusts(want int) {
 	c.t.Helper()
 	pods, err := c.members.Pods(c.ctx)
@@ -179,7 +179,7 @@ func trustOf(pod *corev1.Pod) string {
 // getsIn waits until every member accepts the client.
 func (c *cluster) getsIn(client framework.Identity) {
 	c.t.Helper()
-	client.Roots = nil // what the members think of it is of interest here
+	client.Roots = nil // only the members' verdict on the client matters here
 	c.eventually("waiting until every member accepts a client", settle, func(ctx context.Context) string {
 		pods, err := c.members.Pods(ctx)
 		if err != nil {
@@ -199,7 +199,7 @@ func (c *cluster) getsIn(client framework.Identity) {
 	})
 }
 
-// rotated waits until the rotation is over, and checks that everybody has and trusts the new CAs only.
+// rotated waits until the rotation is over, and checks that members and clients use and trust only the new CAs.
 func (c *cluster) rotated(old credentials) {
 	c.t.Helper()
 	c.await("waiting until the rotation is over", func(obj *v1alpha1.EtcdCluster) string {
@@ -221,11 +221,11 @@ func (c *cluster) rotated(old credentials) {
 	c.getsIn(c.identity(state.ClientCertificate))
 }
 
-// shutOut checks that certificates of before are good for nothing any more.
+// shutOut checks that the old certificates are rejected.
 func (c *cluster) shutOut(old credentials) {
 	c.t.Helper()
-	c.turnedAway(c.t, resources.ClientPort, map[string]framework.Identity{"a client of before": old.client})
-	c.turnedAway(c.t, resources.PeerPort, map[string]framework.Identity{"a member of before": old.peer})
+	c.turnedAway(c.t, resources.ClientPort, map[string]framework.Identity{"a client with an old certificate": old.client})
+	c.turnedAway(c.t, resources.PeerPort, map[string]framework.Identity{"a member with an old certificate": old.peer})
 }
 
 // onlyTrust waits until the only ConfigMaps of CAs left are those that Pods mount.
@@ -251,7 +251,7 @@ func (c *cluster) onlyTrust() {
 			return err.Error()
 		}
 		if want := slices.Sorted(maps.Keys(mounted)); !slices.Equal(got, want) {
-			return fmt.Sprintf("they are %v, mounted are %v", got, want)
+			return fmt.Sprintf("they are %v, but Pods mount %v", got, want)
 		}
 		return ""
 	})

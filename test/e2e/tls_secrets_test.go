@@ -60,14 +60,14 @@ func TestCertificatesOfSomebodyElseAreUsedAndWatched(t *testing.T) {
 	c.shutOut(old)
 }
 
-// Secrets that somebody else keeps.
+// Secrets that the user manages.
 const (
 	peerSource   = "my-peer"
 	serverSource = "my-server"
 	clientSource = "my-client"
 )
 
-// sourceOf are the certificates that are taken from each of the Secrets.
+// sourceOf lists the certificates that come from each Secret.
 func sourceOf(secret string) []state.CertificateName {
 	return map[string][]state.CertificateName{
 		peerSource:   {state.PeerCertificate},
@@ -76,7 +76,7 @@ func sourceOf(secret string) []state.CertificateName {
 	}[secret]
 }
 
-// owner has two CAs and brings certificates of them.
+// owner has two CAs and supplies certificates from them.
 type owner struct {
 	*cluster
 	peerCA, clientCA pki.Pair
@@ -94,7 +94,7 @@ func (o owner) ca(secret string) pki.Pair {
 	return o.clientCA
 }
 
-// request is what the Secret must be valid for, as the description of spec.tls.secrets has it for three members.
+// request is what the Secret's certificate must be valid for with three members, as spec.tls.secrets documents it.
 func (o owner) request(secret string) pki.Request {
 	r := pki.Request{CommonName: secret, Client: true, Lifetime: time.Hour}
 	peers := "*." + resources.PeerServiceName(o.key.Name) + "." + o.namespace + ".svc"
@@ -120,7 +120,7 @@ func (o owner) issued(secret string, r pki.Request) map[string][]byte {
 	return map[string][]byte{"ca.crt": ca.Cert, corev1.TLSCertKey: leaf.Cert, corev1.TLSPrivateKeyKey: leaf.Key}
 }
 
-// bring writes the Secret with this data, changed by some of which nil removes.
+// bring writes the Secret with this data and the overrides. A nil override removes its key.
 func (c *cluster) bring(name string, data, changes map[string][]byte) {
 	c.t.Helper()
 	data = maps.Clone(data)
@@ -133,7 +133,7 @@ func (c *cluster) bring(name string, data, changes map[string][]byte) {
 		ObjectMeta: metav1.ObjectMeta{
 			Namespace: c.namespace, Name: name, Labels: map[string]string{resources.LabelCluster: c.key.Name},
 		},
-		Data: data, // of type Opaque: one of type kubernetes.io/tls could not lack a key
+		Data: data, // Opaque, because a kubernetes.io/tls Secret cannot lack a key
 	}
 	err := c.Client.Create(c.ctx, s)
 	if apierrors.IsAlreadyExists(err) {
@@ -150,8 +150,8 @@ func validity(obj *v1alpha1.EtcdCluster) string {
 	return ""
 }
 
-// faultsAreNamed damages one Secret after the other. The condition must name it and the key; members go on with what
-// they have.
+// faultsAreNamed damages each Secret in turn. The condition must name the Secret and the key, and members must keep
+// their current certificates.
 func (c *cluster) faultsAreNamed(o owner, w *writing) {
 	c.t.Helper()
 	elsewhere := o.request(serverSource)
@@ -191,10 +191,10 @@ func (c *cluster) faultsAreNamed(o owner, w *writing) {
 	}
 }
 
-// named waits until the status tells that certificates are not valid, in all of these words.
+// named waits until the status reports invalid certificates with all of these words.
 func (c *cluster) named(what string, words []string) {
 	c.t.Helper()
-	obj := c.await("waiting until the status tells of "+what, func(obj *v1alpha1.EtcdCluster) string {
+	obj := c.await("waiting until the status reports "+what, func(obj *v1alpha1.EtcdCluster) string {
 		differs := framework.HasCondition(obj, v1alpha1.ConditionCertificatesValid, metav1.ConditionFalse,
 			v1alpha1.ReasonCertificateProblem)
 		for _, word := range words {
@@ -207,7 +207,7 @@ func (c *cluster) named(what string, words []string) {
 	c.t.Logf("%s: %s", what, validity(obj))
 }
 
-// newLeaves brings other certificates of the same CAs, which members serve without a restart.
+// newLeaves supplies new certificates from the same CAs, which members serve without a restart.
 func (c *cluster) newLeaves(o owner) {
 	c.t.Helper()
 	old := c.credentials()
@@ -221,7 +221,7 @@ func (c *cluster) newLeaves(o owner) {
 	c.sameAuthority(old, state.ClientSide)
 }
 
-// taken waits until what the Secrets hold is published.
+// taken waits until the Secrets' certificates are published.
 func (c *cluster) taken(secrets ...string) {
 	c.t.Helper()
 	for _, secret := range secrets {
@@ -229,7 +229,7 @@ func (c *cluster) taken(secrets ...string) {
 		c.must(err)
 		want := pki.Fingerprint(certificate)
 		for _, name := range sourceOf(secret) {
-			c.eventually(fmt.Sprintf("waiting until the %s certificate is that of Secret %s", name, secret), settle,
+			c.eventually(fmt.Sprintf("waiting until the %s certificate matches Secret %s", name, secret), settle,
 				func(ctx context.Context) string {
 					if got, err := c.published(ctx, name); err != nil || got != want {
 						return fmt.Sprintf("it is %.16s (%v), want %.16s", got, err, want)

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// withTLS changes what the spec says of certificates.
+// withTLS changes spec.tls.
 func withTLS(changes ...func(*v1alpha1.TLSSpec)) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) {
 		if s.TLS == nil {
@@ -48,7 +48,7 @@ func caRotation(text string) func(*v1alpha1.TLSSpec) {
 	return func(s *v1alpha1.TLSSpec) { s.CARotation = ptr.To(text) }
 }
 
-// secret of the cluster's namespace.
+// secret gets a Secret in the cluster's namespace.
 func (c *cluster) secret(name string) *corev1.Secret {
 	c.t.Helper()
 	s := &corev1.Secret{}
@@ -81,7 +81,7 @@ func (c *cluster) published(ctx context.Context, name state.CertificateName) (st
 	return pki.Fingerprint(certificate), nil
 }
 
-// fingerprints are those of all certificates that the cluster publishes.
+// fingerprints returns the fingerprints of all certificates that the cluster publishes.
 func (c *cluster) fingerprints() map[state.CertificateName]string {
 	c.t.Helper()
 	all := map[state.CertificateName]string{}
@@ -93,7 +93,7 @@ func (c *cluster) fingerprints() map[state.CertificateName]string {
 	return all
 }
 
-// address at which a port of the member can be reached, and the name by which its certificate is checked.
+// address returns the address of a member's port, and the name that its certificate is verified against.
 func (c *cluster) address(member string, port int) (address, serverName string) {
 	c.t.Helper()
 	address, stop, err := c.Reach(c.ctx, c.pod(member), port)
@@ -120,7 +120,7 @@ func (c *cluster) everyMember(f func(member string)) {
 	}
 }
 
-// certificatesValid waits until nothing of the certificates is left to do, and the cluster is Ready.
+// certificatesValid waits until no certificate work is pending and the cluster is Ready.
 func (c *cluster) certificatesValid() *v1alpha1.EtcdCluster {
 	c.t.Helper()
 	c.condition(v1alpha1.ConditionCertificatesValid, metav1.ConditionTrue, v1alpha1.ReasonCertificatesValid)

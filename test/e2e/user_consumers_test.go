@@ -89,7 +89,7 @@ func TestCoreDNSAnswersFromItsPrefixWhileEtcdIsUpgraded(t *testing.T) {
 		time.Sleep(50 * time.Millisecond)
 	}
 	w.eventually("waiting until CoreDNS answers after the upgrade", settle, ask)
-	t.Logf("%d right answers during the upgrade, the slowest after %s", answers, longest.Round(time.Millisecond))
+	t.Logf("%d correct answers during the upgrade, the slowest after %s", answers, longest.Round(time.Millisecond))
 }
 
 // coreDNS runs CoreDNS without a cache in the network of a node. It reads each zone as the EtcdUser of that name.

@@ -74,7 +74,7 @@ func TestUsersOutliveARestoreALostQuorumAndHibernation(t *testing.T) {
 	}
 }
 
-// neverReadsOthers tries that all the time, at the Pod and so before any Service leads there.
+// neverReadsOthers keeps trying to read other users' keys, directly at the Pod and so before any Service leads there.
 func (a *application) neverReadsOthers(during func()) {
 	a.t.Helper()
 	ctx, stop := context.WithCancel(a.ctx)

@@ -39,7 +39,7 @@ func TestATenantGetsNoMoreThanItsPrefix(t *testing.T) {
 			app.isLimitedTo("/web/")
 
 			if _, err := web.tryKubectl("patch", "etcduser", "app", "--type=merge", "-p", `{"spec": {"clusterName": "dmeo"}}`); err == nil {
-				t.Error("a typing error has taken the user from its cluster")
+				t.Error("a typo has detached the user from its cluster")
 			}
 
 			root := "--user=root:" + string(c.secret("demo-root-user").Data["password"])
@@ -47,7 +47,7 @@ func TestATenantGetsNoMoreThanItsPrefix(t *testing.T) {
 			web.createUser("admin", c, may(v1alpha1.AccessRead, "/web/"))
 			web.userIs("admin", metav1.ConditionFalse, v1alpha1.ReasonUserExists)
 			if _, err := web.tryKubectl("get", "secret", "admin-etcd"); err == nil {
-				web.broken("an EtcdUser got a certificate for somebody else's user")
+				web.broken("an EtcdUser got a certificate for an etcd user that it does not own")
 			}
 
 			c.edit(func(s *v1alpha1.EtcdClusterSpec) {
@@ -60,7 +60,7 @@ func TestATenantGetsNoMoreThanItsPrefix(t *testing.T) {
 	}
 }
 
-// triesEtcd makes the calls that would bring a user of /web/ more.
+// triesEtcd tries the calls that would give a user of /web/ more access.
 func (a *application) triesEtcd(owner *clientv3.Client) {
 	a.t.Helper()
 	ctx, c := a.ctx, a.etcd()
@@ -73,11 +73,11 @@ func (a *application) triesEtcd(owner *clientv3.Client) {
 	nested := clientv3.OpTxn(nil, []clientv3.Op{clientv3.OpGet("/other/key")}, nil)
 	for what, err := range map[string]error{
 		"write a sibling":              failure(c.Put(ctx, "/website", "")),
-		"read on from its prefix":      failure(c.Get(ctx, "/web/", clientv3.WithFromKey())),
-		"delete on from its prefix":    failure(c.Delete(ctx, "/web/", clientv3.WithFromKey())),
+		"read past its prefix":         failure(c.Get(ctx, "/web/", clientv3.WithFromKey())),
+		"delete past its prefix":       failure(c.Delete(ctx, "/web/", clientv3.WithFromKey())),
 		"read in a nested transaction": failure(c.Txn(ctx).Then(nested).Commit()),
 		"guess a value":                failure(c.Txn(ctx).If(clientv3.Compare(clientv3.Value("/other/key"), "=", "secret")).Commit()),
-		"revoke a neighbour's lease":   failure(c.Revoke(ctx, lease.ID)),
+		"revoke a neighbor's lease":    failure(c.Revoke(ctx, lease.ID)),
 		"compact":                      failure(c.Compact(ctx, 1)),
 		"grant itself root":            failure(c.UserGrantRole(ctx, a.namespace+".app", "root")),
 		"change the password of root":  failure(c.UserChangePassword(ctx, "root", "mine")),
@@ -89,13 +89,13 @@ func (a *application) triesEtcd(owner *clientv3.Client) {
 	}
 	for key, option := range map[string]clientv3.OpOption{"/other/": clientv3.WithPrefix(), "/web/": clientv3.WithFromKey()} {
 		if answer := <-c.Watch(ctx, key, option, clientv3.WithRev(1)); !strings.Contains(errorText(answer.Err()), "permission denied") {
-			a.broken("a watch from %s brings %v (%v)", key, answer.Events, answer.Err())
+			a.broken("a watch from %s returns %v (%v)", key, answer.Events, answer.Err())
 		}
 	}
 }
 
-// triesGateway signs in as APISIX does, and tries to do without. The requests have no header Accept, so etcd takes a
-// request without a token for one of the member's own certificate (server/auth/store.go, AuthInfoFromTLS).
+// triesGateway signs in as APISIX does, and also tries without a token. The requests have no Accept header, so etcd
+// attributes a request without a token to the member's own certificate (server/auth/store.go, AuthInfoFromTLS).
 func (a *application) triesGateway() {
 	a.t.Helper()
 	config, err := a.TLSFrom(a.ctx, a.key, "localhost")

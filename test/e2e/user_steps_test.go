@@ -30,7 +30,7 @@ func may(access v1alpha1.KeyAccess, prefix string) func(*v1alpha1.EtcdUserSpec) 
 	}
 }
 
-// forGateway is a user that only its password names.
+// forGateway is a user that is identified only by its password.
 func forGateway(s *v1alpha1.EtcdUserSpec) {
 	s.Password, s.Certificate = &v1alpha1.UserPassword{}, &v1alpha1.UserCertificate{WithCommonName: new(false)}
 }
@@ -107,7 +107,7 @@ func (a *application) losesAccess(prefix string) {
 	a.t.Helper()
 	a.eventually("waiting until "+a.key.Name+" is refused", settle, func(ctx context.Context) string {
 		if _, err := a.etcd().Get(ctx, prefix); !etcd.Forbidden(err) {
-			return "it is not. " + errorText(err)
+			return "it is not refused. " + errorText(err)
 		}
 		return ""
 	})
@@ -123,7 +123,7 @@ func (a *application) isRefused(what string, err error) {
 	}
 }
 
-// programs are directories of what the local Kubernetes was made of.
+// programs returns the directories with the binaries of the local Kubernetes.
 type programs struct {
 	CoreDNS string            `json:"coreDNS"`
 	Etcd    map[string]string `json:"etcd"`

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// It does not run in parallel with others: what they do costs requests.
+// It does not run in parallel, because other tests cause requests.
 func TestAThousandEtcdUsersAtRestCostNoRequest(t *testing.T) {
 	const users, rest = 1000, 70 * time.Second
 	w := newWorld(t)
@@ -71,7 +71,7 @@ func TestAThousandEtcdUsersAtRestCostNoRequest(t *testing.T) {
 	}
 }
 
-// A rotation names the users whose Secrets it waits for, and goes on when they are written.
+// A rotation names the users whose Secrets it waits for, and continues once they are written.
 func TestARotationNamesTheUserWhoseSecretIsTaken(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)

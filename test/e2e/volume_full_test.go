@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// The volumes of the local Kubernetes are file systems of exactly their size, so that one can really be full.
+// The volumes of the local Kubernetes are file systems of exactly their size, so they can really fill up.
 func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
@@ -31,7 +31,7 @@ func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testi
 	volume := c.volumeOf(victim)
 	c.fillUp(victim)
 	w.untilFull(victim)
-	obj := c.await("waiting until it is told what to do", func(obj *v1alpha1.EtcdCluster) string {
+	obj := c.await("waiting until the status says what to do", func(obj *v1alpha1.EtcdCluster) string {
 		if why := framework.Mentions(obj, v1alpha1.ConditionProgressing, victim.Name+" stopped because its volume is full"); why != "" {
 			return why
 		}
@@ -50,7 +50,7 @@ func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testi
 	c.event(v1alpha1.ReasonVolumeGrowing)
 	c.sameMembers(ids)
 	if now := c.volumeOf(c.pod(victim.Name)); now.UID != volume.UID {
-		c.broken("%s runs on the claim %s, want %s as before", victim.Name, now.Name, volume.Name)
+		c.broken("%s runs on the PVC %s, want %s as before", victim.Name, now.Name, volume.Name)
 	}
 	c.onlyVolumesOfMembers()
 	w.nothingLost()
@@ -63,17 +63,17 @@ func (c *cluster) fillUp(pod *corev1.Pod) {
 	c.must(framework.FillVolume(c.pathOf(pod)))
 }
 
-// untilFull writes more than the databases have room for, until etcd of the member with the full volume has ended.
+// untilFull writes more than the databases have room for, until etcd crashes on the full volume.
 func (w *writing) untilFull(victim *corev1.Pod) {
 	w.t.Helper()
 	value, n := strings.Repeat("x", mebibyte/2), 0
 	w.eventually("waiting until etcd of "+victim.Name+" ends", settle, func(ctx context.Context) string {
 		if s := w.pod(victim.Name).Status.ContainerStatuses[0]; s.RestartCount > victim.Status.ContainerStatuses[0].RestartCount {
-			w.t.Logf("%s ended after %d values: %.300s", victim.Name, n, s.LastTerminationState.Terminated.Message)
+			w.t.Logf("%s crashed after %d values: %.300s", victim.Name, n, s.LastTerminationState.Terminated.Message)
 			return ""
 		}
 		if n++; n > 100 {
-			return "100 values are written and it runs on"
+			return "it is still running after 100 values"
 		}
 		etcd, err := w.members.Client(ctx, w.memberBeside(victim.Name))
 		if err == nil {
@@ -82,6 +82,6 @@ func (w *writing) untilFull(victim *corev1.Pod) {
 		if err != nil {
 			return err.Error()
 		}
-		return "it runs still"
+		return "it is still running"
 	})
 }

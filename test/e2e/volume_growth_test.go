@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// fixedQuota is one that does not follow the volumes, so that their growth restarts no member.
+// fixedQuota does not follow the volume size, so that an expansion restarts no member.
 func fixedQuota(size string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) {
 		s.Etcd = &v1alpha1.EtcdOptions{QuotaBackendBytes: ptr.To(resource.MustParse(size))}
@@ -37,7 +37,7 @@ func TestTheVolumeOfAMemberWithoutAPodIsExpandedToo(t *testing.T) {
 	c.ready()
 	w := c.write()
 
-	// A quota for Pods keeps the one that is lost from being created again.
+	// A Pod quota prevents the lost Pod from being recreated.
 	quota := &corev1.ResourceQuota{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "no-more-pods"},
 		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: resource.MustParse("2")}},
@@ -72,7 +72,7 @@ func TestAnExpansionThatTheStorageClassRefusesIsToldAndCanBeTakenBack(t *testing
 	c.ready()
 	data := c.fill()
 	c.edit(volumeSize("2Gi"))
-	c.await("waiting until the refusal is told", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until the refusal is reported", func(obj *v1alpha1.EtcdCluster) string {
 		if why := framework.HasCondition(
 			obj, v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonVolumeGrowthRefused); why != "" {
 			return why
@@ -87,7 +87,7 @@ func TestAnExpansionThatTheStorageClassRefusesIsToldAndCanBeTakenBack(t *testing
 func TestAnExpansionThatTheProviderCannotGiveIsTakenBack(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
-	w.localOnly() // whose volumes have 1Ti at most
+	w.localOnly() // its volumes are limited to 1Ti
 	c := w.create("demo", spec(3, fixedQuota("64Mi")))
 	c.ready()
 	writer := c.write()
@@ -112,7 +112,7 @@ func (c *cluster) podUIDs() map[string]string {
 	return uids
 }
 
-// volumesHave waits until every volume has the size: in its claim's status and, where it can be seen, on the disk.
+// volumesHave waits until every volume has the size, in its PVC's status and, where visible, on the disk.
 func (c *cluster) volumesHave(size string) {
 	c.t.Helper()
 	want := resource.MustParse(size)
@@ -139,12 +139,12 @@ func (c *cluster) volumesHave(size string) {
 		c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv))
 		var fs syscall.Statfs_t
 		c.must(syscall.Statfs(pv.Spec.Local.Path, &fs))
-		// A file system takes some of its device for itself.
+		// A file system uses part of its device for metadata.
 		if got := int64(fs.Blocks) * fs.Bsize; got < want.Value()/100*85 {
 			c.t.Errorf("the file system of %s has %d bytes, want nearly %d", claim.Name, got, want.Value())
 		}
 	}
 }
 
-// shortly is long enough for what needs neither an expansion nor a restart.
+// shortly is long enough for a change that needs neither an expansion nor a restart.
 const shortly = 30 * time.Second

@@ -67,7 +67,7 @@ func TestAWebhookThatKeepsTheFormerImageCausesNoLoop(t *testing.T) {
 		return ""
 	})
 	w.atRest()
-	c.await("waiting until nobody waits for a restart", func(obj *v1alpha1.EtcdCluster) string {
+	c.await("waiting until no restart is pending", func(obj *v1alpha1.EtcdCluster) string {
 		if m := obj.Status.Members[0]; m.Health != v1alpha1.HealthHealthy {
 			return framework.ShortStatus(obj)
 		}
@@ -76,8 +76,8 @@ func TestAWebhookThatKeepsTheFormerImageCausesNoLoop(t *testing.T) {
 	c.remade(before, false, false)
 }
 
-// rewriteImages has every Pod that is created or changed in the namespace get other images, by a webhook that the test
-// serves. A container that is created had no image before.
+// rewriteImages serves a webhook that changes the images of every Pod that is created or updated in the namespace. For
+// a new container, the former image is empty.
 func (w *world) rewriteImages(rewrite func(before, image string) string) {
 	w.t.Helper()
 	w.localOnly() // its API server runs on this machine
@@ -100,17 +100,17 @@ func (w *world) rewriteImages(rewrite func(before, image string) string) {
 	webhook := w.webhookForPods(server)
 	w.must(w.Client.Create(w.ctx, webhook))
 	w.atLast("remove the webhook", func(ctx context.Context) error { return w.Client.Delete(ctx, webhook) })
-	w.eventually("waiting until the API server asks the webhook", settle, func(ctx context.Context) string {
-		// Pod Security refuses the Pod, after the webhook was asked.
+	w.eventually("waiting until the API server calls the webhook", settle, func(ctx context.Context) string {
+		// Pod Security rejects the Pod after the webhook is called.
 		_, err := w.Run(ctx, w.Kubectl("-n", w.namespace, "run", "trial", "--image=trial", "--dry-run=server")...)
 		if !asked.Load() {
-			return fmt.Sprintf("it does not (%v)", err)
+			return fmt.Sprintf("the webhook was not called (%v)", err)
 		}
 		return ""
 	})
 }
 
-// webhookForPods has the API server ask this server about the Pods of the namespace.
+// webhookForPods registers this server as a webhook for the Pods of the namespace.
 func (w *world) webhookForPods(server *httptest.Server) *admissionregistrationv1.MutatingWebhookConfiguration {
 	return &admissionregistrationv1.MutatingWebhookConfiguration{
 		ObjectMeta: metav1.ObjectMeta{Name: w.namespace},
@@ -134,7 +134,7 @@ func (w *world) webhookForPods(server *httptest.Server) *admissionregistrationv1
 	}
 }
 
-// rewritten is the answer that gives the containers of the Pod their other images.
+// rewritten returns the admission response that replaces the Pod's images.
 func rewritten(
 	r *admissionv1.AdmissionRequest, rewrite func(before, image string) string,
 ) (*admissionv1.AdmissionResponse, error) {

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-// memberBeside is the name of a member that is not the named one.
+// memberBeside returns the name of any other member.
 func (c *cluster) memberBeside(not string) string {
 	c.t.Helper()
 	for name := range c.ids() {
@@ -20,7 +20,7 @@ func (c *cluster) memberBeside(not string) string {
 	return ""
 }
 
-// wipe removes everything from the member's volume, below the running etcd.
+// wipe removes everything from the member's volume while etcd runs.
 func (c *cluster) wipe(pod *corev1.Pod) {
 	c.t.Helper()
 	c.must(framework.WipeVolume(c.pathOf(pod)))

@@ -1,8 +1,8 @@
 //go:build e2e
 
-// Package e2e tests the operator, which runs in a Pod, on a real Kubernetes: what a user does and what goes wrong, with
-// data read back every time. The journeys, whose names begin with TestJourney, together tell what users rely on:
-// "make e2e" runs them. "make e2e-full" runs everything.
+// Package e2e tests the operator, running in a Pod, on a real Kubernetes: user actions and failures, with the data read
+// back every time. The journeys, whose names begin with TestJourney, cover what users rely on, and "make e2e" runs
+// them. "make e2e-full" runs everything.
 package e2e
 
 import (
@@ -26,9 +26,9 @@ import (
 )
 
 const (
-	// parallel is how many tests run at a time: they wait most of the time, so more than there are cores.
+	// parallel is how many tests run at a time. They mostly wait, so it exceeds the number of cores.
 	parallel = 4
-	// limit is for one test.
+	// limit is the timeout of one test.
 	limit = 15 * time.Minute
 )
 
@@ -74,8 +74,8 @@ type world struct {
 	namespace string
 }
 
-// newWorld makes a namespace. It is removed after the test, at once and without waiting; a test that failed first tells
-// all that explains why.
+// newWorld creates a namespace, which is deleted after the test without waiting. A failed test first prints
+// diagnostics.
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	e, err := environment()
@@ -104,25 +104,25 @@ func newWorld(t *testing.T) *world {
 	return w
 }
 
-// localOnly skips a test of faults that only the local Kubernetes can have.
+// localOnly skips a test whose faults can only be injected into the local Kubernetes.
 func (w *world) localOnly() {
 	w.t.Helper()
 	if w.Provider != framework.Local {
-		w.t.Skip("a fault that only the local Kubernetes can have")
+		w.t.Skip("only the local Kubernetes supports this fault")
 	}
 }
 
-// locally does what only the local Kubernetes permits. Elsewhere the test goes on without it, and tells so.
+// locally runs a step that only the local Kubernetes supports. Elsewhere, it logs that the step is skipped.
 func (w *world) locally(what string, do func()) {
 	w.t.Helper()
 	if w.Provider != framework.Local {
-		w.t.Logf("left out, because only the local Kubernetes permits it: %s", what)
+		w.t.Logf("skipped, because only the local Kubernetes supports it: %s", what)
 		return
 	}
 	do()
 }
 
-// must ends the test when there is an error.
+// must fails the test on an error.
 func (w *world) must(err error) {
 	w.t.Helper()
 	if err != nil {
@@ -130,8 +130,7 @@ func (w *world) must(err error) {
 	}
 }
 
-// broken reports that something did not hold which Quorate promises at any time, on any machine. No second run excuses
-// it.
+// broken reports a violation of what Quorate promises at all times, on any machine. A passing retry does not excuse it.
 func (w *world) broken(format string, args ...any) {
 	w.t.Helper()
 	verdict.ReportBroken(w.t, format, args...)

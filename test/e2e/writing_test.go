@@ -31,7 +31,7 @@ func (c *cluster) write() *writing {
 	return w
 }
 
-// goesOn waits until further writes are acknowledged.
+// continues waits until further writes are acknowledged.
 func (w *writing) goesOn() {
 	w.t.Helper()
 	ctx, cancel := w.within(settle)
@@ -49,7 +49,7 @@ func (w *writing) nothingLost() framework.Record {
 	return record
 }
 
-// gapAtMost checks that the cluster was available throughout, but for so long at a time.
+// gapAtMost checks that no write pause was longer than the limit.
 func (w *writing) gapAtMost(d time.Duration) {
 	w.t.Helper()
 	if r := w.writer.Record(); r.LongestGap > d {
@@ -85,7 +85,7 @@ func (c *cluster) holds(d data) {
 	c.must(err)
 }
 
-// empty checks that the cluster holds nothing of the data.
+// empty checks that the cluster holds none of the data.
 func (c *cluster) empty(d data) {
 	c.t.Helper()
 	list, err := c.members.Listed(c.ctx)
