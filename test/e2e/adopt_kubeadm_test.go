@@ -27,7 +27,7 @@ import (
 )
 
 // The kube-apiserver keeps running with the flags and certificates that it had.
-func TestAdoptKubeadmsEtcdUnderARunningKubeAPIServer(t *testing.T) {
+func TestAdoptKubeadm_APIServerKeepsRunning(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

@@ -17,7 +17,7 @@ import (
 )
 
 // Every manifest has the consent from the start, so only the refusal protects the source.
-func TestAdoptRefusesBadInputAndLeavesTheSourceUntouched(t *testing.T) {
+func TestAdopt_BadInputLeavesSourceUntouched(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	old := w.bitnami(sourceImage, 1, sessionTTL)

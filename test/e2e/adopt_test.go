@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/test/framework/source"
 )
 
-func TestAdoptThreeMembersThatStayFencedWhenTheyAreStartedAgain(t *testing.T) {
+func TestAdopt_SourceStaysFencedAfterRestart(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()
@@ -71,7 +71,7 @@ func TestAdoptThreeMembersThatStayFencedWhenTheyAreStartedAgain(t *testing.T) {
 	}
 }
 
-func TestAdoptEtcd34FromDebian(t *testing.T) {
+func TestAdopt_Etcd34FromDebian(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
@@ -109,7 +109,7 @@ func (w *world) loadEtcd34() string {
 }
 
 // The pause is long enough for the source's readiness probe to fail, so its Service no longer leads to it.
-func TestAdoptLiftsTheFenceAfterMaxPauseAndCanBeTriedAgain(t *testing.T) {
+func TestAdopt_MaxPauseLiftsFenceAndAllowsRetry(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin := w.plugin()
@@ -154,7 +154,7 @@ func (c *cluster) leftRunning(before *corev1.Pod) {
 }
 
 // This test kills the operator that all tests share, so it does not run in parallel. It does not use the plugin.
-func TestAdoptContinuesWhenTheOperatorIsKilledAtEachStep(t *testing.T) {
+func TestAdopt_OperatorKilledAtEachStep(t *testing.T) {
 	w := newWorld(t)
 	// Each new operator may have to wait for the leader election, and the lease must outlast that.
 	old := w.bitnami(sourceImage, 3, 2*sessionTTL)

@@ -21,7 +21,7 @@ import (
 
 // The datastore of a running kube-apiserver is restored to the time before a mistake. Neither the API server nor its
 // clients are restarted.
-func TestAKubernetesWhoseDatastoreIsRestoredSeesTheTruth(t *testing.T) {
+func TestRestore_UnderRunningAPIServer(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

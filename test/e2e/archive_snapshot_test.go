@@ -16,7 +16,7 @@ import (
 )
 
 // A cluster is created from a file that etcdctl saved, after a first attempt with a path that does not exist.
-func TestASnapshotFileIsRestoredOnceItsPathIsRight(t *testing.T) {
+func TestRestore_SnapshotFileAfterPathIsCorrected(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	old := w.create("old", spec(1, withTLS(mode(v1alpha1.TLSDisabled))))
@@ -37,7 +37,7 @@ func TestASnapshotFileIsRestoredOnceItsPathIsRight(t *testing.T) {
 				return ""
 			}
 		}
-		return "no condition names it"
+		return "no condition reports it"
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = from("saved/old.db") })
 	c.ready()
@@ -45,7 +45,7 @@ func TestASnapshotFileIsRestoredOnceItsPathIsRight(t *testing.T) {
 }
 
 // Removing a restore that cannot run leaves an empty cluster.
-func TestARestoreThatIsTakenBackLeavesAnEmptyCluster(t *testing.T) {
+func TestRestore_WithdrawnLeavesEmptyCluster(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) {
@@ -59,7 +59,7 @@ func TestARestoreThatIsTakenBackLeavesAnEmptyCluster(t *testing.T) {
 				return ""
 			}
 		}
-		return "no condition names it"
+		return "no condition reports it"
 	})
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Restore = nil })
 	c.ready()

@@ -17,12 +17,12 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestEverythingIsLostAndComesBackFromABucket(t *testing.T) {
+func TestRestore_LostNamespaceFromS3(t *testing.T) {
 	t.Parallel()
 	everythingIsLost(t, s3Server())
 }
 
-func TestEverythingIsLostAndComesBackFromGoogle(t *testing.T) {
+func TestRestore_LostNamespaceFromGCS(t *testing.T) {
 	t.Parallel()
 	everythingIsLost(t, googleServer(t))
 }

@@ -101,7 +101,7 @@ func (c *cluster) isSealed() {
 	}
 }
 
-func TestEverySupportedMinorFormsAClusterAndGrows(t *testing.T) {
+func TestBootstrap_EverySupportedMinorFormsAndGrows(t *testing.T) {
 	t.Parallel()
 	for _, v := range []string{"3.5.36", "3.6.17", "3.7.4"} {
 		t.Run(v, func(t *testing.T) {
@@ -121,7 +121,7 @@ func TestEverySupportedMinorFormsAClusterAndGrows(t *testing.T) {
 	}
 }
 
-func TestTheCheckForLostWritesFindsADeletedKey(t *testing.T) {
+func TestLostWritesCheck_FindsDeletedKey(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()

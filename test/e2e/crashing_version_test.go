@@ -16,7 +16,7 @@ import (
 const crashingVersion = "3.7.98"
 
 // A version that crashes on start reaches only one member, and reverting the version repairs it.
-func TestAVersionThatCrashesStopsAtOneMemberAndIsMendedByEditingItBack(t *testing.T) {
+func TestUpgrade_CrashingVersionStopsAtOneMemberUntilReverted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly() // only there can an image be loaded

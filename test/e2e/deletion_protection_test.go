@@ -18,7 +18,7 @@ import (
 )
 
 // It removes the policy's binding, which all tests share, so it does not run in parallel.
-func TestDeletionProtectionIsEnforcedOrReportedAsMissing(t *testing.T) {
+func TestDeletionProtection_EnforcedOrReportedMissing(t *testing.T) {
 	w := newWorld(t)
 	install := sync.OnceFunc(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Minute)

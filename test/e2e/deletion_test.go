@@ -62,7 +62,7 @@ func (c *cluster) onlyLeft(want map[string]int) {
 	})
 }
 
-func TestAClusterRecreatedAtOnceResumesOrStartsEmpty(t *testing.T) {
+func TestDeletion_RecreatedClusterResumesOrStartsEmpty(t *testing.T) {
 	t.Parallel()
 	for _, policy := range []v1alpha1.ReclaimPolicy{v1alpha1.ReclaimRetain, v1alpha1.ReclaimDelete} {
 		t.Run(string(policy), func(t *testing.T) {
@@ -98,7 +98,7 @@ func TestAClusterRecreatedAtOnceResumesOrStartsEmpty(t *testing.T) {
 // hold is a finalizer that keeps deleted PVCs.
 const hold = "example.com/hold"
 
-func TestVolumesRetiredByAScaleDownNeverStartAgain(t *testing.T) {
+func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(5))
 	c.ready()

@@ -22,7 +22,7 @@ import (
 )
 
 // Nothing but the bucket survives. A tenant in another namespace gets a certificate of the new CA.
-func TestTheSameManifestsRestoreThreeLostNamespaces(t *testing.T) {
+func TestDisaster_SameManifestsRestoreLostNamespaces(t *testing.T) {
 	t.Parallel()
 	outside := newWorld(t)
 	git := newGitFolder(outside, 3)
@@ -44,7 +44,7 @@ func TestTheSameManifestsRestoreThreeLostNamespaces(t *testing.T) {
 }
 
 // When a whole Kubernetes cluster is lost, its archiver cannot record that it has stopped.
-func TestTheSameManifestsRestoreAClusterWhoseArchiverVanished(t *testing.T) {
+func TestDisaster_ArchiverVanished(t *testing.T) {
 	t.Parallel()
 	git := newGitFolder(newWorld(t), 1)
 	git.apply("secrets cluster archive user", nil)
@@ -63,7 +63,7 @@ func TestTheSameManifestsRestoreAClusterWhoseArchiverVanished(t *testing.T) {
 }
 
 // The archiver survives, and must not be taken for that of another site.
-func TestTheSameManifestsRestoreAClusterThatWasDeletedWithItsVolumes(t *testing.T) {
+func TestDisaster_ClusterDeletedWithVolumes(t *testing.T) {
 	t.Parallel()
 	git := newGitFolder(newWorld(t), 1)
 	git.apply("secrets cluster archive", nil)

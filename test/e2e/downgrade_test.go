@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-func TestADowngradeIsCancelledForARepairAndGoesOnAfterwards(t *testing.T) {
+func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, version("3.7.4")))
 	c.ready()
@@ -24,7 +24,7 @@ func TestADowngradeIsCancelledForARepairAndGoesOnAfterwards(t *testing.T) {
 	volume := c.volumeOf(victim)
 	c.edit(version("3.6.17"))
 	c.eventually("waiting until the downgrade is enabled", settle, func(context.Context) string {
-		if !slices.Contains(seen.so(), "enabled") {
+		if !slices.Contains(seen.history(), "enabled") {
 			return "it is not enabled"
 		}
 		return ""
@@ -33,7 +33,7 @@ func TestADowngradeIsCancelledForARepairAndGoesOnAfterwards(t *testing.T) {
 	c.must(c.Client.Delete(c.ctx, victim, client.GracePeriodSeconds(0)))
 	c.onlyReplaced(ids, victim.Name)
 	c.runs("3.6.17")
-	if got, want := seen.so(), []string{"enabled", "disabled", "enabled"}; len(got) < len(want) || !slices.Equal(got[:3], want) {
+	if got, want := seen.history(), []string{"enabled", "disabled", "enabled"}; len(got) < len(want) || !slices.Equal(got[:3], want) {
 		t.Errorf("members reported the downgrade as %v, want %v: it is canceled for the repair, and then continues", got, want)
 	}
 	w.goesOn()
@@ -116,7 +116,7 @@ func (d *downgrades) add(told string) {
 }
 
 // history returns the states reported so far, without repetitions.
-func (d *downgrades) so() []string {
+func (d *downgrades) history() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return slices.Clone(d.told)

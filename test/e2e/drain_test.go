@@ -63,7 +63,7 @@ func spread(s *v1alpha1.EtcdClusterSpec) {
 	}}}
 }
 
-func TestDrainsOfAllNodesAtOnceNeverCostTheQuorum(t *testing.T) {
+func TestDrain_AllNodesAtOnceKeepsQuorum(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, spread))
 	c.ready()
 	ids := c.ids()
@@ -97,7 +97,7 @@ func TestDrainsOfAllNodesAtOnceNeverCostTheQuorum(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
-func TestAnUpgradeGoesOnWhileAllNodesAreDrained(t *testing.T) {
+func TestDrain_AllNodesDuringUpgrade(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, spread, version("3.6.17")))
 	c.ready()
 	ids := c.ids()
@@ -140,7 +140,7 @@ type drained struct {
 	err  error
 }
 
-func TestADrainWhileMembersAreAddedAndRemoved(t *testing.T) {
+func TestDrain_DuringScaling(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
 	writing := c.write()
@@ -164,7 +164,7 @@ func TestADrainWhileMembersAreAddedAndRemoved(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
-func TestASingleMemberLeavesACordonedNodeWithoutAnInterruption(t *testing.T) {
+func TestDrain_SingleMemberLeavesWithoutDowntime(t *testing.T) {
 	c := newWorld(t).create("demo", spec(1))
 	before := c.ready()
 	writing := c.write()
@@ -188,7 +188,7 @@ func TestASingleMemberLeavesACordonedNodeWithoutAnInterruption(t *testing.T) {
 }
 
 // Karpenter marks the nodes that it is about to remove, and does not cordon them.
-func TestTheLeaderLeavesANodeThatKarpenterRemoves(t *testing.T) {
+func TestDrain_LeaderLeavesKarpenterNode(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, spread))
 	c.ready()
 	leader := c.leader()

@@ -19,7 +19,7 @@ import (
 )
 
 // It kills the operator that all tests share, so it does not run in parallel.
-func TestAHibernatedClusterKeepsItsDataAndWakesAsTheSameMembers(t *testing.T) {
+func TestHibernation_KeepsDataAndMembers(t *testing.T) {
 	w := newWorld(t)
 	c := w.create("demo", spec(3))
 	before := c.ready()
@@ -76,7 +76,7 @@ func TestAHibernatedClusterKeepsItsDataAndWakesAsTheSameMembers(t *testing.T) {
 	writing.nothingLost()
 }
 
-func TestACreatedClusterThatIsHibernatedFormsFirst(t *testing.T) {
+func TestHibernation_NewClusterFormsFirst(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }))
 	c.asleep()

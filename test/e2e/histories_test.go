@@ -21,7 +21,7 @@ import (
 
 // A pipeline recreates a lost cluster without data. The restore that the status prints brings the data back, and is
 // refused when it is still in the manifest at the next disaster.
-func TestHistoriesAnEmptyClusterIsReportedAndItsRestoreRunsOnlyOnce(t *testing.T) {
+func TestHistories_EmptyClusterReportedAndRestoredOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin, volume, manifest := w.plugin(), w.archiveVolume(), spec(1, reclaim(v1alpha1.ReclaimDelete))
@@ -79,7 +79,7 @@ func TestHistoriesAnEmptyClusterIsReportedAndItsRestoreRunsOnlyOnce(t *testing.T
 }
 
 // A restore drill in a second Kubernetes cluster backs up to production's folder for a while.
-func TestHistoriesADrillNeverBecomesTheNewestState(t *testing.T) {
+func TestHistories_DrillNeverBecomesLatest(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	plugin, volume := w.plugin(), w.archiveVolume()

@@ -34,7 +34,7 @@ func (c *cluster) freeze(member string) *corev1.Pod {
 	return pod
 }
 
-func TestFrozenMembersAreRestartedWithoutAQuorumAndKeepEphemeralData(t *testing.T) {
+func TestHungMembers_RestartedWithoutQuorumKeepEphemeralData(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", v1alpha1.EtcdClusterSpec{
 		Storage: v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}},
@@ -51,7 +51,7 @@ func TestFrozenMembersAreRestartedWithoutAQuorumAndKeepEphemeralData(t *testing.
 	w.nothingLost()
 }
 
-func TestTheOperatorRestartsFrozenMembersThatHaveNoLivenessProbe(t *testing.T) {
+func TestHungMembers_RestartedWithoutLivenessProbe(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.removeLivenessProbes()
@@ -101,7 +101,7 @@ func (w *world) removeLivenessProbes() {
 	})
 }
 
-func TestAPodThatAFinalizerHoldsRequiresActionAndTheActionHelps(t *testing.T) {
+func TestStuckPod_FinalizerRequiresAction(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

@@ -148,7 +148,7 @@ func (r *install) runs(image string) {
 	})
 }
 
-func TestTheReleasedManifestInstallsTheOperator(t *testing.T) {
+func TestInstall_ReleasedManifest(t *testing.T) {
 	r := newWorld(t).release()
 	before := r.create("before", spec(1))
 	before.ready()
@@ -168,7 +168,7 @@ func TestTheReleasedManifestInstallsTheOperator(t *testing.T) {
 	before.untouched(incarnations, "")
 }
 
-func TestHelmTakesOverUpgradesAndLeavesClustersWhenItGoes(t *testing.T) {
+func TestInstall_HelmTakesOverUpgradesAndUninstalls(t *testing.T) {
 	r := newWorld(t).release()
 	c := r.create("demo", spec(3))
 	c.ready()

@@ -77,7 +77,7 @@ var troubles = map[string]trouble{
 	},
 }
 
-func TestJourneyTheStatusSaysWhatAPersonHasToDo(t *testing.T) {
+func TestJourney_StatusNamesRequiredAction(t *testing.T) {
 	t.Parallel()
 	for name, test := range troubles {
 		t.Run(name, func(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestJourneyOnlyCertificatesOfTheClustersOwnCAsGetIn(t *testing.T) {
+func TestJourney_TLSAcceptsOnlyOwnCAs(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	neighbour := newWorld(t).create("demo", spec(1)) // the same name in another namespace
@@ -24,7 +24,7 @@ func TestJourneyOnlyCertificatesOfTheClustersOwnCAsGetIn(t *testing.T) {
 	c.ready()
 }
 
-func TestJourneyCertificatesAreRenewedAndCAsRotatedWithoutAnInterruption(t *testing.T) {
+func TestJourney_RenewalAndCARotationWithoutDowntime(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(24*time.Hour))))
 	c.ready()

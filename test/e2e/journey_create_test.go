@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyReplicasAloneAreEnoughForACluster(t *testing.T) {
+func TestJourney_CreateWithOnlyReplicas(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", v1alpha1.EtcdClusterSpec{Replicas: ptr.To[int32](3)})

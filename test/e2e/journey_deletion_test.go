@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyADeletedClusterComesBackOnItsDataUnlessThatWasToGo(t *testing.T) {
+func TestJourney_DeletionFollowsReclaimPolicy(t *testing.T) {
 	t.Parallel()
 	const old = "3.5.36" // not the operator's default minor version
 	c := newWorld(t).create("demo", spec(3, version(old), reclaim(v1alpha1.ReclaimDelete)))

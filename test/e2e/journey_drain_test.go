@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyTheLeaderLeavesANodeBeforeItIsDrained(t *testing.T) {
+func TestJourney_DrainTransfersLeadershipFirst(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, spread))
 	c.ready()
 	ids := c.ids()

@@ -4,7 +4,7 @@ package e2e
 
 import "testing"
 
-func TestJourneyAKubernetesOnTopMissesNothingWhileItsMembersAreRestarted(t *testing.T) {
+func TestJourney_KubernetesOnTopSurvivesRestarts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

@@ -4,7 +4,7 @@ package e2e
 
 import "testing"
 
-func TestJourneyAMemberWhoseNodeIsDeletedIsReplacedElsewhere(t *testing.T) {
+func TestJourney_DeletedNodeMemberReplacedElsewhere(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3))

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestJourneyLostPodsComeBackOnTheirVolumesAsTheSameMembers(t *testing.T) {
+func TestJourney_LostPodsKeepVolumesAndMembers(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

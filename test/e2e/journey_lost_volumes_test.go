@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestJourneyMembersWithoutTheirDataAreReplacedInTheirSlots(t *testing.T) {
+func TestJourney_LostVolumesMembersReplacedInTheirSlots(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

@@ -12,7 +12,7 @@ import (
 )
 
 // It replaces the operator that all tests share, so it does not run in parallel.
-func TestJourneyAnOperatorThatIsRestrictedToNamespacesNeedsRightsInTheseOnly(t *testing.T) {
+func TestJourney_NamespacedOperatorNeedsOnlyNamespacedPermissions(t *testing.T) {
 	shop, stock, other := newWorld(t), newWorld(t), newWorld(t)
 	start := time.Now()
 	shop.replaceOperator(shop.namespacedOperator(shop.namespace, stock.namespace))

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyAQuorumThatIsLostForEverIsRecoveredByConsentOnly(t *testing.T) {
+func TestJourney_QuorumLossRecoveredOnlyWithConsent(t *testing.T) {
 	t.Parallel()
 	// The Pod that examines a survivor's volume must run on that node, despite the members' anti-affinity.
 	c := newWorld(t).create("demo", spec(3, spread))

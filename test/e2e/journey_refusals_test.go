@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestJourneyWhatCannotWorkIsRefusedAndRunningMembersGoOn(t *testing.T) {
+func TestJourney_InvalidSpecRefusedAndMembersKeepRunning(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	foreign := map[string]string{"app": "of-somebody-else"}

@@ -14,7 +14,7 @@ import (
 )
 
 // The test deletes all keys, and restores the cluster from its archive to the time before that.
-func TestJourneyTheStateBeforeAMistakeComesBackUnderTheSameName(t *testing.T) {
+func TestJourney_RestoreInPlaceToPointInTime(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(3))

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-func TestJourneyAnEditReachesOneMemberAfterTheOtherAndTheLeaderLast(t *testing.T) {
+func TestJourney_RolloutOneMemberAtATimeLeaderLast(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyAClusterGrowsAndShrinksWhileItIsWrittenTo(t *testing.T) {
+func TestJourney_ScaleUpAndDownUnderWrites(t *testing.T) {
 	t.Parallel()
 	growAndShrink(t, 5, 3, 1, 3, 5)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestJourneyAFullQuotaTellsWhatToDoAndVolumesGrowOnline(t *testing.T) {
+func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, fixedQuota("48Mi")))
 	c.ready()

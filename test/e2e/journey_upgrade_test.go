@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyUpgradesGoMinorByMinor(t *testing.T) {
+func TestJourney_UpgradeOneMinorAtATime(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, version("3.5.36")))
 	c.ready()

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestJourneyAnApplicationOfAnotherNamespaceKeepsItsAccessThroughARotation(t *testing.T) {
+func TestJourney_UserInOtherNamespaceSurvivesCARotation(t *testing.T) {
 	t.Parallel()
 	web := newWorld(t)
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(24*time.Hour))))

@@ -30,7 +30,7 @@ func gateway(s *v1alpha1.EtcdClusterSpec) {
 
 // This test runs Debian's Patroni, PostgreSQL and OpenStack's etcd client. Patroni demotes a PostgreSQL leader that
 // cannot renew its key in etcd, and the next leader starts a new timeline.
-func TestPatroniKeepsItsLeader(t *testing.T) {
+func TestPatroni_KeepsLeader(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
@@ -47,7 +47,7 @@ func TestPatroniKeepsItsLeader(t *testing.T) {
 // Before 4.1.1, Patroni cannot sign in to etcd 3.6. It also never signs in when etcd rejects a lease keepalive, so it
 // gives up its leader whenever it lacks a valid token: after authentication is enabled, and after a member restarts
 // (patroni/patroni#3525, #3580). Debian's is older: put a newer one first in PATH for the whole test.
-func TestPatroniWithAPasswordKeepsItsLeader(t *testing.T) {
+func TestPatroni_KeepsLeaderWithPassword(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

@@ -26,7 +26,7 @@ import (
 
 // The test measures gaps, so it does not run in parallel.
 
-func TestAKubernetesOnTopMissesNothingWhateverHappensToItsDatastore(t *testing.T) {
+func TestKubernetesOnTop_MissesNothingUnderFaults(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	ctx, cancel := context.WithTimeout(t.Context(), 20*time.Minute)

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestWhatAsksForNothingRestartsNobody(t *testing.T) {
+func TestManifests_NoOpEditRestartsNoMember(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(3))
@@ -41,7 +41,7 @@ func TestWhatAsksForNothingRestartsNobody(t *testing.T) {
 	}
 }
 
-func TestEveryObjectHasTheInheritedLabelAndFollowsAnEdit(t *testing.T) {
+func TestManifests_InheritedLabelOnEveryObject(t *testing.T) {
 	t.Parallel()
 	const label = "cost-center"
 	inherits := func(value string) func(*v1alpha1.EtcdClusterSpec) {
@@ -92,7 +92,7 @@ func (c *cluster) lacks(ctx context.Context, label, value string) string {
 	return ""
 }
 
-func TestANewClusterNamesTheStorageClassThatItWaitsFor(t *testing.T) {
+func TestBootstrap_MissingStorageClassReported(t *testing.T) {
 	t.Parallel()
 	for name, mend := range map[string]func(*cluster, string){
 		"the spec names another class": func(c *cluster, _ string) { c.edit(storageClass(c.anotherClass())) },

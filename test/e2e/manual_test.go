@@ -20,7 +20,7 @@ import (
 // elsewhere matches commands that need more than a plain cluster and kubectl.
 var elsewhere = regexp.MustCompile(`etcdarchive|tenant|(?m:^etcd(ctl|utl)? )|> */`)
 
-func TestTheManualsCommandsThatOnlyReadWork(t *testing.T) {
+func TestManual_ReadOnlyCommandsWork(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.create("demo", v1alpha1.EtcdClusterSpec{Replicas: ptr.To[int32](3)}).ready()

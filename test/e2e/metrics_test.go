@@ -103,7 +103,7 @@ func (w *world) operatorAddress(port int) string {
 	return address
 }
 
-func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
+func TestMetrics_RequireAuthorization(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1))
@@ -130,7 +130,7 @@ func TestMetricsAreForThoseWhoMayReadThem(t *testing.T) {
 	})
 }
 
-func TestTheOperatorTellsItsHealthAndRunsRestricted(t *testing.T) {
+func TestOperator_HealthProbesAndRestrictedPodSecurity(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	address := w.operatorAddress(healthPort)

@@ -36,7 +36,7 @@ import (
 
 // A real Prometheus scrapes what the monitors in config/ select. With QUORATE_SOAK=50m, the test continues for that
 // long and reports the alerts that fired.
-func TestAnUntouchedClusterFillsTheDashboardsAndRaisesNoAlert(t *testing.T) {
+func TestMonitoring_HealthyClusterFillsDashboardsWithoutAlerts(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly() // Prometheus has to reach Pods from here

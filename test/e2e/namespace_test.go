@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-func TestANamespaceThatIsDeletedIsLeftToKubernetes(t *testing.T) {
+func TestNamespace_DeletionLeftToKubernetes(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly() // its audit log shows the operator's forbidden requests

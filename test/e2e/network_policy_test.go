@@ -20,7 +20,7 @@ import (
 const wantedPorts = "2380 for 2, 2379 for 4, 2381 for 2"
 
 // This test checks only the object, because the local Kubernetes does not enforce NetworkPolicies.
-func TestANetworkPolicyIsKeptAsTheSpecAsks(t *testing.T) {
+func TestNetworkPolicy_FollowsSpec(t *testing.T) {
 	t.Parallel()
 	clients := networkingv1.NetworkPolicyPeer{
 		PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "shop"}},

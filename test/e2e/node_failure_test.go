@@ -17,15 +17,15 @@ import (
 
 // These tests stop nodes that all tests share, so they do not run in parallel.
 
-func TestAClusterServesWhileANodeIsDownAndIsWholeAgainAfterwards(t *testing.T) {
+func TestNodeFailure_ClusterServesAndRecovers(t *testing.T) {
 	nodeFault(t, "kill", "start", func(c *cluster) string { return c.follower() })
 }
 
-func TestAClusterServesWhileTheNodeOfItsLeaderIsCutOff(t *testing.T) {
+func TestNodeFailure_LeaderPartitioned(t *testing.T) {
 	nodeFault(t, "partition", "heal", func(c *cluster) string { return c.leader() })
 }
 
-func TestAllNodesRebootAndTheSameMembersComeBack(t *testing.T) {
+func TestNodeFailure_AllNodesRebootWithSameMembers(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3))

@@ -27,7 +27,7 @@ func (c *cluster) budget() *policyv1.PodDisruptionBudget {
 	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: c.key.Name}}
 }
 
-func TestDeletedServicesAndBudgetsComeBack(t *testing.T) {
+func TestObjects_DeletedServicesAndPDBRecreated(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -56,7 +56,7 @@ func TestDeletedServicesAndBudgetsComeBack(t *testing.T) {
 	w.nothingLost()
 }
 
-func TestEditedServicesAndBudgetsAreRepaired(t *testing.T) {
+func TestObjects_EditedServicesAndPDBRepaired(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -91,7 +91,7 @@ func TestEditedServicesAndBudgetsAreRepaired(t *testing.T) {
 	c.answersAtEndpoints(3)
 }
 
-func TestTheClientServiceFollowsTheSpec(t *testing.T) {
+func TestObjects_ClientServiceFollowsSpec(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()
@@ -122,7 +122,7 @@ func TestTheClientServiceFollowsTheSpec(t *testing.T) {
 	c.ready()
 }
 
-func TestObjectsOfOthersAreReportedAndNeverOverwritten(t *testing.T) {
+func TestObjects_ForeignOnesReportedNotOverwritten(t *testing.T) {
 	t.Parallel()
 	foreign := map[string]string{"app": "of-somebody-else"}
 	tests := map[string]func(namespace string) client.Object{

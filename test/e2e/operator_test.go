@@ -17,7 +17,7 @@ import (
 
 // These tests stop the operator that all tests share, so they do not run in parallel.
 
-func TestAnOperatorThatIsKilledGoesOnWhereItWas(t *testing.T) {
+func TestOperator_ResumesAfterKill(t *testing.T) {
 	w := newWorld(t)
 	c := w.create("demo", spec(3))
 	w.eventually("waiting for the first member Pod", settle, func(ctx context.Context) string {
@@ -51,7 +51,7 @@ func TestAnOperatorThatIsKilledGoesOnWhereItWas(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
-func TestWithoutTheOperatorClustersServeAndNamespacesCanBeDeleted(t *testing.T) {
+func TestOperator_ClustersServeAndNamespacesDeleteWithoutIt(t *testing.T) {
 	w := newWorld(t)
 	c := w.create("demo", spec(3))
 	c.ready()

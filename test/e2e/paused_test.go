@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAPausedClusterIsReportedButNotChanged(t *testing.T) {
+func TestPause_ReportsButChangesNothing(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

@@ -23,7 +23,7 @@ import (
 )
 
 // The DNS cache is set for all tests, so this one is not parallel.
-func TestARollingRestartCutsNoMemberOffWhileDNSCachesAddresses(t *testing.T) {
+func TestRollout_DNSCacheCutsNoMemberOff(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3))
@@ -112,7 +112,7 @@ func (c *cluster) putThrough(ctx context.Context, member string) (ready bool, er
 	return true, err
 }
 
-func TestAMajorityOnOneNodeIsReportedAndSpreadConstraintsPreventIt(t *testing.T) {
+func TestPlacement_MajorityOnOneNodeReportedAndPrevented(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
@@ -141,7 +141,7 @@ func TestAMajorityOnOneNodeIsReportedAndSpreadConstraintsPreventIt(t *testing.T)
 	}
 }
 
-func TestAuthenticationEnabledByHandIsReportedAndEachAdviceFixesIt(t *testing.T) {
+func TestAuth_EnabledByHandReportedWithWorkingAdvice(t *testing.T) {
 	t.Parallel()
 	for name, fix := range map[string]func(*cluster){
 		"disable it": func(c *cluster) { c.etcdctl("demo-0", "--user=root:secret", "auth", "disable") },
@@ -173,7 +173,7 @@ func TestAuthenticationEnabledByHandIsReportedAndEachAdviceFixesIt(t *testing.T)
 	}
 }
 
-func TestCertManagerSaysWhyItIssuesNothingAndSwitchesToRSA(t *testing.T) {
+func TestCertManager_MissingIssuerReportedAndSwitchToRSA(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.installCertManager()

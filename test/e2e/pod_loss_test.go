@@ -42,7 +42,7 @@ func (c *cluster) restarted(before *corev1.Pod) {
 	})
 }
 
-func TestAnEphemeralMemberWhosePodIsGoneIsReplaced(t *testing.T) {
+func TestPodLoss_EphemeralMemberReplaced(t *testing.T) {
 	t.Parallel()
 	for _, medium := range []v1alpha1.EphemeralMedium{v1alpha1.EphemeralDisk, v1alpha1.EphemeralMemory} {
 		t.Run(string(medium), func(t *testing.T) {

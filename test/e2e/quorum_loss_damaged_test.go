@@ -10,7 +10,7 @@ import (
 )
 
 // As after a power loss on disks that ignore fsync: the volumes exist, but etcd cannot start from them.
-func TestAMajorityWhoseDatabasesAreDamagedIsALossThatConsentRecovers(t *testing.T) {
+func TestRecovery_MajorityWithDamagedDatabases(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	world.localOnly()

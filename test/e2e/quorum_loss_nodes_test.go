@@ -13,7 +13,7 @@ import (
 )
 
 // It stops two nodes that all tests share, so it does not run in parallel.
-func TestConsentNamesNobodyOnceTheNodesOfLostMembersAreKnownToBeOff(t *testing.T) {
+func TestRecovery_FencedNodesNeedNoConfirmation(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3, repairAfter(0)))

@@ -34,7 +34,7 @@ func (c *cluster) deleteVolumesBeside(token string) {
 	}
 }
 
-func TestABadImageOnAllMembersLosesNothing(t *testing.T) {
+func TestRecovery_BadImageOnAllMembersLosesNothing(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -71,7 +71,7 @@ func (c *cluster) others(than string) []string {
 	return names
 }
 
-// unseen does something without the operator reacting. It would otherwise replace the first lost member before the
+// unseen does something while the cluster is paused. The operator would otherwise replace the first lost member before the
 // second one is lost.
 func (c *cluster) unseen(do func()) {
 	c.t.Helper()
@@ -174,7 +174,7 @@ func (c *cluster) nothingHappens(d time.Duration) {
 	}
 }
 
-// appears waits until an object exists in the namespace.
+// appears returns a check that an object exists in the namespace.
 func (c *cluster) appears(obj client.Object, name string) func(context.Context) string {
 	return func(ctx context.Context) string {
 		if err := c.Client.Get(ctx, client.ObjectKey{Namespace: c.namespace, Name: name}, obj); err != nil {

@@ -20,7 +20,7 @@ import (
 )
 
 // It kills the operator that all tests share, so it does not run in parallel.
-func TestARecoveryGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
+func TestRecovery_ResumesAfterOperatorKill(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
 	kept := c.fill()
@@ -37,7 +37,7 @@ func TestARecoveryGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
 	c.isTidied()
 }
 
-func TestAMissingMemberThatReturnsStopsTheRecovery(t *testing.T) {
+func TestRecovery_StopsWhenMissingMemberReturns(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	before := c.ready()
@@ -76,7 +76,7 @@ func TestAMissingMemberThatReturnsStopsTheRecovery(t *testing.T) {
 	c.holds(kept)
 }
 
-func TestAnEphemeralClusterThatIsLostStartsEmptyByConsentOnly(t *testing.T) {
+func TestRecovery_EphemeralClusterStartsEmptyOnlyWithConsent(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Storage = v1alpha1.StorageSpec{Ephemeral: &v1alpha1.EphemeralStorage{}}

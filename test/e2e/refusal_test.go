@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAnImageThatCannotBeHadIsReportedAndMendedByAnEdit(t *testing.T) {
+func TestImage_UnavailableReportedUntilEdited(t *testing.T) {
 	t.Parallel()
 	tests := map[string]struct {
 		bad, good func(*v1alpha1.EtcdClusterSpec)

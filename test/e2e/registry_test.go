@@ -83,7 +83,7 @@ func (w *world) publish() (dir, said string) {
 	return filepath.Join(w.Root, made), said
 }
 
-func TestAPublishedReleaseIsInstalledFromItsRegistry(t *testing.T) {
+func TestInstall_PublishedReleaseFromRegistry(t *testing.T) {
 	w := newWorld(t)
 	if w.Provider != framework.Local {
 		t.Skip("the nodes of another Kubernetes do not reach a registry on this machine")

@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAMemberThatEtcdCallsCorruptIsReplacedAndItsVolumeKept(t *testing.T) {
+func TestRepair_CorruptMemberReplacedAndVolumeKept(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -41,7 +41,7 @@ func TestAMemberThatEtcdCallsCorruptIsReplacedAndItsVolumeKept(t *testing.T) {
 
 // This imitates silent disk corruption. etcd 3.5 detects it when it compares compaction hashes, once a minute, and
 // names no member.
-func TestAMemberWhoseDataDiffersIsReplacedAlsoWhereEtcdNamesNobody(t *testing.T) {
+func TestRepair_CorruptAlarmNamesNoMember(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	world.localOnly()
@@ -64,7 +64,7 @@ func TestAMemberWhoseDataDiffersIsReplacedAlsoWhereEtcdNamesNobody(t *testing.T)
 	c.holds(kept)
 }
 
-func TestReadsGoOnWhileNobodyKnowsWhoseDataIsRight(t *testing.T) {
+func TestRepair_ReadsContinueWhileCorruptMemberIsUnknown(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()

@@ -24,7 +24,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAMemberThatCrashesOnItsDatabaseIsReplacedAndItsVolumeKept(t *testing.T) {
+func TestRepair_DamagedDatabaseReplacedAndVolumeKept(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	world.localOnly()
@@ -41,7 +41,7 @@ func TestAMemberThatCrashesOnItsDatabaseIsReplacedAndItsVolumeKept(t *testing.T)
 	w.gapAtMost(tolerable)
 }
 
-func TestAMemberThatCrashesOnItsLogIsOnlyReportedWhereRepairIsManualUntilAPersonAsks(t *testing.T) {
+func TestRepair_ManualModeWaitsForRequest(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	world.localOnly()

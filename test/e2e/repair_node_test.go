@@ -32,7 +32,7 @@ func evictedSoon(s *v1alpha1.EtcdClusterSpec) {
 // out after 5 s on each of two connections (server/etcdserver/api/rafthttp, RemovePeer).
 const stuck = 10 * time.Second
 
-func TestAMemberWhoseNodeIsOffForTooLongIsReplacedElsewhere(t *testing.T) {
+func TestRepair_NodeOffTooLong(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3, repairAfter(10*time.Second), evictedSoon))
@@ -59,7 +59,7 @@ func TestAMemberWhoseNodeIsOffForTooLongIsReplacedElsewhere(t *testing.T) {
 	c.onlyVolumesOfMembers()
 }
 
-func TestAnEphemeralMemberInMemoryIsReplacedAfterItsNodeBooted(t *testing.T) {
+func TestRepair_InMemoryMemberAfterReboot(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	memory := v1alpha1.EphemeralMemory
@@ -78,7 +78,7 @@ func TestAnEphemeralMemberInMemoryIsReplacedAfterItsNodeBooted(t *testing.T) {
 	writing.gapAtMost(tolerable + stuck)
 }
 
-func TestAPendingMemberIsNotReplaced(t *testing.T) {
+func TestRepair_PendingMemberNotReplaced(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3, repairAfter(time.Second)))
@@ -106,7 +106,7 @@ func TestAPendingMemberIsNotReplaced(t *testing.T) {
 	writing.nothingLost()
 }
 
-func TestAnOperatorThatIsCutOffFromEtcdRemovesNobody(t *testing.T) {
+func TestRepair_PartitionedOperatorRemovesNoMember(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3, repairAfter(time.Second)))

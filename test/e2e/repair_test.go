@@ -30,7 +30,7 @@ func repairManually(s *v1alpha1.EtcdClusterSpec) {
 	s.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual), After: &metav1.Duration{Duration: time.Second}}
 }
 
-func TestTwoOfFiveLostMembersAreReplacedOneAfterTheOther(t *testing.T) {
+func TestRepair_TwoOfFiveReplacedOneAtATime(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(5))
 	c.ready()
@@ -56,7 +56,7 @@ func (c *cluster) movedFirst(ids map[string]uint64, victims ...string) {
 	}
 }
 
-func TestAPersonHasAHealthyMemberMovedAndChoosesTheLeader(t *testing.T) {
+func TestAnnotations_ReplaceHealthyMemberAndPreferLeader(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

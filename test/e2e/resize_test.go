@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
+func TestResize_TooMuchCPUReportedWithoutDisruption(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, cpu("100m")))
 	c.ready()
@@ -61,7 +61,7 @@ func TestMoreCPUThanAnyNodeHasIsReportedAndDisturbsNobody(t *testing.T) {
 }
 
 // Most fractional sizes, such as 1.2Gi, are not a whole number of bytes, but kubelets report whole bytes.
-func TestMemoryWithADecimalPlaceIsGivenInPlace(t *testing.T) {
+func TestResize_FractionalMemoryInPlace(t *testing.T) {
 	t.Parallel()
 	memory := func(request, limit string) func(*v1alpha1.EtcdClusterSpec) {
 		return template(func(t *v1alpha1.PodTemplate) {

@@ -13,7 +13,7 @@ import (
 )
 
 // It does not run in parallel, because a member that is slow on a busy machine causes a legitimate status write.
-func TestAtRestTheOperatorWritesNothing(t *testing.T) {
+func TestOperator_WritesNothingAtRest(t *testing.T) {
 	const rest = time.Minute
 	w := newWorld(t)
 	w.localOnly()

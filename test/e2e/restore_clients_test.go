@@ -26,7 +26,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestARestoreKeepsPlacementPasswordClientsAndAuthentication(t *testing.T) {
+func TestRestore_KeepsPlacementPasswordClientsAndAuth(t *testing.T) {
 	t.Parallel()
 	w, server := newWorld(t), s3Server()
 	w.localOnly()
@@ -89,7 +89,7 @@ func (c *cluster) asksAboutAuthentication() {
 // Patroni may demote PostgreSQL while etcd is down. Afterward it has to recover without a restart. Once all
 // members were down, Debian's 3.0 keeps listing them with its old token, unless use_proxies turns that off. Put 4.1.1 or
 // newer first in PATH to test without that setting.
-func TestPatroniWithAPasswordAuthenticatesAgainAfterARestore(t *testing.T) {
+func TestRestore_PatroniAuthenticatesAgain(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

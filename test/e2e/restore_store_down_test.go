@@ -17,7 +17,7 @@ import (
 
 // This test starts a restore while the object storage is down, and deletes a majority of the Pods meanwhile. Then it
 // does what the status asks for.
-func TestAClusterIsRepairedWhileARestoreWaitsForItsStore(t *testing.T) {
+func TestRestore_ClusterRepairedWhileStorageIsDown(t *testing.T) {
 	t.Parallel()
 	w, server := newWorld(t), s3Server()
 	w.localOnly()

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestEphemeralMembersAreMovedForATemplateAndUpgradedInPlace(t *testing.T) {
+func TestRollout_EphemeralMembersRelocatedButUpgradedInPlace(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
 		Replicas: ptr.To[int32](3), Version: ptr.To("3.6.17"),

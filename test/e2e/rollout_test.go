@@ -112,7 +112,7 @@ func (c *cluster) staysUntouched(d time.Duration, before incarnations, besides s
 	})
 }
 
-func TestAnImageThatSomebodyRewritesCausesNoLoop(t *testing.T) {
+func TestRollout_RewrittenImageCausesNoLoop(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()
@@ -131,7 +131,7 @@ func TestAnImageThatSomebodyRewritesCausesNoLoop(t *testing.T) {
 	c.staysAsItIs()
 }
 
-func TestASingleMemberIsChangedToo(t *testing.T) {
+func TestRollout_SingleMember(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, version("3.6.17")))
 	c.ready()

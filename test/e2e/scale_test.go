@@ -18,7 +18,7 @@ import (
 // next member, on a machine that runs several tests.
 const tolerable = 10 * time.Second
 
-func TestSevenMembersFormAndShrinkToOneAndGrowAgainInOneEditEach(t *testing.T) {
+func TestScale_SevenToOneAndBackInOneEditEach(t *testing.T) {
 	t.Parallel()
 	growAndShrink(t, 7, 1, 7)
 }
@@ -26,7 +26,7 @@ func TestSevenMembersFormAndShrinkToOneAndGrowAgainInOneEditEach(t *testing.T) {
 // unschedulable keeps new Pods Pending; those that run are left alone.
 var unschedulable = map[string]string{"example.com/no-such-node": "true"}
 
-func TestALearnerThatCannotStartIsReportedAndRemovedWhenNoLongerWanted(t *testing.T) {
+func TestScale_StuckLearnerReportedAndRemoved(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

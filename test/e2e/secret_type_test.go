@@ -17,7 +17,7 @@ import (
 )
 
 // A manually restored backup may bring a Secret back with a different type, which is immutable.
-func TestASecretThatCameBackWithAnotherTypeIsReplaced(t *testing.T) {
+func TestTLS_SecretWithWrongTypeReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()

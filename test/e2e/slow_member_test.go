@@ -23,7 +23,7 @@ import (
 const stall = 100 * time.Second
 
 // A fast disk handles 2 GiB before any probe could fail. So the disk stalls in the middle of each operation.
-func TestASlowMemberWithALargeDatabaseIsNeverKilled(t *testing.T) {
+func TestSlowMember_LargeDatabaseNeverKilled(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(1, volumeSize("8Gi"), smallLog))

@@ -19,7 +19,7 @@ import (
 
 // This test creates a named backup, deletes all keys, and switches the archive to a snapshot every minute. It restores
 // one snapshot into another cluster, and the named backup in place.
-func TestNamedPointsAndSnapshotsBySchedule(t *testing.T) {
+func TestArchive_NamedBackupsAndScheduledSnapshots(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1))

@@ -31,7 +31,7 @@ func smallLog(s *v1alpha1.EtcdClusterSpec) {
 	s.Etcd.ExtraArgs = []v1alpha1.ExtraArg{{Name: "max-wals", Value: "1"}}
 }
 
-func TestAFullQuotaIsMendedByVolumesThatGrow(t *testing.T) {
+func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, volumeSize("512Mi"), smallLog, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Storage.MaxSize = ptr.To(resource.MustParse("1Gi"))
@@ -52,7 +52,7 @@ func TestAFullQuotaIsMendedByVolumesThatGrow(t *testing.T) {
 	w.nothingLost()
 }
 
-func TestAFragmentedDatabaseIsDefragmentedWithTheLeaderLast(t *testing.T) {
+func TestSpace_DefragmentsLeaderLast(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Maintenance = &v1alpha1.MaintenanceSpec{Defragmentation: &v1alpha1.Defragmentation{

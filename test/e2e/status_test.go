@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAVersionTypoIsReportedWithItsImageUntilItIsReverted(t *testing.T) {
+func TestStatus_VersionTypoReportedUntilReverted(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	good := ptr.Deref(c.ready().Status.Version, "")
@@ -66,7 +66,7 @@ func (c *cluster) keepsSaying(reason string, words ...string) {
 	})
 }
 
-func TestALostClientCAAsksForActionBeforeADeadline(t *testing.T) {
+func TestStatus_LostClientCARequiresActionBeforeDeadline(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -102,7 +102,7 @@ func TestALostClientCAAsksForActionBeforeADeadline(t *testing.T) {
 	}
 }
 
-func TestAMemberThatIsRemovedByHandCausesAWarning(t *testing.T) {
+func TestStatus_MemberRemovedByHandCausesWarning(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAuthenticationByCertificateLeavesTheOperatorIn(t *testing.T) {
+func TestAuth_OperatorKeepsAccessByCertificate(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	c := world.create("demo", spec(1))
@@ -43,7 +43,7 @@ func TestAuthenticationByCertificateLeavesTheOperatorIn(t *testing.T) {
 	}
 }
 
-func TestAuthenticationInPlainTextLocksTheOperatorOutAndItSaysSo(t *testing.T) {
+func TestAuth_PlainTextLockoutReported(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, withTLS(mode(v1alpha1.TLSDisabled))))
 	c.ready()
@@ -72,7 +72,7 @@ func TestAuthenticationInPlainTextLocksTheOperatorOutAndItSaysSo(t *testing.T) {
 }
 
 // Such a certificate may read nearly everything, but change nothing.
-func TestAuthenticationThatDoesNotKnowTheOperatorIsToldWithTheUser(t *testing.T) {
+func TestAuth_MissingOperatorUserReported(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, withTLS(mode(v1alpha1.TLSSecrets), clientGrace(0), func(s *v1alpha1.TLSSpec) {
 		s.Secrets = &v1alpha1.SecretsTLS{Peer: peerSource, Server: serverSource, Client: clientSource}

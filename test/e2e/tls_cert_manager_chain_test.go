@@ -25,7 +25,7 @@ const (
 )
 
 // The issuers' CAs expire in two hours, but the certificates are requested for a year.
-func TestCertificatesOfCertManagerEndBeforeTheIntermediateCAAboveThem(t *testing.T) {
+func TestCertManager_CertificatesExpireBeforeIntermediateCA(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.installCertManager()

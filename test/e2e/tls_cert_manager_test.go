@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestCertManagerIssuesCertificatesAndAnotherCA(t *testing.T) {
+func TestCertManager_IssuesCertificatesAndChangesCA(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.installCertManager()

@@ -14,7 +14,7 @@ import (
 )
 
 // Kubernetes deletes a copy that names the EtcdCluster as its owner, because there is none in the other namespace.
-func TestACopyOfTheClientSecretInAnotherNamespaceStays(t *testing.T) {
+func TestTLS_ClientSecretCopyInOtherNamespaceStays(t *testing.T) {
 	t.Parallel()
 	c, shop := newWorld(t).create("demo", spec(1)), newWorld(t)
 	c.ready()

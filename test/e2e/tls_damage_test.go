@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestDamagedCertificatesHealWithoutARestart(t *testing.T) {
+func TestTLS_DamagedCertificatesRepairedWithoutRestart(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -50,7 +50,7 @@ func TestDamagedCertificatesHealWithoutARestart(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-func TestACAWhoseSecretIsDeletedIsReplacedByARotation(t *testing.T) {
+func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(0))))
 	c.ready()
@@ -77,7 +77,7 @@ func TestACAWhoseSecretIsDeletedIsReplacedByARotation(t *testing.T) {
 	})
 }
 
-func TestAllSecretsOfTheNamespaceAreDeletedAndComeBack(t *testing.T) {
+func TestTLS_AllSecretsDeleted(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(0))))
 	c.ready()

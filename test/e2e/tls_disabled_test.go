@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestAClusterInPlainTextIsCreatedScaledAndHealed(t *testing.T) {
+func TestPlainText_CreateScaleAndRepair(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, withTLS(mode(v1alpha1.TLSDisabled))))
 	obj := c.ready()
@@ -55,7 +55,7 @@ func TestAClusterInPlainTextIsCreatedScaledAndHealed(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-func TestAClusterDoesNotGoBackToPlainText(t *testing.T) {
+func TestTLS_CannotBeDisabled(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	before := c.ready()

@@ -21,7 +21,7 @@ func plainClients(accepted bool) func(*v1alpha1.TLSSpec) {
 	return func(s *v1alpha1.TLSSpec) { s.PlainClients = &accepted }
 }
 
-func TestAClusterChangesToTLSWhileItServes(t *testing.T) {
+func TestEnableTLS_WhileServing(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(3, withTLS(mode(v1alpha1.TLSDisabled))))
@@ -66,7 +66,7 @@ func TestAClusterChangesToTLSWhileItServes(t *testing.T) {
 }
 
 // The only member must restart before it can be joined, and authentication must wait until it has certificates.
-func TestTLSIsEnabledTogetherWithMoreMembersAndAuthentication(t *testing.T) {
+func TestEnableTLS_WithScaleUpAndAuth(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1, version("3.5.36"), withTLS(mode(v1alpha1.TLSDisabled))))
@@ -91,7 +91,7 @@ func TestTLSIsEnabledTogetherWithMoreMembersAndAuthentication(t *testing.T) {
 	c.holds(d)
 }
 
-func TestAnEphemeralClusterChangesToTLSByReplacingItsMembers(t *testing.T) {
+func TestEnableTLS_EphemeralMembersReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, version("3.7.4"), withTLS(mode(v1alpha1.TLSDisabled)),
 		func(s *v1alpha1.EtcdClusterSpec) {

@@ -18,7 +18,7 @@ import (
 )
 
 // It stops the operator that all tests share, so it does not run in parallel.
-func TestMembersThatAreDownWithExpiredCertificatesHealByThemselves(t *testing.T) {
+func TestTLS_MembersDownWithExpiredCertificatesRecover(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
@@ -54,7 +54,7 @@ func TestMembersThatAreDownWithExpiredCertificatesHealByThemselves(t *testing.T)
 
 // Without the CA keys or a certificate that members accept, the operator cannot authenticate, and no member could
 // restart. So new CAs sign immediately, which costs a few seconds of downtime.
-func TestAllSecretsThatAreDeletedWhileNoOperatorRunsComeBack(t *testing.T) {
+func TestTLS_AllSecretsDeletedWhileOperatorIsDown(t *testing.T) {
 	w := newWorld(t)
 	w.localOnly()
 	c := w.create("demo", spec(3, withTLS(clientGrace(0))))

@@ -44,7 +44,7 @@ func (c *cluster) bringFrom(ca pki.Pair, trusted []byte) {
 	c.taken(peerSource, serverSource, clientSource)
 }
 
-func TestTheEndOfAnIntermediateCAIsToldBeforeItComes(t *testing.T) {
+func TestIntermediateCA_ExpiryReportedInAdvance(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	root := pkitest.Root(t, "root", time.Now(), 24*time.Hour)
@@ -86,7 +86,7 @@ func TestTheEndOfAnIntermediateCAIsToldBeforeItComes(t *testing.T) {
 	c.sameProcesses(processes)
 }
 
-func TestAnIntermediateCAAloneInTheSecretsKeepsItsSiblingsOut(t *testing.T) {
+func TestIntermediateCA_TrustedAloneRejectsSiblings(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	root := pkitest.Root(t, "root", time.Now(), 24*time.Hour)

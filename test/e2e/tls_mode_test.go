@@ -12,7 +12,7 @@ import (
 
 // External certificates have their own common name. A member that required the operator's common name before all
 // members present it would be cut off from the others.
-func TestTheOperatorTakesOverTheCertificatesOfSomebodyElse(t *testing.T) {
+func TestTLS_SwitchFromExternalToManagedCertificates(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(mode(v1alpha1.TLSSecrets), clientGrace(0), func(s *v1alpha1.TLSSpec) {
 		s.Secrets = &v1alpha1.SecretsTLS{Peer: peerSource, Server: serverSource, Client: clientSource}

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestClientsKeepTheirServiceNameAndPlainText(t *testing.T) {
+func TestPlainClients_KeepServiceNameAndPlainText(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	helm := &corev1.Service{

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
-func TestTheTLSVersionAndCipherSuitesChangeWhileTheClusterServes(t *testing.T) {
+func TestTLS_VersionAndCipherSuitesChangeWhileServing(t *testing.T) {
 	t.Parallel()
 	const (
 		listed   = "TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256"

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-func TestCertificatesAreRenewedUnderLoadWithoutARestart(t *testing.T) {
+func TestTLS_RenewalUnderLoadWithoutRestart(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(certificateLifetime(2*time.Minute))))
 	c.ready()

@@ -15,7 +15,7 @@ import (
 )
 
 // It kills the operator that all tests share, so it does not run in parallel.
-func TestARotationOfTheCAsGoesOnWhereAKilledOperatorLeftIt(t *testing.T) {
+func TestCARotation_ResumesAfterOperatorKill(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(0))))
 	c.ready()
 	old := c.credentials()
@@ -68,7 +68,7 @@ func (c *cluster) signedByAnother(old credentials, side state.Side) {
 	})
 }
 
-func TestTheCAsOfASingleMemberAreRotated(t *testing.T) {
+func TestCARotation_SingleMember(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, withTLS(clientGrace(0))))
 	c.ready()
@@ -82,7 +82,7 @@ func TestTheCAsOfASingleMemberAreRotated(t *testing.T) {
 	c.shutOut(old)
 }
 
-func TestTheCAsOfEphemeralMembersAreRotatedByReplacingThem(t *testing.T) {
+func TestCARotation_EphemeralMembersReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("cache", v1alpha1.EtcdClusterSpec{
 		Replicas: ptr.To[int32](3),

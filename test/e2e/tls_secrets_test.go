@@ -23,7 +23,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestCertificatesOfSomebodyElseAreUsedAndWatched(t *testing.T) {
+func TestTLS_ExternalCertificatesUsedAndWatched(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, withTLS(mode(v1alpha1.TLSSecrets), clientGrace(0), func(s *v1alpha1.TLSSpec) {
 		s.Secrets = &v1alpha1.SecretsTLS{Peer: peerSource, Server: serverSource, Client: clientSource}

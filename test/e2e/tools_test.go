@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/test/framework"
 )
 
-func TestToolsRestoredVolumesContinueAfterOneConsent(t *testing.T) {
+func TestTools_RestoredVolumesContinueAfterOneConsent(t *testing.T) {
 	t.Parallel()
 	for _, replicas := range []int32{1, 3} {
 		for _, withPods := range []bool{false, true} {
@@ -60,7 +60,7 @@ func TestToolsRestoredVolumesContinueAfterOneConsent(t *testing.T) {
 	}
 }
 
-func TestToolsAMinorityOnRestoredVolumesIsReplaced(t *testing.T) {
+func TestTools_MinorityOnRestoredVolumesReplaced(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	before := c.ready()
@@ -103,7 +103,7 @@ func (c *cluster) rebind(withPods bool, members ...string) {
 	})
 }
 
-func TestToolsAPolicyThatRewritesOnlyNewPodsIsNotBypassed(t *testing.T) {
+func TestTools_CreateOnlyImagePolicyNotBypassed(t *testing.T) {
 	t.Parallel()
 	const closed = "registry.invalid/etcd"
 	w := newWorld(t)
@@ -122,7 +122,7 @@ func TestToolsAPolicyThatRewritesOnlyNewPodsIsNotBypassed(t *testing.T) {
 	c.holds(kept)
 }
 
-func TestToolsAMissingImageGetsOneNewPod(t *testing.T) {
+func TestTools_MissingImageGetsOneNewPod(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()
@@ -144,7 +144,7 @@ func TestToolsAMissingImageGetsOneNewPod(t *testing.T) {
 	c.holds(kept)
 }
 
-func TestToolsUncompactedHistoryIsReportedAndAutoCompactionEndsTheAlarm(t *testing.T) {
+func TestTools_AutoCompactionResolvesFullQuota(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(1, fixedQuota("32Mi")))
 	c.ready()
@@ -180,7 +180,7 @@ func TestToolsUncompactedHistoryIsReportedAndAutoCompactionEndsTheAlarm(t *testi
 	c.holds(c.fill())
 }
 
-func TestToolsAPVCAndItsPodDeletedTogetherCauseOneReplacement(t *testing.T) {
+func TestTools_PVCAndPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()

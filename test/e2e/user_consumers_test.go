@@ -21,7 +21,7 @@ import (
 )
 
 // Cluster API's own code finds the Secrets and writes the files of a machine. kube-apiserver starts with these files.
-func TestAKubernetesOfClusterAPIRunsOnTheSecretsOfAnEtcdUser(t *testing.T) {
+func TestUser_SecretsWorkWithClusterAPI(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()
@@ -55,7 +55,7 @@ func TestAKubernetesOfClusterAPIRunsOnTheSecretsOfAnEtcdUser(t *testing.T) {
 	k.write("on-a-prefix", "written")
 }
 
-func TestCoreDNSAnswersFromItsPrefixWhileEtcdIsUpgraded(t *testing.T) {
+func TestUser_CoreDNSAnswersDuringUpgrade(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

@@ -23,7 +23,7 @@ func allows(namespace string, prefixes ...v1alpha1.KeyPrefix) func(*v1alpha1.Etc
 	}
 }
 
-func TestNarrowingAccessKeepsWhatIsStillPermittedAndShutsTheRestOut(t *testing.T) {
+func TestUser_NarrowedAccessKeepsOnlyWhatIsPermitted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1, permits(w.namespace)))
@@ -47,7 +47,7 @@ func TestNarrowingAccessKeepsWhatIsStillPermittedAndShutsTheRestOut(t *testing.T
 	w.userIs("shop", metav1.ConditionFalse, v1alpha1.ReasonNotPermitted)
 }
 
-func TestAuthenticationStaysOnForAUserThatWasWithdrawnBeforeIt(t *testing.T) {
+func TestAuth_StaysOnForEarlierWithdrawnUser(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1, permits(w.namespace)))
@@ -63,7 +63,7 @@ func TestAuthenticationStaysOnForAUserThatWasWithdrawnBeforeIt(t *testing.T) {
 	old.cannotRead("/secret")
 }
 
-func TestAReleaseWithABypassAdmitsNoTenantUntilItIsUpgraded(t *testing.T) {
+func TestUser_RefusedOnVulnerableReleaseUntilUpgrade(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1, version("3.5.35"), permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))

@@ -43,7 +43,7 @@ func (w *world) pluginPrints(command []string, parts ...string) {
 	})
 }
 
-func TestAnApplicationTeamWorksFromItsOwnNamespace(t *testing.T) {
+func TestUser_TeamWorksFromOwnNamespace(t *testing.T) {
 	t.Parallel()
 	web := newWorld(t)
 	web.localOnly()
@@ -78,7 +78,7 @@ func TestAnApplicationTeamWorksFromItsOwnNamespace(t *testing.T) {
 	}
 }
 
-func TestTheSecretsOfAUserAreRepairedRenewedOrReported(t *testing.T) {
+func TestUser_SecretsRepairedRenewedOrReported(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

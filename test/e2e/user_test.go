@@ -18,7 +18,7 @@ import (
 )
 
 // It does not run in parallel, because other tests cause requests.
-func TestAThousandEtcdUsersAtRestCostNoRequest(t *testing.T) {
+func TestUser_ThousandAtRestCostNoRequest(t *testing.T) {
 	const users, rest = 1000, 70 * time.Second
 	w := newWorld(t)
 	w.localOnly()
@@ -72,7 +72,7 @@ func TestAThousandEtcdUsersAtRestCostNoRequest(t *testing.T) {
 }
 
 // A rotation names the users whose Secrets it waits for, and continues once they are written.
-func TestARotationNamesTheUserWhoseSecretIsTaken(t *testing.T) {
+func TestCARotation_NamesUserWhoseSecretIsTaken(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(1, permits(w.namespace), withTLS(clientGrace(0))))

@@ -18,7 +18,7 @@ import (
 )
 
 // Traefik lists and watches its root key without a trailing slash, so the manual puts that key below the prefix.
-func TestTraefikFollowsItsRoutesWithReadAccessToOnePrefix(t *testing.T) {
+func TestTraefik_FollowsRoutesWithReadAccessToOnePrefix(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly()

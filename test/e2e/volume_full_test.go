@@ -18,7 +18,7 @@ import (
 )
 
 // The volumes of the local Kubernetes are file systems of exactly their size, so they can really fill up.
-func TestAMemberWhoseVolumeIsFullComesBackOnItsDataWhenTheVolumeMayGrow(t *testing.T) {
+func TestFullVolume_MemberResumesOnItsDataAfterExpansion(t *testing.T) {
 	t.Parallel()
 	world := newWorld(t)
 	world.localOnly()

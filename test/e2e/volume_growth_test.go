@@ -31,7 +31,7 @@ func volumeSize(size string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.Size = ptr.To(resource.MustParse(size)) }
 }
 
-func TestTheVolumeOfAMemberWithoutAPodIsExpandedToo(t *testing.T) {
+func TestVolumeGrowth_MemberWithoutPod(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, fixedQuota("64Mi")))
 	c.ready()
@@ -62,7 +62,7 @@ func TestTheVolumeOfAMemberWithoutAPodIsExpandedToo(t *testing.T) {
 	w.gapAtMost(tolerable)
 }
 
-func TestAnExpansionThatTheStorageClassRefusesIsToldAndCanBeTakenBack(t *testing.T) {
+func TestVolumeGrowth_RefusedByStorageClassAndReverted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly() // its storage class "retained" does not permit expansions
@@ -84,7 +84,7 @@ func TestAnExpansionThatTheStorageClassRefusesIsToldAndCanBeTakenBack(t *testing
 	c.holds(data)
 }
 
-func TestAnExpansionThatTheProviderCannotGiveIsTakenBack(t *testing.T) {
+func TestVolumeGrowth_FailedAtProviderAndReverted(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly() // its volumes are limited to 1Ti

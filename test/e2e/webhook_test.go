@@ -28,7 +28,7 @@ import (
 	"github.com/quorate/quorate/test/framework/audit"
 )
 
-func TestAWebhookThatRewritesImagesIsNotFought(t *testing.T) {
+func TestWebhook_RewrittenImagesAccepted(t *testing.T) {
 	t.Parallel()
 	const mirror = "registry.invalid/etcd"
 	w := newWorld(t)
@@ -51,7 +51,7 @@ func TestAWebhookThatRewritesImagesIsNotFought(t *testing.T) {
 	writing.gapAtMost(tolerable)
 }
 
-func TestAWebhookThatKeepsTheFormerImageCausesNoLoop(t *testing.T) {
+func TestWebhook_KeepingOldImageCausesNoLoop(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.rewriteImages(func(before, image string) string { return cmp.Or(before, image) })

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestATenantGetsNoMoreThanItsPrefix(t *testing.T) {
+func TestUser_LimitedToItsPrefix(t *testing.T) {
 	t.Parallel()
 	for _, release := range []string{"3.5.36", "3.6.17", "3.7.4"} {
 		t.Run("etcd "+release, func(t *testing.T) {
@@ -141,7 +141,7 @@ func (a *application) triesGateway() {
 	}
 }
 
-func TestAuthenticationIsSwitchedOffOnlyWhenNoTenantGetsIn(t *testing.T) {
+func TestAuth_DisabledOnlyWhenNoTenantHasAccess(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	c := w.create("demo", spec(3, withTLS(clientGrace(0)), permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled)))

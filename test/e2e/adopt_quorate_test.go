@@ -14,7 +14,7 @@ import (
 )
 
 // The source has an operator of its own, which must leave the fence alone, also after a restart of its members.
-func TestTakeOverAnotherQuorateCluster(t *testing.T) {
+func TestAdopt_AnotherQuorateCluster(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	old := w.create("old", spec(1))

@@ -46,7 +46,7 @@ const complaint = "do not have permission"
 
 // This test runs each command as a user with exactly the permissions that the manual lists. Without any one of them,
 // the command must fail or say what it may not read.
-func TestThePluginNeedsTheRightsThatTheManualLists(t *testing.T) {
+func TestPlugin_NeedsDocumentedPermissions(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	binary := w.plugin()

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestUsersOutliveARestoreALostQuorumAndHibernation(t *testing.T) {
+func TestUser_SurvivesRestoreQuorumLossAndHibernation(t *testing.T) {
 	t.Parallel()
 	for _, release := range []string{"3.5.36", "3.7.4"} {
 		t.Run("etcd "+release, func(t *testing.T) {
@@ -118,7 +118,7 @@ func (c *cluster) pluginWorks(release string) {
 	}
 }
 
-func TestPasswordsOutliveAnEtcdClusterThatIsCreatedAgain(t *testing.T) {
+func TestUser_PasswordSurvivesClusterRecreation(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	wanted := spec(1, permits(w.namespace), authentication(v1alpha1.AuthenticationEnabled))

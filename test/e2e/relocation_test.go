@@ -50,12 +50,12 @@ func storageClass(name string) func(*v1alpha1.EtcdClusterSpec) {
 	return func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = &name }
 }
 
-func TestAClusterMovesToAnotherStorageClassWhileItIsWrittenTo(t *testing.T) {
+func TestRelocation_OtherStorageClassUnderWrites(t *testing.T) {
 	t.Parallel()
 	moveToAnotherClass(t, 3)
 }
 
-func TestASingleMemberMovesToAnotherStorageClassWhileItIsWrittenTo(t *testing.T) {
+func TestRelocation_SingleMemberUnderWrites(t *testing.T) {
 	t.Parallel()
 	moveToAnotherClass(t, 1)
 }
@@ -74,14 +74,14 @@ func moveToAnotherClass(t *testing.T, replicas int32) {
 	}
 }
 
-func TestAClusterMovesToSmallerVolumesWhileItIsWrittenTo(t *testing.T) {
+func TestRelocation_SmallerVolumesUnderWrites(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, volumeSize("1Gi")))
 	c.movesBy(volumeSize("800Mi"))
 	c.volumesHave("800Mi")
 }
 
-func TestVolumesOnWhichTheDataWouldNotFitAreKeptAndThatIsTold(t *testing.T) {
+func TestRelocation_TooSmallVolumesReported(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, volumeSize("1Gi"), fixedQuota("40Mi")))
 	c.ready()
@@ -142,7 +142,7 @@ func (c *cluster) memberServices() map[string]string {
 	return uids
 }
 
-func TestAMoveToAStorageClassThatDoesNotExistIsReportedAndEndsWithTheEdit(t *testing.T) {
+func TestRelocation_MissingStorageClassReportedUntilReverted(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
@@ -162,7 +162,7 @@ func TestAMoveToAStorageClassThatDoesNotExistIsReportedAndEndsWithTheEdit(t *tes
 	writing.gapAtMost(tolerable)
 }
 
-func TestAMemberIsMovedWhenTheSpecNoLongerAdmitsTheNodeOfItsVolume(t *testing.T) {
+func TestRelocation_SpecExcludesNodeOfVolume(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	w.localOnly() // it has node-local volumes

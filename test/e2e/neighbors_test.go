@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestClustersWhoseNamesPrefixEachOtherDoNotMeet(t *testing.T) {
+func TestNeighbors_NamesThatPrefixEachOther(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	demo := w.create("demo", spec(3))
@@ -34,7 +34,7 @@ func TestClustersWhoseNamesPrefixEachOtherDoNotMeet(t *testing.T) {
 	writing.nothingLost()
 }
 
-func TestManyClustersInANamespaceFormAtTheSameTime(t *testing.T) {
+func TestNeighbors_ManyClustersFormAtOnce(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	var clusters []*cluster
