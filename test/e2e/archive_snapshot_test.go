@@ -67,7 +67,7 @@ func TestRestore_WithdrawnLeavesEmptyCluster(t *testing.T) {
 }
 
 // saveSnapshot runs etcdctl to save a snapshot of a plain-text cluster to a file on a volume.
-func (c *cluster) saveSnapshot(claim, path string) {
+func (c *cluster) saveSnapshot(pvc, path string) {
 	c.t.Helper()
 	endpoint := "http://" + resources.ClientServiceName(c.key.Name) + ":2379"
 	pod := &corev1.Pod{
@@ -79,7 +79,7 @@ func (c *cluster) saveSnapshot(claim, path string) {
 				SeccompProfile: &corev1.SeccompProfile{Type: corev1.SeccompProfileTypeRuntimeDefault},
 			},
 			Volumes: []corev1.Volume{{Name: "files", VolumeSource: corev1.VolumeSource{
-				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+				PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: pvc},
 			}}},
 			Containers: []corev1.Container{{
 				Name: "save", Image: c.pod(c.key.Name + "-0").Spec.Containers[0].Image,

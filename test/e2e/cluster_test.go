@@ -185,24 +185,24 @@ func (c *cluster) pod(member string) *corev1.Pod {
 }
 
 // pvcs returns the cluster's PVCs by name.
-func (c *cluster) claims(ctx context.Context) (map[string]corev1.PersistentVolumeClaim, error) {
+func (c *cluster) pvcs(ctx context.Context) (map[string]corev1.PersistentVolumeClaim, error) {
 	var list corev1.PersistentVolumeClaimList
 	err := c.Client.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{resources.LabelCluster: c.key.Name})
 	if err != nil {
 		return nil, fmt.Errorf("list the PVCs: %w", err)
 	}
-	claims := map[string]corev1.PersistentVolumeClaim{}
+	pvcs := map[string]corev1.PersistentVolumeClaim{}
 	for _, item := range list.Items {
-		claims[item.Name] = item
+		pvcs[item.Name] = item
 	}
-	return claims, nil
+	return pvcs, nil
 }
 
 // onlyVolumesOfMembers waits until the only volumes left are those that the status names, one for each member.
 func (c *cluster) onlyVolumesOfMembers() {
 	c.t.Helper()
 	c.eventually("waiting until retired volumes are gone", settle, func(ctx context.Context) string {
-		claims, err := c.claims(ctx)
+		pvcs, err := c.pvcs(ctx)
 		if err != nil {
 			return err.Error()
 		}
@@ -211,7 +211,7 @@ func (c *cluster) onlyVolumesOfMembers() {
 			want = append(want, ptr.Deref(m.Volume, ""))
 		}
 		slices.Sort(want)
-		if got := slices.Sorted(maps.Keys(claims)); !slices.Equal(got, want) {
+		if got := slices.Sorted(maps.Keys(pvcs)); !slices.Equal(got, want) {
 			return fmt.Sprintf("the PVCs are %v, want those of the members: %v", got, want)
 		}
 		return ""

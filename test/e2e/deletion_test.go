@@ -106,20 +106,20 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 	w := c.write()
 	var retired []string
 	for _, member := range []string{"demo-3", "demo-4"} {
-		claim := c.volumeOf(c.pod(member))
-		c.must(c.Edit(c.ctx, claim, func() { controllerutil.AddFinalizer(claim, hold) }))
-		retired = append(retired, claim.Name)
+		pvc := c.volumeOf(c.pod(member))
+		c.must(c.Edit(c.ctx, pvc, func() { controllerutil.AddFinalizer(pvc, hold) }))
+		retired = append(retired, pvc.Name)
 	}
 	c.scale(3)
 	c.ready()
 	w.nothingLost()
 	c.eventually("waiting until the volumes are retired", settle, func(ctx context.Context) string {
-		claims, err := c.claims(ctx)
+		pvcs, err := c.pvcs(ctx)
 		if err != nil {
 			return err.Error()
 		}
 		for _, name := range retired {
-			if _, done := claims[name].Annotations[resources.AnnotationRetired]; !done {
+			if _, done := pvcs[name].Annotations[resources.AnnotationRetired]; !done {
 				return name + " is not recorded as retired"
 			}
 		}
@@ -142,8 +142,8 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 		}
 	}
 	for _, name := range retired {
-		claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
-		err := c.Edit(c.ctx, claim, func() { controllerutil.RemoveFinalizer(claim, hold) })
+		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
+		err := c.Edit(c.ctx, pvc, func() { controllerutil.RemoveFinalizer(pvc, hold) })
 		if err != nil && !apierrors.IsNotFound(err) {
 			t.Error(err)
 		}

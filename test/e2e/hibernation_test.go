@@ -24,7 +24,7 @@ func TestHibernation_KeepsDataAndMembers(t *testing.T) {
 	c := w.create("demo", spec(3))
 	before := c.ready()
 	ids := c.ids()
-	claims, err := c.claims(c.ctx)
+	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
 	services := c.kept("Service")
 	writing := c.write()
@@ -63,10 +63,10 @@ func TestHibernation_KeepsDataAndMembers(t *testing.T) {
 	c.ready()
 	t.Logf("awake after %s, including a kill of the operator", time.Since(start).Round(100*time.Millisecond))
 	c.sameMembers(ids)
-	after, err := c.claims(c.ctx)
+	after, err := c.pvcs(c.ctx)
 	c.must(err)
-	for name, claim := range claims {
-		if after[name].UID != claim.UID {
+	for name, pvc := range pvcs {
+		if after[name].UID != pvc.UID {
 			c.broken("PVC %s was replaced during hibernation", name)
 		}
 	}

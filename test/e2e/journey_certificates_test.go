@@ -46,7 +46,7 @@ func TestJourney_RenewalAndCARotationWithoutDowntime(t *testing.T) {
 	t.Logf("all members trust both CAs after %s", time.Since(start).Round(time.Second))
 	c.trusts(2)
 	c.waitsFor(first)
-	c.sameAuthority(old, state.ClientSide)
+	c.sameCA(old, state.ClientSide)
 	c.getsIn(old.client)
 
 	start = time.Now()

@@ -48,5 +48,5 @@ func (c *cluster) blocksNoDrain() {
 	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonSingleMember)
 	ctx, cancel := c.within(settle)
 	defer cancel()
-	c.must(c.AwaitGone(ctx, c.budget()))
+	c.must(c.AwaitGone(ctx, c.pdb()))
 }

@@ -54,7 +54,7 @@ func (k *onTop) served(secret, member string) string {
 // rotateCA requests a CA rotation. kube-apiserver reads its CA only once, so it is restarted when the new CA is
 // published next to the old one, and again before the old one is dropped.
 func (k *onTop) rotateCA() {
-	old := k.authorities()
+	old := k.cas()
 	var first, second string
 	k.fault("CA rotation: the new CA is published", func() {
 		k.edit(withTLS(caRotation("on-request")))
@@ -77,7 +77,7 @@ func (k *onTop) rotateCA() {
 		})
 		k.certificatesValid()
 	})
-	for serial := range k.authorities() {
+	for serial := range k.cas() {
 		if old[serial] {
 			k.t.Errorf("after the rotation, clients still trust the old CA %s", serial)
 		}
@@ -103,7 +103,7 @@ func (k *onTop) acknowledge(loaded string) {
 }
 
 // cas returns the serial numbers of the CAs in the client Secret.
-func (k *onTop) authorities() map[string]bool {
+func (k *onTop) cas() map[string]bool {
 	k.t.Helper()
 	serials := map[string]bool{}
 	bundle := k.secret(resources.ClientSecretName(k.key.Name)).Data["ca.crt"]

@@ -23,7 +23,7 @@ func (c *cluster) service(name string) *corev1.Service {
 	return &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: name}}
 }
 
-func (c *cluster) budget() *policyv1.PodDisruptionBudget {
+func (c *cluster) pdb() *policyv1.PodDisruptionBudget {
 	return &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: c.key.Name}}
 }
 
@@ -34,7 +34,7 @@ func TestObjects_DeletedServicesAndPDBRecreated(t *testing.T) {
 	w := c.write()
 	for _, obj := range []client.Object{
 		c.service(resources.PeerServiceName("demo")), c.service(resources.ClientServiceName("demo")),
-		c.service(resources.MemberServiceName("demo", 1)), c.budget(),
+		c.service(resources.MemberServiceName("demo", 1)), c.pdb(),
 	} {
 		key := client.ObjectKeyFromObject(obj)
 		c.must(c.Client.Get(c.ctx, key, obj))
@@ -67,8 +67,8 @@ func TestObjects_EditedServicesAndPDBRepaired(t *testing.T) {
 	}))
 	peers := c.service(resources.PeerServiceName("demo"))
 	c.must(c.Edit(c.ctx, peers, func() { peers.Spec.PublishNotReadyAddresses = false }))
-	budget := c.budget()
-	c.must(c.Edit(c.ctx, budget, func() { budget.Spec.MinAvailable = ptr.To(intstr.FromInt32(0)) }))
+	pdb := c.pdb()
+	c.must(c.Edit(c.ctx, pdb, func() { pdb.Spec.MinAvailable = ptr.To(intstr.FromInt32(0)) }))
 
 	c.eventually("waiting until the Services are repaired", settle, func(ctx context.Context) string {
 		for _, svc := range []*corev1.Service{clients, peers} {

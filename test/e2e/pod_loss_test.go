@@ -18,9 +18,9 @@ import (
 // volumeOf returns the PVC that a Pod mounts.
 func (c *cluster) volumeOf(pod *corev1.Pod) *corev1.PersistentVolumeClaim {
 	c.t.Helper()
-	claim, err := c.ClaimOf(c.ctx, pod)
+	pvc, err := c.ClaimOf(c.ctx, pod)
 	c.must(err)
-	return claim
+	return pvc
 }
 
 // restarted waits until the container of the Pod was started again.

@@ -20,7 +20,7 @@ func TestRecovery_FencedNodesNeedNoConfirmation(t *testing.T) {
 	c.ready()
 	kept := c.fill()
 	c.holds(kept)
-	former, err := c.claims(c.ctx)
+	former, err := c.pvcs(c.ctx)
 	w.must(err)
 	survivor := c.memberOn(w.operatorNode())
 	missing := c.others(survivor)
@@ -60,8 +60,8 @@ func TestRecovery_FencedNodesNeedNoConfirmation(t *testing.T) {
 	c.nothingHappens(5 * time.Second)
 	c.ready()
 	c.sameMembers(ids)
-	for _, claim := range former {
-		c.isKeptAside(&claim)
+	for _, pvc := range former {
+		c.isKeptAside(&pvc)
 	}
 	c.holds(kept)
 	c.holds(c.fill())

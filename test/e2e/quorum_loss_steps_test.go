@@ -25,11 +25,11 @@ import (
 // deleteVolumesBeside deletes the PVCs that were not created for the cluster with this token.
 func (c *cluster) deleteVolumesBeside(token string) {
 	c.t.Helper()
-	claims, err := c.claims(c.ctx)
+	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
-	for _, claim := range claims {
-		if claim.Annotations[resources.AnnotationToken] != token {
-			c.must(c.Client.Delete(c.ctx, &claim))
+	for _, pvc := range pvcs {
+		if pvc.Annotations[resources.AnnotationToken] != token {
+			c.must(c.Client.Delete(c.ctx, &pvc))
 		}
 	}
 }
@@ -159,10 +159,10 @@ func (c *cluster) nothingHappens(d time.Duration) {
 				c.broken("Pod %s is being deleted without consent", p.Name)
 			}
 		}
-		claims, err := c.claims(c.ctx)
+		pvcs, err := c.pvcs(c.ctx)
 		c.must(err)
-		for name, claim := range claims {
-			seen["claim "+name] = claim.UID
+		for name, pvc := range pvcs {
+			seen["claim "+name] = pvc.UID
 		}
 		return seen
 	}
@@ -193,9 +193,9 @@ func (c *cluster) killOperatorOnce(when string, check func(context.Context) stri
 // isKeptAside checks that a volume of the lost cluster is unchanged and unused.
 func (c *cluster) isKeptAside(volume *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
-	claims, err := c.claims(c.ctx)
+	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
-	now, found := claims[volume.Name]
+	now, found := pvcs[volume.Name]
 	if !found || now.UID != volume.UID || now.Spec.VolumeName != volume.Spec.VolumeName || now.DeletionTimestamp != nil {
 		c.broken("PVC %s is %+v, want it unchanged", volume.Name, now.ObjectMeta)
 	}
@@ -227,14 +227,14 @@ func (c *cluster) isTidied() {
 }
 
 // retainPersistentVolume keeps the PVC's PersistentVolume when the PVC is deleted.
-func (c *cluster) retainPersistentVolume(claim *corev1.PersistentVolumeClaim) {
+func (c *cluster) retainPersistentVolume(pvc *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
-	c.kubectl("patch", "pv", claim.Spec.VolumeName, "--type=merge",
+	c.kubectl("patch", "pv", pvc.Spec.VolumeName, "--type=merge",
 		"--patch", `{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}`)
 	c.t.Cleanup(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
-		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}}
+		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName}}
 		if err := client.IgnoreNotFound(c.Client.Delete(ctx, pv)); err != nil {
 			c.t.Errorf("remove PersistentVolume %s: %v", pv.Name, err)
 		}
@@ -242,16 +242,16 @@ func (c *cluster) retainPersistentVolume(claim *corev1.PersistentVolumeClaim) {
 }
 
 // bringBack recreates a PVC that is bound to its former PersistentVolume.
-func (c *cluster) bringBack(claim *corev1.PersistentVolumeClaim) {
+func (c *cluster) bringBack(pvc *corev1.PersistentVolumeClaim) {
 	c.t.Helper()
-	c.kubectl("patch", "pv", claim.Spec.VolumeName, "--type=merge", "--patch", `{"spec":{"claimRef":null}}`)
+	c.kubectl("patch", "pv", pvc.Spec.VolumeName, "--type=merge", "--patch", `{"spec":{"claimRef":null}}`)
 	again := &corev1.PersistentVolumeClaim{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels, Annotations: map[string]string{},
+			Namespace: pvc.Namespace, Name: pvc.Name, Labels: pvc.Labels, Annotations: map[string]string{},
 		},
-		Spec: claim.Spec,
+		Spec: pvc.Spec,
 	}
-	for key, value := range claim.Annotations {
+	for key, value := range pvc.Annotations {
 		if strings.HasPrefix(key, "quorate.dev/") {
 			again.Annotations[key] = value
 		}

@@ -65,10 +65,10 @@ func moveToAnotherClass(t *testing.T, replicas int32) {
 	c := newWorld(t).create("demo", spec(replicas))
 	class := c.anotherClass()
 	c.movesBy(storageClass(class))
-	claims, err := c.claims(c.ctx)
+	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
-	for name, claim := range claims {
-		if got := ptr.Deref(claim.Spec.StorageClassName, ""); got != class {
+	for name, pvc := range pvcs {
+		if got := ptr.Deref(pvc.Spec.StorageClassName, ""); got != class {
 			t.Errorf("PVC %s has the class %s, want %s", name, got, class)
 		}
 	}

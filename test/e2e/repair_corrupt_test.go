@@ -32,9 +32,9 @@ func TestRepair_CorruptMemberReplacedAndVolumeKept(t *testing.T) {
 	c.onlyReplaced(ids, victim.Name)
 	w.goesOn() // no write is accepted while the alarm is raised
 	w.nothingLost()
-	claims, err := c.claims(c.ctx)
+	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
-	if kept, found := claims[volume.Name]; !found || kept.Annotations[resources.AnnotationEvidence] != "true" {
+	if kept, found := pvcs[volume.Name]; !found || kept.Annotations[resources.AnnotationEvidence] != "true" {
 		c.broken("the volume %s of the corrupt member is not kept as evidence: %v", volume.Name, kept.Annotations)
 	}
 }

@@ -122,11 +122,11 @@ func (c *cluster) keptAsEvidence(volume *corev1.PersistentVolumeClaim) {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "the PVC "+volume.Name+" of a removed member is kept")
 	})
 	c.staysSo("the volume must be kept", 3*time.Second, func(ctx context.Context) string {
-		claims, err := c.claims(ctx)
+		pvcs, err := c.pvcs(ctx)
 		if err != nil {
 			return err.Error()
 		}
-		kept := claims[volume.Name]
+		kept := pvcs[volume.Name]
 		if kept.UID != volume.UID || kept.DeletionTimestamp != nil || kept.Annotations[resources.AnnotationEvidence] != "true" {
 			return fmt.Sprintf("%s is not kept as evidence: %v", volume.Name, kept.ObjectMeta)
 		}

@@ -99,11 +99,11 @@ func (c *cluster) loseVolumes(members ...string) {
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
 	for _, name := range members {
 		pod := c.pod(name)
-		claim := c.volumeOf(pod)
-		c.must(c.Client.Delete(c.ctx, claim))
+		pvc := c.volumeOf(pod)
+		c.must(c.Client.Delete(c.ctx, pvc))
 		c.deletePod(name, 0)
-		c.must(c.AwaitGone(c.ctx, claim))
-		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}}
+		c.must(c.AwaitGone(c.ctx, pvc))
+		pv := &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pvc.Spec.VolumeName}}
 		if err := c.Client.Delete(c.ctx, pv); err != nil && !apierrors.IsNotFound(err) {
 			c.t.Fatal(err)
 		}

@@ -92,7 +92,7 @@ func TestStatus_LostClientCARequiresActionBeforeDeadline(t *testing.T) {
 		_, command, _ := strings.Cut(*wait.Action, "kubectl ")
 		c.kubectl(strings.Fields(command)...)
 	}
-	delete(old.authorities, state.PeerSide)
+	delete(old.cas, state.PeerSide)
 	c.rotated(old)
 	obj := c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionFalse, v1alpha1.ReasonNone)
 	for _, h := range obj.Status.Recent {

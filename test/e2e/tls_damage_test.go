@@ -23,7 +23,7 @@ func TestTLS_DamagedCertificatesRepairedWithoutRestart(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
-	processes, authorities := c.processes(), c.credentials().authorities
+	processes, cas := c.processes(), c.credentials().cas
 	w := c.write()
 
 	for _, name := range state.CertificateNames() {
@@ -42,7 +42,7 @@ func TestTLS_DamagedCertificatesRepairedWithoutRestart(t *testing.T) {
 
 	c.certificatesValid()
 	c.sameProcesses(processes)
-	if differs := cmp.Diff(authorities, c.credentials().authorities); differs != "" {
+	if differs := cmp.Diff(cas, c.credentials().cas); differs != "" {
 		t.Errorf("the signing CAs changed (-before +now):\n%s", differs)
 	}
 	w.goesOn()
@@ -55,8 +55,8 @@ func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3, withTLS(clientGrace(0))))
 	c.ready()
 	ids, old := c.ids(), c.credentials()
-	peerCA := old.authorities[state.PeerSide]
-	delete(old.authorities, state.PeerSide) // it stays
+	peerCA := old.cas[state.PeerSide]
+	delete(old.cas, state.PeerSide) // it stays
 	l := c.load()
 
 	name := resources.AuthorityName("demo", state.ClientSide)
@@ -68,7 +68,7 @@ func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 	l.gapAtMost(tolerable)
 
 	c.sameMembers(ids)
-	if got := c.authority(state.PeerSide); got != peerCA {
+	if got := c.signingCA(state.PeerSide); got != peerCA {
 		t.Errorf("the peer CA is %.16s, want %.16s as before: it was not lost", got, peerCA)
 	}
 	c.signs(state.ClientSide)

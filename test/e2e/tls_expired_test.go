@@ -47,8 +47,8 @@ func TestTLS_MembersDownWithExpiredCertificatesRecover(t *testing.T) {
 		c.holds(before.data)
 		c.holds(c.fill())
 	}
-	leaves.sameAuthority(withLeaves.credentials, state.PeerSide)
-	leaves.sameAuthority(withLeaves.credentials, state.ClientSide)
+	leaves.sameCA(withLeaves.credentials, state.PeerSide)
+	leaves.sameCA(withLeaves.credentials, state.ClientSide)
 	cas.rotated(withCAs.credentials)
 }
 

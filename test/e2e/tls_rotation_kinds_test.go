@@ -61,7 +61,7 @@ func (c *cluster) restartedMembers(before map[string]string, want int) {
 func (c *cluster) signedByAnother(old credentials, side state.Side) {
 	c.t.Helper()
 	c.eventually(fmt.Sprintf("waiting until a new %s CA signs", side), settle, func(context.Context) string {
-		if c.authority(side) == old.authorities[side] {
+		if c.signingCA(side) == old.cas[side] {
 			return "it is unchanged"
 		}
 		return ""

@@ -49,21 +49,21 @@ func (c *cluster) rolled(stops *framework.Log, times int) {
 // credentials are the certificates of a client and a member at one time, and the signing CAs.
 type credentials struct {
 	client, peer framework.Identity
-	authorities  map[state.Side]string
+	cas          map[state.Side]string
 }
 
 func (c *cluster) credentials() credentials {
 	c.t.Helper()
 	return credentials{
 		client: c.identity(state.ClientCertificate), peer: c.identity(state.PeerCertificate),
-		authorities: map[state.Side]string{
-			state.ClientSide: c.authority(state.ClientSide), state.PeerSide: c.authority(state.PeerSide),
+		cas: map[state.Side]string{
+			state.ClientSide: c.signingCA(state.ClientSide), state.PeerSide: c.signingCA(state.PeerSide),
 		},
 	}
 }
 
 // signingCA returns the fingerprint of the CA that signs for the side.
-func (c *cluster) authority(side state.Side) string {
+func (c *cluster) signingCA(side state.Side) string {
 	c.t.Helper()
 	certificate, err := pki.ParseCertificate(c.secret(resources.AuthorityName(c.key.Name, side)).Data[corev1.TLSCertKey])
 	c.must(err)
@@ -71,10 +71,10 @@ func (c *cluster) authority(side state.Side) string {
 }
 
 // sameCA checks that the signing CA has not changed yet.
-func (c *cluster) sameAuthority(old credentials, side state.Side) {
+func (c *cluster) sameCA(old credentials, side state.Side) {
 	c.t.Helper()
-	if got := c.authority(side); got != old.authorities[side] {
-		c.t.Errorf("the %s CA that signs is %.16s, want %.16s as before", side, got, old.authorities[side])
+	if got := c.signingCA(side); got != old.cas[side] {
+		c.t.Errorf("the %s CA that signs is %.16s, want %.16s as before", side, got, old.cas[side])
 	}
 }
 
@@ -118,7 +118,7 @@ func (c *cluster) acknowledge(loaded string) {
 func (c *cluster) waitsFor(load string) {
 	c.t.Helper()
 	c.acknowledge("something-else")
-	authorities := []string{c.authority(state.PeerSide), c.authority(state.ClientSide)}
+	cas := []string{c.signingCA(state.PeerSide), c.signingCA(state.ClientSide)}
 	const annotation = "example.com/seen"
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Annotations: map[string]string{annotation: load}}
@@ -139,8 +139,8 @@ func (c *cluster) waitsFor(load string) {
 	if got := ptr.Deref(obj.Status.TLS.ClientsMustLoad, ""); got != load {
 		c.t.Errorf("clients must load %q, want %q as before: it was not acknowledged", got, load)
 	}
-	if got := []string{c.authority(state.PeerSide), c.authority(state.ClientSide)}; !slices.Equal(got, authorities) {
-		c.t.Errorf("the rotation continued although it had to wait: the signing CAs are %.16s, and were %.16s", got, authorities)
+	if got := []string{c.signingCA(state.PeerSide), c.signingCA(state.ClientSide)}; !slices.Equal(got, cas) {
+		c.t.Errorf("the rotation continued although it had to wait: the signing CAs are %.16s, and were %.16s", got, cas)
 	}
 }
 
@@ -203,8 +203,8 @@ func (c *cluster) getsIn(client framework.Identity) {
 func (c *cluster) rotated(old credentials) {
 	c.t.Helper()
 	c.await("waiting until the rotation is over", func(obj *v1alpha1.EtcdCluster) string {
-		for side, before := range old.authorities {
-			if c.authority(side) == before {
+		for side, before := range old.cas {
+			if c.signingCA(side) == before {
 				return fmt.Sprintf("the %s CA is as before: %s", side, framework.ShortStatus(obj))
 			}
 		}

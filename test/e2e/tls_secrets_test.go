@@ -217,8 +217,8 @@ func (c *cluster) newLeaves(o owner) {
 	}
 	c.served()
 	c.certificatesValid()
-	c.sameAuthority(old, state.PeerSide)
-	c.sameAuthority(old, state.ClientSide)
+	c.sameCA(old, state.PeerSide)
+	c.sameCA(old, state.ClientSide)
 }
 
 // taken waits until the Secrets' certificates are published.

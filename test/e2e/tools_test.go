@@ -80,17 +80,17 @@ func (c *cluster) rebind(withPods bool, members ...string) {
 		var pods []*corev1.Pod
 		for _, name := range members {
 			pod := c.pod(name)
-			claim := c.volumeOf(pod)
-			c.retainPersistentVolume(claim)
-			c.kubectl("delete", "pvc/"+claim.Name, "pod/"+name)
+			pvc := c.volumeOf(pod)
+			c.retainPersistentVolume(pvc)
+			c.kubectl("delete", "pvc/"+pvc.Name, "pod/"+name)
 			pv := &corev1.PersistentVolume{}
-			c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv))
+			c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: pvc.Spec.VolumeName}, pv))
 			pv.ObjectMeta, pv.Status = metav1.ObjectMeta{Name: pv.Name + "-copy"}, corev1.PersistentVolumeStatus{}
-			pv.Spec.ClaimRef = &corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name}
+			pv.Spec.ClaimRef = &corev1.ObjectReference{Namespace: pvc.Namespace, Name: pvc.Name}
 			c.must(c.Client.Create(c.ctx, pv))
-			claim.Spec.VolumeName = pv.Name
-			c.retainPersistentVolume(claim)
-			c.bringBack(claim)
+			pvc.Spec.VolumeName = pv.Name
+			c.retainPersistentVolume(pvc)
+			c.bringBack(pvc)
 			pods = append(pods, pod)
 		}
 		for _, pod := range pods {

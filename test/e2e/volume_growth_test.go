@@ -117,14 +117,14 @@ func (c *cluster) volumesHave(size string) {
 	c.t.Helper()
 	want := resource.MustParse(size)
 	c.eventually("waiting until all volumes have "+size, settle, func(ctx context.Context) string {
-		claims, err := c.claims(ctx)
+		pvcs, err := c.pvcs(ctx)
 		if err != nil {
 			return err.Error()
 		}
 		var small []string
-		for _, claim := range claims {
-			if got := claim.Status.Capacity.Storage(); got.Cmp(want) != 0 {
-				small = append(small, fmt.Sprintf("%s has %s", claim.Name, got))
+		for _, pvc := range pvcs {
+			if got := pvc.Status.Capacity.Storage(); got.Cmp(want) != 0 {
+				small = append(small, fmt.Sprintf("%s has %s", pvc.Name, got))
 			}
 		}
 		return strings.Join(small, ", ")
@@ -132,16 +132,16 @@ func (c *cluster) volumesHave(size string) {
 	if c.Provider != framework.Local {
 		return
 	}
-	claims, err := c.claims(c.ctx)
+	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
-	for _, claim := range claims {
+	for _, pvc := range pvcs {
 		pv := &corev1.PersistentVolume{}
-		c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv))
+		c.must(c.Client.Get(c.ctx, client.ObjectKey{Name: pvc.Spec.VolumeName}, pv))
 		var fs syscall.Statfs_t
 		c.must(syscall.Statfs(pv.Spec.Local.Path, &fs))
 		// A file system uses part of its device for metadata.
 		if got := int64(fs.Blocks) * fs.Bsize; got < want.Value()/100*85 {
-			c.t.Errorf("the file system of %s has %d bytes, want nearly %d", claim.Name, got, want.Value())
+			c.t.Errorf("the file system of %s has %d bytes, want nearly %d", pvc.Name, got, want.Value())
 		}
 	}
 }
