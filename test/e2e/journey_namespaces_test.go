@@ -48,9 +48,9 @@ func TestJourney_NamespacedOperatorNeedsOnlyNamespacedPermissions(t *testing.T) 
 	if len(requests) == 0 || len(granted) == 0 {
 		t.Fatalf("the audit log has %d requests of the operator, which has %d permissions: want some of each", len(requests), len(granted))
 	}
-	for _, right := range granted {
-		if right.Namespace == "" && !strings.HasSuffix(right.Resource, "reviews") {
-			t.Errorf("the operator has the cluster-wide permission to %s", right)
+	for _, permission := range granted {
+		if permission.Namespace == "" && !strings.HasSuffix(permission.Resource, "reviews") {
+			t.Errorf("the operator has the cluster-wide permission to %s", permission)
 		}
 	}
 	found := audit.Compare(granted, requests)

@@ -58,7 +58,7 @@ func TestPlugin_NeedsDocumentedPermissions(t *testing.T) {
 			Volume: &v1alpha1.VolumeDestination{ClaimName: "none"},
 		}},
 	}))
-	rows := rightsInManual(t)
+	rows := permissionsInManual(t)
 	// These need a running source, so TestAdopt_SourceStaysFencedAfterRestart covers them.
 	delete(rows, "import")
 	delete(rows, "adopt")
@@ -79,15 +79,15 @@ func TestPlugin_NeedsDocumentedPermissions(t *testing.T) {
 			}
 			return ""
 		}))
-		for i, right := range row {
-			if (name == changing || name == "restart") && !right.needed {
+		for i, permission := range row {
+			if (name == changing || name == "restart") && !permission.needed {
 				continue // the plugin then silently shows less progress
 			}
 			user := pluginUser{world: w, name: fmt.Sprintf("%s-%d", name, i)}
 			user.grant(slices.Delete(slices.Clone(row), i, i+1))
 			run := exec.CommandContext(w.ctx, binary, append([]string{"--kubeconfig", user.kubeconfig()}, command...)...)
 			if output, err := run.CombinedOutput(); err == nil && !strings.Contains(string(output), complaint) {
-				t.Errorf("%s does not need what the manual lists: %s %s\n%s", name, right.verb, right.resource, output)
+				t.Errorf("%s does not need what the manual lists: %s %s\n%s", name, permission.verb, permission.resource, output)
 			}
 		}
 	}
@@ -97,28 +97,28 @@ func TestPlugin_NeedsDocumentedPermissions(t *testing.T) {
 }
 
 var (
-	rightsRow = regexp.MustCompile("(?m)^\\| `([-a-z]+)`[^|]*\\|([^|]*)\\|([^|]*)\\|([^|]*)\\|$")
-	oneRight  = regexp.MustCompile("`([a-z]+) ([a-z/]+)`")
+	permissionsRow = regexp.MustCompile("(?m)^\\| `([-a-z]+)`[^|]*\\|([^|]*)\\|([^|]*)\\|([^|]*)\\|$")
+	onePermission  = regexp.MustCompile("`([a-z]+) ([a-z/]+)`")
 )
 
 // pluginPermission is a permission in the manual's table.
-type pluginRight struct {
+type pluginPermission struct {
 	verb, resource     string
 	needed, everywhere bool
 }
 
 // permissionsInManual returns the permissions of each row, by the row's first command.
-func rightsInManual(t *testing.T) map[string][]pluginRight {
+func permissionsInManual(t *testing.T) map[string][]pluginPermission {
 	t.Helper()
 	page, err := docs.Pages.ReadFile("operate/plugin.md")
 	if err != nil {
 		t.Fatal(err)
 	}
-	rows := map[string][]pluginRight{}
-	for _, line := range rightsRow.FindAllStringSubmatch(string(page), -1) {
+	rows := map[string][]pluginPermission{}
+	for _, line := range permissionsRow.FindAllStringSubmatch(string(page), -1) {
 		for i, cell := range line[2:] {
-			for _, found := range oneRight.FindAllStringSubmatch(cell, -1) {
-				rows[line[1]] = append(rows[line[1]], pluginRight{
+			for _, found := range onePermission.FindAllStringSubmatch(cell, -1) {
+				rows[line[1]] = append(rows[line[1]], pluginPermission{
 					verb: found[1], resource: found[2], needed: i == 0, everywhere: i == 2,
 				})
 			}
@@ -131,7 +131,7 @@ func rightsInManual(t *testing.T) map[string][]pluginRight {
 // command.
 func (w *world) userWithPermissionsOf(command string) string {
 	w.t.Helper()
-	user, row := pluginUser{world: w, name: command}, rightsInManual(w.t)[command]
+	user, row := pluginUser{world: w, name: command}, permissionsInManual(w.t)[command]
 	user.grant(row)
 	w.eventually("the permissions of "+command, settle, func(context.Context) string {
 		_, err := w.tryKubectl("auth", "can-i", row[0].verb, row[0].resource,
@@ -154,10 +154,10 @@ var groups = map[string]string{
 }
 
 // grant grants the permissions, in the namespace or cluster-wide.
-func (u pluginUser) grant(rights []pluginRight) {
+func (u pluginUser) grant(permissions []pluginPermission) {
 	u.t.Helper()
 	rules := map[bool][]rbacv1.PolicyRule{}
-	for _, r := range rights {
+	for _, r := range permissions {
 		rules[r.everywhere] = append(rules[r.everywhere], rbacv1.PolicyRule{
 			Verbs: []string{r.verb}, APIGroups: []string{groups[r.resource]}, Resources: []string{r.resource},
 		})
