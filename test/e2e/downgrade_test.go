@@ -52,8 +52,8 @@ func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 
 // downgrades is the sequence of downgrade states that the members reported.
 type downgrades struct {
-	mu   sync.Mutex
-	told []string
+	mu       sync.Mutex
+	reported []string
 }
 
 // downgrades polls the members: "enabled" while any of them reports a downgrade, and "disabled" once none that answers
@@ -65,7 +65,7 @@ func (c *cluster) downgrades() *downgrades {
 	var done sync.WaitGroup
 	done.Go(func() {
 		for ctx.Err() == nil {
-			d.add(c.downgradeTold(ctx))
+			d.add(c.reportedDowngrade(ctx))
 			select {
 			case <-ctx.Done():
 			case <-time.After(50 * time.Millisecond):
@@ -77,7 +77,7 @@ func (c *cluster) downgrades() *downgrades {
 }
 
 // reportedDowngrade is empty when too few members answer.
-func (c *cluster) downgradeTold(ctx context.Context) string {
+func (c *cluster) reportedDowngrade(ctx context.Context) string {
 	pods, err := c.members.Pods(ctx)
 	if err != nil {
 		return ""
@@ -105,19 +105,19 @@ func (c *cluster) downgradeTold(ctx context.Context) string {
 	return "disabled"
 }
 
-func (d *downgrades) add(told string) {
+func (d *downgrades) add(reported string) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	first := len(d.told) == 0
-	if told == "" || first && told != "enabled" || !first && d.told[len(d.told)-1] == told {
+	first := len(d.reported) == 0
+	if reported == "" || first && reported != "enabled" || !first && d.reported[len(d.reported)-1] == reported {
 		return
 	}
-	d.told = append(d.told, told)
+	d.reported = append(d.reported, reported)
 }
 
 // history returns the states reported so far, without repetitions.
 func (d *downgrades) history() []string {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return slices.Clone(d.told)
+	return slices.Clone(d.reported)
 }

@@ -17,7 +17,7 @@ import (
 )
 
 // problem is a user's mistake, and what the status says about it.
-type trouble struct {
+type problem struct {
 	cause       func(w *world, s *v1alpha1.EtcdClusterSpec)
 	reason      string
 	says, cures string
@@ -28,7 +28,7 @@ type trouble struct {
 func podSpec(s v1alpha1.PodSpec) *v1alpha1.PodTemplate { return &v1alpha1.PodTemplate{Spec: &s} }
 
 // problems are the most common ones. Their messages come from Kubernetes itself.
-var troubles = map[string]trouble{
+var problems = map[string]problem{
 	"memory": {
 		reason: "OutOfMemory", says: "limit of 7Mi", cures: "limits.memory to 14Mi or more",
 		cause: func(_ *world, s *v1alpha1.EtcdClusterSpec) {
@@ -79,19 +79,19 @@ var troubles = map[string]trouble{
 
 func TestJourney_StatusNamesRequiredAction(t *testing.T) {
 	t.Parallel()
-	for name, test := range troubles {
+	for name, test := range problems {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWorld(t)
 			s := spec(1)
 			test.cause(w, &s)
-			w.create("demo", s).await("waiting until the status reports the problem and its fix", test.untold)
+			w.create("demo", s).await("waiting until the status reports the problem and its fix", test.unreported)
 		})
 	}
 }
 
 // unreported returns what the status lacks, or "" once it reports the problem and its fix.
-func (t trouble) untold(c *v1alpha1.EtcdCluster) string {
+func (t problem) unreported(c *v1alpha1.EtcdCluster) string {
 	i := slices.IndexFunc(c.Status.Waits, func(w v1alpha1.Wait) bool { return w.Reason == t.reason })
 	if i < 0 {
 		return fmt.Sprintf("no %s among %d waits", t.reason, len(c.Status.Waits))

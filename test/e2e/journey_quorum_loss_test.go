@@ -29,10 +29,10 @@ func TestJourney_QuorumLossRecoveredOnlyWithConsent(t *testing.T) {
 
 	c.nothingHappens(15 * time.Second)
 	c.consent("0123456789abcdef", missing...)
-	c.tells("but this loss is")
+	c.reports("but this loss is")
 	c.nothingHappens(3 * time.Second)
 	c.consent(loss.ID)
-	c.tells("list in spec.recovery.confirmMissing")
+	c.reports("list in spec.recovery.confirmMissing")
 	c.nothingHappens(3 * time.Second)
 
 	c.consent(loss.ID, missing...)

@@ -62,7 +62,7 @@ func TestPatroni_KeepsLeaderWithPassword(t *testing.T) {
 	c.ready()
 	w.userIs("patroni", metav1.ConditionTrue, v1alpha1.ReasonAccessGiven)
 	c.edit(authentication(v1alpha1.AuthenticationEnabled))
-	c.tells("the JSON gateway would reject")
+	c.reports("the JSON gateway would reject")
 	enable := func() {
 		c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Access.GatewayClientsHavePasswords = new(true) })
 		c.ready()

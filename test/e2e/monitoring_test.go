@@ -254,13 +254,13 @@ func (p prometheus) alerts(ctx context.Context, states ...string) []string {
 // watch reports the alerts that fire within a period.
 func (p prometheus) watch(ctx context.Context, soak time.Duration) {
 	p.t.Helper()
-	told, end := map[string]bool{}, time.Now().Add(soak)
+	reported, end := map[string]bool{}, time.Now().Add(soak)
 	for time.Now().Before(end) && ctx.Err() == nil {
 		for _, alert := range p.alerts(ctx, "firing") {
-			if !told[alert] {
+			if !reported[alert] {
 				p.t.Errorf("%s: %s", time.Now().Format(time.TimeOnly), alert)
 			}
-			told[alert] = true
+			reported[alert] = true
 		}
 		time.Sleep(30 * time.Second)
 	}

@@ -35,7 +35,7 @@ func TestRecovery_FencedNodesNeedNoConfirmation(t *testing.T) {
 	})
 	w.givenUp(deleted)
 	w.givenUp(tainted)
-	c.tells("no quorum")
+	c.reports("no quorum")
 	c.nothingHappens(3 * time.Second)
 
 	w.kubectl("delete", "node", deleted)
@@ -44,7 +44,7 @@ func TestRecovery_FencedNodesNeedNoConfirmation(t *testing.T) {
 	}
 	loss := c.lossOf(survivor, missing, missing[0])
 	c.consent(loss.ID)
-	c.tells("must never run again: " + missing[1])
+	c.reports("must never run again: " + missing[1])
 	c.nothingHappens(3 * time.Second)
 
 	bringBack = append(bringBack, w.outOfService(tainted))

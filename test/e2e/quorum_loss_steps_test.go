@@ -133,7 +133,7 @@ func (c *cluster) consent(id string, confirm ...string) {
 }
 
 // reports waits until the status contains the text.
-func (c *cluster) tells(what string) {
+func (c *cluster) reports(what string) {
 	c.t.Helper()
 	c.await("waiting until the status reports: "+what, func(obj *v1alpha1.EtcdCluster) string {
 		for _, cond := range obj.Status.Conditions {

@@ -57,7 +57,7 @@ func TestRecovery_StopsWhenMissingMemberReturns(t *testing.T) {
 	c.consent(loss.ID, missing...)
 	c.eventually("waiting for the salvage", settle, c.appears(&corev1.Pod{}, resources.SalvageName("demo", loss.ID)))
 	c.bringBack(returning)
-	c.tells("which was missing, is back")
+	c.reports("which was missing, is back")
 
 	// Canceling the recovery brings back the old cluster, which has its quorum again.
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate, s.Recovery = nil, nil })

@@ -67,9 +67,9 @@ func TestIntermediateCA_ExpiryReportedInAdvance(t *testing.T) {
 	series := fmt.Sprintf("quorate_certificate_expiry_timestamp_seconds{certificate=\"peer\",name=\"demo\",namespace=%q} %s\n",
 		obj.Namespace, strconv.FormatFloat(float64(end.Unix()), 'g', -1, 64))
 	w.eventually("waiting for the metric", settle, func(context.Context) string { return w.lacksSeries(url, token, series) })
-	const told = "or a CA in its chain, expires at "
+	const reported = "or a CA in its chain, expires at "
 	c.await("waiting until the status warns of it", func(obj *v1alpha1.EtcdCluster) string {
-		return framework.Mentions(obj, v1alpha1.ConditionProgressing, told+end.UTC().Format(time.RFC3339))
+		return framework.Mentions(obj, v1alpha1.ConditionProgressing, reported+end.UTC().Format(time.RFC3339))
 	})
 	if left := time.Until(end); left <= 0 {
 		t.Errorf("the status warned %s after the expiry", -left)
@@ -77,7 +77,7 @@ func TestIntermediateCA_ExpiryReportedInAdvance(t *testing.T) {
 
 	c.bringFrom(intermediate(2*time.Hour), root.Cert)
 	c.await("waiting until the warning is gone", func(obj *v1alpha1.EtcdCluster) string {
-		if framework.Mentions(obj, v1alpha1.ConditionProgressing, told) == "" {
+		if framework.Mentions(obj, v1alpha1.ConditionProgressing, reported) == "" {
 			return "the status still warns: " + framework.ShortStatus(obj)
 		}
 		return ""

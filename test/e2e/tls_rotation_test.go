@@ -22,12 +22,12 @@ import (
 )
 
 // shutdownMessage is what etcd logs when it receives a signal to stop.
-const toldToStop = "received signal; shutting down"
+const shutdownMessage = "received signal; shutting down"
 
 // stops follows when members stop, and which of them leads.
 func (c *cluster) stops() *framework.Log {
 	c.t.Helper()
-	stops := c.members.Log(c.ctx, append(framework.RoleChanges, toldToStop)...)
+	stops := c.members.Log(c.ctx, append(framework.RoleChanges, shutdownMessage)...)
 	c.t.Cleanup(stops.Stop)
 	return stops
 }
@@ -40,7 +40,7 @@ func (c *cluster) rolled(stops *framework.Log, times int) {
 	if most := 3 * times; restarts > most {
 		c.broken("there were %d restarts, want at most %d: each member %d times", restarts, most, times)
 	}
-	if followed, led := framework.WhileLeading(stops.Lines(), toldToStop); followed == 0 || led > 0 {
+	if followed, led := framework.WhileLeading(stops.Lines(), shutdownMessage); followed == 0 || led > 0 {
 		c.t.Errorf("%d members were stopped as followers and %d as leaders, want no leader:\n%s", followed, led,
 			strings.Join(stops.Lines(), "\n"))
 	}

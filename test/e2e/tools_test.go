@@ -187,7 +187,7 @@ func TestTools_PVCAndPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 	ids, kept, member := c.ids(), c.fill(), c.follower()
 	pod, since := c.pod(member), time.Now()
 	c.must(c.Client.Delete(c.ctx, c.volumeOf(pod)))
-	c.tells(member + " will be replaced") // the operator sees the PVC first
+	c.reports(member + " will be replaced") // the operator sees the PVC first
 	c.deletePod(member, 30)
 	replacement, planned := c.replaced(pod), int32(0)
 	if replacement.Annotations[resources.AnnotationStoppedLearner] != "" {

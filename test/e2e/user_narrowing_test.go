@@ -59,7 +59,7 @@ func TestAuth_StaysOnForEarlierWithdrawnUser(t *testing.T) {
 	})
 	old.losesAccess("/secret")
 	c.edit(authentication(v1alpha1.AuthenticationDisabled))
-	c.tells("set spec.tls.caRotation")
+	c.reports("set spec.tls.caRotation")
 	old.cannotRead("/secret")
 }
 

@@ -152,11 +152,11 @@ func TestAuth_DisabledOnlyWhenNoTenantHasAccess(t *testing.T) {
 	app.losesAccess("/other/")
 
 	c.edit(authentication(v1alpha1.AuthenticationDisabled))
-	c.tells("would otherwise get full access: " + w.namespace + ".app")
+	c.reports("would otherwise get full access: " + w.namespace + ".app")
 	c.condition(v1alpha1.ConditionActionRequired, metav1.ConditionTrue, v1alpha1.ReasonAuthChangeRefused)
 	app.isLimitedTo("/app/")
 	w.kubectl("delete", "etcduser", "app")
-	c.tells("set spec.tls.caRotation")
+	c.reports("set spec.tls.caRotation")
 	app.losesAccess("/app/")
 
 	c.edit(withTLS(caRotation("once")))
