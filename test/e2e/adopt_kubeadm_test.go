@@ -69,7 +69,7 @@ func TestAdoptKubeadm_APIServerKeepsRunning(t *testing.T) {
 		t.Errorf("%d watches of the API server on etcd were closed, the first one: %s", len(cut), cut[0])
 	}
 	k.finish()
-	old.movedTo(c)
+	old.takenOverBy(c)
 }
 
 // kubeadmHost is a node on which kubeadm has set up etcd.

@@ -151,7 +151,7 @@ func (o *oldEtcd) leadServiceTo(selector map[string]string) {
 }
 
 // takenOverBy checks that the old Service name leads to the Ready cluster, and that the clients lost nothing.
-func (o *oldEtcd) movedTo(c *cluster) {
+func (o *oldEtcd) takenOverBy(c *cluster) {
 	o.t.Helper()
 	obj := c.ready()
 	if now := o.stateAt(o.source.Endpoint); now.ClusterID == o.before.ClusterID || len(now.Alarms) > 0 ||

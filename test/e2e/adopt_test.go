@@ -34,7 +34,7 @@ func TestAdopt_SourceStaysFencedAfterRestart(t *testing.T) {
 	old.tried(c)
 	old.source.Kubeconfig = w.userWithPermissionsOf("adopt")
 	old.adopt(plugin, c)
-	old.movedTo(c)
+	old.takenOverBy(c)
 	kept, copied := c.fill(), *c.get().Status.TakeOver.CopiedRevision
 
 	// This is what `helm upgrade` or Argo CD does to a release that was not uninstalled.
@@ -83,7 +83,7 @@ func TestAdopt_Etcd34FromDebian(t *testing.T) {
 		t.Errorf("the source's version is %s, want 3.4", got)
 	}
 	old.adopt(plugin, c)
-	old.movedTo(c)
+	old.takenOverBy(c)
 }
 
 // loadEtcd34 packs Debian's programs with the libraries that they need, and returns the name of the image.
@@ -136,7 +136,7 @@ func TestAdopt_MaxPauseLiftsFenceAndAllowsRetry(t *testing.T) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt.TakeOver = nil })
 	old.tried(c)
 	old.adopt(plugin, c)
-	old.movedTo(c)
+	old.takenOverBy(c)
 }
 
 // leftRunning checks that the source's Pod was not restarted, and that the cluster has not started a member.
@@ -192,5 +192,5 @@ func TestAdopt_OperatorKilledAtEachStep(t *testing.T) {
 		w.must(err)
 		return len(pods) > 1
 	})
-	old.movedTo(c)
+	old.takenOverBy(c)
 }

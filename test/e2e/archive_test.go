@@ -48,7 +48,7 @@ func everythingIsLost(t *testing.T, server storeServer) {
 	lost.archive("demo", bucket, encryption)
 	kept := c.fill()
 	lost.archived("demo")
-	lost.rehearse("demo")
+	lost.runRestoreTest("demo")
 	lost.must(lost.Client.Delete(lost.ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: lost.namespace}}))
 
 	found := newWorld(t)
@@ -104,7 +104,7 @@ func (w *world) archived(name string) {
 }
 
 // runRestoreTest requests a restore test now.
-func (w *world) rehearse(name string) {
+func (w *world) runRestoreTest(name string) {
 	w.t.Helper()
 	w.kubectl("create", "job", "rehearsal", "--from=cronjob/"+name+"-archive-keeper")
 	w.archiveIs(name, v1alpha1.ConditionProven)

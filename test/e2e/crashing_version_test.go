@@ -47,7 +47,7 @@ func TestUpgrade_CrashingVersionStopsAtOneMemberUntilReverted(t *testing.T) {
 		}
 		return framework.HasCondition(obj, v1alpha1.ConditionAvailable, "True", v1alpha1.ReasonQuorate)
 	})
-	writing.goesOn()
+	writing.continues()
 
 	c.edit(version("3.6.17"))
 	c.ready()

@@ -36,7 +36,7 @@ func TestDowngrade_CanceledForRepairThenContinues(t *testing.T) {
 	if got, want := seen.history(), []string{"enabled", "disabled", "enabled"}; len(got) < len(want) || !slices.Equal(got[:3], want) {
 		t.Errorf("members reported the downgrade as %v, want %v: it is canceled for the repair, and then continues", got, want)
 	}
-	w.goesOn()
+	w.continues()
 
 	ids = c.ids()
 	before, start := c.incarnations(), time.Now()

@@ -85,7 +85,7 @@ func TestDrain_AllNodesAtOnceKeepsQuorum(t *testing.T) {
 			verdict.Broken(t, "node %s was drained as well (%v), before the member of %s was back", second.node, second.err, first.node)
 		case <-time.After(8 * time.Second):
 		}
-		writing.goesOn()
+		writing.continues()
 		if left > 1 {
 			c.condition(v1alpha1.ConditionAvailable, "True", v1alpha1.ReasonQuorate)
 		}
@@ -115,7 +115,7 @@ func TestDrain_AllNodesDuringUpgrade(t *testing.T) {
 		one := <-done
 		c.must(one.err)
 		t.Logf("node %s is drained: %v", one.node, c.versions())
-		writing.goesOn()
+		writing.continues()
 		c.open(one.node)
 	}
 	c.runs("3.7.4")
@@ -155,7 +155,7 @@ func TestDrain_DuringScaling(t *testing.T) {
 		if err != nil && errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			t.Fatalf("kubectl drain hangs: %v", err)
 		}
-		writing.goesOn()
+		writing.continues()
 		c.open(node)
 		c.ready()
 	}
@@ -180,7 +180,7 @@ func TestDrain_SingleMemberLeavesWithoutDowntime(t *testing.T) {
 	})
 	c.ready()
 	c.must(c.drain(c.ctx, pod.Spec.NodeName, 30*time.Second))
-	writing.goesOn()
+	writing.continues()
 	c.sameCluster(before)
 	c.onlyVolumesOfMembers()
 	writing.nothingLost()

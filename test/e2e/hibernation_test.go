@@ -71,7 +71,7 @@ func TestHibernation_KeepsDataAndMembers(t *testing.T) {
 		}
 	}
 	c.sameCluster(before)
-	writing.goesOn()
+	writing.continues()
 	c.isSealed()
 	writing.nothingLost()
 }

@@ -47,7 +47,7 @@ func TestHungMembers_RestartedWithoutQuorumKeepEphemeralData(t *testing.T) {
 	}
 	c.ready()
 	t.Logf("healthy again after %s", time.Since(began).Round(time.Second))
-	w.goesOn()
+	w.continues()
 	w.nothingLost()
 }
 
@@ -66,7 +66,7 @@ func TestHungMembers_RestartedWithoutLivenessProbe(t *testing.T) {
 		c.replaced(pod)
 	}
 	t.Logf("healthy again after %s", time.Since(began).Round(time.Second))
-	writer.goesOn()
+	writer.continues()
 	writer.nothingLost()
 }
 

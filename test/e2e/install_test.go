@@ -191,7 +191,7 @@ func TestInstall_HelmTakesOverUpgradesAndUninstalls(t *testing.T) {
 		r.helm("uninstall", "quorate", "--wait")
 		r.must(r.awaitNoOperator(r.ctx))
 	})
-	writing.goesOn()
+	writing.continues()
 	c.remade(before, false, false)
 	r.upgrade() // a new installation finds the CRDs and the cluster
 	c.scale(1)

@@ -12,5 +12,5 @@ func TestJourney_TakeoverOfBitnamiReleaseKeepsClients(t *testing.T) {
 	c := old.imported(plugin)
 	old.tried(c)
 	old.adopt(plugin, c)
-	old.movedTo(c)
+	old.takenOverBy(c)
 }

@@ -62,7 +62,7 @@ func TestJourney_RenewalAndCARotationWithoutDowntime(t *testing.T) {
 	c.acknowledge(second)
 	c.rotated(old)
 	t.Logf("only the new CAs are trusted after %s", time.Since(start).Round(time.Second))
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	c.rolled(stops, 2)

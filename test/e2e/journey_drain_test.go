@@ -31,7 +31,7 @@ func TestJourney_DrainTransfersLeadershipFirst(t *testing.T) {
 		c.broken("the Pod of %s was stopped for a cordon", victim)
 	}
 	c.must(c.drain(c.ctx, node, settle))
-	writing.goesOn()
+	writing.continues()
 	for _, m := range c.get().Status.Members {
 		if m.Name != victim {
 			other := c.pod(m.Name)
@@ -42,7 +42,7 @@ func TestJourney_DrainTransfersLeadershipFirst(t *testing.T) {
 			break
 		}
 	}
-	writing.goesOn()
+	writing.continues()
 	c.open(node)
 	c.ready()
 	c.sameMembers(ids)

@@ -16,15 +16,15 @@ func TestJourney_LostPodsKeepVolumesAndMembers(t *testing.T) {
 	w := c.write()
 
 	c.podComesBack(c.follower(), 30)
-	w.goesOn()
+	w.continues()
 	c.podComesBack(c.leader(), 0) // no graceful shutdown, so an election follows
-	w.goesOn()
+	w.continues()
 	c.locally("kill etcd of the leader", func() {
 		before := c.pod(c.leader())
 		c.must(framework.KillEtcd(before))
 		c.restarted(before)
 		c.ready()
-		w.goesOn()
+		w.continues()
 	})
 	w.gapAtMost(tolerable)
 
@@ -36,7 +36,7 @@ func TestJourney_LostPodsKeepVolumesAndMembers(t *testing.T) {
 	for _, p := range pods {
 		c.replaced(&p)
 	}
-	w.goesOn()
+	w.continues()
 	c.sameMembers(ids)
 	c.isSealed()
 	w.nothingLost()

@@ -25,11 +25,11 @@ func TestJourney_LostVolumesMembersReplacedInTheirSlots(t *testing.T) {
 	ids, victim := c.ids(), c.leader()
 	c.loseVolumes(victim)
 	c.onlyReplaced(ids, victim)
-	w.goesOn()
+	w.continues()
 
 	// As after "kubectl delete pvc --all": running members are relocated before their volumes are deleted.
 	ids = c.ids()
-	c.movedFirst(ids, slices.Sorted(maps.Keys(ids))...)
+	c.relocatedFirst(ids, slices.Sorted(maps.Keys(ids))...)
 	c.isSealed()
 	c.onlyVolumesOfMembers()
 	w.nothingLost()

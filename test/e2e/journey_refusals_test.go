@@ -43,7 +43,7 @@ func TestJourney_InvalidSpecRefusedAndMembersKeepRunning(t *testing.T) {
 	c.condition(v1alpha1.ConditionReady, metav1.ConditionFalse, v1alpha1.ReasonInvalidSpec)
 	c.condition(v1alpha1.ConditionAvailable, metav1.ConditionTrue, v1alpha1.ReasonSingleMember)
 	c.event(v1alpha1.ReasonInvalidSpec)
-	w.goesOn()
+	w.continues()
 	c.sameMembers(ids)
 	if got := c.pod("demo-0"); got.UID != pod.UID {
 		c.broken("the running Pod was replaced because of a spec that is refused")

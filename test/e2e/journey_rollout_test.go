@@ -110,7 +110,7 @@ func (c *cluster) badImageStopsAtOneMember(w *writing) {
 		return "there is none"
 	})
 	c.staysUntouched(8*time.Second, before, broken)
-	w.goesOn()
+	w.continues()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Image = nil })
 	c.ready()
 	c.untouched(before, broken)

@@ -28,7 +28,7 @@ func growAndShrink(t *testing.T, sizes ...int) {
 		c.ready()
 		t.Logf("%d voters after %s", replicas, time.Since(start).Round(100*time.Millisecond))
 		c.sameCluster(before)
-		w.goesOn()
+		w.continues()
 		c.onlyVolumesOfMembers()
 		if replicas == 1 {
 			c.blocksNoDrain()

@@ -32,7 +32,7 @@ func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 	})
 	c.ready()
 	c.withoutAlarm()
-	w.goesOn()
+	w.continues()
 	for member, status := range c.statuses() {
 		if status.DbSize > 24*mebibyte {
 			t.Errorf("the database of %s still has %d bytes, want less than half of the quota", member, status.DbSize)
@@ -46,6 +46,6 @@ func TestJourney_FullQuotaReportedAndVolumesGrowOnline(t *testing.T) {
 	if got := c.podUIDs(); fmt.Sprint(got) != fmt.Sprint(pods) {
 		c.broken("the Pods are %v, want %v as before: an expansion is online", got, pods)
 	}
-	w.goesOn()
+	w.continues()
 	w.nothingLost()
 }

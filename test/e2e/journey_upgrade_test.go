@@ -44,7 +44,7 @@ func TestJourney_UpgradeOneMinorAtATime(t *testing.T) {
 	c.runs("3.6.17")
 	t.Logf("3.5.36 to 3.6.17 took %s", time.Since(start).Round(time.Second))
 	c.remade(before, true, true)
-	w.goesOn()
+	w.continues()
 
 	before, start = c.incarnations(), time.Now()
 	c.edit(version("3.7.4"))

@@ -28,7 +28,7 @@ func TestJourney_UserInOtherNamespaceSurvivesCARotation(t *testing.T) {
 	writing, old := c.write(), c.credentials()
 	c.edit(authentication(v1alpha1.AuthenticationEnabled))
 	c.ready()
-	writing.goesOn()
+	writing.continues()
 	if r := writing.nothingLost(); r.Failed > 0 {
 		t.Errorf("%d writes failed while authentication was switched on: %v", r.Failed, r.LastFailure)
 	}
@@ -51,7 +51,7 @@ func TestJourney_UserInOtherNamespaceSurvivesCARotation(t *testing.T) {
 	web.userHolds("reader", second)
 	c.acknowledge(second)
 	c.rotated(old)
-	writing.goesOn()
+	writing.continues()
 	record := writing.nothingLost()
 	ctx, cancel := c.within(settle)
 	defer cancel()

@@ -94,7 +94,7 @@ func (c *cluster) lacks(ctx context.Context, label, value string) string {
 
 func TestBootstrap_MissingStorageClassReported(t *testing.T) {
 	t.Parallel()
-	for name, mend := range map[string]func(*cluster, string){
+	for name, repair := range map[string]func(*cluster, string){
 		"the spec names another class": func(c *cluster, _ string) { c.edit(storageClass(c.anotherClass())) },
 		"the spec names no class": func(c *cluster, _ string) {
 			c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil })
@@ -115,7 +115,7 @@ func TestBootstrap_MissingStorageClassReported(t *testing.T) {
 			c.await("waiting until the status reports the missing StorageClass", func(obj *v1alpha1.EtcdCluster) string {
 				return framework.Mentions(obj, v1alpha1.ConditionProgressing, "StorageClass "+class+" does not exist")
 			})
-			mend(c, class)
+			repair(c, class)
 			c.ready()
 			c.onlyVolumesOfMembers()
 		})

@@ -28,7 +28,7 @@ func TestNeighbors_NamesThatPrefixEachOther(t *testing.T) {
 	demo.replaced(old)
 	other.delete()
 	other.onlyLeft(map[string]int{})
-	writing.goesOn()
+	writing.continues()
 	demo.ready()
 	demo.sameMembers(ids)
 	writing.nothingLost()

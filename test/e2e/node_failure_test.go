@@ -95,7 +95,7 @@ func nodeFault(t *testing.T, fault, remedy string, choose func(*cluster) string)
 		return victim + " is not reported unhealthy: " + framework.ShortStatus(obj)
 	})
 	w.givenUp(node)
-	writing.goesOn()
+	writing.continues()
 	c.sameMembers(ids) // a failed node removes no member
 
 	w.must(w.Node(w.ctx, remedy, node))

@@ -80,7 +80,7 @@ func TestOperator_ClustersServeAndNamespacesDeleteWithoutIt(t *testing.T) {
 	c.must(framework.KillEtcd(victim)) // a container restarts without the operator
 	c.restarted(victim)
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { *s.Replicas = 1 })
-	writing.goesOn()
+	writing.continues()
 	w.must(w.ScaleOperator(w.ctx, 1))
 	c.ready()
 	writing.nothingLost()

@@ -32,7 +32,7 @@ func TestPause_ReportsButChangesNothing(t *testing.T) {
 	c.await("waiting until the loss is reported", func(obj *v1alpha1.EtcdCluster) string {
 		return framework.HasCondition(obj, v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonMemberUnhealthy)
 	})
-	w.goesOn()
+	w.continues()
 	c.staysSo("nothing may change while the cluster is paused", 8*time.Second, func(ctx context.Context) string {
 		left, err := c.left(ctx)
 		switch {

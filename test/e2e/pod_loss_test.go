@@ -58,7 +58,7 @@ func TestPodLoss_EphemeralMemberReplaced(t *testing.T) {
 			old := c.pod(member)
 			c.deletePod(member, 0)
 			pod := c.replaced(old)
-			w.goesOn()
+			w.continues()
 			now := c.ids()
 			for name, id := range ids {
 				if name == member && now[name] == id {

@@ -43,7 +43,7 @@ func TestProductionSample_BecomesReadyAndBacksUp(t *testing.T) {
 		t.Errorf("the members are in the zones %v, want three", zones)
 	}
 	c.fill()
-	w.rehearse("production")
+	w.runRestoreTest("production")
 	err = w.Client.Delete(w.ctx, c.get(), client.DryRunAll)
 	if err == nil || !strings.Contains(err.Error(), "deletionProtection") {
 		t.Errorf("deleting the cluster returned %v, want a refusal that names deletionProtection", err)

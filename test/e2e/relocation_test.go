@@ -64,7 +64,7 @@ func moveToAnotherClass(t *testing.T, replicas int32) {
 	t.Helper()
 	c := newWorld(t).create("demo", spec(replicas))
 	class := c.anotherClass()
-	c.movesBy(storageClass(class))
+	c.relocatesBy(storageClass(class))
 	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
 	for name, pvc := range pvcs {
@@ -77,7 +77,7 @@ func moveToAnotherClass(t *testing.T, replicas int32) {
 func TestRelocation_SmallerVolumesUnderWrites(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3, volumeSize("1Gi")))
-	c.movesBy(volumeSize("800Mi"))
+	c.relocatesBy(volumeSize("800Mi"))
 	c.volumesHave("800Mi")
 }
 
@@ -96,7 +96,7 @@ func TestRelocation_TooSmallVolumesReported(t *testing.T) {
 }
 
 // relocatesBy edits the spec of a cluster under writes, and expects every member to be replaced.
-func (c *cluster) movesBy(edit func(*v1alpha1.EtcdClusterSpec)) {
+func (c *cluster) relocatesBy(edit func(*v1alpha1.EtcdClusterSpec)) {
 	c.t.Helper()
 	before := c.ready()
 	ids := c.ids()
@@ -153,7 +153,7 @@ func TestRelocation_MissingStorageClassReportedUntilReverted(t *testing.T) {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "StorageClass there-is-none does not exist")
 	})
 	t.Log(framework.ShortStatus(c.get()))
-	writing.goesOn()
+	writing.continues()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = nil })
 	c.ready()
 	c.sameMembers(ids)

@@ -30,7 +30,7 @@ func TestRepair_CorruptMemberReplacedAndVolumeKept(t *testing.T) {
 	volume := c.volumeOf(victim)
 	c.raiseCorrupt(c.leader(), ids[victim.Name])
 	c.onlyReplaced(ids, victim.Name)
-	w.goesOn() // no write is accepted while the alarm is raised
+	w.continues() // no write is accepted while the alarm is raised
 	w.nothingLost()
 	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
@@ -60,7 +60,7 @@ func TestRepair_CorruptAlarmNamesNoMember(t *testing.T) {
 	c.must(err)
 	c.onlyReplaced(ids, victim.Name)
 	c.keptAsEvidence(volume)
-	c.write().goesOn() // no write is accepted while the alarm is raised
+	c.write().continues() // no write is accepted while the alarm is raised
 	c.holds(kept)
 }
 

@@ -54,7 +54,7 @@ func TestRepair_ManualModeWaitsForRequest(t *testing.T) {
 	w.damageLog(victim)
 	c.must(framework.KillEtcd(victim))
 	obj := c.condition(v1alpha1.ConditionDegraded, metav1.ConditionTrue, v1alpha1.ReasonMemberLost)
-	w.goesOn()
+	w.continues()
 	c.remain(ids, 5*time.Second)
 	if now := c.volumeOf(c.pod(victim.Name)); now.UID != volume.UID {
 		c.broken("%s runs on the PVC %s, want %s as before", victim.Name, now.Name, volume.Name)

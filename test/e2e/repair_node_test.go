@@ -47,12 +47,12 @@ func TestRepair_NodeOffTooLong(t *testing.T) {
 	if now := c.nodeOf(victim); now == node {
 		t.Errorf("%s runs on %s, which is off", victim, now)
 	}
-	writing.goesOn()
+	writing.continues()
 	now := c.ids()
 	bringBack()
 	w.nodeReady(node)
 	c.ready()
-	writing.goesOn()
+	writing.continues()
 	c.sameMembers(now)
 	writing.nothingLost()
 	writing.gapAtMost(tolerable + stuck)
@@ -141,7 +141,7 @@ func TestRepair_PartitionedOperatorRemovesNoMember(t *testing.T) {
 		return framework.Mentions(obj, v1alpha1.ConditionProgressing, "is unreachable")
 	})
 	c.remain(ids, 20*time.Second)
-	writing.goesOn()
+	writing.continues()
 	w.must(connect(w.ctx, "del"))
 	cut = false
 	c.ready()

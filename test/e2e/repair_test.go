@@ -44,7 +44,7 @@ func TestRepair_TwoOfFiveReplacedOneAtATime(t *testing.T) {
 }
 
 // relocatedFirst deletes the PVCs of running members, and checks that each gets a successor before it is removed.
-func (c *cluster) movedFirst(ids map[string]uint64, victims ...string) {
+func (c *cluster) relocatedFirst(ids map[string]uint64, victims ...string) {
 	c.t.Helper()
 	fewest := c.fewestVoters()
 	for _, victim := range victims {

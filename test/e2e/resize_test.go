@@ -40,7 +40,7 @@ func TestResize_TooMuchCPUReportedWithoutDisruption(t *testing.T) {
 	if asked > 1 { // since Kubernetes 1.36, the API server itself rejects the resize
 		t.Errorf("%d Pods request more than any node has, want the change to stop at the first", asked)
 	}
-	w.goesOn()
+	w.continues()
 	c.edit(cpu("150m"))
 	c.ready()
 	c.untouched(before, "")

@@ -44,7 +44,7 @@ func TestRestore_KeepsPlacementPasswordClientsAndAuth(t *testing.T) {
 	_, err := app.Put(w.ctx, "/app/key", "before")
 	w.must(err)
 	w.archived("demo")
-	w.rehearse("demo")
+	w.runRestoreTest("demo")
 	if ran := w.kubectl("get", "pods", "-l", "job-name=rehearsal", "-o", "jsonpath={.items[0].spec.nodeName}"); ran != node {
 		t.Errorf("the restore test ran on %s, but members may only run on %s", ran, node)
 	}

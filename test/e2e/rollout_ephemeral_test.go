@@ -27,7 +27,7 @@ func TestRollout_EphemeralMembersRelocatedButUpgradedInPlace(t *testing.T) {
 	t.Logf("3.6.17 to 3.7.4 took %s", time.Since(start).Round(100*time.Millisecond))
 	c.remade(before, false, true)
 	c.sameMembers(ids)
-	w.goesOn()
+	w.continues()
 
 	watched := c.membership()
 	before, start = c.incarnations(), time.Now()

@@ -43,7 +43,7 @@ func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 	c.volumesHave("1Gi")
 	c.ready()
 	c.withoutAlarm()
-	w.goesOn()
+	w.continues()
 	for member, status := range c.statuses() {
 		if want := resources.QuotaBackendBytes(c.get(), 1<<30); status.DbSizeQuota != want {
 			t.Errorf("the quota of %s is %d bytes, want %d, 40 %% of 1Gi", member, status.DbSizeQuota, want)

@@ -61,7 +61,7 @@ func TestCertManager_IssuesCertificatesAndChangesCA(t *testing.T) {
 	}
 	c.rotated(old)
 	c.signedByIssuers()
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	c.sameMembers(ids)

@@ -45,7 +45,7 @@ func TestTLS_DamagedCertificatesRepairedWithoutRestart(t *testing.T) {
 	if differs := cmp.Diff(cas, c.credentials().cas); differs != "" {
 		t.Errorf("the signing CAs changed (-before +now):\n%s", differs)
 	}
-	w.goesOn()
+	w.continues()
 	w.nothingLost()
 	w.gapAtMost(tolerable)
 }
@@ -63,7 +63,7 @@ func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 	uid := c.deleteSecret(name)
 	c.back(name, uid)
 	c.rotated(old)
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 
@@ -93,7 +93,7 @@ func TestTLS_AllSecretsDeleted(t *testing.T) {
 		c.back(name, uid)
 	}
 	c.rotated(old)
-	w.goesOn()
+	w.continues()
 	w.nothingLost()
 	w.gapAtMost(tolerable)
 

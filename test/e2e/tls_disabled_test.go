@@ -35,14 +35,14 @@ func TestPlainText_CreateScaleAndRepair(t *testing.T) {
 	c.scale(3)
 	c.ready()
 	ids := c.ids()
-	w.goesOn()
+	w.continues()
 
 	for name, member := range map[string]string{"a follower": c.follower(), "the leader": c.leader()} {
 		old := c.pod(member)
 		c.deletePod(member, 0)
 		c.replaced(old)
 		t.Logf("%s is back", name)
-		w.goesOn()
+		w.continues()
 	}
 	c.sameMembers(ids)
 	if got := c.etcdctl("demo-1", "get", "/", "--prefix", "--keys-only"); !strings.Contains(got, w.writer.Prefix()) {
@@ -50,7 +50,7 @@ func TestPlainText_CreateScaleAndRepair(t *testing.T) {
 	}
 	c.scale(1)
 	c.ready()
-	w.goesOn()
+	w.continues()
 	w.nothingLost()
 	w.gapAtMost(tolerable)
 }

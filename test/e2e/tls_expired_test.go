@@ -35,8 +35,8 @@ func TestTLS_MembersDownWithExpiredCertificatesRecover(t *testing.T) {
 	cas.expired(cas.secretNames()...)
 	leaves.killAll()
 	cas.killAll()
-	leaves.servesNobody()
-	cas.servesNobody()
+	leaves.isUnavailable()
+	cas.isUnavailable()
 
 	start := time.Now()
 	w.must(w.ScaleOperator(w.ctx, 1))
@@ -136,7 +136,7 @@ func (c *cluster) killAll() {
 }
 
 // isUnavailable checks that no member has a quorum, so that no Pod is ready.
-func (c *cluster) servesNobody() {
+func (c *cluster) isUnavailable() {
 	c.t.Helper()
 	c.eventually("waiting until no member is ready", settle, func(ctx context.Context) string {
 		pods, err := c.members.Pods(ctx)

@@ -27,7 +27,7 @@ func TestTLS_SwitchFromExternalToManagedCertificates(t *testing.T) {
 	c.edit(withTLS(mode(v1alpha1.TLSManaged), func(s *v1alpha1.TLSSpec) { s.Secrets = nil }))
 	c.rotated(old)
 	c.ready()
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	c.sameMembers(ids)

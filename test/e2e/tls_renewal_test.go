@@ -28,7 +28,7 @@ func TestTLS_RenewalUnderLoadWithoutRestart(t *testing.T) {
 		c.renewed(before)
 		t.Logf("new certificates are published and served after %s", time.Since(start).Round(time.Second))
 		c.served()
-		l.goesOn()
+		l.continues()
 	}
 	made, err := visits.Stop()
 	if err != nil {

@@ -33,7 +33,7 @@ func TestCARotation_ResumesAfterOperatorKill(t *testing.T) {
 	c.must(c.KillOperator(c.ctx)) // while members drop the old CAs
 
 	c.rotated(old)
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	c.rolled(stops, 2)
@@ -76,7 +76,7 @@ func TestCARotation_SingleMember(t *testing.T) {
 	l := c.load()
 	c.edit(withTLS(caRotation("once")))
 	c.rotated(old)
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	c.sameMembers(ids)
 	c.shutOut(old)
@@ -95,7 +95,7 @@ func TestCARotation_EphemeralMembersReplaced(t *testing.T) {
 	l := c.load()
 	c.edit(withTLS(caRotation("once")))
 	c.rotated(old)
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	for name, id := range c.ids() {

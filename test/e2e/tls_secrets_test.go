@@ -53,7 +53,7 @@ func TestTLS_ExternalCertificatesUsedAndWatched(t *testing.T) {
 	}
 	c.rotated(old)
 	c.taken(peerSource, serverSource, clientSource)
-	l.goesOn()
+	l.continues()
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	c.sameMembers(ids)
@@ -182,7 +182,7 @@ func (c *cluster) faultsAreNamed(o owner, w *writing) {
 			c.bring(test.secret, test.data, test.changes)
 		}
 		c.named(test.name, append(test.want, "Secret "+test.secret))
-		w.goesOn()
+		w.continues()
 		if after := c.fingerprints(); !maps.Equal(before, after) {
 			c.t.Errorf("%s: %.16s are published, want %.16s as before", test.name, after, before)
 		}

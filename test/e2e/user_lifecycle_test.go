@@ -45,7 +45,7 @@ func TestUser_SurvivesRestoreQuorumLossAndHibernation(t *testing.T) {
 			c.holds(kept)
 			app.isLimitedTo("/app/")
 			w.archived("demo")
-			w.rehearse("demo")
+			w.runRestoreTest("demo")
 			c.replaceBy(&v1alpha1.RestoreSpec{From: v1alpha1.RestoreSource{ArchiveName: new("demo")}}) // this time with users
 			c.holds(kept)
 			app.isLimitedTo("/app/")

@@ -42,7 +42,7 @@ func TestFullVolume_MemberResumesOnItsDataAfterExpansion(t *testing.T) {
 	}
 	c.keepsSaying(v1alpha1.ReasonVolumeFull, "Look for files on PVC "+volume.Name)
 	c.sameMembers(ids)
-	w.goesOn()
+	w.continues()
 
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.MaxSize = new(resource.MustParse("2Gi")) })
 	c.volumesHave("2Gi")

@@ -27,12 +27,12 @@ func (c *cluster) write() *writing {
 	c.t.Helper()
 	w := &writing{cluster: c, writer: c.members.Write(c.ctx)}
 	c.t.Cleanup(func() { w.writer.Stop() })
-	w.goesOn()
+	w.continues()
 	return w
 }
 
 // continues waits until further writes are acknowledged.
-func (w *writing) goesOn() {
+func (w *writing) continues() {
 	w.t.Helper()
 	ctx, cancel := w.within(settle)
 	defer cancel()
