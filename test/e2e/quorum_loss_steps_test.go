@@ -71,8 +71,8 @@ func (c *cluster) others(than string) []string {
 	return names
 }
 
-// unseen does something while the cluster is paused. The operator would otherwise replace the first lost member before the
-// second one is lost.
+// unseen does something while the cluster is paused. The operator would otherwise replace the first lost member before
+// the second one is lost.
 func (c *cluster) unseen(do func()) {
 	c.t.Helper()
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })

@@ -50,7 +50,7 @@ func (e *Environment) RightsOf(ctx context.Context, user string) ([]audit.Right,
 	for _, b := range everywhere.Items {
 		bindings = append(bindings, rbacv1.RoleBinding{ObjectMeta: b.ObjectMeta, RoleRef: b.RoleRef, Subjects: b.Subjects})
 	}
-	var rights []audit.Right
+	var permissions []audit.Right
 	for _, b := range bindings {
 		if !slices.ContainsFunc(b.Subjects, func(s rbacv1.Subject) bool { return isUser(s, user) }) {
 			continue
@@ -63,9 +63,9 @@ func (e *Environment) RightsOf(ctx context.Context, user string) ([]audit.Right,
 		if err != nil {
 			return nil, fmt.Errorf("%s %s: %w", b.RoleRef.Kind, b.RoleRef.Name, err)
 		}
-		rights = append(rights, granted...)
+		permissions = append(permissions, granted...)
 	}
-	return rights, nil
+	return permissions, nil
 }
 
 func isUser(s rbacv1.Subject, user string) bool {

@@ -40,7 +40,7 @@ func (e *Environment) quiet() *Kube {
 func (e *Environment) memberLogs(ctx context.Context, namespace string, kubectl func(title string, args ...string)) {
 	pods, err := e.Clientset.CoreV1().Pods(namespace).List(ctx, metav1.ListOptions{})
 	if err != nil {
-		return // the objects above have told it already
+		return // the objects above already show it
 	}
 	for _, p := range pods.Items {
 		if PodReady(&p) {

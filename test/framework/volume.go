@@ -19,23 +19,23 @@ const Ballast = "ballast"
 func (e *Environment) ClaimOf(ctx context.Context, pod *corev1.Pod) (*corev1.PersistentVolumeClaim, error) {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
-			claim := &corev1.PersistentVolumeClaim{}
+			pvc := &corev1.PersistentVolumeClaim{}
 			key := client.ObjectKey{Namespace: pod.Namespace, Name: v.PersistentVolumeClaim.ClaimName}
-			return claim, e.Client.Get(ctx, key, claim)
+			return pvc, e.Client.Get(ctx, key, pvc)
 		}
 	}
-	return nil, fmt.Errorf("the Pod %s mounts no claim", pod.Name)
+	return nil, fmt.Errorf("the Pod %s mounts no PVC", pod.Name)
 }
 
 // VolumePath is where this machine has the files of a Pod's volume.
 func (e *Environment) VolumePath(ctx context.Context, pod *corev1.Pod) (string, error) {
-	claim, err := e.ClaimOf(ctx, pod)
+	pvc, err := e.ClaimOf(ctx, pod)
 	if err != nil {
 		return "", err
 	}
 	pv := &corev1.PersistentVolume{}
-	if err := e.Client.Get(ctx, client.ObjectKey{Name: claim.Spec.VolumeName}, pv); err != nil {
-		return "", fmt.Errorf("find the volume of claim %s: %w", claim.Name, err)
+	if err := e.Client.Get(ctx, client.ObjectKey{Name: pvc.Spec.VolumeName}, pv); err != nil {
+		return "", fmt.Errorf("find the volume of PVC %s: %w", pvc.Name, err)
 	}
 	if pv.Spec.Local == nil {
 		return "", fmt.Errorf("volume %s is not a local one, so its files cannot be reached", pv.Name)

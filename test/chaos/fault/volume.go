@@ -110,11 +110,11 @@ func (s *scene) destroy(ctx context.Context, pod *corev1.Pod, harm func(path str
 }
 
 func (s *scene) loseVolume(ctx context.Context) error {
-	claim, err := s.ClaimOf(ctx, s.pod)
+	pvc, err := s.ClaimOf(ctx, s.pod)
 	if err != nil {
 		return err
 	}
-	if err := s.Client.Delete(ctx, claim); err != nil {
+	if err := s.Client.Delete(ctx, pvc); err != nil {
 		return err
 	}
 	// The claim goes with its Pod. A cure is tried again on the same member, where a new attempt could hit a second one.

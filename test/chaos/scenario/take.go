@@ -121,7 +121,7 @@ func (s *scenario) awaitEnd(ctx context.Context, step Step) error {
 		if err := s.atRest(ctx); err != nil {
 			return err
 		}
-		if err := s.userKeepsRights(ctx); err != nil || step.done == nil {
+		if err := s.userKeepsPermissions(ctx); err != nil || step.done == nil {
 			return err
 		}
 		return step.done(s, ctx)

@@ -38,8 +38,8 @@ func (s *scenario) becomeUser(ctx context.Context) error {
 	return nil
 }
 
-// userKeepsRights fails unless each member that serves gives the user its prefix, and refuses another key.
-func (s *scenario) userKeepsRights(ctx context.Context) error {
+// userKeepsPermissions fails unless each member that serves gives the user its prefix, and refuses another key.
+func (s *scenario) userKeepsPermissions(ctx context.Context) error {
 	if !s.restricted {
 		return nil
 	}

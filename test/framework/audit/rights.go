@@ -42,7 +42,7 @@ func (r Right) Covers(q Request) bool {
 // Rights are what rules grant in a namespace, or everywhere when it is empty. A wildcard is an error: nobody can use
 // all that it grants. So is a URL of no resource, because requests for those are not compared.
 func Rights(rules []rbacv1.PolicyRule, namespace string) ([]Right, error) {
-	var rights []Right
+	var permissions []Right
 	for _, rule := range rules {
 		if len(rule.NonResourceURLs) > 0 {
 			return nil, fmt.Errorf("the URLs %v are granted: whether they are used is not known", rule.NonResourceURLs)
@@ -55,18 +55,18 @@ func Rights(rules []rbacv1.PolicyRule, namespace string) ([]Right, error) {
 			for _, resource := range rule.Resources {
 				for _, verb := range rule.Verbs {
 					for _, name := range names {
-						rights = append(rights, Right{verb, group, resource, namespace, name})
+						permissions = append(permissions, Right{verb, group, resource, namespace, name})
 					}
 				}
 			}
 		}
 	}
-	for _, r := range rights {
+	for _, r := range permissions {
 		if strings.Contains(r.Verb+r.Group+r.Resource, "*") {
 			return nil, fmt.Errorf("the right to %s has a wildcard: name what is used", r)
 		}
 	}
-	return rights, nil
+	return permissions, nil
 }
 
 // Findings are how rights and requests differ.

@@ -120,7 +120,7 @@ func TestCompare_PermissionsAndRequests(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			f := Compare(append(rights(t, tc.everywhere, ""), rights(t, tc.inShop, "shop")...), tc.requests)
+			f := Compare(append(permissions(t, tc.everywhere, ""), permissions(t, tc.inShop, "shop")...), tc.requests)
 			var unused []string
 			for _, r := range f.Unused {
 				unused = append(unused, r.String())
@@ -138,7 +138,7 @@ func TestCompare_PermissionsAndRequests(t *testing.T) {
 	}
 }
 
-func rights(t *testing.T, rules []rbacv1.PolicyRule, namespace string) []Right {
+func permissions(t *testing.T, rules []rbacv1.PolicyRule, namespace string) []Right {
 	t.Helper()
 	found, err := Rights(rules, namespace)
 	if err != nil {

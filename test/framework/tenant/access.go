@@ -52,13 +52,13 @@ func (a access) serviceAccountKey() string { return filepath.Join(a.dir, "servic
 // certificates is where the API server keeps the serving certificate that it makes itself.
 func (a access) certificates() string { return filepath.Join(a.dir, "serving") }
 
-// authority is the certificate by which clients know the API server; it is there once the server has started.
-func (a access) authority() string { return filepath.Join(a.certificates(), "apiserver.crt") }
+// caFile is the certificate by which clients know the API server; it is there once the server has started.
+func (a access) caFile() string { return filepath.Join(a.certificates(), "apiserver.crt") }
 
 // writeKubeconfig writes a kubeconfig for the token and returns its path.
 func (a access) writeKubeconfig(user, server, token string) (string, error) {
 	config := clientcmdapi.NewConfig()
-	config.Clusters["tenant"] = &clientcmdapi.Cluster{Server: server, CertificateAuthority: a.authority()}
+	config.Clusters["tenant"] = &clientcmdapi.Cluster{Server: server, CertificateAuthority: a.caFile()}
 	config.AuthInfos[user] = &clientcmdapi.AuthInfo{Token: token}
 	config.Contexts["tenant"] = &clientcmdapi.Context{Cluster: "tenant", AuthInfo: user}
 	config.CurrentContext = "tenant"

@@ -114,7 +114,7 @@ func (c *ControlPlane) Failure() error {
 func (c *ControlPlane) Config() *rest.Config {
 	return &rest.Config{
 		Host: c.place.url(), BearerToken: c.access.admin,
-		TLSClientConfig: rest.TLSClientConfig{CAFile: c.access.authority()},
+		TLSClientConfig: rest.TLSClientConfig{CAFile: c.access.caFile()},
 		QPS:             -1, // what is measured must not wait for a limit of the client
 	}
 }
@@ -193,7 +193,7 @@ func (c *ControlPlane) startManager() error {
 		"--leader-elect=false",
 		"--use-service-account-credentials=true",
 		"--service-account-private-key-file="+c.access.serviceAccountKey(),
-		"--root-ca-file="+c.access.authority(),
+		"--root-ca-file="+c.access.caFile(),
 		// There are no kubelets: nodes would be marked unreachable and their Pods deleted.
 		"--controllers=*,-node-lifecycle-controller,-taint-eviction-controller",
 		"--profiling=false",
@@ -253,12 +253,12 @@ func (c *ControlPlane) CutWatches() ([]string, error) {
 func (c *ControlPlane) Logs(lines int) string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	text, told := "", map[string]bool{}
+	text, printed := "", map[string]bool{}
 	for _, p := range c.processes {
-		if !told[p.log] {
+		if !printed[p.log] {
 			text += fmt.Sprintf("--- %s\n%s\n", p.name, p.tail(lines))
 		}
-		told[p.log] = true
+		printed[p.log] = true
 	}
 	return text
 }
