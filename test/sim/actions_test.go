@@ -47,14 +47,14 @@ func commonActions(w *world) []action {
 	}...)
 }
 
-// step lets an operator with an up-to-date cache reconcile, and a second pass.
+// step lets an operator reconcile with an up-to-date cache, and advances time by a second.
 func (w *world) step(operator int) {
 	w.operators[operator].cache.sync()
 	w.reconcile(operator)
 	w.tick()
 }
 
-// minutesPass goes on in steps of ten seconds.
+// minutesPass advances time in steps of ten seconds.
 func minutesPass(w *world, minutes int) {
 	w.pace = 10 * time.Second
 	defer func() { w.pace = tickLength }()
@@ -81,7 +81,7 @@ func reconcileStale(r *draws, w *world) {
 	w.reconcile(i)
 }
 
-// drawFault draws a fault for one of the next calls, up to most, that start with at.
+// drawFault draws a fault for one of the next calls (up to most) whose names start with at.
 func drawFault(r *draws, w *world, at string, most int) fault {
 	kinds := map[string]fault{
 		"crash before": {crash: true}, "crash after": {crash: true, after: true}, "refusal": {},
@@ -101,14 +101,14 @@ func drawFault(r *draws, w *world, at string, most int) fault {
 
 func deleteFirst(w *world, kind string) {
 	for _, obj := range sorted(w.store.objects, kind) {
-		w.log("somebody deletes %s %s", kind, obj.GetName())
+		w.log("someone deletes %s %s", kind, obj.GetName())
 		must(w.store.remove(refOf(obj), nil, false))
 		return
 	}
 }
 
-// losePod takes a Pod away. One that alone keeps its member's data, in itself or because its volume goes with it, is
-// taken away only while the cluster can afford it: what the schedule itself destroys is no fault of the operator.
+// losePod deletes a Pod. If the member's data would be lost with it, it does so only while the cluster can afford that:
+// the operator is not to blame for what the schedule destroys.
 func losePod(r *draws, w *world, how string) {
 	pods := all[*corev1.Pod](w.store)
 	if len(pods) == 0 {
@@ -119,12 +119,12 @@ func losePod(r *draws, w *world, how string) {
 	if how != "kill" && last {
 		return
 	}
-	w.log("somebody deletes Pod %s (%s)", pod.Name, how)
+	w.log("someone deletes Pod %s (%s)", pod.Name, how)
 	switch how {
 	case "kill":
 		w.etcd.Stop(string(pod.UID))
 	case "force":
-		// A node that is cut off goes on running the process until its kubelet hears of the deletion.
+		// On a partitioned node, the process keeps running until the kubelet learns of the deletion.
 		if !w.partitioned[pod.Spec.NodeName] {
 			w.etcd.Stop(string(pod.UID))
 		}

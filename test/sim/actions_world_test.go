@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// nodeActions are the maintenance of nodes, which any cluster has to survive.
+// nodeActions are node maintenance, which every cluster must survive.
 func nodeActions(w *world) []action {
 	node := func(r *draws) string { return pick(r, "node", w.kube.nodes) }
 	return []action{
@@ -35,7 +35,7 @@ func nodeActions(w *world) []action {
 			if pod := anyPod(r, w); pod != nil && flip(r, "out of space") {
 				w.alarm(pod)
 			} else {
-				w.log("a person disarms all alarms")
+				w.log("the user disarms all alarms")
 				w.disarm()
 			}
 		}},
@@ -48,7 +48,7 @@ func nodeActions(w *world) []action {
 	}
 }
 
-// volumeActions take more away than a cluster in its Pods could survive.
+// volumeActions destroy more than an ephemeral cluster could survive.
 func volumeActions(w *world) []action {
 	node := func(r *draws) string { return pick(r, "node", w.kube.nodes) }
 	return append(durableSequences(w), []action{
@@ -85,7 +85,7 @@ func volumeActions(w *world) []action {
 	}...)
 }
 
-// anyPod is one of the members' Pods: those that read volumes are not what mishaps are about.
+// anyPod picks a member's Pod. Mishaps do not apply to the Pods that inspect volumes.
 func anyPod(r *draws, w *world) *corev1.Pod {
 	pods := slices.DeleteFunc(all[*corev1.Pod](w.store), func(p *corev1.Pod) bool {
 		return p.Labels[resources.ComponentLabel] == resources.ComponentInspection
@@ -114,7 +114,7 @@ func editActions(w *world) []action {
 	}
 }
 
-// upgrade asks for the minor after the one that was asked for last, and lets the operator work for a while.
+// upgrade requests the minor version after the last requested one, and lets the operator work for a while.
 func upgrade(w *world) {
 	c := w.cluster()
 	if c == nil {

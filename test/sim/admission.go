@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// Ways in which an API server does not create a Pod.
+// Reasons why the API server does not create a Pod.
 const (
 	overQuota   = "a quota is exceeded"
 	againstRule = "a policy denies it"
@@ -22,17 +22,17 @@ const (
 
 func admissionRefusals() []string { return []string{overQuota, againstRule, webhookDown, silence} }
 
-// admission is what becomes of Pods before the API server stores them.
+// admission is what happens to Pods before the API server stores them.
 type admission struct {
-	// refusal is how Pods are refused, of all members or of the one with the name; empty when they are not.
+	// refusal is how Pods are rejected, for all members or the named one. It is empty if they are admitted.
 	refusal, member string
-	// mirror tells that a webhook has images pulled from a mirror, injects that one adds to each Pod.
+	// mirror means that a webhook redirects images to a mirror, and injects that a webhook adds fields to each Pod.
 	mirror, injects bool
 	// createsOnly means that the mirror is only applied to new Pods, and deniesPatches that no image changes in place.
 	createsOnly, deniesPatches bool
 }
 
-// refuses tells how such a Pod is refused now; empty when it is not.
+// refuses returns how this Pod would be rejected now, or "".
 func (a admission) refuses(pod *corev1.Pod) string {
 	if a.member != "" && a.member != pod.Name {
 		return ""
@@ -40,7 +40,7 @@ func (a admission) refuses(pod *corev1.Pod) string {
 	return a.refusal
 }
 
-// refusePods begins to refuse the Pods of all members, or of one.
+// refusePods starts to reject the Pods of all members, or of one.
 func (w *world) refusePods(how, member string) {
 	w.log("Pods are refused (%q), of members %q", how, member)
 	w.admission.refusal, w.admission.member = how, member
@@ -72,8 +72,8 @@ const (
 	mirrored = "a webhook has an image pulled from a mirror"
 )
 
-// mirrorImage rewrites the image of a Pod that is created, or whose image changes. A webhook that did so at each update
-// would restart containers whenever anybody touched their Pods.
+// mirrorImage rewrites the image of a Pod that is created, or whose image changes. A webhook that did so on every
+// update would restart containers whenever their Pods were touched.
 func (w *world) mirrorImage(pod *corev1.Pod) {
 	const registry = "gcr.io/"
 	c := &pod.Spec.Containers[0]

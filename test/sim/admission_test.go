@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// admissionActions refuse Pods for a while, or have webhooks change them, which does not end with the faults.
+// admissionActions reject Pods for a while, or let webhooks mutate them. The mutation outlasts the faults.
 func admissionActions(w *world) []action {
 	how := func(r *draws) string { return pick(r, "how", admissionRefusals()) }
 	return []action{

@@ -10,21 +10,21 @@ import (
 // operationTicks is how long a defragmentation or a compaction takes: meanwhile the member does not answer.
 const operationTicks = 3
 
-// operation is a long call of an operator that goes on while other things happen. An operator that dies does not end
-// it.
+// operation is a long-running call of an operator. It continues while other things happen, even if the operator
+// crashes.
 type operation struct {
 	by     *operator
 	method etcdmodel.Method
 	target etcd.Target
 	call   func() error
 	ends   chan error
-	// ended is closed when what the operator does in the background is over.
+	// ended is closed when the operator's background work is done.
 	ended chan struct{}
 	left  int
 }
 
-// background runs what an operator does in the background up to its call of etcd, which ends some ticks later. Only one
-// of the two goroutines runs at a time, so that a schedule can be repeated.
+// background runs an operator's background work up to its etcd call, which returns some ticks later. Only one of the
+// two goroutines runs at a time, so that a schedule is reproducible.
 func (w *world) background(op *operator) func(func()) {
 	return func(do func()) {
 		op.calls = make(chan *operation)
@@ -45,14 +45,14 @@ func (w *world) background(op *operator) func(func()) {
 	}
 }
 
-// begin hands the call over and waits for its end.
+// begin hands the call to the world and waits for it to finish.
 func (c exclusiveClient) begin(method etcdmodel.Method, call func() error) error {
 	o := &operation{method: method, target: c.target, call: call, ends: make(chan error)}
 	c.e.op.calls <- o
 	return <-o.ends
 }
 
-// goOn brings operations to their end.
+// advanceOperations advances the operations, and finishes those that are due.
 func (w *world) goOn() {
 	var left []*operation
 	for _, o := range w.operations {
@@ -72,7 +72,7 @@ func (w *world) end(o *operation) {
 	w.seen.faults["etcd ends to "+string(o.method)]++
 }
 
-// endOperations ends all at once.
+// endOperations finishes all operations at once.
 func (w *world) endOperations() {
 	for _, o := range w.operations {
 		w.end(o)
@@ -80,7 +80,7 @@ func (w *world) endOperations() {
 	w.operations = nil
 }
 
-// occupy has a member that is defragmented not answer.
+// occupy makes a member unresponsive while it is defragmented.
 func (w *world) occupy(o *operation, busy bool) {
 	if o.method == etcdmodel.MethodDefragment {
 		w.occupied[o.target.PodUID] = busy
@@ -88,7 +88,7 @@ func (w *world) occupy(o *operation, busy bool) {
 	}
 }
 
-// reachable tells etcd whether operators reach the member in the Pod.
+// reachable passes on to the etcd model whether operators can reach the member in the Pod.
 func (w *world) reachable(podUID string) {
 	uid := types.UID(podUID)
 	c := w.kube.containers[uid]

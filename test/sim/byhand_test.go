@@ -14,10 +14,10 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// What this file does stands for a person who does what the status asks for, because this release does not do it by
-// itself. When a feature lands, its function goes: the cluster then has to become as specified without it.
+// This file acts as a user who does what the status asks for, where the operator does not do it automatically. When
+// such a feature is added, delete its function: the cluster must then converge without it.
 
-// byHand does one thing by hand, if any is to be done, and reports whether it did.
+// byHand performs one manual action, if any is needed, and reports whether it did.
 func (w *world) byHand() bool {
 	return w.undoRefused() || w.replaceDamaged() || w.replaceAsTold() || w.recreateLatch()
 }
@@ -27,7 +27,7 @@ func (w *world) recreateLatch() bool {
 	if !says(describeStatus(w.cluster()), "Recreate it as it was") || w.deletedLatch == nil || w.latch().Token != "" {
 		return false
 	}
-	w.log("a person recreates the latch")
+	w.log("the user recreates the latch")
 	latch := w.deletedLatch.DeepCopy()
 	latch.UID, latch.ResourceVersion = "", ""
 	must(w.store.create(latch))
@@ -36,20 +36,20 @@ func (w *world) recreateLatch() bool {
 
 var toldToReplace = regexp.MustCompile(`To replace it, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
 
-// replaceAsTold asks for the replacement of the member for which the status says how.
+// replaceAsAdvised requests the member replacement that the status advises.
 func (w *world) replaceAsTold() bool {
 	c := w.cluster()
 	told := toldToReplace.FindStringSubmatch(describeStatus(c))
 	if told == nil || c.Annotations[v1alpha1.AnnotationReplaceMember] == told[1] {
 		return false
 	}
-	w.log("a person asks for the replacement of %s", told[1])
+	w.log("the user requests the replacement of %s", told[1])
 	metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, told[1])
 	must(w.store.update(c, false))
 	return true
 }
 
-// undoRefused takes back edits that are refused or not rolled out, once the status speaks of the last one.
+// undoRefused reverts edits that are refused or not rolled out, once the status reflects the last one.
 func (w *world) undoRefused() bool {
 	c := w.cluster()
 	if ptr.Deref(c.Status.ObservedGeneration, 0) != c.Generation {
@@ -97,8 +97,8 @@ func (w *world) undoRefused() bool {
 	return true
 }
 
-// replaceDamaged asks for the replacement of a member that crashes on its data as the only one with its template: from
-// that alone the operator cannot tell which of both it crashes on.
+// replaceDamaged requests the replacement of a member that crashes on its data and is the only one with its template.
+// The operator cannot know whether the data or the template is the cause.
 func (w *world) replaceDamaged() bool {
 	c := w.cluster()
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -107,7 +107,7 @@ func (w *world) replaceDamaged() bool {
 		if d == nil || !d.damaged || w.sharesTemplate(pod) || c.Annotations[v1alpha1.AnnotationReplaceMember] == id {
 			continue
 		}
-		w.log("a person asks for the replacement of %s", pod.Name)
+		w.log("the user requests the replacement of %s", pod.Name)
 		metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, id)
 		must(w.store.update(c, false))
 		return true
@@ -123,7 +123,7 @@ func (w *world) sharesTemplate(pod *corev1.Pod) bool {
 	})
 }
 
-// launchedToCrash is another release of the minor with which a member was launched that crashes; empty when none does.
+// launchedToCrash returns another release of the minor version that a crashing member was launched with, or "".
 func (w *world) launchedToCrash() string {
 	for _, pod := range view[*corev1.Pod](w.store) {
 		for _, v := range versions() {

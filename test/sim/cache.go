@@ -68,7 +68,7 @@ func newCache(s *store) *cache {
 	return c
 }
 
-// advance takes up to n changes of the kind.
+// advance applies up to n changes of the kind.
 func (c *cache) advance(kind string, n int) {
 	for h := c.store.history[kind]; n > 0 && c.seen[kind] < len(h); n-- {
 		c.take(h[c.seen[kind]])
@@ -76,7 +76,7 @@ func (c *cache) advance(kind string, n int) {
 	}
 }
 
-// take takes up one change, as far as the cache's selector and transform let it through.
+// take applies one change, subject to the cache's selector and transform.
 func (c *cache) take(ch change) {
 	o := c.options[ch.ref.kind]
 	if ch.obj == nil || o.Label != nil && !o.Label.Matches(labels.Set(ch.obj.GetLabels())) {
@@ -93,7 +93,7 @@ func (c *cache) take(ch change) {
 
 func (c *cache) sync() { c.syncBut("") }
 
-// syncBut leaves one kind as it is.
+// syncBut syncs all kinds but one.
 func (c *cache) syncBut(late string) {
 	for kind, h := range c.store.history {
 		if kind != late {

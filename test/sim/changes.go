@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 )
 
-// What nodes have of cpu: a Pod that asks for more is never given it. One node is larger than all others.
+// The CPU capacity of nodes: a Pod that requests more never gets it. One node is larger than all others.
 const (
 	nodeCPU       = "8"
 	largerNode    = "node-0"
@@ -23,7 +23,7 @@ func cpuOf(node string) resource.Quantity {
 	return resource.MustParse(nodeCPU)
 }
 
-// versionOf the etcd in an image, whose tag is "v" and the version.
+// versionOf returns the etcd version of an image, whose tag is "v" and the version.
 func versionOf(image string) string {
 	image, _, _ = strings.Cut(image, "@")
 	_, version, _ := strings.Cut(image, ":v")
@@ -40,8 +40,8 @@ func (k *kube) pullable(image string) bool {
 	return !k.unpullable[versionOf(image)] && !strings.HasPrefix(image, badRepository)
 }
 
-// change does what a kubelet does when a running Pod asks for another image, and for other resources: only a change of
-// the image restarts the container, after a while in which the old process goes on.
+// change is the kubelet's reaction to a new image or new resources in a running Pod. Only a new image restarts the
+// container, after a delay in which the old process keeps running.
 func (k *kube) change(pod *corev1.Pod, c *container) {
 	spec := pod.Spec.Containers[0]
 	if !c.started || spec.Image == c.image && equal(spec.Resources, c.resources) {
@@ -71,18 +71,18 @@ func (k *kube) change(pod *corev1.Pod, c *container) {
 	}
 }
 
-// patched reports whether the Pod's container is about to end, because another image is wanted.
+// patched reports whether the Pod's container is about to be restarted with another image.
 func (k *kube) patched(pod *corev1.Pod) bool {
 	c := k.containers[pod.UID]
 	return c != nil && c.started && c.image != pod.Spec.Containers[0].Image
 }
 
-// feasible reports whether the node has as much.
+// feasible reports whether the node has enough capacity.
 func feasible(node string, r corev1.ResourceRequirements) bool {
 	return r.Requests.Cpu().Cmp(cpuOf(node)) <= 0
 }
 
-// reportResize tells of resources that the Pod asks for and does not have.
+// reportResize reports resources that the Pod requests but does not have.
 func (k *kube) reportResize(pod *corev1.Pod, c *container) {
 	pod.Status.Conditions = slices.DeleteFunc(pod.Status.Conditions, func(cond corev1.PodCondition) bool {
 		return cond.Type == corev1.PodResizePending || cond.Type == corev1.PodResizeInProgress
@@ -102,8 +102,8 @@ func (k *kube) reportResize(pod *corev1.Pod, c *container) {
 	}
 }
 
-// mayChange tells why the API server refuses a change of a Pod; empty when it does not. Of the spec only the image may
-// change (and tolerations be added, which nobody here does); cpu and memory change through the subresource "resize".
+// mayChange returns why the API server rejects a Pod update, or "". In the spec, only the image may change (and
+// tolerations may be added, which nothing here does). CPU and memory change through the "resize" subresource.
 func mayChange(old, changed *corev1.Pod) string {
 	a, b := old.Spec.DeepCopy(), changed.Spec.DeepCopy()
 	for i := range b.Containers {
@@ -117,7 +117,7 @@ func mayChange(old, changed *corev1.Pod) string {
 	return ""
 }
 
-// mayResize tells why the API server refuses a resize: it may change nothing else, and not the QoS class.
+// mayResize returns why the API server rejects a resize, which may change neither other fields nor the QoS class.
 func mayResize(old, changed *corev1.Pod) string {
 	a, b := old.DeepCopy(), changed.DeepCopy()
 	for i := range b.Spec.Containers {
@@ -134,7 +134,7 @@ func mayResize(old, changed *corev1.Pod) string {
 	return ""
 }
 
-// qosClass is Kubernetes' (pkg/apis/core/v1/helper/qos), of a Pod with one container.
+// qosClass computes the QoS class of a Pod with one container, as Kubernetes does (pkg/apis/core/v1/helper/qos).
 func qosClass(pod *corev1.Pod) corev1.PodQOSClass {
 	r := pod.Spec.Containers[0].Resources
 	if len(r.Requests) == 0 && len(r.Limits) == 0 {

@@ -54,7 +54,7 @@ func TestNoVoterIsRestartedWhileAnotherNamesTheLeaderAndServesNothing(t *testing
 	requireOfSchedule(t, w, untouched() == 2, "a voter was restarted that the majority needed")
 	w.etcd.Fault = w.etcdFault
 	settle(w)
-	requireOfSchedule(t, w, untouched() == 0, "the restart did not go on")
+	requireOfSchedule(t, w, untouched() == 0, "the restart did not continue")
 }
 
 // Between the change of a Pod's image and the kubelet's reaction, the cluster was Degraded, with a warning.

@@ -21,7 +21,7 @@ var errLost = errors.New("connection to the API server lost")
 
 // operatorClient is the client of an operator: reads from its cache, writes to the store, through the faults.
 type operatorClient struct {
-	client.Client // what is not implemented panics: the operator must not use it
+	client.Client // the remaining methods panic: the operator must not use them
 	world         *world
 	op            *operator
 	patch         []byte // what a patch changes; nil in other calls
@@ -44,10 +44,11 @@ func (c operatorClient) List(ctx context.Context, into client.ObjectList, o ...c
 	return err
 }
 
-// write does one write of the operator, or what the faults make of it.
+// write performs one write of the operator, subject to the faults.
 func (c operatorClient) write(verb string, obj client.Object, do func() error) error {
 	if pod, isPod := obj.(*corev1.Pod); isPod && verb == "create" {
-		// What the operator could know when it sent the call; what another one does meanwhile is for raft to fence.
+		// Judge by what the operator could know when it sent the call. Raft must fence what another operator does
+		// meanwhile.
 		c.world.checkStart(pod)
 	}
 	if c.op.blind != "" {
@@ -99,7 +100,7 @@ func (c operatorClient) tryCreate(obj client.Object) error {
 	fault, refusal := c.world.faultAt(c.op, "try to create "+kindOf(obj)+" "+obj.GetName())
 	err := c.world.admit(obj)
 	switch {
-	case err != nil && (refusal == "forbidden" || refusal == "conflict"): // quota and storage are asked last
+	case err != nil && (refusal == "forbidden" || refusal == "conflict"): // quota and storage are checked last
 	case refusal != "":
 		return refuse(refusal, obj)
 	case fault != etcdmodel.OK:
@@ -151,7 +152,7 @@ func (c operatorClient) Delete(_ context.Context, obj client.Object, opts ...cli
 	})
 }
 
-// Apply stands for server-side apply: spec, labels and annotations become what is applied.
+// Apply models server-side apply: the spec, labels and annotations are replaced by the applied ones.
 func (c operatorClient) Apply(_ context.Context, config runtime.ApplyConfiguration, _ ...client.ApplyOption) error {
 	data, err := json.Marshal(config)
 	if err != nil {
@@ -189,7 +190,7 @@ func (c operatorClient) Apply(_ context.Context, config runtime.ApplyConfigurati
 	return err
 }
 
-// refusals are the answers by which an API server does nothing.
+// refusals are the API server's errors after which nothing was written.
 func refusals() []string {
 	return []string{"forbidden", "too many requests", "internal error", "unavailable", "conflict"}
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// Whom etcd's alarm names when the data of a member differs from the others'.
+// Which member etcd's alarm names when a member's data differs from the others'.
 const (
 	theRight = "whom its release names"
 	another  = "another member"
 	nobody   = "nobody"
 )
 
-// corrupt has the data of the member in the Pod differ, if the others can afford it, and etcd raise its alarm.
+// corrupt corrupts the data of the member in the Pod, if the cluster can afford it, and has etcd raise its alarm.
 func (w *world) corrupt(pod *corev1.Pod, named string) {
 	state, _ := w.etcd.State(string(pod.UID))
 	t := w.truth()
@@ -29,7 +29,7 @@ func (w *world) corrupt(pod *corev1.Pod, named string) {
 	}
 	for _, other := range view[*corev1.Pod](w.store) {
 		if claimOf(other) == "" && !w.affordable(pod, other) {
-			return // an eviction before anybody has seen the alarm would take too much of ephemeral data
+			return // an eviction before the alarm is seen would destroy too much ephemeral data
 		}
 	}
 	w.etcd.Corrupt(string(pod.UID))
@@ -50,22 +50,22 @@ func (w *world) corrupt(pod *corev1.Pod, named string) {
 	w.etcd.SetAlarms(w.formed, append(alarms, etcd.Alarm{MemberID: id, Type: etcd.AlarmCorrupt})...)
 }
 
-// corruptAlarms are those that stand.
+// corruptAlarms returns the active CORRUPT alarms.
 func (w *world) corruptAlarms() []etcd.Alarm {
 	return slices.DeleteFunc(slices.Clone(w.etcd.Alarms(w.formed)), func(a etcd.Alarm) bool {
 		return a.Type != etcd.AlarmCorrupt
 	})
 }
 
-// calledCorrupt reports whether an alarm names the member, or names nobody while the member's data differs.
+// calledCorrupt reports whether an alarm names the member, or names no member while this one's data differs.
 func (w *world) calledCorrupt(id uint64) bool {
 	return slices.ContainsFunc(w.corruptAlarms(), func(a etcd.Alarm) bool {
 		return a.MemberID == id || a.MemberID == 0 && w.etcd.Corrupted(w.formed, id)
 	})
 }
 
-// checkRightData: the voters whose data is right stay a majority, whomever an alarm names. Where none stands, nobody
-// could know.
+// checkCorrectData: the voters with correct data remain a majority, whichever member an alarm names. Without an alarm,
+// the operator cannot know.
 func (w *world) checkRightData(leaving uint64) {
 	if len(w.corruptAlarms()) == 0 {
 		return
@@ -84,12 +84,12 @@ func (w *world) checkRightData(leaving uint64) {
 	t := w.truth()
 	before, held := right(t.members)
 	if after, holds := right(t.without(leaving)); 2*held > before && 2*holds <= after {
-		w.fail("member %x is removed, after which the data of only %d of %d voters is right", leaving, holds, after)
+		w.fail("member %x is removed, after which only %d of %d voters have correct data", leaving, holds, after)
 	}
 }
 
-// settleCorruption stands for a person who has found out whose data is right, as the status asks. It tells whether
-// anything was done.
+// settleCorruption acts as a user who has found out which members have correct data, as the status asks. It reports
+// whether it did anything.
 func (w *world) settleCorruption(status string) bool {
 	switch {
 	case strings.Contains(status, "Find out whose data is right"):
@@ -98,7 +98,7 @@ func (w *world) settleCorruption(status string) bool {
 		return true
 	case len(w.corruptAlarms()) > 0 && strings.Contains(status, "run etcdctl alarm disarm"):
 		if !w.deleteWrongData() {
-			w.log("a person clears the alarm")
+			w.log("the user clears the alarm")
 			w.disarm()
 		}
 		return true
@@ -115,8 +115,8 @@ func (w *world) settleCorruption(status string) bool {
 	return false
 }
 
-// removeLost removes the first member that the status names as lost, which the operator does not do as long as nobody
-// knows whose data is right.
+// removeLost removes the first member that the status lists as lost. The operator does not do that while it is unknown
+// whose data is correct.
 func (w *world) removeLost(status string) bool {
 	_, names, told := strings.Cut(status, "First remove the members whose data is lost (etcdctl member remove): ")
 	for _, m := range w.cluster().Status.Members {
@@ -128,7 +128,7 @@ func (w *world) removeLost(status string) bool {
 			target := etcd.Target{Cluster: aPerson, PodUID: string(pod.UID), Address: w.kube.address(pod)}
 			c, err := w.etcd.Dialer().Client(target)
 			if err == nil && c.Remove(context.Background(), id) == nil {
-				w.log("a person removes %s, whose data is lost", m.Name)
+				w.log("the user removes %s, whose data is lost", m.Name)
 				return true
 			}
 		}
@@ -136,14 +136,14 @@ func (w *world) removeLost(status string) bool {
 	return false
 }
 
-// deleteWrongData deletes the data that keeps members with the right one from starting.
+// deleteWrongData deletes the corrupt data that keeps the members with correct data from starting.
 func (w *world) deleteWrongData() bool {
 	for _, pod := range all[*corev1.Pod](w.store) {
 		state, known := w.etcd.State(string(pod.UID))
 		if !known || pod.DeletionTimestamp != nil || !w.etcd.Corrupted(state.ClusterID, state.MemberID) {
 			continue
 		}
-		w.log("a person deletes the data of %s, which is wrong", pod.Name)
+		w.log("the user deletes the corrupt data of %s", pod.Name)
 		if claim := claimOf(pod); claim != "" {
 			must(w.store.remove(ref{"PersistentVolumeClaim", pod.Namespace, claim}, nil, false))
 		}

@@ -8,7 +8,7 @@ import (
 
 // coverage counts what a schedule reached, so that a rule, a step or a fault that never happens is noticed.
 type coverage struct {
-	// rules that had something to say, and proposed those whose step it was, by the name of the rule.
+	// rules counts the rules that reported something, and proposed those whose step was chosen, by rule name.
 	rules, proposed map[string]int
 	// steps that were done, by their type.
 	steps map[string]int
@@ -35,7 +35,7 @@ func (c *coverage) reached() map[string]int {
 	return all
 }
 
-// journal takes what the reconciler logs: which rules spoke and what they proposed.
+// journal reads the reconciler's log to learn which rules reported something and what they proposed.
 type journal struct{ world *world }
 
 func (j journal) Init(logr.RuntimeInfo)          {}
@@ -44,7 +44,7 @@ func (j journal) Error(error, string, ...any)    {}
 func (j journal) WithValues(...any) logr.LogSink { return j }
 func (j journal) WithName(string) logr.LogSink   { return j }
 
-// Info takes the plan of a reconcile; see EtcdClusterReconciler.Reconcile.
+// Info receives the plan of a reconcile; see EtcdClusterReconciler.Reconcile.
 func (j journal) Info(_ int, message string, values ...any) {
 	if message != "Planned" {
 		return

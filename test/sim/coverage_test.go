@@ -53,21 +53,21 @@ var unreached = map[string]string{
 	"rule plain clients":   "it only reports; internal/operator/plan has tables",
 
 	"rule deleting":                "the model of Kubernetes deletes an EtcdCluster at once; the end-to-end tests see it go",
-	"rule stray volumes":           "nobody creates an ephemeral cluster in the place of one with volumes",
-	"rule invalid spec":            "the schema refuses what is not valid by itself",
+	"rule stray volumes":           "no schedule creates an ephemeral cluster in place of one with volumes",
+	"rule invalid spec":            "the schema already rejects an invalid spec",
 	"rule wrong cluster ID":        noIntruder,
 	"step UpdateStart":             noIntruder,
 	"rule unmanaged member":        noIntruder,
 	"rule authentication required": noIntruder,
-	"rule outliving containers":    "it has nothing to say: it keeps the budget raised",
-	"step MarkVoter":               "nobody takes the label off a voter's Pod; internal/operator/plan has tables",
-	"step RequestCertificates":     "nobody uses cert-manager; the end-to-end tests do",
+	"rule outliving containers":    "it reports nothing, and only keeps the PDB raised",
+	"step MarkVoter":               "no schedule removes the label from a voter's Pod; internal/operator/plan has tables",
+	"step RequestCertificates":     "no schedule uses cert-manager; the end-to-end tests do",
 	"step RecordVolumeVersion":     noFormer,
 	"step RecordSizeInSpec":        noFormer,
 }
 
 const (
-	noIntruder = "nobody changes etcd itself behind the operator; internal/operator/plan has tables"
+	noIntruder = "no schedule changes etcd behind the operator's back; internal/operator/plan has tables"
 	noFormer   = "no object was left by a former release; controllers/testdata has some"
 )
 

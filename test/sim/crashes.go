@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	// crashingRepository holds images whose etcd crashes at its start; so does that of this patch release.
+	// crashingRepository holds images whose etcd crashes on start, as does the etcd of this patch release.
 	crashingRepository = "registry.example/crashing"
 	crashingPatch      = ".99"
 )
@@ -19,7 +19,7 @@ func crashes(image string) bool {
 	return strings.HasPrefix(image, crashingRepository) || strings.HasSuffix(image, crashingPatch)
 }
 
-// editToCrash has the user ask for an image whose etcd crashes, or for such a release of the minor.
+// editToCrash sets an image whose etcd crashes, or such a release of the current minor version.
 func (w *world) editToCrash(minor string) {
 	c := w.cluster()
 	if c == nil || w.crashing() {
@@ -43,7 +43,7 @@ func (w *world) crashing() bool {
 		s.Image != nil && ptr.Deref(s.Image.Repository, "") == crashingRepository
 }
 
-// undoCrash has the user take that back, and nothing else that was edited since.
+// undoCrash reverts that edit, but no later one.
 func (w *world) undoCrash() {
 	if w.cluster() == nil || !w.crashing() {
 		return

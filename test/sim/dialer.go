@@ -17,7 +17,7 @@ func objectKey(name string) client.ObjectKey {
 	return client.ObjectKey{Namespace: namespace, Name: name}
 }
 
-// liveReader is how an operator reads the store itself.
+// liveReader reads the store directly, bypassing the operator's cache.
 type liveReader struct {
 	store *store
 	op    *operator

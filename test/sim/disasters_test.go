@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// What schedules with disasters have to reach.
+// What schedules with disasters must reach.
 const (
 	startedEmpty  = "a cluster starts empty because its archive holds no backup"
 	cameBack      = "a cluster comes back from its archive after a disaster"
@@ -67,7 +67,7 @@ func applyManifest(r *draws, w *world, replicas int32) {
 	ask("restore, or start if the archive is empty", v1alpha1.RestoreSpec{IfEmpty: new(v1alpha1.IfEmptyStart)})
 }
 
-// checkRefused: a refusal that cannot pass requires action without a grace time, and says why.
+// checkRefused: a permanent refusal requires action without a grace period, and says why.
 func (w *world) checkRefused(why string) {
 	w.steps(15)
 	status := describeStatus(w.cluster())
@@ -114,7 +114,7 @@ func (w *world) destroy(keepRecords bool) {
 	})
 }
 
-// disasterMutants break what the theme "disasters" is about.
+// disasterMutants break the invariants of the theme "disasters".
 func disasterMutants() []mutant {
 	const facts, rule = "internal/cluster/state/restore.go", "internal/operator/plan/rule_restore.go"
 	return []mutant{

@@ -89,10 +89,10 @@ func (w *world) checkLinked(what string, before, after []voter) {
 	}
 }
 
-// checkHeirLinked: the leadership goes only to a member that all serving voters reach.
+// checkTransfereeLinked: leadership is transferred only to a member that all serving voters reach.
 func (w *world) checkHeirLinked(heir uint64, members []voter) {
 	pairs := slices.DeleteFunc(w.separatedVoters(members), func(p [2]uint64) bool { return p[0] != heir && p[1] != heir })
-	w.failIfSeparated(fmt.Sprintf("moving the leadership to %x", heir), pairs)
+	w.failIfSeparated(fmt.Sprintf("transferring leadership to %x", heir), pairs)
 }
 
 func (w *world) failIfSeparated(what string, pairs [][2]uint64) {

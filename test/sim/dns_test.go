@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// dnsActions recreate Pods and move the leadership, while DNS returns the former address of a recreated Pod.
+// dnsActions recreate Pods and transfer leadership, while DNS returns the former address of a recreated Pod.
 func dnsActions(w *world) []action {
 	return []action{
 		{"the user restarts all members", 10, always, func(*draws) { w.restartAll() }},

@@ -15,7 +15,7 @@ import (
 // badRepository holds no image that could be pulled.
 const badRepository = "registry.invalid/etcd"
 
-// defaultVersion is what a cluster gets that names none.
+// defaultVersion is the version of a cluster whose spec has none.
 const defaultVersion = "3.6.16"
 
 // versions that users ask for.
@@ -27,7 +27,7 @@ type edit struct {
 	do   func(*v1alpha1.EtcdClusterSpec)
 }
 
-// templateEdits change what member Pods look like: in place, by a Pod that is created again, or not at all.
+// templateEdits change the member Pods in place, by recreating them, or not at all.
 func templateEdits() []edit {
 	template := func(s *v1alpha1.EtcdClusterSpec) *v1alpha1.PodTemplate {
 		if s.PodTemplate == nil {
@@ -106,18 +106,18 @@ func (w *world) restartAll() {
 	w.editSpec("restartedAt", func(s *v1alpha1.EtcdClusterSpec) { s.RestartedAt = ptr.To(w.now.Format(time.RFC3339)) })
 }
 
-// annotate asks for something once.
+// annotate sets an annotation that requests a one-time action.
 func (w *world) annotate(key, value string) {
 	c := w.cluster()
 	if c == nil || c.Annotations[key] == value {
 		return
 	}
-	w.log("a person sets %s=%s", key, value)
+	w.log("the user sets %s=%s", key, value)
 	metav1.SetMetaDataAnnotation(&c.ObjectMeta, key, value)
 	must(w.store.update(c, false))
 }
 
-// swapReclaimPolicy changes what becomes of the data when the EtcdCluster is deleted.
+// swapReclaimPolicy changes what happens to the data when the EtcdCluster is deleted.
 func (w *world) swapReclaimPolicy() {
 	c := w.cluster()
 	if c == nil {
@@ -132,7 +132,7 @@ func (w *world) swapReclaimPolicy() {
 	})
 }
 
-// editStorageClass asks for volumes of a class; of the default one when it is empty.
+// editStorageClass sets the StorageClass. An empty name means the default class.
 func (w *world) editStorageClass(class string) {
 	w.editSpec("storage class "+class, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Storage.StorageClassName = nil

@@ -7,8 +7,8 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 )
 
-// checkEviction: whenever Kubernetes grants an eviction on what the budget says, a majority stays. What the kubelets
-// have not reported yet nobody could know.
+// checkEviction: whenever the PDB lets Kubernetes evict a Pod, a majority remains. The operator cannot know what the
+// kubelets have not reported yet.
 func (w *world) checkEviction(pod *corev1.Pod) {
 	state, _ := w.etcd.State(string(pod.UID))
 	t := w.truth()
@@ -18,11 +18,11 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 	}
 	after := t.stopped(state.MemberID)
 	if voters, healthy := standing(after); !quorate(after) && voters > 1 {
-		w.fail("the budget lets Pod %s be evicted, after which %d of %d voters would be healthy", pod.Name, healthy, voters)
+		w.fail("the PDB allows the eviction of Pod %s, after which %d of %d voters would be healthy", pod.Name, healthy, voters)
 	}
 }
 
-// budgeted reports whether there is a budget for the Pod: somebody may have deleted it.
+// hasPDB reports whether a PDB covers the Pod. It may have been deleted.
 func (w *world) budgeted(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(view[*policyv1.PodDisruptionBudget](w.store), func(pdb *policyv1.PodDisruptionBudget) bool {
 		return selects(pdb, pod)

@@ -10,11 +10,11 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 )
 
-// disruptionTimeout is how long an eviction that was granted counts although its Pod is not being deleted
+// disruptionTimeout is how long a granted eviction counts while its Pod is not being deleted
 // (pkg/controller/disruption, DeletionTimeout).
 const disruptionTimeout = 2 * time.Minute
 
-// drain evicts the Pods of the node, again and again until all are gone, as kubectl drain does.
+// drain evicts the node's Pods, and retries until all are gone, as kubectl drain does.
 func (k *kube) drain(node string) {
 	k.cordon(node, true)
 	if !slices.Contains(k.draining, node) {
@@ -39,8 +39,8 @@ func (k *kube) goOnDraining() {
 	}
 }
 
-// onlyCopy reports whether a Pod keeps all the data of its cluster in itself, or that it keeps data and somebody has
-// deleted the budget, or that a majority of the data goes with it because its volume does: nobody means to evict that.
+// onlyCopy reports whether an eviction would destroy data, which no user intends: the Pod holds the cluster's only
+// copy, or it holds data and the PDB was deleted, or a majority of the data would be lost with its volume.
 func (k *kube) onlyCopy(pod *corev1.Pod) bool {
 	if claimOf(pod) != "" {
 		return k.world.formed != 0 && !k.claimStays(pod) && !k.world.affordable(pod)
@@ -60,16 +60,16 @@ func (k *kube) evictOne(n int) {
 	}
 }
 
-// evict asks for the eviction of a Pod, which the budgets may refuse (pkg/registry/core/pod/storage/eviction.go).
+// evict requests the eviction of a Pod, which PDBs may refuse (pkg/registry/core/pod/storage/eviction.go).
 func (k *kube) evict(pod *corev1.Pod) {
 	for _, pdb := range all[*policyv1.PodDisruptionBudget](k.world.store) {
 		if !selects(pdb, pod) {
 			continue
 		}
-		// What somebody else has just done to the Pods is no matter of the operator's: only its budget is.
+		// The operator answers only for its PDB, not for what others have just done to the Pods.
 		observed := pdb.Status.ObservedGeneration >= pdb.Generation
 		k.reportBudget(pdb)
-		// IfHealthyBudget: a Pod that is not ready may go while the budget is met without it.
+		// IfHealthyBudget: a Pod that is not ready may be evicted while the PDB is met without it.
 		if s := pdb.Status; !podReady(pod) && s.CurrentHealthy >= s.DesiredHealthy && s.DesiredHealthy > 0 {
 			continue
 		}

@@ -10,18 +10,18 @@ import (
 // fault happens at the n-th call of an operator from now.
 type fault struct {
 	in int
-	// at is how the calls begin that count; all do when it is empty.
+	// at is the prefix of the calls that count. If it is empty, all do.
 	at   string
 	what etcdmodel.Outcome
 	// crash kills the operator instead, before or (after set) after the call.
 	crash, after bool
 	// other lets the other operator reconcile in the middle of the call.
 	other bool
-	// refusal is how the API server refuses the call, one of refusals; empty when it does not.
+	// refusal is how the API server rejects the call: one of refusals, or "".
 	refusal string
-	// evicted is the Pod, counted from 1 in the order of their names, that somebody evicts in the middle of the call.
+	// evicted is the Pod that is evicted during the call, counted from 1 in name order.
 	evicted int
-	// meanwhile is what people do while the call is on its way.
+	// meanwhile is what users do while the call is in flight.
 	meanwhile *interruption
 }
 
@@ -46,7 +46,7 @@ func (f fault) String() string {
 	}
 }
 
-// faultAt spends the faults that are due at this call.
+// faultAt consumes the faults that are due at this call.
 func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, refusal string) {
 	w.log("operator %d: %s", w.indexOf(op), call)
 	var left []fault
@@ -74,7 +74,7 @@ func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, r
 			before := w.authorities()
 			w.operators[1-w.indexOf(op)].cache.sync()
 			w.reconcile(1 - w.indexOf(op))
-			// A Pod that the first one is about to create loads what was to be trusted before.
+			// A Pod that the first operator is about to create loads the previous trust bundle.
 			w.interrupted = w.interrupted || w.authorities() != before
 		case f.crash && !f.after:
 			panic(crash{})
@@ -107,7 +107,7 @@ func (w *world) indexOf(op *operator) int {
 	return 0
 }
 
-// aPerson is in the place of the cluster's name where somebody else than the operator asks etcd.
+// manualCaller replaces the cluster's name in etcd calls that do not come from the operator.
 const aPerson = "by hand"
 
 // etcdFault checks and disturbs the operator's changes of the membership. Reads are not disturbed here: partitions do.

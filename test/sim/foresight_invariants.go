@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// ended are the members as they will be once the Pods that are being deleted, and the containers whose image was
-// changed, have ended.
+// ended returns the members as they will be once the terminating Pods, and the containers with a changed image, have
+// stopped.
 func (w *world) ended(members []voter) []voter {
 	going := map[uint64]bool{}
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -31,8 +31,8 @@ func (w *world) ended(members []voter) []voter {
 	return after
 }
 
-// checkForeseen: what is about to be done does not break the quorum together with evictions that were granted, and
-// deletions that were begun, before it. A single voter that is stopped has no others.
+// checkForeseen: the next step does not break the quorum in combination with evictions and deletions that are already
+// under way. A single voter is exempt.
 func (w *world) checkForeseen(what string, before, after []voter) {
 	w.checkLinked(what, before, after)
 	before, after = w.ended(before), w.ended(after)
@@ -41,10 +41,10 @@ func (w *world) checkForeseen(what string, before, after []voter) {
 		return
 	}
 	w.fail("%s breaks the quorum: %d of %d voters would be healthy once the Pods that are being deleted, or were given "+
-		"another image, have ended", what, healthy, voters)
+		"another image, have stopped", what, healthy, voters)
 }
 
-// checkPatch: another image ends the container of a member, which the majority must not need.
+// checkPatch: a new image restarts a member's container, so the majority must not depend on that member.
 func (w *world) checkPatch(pod *corev1.Pod) {
 	live, exists := get[*corev1.Pod](w.store, pod.Namespace, pod.Name)
 	if !exists || live.UID != pod.UID || len(pod.Spec.Containers) == 0 ||
@@ -71,8 +71,8 @@ func (w *world) checkNotRestarting(id uint64) {
 	}
 }
 
-// checkWanted: a voter that serves is removed only while there are more of them than the spec asks for, as it is now,
-// when etcd calls its data corrupt, or when it runs on a copy that may have forgotten votes and writes.
+// checkWanted: a serving voter is removed only if there are more voters than the current spec asks for, if etcd reports
+// its data as corrupt, or if it runs on a copy that may have forgotten votes and writes.
 func (w *world) checkWanted(call etcdmodel.Call) {
 	c, t := w.cluster(), w.provable()
 	m, listed := t.find(call.ID)
@@ -85,15 +85,14 @@ func (w *world) checkWanted(call etcdmodel.Call) {
 	}
 }
 
-// written is an own write of an operator, as the API server answered it.
+// written is one of an operator's own writes, as the API server confirmed it.
 type written struct {
 	uid     types.UID
 	version string
 	deleted bool
 }
 
-// remember notes a write that the API server has confirmed to the operator. The cache need not show those of the
-// status.
+// remember records a write that the API server confirmed to the operator. The cache need not show status writes.
 func (op *operator) remember(verb string, obj client.Object) {
 	if strings.HasPrefix(verb, "update status") {
 		return
@@ -101,8 +100,8 @@ func (op *operator) remember(verb string, obj client.Object) {
 	op.own[refOf(obj)] = written{obj.GetUID(), obj.GetResourceVersion(), verb == "delete"}
 }
 
-// blindTo names an object that the operator wrote and that its cache shows as it was before; empty when there is none.
-// An object that it does not show at all looks like one that lost the label by which it selects.
+// blindTo names an object that the operator wrote but whose old version is still in its cache, or returns "". An object
+// that is missing from the cache cannot be distinguished from one that lost the selected label.
 func (w *world) blindTo(op *operator) string {
 	for _, obj := range sorted(op.cache.view, "") {
 		own, wrote := op.own[refOf(obj)]

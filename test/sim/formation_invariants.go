@@ -9,20 +9,20 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// bootstrapped is what a latch said when it was seen last.
+// bootstrapped is the content of a latch when it was last seen.
 type bootstrapped struct {
 	generation int64
 	cluster    uint64
 	formed     bool
 }
 
-// checkOneBootstrap: as long as the latch is the same object it stands for the same bootstrap: another one begins only
-// as a later generation, which no latch does that says formed.
+// checkOneBootstrap: the same latch object always describes the same bootstrap. Another bootstrap needs a later
+// generation, which is impossible once the latch says formed.
 func (w *world) checkOneBootstrap(uid types.UID, latch state.Latch) {
 	before, known := w.latches[uid]
 	w.latches[uid] = bootstrapped{latch.Generation, latch.ClusterID, latch.Formed}
 	if known && !before.formed && latch.ClusterID != before.cluster && latch.Generation <= before.generation {
-		w.fail("the latch speaks of cluster %x, and spoke of %x before, which was bootstrapped first", latch.ClusterID,
+		w.fail("the latch names cluster %x, but earlier named %x, which was bootstrapped first", latch.ClusterID,
 			before.cluster)
 	}
 }
@@ -49,8 +49,8 @@ func (w *world) checkLatchUpdate(cm *corev1.ConfigMap) {
 	}
 }
 
-// checkFormation: the latch says formed, from when on clients find the cluster, only when a majority of its members
-// cannot start empty any more.
+// checkFormation: the latch says formed, which exposes the cluster to clients, only once a majority of the members can
+// no longer start empty.
 func (w *world) checkFormation(after state.Latch) {
 	sealed := 0
 	members := resources.LatchMembers(w.cluster(), after)
@@ -60,7 +60,7 @@ func (w *world) checkFormation(after state.Latch) {
 		}
 	}
 	if 2*sealed <= len(members) {
-		w.fail("the cluster is said to have formed, although only %d of %d members cannot start empty", sealed, len(members))
+		w.fail("the latch says formed, although only %d of %d members cannot start empty", sealed, len(members))
 	}
 }
 

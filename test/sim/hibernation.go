@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// hibernate has the user put the cluster to sleep, or wake it.
+// hibernate has the user hibernate or wake the cluster.
 func (w *world) hibernate(asleep bool) {
 	c := w.cluster()
 	if c == nil || ptr.Deref(c.Spec.Hibernated, false) == asleep {
@@ -25,13 +25,13 @@ func (w *world) hibernated() bool {
 	return c != nil && ptr.Deref(c.Spec.Hibernated, false)
 }
 
-// checkSleep: by the user's wish a running member is stopped, but only when its volume is there to stay and records
-// that it ran, and no change of the membership is in flight.
+// checkSleep: a running member is stopped for hibernation only if its volume is not being deleted and records that it
+// ran, and no membership change is in flight.
 func (w *world) checkSleep(pod *corev1.Pod) {
 	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
 	switch {
 	case !exists || claim.DeletionTimestamp != nil:
-		w.fail("Pod %s is stopped to hibernate, although its claim is being deleted", pod.Name)
+		w.fail("Pod %s is stopped to hibernate, although its PVC is being deleted", pod.Name)
 	case claim.Annotations[resources.AnnotationStarted] == "":
 		w.fail("Pod %s is stopped to hibernate, although nothing records that it ran", pod.Name)
 	}
@@ -42,7 +42,7 @@ func (w *world) checkSleep(pod *corev1.Pod) {
 	}
 }
 
-// checkKept: no voter is removed while the members are to be stopped.
+// checkKept: no voter is removed while the cluster is set to hibernate.
 func (w *world) checkKept(call etcdmodel.Call) {
 	if !w.hibernated() || call.Method != etcdmodel.MethodRemove {
 		return

@@ -1,15 +1,15 @@
 package sim
 
-// interruption is what people do between two calls of one reconcile.
+// interruption is what users do between two calls of one reconcile.
 type interruption struct {
 	name string
 	do   func()
-	// takesData tells that a member may lose its data by it.
+	// takesData is set if a member may lose its data as a result.
 	takesData bool
 }
 
-// interrupt lets people do what is due while a call is on its way: the call is judged by what was before it. What takes
-// data waits while the membership changes, after which the others may not be able to afford it.
+// interrupt runs the user actions that are due during a call. The call is judged by the state before them. Actions that
+// destroy data wait during a membership change, after which the cluster might not afford them.
 func (w *world) interrupt(membership bool) {
 	due := w.interruptions
 	w.interruptions = nil

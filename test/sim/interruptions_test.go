@@ -5,7 +5,7 @@ import (
 	"slices"
 )
 
-// interruptionActions have people edit the spec or delete objects between two calls of one reconcile.
+// interruptionActions have users edit the spec or delete objects between two calls of one reconcile.
 func interruptionActions(w *world) []action {
 	draw := func(r *draws) *interruption {
 		people := slices.DeleteFunc(interrupting(w), func(a action) bool { return w.prevents(a) != "" })
@@ -30,7 +30,7 @@ func interruptionActions(w *world) []action {
 	}
 }
 
-// atOnce are the names of what people do in a moment, in which no operator reconciles.
+// atOnce matches the user actions that are instantaneous, so that no operator reconciles during them.
 var atOnce = regexp.MustCompile(`^(the user (scales|pauses or resumes|hibernates or wakes the cluster|asks for a restart|` +
 	`edits the (version|template|storage class|reclaim policy|size of the volumes|quota|repair)|asks for an etcd that crashes)|` +
 	`a person asks for the replacement of a member|a Service or the budget is deleted|a Pod is (force-)?deleted|` +
@@ -38,7 +38,7 @@ var atOnce = regexp.MustCompile(`^(the user (scales|pauses or resumes|hibernates
 
 var takesData = regexp.MustCompile(`^a Pod is|loses its data|is deleted and created again$`)
 
-// interrupting is what people do in the middle of a call.
+// interrupting returns the actions that users may perform in the middle of a call.
 func interrupting(w *world) []action {
 	return slices.DeleteFunc(allActions(w), func(a action) bool { return !atOnce.MatchString(a.name) })
 }

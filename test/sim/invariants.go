@@ -16,13 +16,13 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// truth is the membership as etcd has it, and who really runs; quorate is false when no majority does.
+// truth is etcd's membership, and which members really run. quorate is false if no majority does.
 type truth struct {
 	quorate bool
 	members []voter
 }
 
-// truth looks past the operator: at the processes themselves.
+// truth inspects the processes directly, bypassing the operator.
 func (w *world) truth() truth {
 	running := map[uint64]bool{}
 	var t truth
@@ -50,8 +50,8 @@ func (w *world) truth() truth {
 	return t
 }
 
-// checkInterruption checks a write of an operator that may stop a member, by what the operator could know. A patch of
-// labels or annotations may come from one that has not seen the Pod's image yet, and leaves that alone.
+// checkInterruption checks an operator's write that may stop a member, by what the operator could know. A patch of
+// labels or annotations may come from an operator that has not seen the Pod's image yet, and leaves the image alone.
 func (w *world) checkInterruption(c operatorClient, verb string, obj client.Object) {
 	pod, isPod := obj.(*corev1.Pod)
 	cm, isConfigMap := obj.(*corev1.ConfigMap)
@@ -92,8 +92,8 @@ func (w *world) checkWrite(verb string, obj client.Object) {
 	}
 }
 
-// checkStart: a retired volume is never started again, nor one that holds other data than it records. To read one
-// for evidence does no harm.
+// checkStart: no member starts on a retired volume, or on one that holds other data than it records. Inspecting such a
+// volume is harmless.
 func (w *world) checkStart(pod *corev1.Pod) {
 	if pod.Labels[resources.ComponentLabel] == resources.ComponentInspection {
 		return
@@ -105,15 +105,15 @@ func (w *world) checkStart(pod *corev1.Pod) {
 	if exists && !isHelper(pod) {
 		recorded := claim.Annotations[resources.AnnotationVolumeName]
 		if bound := claim.Spec.VolumeName; recorded != "" && bound != "" && recorded != bound {
-			w.fail("Pod %s is created on the claim %s, which is bound to %s and records %s",
+			w.fail("Pod %s is created on the PVC %s, which is bound to %s and records %s",
 				pod.Name, claim.Name, bound, recorded)
 		}
 	}
 }
 
-// checkStop: the operator never stops a running voter that the majority needs, and a listed member that runs only to
-// have it load other CAs or another template. A single voter is stopped for that as well: there is no other way. One
-// that nobody can use any more may be stopped at any time.
+// checkStop: the operator never stops a running voter that the majority needs, and stops a listed member only to load
+// other CAs or another template. A single voter is stopped for that too, since there is no alternative. A member that
+// no client can use may be stopped at any time.
 func (w *world) checkStop(pod *corev1.Pod) {
 	state, known := w.etcd.State(string(pod.UID))
 	t := w.truth()
@@ -156,13 +156,13 @@ func (w *world) checkForcedDeletion(name string, only *metav1.Preconditions) {
 // checkRestart: a member is restarted only for a reason, if it can come back, and if the quorum holds without it.
 func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
 	if !w.outdated(pod) && !w.edited(pod) && !w.outgrown(pod) {
-		w.fail("Pod %s is deleted, although its member is listed, runs as the spec wants and trusts what it shall", pod.Name)
+		w.fail("Pod %s is deleted, although its member is listed, matches the spec and trusts the right CAs", pod.Name)
 	}
 	if w.useless(pod) {
 		return
 	}
 	if claimOf(pod) != "" && w.admission.refuses(pod) == againstRule {
-		w.fail("Pod %s is deleted, although a policy denies the one that would follow", pod.Name)
+		w.fail("Pod %s is deleted, although a policy denies its replacement", pod.Name)
 	}
 	after := t.stopped(member)
 	if voters, healthy := standing(after); !quorate(after) && voters > 1 {
@@ -192,11 +192,12 @@ func (t truth) lists(id uint64) bool {
 	return listed
 }
 
-// checkVolumeDeletion: the volume of a listed member is never deleted, and none while it cannot be known.
+// checkVolumeDeletion: the volume of a listed member is never deleted, and no volume is while the member list is
+// unknown.
 func (w *world) checkVolumeDeletion(claim *corev1.PersistentVolumeClaim) {
 	live, exists := get[*corev1.PersistentVolumeClaim](w.store, claim.Namespace, claim.Name)
 	if exists && w.losses.kept[live.UID] {
-		w.fail("volume %s is deleted, which is kept since the quorum was lost", live.Name)
+		w.fail("volume %s is deleted, although it must be kept since the quorum was lost", live.Name)
 	}
 	if !exists || w.formed == 0 || w.isRestoredCopy(live) {
 		return
@@ -217,7 +218,7 @@ func (w *world) checkVolumeDeletion(claim *corev1.PersistentVolumeClaim) {
 	}
 }
 
-// checkBootstrap: a latch is never created over existing data, but to resume it.
+// checkBootstrap: a latch is never created over existing data, except to resume from it.
 func (w *world) checkBootstrap() {
 	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
 		if claim.Annotations[resources.AnnotationRetired] == "" && w.formed == 0 {
@@ -237,7 +238,7 @@ func (w *world) checkRetired() {
 	}
 }
 
-// check looks for what must never happen, after every action.
+// check verifies the invariants after every action.
 func (w *world) check() {
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
 		if cm.Name != resources.LatchName(clusterName) {
@@ -281,7 +282,7 @@ func (w *world) checkEtcd() {
 			// The kubelet may restart a removed member until its Pod is deleted, and before the cluster has formed there is
 			// nothing to forget. Retired volumes are checked when a Pod is created.
 		case etcdmodel.LearnerAmnesia:
-			// Only the latch tells that a learner was launched whose volume is gone, too.
+			// If a learner's volume is gone too, only the latch records that it was launched.
 			if len(w.latches) < 2 {
 				w.fail("%s", v)
 			}

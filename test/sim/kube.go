@@ -19,8 +19,8 @@ type kube struct {
 	disks      map[string]*disk // by the name of the PersistentVolume
 	containers map[types.UID]*container
 	ips        map[types.UID]string
-	// lag is how late kubelets hear of changes of Secrets and ConfigMaps, resync how often they read the Secrets of their
-	// Pods without being told.
+	// lag is how late kubelets see changes of Secrets and ConfigMaps, and resync how often they reread their Pods'
+	// Secrets anyway.
 	lag, resync time.Duration
 	// patchLag is how many ticks a kubelet takes to act on a change of a running Pod: the old process answers meanwhile.
 	patchLag int
@@ -28,7 +28,7 @@ type kube struct {
 	unpullable map[string]bool
 }
 
-// defaultPatchLag is longer than an operator needs to look again.
+// defaultPatchLag is longer than an operator needs to reconcile again.
 const defaultPatchLag = 2
 
 func newKube(w *world, nodes int) *kube {

@@ -26,20 +26,20 @@ type container struct {
 	last     *corev1.ContainerStateTerminated
 	dir      *etcdmodel.DataDir
 	node     string
-	// files are nil until all of them could be mounted; told and refreshAt say when they are read again.
+	// files are nil until all could be mounted. announced and refreshAt determine when they are read again.
 	files     files
 	told      string
 	refreshAt time.Time
 	paths     certificatePaths
-	// image that it runs, or would if it could be pulled; since is when it was started.
+	// image is what it runs, or would run if it could be pulled. since is its start time.
 	image string
 	since time.Time
 	// ran is the image of the last container that was started.
 	ran string
-	// patched counts the ticks since the Pod asks for another image or other resources, which resources are given.
+	// patched counts the ticks since the Pod's image or resources changed. resources are the allocated ones.
 	patched   int
 	resources corev1.ResourceRequirements
-	// starting tells that etcd is about to start, and peerTrust and clientTrust are the CAs that it read then.
+	// starting is set when etcd is about to start. peerTrust and clientTrust are the CAs that it read then.
 	starting               bool
 	peerTrust, clientTrust string
 	// stuck is how its process has stopped answering, if it has.
@@ -47,7 +47,7 @@ type container struct {
 	stuckSince time.Time
 }
 
-// endOrphans ends the processes of Pods that no longer exist, on nodes whose kubelet hears of it.
+// endOrphans kills the processes of Pods that no longer exist, on nodes whose kubelet knows that.
 func (k *kube) endOrphans() {
 	exists := map[types.UID]bool{}
 	for _, pod := range all[*corev1.Pod](k.world.store) {
@@ -109,7 +109,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 	k.report(pod, c)
 }
 
-// cannotMount is what a kubelet does with a Pod whose volume is not there: its containers wait for it.
+// cannotMount is what a kubelet does with a Pod whose volume is missing: its containers wait for it.
 func (k *kube) cannotMount(pod *corev1.Pod) {
 	if pod.DeletionTimestamp != nil {
 		k.world.store.drop(refOf(pod))
@@ -122,7 +122,7 @@ func (c *container) id(pod *corev1.Pod) string {
 	return fmt.Sprintf("model://%s/%d", pod.UID, c.restarts)
 }
 
-// end notes how the process ended; it is started again after a while.
+// end records how the process exited. It is restarted after a back-off.
 func (c *container) end(now time.Time, code int, message string) {
 	c.last = &corev1.ContainerStateTerminated{
 		ExitCode: int32(code), Message: message, FinishedAt: metav1.NewTime(now), //nolint:gosec // at most 255
@@ -173,7 +173,7 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 	}
 }
 
-// argument of etcd that begins with the flag.
+// argument returns etcd's argument that begins with the flag.
 func argument(pod *corev1.Pod, flag string) string {
 	for _, arg := range pod.Spec.Containers[0].Args {
 		if strings.HasPrefix(arg, flag) {
@@ -183,7 +183,7 @@ func argument(pod *corev1.Pod, flag string) string {
 	return ""
 }
 
-// quotaOf etcd in bytes; 0 for its default.
+// quotaOf returns etcd's quota in bytes, or 0 for its default.
 func quotaOf(pod *corev1.Pod) int64 {
 	quota, _ := strconv.ParseInt(argument(pod, "--quota-backend-bytes="), 10, 64)
 	return quota

@@ -36,8 +36,8 @@ func (w *world) runningPods() []running {
 	return list
 }
 
-// peerVerdict is what the first member thinks of the certificate by which the second is a peer. A peer shows the same
-// one when it dials and when it is dialled.
+// peerVerdict is the first member's verdict on the second one's peer certificate. A peer presents the same certificate
+// as a client and as a server.
 func (w *world) peerVerdict(of, about running) verdict {
 	if listensInPlainText(of.pod) || listensInPlainText(about.pod) {
 		return verdict{} // the other one dials it without TLS
@@ -50,8 +50,9 @@ func (w *world) peerVerdict(of, about running) verdict {
 	return v
 }
 
-// link cuts off the members that the others do not accept, and those on nodes that are cut off. Of several groups that
-// accept one another the largest stays connected: the model of etcd knows cut-off members, not split networks.
+// link cuts off the members that the others do not accept, and those on partitioned nodes. If several groups accept
+// only each other, the largest stays connected, because the etcd model supports isolated members but not split
+// networks.
 func (w *world) link() {
 	pods := w.runningPods()
 	w.resolve(pods)
@@ -104,14 +105,14 @@ func (w *world) cutOff(pod *corev1.Pod, untrusted bool) {
 	}
 }
 
-// operatorPair is a certificate that an operator may show, and the CAs that it trusts with it.
+// operatorPair is a certificate that an operator may present, and the CAs that it trusts with it.
 type operatorPair struct {
 	leaf  leaf
 	trust string
 }
 
-// noteCredentials remembers the certificates in the Secrets that an operator listed last, so that the CAs are known
-// that go with the one that the observer hands to the etcd clients.
+// noteCredentials remembers the certificates in the Secrets that an operator last listed, to find the CAs for the one
+// that the observer passes to the etcd clients.
 func (op *operator) noteCredentials(list any) {
 	secrets, ok := list.(*corev1.SecretList)
 	if !ok {
@@ -125,7 +126,7 @@ func (op *operator) noteCredentials(list any) {
 	}
 }
 
-// pair is what the operator shows now; none while it has no certificate.
+// pair is the certificate that the operator presents now, if it has one.
 func (op *operator) pair() operatorPair {
 	_, shown := op.credentials.Certificates(namespace + "/" + clusterName)
 	if len(shown.Certificate) == 0 {
@@ -134,13 +135,13 @@ func (op *operator) pair() operatorPair {
 	return op.pairs[string(shown.Certificate[0])]
 }
 
-// reach tells why an operator cannot talk to the process in the Pod; nil when it can. Every call stands for a new
-// connection: what only a connection from before could do does not count as working.
+// reach returns why an operator cannot talk to the process in the Pod, or nil. Every call counts as a new connection,
+// so what only works over an existing connection fails.
 func (w *world) reach(op *operator, t etcd.Target) error {
 	c := w.kube.containers[types.UID(t.PodUID)]
 	switch {
 	case c == nil || !c.started:
-		return nil // the model knows no process there either
+		return nil // the model has no process there either
 	case t.TLS != (c.paths.serverCert != ""):
 		return errors.New("one side speaks TLS, the other does not")
 	case !t.TLS:
@@ -159,8 +160,8 @@ func (w *world) reach(op *operator, t etcd.Target) error {
 	return nil
 }
 
-// served is what etcd.Served answers: the fingerprint of what the process at the address shows. With TLS 1.3 a client
-// sees it even if its own certificate is refused afterwards.
+// served models etcd.Served: the fingerprint of the certificate at the address. With TLS 1.3, a client sees it even if
+// its own certificate is rejected afterwards.
 func (w *world) served(_ context.Context, address string, _ *tls.Certificate) (string, error) {
 	ip, port, err := net.SplitHostPort(address)
 	if err != nil {

@@ -12,12 +12,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// losses are quorums that are lost for good.
+// losses tracks permanent quorum losses.
 type losses struct {
-	// kept are the claims that held data of a cluster when its quorum was lost: nobody but the user deletes them.
+	// kept are the PVCs that held a cluster's data when its quorum was lost. Only the user may delete them.
 	kept map[types.UID]bool
-	// lost are the clusters, with their members then, and gone the volumes of the last one that are missing, and may come
-	// back.
+	// lost are the lost clusters with their members at the time. gone are the last one's missing volumes, which may
+	// come back.
 	lost map[uint64]truth
 	gone map[string]*corev1.PersistentVolume
 	// nodes were lost with a majority, and may come back.
@@ -33,7 +33,7 @@ func newLosses() losses {
 	}
 }
 
-// loseQuorum takes the volumes of voters away, and their Pods with them, until no majority of the voters is left.
+// loseQuorum removes the volumes and Pods of voters until no majority is left.
 func (w *world) loseQuorum(left int) {
 	t := w.truth()
 	voters, _ := standing(t.members)
@@ -51,7 +51,7 @@ func (w *world) loseQuorum(left int) {
 	}
 }
 
-// keepVolumes notes that the quorum is lost, and which volumes nobody but the user may delete from now on.
+// keepVolumes records that the quorum is lost, and which volumes only the user may delete from now on.
 func (w *world) keepVolumes(t truth) []*corev1.PersistentVolumeClaim {
 	w.losses.lost[w.formed] = t
 	var kept []*corev1.PersistentVolumeClaim
@@ -64,7 +64,7 @@ func (w *world) keepVolumes(t truth) []*corev1.PersistentVolumeClaim {
 	return kept
 }
 
-// memberOf the volume; 0 when it has none.
+// memberOf returns the volume's member ID, or 0.
 func memberOf(claim *corev1.PersistentVolumeClaim) uint64 {
 	id, err := resources.ParseID(claim.Annotations[resources.AnnotationMemberID])
 	if err != nil {
@@ -73,7 +73,7 @@ func memberOf(claim *corev1.PersistentVolumeClaim) uint64 {
 	return id
 }
 
-// detach takes a volume away without its content. What runs on a node that is cut off goes on.
+// detach removes a volume but keeps its content. A process on a partitioned node keeps running.
 func (w *world) detach(claim *corev1.PersistentVolumeClaim) {
 	for _, pod := range all[*corev1.Pod](w.store) {
 		if slices.Contains(claimsOf(pod), claim.Name) {
@@ -92,14 +92,14 @@ func (w *world) detach(claim *corev1.PersistentVolumeClaim) {
 	w.store.drop(refOf(pv))
 }
 
-// comeBack gives a volume back that was missing.
+// comeBack brings back a missing volume.
 func (w *world) comeBack() {
 	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
 		pv := w.losses.gone[claim.Spec.VolumeName]
 		if pv == nil {
 			continue
 		}
-		w.log("the volume of claim %s comes back", claim.Name)
+		w.log("the volume of PVC %s comes back", claim.Name)
 		w.seen.faults["a missing member comes back"]++
 		delete(w.losses.gone, pv.Name)
 		w.kube.disks[pv.Name].lost = false
@@ -110,8 +110,8 @@ func (w *world) comeBack() {
 	}
 }
 
-// agree has the user consent to the loss in the status: completely, to a wrong one, or without the members that have to
-// be named.
+// agree has the user consent to the loss in the status: completely, with a wrong ID, or without confirming the missing
+// members.
 func (w *world) agree(how string) {
 	c := w.cluster()
 	if c == nil || c.Status.QuorumLoss == nil {
@@ -145,8 +145,8 @@ const (
 	incomplete = "not naming all members"
 )
 
-// checkSalvage: nothing of the lost cluster runs beside the salvage, what is salvaged is the newest log, and nothing is
-// overwritten but an empty volume. A member that was missing may be back by now: then the latch must not change.
+// checkSalvage: no member of the lost cluster runs during the salvage, the newest log is salvaged, and only an empty
+// volume is written to. A missing member may be back by now, in which case the latch must not change.
 func (w *world) checkSalvage(pod *corev1.Pod, from, into *disk) {
 	if from.dir.InUse() || into.dir.InUse() {
 		w.fail("Pod %s works on a volume on which etcd runs", pod.Name)
@@ -169,7 +169,7 @@ func (w *world) checkSalvage(pod *corev1.Pod, from, into *disk) {
 	}
 }
 
-// recoveries are those of which there is a record.
+// recoveries returns the recorded recoveries.
 func (w *world) recoveries() []*state.Recovery {
 	var list []*state.Recovery
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
@@ -180,7 +180,7 @@ func (w *world) recoveries() []*state.Recovery {
 	return list
 }
 
-// missing are the members that were, according to the record of the recovery from this loss.
+// missing returns the missing members according to the record of the recovery from this loss.
 func (w *world) missing(loss string) map[uint64]bool {
 	ids := map[uint64]bool{}
 	for _, r := range w.recoveries() {
@@ -191,7 +191,7 @@ func (w *world) missing(loss string) map[uint64]bool {
 	return ids
 }
 
-// checkLatchOf: another cluster takes the place of one that had formed only by a complete consent, once for each.
+// checkLatchOf: a formed cluster is replaced only with a complete consent, and only once for each consent.
 func (w *world) checkLatchOf(latch state.Latch) {
 	if w.formed == 0 || latch.ClusterID == w.formed || w.dataLost {
 		return
@@ -201,23 +201,23 @@ func (w *world) checkLatchOf(latch state.Latch) {
 			continue
 		}
 		if !w.losses.agreed[r.Loss.ID] || w.losses.recovered[r.Loss.ID] {
-			w.fail("the cluster is recovered from loss %s, to which the user did not agree, or again", r.Loss.ID)
+			w.fail("the cluster is recovered from loss %s without the user's consent, or for the second time", r.Loss.ID)
 		}
 		w.checkAbsence(r)
-		w.log("cluster %x takes the place of %x", latch.ClusterID, w.formed)
+		w.log("cluster %x replaces %x", latch.ClusterID, w.formed)
 		w.losses.recovered[r.Loss.ID] = true
-		w.user.lost = true // whoever trusted the former CAs is locked out
+		w.user.lost = true // clients that trusted the former CAs are locked out
 		w.formed = 0
 		if latch.Formed {
 			w.formed = latch.ClusterID
 		}
 		return
 	}
-	w.fail("the latch speaks of cluster %x, formed was %x", latch.ClusterID, w.formed)
+	w.fail("the latch names cluster %x, but %x has formed", latch.ClusterID, w.formed)
 }
 
-// checkLosses: no member of a lost cluster runs beside the one that took its place, also none whose Pod is gone. Those
-// that had been removed before are fenced by that.
+// checkLosses: no member of a lost cluster runs next to its replacement, even if its Pod is gone. Members that were
+// removed earlier are harmless.
 func (w *world) checkLosses() {
 	old, present := uint64(0), false
 	for uid := range w.kube.containers {

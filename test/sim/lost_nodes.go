@@ -15,7 +15,7 @@ func (w *world) machineOf(claim *corev1.PersistentVolumeClaim) string {
 	return ""
 }
 
-// endMember has the user make sure that a member does not run, before vouching for it: nobody hears of its node.
+// endMember has the user make sure that a member on an unreachable node is stopped, before confirming it as missing.
 func (w *world) endMember(id string) {
 	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
 		node := w.machineOf(claim)
@@ -25,11 +25,11 @@ func (w *world) endMember(id string) {
 	}
 }
 
-// checkConsent: a recovery begins only when no missing member can run any more, because its node is gone or out of
-// service, or because the user vouches for it.
+// checkConsent: a recovery begins only when no missing member can run again, because its node is gone or out of
+// service, or because the user confirms it.
 func (w *world) checkConsent(record *corev1.ConfigMap) {
 	r, err := resources.ParseRecovery(clusterName, record)
-	must(err) // the operator made it
+	must(err) // the operator wrote it
 	vouched := map[string]bool{}
 	if consent := w.cluster().Spec.Recovery; consent != nil {
 		for _, name := range consent.ConfirmMissing {
@@ -38,7 +38,7 @@ func (w *world) checkConsent(record *corev1.ConfigMap) {
 	}
 	for _, m := range r.Loss.Missing {
 		if !vouched[m.Name] && !w.fenced(m) {
-			w.fail("a recovery begins, although %s may still run on its node, and nobody vouches for it", m.Name)
+			w.fail("a recovery begins, although %s may still run on its node and is not confirmed as missing", m.Name)
 		}
 	}
 }
@@ -53,15 +53,15 @@ func (w *world) fenced(m state.Missing) bool {
 	return false
 }
 
-// checkAbsence: a cluster is not given up while a member is back that was missing, with its data. One that had been
-// removed before is no member.
+// checkAbsence: a cluster is not replaced once a missing member is back with its data. A member that was removed
+// earlier does not count.
 func (w *world) checkAbsence(r *state.Recovery) {
 	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
 		back := w.kube.usable(claim.Spec.VolumeName) && w.kube.node(w.machineOf(claim)) != nil &&
 			claim.Annotations[resources.AnnotationRetired] == "" && readable(w.kube.disks[claim.Spec.VolumeName])
 		for _, m := range r.Loss.Missing {
 			if back && memberOf(claim) == m.MemberID {
-				w.fail("another cluster takes the place of the lost one, although the volume of %s is back", m.Name)
+				w.fail("the lost cluster is replaced, although the volume of %s is back", m.Name)
 			}
 		}
 	}

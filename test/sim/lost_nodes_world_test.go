@@ -10,16 +10,16 @@ import (
 type nodeLoss string
 
 const (
-	// nodeDeleted: the machine is off. Its volumes are there, but nothing can attach them.
+	// nodeDeleted: the machine is off. Its volumes exist, but cannot be attached.
 	nodeDeleted nodeLoss = "its Node is deleted"
 	// nodeSilent: what ran there may still run.
 	nodeSilent nodeLoss = "it is not heard of"
-	// nodeEmptied is silent, too, and somebody deletes its volumes and Pods in the API.
+	// nodeEmptied is silent too, and someone deletes its volumes and Pods in the API.
 	nodeEmptied nodeLoss = "it is not heard of, and its volumes are given up"
 )
 
-// loseNodes takes the nodes of voters away. Some are spared if the voters on them are no majority, and another one
-// joins: there is a place for what comes after.
+// loseNodes takes the nodes of voters down. It may spare nodes that hold no majority, and adds a new one, so that the
+// recovered cluster has room.
 func (w *world) loseNodes(spared int, how func() nodeLoss) {
 	t := w.truth()
 	voters, _ := standing(t.members)
@@ -46,7 +46,7 @@ func (w *world) loseNodes(spared int, how func() nodeLoss) {
 	}
 }
 
-// waitForNodes passes the time for which a Pod is left to wait for a node that can attach its volume.
+// waitForNodes lets the time pass that a Pod may wait for a node that can attach its volume.
 func (w *world) waitForNodes() {
 	w.pace = 40 * time.Second
 	defer func() { w.pace = tickLength }()
@@ -79,7 +79,7 @@ func (w *world) loseNode(node string, how nodeLoss) {
 	}
 }
 
-// fenceNode has an administrator end a lost machine, and vouch for that: by the taint, or by deleting its Node.
+// fenceNode has an administrator shut down a lost machine, and confirm that by the taint or by deleting its Node.
 func (w *world) fenceNode(node string, deleted bool) {
 	switch {
 	case w.kube.node(node) == nil:

@@ -27,7 +27,7 @@ var (
 
 func TestMain(m *testing.M) {
 	log.SetLogger(logr.Discard())
-	debug.SetGCPercent(400) // a schedule makes much garbage and keeps little: this takes a fifth of the time away
+	debug.SetGCPercent(400) // a schedule allocates much and keeps little, so this saves a fifth of the time
 	os.Exit(m.Run())
 }
 

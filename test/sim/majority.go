@@ -6,14 +6,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 )
 
-// voter is a member as it really is. The arithmetic here is the simulation's own: the product's is what it checks.
+// voter is a member's real state. The simulation has its own quorum arithmetic, because it checks the product's.
 type voter struct {
 	ID      uint64
 	Voter   bool
 	Healthy bool
 }
 
-// standing tells how many voters there are, and how many of them serve.
+// standing returns how many voters there are, and how many of them serve.
 func standing(members []voter) (voters, healthy int) {
 	for _, m := range members {
 		if m.Voter {
@@ -32,7 +32,7 @@ func quorate(members []voter) bool {
 	return voters > 0 && 2*healthy > voters
 }
 
-// changed are the members as they would be after a change of one of them; removed when to is nil.
+// changed returns the members after one of them is changed, or removed if to is nil.
 func (t truth) changed(id uint64, to func(voter) *voter) []voter {
 	var list []voter
 	for _, m := range t.members {
@@ -68,8 +68,8 @@ func (t truth) find(id uint64) (voter, bool) {
 	return voter{}, false
 }
 
-// affordable reports whether a majority of the voters keep their Pods, their data and each other when these go: what
-// the schedule itself destroys is no fault of the operator.
+// affordable reports whether a majority of the voters keep their Pods, data and connections without these. The operator
+// is not to blame for what the schedule destroys.
 func (w *world) affordable(leaving ...*corev1.Pod) bool {
 	staying := map[uint64]bool{}
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -87,7 +87,7 @@ func (w *world) affordable(leaving ...*corev1.Pod) bool {
 	return quorate(t.members)
 }
 
-// claimStays reports whether nobody deletes the Pod's claim or volume.
+// pvcStays reports whether neither the Pod's PVC nor its volume is being deleted.
 func (k *kube) claimStays(pod *corev1.Pod) bool {
 	claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, claimOf(pod))
 	return exists && claim.DeletionTimestamp == nil && k.usable(claim.Spec.VolumeName)

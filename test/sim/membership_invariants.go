@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// provable is the truth as far as operators can prove it: what they cannot reach gives no permission.
+// provable is the truth as far as operators can verify it: an unreachable member does not count as healthy.
 func (w *world) provable() truth {
 	t := w.truth()
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -35,7 +35,7 @@ func (w *world) checkMembership(call etcdmodel.Call) {
 	after := t.members
 	switch {
 	case !listed:
-		return // etcd refuses it
+		return // etcd rejects it
 	case call.Method == etcdmodel.MethodPromote && !target.Voter:
 		after = t.promoted(call.ID)
 		if !target.Healthy {
@@ -54,8 +54,8 @@ func (w *world) checkMembership(call etcdmodel.Call) {
 	}
 }
 
-// checkIntent checks a change of the membership by what the operator could know when it sent it: of two operators that
-// send one at the same time, raft refuses the second.
+// checkIntent checks a membership change by what the operator could know when it sent it. If two operators send one at
+// the same time, raft rejects the second.
 func (w *world) checkIntent(call etcdmodel.Call) {
 	switch call.Method {
 	case etcdmodel.MethodAddLearner:
@@ -80,8 +80,8 @@ func (w *world) checkOneLearner(t truth) {
 	}
 }
 
-// checkRetiring: before a member is removed, its volume or Pod records it, so that whoever comes next knows what a
-// removal without an answer may have done. What goes with a deleted EtcdCluster belongs to nobody any more.
+// checkRetiring: before a member is removed, its volume or Pod records that, so that the next operator knows what an
+// unanswered removal may have done. Objects that are deleted with their EtcdCluster are exempt.
 func (w *world) checkRetiring(id uint64) {
 	recorded, found := false, false
 	look := func(obj client.Object) {

@@ -26,12 +26,12 @@ const (
 	volumeForeign mishap = "a backup tool puts an older copy in place of its volume"
 )
 
-// mishaps are all but the one that a backup tool causes.
+// mishaps lists all mishaps except the one that a backup tool causes.
 func mishaps() []mishap {
 	return []mishap{claimDeleted, volumeDeleted, volumeGone, volumeWiped, dataDamaged}
 }
 
-// suffer has the member in the Pod lose its data, if the others can afford it.
+// suffer destroys the data of the member in the Pod, if the cluster can afford it.
 func (w *world) suffer(pod *corev1.Pod, what mishap) {
 	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
 	d := w.kube.diskOf(pod)
@@ -40,7 +40,7 @@ func (w *world) suffer(pod *corev1.Pod, what mishap) {
 	}
 	records := map[mishap]string{volumeWiped: resources.AnnotationStarted, volumeForeign: resources.AnnotationVolumeName}
 	if record := records[what]; record != "" && claim.Annotations[record] == "" {
-		return // until that is recorded, nobody can tell it from a volume that was never used
+		return // until then, it looks like an unused volume
 	}
 	w.log("%s: %s", pod.Name, what)
 	w.seen.faults[string(what)]++
@@ -72,8 +72,8 @@ func (w *world) snapshot() {
 	}
 }
 
-// replaceByCopy deletes Pod and claim, and makes a claim of the same name and with the same records that is bound to
-// another volume: the last copy, or an empty one.
+// replaceByCopy deletes the Pod and PVC, and creates a PVC with the same name and records that is bound to another
+// volume: the last copy, or an empty one.
 func (w *world) replaceByCopy(pod *corev1.Pod, claim *corev1.PersistentVolumeClaim, d *disk) {
 	w.etcd.Stop(string(pod.UID))
 	must(w.store.remove(refOf(pod), nil, true))
@@ -91,7 +91,7 @@ func (w *world) replaceByCopy(pod *corev1.Pod, claim *corev1.PersistentVolumeCla
 	d.lose()
 }
 
-// removeNode takes a machine away with its disks, if the members on the others can afford it.
+// removeNode removes a machine with its disks, if the cluster can afford it.
 func (w *world) removeNode(name string) {
 	pods := w.kube.podsOf(name)
 	if len(w.kube.nodes) < 4 || w.formed == 0 || !w.affordable(pods...) {
@@ -102,13 +102,13 @@ func (w *world) removeNode(name string) {
 	w.joinNode()
 }
 
-// joinNode adds a node that is new.
+// joinNode adds a new node.
 func (w *world) joinNode() {
 	w.joined++
 	w.kube.addNode(fmt.Sprintf("node-new-%d", w.joined))
 }
 
-// alarm raises NOSPACE for the member in the Pod, or ends all alarms.
+// alarm raises NOSPACE for the member in the Pod, or disarms all alarms.
 func (w *world) alarm(pod *corev1.Pod) {
 	state, known := w.etcd.State(string(pod.UID))
 	if known && w.formed != 0 && state.ClusterID == w.formed {
@@ -130,8 +130,9 @@ const (
 	orphan     = "orphan"
 )
 
-// deleteCluster deletes the EtcdCluster. What it owns goes with it, unless it is orphaned. It reports whether it did:
-// with only a part of the data owned, as right after an edit of the reclaim policy, what is left is not to be foreseen.
+// deleteCluster deletes the EtcdCluster, and what it owns unless that is orphaned. It reports whether it did. It does
+// nothing if only part of the data is owned, as right after an edit of the reclaim policy, because the outcome is
+// unpredictable.
 func (w *world) deleteCluster(how string) bool {
 	c := w.cluster()
 	if c == nil {
@@ -154,7 +155,7 @@ func (w *world) deleteCluster(how string) bool {
 	}
 	w.log("the user deletes the EtcdCluster (%s)", how)
 	w.seen.faults["the EtcdCluster is deleted: "+how]++
-	// What goes with it, such as the record of an authority that was about to change, is missing in what is adopted.
+	// The resumed cluster lacks what is deleted with it, such as the record of a CA that was about to change.
 	w.interrupted = w.interrupted || w.unsettled() != ""
 	switch {
 	case how == orphan:
@@ -166,7 +167,7 @@ func (w *world) deleteCluster(how string) bool {
 	return true
 }
 
-// disown takes the references to the owner off everything, as the garbage collector does for an orphaning deletion.
+// disown removes the owner references from all objects, as the garbage collector does for an orphaning deletion.
 func (w *world) disown(owner types.UID) {
 	for _, obj := range sorted(w.store.objects, "") {
 		if ref := metav1.GetControllerOf(obj); ref != nil && ref.UID == owner {
@@ -177,10 +178,9 @@ func (w *world) disown(owner types.UID) {
 	}
 }
 
-// spared reports whether latch and data that the user had deleted stay and go on being used: before the garbage
-// collector came, an operator that did not know of the deletion had given them another owner, or none; or they were an
-// orphan's, which none had taken over yet. Members that keep their data in their Pods may be lost as long as a majority
-// stays.
+// spared reports whether a latch and data that the user deleted survive and stay in use. Either an operator that had
+// not seen the deletion changed or removed their owner before the garbage collector ran, or they were orphans that were
+// not adopted yet. Ephemeral members may be lost as long as a majority remains.
 func (w *world) spared(cm *corev1.ConfigMap, latch state.Latch) bool {
 	kept, tolerated := map[uint64]bool{}, 0
 	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
@@ -212,7 +212,7 @@ func (w *world) ownerless(obj client.Object) bool {
 		func(owner metav1.OwnerReference) bool { return c == nil || owner.UID != c.UID })
 }
 
-// discard notes that the user has all data deleted.
+// discard records that the user deliberately deleted all data.
 func (w *world) discard() {
 	for _, id := range w.etcd.Clusters() {
 		w.discarded[id] = true

@@ -13,7 +13,7 @@ import (
 // files are what a kubelet has mounted into a Pod, by path.
 type files map[string]string
 
-// certificatePaths are where a container looks for its certificates; empty ones where it speaks plain text.
+// certificatePaths are where a container expects its certificates. They are empty for plain text.
 type certificatePaths struct {
 	peerTrust, clientTrust string
 	peerCert, peerKey      string
@@ -47,7 +47,7 @@ func (k *kube) read(kind, name string) (map[string]string, error) {
 	return data, nil
 }
 
-// mount gives the Pod all its files, or tells which object is missing or lacks a key: then its containers wait.
+// mount gives the Pod all its files, or returns which object is missing or lacks a key. Its containers then wait.
 func (k *kube) mount(pod *corev1.Pod) (files, error) {
 	mounted := files{}
 	for _, v := range pod.Spec.Volumes {
@@ -97,8 +97,8 @@ func mountPathOf(pod *corev1.Pod, volume string) string {
 	return ""
 }
 
-// refresh brings the Secrets of a running Pod up to date: at once when its annotation changes, else now and then. Those
-// that cannot be read, or lack a key, stay as they were mounted. An immutable ConfigMap is never read again.
+// refresh updates the Secrets of a running Pod: immediately when its annotation changes, and periodically otherwise.
+// Secrets that are unreadable or lack a key stay as they were mounted. An immutable ConfigMap is never reread.
 func (k *kube) refresh(pod *corev1.Pod, c *container) {
 	told := pod.Annotations[resources.AnnotationCertificates]
 	if c.files == nil || told == c.told && k.world.now.Before(c.refreshAt) {
@@ -136,5 +136,5 @@ func (c *container) serverLeaf() leaf {
 	return leaf{c.files[c.paths.serverCert], c.files[c.paths.serverKey]}
 }
 
-// defaultResync is how often the kubelet reads Secrets anew when the schedule says nothing else.
+// defaultResync is how often the kubelet rereads Secrets, unless the schedule sets it.
 const defaultResync = time.Minute

@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// move is the etcd that the user wants to take over, and what came of it. It is nil in other schedules.
+// takeover is the etcd that the user wants to take over, and the outcome. It is nil in other schedules.
 type move struct {
 	// sources are the cluster that the endpoints lead to, and a stopped one that can take its place.
 	sources [2]*source
@@ -26,7 +26,7 @@ type move struct {
 	launched bool
 	// returned reports whether someone has started the source since the first member's Pod was created.
 	returned bool
-	// over reports whether the cluster has come to rest after the move.
+	// over reports whether the cluster has come to rest after the takeover.
 	over bool
 }
 
@@ -135,7 +135,7 @@ func (c *sourceCopy) disarmedBy(deadline time.Time) bool {
 	return len(since) > 0 && !since[0].After(deadline)
 }
 
-// What schedules with moves count. The coverage check requires those that are common.
+// What schedules with takeovers count. The coverage check requires the common ones.
 const (
 	movedIn        = "a cluster takes over its source"
 	movedAlone     = "left alone, a move finishes"

@@ -34,12 +34,12 @@ func (w *world) checkCopy(p *program) {
 	}
 }
 
-// checkLift: the operator lifts a fence only when its move is canceled for good, and its Pod is gone.
+// checkLift: the operator lifts a fence only when its takeover is canceled for good, and its Pod is gone.
 func (w *world) checkLift(fence uint64) {
 	c, latch := w.cluster(), w.latch()
 	for _, r := range w.recoveries() {
 		if resources.FenceOf(c, *r) == fence && (r.From == latch.Token || r.To == latch.Token) {
-			w.fail("the fence is lifted, although its move is not canceled")
+			w.fail("the fence is lifted, although its takeover is not canceled")
 		}
 	}
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -150,7 +150,7 @@ func (w *world) checkFirstPod(op *operator, pod *corev1.Pod) {
 	}
 }
 
-// checkCopyDeletion: the operator never deletes the copy of a source that lost its data when it was told to stop.
+// checkCopyDeletion: the operator never deletes the copy of a source that lost its data when it was stopped.
 func (w *world) checkCopyDeletion(name string) {
 	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
 	if !exists || claim.DeletionTimestamp != nil {

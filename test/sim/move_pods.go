@@ -52,15 +52,15 @@ type sourceCopy struct {
 	values []string
 	// number is its place among all downloads, and disarms how many fences had been disarmed by hand before it.
 	number, disarms int
-	// fence is its move's fence ID. lifted reports whether an operator has tried to lift it since.
+	// fence is its takeover's fence ID. lifted reports whether an operator has tried to lift it since.
 	fence  uint64
 	lifted bool
-	// sole reports whether the source lost its data while the move relied on this copy.
+	// sole reports whether the source lost its data while the takeover relied on this copy.
 	sole   bool
 	report state.SalvageReport
 }
 
-// isCopier tells a Pod whose source is a URL from one that salvages a directory.
+// isCopier distinguishes a Pod whose source is a URL from one that salvages a directory.
 func isCopier(pod *corev1.Pod) bool {
 	return isHelper(pod) && strings.Contains(option(pod, "--source="), "://")
 }

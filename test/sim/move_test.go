@@ -31,7 +31,7 @@ func (w *world) settleMove() {
 	}
 }
 
-// endGoroutines ends those of a schedule.
+// endGoroutines stops the goroutines of a schedule.
 func (w *world) endGoroutines() {
 	if w.endOperations(); w.move == nil {
 		return
@@ -41,7 +41,7 @@ func (w *world) endGoroutines() {
 	}
 }
 
-// moveStages each follow the status until a moment of the move, or for as long as an undisturbed move takes.
+// takeoverStages each follow the status up to a stage of the takeover, or for as long as an undisturbed one takes.
 func moveStages(w *world) []action {
 	until := func(what string, reached func() bool) action {
 		return action{"until " + what, 3, takingOver, func(*draws) {
@@ -73,7 +73,7 @@ func moveStages(w *world) []action {
 	}
 }
 
-// moveActions meet a new cluster that takes over a running etcd.
+// takeoverActions disturb a new cluster that takes over a running etcd.
 func moveActions(w *world) []action {
 	return slices.Concat(moveStages(w), sourceActions(w), consentActions(w), copyTroubles(w))
 }
@@ -158,7 +158,7 @@ func consentActions(w *world) []action {
 	}
 }
 
-// copyTroubles are what happens to the restore Pod, its volume and the operator.
+// copyFaults affect the restore Pod, its volume and the operator.
 func copyTroubles(w *world) []action {
 	eachCopier := func(do func(*corev1.Pod)) {
 		for _, pod := range all[*corev1.Pod](w.store) {

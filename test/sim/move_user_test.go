@@ -60,7 +60,7 @@ func (w *world) asked() string {
 	return w.conditionReason(v1alpha1.ConditionActionRequired)
 }
 
-// followStatus does what the status asks for during a move, and nothing unless it asks.
+// followStatus does what the status asks for during a takeover, and nothing unless it asks.
 func (w *world) followStatus() {
 	s, status := w.move.current(), describeStatus(w.cluster())
 	switch reason := w.asked(); {
@@ -117,7 +117,7 @@ func (w *world) repairSource(status string) {
 	}
 }
 
-// stride is a step that takes longer while nothing happens, because most waits of a move last for minutes.
+// stride is a step that takes longer while nothing happens, because most waits of a takeover last for minutes.
 func (w *world) stride() {
 	writes := w.writes
 	w.step(0)
@@ -141,8 +141,8 @@ func (w *world) strideUntil(reached func() bool) bool {
 	return false
 }
 
-// leaveMoveAlone ends the faults, but no one touches the source or the spec. The move must finish, or be canceled with its
-// fence lifted, or ask for an administrator. A pause must not last while the operator could end it.
+// leaveTakeoverAlone ends the faults, but no one touches the source or the spec. The takeover must finish, or be
+// canceled with its fence lifted, or ask for an administrator. A pause must not last while the operator could end it.
 func (w *world) leaveMoveAlone() {
 	w.log("the faults end, and no one acts")
 	w.faults, w.interruptions = nil, nil
@@ -161,7 +161,7 @@ func (w *world) leaveMoveAlone() {
 	case !ended && reason == v1alpha1.ReasonStopSource && w.cluster().Spec.Adopt.MaxPause.Hours() > 1:
 		// The user has allowed a pause that outlasts the schedule.
 	case !ended:
-		w.fail("the move neither ends nor asks for an administrator: %s", describeStatus(w.cluster()))
+		w.fail("the takeover neither finishes nor asks for an administrator: %s", describeStatus(w.cluster()))
 	case w.move.launched:
 		w.seen.faults[movedAlone]++
 	case w.move.taken == nil && s.fenced() && s.quorate() && !w.move.strayFence:
@@ -178,7 +178,7 @@ func (w *world) finishMove() {
 	w.setMaxPause(max(2*time.Minute, w.maxPause()))
 	if !w.strideUntil(func() bool { w.followStatus(); return m.launched || w.formed != 0 && m.abandoned }) {
 		if !w.failed() {
-			w.fail("following the status does not finish the move: %s", describeStatus(w.cluster()))
+			w.fail("following the status does not finish the takeover: %s", describeStatus(w.cluster()))
 		}
 		return
 	}

@@ -1,6 +1,6 @@
 package sim
 
-// moveMutants break the invariants of a move, which the theme "takeover" checks.
+// takeoverMutants break the invariants of the theme "takeover".
 func moveMutants() []mutant {
 	const (
 		program, refusals = "internal/etcd/adopt/move.go", "internal/etcd/adopt/refusals.go"

@@ -1,6 +1,6 @@
 package sim
 
-// requestMutants break what the themes "requests" and "admission" are about.
+// requestMutants break the invariants of the themes "requests" and "admission".
 func requestMutants() []mutant {
 	return []mutant{
 		{

@@ -1,6 +1,6 @@
 package sim
 
-// restoreMutants break what the theme "restores" is about.
+// restoreMutants break the invariants of the theme "restores".
 func restoreMutants() []mutant {
 	return []mutant{
 		{

@@ -119,7 +119,7 @@ func mutatedSources(t *testing.T) map[string]string {
 			}
 			mutated := strings.ReplaceAll(e.mutated, "MUTANT", fmt.Sprintf("mutant(%q)", m.name))
 			sources[path] = strings.Replace(sources[path], e.old, mutated, 1)
-			// The switch comes along as one more file of the package.
+			// The switch is one more file in the package.
 			name := filepath.Join(filepath.Dir(path), "mutant_switch.go")
 			sources[name] = switchSource(sources[path])
 		}
@@ -149,7 +149,7 @@ func buildMutants(t *testing.T) string {
 	return binary
 }
 
-// switchSource is a file of the same package as the source, by which it knows which mutant it is.
+// switchSource returns a file for the source's package that identifies the active mutant.
 func switchSource(source string) string {
 	pkg := regexp.MustCompile(`(?m)^package \w+$`).FindString(source)
 	return pkg + "\n\nimport \"os\"\n\nfunc mutant(name string) bool { return os.Getenv(\"" + mutantVariable +

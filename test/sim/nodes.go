@@ -14,23 +14,22 @@ const (
 	// tolerateUnreachable is how long Pods stay bound to a node that is not ready before they are deleted (the default
 	// tolerations that admission adds).
 	tolerateUnreachable = 300 * time.Second
-	// collectAfter is how long Pods of a node that no longer exists are left alone (the collector of Pods).
+	// collectAfter is how long the Pod garbage collector leaves the Pods of a deleted node alone.
 	collectAfter = 40 * time.Second
 )
 
-// node is nil when there is none.
+// node returns the named node, or nil.
 func (k *kube) node(name string) *corev1.Node {
 	n, _ := get[*corev1.Node](k.world.store, "", name)
 	return n
 }
 
-// runs reports whether the kubelet of the node works and the API server hears it.
+// runs reports whether the node's kubelet works and reaches the API server.
 func (k *kube) runs(node string) bool {
 	return k.node(node) != nil && !k.down[node] && !k.world.partitioned[node]
 }
 
-// reportNode is the node controller: it marks a node that is not heard of, its Pods with it, and after a while deletes
-// those.
+// reportNode is the node controller: it marks an unreachable node and its Pods, and deletes the Pods after a while.
 func (k *kube) reportNode(node *corev1.Node) {
 	status := corev1.ConditionTrue
 	if !k.runs(node.Name) {
@@ -91,8 +90,8 @@ func podReady(pod *corev1.Pod) bool {
 	})
 }
 
-// collectPods is the collector of Pods: it force-deletes those of nodes that no longer exist, and those that are being
-// deleted on nodes that somebody vouches are off.
+// collectPods is the Pod garbage collector: it force-deletes the Pods of deleted nodes, and terminating Pods on nodes
+// that are out of service.
 func (k *kube) collectPods() {
 	for _, pod := range all[*corev1.Pod](k.world.store) {
 		name := pod.Spec.NodeName
@@ -117,9 +116,9 @@ func outOfService(node *corev1.Node) bool {
 	})
 }
 
-// removeNode takes a machine away for good, with its disks.
+// removeNode permanently removes a machine with its disks.
 func (k *kube) removeNode(name string) {
-	k.world.log("%s is taken away with its disks", name)
+	k.world.log("%s is removed with its disks", name)
 	k.deleteNode(name)
 	for _, d := range k.disks {
 		if d.node == name {
@@ -146,7 +145,7 @@ func (k *kube) addNode(name string) {
 	}))
 }
 
-// stopAll ends all processes on the node at once, also those whose Pods were deleted meanwhile.
+// stopAll kills all processes on the node, including those whose Pods were deleted meanwhile.
 func (k *kube) stopAll(node string) {
 	for _, uid := range slices.Sorted(maps.Keys(k.containers)) {
 		if k.containers[uid].node == node {
@@ -155,7 +154,7 @@ func (k *kube) stopAll(node string) {
 	}
 }
 
-// taintOutOfService vouches that a node is off, which it is, or ends that.
+// taintOutOfService sets or removes the out-of-service taint of a node that is off.
 func (k *kube) taintOutOfService(name string, off bool) {
 	node := k.node(name)
 	if node == nil || outOfService(node) == off || off && !k.down[name] {
@@ -169,7 +168,7 @@ func (k *kube) taintOutOfService(name string, off bool) {
 	k.world.store.put(node)
 }
 
-// cordon keeps new Pods away from the node, or ends that.
+// cordon cordons or uncordons the node.
 func (k *kube) cordon(name string, on bool) {
 	node := k.node(name)
 	if node == nil || node.Spec.Unschedulable == on {
@@ -185,15 +184,15 @@ func (k *kube) schedulable(name string) bool {
 	return node != nil && !k.down[name] && !node.Spec.Unschedulable && !outOfService(node)
 }
 
-// powerOff ends everything on the node at once.
+// powerOff kills everything on the node at once.
 func (k *kube) powerOff(node string) {
 	k.world.log("%s loses power", node)
 	k.down[node] = true
 	k.stopAll(node)
 }
 
-// powerOn boots the node: what runs ends, containers start again, volumes are as they were; what was ephemeral stays
-// with its Pod (an emptyDir on disk survives a reboot).
+// powerOn boots the node. Processes stop, containers restart, and volumes are unchanged. Ephemeral data stays with its
+// Pod, because an emptyDir on disk survives a reboot.
 func (k *kube) powerOn(node string) {
 	k.world.log("%s boots", node)
 	delete(k.down, node)
@@ -203,7 +202,7 @@ func (k *kube) powerOn(node string) {
 		if c == nil {
 			continue
 		}
-		c.files = nil // everything is mounted anew after a boot
+		c.files = nil // everything is mounted again after a boot
 		if c.started {
 			c.end(k.world.now, 255, "")
 			c.wait = 0

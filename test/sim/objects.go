@@ -20,7 +20,7 @@ func emptyLike(obj client.Object) client.Object {
 	return c
 }
 
-// set makes into a copy of from; both are of one kind.
+// set overwrites into with a copy of from. Both have the same kind.
 func set(into, from client.Object) {
 	reflect.ValueOf(into).Elem().Set(reflect.ValueOf(clone(from)).Elem())
 }

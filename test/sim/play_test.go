@@ -20,7 +20,7 @@ type player struct {
 	skipped []string
 }
 
-// played is an entry as it was given, and what came of it. An interruption draws its arguments only when it happens.
+// played is an entry as it was given, and its outcome. An interruption draws its arguments only when it happens.
 type played struct {
 	given entry
 	draws *draws

@@ -1,7 +1,7 @@
 package sim
 
-// lostNodeActions have a majority of the voters lose its nodes: they are deleted, with volumes that nothing can attach
-// any more, or merely not heard of. An administrator vouches that some are off, and any may come back at any time.
+// lostNodeActions take the nodes of a majority of the voters down: they are deleted, with volumes that cannot be
+// attached, or merely unreachable. An administrator confirms that some are off, and any may come back at any time.
 func lostNodeActions(w *world) []action {
 	lost := func(r *draws, do func(node string)) {
 		if len(w.losses.nodes) > 0 {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// operatorImage is what the Pods run that read volumes and salvage data.
+// operatorImage is the image of the Pods that inspect volumes and salvage data.
 const operatorImage = "quorate.example/quorate:v1"
 
 // helperTime is how long they take.
@@ -25,7 +25,7 @@ func isHelper(pod *corev1.Pod) bool {
 	return component == resources.ComponentInspection || component == resources.ComponentSalvage
 }
 
-// claimsOf are the names of all claims that the Pod mounts.
+// pvcsOf returns the names of all PVCs that the Pod mounts.
 func claimsOf(pod *corev1.Pod) []string {
 	var names []string
 	for _, v := range pod.Spec.Volumes {
@@ -36,7 +36,7 @@ func claimsOf(pod *corev1.Pod) []string {
 	return names
 }
 
-// provisionOthers makes the volumes of a Pod's other claims beside the first one's.
+// provisionOthers provisions the volumes of a Pod's other PVCs next to the first one's.
 func (k *kube) provisionOthers(pod *corev1.Pod, node string) {
 	for _, name := range claimsOf(pod)[min(1, len(claimsOf(pod))):] {
 		claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
@@ -46,7 +46,7 @@ func (k *kube) provisionOthers(pod *corev1.Pod, node string) {
 	}
 }
 
-// runHelper is what a kubelet does with a Pod that reads a volume or salvages what is on it: it ends with a report.
+// runHelper is what a kubelet does with a Pod that inspects or salvages a volume: it exits with a report.
 func (k *kube) runHelper(pod *corev1.Pod) {
 	switch {
 	case isCopier(pod):
@@ -84,9 +84,9 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 }
 
-// endHelper reports how the Pod's container ended. One that failed fails again whenever it is started.
+// endHelper reports how the Pod's container exited. A container that failed fails again on every restart.
 func (k *kube) endHelper(pod *corev1.Pod, phase corev1.PodPhase, how corev1.ContainerStateTerminated) {
-	k.world.log("Pod %s ends: %s", pod.Name, how.Message)
+	k.world.log("Pod %s exits: %s", pod.Name, how.Message)
 	how.FinishedAt = metav1.NewTime(k.world.now)
 	pod.Status.Phase = phase
 	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
@@ -95,7 +95,7 @@ func (k *kube) endHelper(pod *corev1.Pod, phase corev1.PodPhase, how corev1.Cont
 	k.world.store.put(pod)
 }
 
-// otherLog says why salvage-data does not touch what is on the disk: the consent speaks of another log.
+// otherLog says why salvage-data leaves the disk alone: the consent is for another log.
 func otherLog(pod *corev1.Pod, d *disk) string {
 	r, _ := d.dir.Inspect()
 	ends := fmt.Sprintf("term %d, index %d", r.LastTerm, r.LastIndex)
@@ -106,7 +106,7 @@ func otherLog(pod *corev1.Pod, d *disk) string {
 	return ""
 }
 
-// inspect is what inspect-data would tell.
+// inspect returns what inspect-data would report.
 func inspect(d *disk) state.DataReport {
 	if d.damaged {
 		return state.DataReport{Problem: "the write-ahead log cannot be read"}
@@ -126,7 +126,7 @@ func readable(d *disk) bool {
 	return !r.Empty && r.Problem == ""
 }
 
-// salvage is what salvage-data would do: nothing of the lost cluster may run then.
+// salvage is what salvage-data would do. No member of the lost cluster may run meanwhile.
 func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SalvageReport {
 	k.world.checkSalvage(pod, from, into)
 	k.world.etcd.Salvage(from.dir, into.dir, option(pod, "--new-name="), option(pod, "--new-peer-url="),
@@ -134,7 +134,7 @@ func (k *kube) salvage(pod *corev1.Pod, from, into *disk) state.SalvageReport {
 	return state.SalvageReport{QuorumLossID: option(pod, "--quorum-loss-id="), Digest: state.DataDigest{Hash: "the same"}}
 }
 
-// option of a helper's command.
+// option returns an option of a helper's command.
 func option(pod *corev1.Pod, flag string) string {
 	command := pod.Spec.Containers[0].Command
 	at := slices.IndexFunc(command, func(arg string) bool { return strings.HasPrefix(arg, flag) })

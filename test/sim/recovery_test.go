@@ -8,7 +8,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
-// recoveryActions have a majority of the voters lose its data. What was missing may come back at any time.
+// recoveryActions destroy the data of a majority of the voters. Missing volumes may come back at any time.
 func recoveryActions(w *world) []action {
 	return []action{
 		{"a majority loses its data for good", 4, durable | sameUsers, func(r *draws) { w.loseQuorum(number(r, "left", 0, 2)) }},
@@ -24,7 +24,7 @@ func recoveryActions(w *world) []action {
 		}},
 		{"a missing member comes back while the cluster is recovered", 4, durable | sameUsers, func(r *draws) {
 			w.loseQuorum(number(r, "left", 0, 2))
-			w.steps(40) // until the evidence is there
+			w.steps(40) // until the evidence is collected
 			w.agree(completely)
 			w.steps(number(r, "times", 1, 15))
 			w.comeBack()
@@ -38,7 +38,7 @@ func drawConsent(r *draws, w *world) {
 	w.agree(pick(r, "how", []string{completely, completely, wrongID, incomplete}))
 }
 
-// giveUp does what the status asks a person for when a recovery has stopped, or when there is a loss to agree to.
+// giveUp does what the status asks for when a recovery has stopped, or when a loss needs consent.
 func (w *world) giveUp(status string) bool {
 	asked := func(what string) bool { return says(status, what) }
 	switch {
@@ -63,7 +63,7 @@ func (w *world) giveUp(status string) bool {
 	return false
 }
 
-// discardSalvaged notes that nobody wants what was salvaged for a recovery that was given up.
+// discardSalvaged records that the salvaged data of a canceled recovery is no longer needed.
 func (w *world) discardSalvaged() {
 	for _, d := range w.kube.disks {
 		id := d.dir.ClusterID()
@@ -73,11 +73,11 @@ func (w *world) discardSalvaged() {
 	}
 }
 
-// deleteTold deletes the object that the status names between these words.
+// deleteAsAdvised deletes the object that the status names between these words.
 func deleteTold[T client.Object](w *world, status, before, after string) bool {
 	for _, obj := range all[T](w.store) {
 		if strings.Contains(status, before+obj.GetName()+after) {
-			w.log("a person deletes %s %s", kindOf(obj), obj.GetName())
+			w.log("the user deletes %s %s", kindOf(obj), obj.GetName())
 			must(w.store.remove(refOf(obj), nil, false))
 			return true
 		}

@@ -10,8 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// requestActions are what people ask for by the spec's single fields and by annotations, and what etcd has to say about its
-// data.
+// requestActions are user requests through single spec fields and annotations, and etcd's corruption alarms.
 func requestActions(w *world) []action {
 	return []action{
 		{"the user asks for a restart", 3, always, func(*draws) { w.restartAll() }},

@@ -12,14 +12,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// latch as the API server has it; empty when there is none.
+// latch returns the latch in the API server, or an empty one.
 func (w *world) latch() state.Latch {
 	cm, exists := get[*corev1.ConfigMap](w.store, namespace, resources.LatchName(clusterName))
 	if !exists {
 		return state.Latch{}
 	}
 	latch, err := resources.ParseLatch(cm)
-	must(err) // the operator made it
+	must(err) // the operator wrote it
 	return latch
 }
 
@@ -33,7 +33,7 @@ func (w *world) restoring() *state.Recovery {
 	return nil
 }
 
-// claimsWith are the claims of the cluster with this token.
+// pvcsWith returns the PVCs of the cluster with this token.
 func (w *world) claimsWith(token string) []*corev1.PersistentVolumeClaim {
 	return slices.DeleteFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
 		v, err := resources.ParseVolume(clusterName, c)
@@ -59,12 +59,12 @@ func (w *world) dataRestored(r *state.Recovery) bool {
 	})
 }
 
-// checkGivingWay: a cluster gives way to a restore only while the spec asks for it, with consent, and when the data is
-// there.
+// checkGivingWay: a restore stops or replaces a cluster only while the spec asks for it, with consent, and once the
+// data is restored.
 func (w *world) checkGivingWay(r *state.Recovery, what string) {
 	switch asked := &r.Restore.Asked; {
 	case !equal(w.cluster().Spec.Restore, asked):
-		w.fail("%s for a restore that was taken back", what)
+		w.fail("%s for a restore that was withdrawn", what)
 	case !w.permitted(asked):
 		w.fail("%s for a restore without consent", what)
 	case asked.Replaces != nil && *asked.Replaces != resources.FormatID(r.Restore.ClusterID):
@@ -116,14 +116,14 @@ func (w *world) checkRestoreTarget(pod *corev1.Pod, into *disk) {
 	}
 }
 
-// isRestoredCopy reports whether the claim was made for a restore that has not switched.
+// isRestoredCopy reports whether the PVC was created for a restore that has not switched.
 func (w *world) isRestoredCopy(claim *corev1.PersistentVolumeClaim) bool {
 	r := w.restoring()
 	return r != nil && slices.ContainsFunc(w.claimsWith(r.To),
 		func(c *corev1.PersistentVolumeClaim) bool { return c.UID == claim.UID })
 }
 
-// copyRecorded reports whether the operator has recorded that the restored data is there: the members stop next.
+// copyRecorded reports whether the operator has recorded that the data is restored. The members stop next.
 func (w *world) copyRecorded() bool {
 	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
 		return w.isRestoredCopy(c) && w.stays(c) && c.Annotations[resources.AnnotationStarted] != ""
@@ -181,22 +181,22 @@ func (w *world) checkRestores() {
 // checkRestoresAtRest: a restore with consent is done, and restores leave only finished records and retired volumes.
 func (w *world) checkRestoresAtRest() {
 	if spec := w.cluster().Spec.Restore; spec != nil && w.permitted(spec) && !w.carriedOut(spec) {
-		w.fail("the cluster rests, although a restore with consent is not done")
+		w.fail("the cluster is at rest, although a restore with consent is not done")
 	}
 	for _, r := range w.recoveries() {
 		if !r.Finished {
-			w.fail("the cluster rests, although ConfigMap %s is not finished", r.Object)
+			w.fail("the cluster is at rest, although ConfigMap %s is not finished", r.Object)
 		}
 	}
 	for _, pod := range view[*corev1.Pod](w.store) {
 		if isRestorer(pod) {
-			w.fail("the cluster rests, and Pod %s is left", pod.Name)
+			w.fail("the cluster is at rest, but Pod %s is left", pod.Name)
 		}
 	}
 	t := w.truth()
 	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
 		if claim.Annotations[resources.AnnotationRetired] == "" && !t.lists(memberOf(claim)) {
-			w.fail("the cluster rests, and volume %s is neither a member's nor retired", claim.Name)
+			w.fail("the cluster is at rest, but volume %s is neither a member's nor retired", claim.Name)
 		}
 	}
 }

@@ -6,13 +6,13 @@ import (
 	"testing"
 )
 
-// TestRestoresThatFailedOnce has schedules that are written out, so that new actions do not change them. Each begins
-// with a cluster that serves and a restore of revision 1, and must end with the data of the last restore.
+// These schedules failed once. They are written as code, so that new actions do not change them. Each begins with a
+// cluster that serves and a restore of revision 1, and must end with the data of the last restore.
 func TestRestoresThatFailedOnce(t *testing.T) {
 	for was, schedule := range map[string]func(*world){
-		"the cluster was switched to a claim that was being deleted":          deleteRecordedCopy,
-		"a restore that was replaced before it served was never concluded":    restoreTwiceAsleep,
-		"the report of a former Pod had an empty volume recorded as the data": reportOfFormerPod,
+		"the cluster was switched to a PVC that was being deleted":                deleteRecordedCopy,
+		"a restore that was replaced before it served was never concluded":        restoreTwiceAsleep,
+		"a former Pod's report caused an empty volume to be recorded as the data": reportOfFormerPod,
 	} {
 		t.Run(was, func(t *testing.T) {
 			w := newWorld(4)
@@ -34,7 +34,7 @@ func TestRestoresThatFailedOnce(t *testing.T) {
 	}
 }
 
-// mustReach works until the schedule is where it has to be.
+// mustReach lets the operator work until the condition holds, and fails if it never does.
 func (w *world) mustReach(what string, reached func() bool) {
 	if !w.workUntil(reached) {
 		w.fail("it never happened that %s", what)
@@ -54,14 +54,14 @@ func restoreTwiceAsleep(w *world) {
 	w.mustReach("the second restore switches", func() bool { return len(w.restores.done) == 2 })
 }
 
-// reportOfFormerPod has the other operator see the first Pod's report next to the second claim, which has the same name.
+// reportOfFormerPod has the other operator see the first Pod's report next to the second PVC, which has the same name.
 func reportOfFormerPod(w *world) {
 	w.mustReach("the data is recorded", w.copyRecorded)
 	w.operators[1].cache.sync()
 	w.takeRestoreBack()
 	w.steps(1)
 	w.askRestoreAgain()
-	w.mustReach("the claim is made again", func() bool {
+	w.mustReach("the PVC is recreated", func() bool {
 		r := w.restoring()
 		return r != nil && len(w.claimsWith(r.To)) > 0 && !w.copyRecorded()
 	})

@@ -2,14 +2,14 @@ package sim
 
 import "slices"
 
-// drawRevision draws one of the archive, or the one after its last.
+// drawRevision draws a revision of the archive, or the one after its last.
 func drawRevision(r *draws) int64 { return number[int64](r, "revision", 1, newestRevision+1) }
 
 func restoreActions(w *world) []action {
 	return slices.Concat(restoreRequests(w), restoreTroubles(w))
 }
 
-// restoreRequests are the edits of spec.restore. Each leaves the restore at some moment to the next action.
+// restoreRequests are the edits of spec.restore. Each leaves the restore at some stage for the next action.
 func restoreRequests(w *world) []action {
 	work := func(r *draws, most int) { w.steps(number(r, "times", 0, most)) }
 	return []action{
@@ -44,7 +44,7 @@ func restoreRequests(w *world) []action {
 	}
 }
 
-// restoreTroubles are what else may meet a restore.
+// restoreFaults are the other things that may happen during a restore.
 func restoreTroubles(w *world) []action {
 	return []action{
 		{"the store is away, or is back", 2, durable | notTakingOver, func(*draws) { w.toggleStore() }},
@@ -56,7 +56,7 @@ func restoreTroubles(w *world) []action {
 
 func (w *world) toggleStore() {
 	w.restores.storeAway = !w.restores.storeAway
-	w.log("the store is away: %t", w.restores.storeAway)
+	w.log("the object storage is down: %t", w.restores.storeAway)
 }
 
 func drawApplyAgain(r *draws, w *world) { w.applyAgain(pick(r, "how", []string{background, orphan})) }

@@ -51,15 +51,15 @@ func (w *world) takeRestoreBack() {
 	w.editSpec("no restore", func(s *v1alpha1.EtcdClusterSpec) { s.Restore = nil })
 }
 
-// withdrawRefused removes a restore that the status refuses. The refusal must be right.
+// withdrawRefused removes a restore that the status refuses. The refusal must be justified.
 func (w *world) withdrawRefused() {
 	if spec := w.cluster().Spec.Restore; w.formed != 0 && w.permitted(spec) || w.carriedOut(spec) {
-		w.fail("a restore is refused that has consent, or that is done")
+		w.fail("a restore is refused although it has consent or is done")
 	}
 	w.takeRestoreBack()
 }
 
-// askRestoreAgain puts the last spec.restore back, as a tool does that applies a manifest.
+// askRestoreAgain puts the last spec.restore back, as a tool that applies manifests does.
 func (w *world) askRestoreAgain() {
 	w.editSpec("the last restore again", func(s *v1alpha1.EtcdClusterSpec) { s.Restore = w.restores.last })
 }
@@ -73,7 +73,7 @@ func (w *world) applyAgain(how string) {
 	}
 }
 
-// deleteRestoredCopy deletes the claim of a restore that has not switched, as the status sometimes advises.
+// deleteRestoredCopy deletes the PVC of a restore that has not switched, as the status sometimes advises.
 func (w *world) deleteRestoredCopy() {
 	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
 		if w.isRestoredCopy(claim) {
@@ -82,7 +82,8 @@ func (w *world) deleteRestoredCopy() {
 	}
 }
 
-// workUntil goes on until something is so, or for longer than an undisturbed restore takes. It reports whether it is so.
+// workUntil lets the operator work until the condition holds, or for longer than an undisturbed restore takes. It
+// reports whether it holds.
 func (w *world) workUntil(reached func() bool) bool {
 	for n := 0; n < 30 && !reached(); n++ {
 		w.steps(1)

@@ -16,15 +16,15 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// restores is what the user asked of an archive, and what came of it.
+// restores tracks the restores that the user requested, and their outcomes.
 type restores struct {
-	// last is the latest spec.restore, even if it was taken back.
+	// last is the latest spec.restore, even if it was withdrawn.
 	last *v1alpha1.RestoreSpec
-	// done are the restores whose cluster has taken the place of another.
+	// done are the restores whose cluster has replaced another.
 	done []*v1alpha1.RestoreSpec
 	// fromBirth reports whether the EtcdCluster has had a spec.restore ever since it was created.
 	fromBirth bool
-	// replaced are the members of replaced clusters, by their IDs, and kept are the names of their claims.
+	// replaced are the members of replaced clusters, by their IDs, and kept are the names of their PVCs.
 	replaced map[uint64]bool
 	kept     map[types.UID]string
 	// storeAway reports whether the archive's store fails every request.
@@ -117,7 +117,7 @@ func (k *kube) restore(pod *corev1.Pod, into *disk) {
 	k.endHelper(pod, corev1.PodSucceeded, corev1.ContainerStateTerminated{Message: string(message)})
 }
 
-// What schedules with restores have to reach.
+// What schedules with restores must reach.
 const (
 	restoreFails   = "a Pod cannot read the archive"
 	restoredNew    = "a new cluster begins with restored data"

@@ -8,8 +8,8 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// What this file does is several things in a row, each of which schedules draw anyway, but hardly ever in the one order
-// and at the one moment that matters.
+// This file has sequences of actions. Schedules draw each of the actions anyway, but hardly ever in the order and at
+// the moment that matter.
 
 // leads reports whether some member has a leader.
 func (w *world) leads() bool {
@@ -21,7 +21,7 @@ func (w *world) leads() bool {
 	return false
 }
 
-// untilLed goes on until a member leads. Of a cluster that forms, no operator knows it then.
+// untilLed advances time until a member leads. If the cluster is forming, no operator has seen that yet.
 func (w *world) untilLed() bool {
 	for range 10 {
 		if w.leads() {
@@ -39,8 +39,8 @@ func (w *world) steps(n int) {
 	}
 }
 
-// race has the second operator bootstrap the cluster in the very moment at which the first one does. It does nothing
-// when there is a latch.
+// race has the second operator bootstrap the cluster at the same moment as the first. It does nothing if a latch
+// exists.
 func (w *world) race() {
 	latch := resources.LatchName(clusterName)
 	if w.store.objects[ref{"ConfigMap", namespace, latch}] != nil {
@@ -61,8 +61,8 @@ func (w *world) hideAllBut(seen *corev1.Pod, ticks int) {
 	}
 }
 
-// outage takes the power away everywhere. The volume of one member is lost, or comes back empty, and its Pod is given
-// up; its node boots first, and the others when it has had the time to start.
+// outage cuts the power of all nodes. One member's volume is lost or comes back empty, and its Pod is force-deleted.
+// Its node boots first, and the others once it has had time to start.
 func (w *world) outage(victim *corev1.Pod, what mishap, alone, together int) {
 	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, victim.Namespace, claimOf(victim))
 	d := w.kube.diskOf(victim)
@@ -90,10 +90,10 @@ func (w *world) outage(victim *corev1.Pod, what mishap, alone, together int) {
 	w.steps(together)
 }
 
-// loseUnused loses the data on a claim that no Pod uses.
+// loseUnused destroys the data on a PVC that no Pod uses.
 func (w *world) loseUnused(claim *corev1.PersistentVolumeClaim, what mishap) {
 	if claim.Annotations[resources.AnnotationStarted] == "" {
-		what = claimDeleted // before that is recorded, nobody can tell an emptied volume from one that was never used
+		what = claimDeleted // until that is recorded, an emptied volume looks like an unused one
 	}
 	w.log("%s: %s", claim.Name, what)
 	w.seen.faults[string(what)]++
@@ -109,7 +109,7 @@ func (w *world) loseUnused(claim *corev1.PersistentVolumeClaim, what mishap) {
 func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
 	name, t := claimOf(victim), w.truth()
 	voters, _ := standing(t.members)
-	learning := voters < len(t.members) // a learner may still become one that the cluster cannot do without
+	learning := voters < len(t.members) // a learner may still become a voter that the quorum needs
 	if w.formed == 0 || learning || !w.kube.claimStays(victim) || !w.affordable(victim) {
 		return
 	}
@@ -129,7 +129,7 @@ func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
 	w.steps(ticks)
 }
 
-// thinkBetter has the user scale down, and take that back some time later. The operator hears late of it.
+// thinkBetter has the user scale down, and revert that later. The operator sees the revert late.
 func (w *world) thinkBetter(after, late int) {
 	c := w.cluster()
 	if c == nil || ptr.Deref(c.Spec.Replicas, 0) < 3 {
@@ -146,7 +146,7 @@ func (w *world) thinkBetter(after, late int) {
 	}
 }
 
-// evictDuringRemoval has the user scale down, and somebody evict a Pod in the moment at which a member is removed.
+// evictDuringRemoval has the user scale down, and evicts a Pod just as a member is removed.
 func (w *world) evictDuringRemoval(pod, ticks int) {
 	c := w.cluster()
 	if c == nil || ptr.Deref(c.Spec.Replicas, 0) < 3 {
@@ -157,8 +157,8 @@ func (w *world) evictDuringRemoval(pod, ticks int) {
 	w.steps(ticks)
 }
 
-// rotateLate rotates the CAs while kubelets hear late of changes and seldom look by themselves. Clients load at once
-// whatever they are asked to.
+// rotateLate rotates the CAs while kubelets see changes late and rarely resync. Clients reload as soon as they are
+// asked to.
 func (w *world) rotateLate(ticks int) {
 	w.kube.lag, w.kube.resync = max(w.kube.lag, tickLength), defaultResync
 	w.askForRotation()
@@ -170,7 +170,7 @@ func (w *world) rotateLate(ticks int) {
 
 // standStill stops an operator's watch of one kind for a while.
 func (w *world) standStill(kind string, ticks int) {
-	w.log("the watch of %s stands still", kind)
+	w.log("the watch of %s stalls", kind)
 	for range ticks {
 		w.operators[0].cache.syncBut(kind)
 		w.reconcile(0)

@@ -79,7 +79,7 @@ func (w *world) hide(pod *corev1.Pod, on bool) {
 	w.reachable(string(pod.UID))
 }
 
-// endMaintenance ends what people began.
+// endMaintenance ends all maintenance that users began.
 func (w *world) endMaintenance() {
 	w.pace = tickLength
 	w.pause(false)
@@ -136,7 +136,8 @@ func (w *world) converge() bool {
 	return !w.failed()
 }
 
-// settle ends all faults and waits for rest: as the spec asks, ready, and without another write.
+// settle ends all faults and waits until the cluster is at rest: it matches its spec, is ready, and causes no more
+// writes.
 func settle(w *world) {
 	w.log("the faults end")
 	w.faults = nil
@@ -144,8 +145,8 @@ func settle(w *world) {
 	w.editRepair(nil)
 	w.endMaintenance()
 	w.reviveNodes()
-	// A rotation restarts every member twice, and another may be due after it. Before a recovery a lost node is waited
-	// for, 300 rounds long.
+	// A rotation restarts every member twice, and another may follow. Before a recovery, the operator waits 300 rounds
+	// for a lost node.
 	const rounds, rest = 600, 8
 	limit := rounds
 	if w.speaksTLS() {
@@ -174,8 +175,8 @@ func settle(w *world) {
 	w.fail("the cluster does not come to rest: %s; %s", w.unsettled(), describeStatus(c))
 }
 
-// checkReads: what rests costs the API server nothing. A single member has no budget, the lack of which is looked into.
-// Where a maintenance window has just opened, it rests no longer.
+// checkReads: a cluster at rest causes no API requests. The exceptions are a single member, whose missing PDB is looked
+// up, and a cluster whose maintenance window has just opened.
 func checkReads(w *world) {
 	reads, proposals := w.operators[0].liveReads, total(w.seen.proposed)
 	w.step(0)
@@ -183,7 +184,7 @@ func checkReads(w *world) {
 		return
 	}
 	if n := w.operators[0].liveReads - reads; n > 0 && *w.cluster().Spec.Replicas > 1 {
-		w.fail("the cluster rests, but the API server is asked %d times in one look", n)
+		w.fail("the cluster is at rest, but one reconcile makes %d API requests", n)
 	}
 }
 
@@ -209,8 +210,8 @@ func asSpecified(w *world) bool {
 		w.unsettled() == ""
 }
 
-// help does what the status asks people for: it reports whether it did anything. Nobody but the clock helps while they
-// are given time to load the next CA; it leaps once the operator has nothing else to do.
+// help does what the status asks the user for, and reports whether it did anything. While clients have time to load the
+// next CA, it only advances the clock, once the operator has nothing else to do.
 func (w *world) help(mayLeap bool) bool {
 	c := w.cluster()
 	asked := func(what string) bool { return says(describeStatus(c), what) }

@@ -52,7 +52,7 @@ func setupActions(w *world) []action {
 			w.restores.fromBirth = true
 			w.askRestore(drawRevision(r), noConsent)
 			for _, op := range w.operators {
-				op.cache.sync() // the creation and this edit stand for one manifest, so no cache may show only the first
+				op.cache.sync() // the creation and this edit model one manifest, so no cache may show only the first
 			}
 		}},
 		{createIfEmpty, 0, noCluster, func(r *draws) { applyManifest(r, w, replicas(r)) }},

@@ -13,8 +13,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// A member is moved through one slot more than there are members. Whatever is edited at whichever moment of that, the
-// slots end as they began: clients know their names.
+// A member is relocated through one extra slot. Whatever is edited at any moment of that, the cluster ends up with the
+// same slots, because clients know their names.
 func TestSlotsEndAsTheyBeganWhateverIsEditedDuringAMove(t *testing.T) {
 	for name, edits := range map[string][]int32{
 		"more members, and back":   {5, 3},
@@ -55,12 +55,12 @@ func TestSlotsEndAsTheyBeganWhateverIsEditedDuringAMove(t *testing.T) {
 	}
 }
 
-// askToReplace has a person ask for the replacement of the member in the slot.
+// askToReplace has the user request the replacement of the member in the slot.
 func askToReplace(w *world, slot int) {
 	c := w.cluster()
 	for _, m := range c.Status.Members {
 		if m.Name == resources.MemberName(clusterName, slot) {
-			w.log("a person asks for the replacement of %s", m.Name)
+			w.log("the user requests the replacement of %s", m.Name)
 			metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, *m.ID)
 			must(w.store.update(c, false))
 			return

@@ -42,7 +42,7 @@ type sourceMember struct {
 	// process counts its starts, and runs reports whether it accepts connections.
 	process int
 	runs    bool
-	// streams reports whether clients have connected. It serves them until drained, even after it was told to stop.
+	// streams reports whether clients have connected. It serves them until drained, even after SIGTERM.
 	streams  bool
 	drained  time.Time
 	revision int64

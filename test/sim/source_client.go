@@ -66,7 +66,7 @@ func (c *sourceClient) Ask(_ context.Context, a etcd.SourceAccess, id uint64) (e
 	return answer, err
 }
 
-// Lift implements etcd.Sources. It meets the same faults as a write to the API server.
+// Lift implements etcd.Sources. It is subject to the same faults as a write to the API server.
 func (c *sourceClient) Lift(_ context.Context, a etcd.SourceAccess, id, fence uint64) error {
 	w := c.world
 	w.checkLift(fence)

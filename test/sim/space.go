@@ -17,16 +17,16 @@ import (
 
 const gib = 1 << 30
 
-// space is what databases and volumes may come to.
+// space is the state and the limits of databases and volumes.
 type space struct {
-	// expandable tells that the StorageClass permits expansions; stuck that the storage provider fails to do them.
+	// expandable is set if the StorageClass permits expansions, and stuck if the storage provider fails them.
 	expandable, stuck bool
-	// frees tells that the person who is asked for either deletes data, else volumes are made larger.
+	// frees is set if the user, given the choice, deletes data instead of expanding volumes.
 	frees bool
-	// quotaEdited tells that the user ever gave a quota; else it only rises.
+	// quotaEdited is set if the user ever set a quota. Otherwise the quota only rises.
 	quotaEdited bool
 	quotas      map[uint64]int64 // by member ID
-	// smaller is when another member last had a smaller volume, by the UID of the claim.
+	// smaller is when another member last had a smaller volume, by the UID of the PVC.
 	smaller map[types.UID]time.Time
 	helped  time.Time
 }
@@ -35,7 +35,7 @@ func newSpace() space {
 	return space{expandable: true, quotas: map[uint64]int64{}, smaller: map[types.UID]time.Time{}}
 }
 
-// expand is the storage provider: a volume becomes as large as its claim asks for, a tick after it does.
+// expand is the storage provider: a volume grows to its PVC's request one tick later.
 func (k *kube) expand(claim *corev1.PersistentVolumeClaim) {
 	wanted, has := claim.Spec.Resources.Requests.Storage(), claim.Status.Capacity.Storage()
 	pv, exists := get[*corev1.PersistentVolume](k.world.store, "", claim.Spec.VolumeName)
@@ -61,7 +61,7 @@ func (k *kube) expand(claim *corev1.PersistentVolumeClaim) {
 	}
 }
 
-// refuseSize tells why the API server refuses another size of a claim; empty when it does not.
+// refuseSize returns why the API server rejects a PVC's new size, or "".
 func (w *world) refuseSize(old, now *corev1.PersistentVolumeClaim) (why string, forbidden bool) {
 	was, wanted := old.Spec.Resources.Requests.Storage(), now.Spec.Resources.Requests.Storage()
 	switch {
@@ -91,7 +91,7 @@ func (w *world) servingPods() []*corev1.Pod {
 	return list
 }
 
-// fill writes a large value over the one before, which stays as history.
+// fill overwrites a large value. The old one stays in the history.
 func (w *world) fill(bytes int64) {
 	for _, pod := range w.servingPods() {
 		err := w.etcd.Overwrite(string(pod.UID), bytes)
@@ -100,14 +100,14 @@ func (w *world) fill(bytes int64) {
 			return
 		}
 		if strings.Contains(err.Error(), "space exceeded") {
-			w.log("a client is told by %s that the quota is reached", pod.Name)
+			w.log("%s rejects a client's write, because the quota is reached", pod.Name)
 			w.seen.faults["the quota is reached"]++
 			return
 		}
 	}
 }
 
-// freeSpace has the user delete the data that takes most, and compact.
+// freeSpace has the user delete the largest data, and compact.
 func (w *world) freeSpace() {
 	for _, pod := range w.servingPods() {
 		c, err := w.clientOf(pod)
@@ -150,7 +150,7 @@ func (w *world) editStorage(size, maxSize int64) {
 	})
 }
 
-// editQuota has the user give the quota; it follows from the volumes when it is 0.
+// editQuota has the user set the quota. With 0, it follows the volume size.
 func (w *world) editQuota(bytes int64) {
 	w.editSpec(fmt.Sprintf("quota %d MiB", bytes>>20), func(s *v1alpha1.EtcdClusterSpec) {
 		w.space.quotaEdited = true
@@ -164,15 +164,15 @@ func (w *world) editQuota(bytes int64) {
 	})
 }
 
-// editMaintenance has the user permit compactions, or no longer.
+// editMaintenance has the user permit or forbid compactions.
 func (w *world) editMaintenance(compact bool, keep int64) {
 	w.editSpec(fmt.Sprintf("compactOnNoSpace %t, keepRevisions %d", compact, keep), func(s *v1alpha1.EtcdClusterSpec) {
 		s.Maintenance = &v1alpha1.MaintenanceSpec{CompactOnNoSpace: ptr.To(compact), KeepRevisions: ptr.To(keep)}
 	})
 }
 
-// makeRoom does what the status asks a person for when the quota is reached, or when volumes cannot grow. It reports
-// whether it did anything.
+// makeRoom does what the status asks for when the quota is reached, or when volumes cannot grow. It reports whether it
+// did anything.
 func (w *world) makeRoom(status string) bool {
 	asked := func(what string) bool { return says(status, what) }
 	c := w.cluster()
@@ -185,7 +185,7 @@ func (w *world) makeRoom(status string) bool {
 	case asked("because a defragmentation did not help"), asked("it is tried again every 5m") && w.space.expandable:
 		w.sleepUntil(w.now.Add(10 * time.Minute))
 	case asked("allowVolumeExpansion: true"):
-		w.log("a person lets the StorageClass permit expansions")
+		w.log("the user lets the StorageClass permit expansions")
 		w.space.expandable = true
 	case grow && asked("raise etcd.quotaBackendBytes") && w.space.quotaEdited:
 		w.editQuota(0)
@@ -207,14 +207,14 @@ func (w *world) makeRoom(status string) bool {
 func (w *world) sleepUntil(to time.Time) {
 	w.log("no operator runs until %s", to.Format(time.DateTime))
 	w.outages = append(w.outages, outage{w.now, to})
-	w.user.tick() // it has noticed what was changed before, and its time runs on
+	w.user.tick() // it has seen the earlier changes, and its timers keep running
 	w.now = to
 	w.restart(0)
 	w.restart(1)
 	w.tick()
 }
 
-// says reports whether a status has the words, at whatever place of a sentence.
+// says reports whether a status contains the words, ignoring case.
 func says(status, words string) bool {
 	return strings.Contains(strings.ToLower(status), strings.ToLower(words))
 }

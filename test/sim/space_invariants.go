@@ -12,11 +12,11 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// roomPercent of its quota is what a member may take when an alarm is disarmed.
+// roomPercent is how much of its quota a member may use when an alarm is disarmed.
 const roomPercent = 80
 
-// checkQuota: a quota that follows from the volumes is never above what the member's own volume can hold, and it only
-// rises, unless another member has got a smaller volume since, because the user asked for that.
+// checkQuota: a quota that follows the volume size never exceeds what the member's own volume can hold. It only rises,
+// unless the user has since given another member a smaller volume.
 func (w *world) checkQuota(pod *corev1.Pod, quota int64) {
 	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
 	if !exists || w.space.quotaEdited {
@@ -62,7 +62,7 @@ func (w *world) hasSmaller(claim *corev1.PersistentVolumeClaim) bool {
 	return false
 }
 
-// checkDisarm: an alarm about space is disarmed only when every member that runs has room to spare.
+// checkDisarm: NOSPACE is disarmed only when every running member has room to spare.
 func (w *world) checkDisarm(member uint64) {
 	if w.calledCorrupt(member) {
 		return
@@ -72,7 +72,7 @@ func (w *world) checkDisarm(member uint64) {
 		file, quota, _, running := w.etcd.Space(string(pod.UID))
 		listed := w.truth().lists(state.MemberID)
 		if running && listed && state.ClusterID == w.formed && file >= quota/100*roomPercent {
-			w.fail("an alarm is disarmed while %s takes %d of its quota of %d bytes", pod.Name, file, quota)
+			w.fail("an alarm is disarmed while %s uses %d of its quota of %d bytes", pod.Name, file, quota)
 		}
 	}
 }
@@ -89,14 +89,14 @@ func (w *world) checkOperation(o *operation) {
 		}
 		return
 	case slices.ContainsFunc(w.operations, func(other *operation) bool { return w.goesOn(other) && !o.unaware(other) }):
-		w.fail("member %x is defragmented while another operation goes on", state.MemberID)
+		w.fail("member %x is defragmented while another operation is running", state.MemberID)
 	}
 	voters, _ := standing(t.members)
 	if voters > 1 && state.Leader == state.MemberID {
 		w.fail("member %x is defragmented while it leads", state.MemberID)
 	}
 	if len(w.etcd.Alarms(w.formed)) > 0 {
-		return // every member that runs may be what fills the quota
+		return // any running member may be the one that fills the quota
 	}
 	for _, m := range t.members {
 		if !m.Healthy {
@@ -106,20 +106,20 @@ func (w *world) checkOperation(o *operation) {
 	w.checkWindow(state.MemberID)
 }
 
-// unaware reports whether the other is a compaction of another operator, which nobody but that one knows of. Its member
-// goes on serving meanwhile.
+// unaware reports whether the other is a compaction that only another operator knows of. Its member keeps serving
+// meanwhile.
 func (o *operation) unaware(other *operation) bool {
 	return other.method == etcdmodel.MethodCompact && other.by != o.by
 }
 
-// goesOn reports whether the process in which an operation was begun still runs: it ends with the process.
+// stillRunning reports whether the process in which an operation began still runs. The operation stops with it.
 func (w *world) goesOn(o *operation) bool {
 	state, known := w.etcd.State(o.target.PodUID)
 	return known && state.Running
 }
 
-// outgrown reports whether the Pod's quota is smaller than the one that follows from the smallest volume, or that it
-// was given another than the spec's, which was held back when it was created.
+// outgrown reports whether the Pod's quota is below the one that follows from the smallest volume, or differs from the
+// spec's because that was held back when the Pod was created.
 func (w *world) outgrown(pod *corev1.Pod) bool {
 	c := w.cluster()
 	if c == nil {

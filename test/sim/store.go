@@ -44,7 +44,7 @@ type change struct {
 // store is the API server: objects with optimistic concurrency, finalization and history.
 type store struct {
 	now func() time.Time
-	// refuseSize tells why another size of a claim is refused, and whether admission does it.
+	// refuseSize returns why a PVC's new size is rejected, and whether admission rejects it.
 	refuseSize func(old, now *corev1.PersistentVolumeClaim) (why string, forbidden bool)
 	objects    map[ref]client.Object
 	history    map[string][]change
@@ -79,7 +79,7 @@ func (s *store) at(r ref, then time.Time) client.Object {
 	return nil
 }
 
-// tryCreate tells what create would answer.
+// tryCreate returns what create would return.
 func (s *store) tryCreate(obj client.Object) error {
 	if r := refOf(obj); s.objects[r] != nil {
 		return apierrors.NewAlreadyExists(r.resource(), r.name)
@@ -121,7 +121,7 @@ func (s *store) update(obj client.Object, status bool) error {
 	return s.replace(obj, status)
 }
 
-// resize changes cpu and memory of a Pod.
+// resize changes the CPU and memory of a Pod.
 func (s *store) resize(pod *corev1.Pod) error {
 	old, exists := s.objects[refOf(pod)].(*corev1.Pod)
 	if !exists {
@@ -135,7 +135,7 @@ func (s *store) resize(pod *corev1.Pod) error {
 	return s.replace(pod, false)
 }
 
-// replace is update without what the API server validates.
+// replace is update without the API server's validation.
 func (s *store) replace(obj client.Object, status bool) error {
 	old := s.objects[refOf(obj)]
 	merged, other := clone(obj), clone(old)
@@ -159,8 +159,8 @@ func (s *store) replace(obj client.Object, status bool) error {
 	return nil
 }
 
-// checkImmutable refuses what the API server refuses: another type of a Secret, other data in an immutable ConfigMap,
-// another spec of a Pod or claim.
+// checkImmutable rejects what the API server rejects: a change of a Secret's type, of an immutable ConfigMap's data, or
+// of the spec of a Pod or PVC.
 func checkImmutable(obj, old client.Object) error {
 	valid := true
 	switch o := old.(type) {
@@ -185,7 +185,7 @@ func checkImmutable(obj, old client.Object) error {
 	return nil
 }
 
-// checkSize refuses sizes of claims that the API server refuses.
+// checkSize rejects the PVC sizes that the API server rejects.
 func (s *store) checkSize(obj, old client.Object) error {
 	was, isClaim := old.(*corev1.PersistentVolumeClaim)
 	now, _ := obj.(*corev1.PersistentVolumeClaim)
@@ -235,8 +235,8 @@ func (s *store) patch(obj client.Object, data []byte, write func(client.Object) 
 	return nil
 }
 
-// remove deletes as Kubernetes does: a Pod on a node ends first, a claim waits until no Pod uses it, a volume until its
-// claim is gone.
+// remove deletes as Kubernetes does: a scheduled Pod terminates first, a PVC waits until no Pod uses it, and a volume
+// until its PVC is gone.
 func (s *store) remove(r ref, pre *metav1.Preconditions, force bool) error {
 	old := s.objects[r]
 	if old == nil {
@@ -263,7 +263,7 @@ func (s *store) remove(r ref, pre *metav1.Preconditions, force bool) error {
 	return nil
 }
 
-// all objects of a kind, in the order of their names so that a run can be repeated.
+// all returns the objects of a kind in name order, so that a run is reproducible.
 func all[T client.Object](s *store) []T {
 	list := view[T](s)
 	for i, t := range list {
@@ -272,7 +272,7 @@ func all[T client.Object](s *store) []T {
 	return list
 }
 
-// view is all, without copies: only to be read.
+// view is like all, but makes no copies. The result is read-only.
 func view[T client.Object](s *store) []T {
 	var zero T
 	kind := kindOf(zero)

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// stuck is a way in which a running etcd stops answering. None of them ends by itself.
+// stuck is a way in which a running etcd stops answering. None of them resolves itself.
 type stuck string
 
 const (

@@ -14,7 +14,7 @@ type theme struct {
 	setup string
 	// durable means that the cluster has volumes.
 	durable bool
-	// opening matches the actions of which one comes first, so that the others have something to meet.
+	// opening matches the actions that may come first, so that the others have something to disturb.
 	opening string
 	// pauses are how many times the operator may reconcile after one of the actions.
 	pauses []int

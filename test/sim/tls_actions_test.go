@@ -64,9 +64,8 @@ func tlsActions(w *world) []action {
 	}
 }
 
-// mayDamage reports whether the cluster can survive another damage. One that keeps its data in its Pods cannot have all
-// of them started anew, so that it survives one kind of loss only: that of its CAs, its certificates, its trust, or
-// time.
+// mayDamage reports whether the cluster can survive more damage. An ephemeral cluster cannot recreate all its Pods, so
+// it survives only one kind of loss: of its CAs, its certificates or its trust bundle, or an expiry.
 func (w *world) mayDamage(kind string) bool {
 	if w.ephemeral() && w.damaged != "" && w.damaged != kind {
 		return false
@@ -104,30 +103,30 @@ func (w *world) damageSecret(name string, how int) {
 		return
 	}
 	if s.Data == nil {
-		s.Data = map[string][]byte{} // somebody emptied it before
+		s.Data = map[string][]byte{} // it was emptied earlier
 	}
 	switch how {
 	case 0:
-		w.log("somebody deletes Secret %s", name)
+		w.log("someone deletes Secret %s", name)
 		must(w.store.remove(refOf(s), nil, false))
 		return
 	case 1:
-		w.log("somebody removes tls.key of Secret %s", name)
+		w.log("someone removes tls.key of Secret %s", name)
 		delete(s.Data, corev1.TLSPrivateKeyKey)
 	case 2:
-		w.log("somebody overwrites tls.crt of Secret %s", name)
+		w.log("someone overwrites tls.crt of Secret %s", name)
 		s.Data[corev1.TLSCertKey] = []byte("garbage")
 	case 3:
-		w.log("somebody overwrites tls.key of Secret %s", name)
+		w.log("someone overwrites tls.key of Secret %s", name)
 		s.Data[corev1.TLSPrivateKeyKey] = []byte("garbage")
 	case 4:
-		w.log("somebody overwrites ca.crt of Secret %s", name)
+		w.log("someone overwrites ca.crt of Secret %s", name)
 		s.Data["ca.crt"] = []byte("garbage")
 	case 5:
-		w.log("somebody empties Secret %s", name)
+		w.log("someone empties Secret %s", name)
 		s.Data, s.Annotations = map[string][]byte{}, nil
 	default:
-		w.log("somebody puts a foreign certificate into Secret %s", name)
+		w.log("someone puts a foreign certificate into Secret %s", name)
 		w.putForeign(s)
 	}
 	must(w.store.update(s, false))
@@ -146,7 +145,7 @@ func (w *world) putForeign(s *corev1.Secret) {
 	w.foreign[string(pair.Cert)] = true
 }
 
-// trusts are the ConfigMaps with what members trust, the oldest first: their names are random.
+// trusts returns the ConfigMaps with the members' trust bundles, oldest first, because their names are random.
 func (w *world) trusts() []*corev1.ConfigMap {
 	list := slices.DeleteFunc(all[*corev1.ConfigMap](w.store), func(cm *corev1.ConfigMap) bool {
 		return cm.Labels[resources.ComponentLabel] != resources.ComponentTrust
@@ -163,7 +162,7 @@ func (w *world) damageTrust(which int, replaced bool) {
 		return
 	}
 	cm := list[which]
-	w.log("somebody deletes ConfigMap %s; replaces it: %t", cm.Name, replaced)
+	w.log("someone deletes ConfigMap %s; replaces it: %t", cm.Name, replaced)
 	must(w.store.remove(refOf(cm), nil, false))
 	if replaced {
 		cm.UID, cm.ResourceVersion = "", ""
@@ -172,11 +171,11 @@ func (w *world) damageTrust(which int, replaced bool) {
 	}
 }
 
-// maxOutages bounds how often a schedule jumps: certificates that last for years would else end in the far future.
+// maxOutages limits a schedule's time jumps. Certificates that last for years would otherwise lead far into the future.
 const maxOutages = 4
 
-// sleep lets time pass with no operator running, until a certificate or CA is to be renewed or has expired, or the
-// grace of a rotation is over.
+// sleep lets time pass with no operator running, until a certificate or CA is due for renewal or has expired, or a
+// rotation's grace period is over.
 func sleep(r *draws, w *world) {
 	if !w.mayDamage("time") {
 		return
@@ -188,8 +187,8 @@ func sleep(r *draws, w *world) {
 	w.sleepUntil(pickNamed(r, "for", until, func(t time.Time) string { return t.Sub(w.now).String() }))
 }
 
-// moments in the future that matter, in an order that does not depend on them. An ephemeral cluster does not survive
-// the end of a CA: its members cannot be restarted to trust another one, so that is left out.
+// moments returns the future times that matter, in a fixed order. It omits CA expiry for an ephemeral cluster, whose
+// members cannot be restarted to trust another CA.
 func (w *world) moments() []time.Time {
 	c := w.cluster()
 	if c == nil {

@@ -14,13 +14,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// outage is a time at which no operator ran.
+// outage is a period in which no operator ran.
 type outage struct{ from, to time.Time }
 
-// afterOutage is how long after an outage things may still expire that nobody could have renewed in time.
+// afterOutage is how long after an outage certificates may still expire that could not have been renewed in time.
 const afterOutage = 5 * time.Minute
 
-// missed reports whether something expired while no operator ran: then it could not be renewed.
+// missed reports whether something expired while no operator ran to renew it.
 func (w *world) missed(expiry time.Time) bool {
 	for _, o := range w.outages {
 		if !expiry.IsZero() && !expiry.Before(o.from) && !expiry.After(o.to.Add(afterOutage)) {
@@ -35,7 +35,7 @@ func (w *world) speaksTLS() bool {
 	return c != nil && resources.SpeaksTLS(c)
 }
 
-// checkCertificates: all members that run accept one another, and their users; whatever the operator does.
+// checkCertificates: whatever the operator does, all running members accept each other and their users.
 func (w *world) checkCertificates() {
 	if !w.speaksTLS() || w.formed == 0 {
 		return
@@ -57,16 +57,16 @@ func (w *world) checkCertificates() {
 	w.judgeRefusals(slices.DeleteFunc(refused, func(r refusal) bool { return r.v.problem == "" }))
 }
 
-// noteExpiry: a certificate of a member that expired while no operator ran locks everybody out, also users to whom
-// nothing is promised.
+// noteExpiry: a member certificate that expired while no operator ran locks everyone out, including users without any
+// guarantee.
 func (w *world) noteExpiry(members []running) {
 	for _, m := range members {
 		w.interrupted = w.interrupted || w.missed(w.verifier.judge(m.c.clientTrust, m.c.serverLeaf(), w.now).expired)
 	}
 }
 
-// hurried reports whether no operator ran so late in the life of the client CA that its successor became due within the
-// grace: clients then get less time to load a new one.
+// hurried reports whether an outage came so close to the client CA's expiry that its successor became due within the
+// grace period. Clients then get less time to load the new CA.
 func (w *world) hurried() bool {
 	s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, state.ClientSide))
 	if !exists || len(w.outages) == 0 {
@@ -76,18 +76,18 @@ func (w *world) hurried() bool {
 	return err == nil && w.outages[len(w.outages)-1].to.Add(resources.ClientGrace(w.cluster())).After(a.Signer.RenewAt)
 }
 
-// refusal is that somebody does not accept what another shows.
+// refusal is one party's rejection of another's certificate.
 type refusal struct {
 	of, about string
 	v         verdict
 	shown     leaf
 }
 
-// judgeRefusals fails for those that have no excuse. Excused is what follows when a leaf that somebody else put into
-// the Secret, or damaged there, is served, and when something expired while no operator ran. That ends once a
-// majority serves, all have loaded what is trusted now, and nobody is refused any more: with the key of the CA lost or
-// expired as well, new certificates come from a CA that has yet to be loaded everywhere. A lost or damaged CA Secret
-// alone excuses nothing.
+// judgeRefusals fails for each rejection that has no excuse. There are two excuses: a leaf is served that someone else
+// put into the Secret or damaged there, or something expired while no operator ran. An excuse lasts until a majority
+// serves, all have loaded the current trust bundle, and nothing is rejected any more, because if the CA's key is lost
+// or expired too, new certificates come from a CA that is not loaded everywhere yet. A lost or damaged CA Secret alone
+// excuses nothing.
 func (w *world) judgeRefusals(refused []refusal) {
 	for _, r := range refused {
 		w.interrupted = w.interrupted || w.missed(r.v.expired) || w.foreign[r.shown.cert] || w.foreign[r.shown.key] ||
@@ -103,8 +103,8 @@ func (w *world) judgeRefusals(refused []refusal) {
 	}
 }
 
-// runningMembers are the running processes of members of the cluster that there is now. Those of a deleted EtcdCluster
-// of the same name are left out: its CAs were deleted with it.
+// runningMembers returns the running processes of the current cluster's members. It omits those of a deleted
+// EtcdCluster with the same name, whose CAs were deleted with it.
 func (w *world) runningMembers() []running {
 	var list []running
 	for _, p := range w.runningPods() {
@@ -125,8 +125,8 @@ func (w *world) checkCommon(side state.Side, a, b running, trustA, trustB string
 	}
 }
 
-// userVerdicts: a user that loads the client Secret within the grace, and before it acknowledges, is never refused and
-// never has to refuse a member. Without a grace it has no time to do so, and nothing is promised.
+// userVerdicts: a user that loads the client Secret within the grace period, and before it acknowledges, is never
+// rejected and never has to reject a member. Without a grace period, nothing is promised.
 func (w *world) userVerdicts(m running) []refusal {
 	u := w.user
 	if !u.loaded || u.lost || resources.ClientGrace(w.cluster()) < time.Minute {
@@ -139,7 +139,7 @@ func (w *world) userVerdicts(m running) []refusal {
 	}
 }
 
-// checkTrustDeletion: a ConfigMap that a Pod mounts stays, unless somebody damaged it.
+// checkTrustDeletion: a ConfigMap that a Pod mounts is not deleted, unless it was damaged.
 func (w *world) checkTrustDeletion(cm *corev1.ConfigMap) {
 	live, exists := get[*corev1.ConfigMap](w.store, cm.Namespace, cm.Name)
 	if !exists || live.ResourceVersion != cm.ResourceVersion && cm.ResourceVersion != "" {
@@ -155,9 +155,9 @@ func (w *world) checkTrustDeletion(cm *corev1.ConfigMap) {
 	}
 }
 
-// useless reports whether no certificate that there is lets a client in at the process, nor the operator: after a CA
-// was lost for good, and after an outage in which those of a CA expired whose key is lost, or which expired itself.
-// Stopping the process takes nothing away.
+// useless reports whether no existing certificate gives a client or the operator access to the process. That happens
+// after a CA is lost for good, or after an outage in which a CA expired, or the certificates of a CA without a key did.
+// Stopping the process then does no harm.
 func (w *world) useless(pod *corev1.Pod) bool {
 	c := w.kube.containers[pod.UID]
 	if c == nil || !w.interrupted && !w.user.lost {
@@ -178,8 +178,8 @@ func (w *world) useless(pod *corev1.Pod) bool {
 	return true
 }
 
-// outdated reports whether a Pod trusts something else than the CA Secrets say now, or still has a listener in plain
-// text: the only causes to restart one that is healthy and wanted.
+// outdated reports whether a Pod's trust bundle differs from the CA Secrets, or it still has a plain-text listener.
+// These are the only reasons to restart a healthy, wanted member.
 func (w *world) outdated(pod *corev1.Pod) bool {
 	c := w.cluster()
 	return c != nil && w.speaksTLS() && (trustNameOf(pod) != w.wantedTrust(c) || listensInPlainText(pod))
@@ -201,7 +201,7 @@ func (w *world) wantedTrust(c *v1alpha1.EtcdCluster) string {
 	return resources.WantedTrust(c, peers, clients, false)
 }
 
-// authorities tells the versions of both CA Secrets.
+// caVersions returns the versions of both CA Secrets.
 func (w *world) authorities() [2]string {
 	var versions [2]string
 	for i, side := range []state.Side{state.PeerSide, state.ClientSide} {
@@ -212,7 +212,7 @@ func (w *world) authorities() [2]string {
 	return versions
 }
 
-// unsettled tells what of the certificates is not as it shall be in the end; empty when all is.
+// unsettled describes what is not yet final about the certificates, or returns "".
 func (w *world) unsettled() string {
 	c := w.cluster()
 	if !w.speaksTLS() {

@@ -7,9 +7,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// noteLoss notices that a CA is lost for good: its Secret cannot be read, and nothing tells any more what the Pods
-// trust. The product then asks for all Pods to be deleted, which start with a new CA. And it notices that a majority
-// stopped that could not start again: then the next CA signs at once.
+// noteLoss detects that a CA is lost for good: its Secret is unreadable, and there is no record of what the Pods trust.
+// The operator then asks for all Pods to be deleted, and they start with a new CA. It also detects a stopped majority
+// that cannot start again, in which case the next CA signs immediately.
 func (w *world) noteLoss() {
 	if !w.speaksTLS() {
 		return
@@ -18,7 +18,7 @@ func (w *world) noteLoss() {
 		s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side))
 		if exists {
 			if a, err := resources.ParseAuthority(s); err == nil {
-				w.user.lost = w.user.lost || w.user.loaded && a.Recovery != "" // made from scratch: it trusts the former
+				w.user.lost = w.user.lost || w.user.loaded && a.Recovery != "" // created from scratch: it trusts the former CA
 				w.noteStandstill(side, s, a.Signer.Key)
 				w.noteSilence(side, a.Signer.Key)
 				continue
@@ -30,7 +30,7 @@ func (w *world) noteLoss() {
 	}
 }
 
-// lockOut: nothing leads the user to the next CA any more.
+// lockOut records that the user can no longer learn of the next CA.
 func (w *world) lockOut(why string, args ...any) {
 	if w.user.loaded && !w.user.lost {
 		w.log(why, args...)
@@ -38,8 +38,8 @@ func (w *world) lockOut(why string, args ...any) {
 	}
 }
 
-// noteStandstill: no majority serves, and without a certificate that nobody can issue none will. Members of the former
-// CA and of the next do not accept one another until all have restarted.
+// noteStandstill: no majority serves, and none will without a certificate that cannot be issued. Members of the former
+// CA and of the next do not accept each other until all have restarted.
 func (w *world) noteStandstill(side state.Side, authority *corev1.Secret, key bool) {
 	if key || w.formed == 0 || w.truth().quorate {
 		return
@@ -59,8 +59,7 @@ func (w *world) noteStandstill(side state.Side, authority *corev1.Secret, key bo
 	}
 }
 
-// noteSilence: without the Secret that clients load, which nobody can issue before the next CA signs, they cannot be
-// told of that CA.
+// noteSilence: clients cannot learn of the next CA without their Secret, which cannot be issued before that CA signs.
 func (w *world) noteSilence(side state.Side, key bool) {
 	if key || side != state.ClientSide || w.formed == 0 || w.user.secret() != nil {
 		return

@@ -124,7 +124,7 @@ func deletePVCAndPod(r *draws, w *world) {
 	}
 }
 
-// toolMutants break what the theme "tools" is about.
+// toolMutants break the invariants of the theme "tools".
 func toolMutants() []mutant {
 	return []mutant{
 		{

@@ -140,7 +140,7 @@ func (w *world) run(verb, object string) {
 	}
 }
 
-// stuckMutants break what the theme "stuck" is about.
+// stuckMutants break the invariants of the theme "stuck".
 func stuckMutants() []mutant {
 	const plan = "internal/operator/plan/"
 	in := func(name, breaks string, edit mutation) mutant {

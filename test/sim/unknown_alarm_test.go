@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-// A later etcd may raise an alarm that this operator has never heard of. Members go on to be replaced that are lost,
-// and everything else waits for a person.
+// A later etcd may raise an alarm that this operator does not know. Lost members are still replaced, and everything
+// else waits for an administrator.
 func TestWhileAnUnknownAlarmIsRaisedOnlyLostMembersAreReplaced(t *testing.T) {
 	w := newWorld(6)
 	create(w, 3, false)
@@ -38,5 +38,5 @@ func TestWhileAnUnknownAlarmIsRaisedOnlyLostMembersAreReplaced(t *testing.T) {
 	}
 	w.disarm()
 	settle(w)
-	require("the alarm has ended", "1/1", 1)
+	require("the alarm is disarmed", "1/1", 1)
 }

@@ -9,22 +9,22 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// user is a program that uses the cluster, such as a kube-apiserver: it reads the client Secret when it starts, and
-// again as late as the rules of a rotation allow: when it acknowledges, when the grace since a change of the Secret is
-// over, or when its own certificate is due for renewal.
+// user is a program that uses the cluster, such as a kube-apiserver. It reads the client Secret when it starts, and
+// again as late as a rotation allows: when it acknowledges, when the grace period after a change of the Secret is over,
+// or when its own certificate is due for renewal.
 type user struct {
 	world  *world
 	loaded bool
 	leaf   leaf
 	trust  string
-	// seen is the resource version of the Secret that was noticed last, due when it has to be loaded; zero when it is.
+	// seen is the Secret's last seen resource version. due is when it must be loaded, or zero once it is.
 	seen string
 	due  time.Time
-	// lost tells that everything by which the user could have been led to a new CA was destroyed.
+	// lost is set if everything that could lead the user to a new CA was destroyed.
 	lost bool
 }
 
-// secret is what clients load: nil while there is none of this cluster that they could use.
+// secret returns what clients load, or nil while this cluster has no usable client Secret.
 func (u *user) secret() *corev1.Secret {
 	s, exists := get[*corev1.Secret](u.world.store, namespace, resources.ClientSecretName(clusterName))
 	if !exists || u.world.ownerless(s) || u.world.foreign[string(s.Data[corev1.TLSCertKey])] {
@@ -56,7 +56,8 @@ func (u *user) tick() {
 	}
 }
 
-// load reads the Secret, as a restart does: again and again before the cluster serves. It reports whether it could.
+// load reads the Secret, as a restart does, which happens repeatedly before the cluster serves. It reports whether it
+// could.
 func (u *user) load() bool {
 	s := u.secret()
 	if s == nil {
@@ -68,8 +69,8 @@ func (u *user) load() bool {
 	return true
 }
 
-// acknowledge loads what the status asks for and says so, unless somebody has just damaged it: a client that does not
-// start with it tells so.
+// acknowledge loads what the status asks for and confirms it, unless the Secret was just damaged: a user would notice
+// that the client does not start.
 func (u *user) acknowledge() bool {
 	c := u.world.cluster()
 	if c == nil || c.Status.TLS == nil || c.Status.TLS.ClientsMustLoad == nil ||

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// A user that said it had loaded a Secret which was just damaged trusted the former CA only: the simulation blamed the
-// operator, which had believed it, for members that this user refused.
+// The simulated user once acknowledged a Secret that had just been damaged, and so trusted only the former CA. The
+// simulation then blamed the operator for the members that this user rejected.
 func TestAUserDoesNotVouchForASecretThatItCannotLoad(t *testing.T) {
 	w := newWorld(3)
 	defer w.endOperations()
@@ -25,14 +25,14 @@ func TestAUserDoesNotVouchForASecretThatItCannotLoad(t *testing.T) {
 	}
 	w.damageSecret(resources.CertificateSecretName(clusterName, state.ClientCertificate), 0)
 	if w.user.acknowledge() {
-		t.Error("it vouches for a Secret that is gone")
+		t.Error("the user acknowledges a Secret that was deleted")
 	}
 	w.steps(5)
 	if !w.user.acknowledge() {
-		t.Error("it does not vouch for the Secret that is back")
+		t.Error("the user does not acknowledge the recreated Secret")
 	}
 	w.steps(60)
 	if w.failed() {
-		t.Errorf("the rotation went on with failures, the first: %s", w.failures[0])
+		t.Errorf("the rotation continued with failures, the first: %s", w.failures[0])
 	}
 }

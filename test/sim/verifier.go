@@ -8,14 +8,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 )
 
-// leaf is a certificate and its key, in PEM, as somebody holds them.
+// leaf is a certificate and its key, in PEM.
 type leaf struct{ cert, key string }
 
-// verdict is what somebody thinks of a certificate that is shown to it.
+// verdict is the result of verifying a certificate.
 type verdict struct {
-	// problem is why it is refused; empty when it is accepted.
+	// problem is why it is rejected, or "".
 	problem string
-	// expired is when it, or the CA that signed it, expired; zero when that is not why.
+	// expired is when it or its CA expired, if that is the reason.
 	expired time.Time
 }
 
@@ -70,7 +70,7 @@ func (v *verifier) issuer(trust, cert string) *x509.Certificate {
 	return issuer
 }
 
-// judge tells whether somebody who trusts the CAs accepts the leaf.
+// judge reports whether a party that trusts the CAs accepts the leaf.
 func (v *verifier) judge(trust string, l leaf, now time.Time) verdict {
 	cert := v.leaf(l)
 	if cert == nil {

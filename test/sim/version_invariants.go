@@ -11,6 +11,6 @@ import (
 // checkExit: no member runs an etcd that cannot read its log.
 func (w *world) checkExit(pod *corev1.Pod, state etcdmodel.ProcessState) {
 	if !state.Running && strings.Contains(state.Message, "unmarshal should never fail") && !w.discarded[state.ClusterID] {
-		w.fail("%s ends on a log that it cannot read: %s", pod.Name, state.Message)
+		w.fail("%s crashes on a log that it cannot read: %s", pod.Name, state.Message)
 	}
 }

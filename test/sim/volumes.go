@@ -9,13 +9,13 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// disk is what a PersistentVolume stands for: a data directory on the disk of a node, which can be used nowhere else.
+// disk models a PersistentVolume: a data directory on a node's disk, usable only on that node.
 type disk struct {
 	dir  *etcdmodel.DataDir
 	node string
-	// lost tells that it does not exist any more; damaged that etcd cannot read it and exits.
+	// lost is set if it no longer exists, and damaged if etcd cannot read it and exits.
 	lost, damaged bool
-	// copied is what a backup tool copied last; nil when it never did.
+	// copied is a backup tool's last copy, or nil.
 	copied *etcdmodel.DataDir
 }
 
@@ -31,7 +31,7 @@ func (k *kube) usable(volume string) bool {
 	return exists && d != nil && !d.lost
 }
 
-// provision makes a volume on the node for the claim and binds them.
+// provision creates a volume for the PVC on the node and binds them.
 func (k *kube) provision(claim *corev1.PersistentVolumeClaim, node string) {
 	name := "pv-" + string(claim.UID)
 	k.disks[name] = &disk{dir: &etcdmodel.DataDir{}, node: node}
@@ -58,8 +58,8 @@ func onHost(node string) *corev1.NodeSelector {
 	}}}
 }
 
-// finishClaim removes a claim that is being deleted once no Pod uses it (the pvc-protection finalizer), and tells of
-// one whose volume is gone.
+// finishPVC removes a terminating PVC once no Pod uses it (the pvc-protection finalizer), and marks one whose volume is
+// gone.
 func (k *kube) finishClaim(claim *corev1.PersistentVolumeClaim) {
 	if claim.DeletionTimestamp == nil {
 		_, exists := get[*corev1.PersistentVolume](k.world.store, "", claim.Spec.VolumeName)
@@ -83,7 +83,7 @@ func (k *kube) podUsing(claim *corev1.PersistentVolumeClaim) *corev1.Pod {
 	return nil
 }
 
-// finishVolume removes a volume once its claim is gone: the provisioner deletes the disk (reclaim policy Delete).
+// finishVolume removes a volume once its PVC is gone: the provisioner deletes the disk (reclaim policy Delete).
 func (k *kube) finishVolume(pv *corev1.PersistentVolume) {
 	claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pv.Spec.ClaimRef.Namespace, pv.Spec.ClaimRef.Name)
 	if exists && claim.UID == pv.Spec.ClaimRef.UID {

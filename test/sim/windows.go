@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// editWindow has the user let members be defragmented each day for a while, that begins at this time.
+// editWindow has the user set a daily maintenance window that begins at this time.
 func (w *world) editWindow(opens time.Time, lasts time.Duration) {
 	schedule := fmt.Sprintf("%d %d * * *", opens.Minute(), opens.Hour())
 	w.editSpec(fmt.Sprintf("maintenance window %q of %s", schedule, lasts), func(s *v1alpha1.EtcdClusterSpec) {
@@ -28,7 +28,7 @@ func (w *world) fragment(minutes int) {
 	w.freeSpace()
 }
 
-// windowOpen reports whether the spec permits what is not urgent now: it names no window, or one that is open.
+// windowOpen reports whether the spec permits non-urgent maintenance now: it has no window, or an open one.
 func (w *world) windowOpen() bool {
 	c := w.cluster()
 	if c == nil || c.Spec.Maintenance == nil || c.Spec.Maintenance.Window == nil {
@@ -57,7 +57,7 @@ const inWindow = "a member is defragmented in a maintenance window"
 
 var toldWindow = regexp.MustCompile(`maintenance window opens, at (\S+Z)`)
 
-// awaitWindow lets the time pass until the window opens for which the status says that something waits.
+// awaitWindow advances time to the opening of the window that the status is waiting for.
 func (w *world) awaitWindow(status string) bool {
 	told := toldWindow.FindStringSubmatch(status)
 	if told == nil {

@@ -42,7 +42,7 @@ type crash struct{}
 // world is everything: the API server, what runs around it, etcd, and the operators.
 type world struct {
 	now         time.Time
-	pace        time.Duration // that passes with a tick
+	pace        time.Duration // the time that passes with a tick
 	store       *store
 	kube        *kube
 	etcd        *etcdmodel.Model
@@ -54,7 +54,7 @@ type world struct {
 	untrusted, cut map[types.UID]bool
 	// hidden are the members that operators cannot reach, although all others can.
 	hidden map[types.UID]bool
-	// occupied are the members, by the UIDs of their Pods, that are being defragmented; operations go on in etcd.
+	// occupied are the members that are being defragmented, by Pod UID. operations are those running in etcd.
 	occupied   map[string]bool
 	operations []*operation
 	space      space
@@ -64,18 +64,18 @@ type world struct {
 	tenants    *tenants
 	admission  admission
 	dns        dns
-	// outages are the times at which no operator ran, with what they leave to be mended after them.
+	// outages are the periods in which no operator ran, with what must be repaired after them.
 	outages []outage
-	// interrupted tells that something expired in an outage, and that somebody is still refused since then.
+	// interrupted is set if something expired in an outage, and a certificate has been rejected ever since.
 	interrupted bool
 	// secured are the members whose peer URL an operator has asked etcd to change.
 	secured map[uint64]bool
-	// foreign are the certificates that somebody else put into Secrets of the cluster.
+	// foreign are the certificates that someone else put into the cluster's Secrets.
 	foreign   map[string]bool
 	user      *user
 	rotations int
-	damaged   string // the kind of objects with certificates that somebody damaged last
-	// acknowledges tells that the user acknowledges in the end; else the grace has to pass.
+	damaged   string // the kind of certificate object that was damaged last
+	// acknowledges is set if the user eventually acknowledges. Otherwise the grace period must pass.
 	acknowledges bool
 	tls          *v1alpha1.TLSSpec // of the cluster that the schedule creates
 	firstVersion string            // of that cluster; empty for the default
@@ -85,18 +85,18 @@ type world struct {
 	puts         int
 	// writes of operators that changed something.
 	writes int
-	// faults are spent one for each call of an operator that they name.
+	// faults are consumed by the operator calls that they name, one for each call.
 	faults []fault
-	// interruptions are what people are about to do in the middle of a call.
+	// interruptions are what users are about to do in the middle of a call.
 	interruptions []interruption
-	// dataLost tells that the schedule itself destroyed a majority of the data: nothing can be asked for then.
+	// dataLost is set if the schedule itself destroyed a majority of the data. The cluster need not converge then.
 	dataLost bool
 	formed   uint64
 	// beforeCrash is the spec that the user had before it asked for an etcd that crashes.
 	beforeCrash *v1alpha1.EtcdClusterSpec
 	// deletedLatch is the last one that someone deleted.
 	deletedLatch *corev1.ConfigMap
-	// discarded are the IDs of clusters whose data the user had deleted.
+	// discarded are the IDs of clusters whose data the user deliberately deleted.
 	discarded map[uint64]bool
 	latches   map[types.UID]bootstrapped
 	joined    int // number of nodes that joined
@@ -110,7 +110,7 @@ type world struct {
 	statuses *strings.Builder
 }
 
-// operator is one process of ours: what it holds in memory is lost in a crash.
+// operator is one operator process. What it holds in memory is lost in a crash.
 type operator struct {
 	cache      *cache
 	reconciler *controllers.EtcdClusterReconciler
@@ -120,15 +120,15 @@ type operator struct {
 	// credentials hold the operator's certificates; pairs are those that it read, by their content.
 	credentials *etcd.Credentials
 	pairs       map[string]operatorPair
-	// calls are how what it does in the background hands its long calls over.
+	// calls passes the long calls of its background work to the world.
 	calls    chan *operation
 	dieAfter bool
 	busy     bool
-	// own are the writes that the API server has confirmed; blind is an object that the cache showed as it was before
-	// one of them when the operator began to reconcile.
+	// own are the writes that the API server has confirmed. blind is an object whose cached version predated one of
+	// them when the reconcile began.
 	own   map[ref]written
 	blind string
-	// surprised tells that people have done something since the operator looked last: nobody could have it know.
+	// surprised is set if users have acted since the operator last observed the cluster, so that it cannot know.
 	surprised bool
 	// liveReads counts what is read from the API server itself.
 	liveReads int
@@ -163,7 +163,7 @@ func must(err error) {
 	}
 }
 
-// restart starts the operator process anew, with a fresh cache and an empty memory.
+// restart restarts the operator process, with a fresh cache and no memory.
 func (w *world) restart(i int) {
 	op := &operator{
 		cache: newCache(w.store), credentials: &etcd.Credentials{}, pairs: map[string]operatorPair{}, own: map[ref]written{},
