@@ -23,7 +23,7 @@ func requireOfSchedule(t *testing.T, w *world, holds bool, otherwise string) {
 
 // After a slow link, followers still named their leader and were ready, but got no entries. A rollout stopped another
 // voter, which the majority needed.
-func TestNoVoterIsRestartedWhileAnotherNamesTheLeaderAndServesNothing(t *testing.T) {
+func TestRollout_WaitsForFollowerThatNamesLeaderButServesNothing(t *testing.T) {
 	w := newWorld(6)
 	create(w, 3, false)
 	settle(w)
@@ -58,7 +58,7 @@ func TestNoVoterIsRestartedWhileAnotherNamesTheLeaderAndServesNothing(t *testing
 }
 
 // Between the change of a Pod's image and the kubelet's reaction, the cluster was Degraded, with a warning.
-func TestAnUpgradeDoesNotDegradeWhileTheKubeletIsLate(t *testing.T) {
+func TestUpgrade_NotDegradedWhileKubeletIsLate(t *testing.T) {
 	w := newWorld(6)
 	create(w, 3, false)
 	settle(w)

@@ -12,7 +12,7 @@ func publishActions(w *world) []action {
 	}}}
 }
 
-func TestALearnerThatMissedItsPublishEntryIsRestartedOnce(t *testing.T) {
+func TestLearner_RestartedOnceAfterMissedPublishEntry(t *testing.T) {
 	for _, ephemeral := range []bool{false, true} {
 		w := newWorld(4)
 		w.etcd.PublishTicks = 1000 // only a restart helps

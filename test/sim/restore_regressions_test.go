@@ -8,7 +8,7 @@ import (
 
 // These schedules failed once. They are written as code, so that new actions do not change them. Each begins with a
 // cluster that serves and a restore of revision 1, and must end with the data of the last restore.
-func TestRestoresThatFailedOnce(t *testing.T) {
+func TestRestore_PastFailures(t *testing.T) {
 	for was, schedule := range map[string]func(*world){
 		"the cluster was switched to a PVC that was being deleted":                deleteRecordedCopy,
 		"a restore that was replaced before it served was never concluded":        restoreTwiceAsleep,

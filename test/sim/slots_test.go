@@ -15,7 +15,7 @@ import (
 
 // A member is relocated through one extra slot. Whatever is edited at any moment of that, the cluster ends up with the
 // same slots, because clients know their names.
-func TestSlotsEndAsTheyBeganWhateverIsEditedDuringAMove(t *testing.T) {
+func TestRelocation_KeepsSlotsDespiteEdits(t *testing.T) {
 	for name, edits := range map[string][]int32{
 		"more members, and back":   {5, 3},
 		"fewer members":            {1},

@@ -27,7 +27,7 @@ func (w *world) admitTenants() {
 }
 
 // Restored data once kept an authentication that was just disabled, because the status still showed it.
-func TestARestoreFollowsAnAuthenticationThatTheStatusDoesNotShowYet(t *testing.T) {
+func TestRestore_FollowsAuthChangeNotYetInStatus(t *testing.T) {
 	t.Parallel()
 	w := newWorld(4)
 	defer w.endOperations()

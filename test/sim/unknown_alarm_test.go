@@ -13,7 +13,7 @@ import (
 
 // A later etcd may raise an alarm that this operator does not know. Lost members are still replaced, and everything
 // else waits for an administrator.
-func TestWhileAnUnknownAlarmIsRaisedOnlyLostMembersAreReplaced(t *testing.T) {
+func TestUnknownAlarm_OnlyLostMembersReplaced(t *testing.T) {
 	w := newWorld(6)
 	create(w, 3, false)
 	settle(w)

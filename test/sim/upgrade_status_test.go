@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-func TestAHealthyVersionChangeNeverAsksForAnAction(t *testing.T) {
+func TestUpgrade_HealthyChangeRequiresNoAction(t *testing.T) {
 	w := newWorld(4)
 	defer w.endOperations()
 	w.firstVersion = versions()[0]

@@ -13,7 +13,7 @@ import (
 
 // The simulated user once acknowledged a Secret that had just been damaged, and so trusted only the former CA. The
 // simulation then blamed the operator for the members that this user rejected.
-func TestAUserDoesNotVouchForASecretThatItCannotLoad(t *testing.T) {
+func TestSimulatedUser_AcknowledgesOnlyLoadableSecret(t *testing.T) {
 	w := newWorld(3)
 	defer w.endOperations()
 	w.tls = &v1alpha1.TLSSpec{ClientGrace: &metav1.Duration{Duration: time.Hour}}
