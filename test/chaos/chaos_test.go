@@ -33,7 +33,7 @@ func TestMutants_ApplyToCode(t *testing.T) {
 
 func TestDocs_ListEveryFault(t *testing.T) {
 	page := read(t, "../../docs/develop/chaos.md")
-	for _, kind := range slices.Concat(fault.Kinds(), fault.MoveKinds(), fault.PermanentKinds()) {
+	for _, kind := range slices.Concat(fault.Kinds(), fault.TakeoverKinds(), fault.PermanentKinds()) {
 		if !strings.Contains(page, "| "+kind.Name+" |") {
 			t.Errorf("the manual has no row for %q", kind.Name)
 		}

@@ -1,7 +1,7 @@
 // Command chaos checks that etcd under Quorate loses no acknowledged write. docs/develop/chaos.md explains it.
 //
 //	chaos [flags] run                full scenarios, with faults that are drawn from a seed
-//	chaos [flags] move               a scenario that begins with a move from a hand-written StatefulSet
+//	chaos [flags] move               a scenario that begins with the takeover of a hand-written StatefulSet
 //	chaos [flags] mutants [NAME]...  operators with deliberate bugs, which the verdict must catch
 //	chaos [flags] unhealed [NAME]... faults that no one heals, which the operator must repair or report
 //	chaos [flags] compare            each fault alone, with the operator and without it
@@ -49,7 +49,7 @@ func command(ctx context.Context, name string, args []string) error {
 	case name == "run" && len(args) == 0:
 		do = func() error { return r.run(ctx, *seed, *length) }
 	case name == "move" && len(args) == 0:
-		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Move(*seed)}}) }
+		do = func() error { return r.inRounds(ctx, [][]scenario.Plan{{scenario.Takeover(*seed)}}) }
 	case name == "mutants" || name == "lies": // its former name
 		do = func() error { return r.runMutants(ctx, args) }
 	case name == "unhealed":

@@ -63,7 +63,7 @@ func (c operatorClient) write(verb string, obj client.Object, do func() error) e
 		return errLost
 	}
 	c.world.checkInterruption(c, verb, obj)
-	c.world.checkMoveWrite(c.op, verb, obj)
+	c.world.checkTakeoverWrite(c.op, verb, obj)
 	c.world.interrupt(false)
 	c.world.checkWrite(verb, obj)
 	version := c.world.store.version

@@ -66,7 +66,7 @@ func (w *world) prevents(a action) string {
 
 func (w *world) ephemeral() bool { return w.cluster().Spec.Storage.Ephemeral != nil }
 
-func (w *world) takingOver() bool { return w.move != nil && !w.move.over }
+func (w *world) takingOver() bool { return w.takeover != nil && !w.takeover.over }
 
 func (w *world) hasSecondOperator() bool { return w.tenants == nil }
 

@@ -132,7 +132,7 @@ func allFaults() []string {
 		injected, mirrored, inWindow, crashed, "CORRUPT names " + theRight, "CORRUPT names " + another, "CORRUPT names " + nobody,
 		restoreFails, restoredNew, restoredOver, takenBackEarly, takenBackLate, repairedFirst,
 		startedEmpty, cameBack, stanzaAdded, waitedRefused, userEdited, accessEdited,
-		movedIn, movedAlone, sourceReturns, endsWith + v1alpha1.ReasonTakeOverCanceled,
+		tookOver, finishedAlone, sourceReturns, endsWith + v1alpha1.ReasonTakeOverCanceled,
 		endsWith + v1alpha1.ReasonSourceStillFenced, endsWith + v1alpha1.ReasonTakeOverRefused,
 	}
 	faults := []fault{

@@ -123,7 +123,7 @@ func (w *world) converge() bool {
 	}
 	switch {
 	case w.takingOver():
-		w.settleMove()
+		w.settleTakeover()
 	case w.restores.last != nil || w.tenants != nil:
 		w.settleRestores()
 		w.checkBeginning()

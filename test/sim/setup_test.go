@@ -57,7 +57,7 @@ func setupActions(w *world) []action {
 		}},
 		{createIfEmpty, 0, noCluster, func(r *draws) { applyManifest(r, w, replicas(r)) }},
 		{createAdopt, 0, noCluster, func(r *draws) {
-			w.beginMove(pick(r, "members of the source", []int{3, 1}), replicas(r))
+			w.beginTakeover(pick(r, "members of the source", []int{3, 1}), replicas(r))
 			w.setMaxPause(pick(r, "maxPause", []time.Duration{90 * time.Second, 30 * time.Second}))
 		}},
 		{addTenants, 0, withTLS, func(r *draws) {

@@ -45,7 +45,7 @@ func newSourceClient(w *world, op *operator) *sourceClient {
 }
 
 func (c *sourceClient) open(a etcd.SourceAccess, id uint64) (connection, error) {
-	conn, err := c.world.move.current().open(a.URLs)
+	conn, err := c.world.takeover.current().open(a.URLs)
 	if err == nil && id != 0 && conn.source.id != id {
 		return connection{}, fmt.Errorf("%w: its ID is %x, not %x", etcd.ErrOtherCluster, conn.source.id, id)
 	}
@@ -60,7 +60,7 @@ func (c *sourceClient) Ask(_ context.Context, a etcd.SourceAccess, id uint64) (e
 	}
 	answer, err := conn.ask()
 	if err == nil {
-		c.last[conn.source] = givenAnswer{answer, c.world.move.copies}
+		c.last[conn.source] = givenAnswer{answer, c.world.takeover.copies}
 		c.highest[conn.source] = answer.Revision
 	}
 	return answer, err
@@ -115,7 +115,7 @@ func (c *sourceClient) Watch(_ context.Context, _ string, a etcd.SourceAccess, i
 // poll is what the watches do in the background: they redial if their stream has ended, and read the revision.
 func (c *sourceClient) poll() {
 	for key, watch := range c.watches {
-		if s := c.world.move.current(); !watch.connection.alive() && s.id == key.id {
+		if s := c.world.takeover.current(); !watch.connection.alive() && s.id == key.id {
 			watch.connection, _ = s.dial(key.url)
 		}
 		if watch.Answers = watch.connection.alive(); watch.Answers {

@@ -44,7 +44,7 @@ func themes() []theme {
 		{name: "lost-nodes", actions: lostNodeActions, durable: true, opening: "^a majority", pauses: long},
 		{name: "restores", actions: restoreActions, durable: true, opening: "asks for a restore"},
 		{name: "disasters", actions: disasterActions, durable: true},
-		{name: "takeover", actions: moveActions, durable: true, opening: "^until", pauses: []int{0, 1, 2}},
+		{name: "takeover", actions: takeoverActions, durable: true, opening: "^until", pauses: []int{0, 1, 2}},
 		{name: "tools", actions: toolActions, durable: true, opening: "."},
 		{name: "stuck", actions: stuckActions, setup: addNodes, opening: "."},
 		{name: "unhealed", actions: unhealedActions},

@@ -60,7 +60,7 @@ type world struct {
 	space      space
 	losses     losses
 	restores   restores
-	move       *move
+	takeover   *takeover
 	tenants    *tenants
 	admission  admission
 	dns        dns
@@ -264,7 +264,7 @@ func (w *world) tick() {
 	w.now = w.now.Add(w.pace)
 	w.noteSizes()
 	w.kube.tick()
-	w.tickMove()
+	w.tickTakeover()
 	w.user.tick()
 	w.link()
 	w.etcd.Tick()

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
-// Source is the name and the "app" label of the StatefulSet that a scenario moves in from.
+// Source is the name and the "app" label of the StatefulSet that a scenario takes over.
 const Source = "old"
 
 // SourcePod is the Pod of a member of the source, or nil.

@@ -10,42 +10,42 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 )
 
-func (w *world) beginMove(members int, replicas int32) {
-	w.move = newMove(members)
+func (w *world) beginTakeover(members int, replicas int32) {
+	w.takeover = newTakeover(members)
 	create(w, replicas, false)
 	w.editSpec("adopt", func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = &v1alpha1.AdoptSpec{Endpoints: []string{sourceService}} })
 }
 
-func (w *world) settleMove() {
-	if w.leaveMoveAlone(); !w.failed() {
-		w.finishMove()
+func (w *world) settleTakeover() {
+	if w.leaveTakeoverAlone(); !w.failed() {
+		w.finishTakeover()
 	}
-	if !w.failed() && !w.move.abandoned {
+	if !w.failed() && !w.takeover.abandoned {
 		w.checkReturnIsReported()
 	}
 	w.log("the user removes the source for good")
-	w.stopSource(true, w.move.current().members...)
+	w.stopSource(true, w.takeover.current().members...)
 	w.removeAdopt()
-	if w.move.over = true; !w.failed() {
+	if w.takeover.over = true; !w.failed() {
 		settle(w)
 	}
 }
 
 // endGoroutines stops the goroutines of a schedule.
 func (w *world) endGoroutines() {
-	if w.endOperations(); w.move == nil {
+	if w.endOperations(); w.takeover == nil {
 		return
 	}
-	for _, p := range slices.Clone(w.move.programs) {
+	for _, p := range slices.Clone(w.takeover.programs) {
 		p.end()
 	}
 }
 
 // takeoverStages each follow the status up to a stage of the takeover, or for as long as an undisturbed one takes.
-func moveStages(w *world) []action {
+func takeoverStages(w *world) []action {
 	until := func(what string, reached func() bool) action {
 		return action{"until " + what, 3, takingOver, func(*draws) {
-			for n := 0; n < 50 && !reached() && !w.move.launched && !w.failed(); n++ {
+			for n := 0; n < 50 && !reached() && !w.takeover.launched && !w.failed(); n++ {
 				w.followStatus()
 				w.steps(1)
 			}
@@ -54,7 +54,7 @@ func moveStages(w *world) []action {
 	}
 	copying := func(final bool, is func(*program) bool) func() bool {
 		return func() bool {
-			return slices.ContainsFunc(w.move.programs, func(p *program) bool {
+			return slices.ContainsFunc(w.takeover.programs, func(p *program) bool {
 				return final == (option(p.pod, "--take-over=") != "") && is(p)
 			})
 		}
@@ -64,23 +64,23 @@ func moveStages(w *world) []action {
 		until("a trial copy starts", copying(false, starts)),
 		until("the status asks for consent", func() bool { return w.asked() == v1alpha1.ReasonTakeOverReady }),
 		until("the final copy starts", copying(true, starts)),
-		until("the source is fenced", copying(true, func(*program) bool { return w.move.current().fenced() })),
+		until("the source is fenced", copying(true, func(*program) bool { return w.takeover.current().fenced() })),
 		until("the final copy is downloaded", copying(true, func(p *program) bool { return p.copied != nil })),
 		until("the final copy is on the volume", copying(true, func(p *program) bool { return p.report.Source != nil })),
 		until("the status asks to stop the source", func() bool { return w.asked() == v1alpha1.ReasonStopSource }),
-		until("the source is stopping", func() bool { return !w.move.current().quorate() }),
-		until("the latch is switched", func() bool { return w.move.taken != nil }),
+		until("the source is stopping", func() bool { return !w.takeover.current().quorate() }),
+		until("the latch is switched", func() bool { return w.takeover.taken != nil }),
 	}
 }
 
 // takeoverActions disturb a new cluster that takes over a running etcd.
-func moveActions(w *world) []action {
-	return slices.Concat(moveStages(w), sourceActions(w), consentActions(w), copyTroubles(w))
+func takeoverActions(w *world) []action {
+	return slices.Concat(takeoverStages(w), sourceActions(w), consentActions(w), copyTroubles(w))
 }
 
 // sourceActions are what happens to the source.
 func sourceActions(w *world) []action {
-	all := func() []*sourceMember { return w.move.current().members }
+	all := func() []*sourceMember { return w.takeover.current().members }
 	one := func(r *draws) *sourceMember {
 		return pickNamed(r, "member", all(), func(m *sourceMember) string { return m.name })
 	}
@@ -95,7 +95,7 @@ func sourceActions(w *world) []action {
 		{"the source comes back empty", 2, takingOver, func(*draws) { w.wipeSource() }},
 		{"the source raises an alarm", 2, takingOver, func(r *draws) {
 			alarm := pick(r, "alarm", []etcd.Alarm{noSpace, {MemberID: 1, Type: etcd.AlarmCorrupt}})
-			if s := w.move.current(); s.quorate() {
+			if s := w.takeover.current(); s.quorate() {
 				w.log("cluster %x raises %v", s.id, alarm)
 				if s.raise(alarm); s.fenced() && alarm == noSpace {
 					s.disarmed = append(s.disarmed, w.now)
@@ -103,7 +103,7 @@ func sourceActions(w *world) []action {
 			}
 		}},
 		{"the source's users change", 2, takingOver, func(*draws) {
-			if s := w.move.current(); s.quorate() {
+			if s := w.takeover.current(); s.quorate() {
 				w.log("the users of cluster %x change", s.id)
 				s.users++
 			}
@@ -133,7 +133,7 @@ func consentActions(w *world) []action {
 	return []action{
 		{"the user consents", 2, takingOver, func(*draws) { w.consent() }},
 		{"the user consents to another cluster", 2, takingOver, func(r *draws) {
-			w.consentTo(pick(r, "ID", []uint64{0x123456789abcdef, w.move.sources[1].id}))
+			w.consentTo(pick(r, "ID", []uint64{0x123456789abcdef, w.takeover.sources[1].id}))
 		}},
 		{"the user withdraws the consent", 2, takingOver, func(*draws) { w.withdrawConsent() }},
 		{"the user withdraws the consent, and gives it again", 2, takingOver, func(r *draws) {
@@ -170,7 +170,7 @@ func copyTroubles(w *world) []action {
 	return []action{
 		{"the copy is killed", 2, takingOver, func(*draws) {
 			eachCopier(func(pod *corev1.Pod) {
-				if p := w.move.programOf(pod); p != nil && w.kube.runs(pod.Spec.NodeName) {
+				if p := w.takeover.programOf(pod); p != nil && w.kube.runs(pod.Spec.NodeName) {
 					p.stop()
 					p.err = errKilled
 					p.exit(pod)

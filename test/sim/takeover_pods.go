@@ -73,7 +73,7 @@ func hexOption(pod *corev1.Pod, flag string) uint64 {
 
 func fenceOf(pod *corev1.Pod) uint64 { return state.FenceID(hexOption(pod, "--new-member-id=")) }
 
-func (m *move) programOf(pod *corev1.Pod) *program {
+func (m *takeover) programOf(pod *corev1.Pod) *program {
 	for _, p := range m.programs {
 		if p.pod.UID == pod.UID {
 			return p
@@ -85,7 +85,7 @@ func (m *move) programOf(pod *corev1.Pod) *program {
 // runCopier is what a kubelet does with a Pod that copies a source.
 func (k *kube) runCopier(pod *corev1.Pod) {
 	w := k.world
-	switch p := w.move.programOf(pod); {
+	switch p := w.takeover.programOf(pod); {
 	case pod.DeletionTimestamp != nil:
 		if p == nil || p.linger() {
 			w.store.drop(refOf(pod))
@@ -121,7 +121,7 @@ func (k *kube) startCopier(pod *corev1.Pod) {
 		p.yield = yield
 		p.err = p.run()
 	})
-	w.move.programs = append(w.move.programs, p)
+	w.takeover.programs = append(w.takeover.programs, p)
 }
 
 // exit reports how the program ended.
@@ -146,7 +146,7 @@ func (p *program) exit(pod *corev1.Pod) {
 // end kills the process, if it still runs.
 func (p *program) end() {
 	p.stop()
-	m := p.world.move
+	m := p.world.takeover
 	m.programs = slices.DeleteFunc(m.programs, func(other *program) bool { return other == p })
 }
 
@@ -163,7 +163,7 @@ func (p *program) linger() bool {
 
 // endStrayPrograms ends programs whose node is off or whose Pod is gone. One on a node that is cut off hangs.
 func (w *world) endStrayPrograms() {
-	for _, p := range slices.Clone(w.move.programs) {
+	for _, p := range slices.Clone(w.takeover.programs) {
 		switch node := p.pod.Spec.NodeName; {
 		case w.kube.down[node]:
 			p.end()
@@ -181,7 +181,7 @@ func (p *program) stray() bool {
 // run is adopt.Job, with models in place of the connection and the files.
 func (p *program) run() error {
 	w, command := p.world, p.pod.Spec.Containers[0].Command
-	if done := w.move.restored[p.into.dir]; done != nil && done.report.QuorumLossID == option(p.pod, "--id=") {
+	if done := w.takeover.restored[p.into.dir]; done != nil && done.report.QuorumLossID == option(p.pod, "--id=") {
 		p.report = done.report
 		return nil
 	}
@@ -217,7 +217,7 @@ func (p *program) open() (members []state.SourceMember, err error) {
 			urls = append(urls, url)
 		}
 	}
-	if p.connection, err = p.world.move.current().open(urls); err != nil {
+	if p.connection, err = p.world.takeover.current().open(urls); err != nil {
 		return nil, err
 	}
 	for _, m := range p.connection.source.members {
@@ -240,7 +240,7 @@ func (p *program) keep() {
 	w.etcd.Salvage(w.dataWith(p.copied.values, option(p.pod, "--etcd-version=")), p.into.dir,
 		option(p.pod, "--new-name="), option(p.pod, "--new-peer-url="), option(p.pod, "--new-token="))
 	w.discarded[p.into.dir.ClusterID()] = true // the copy may be deleted until the latch names its cluster
-	p.copied.report, w.move.restored[p.into.dir] = p.report, p.copied
+	p.copied.report, w.takeover.restored[p.into.dir] = p.report, p.copied
 }
 
 // pause waits for the next tick.
@@ -269,7 +269,7 @@ func (p *program) Fence(_ context.Context, fence uint64) error {
 	w.log("Pod %s fences cluster %x with %x at revision %d", p.pod.Name, s.id, fence, s.revision())
 	w.checkFence(s)
 	s.raise(etcd.Fence(fence))
-	w.move.strayFence = w.move.strayFence || p.stray()
+	w.takeover.strayFence = w.takeover.strayFence || p.stray()
 	if p.copied != nil {
 		w.seen.faults[copiedAgain]++
 	}
@@ -282,13 +282,13 @@ func (p *program) Copy(context.Context) (adopt.Copy, error) {
 		return adopt.Copy{}, err
 	}
 	s := p.connection.source
-	p.world.move.copies++
+	p.world.takeover.copies++
 	p.after, p.copied = nil, &sourceCopy{
 		Copy: adopt.Copy{
 			Revision: s.revision(), AuthRevision: s.users, Alarms: slices.Clone(s.alarms), Size: 1 << 20,
 			ShortestLease: leaseTTL,
 		},
-		source: s, values: slices.Clone(s.values), number: p.world.move.copies, disarms: len(s.disarmed),
+		source: s, values: slices.Clone(s.values), number: p.world.takeover.copies, disarms: len(s.disarmed),
 		fence: fenceOf(p.pod),
 	}
 	return p.copied.Copy, p.pause()

@@ -26,9 +26,9 @@ import (
 //go:embed source.yaml
 var sourceManifest string
 
-// Move takes over a hand-written etcd 3.5. The first attempt runs out of time, and the second one succeeds. Clients and
+// Takeover takes over a hand-written etcd 3.5. The first attempt runs out of time, and the second one succeeds. Clients and
 // watches begin at the source, and all of it is one chapter, so no revision may be lost, repeated or skipped.
-func Move(seed uint64) Plan {
+func Takeover(seed uint64) Plan {
 	random := rand.New(rand.NewPCG(seed, 0))
 	within := func(d time.Duration) time.Duration {
 		return time.Duration(random.Int64N(int64(d))).Round(time.Second / 10)
@@ -115,14 +115,14 @@ func hasReason(reason string) action {
 	}
 }
 
-// canceled fails until the status says that the move was canceled, and the source confirms that its fence is gone.
+// canceled fails until the status says that the takeover was canceled, and the source confirms that its fence is gone.
 func (s *scenario) canceled(ctx context.Context) error {
 	if err := hasReason(v1alpha1.ReasonTakeOverCanceled)(s, ctx); err != nil {
 		return err
 	}
 	alarms, err := s.pool.SourceAlarms(ctx)
 	if err == nil && alarms > 0 {
-		return errors.New("the move was canceled, but the source is still fenced")
+		return errors.New("the takeover was canceled, but the source is still fenced")
 	}
 	return err
 }

@@ -1,7 +1,7 @@
 package sim
 
 // takeoverMutants break the invariants of the theme "takeover".
-func moveMutants() []mutant {
+func takeoverMutants() []mutant {
 	const (
 		program, refusals = "internal/etcd/adopt/move.go", "internal/etcd/adopt/refusals.go"
 		facts, way        = "internal/operator/plan/fact_take_over.go", "internal/operator/plan/way_take_over.go"
@@ -63,7 +63,7 @@ func moveMutants() []mutant {
 		},
 		{
 			name:   "lift the fence before the Pod is gone",
-			breaks: "a fence is lifted only when its move is canceled and its Pod is gone",
+			breaks: "a fence is lifted only when its takeover is canceled and its Pod is gone",
 			focus:  "source is fenced|withdraws the consent$",
 			edits: []mutation{
 				{way, "case r.Salvage != nil:", "case r.Salvage != nil && !MUTANT:"},
@@ -72,7 +72,7 @@ func moveMutants() []mutant {
 		},
 		{
 			name:   "take the source's ID for proof of its data",
-			breaks: "a canceled move keeps the only copy of the source's data",
+			breaks: "a canceled takeover keeps the only copy of the source's data",
 			focus:  "asks to stop|comes back empty",
 			edits:  []mutation{{way, "case final && (", "case final && !MUTANT && ("}},
 		},

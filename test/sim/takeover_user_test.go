@@ -22,7 +22,7 @@ func (w *world) editAdopt(what string, do func(*v1alpha1.AdoptSpec)) {
 }
 
 func (w *world) consentTo(id uint64) {
-	w.move.agreed[id] = true
+	w.takeover.agreed[id] = true
 	w.editAdopt("take over "+resources.FormatID(id), func(a *v1alpha1.AdoptSpec) { a.TakeOver = new(resources.FormatID(id)) })
 }
 
@@ -38,7 +38,7 @@ func (w *world) withdrawConsent() {
 }
 
 func (w *world) removeAdopt() {
-	w.move.abandoned = true
+	w.takeover.abandoned = true
 	w.editSpec("no adopt", func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil })
 }
 
@@ -62,7 +62,7 @@ func (w *world) asked() string {
 
 // followStatus does what the status asks for during a takeover, and nothing unless it asks.
 func (w *world) followStatus() {
-	s, status := w.move.current(), describeStatus(w.cluster())
+	s, status := w.takeover.current(), describeStatus(w.cluster())
 	switch reason := w.asked(); {
 	case reason == v1alpha1.ReasonTakeOverReady && says(status, "Increase spec.adopt.maxPause"):
 		w.setMaxPause(10 * time.Minute)
@@ -81,7 +81,7 @@ func (w *world) followStatus() {
 		w.undoRefused()
 	case reason != v1alpha1.ReasonTakeOverRefused:
 	case says(status, "did not see it stop"):
-		if len(s.disarmed)+len(w.move.sources[1].disarmed) > 0 { // the user is not sure
+		if len(s.disarmed)+len(w.takeover.sources[1].disarmed) > 0 { // the user is not sure
 			w.bringSourceBack()
 		} else {
 			w.setMaxPause(24 * time.Hour)
@@ -98,15 +98,15 @@ func (w *world) followStatus() {
 
 // bringSourceBack starts the cluster that the status names.
 func (w *world) bringSourceBack() {
-	if w.takeOverStatus().SourceID == resources.FormatID(w.move.sources[1].id) {
+	if w.takeOverStatus().SourceID == resources.FormatID(w.takeover.sources[1].id) {
 		w.replaceSource()
 	}
-	w.startSource(w.move.current().members...)
+	w.startSource(w.takeover.current().members...)
 }
 
 // repairSource resolves what a trial copy was refused for, and repeats the trial if the status says how.
 func (w *world) repairSource(status string) {
-	w.startSource(w.move.current().members...)
+	w.startSource(w.takeover.current().members...)
 	if says(status, "has the alarm") {
 		w.disarmByHand()
 	}
@@ -122,7 +122,7 @@ func (w *world) stride() {
 	writes := w.writes
 	w.step(0)
 	w.pace = tickLength
-	if w.writes == writes && len(w.move.programs) == 0 {
+	if w.writes == writes && len(w.takeover.programs) == 0 {
 		w.pace = 5 * tickLength
 	}
 }
@@ -143,7 +143,7 @@ func (w *world) strideUntil(reached func() bool) bool {
 
 // leaveTakeoverAlone ends the faults, but no one touches the source or the spec. The takeover must finish, or be
 // canceled with its fence lifted, or ask for an administrator. A pause must not last while the operator could end it.
-func (w *world) leaveMoveAlone() {
+func (w *world) leaveTakeoverAlone() {
 	w.log("the faults end, and no one acts")
 	w.faults, w.interruptions = nil, nil
 	w.hibernate(false)
@@ -154,26 +154,26 @@ func (w *world) leaveMoveAlone() {
 		if calm++; w.asked() != reason || reason == v1alpha1.ReasonStopSource && w.takeOverStatus().Deadline != nil {
 			reason, calm = w.asked(), 0
 		}
-		return w.move.launched || w.formed != 0 && w.move.abandoned || reason != "" && calm >= 8
+		return w.takeover.launched || w.formed != 0 && w.takeover.abandoned || reason != "" && calm >= 8
 	})
-	switch s := w.move.current(); {
+	switch s := w.takeover.current(); {
 	case w.failed():
 	case !ended && reason == v1alpha1.ReasonStopSource && w.cluster().Spec.Adopt.MaxPause.Hours() > 1:
 		// The user has allowed a pause that outlasts the schedule.
 	case !ended:
 		w.fail("the takeover neither finishes nor asks for an administrator: %s", describeStatus(w.cluster()))
-	case w.move.launched:
-		w.seen.faults[movedAlone]++
-	case w.move.taken == nil && s.fenced() && s.quorate() && !w.move.strayFence:
+	case w.takeover.launched:
+		w.seen.faults[finishedAlone]++
+	case w.takeover.taken == nil && s.fenced() && s.quorate() && !w.takeover.strayFence:
 		w.fail("the source stays fenced, although the operator can reach it: %s", describeStatus(w.cluster()))
 	case reason != "":
 		w.seen.faults[endsWith+reason]++
 	}
 }
 
-// finishMove follows the status until the cluster is as specified. No cluster but the one taken over stays fenced.
-func (w *world) finishMove() {
-	m := w.move
+// finishTakeover follows the status until the cluster is as specified. No cluster but the one taken over stays fenced.
+func (w *world) finishTakeover() {
+	m := w.takeover
 	w.log("the user follows the status")
 	w.setMaxPause(max(2*time.Minute, w.maxPause()))
 	if !w.strideUntil(func() bool { w.followStatus(); return m.launched || w.formed != 0 && m.abandoned }) {
@@ -186,7 +186,7 @@ func (w *world) finishMove() {
 		return
 	}
 	if m.taken != nil || !m.abandoned {
-		w.checkMovedIn()
+		w.checkTakenOver()
 	}
 	if slices.ContainsFunc(m.sources[:], func(s *source) bool {
 		return s.fenced() && !m.strayFence && (m.taken == nil || m.taken.source != s)

@@ -14,7 +14,7 @@ import (
 
 // checkFence: nothing is fenced unless the answering cluster has the ID of a consent.
 func (w *world) checkFence(s *source) {
-	if !w.move.agreed[s.id] {
+	if !w.takeover.agreed[s.id] {
 		w.fail("cluster %x is fenced, although spec.adopt.takeOver has never named it", s.id)
 	}
 }
@@ -47,14 +47,14 @@ func (w *world) checkLift(fence uint64) {
 			w.fail("the fence is lifted, although Pod %s can set it again", pod.Name)
 		}
 	}
-	for _, copied := range w.move.restored {
+	for _, copied := range w.takeover.restored {
 		copied.lifted = copied.lifted || copied.fence == fence
 	}
 }
 
-// checkMoveWrite checks the writes that start or delete a copy, by what was true when the operator sent them.
-func (w *world) checkMoveWrite(op *operator, verb string, obj client.Object) {
-	if w.move == nil {
+// checkTakeoverWrite checks the writes that start or delete a copy, by what was true when the operator sent them.
+func (w *world) checkTakeoverWrite(op *operator, verb string, obj client.Object) {
+	if w.takeover == nil {
 		return
 	}
 	switch o := obj.(type) {
@@ -90,7 +90,7 @@ func (w *world) copyOf(token string) *sourceCopy {
 
 func (w *world) copyOn(claim *corev1.PersistentVolumeClaim) *sourceCopy {
 	if d := w.kube.disks[claim.Spec.VolumeName]; d != nil {
-		return w.move.restored[d.dir]
+		return w.takeover.restored[d.dir]
 	}
 	return nil
 }
@@ -136,7 +136,7 @@ func (w *world) checkLostWrites(op *operator, r *state.Recovery, c *sourceCopy) 
 
 // checkFirstPod: no new member starts while an old one answers, and none starts empty while spec.adopt is set.
 func (w *world) checkFirstPod(op *operator, pod *corev1.Pod) {
-	m := w.move
+	m := w.takeover
 	switch c := w.copyOf(w.latch().Token); {
 	case m.launched:
 	case c == nil && !m.abandoned:
@@ -164,7 +164,7 @@ func (w *world) checkCopyDeletion(name string) {
 // checkLease: the client renews its lease at any old member that serves it, so the lease must not be running out in the
 // new cluster meanwhile. No operator can keep someone from starting the source again later.
 func (w *world) checkLease() {
-	m := w.move
+	m := w.takeover
 	if m.taken == nil {
 		m.taken = w.copyOf(w.latch().Token)
 	}
@@ -180,9 +180,9 @@ func (w *world) checkLease() {
 	}
 }
 
-// checkMovedIn: the cluster begins with all writes of its copy, and the source keeps its fence.
-func (w *world) checkMovedIn() {
-	c, has := w.move.taken, w.etcd.AcknowledgedWrites(w.formed)
+// checkTakenOver: the cluster begins with all writes of its copy, and the source keeps its fence.
+func (w *world) checkTakenOver() {
+	c, has := w.takeover.taken, w.etcd.AcknowledgedWrites(w.formed)
 	switch {
 	case c == nil:
 		w.fail("the cluster is ready without the source's data")
@@ -191,6 +191,6 @@ func (w *world) checkMovedIn() {
 	case !c.source.fenced() && len(c.source.disarmed) == c.disarms:
 		w.fail("the source that was replaced has lost its fence")
 	default:
-		w.seen.faults[movedIn]++
+		w.seen.faults[tookOver]++
 	}
 }

@@ -24,7 +24,7 @@ const (
 	copySlice = 10 * time.Millisecond
 )
 
-// Kinds that only a move can meet.
+// Kinds that only a takeover can meet.
 var (
 	TrialKilled  = Kind{"trial copy killed", Instant, (*scene).killCopy}
 	CopyKilled   = Kind{"final copy killed", Instant, (*scene).killFencedCopy}
@@ -32,8 +32,8 @@ var (
 	SourceKilled = Kind{"source leader killed", Instant, (*scene).killSourceLeader}
 )
 
-// MoveKinds are the faults that only a move can meet.
-func MoveKinds() []Kind { return []Kind{TrialKilled, CopyKilled, CopyDeleted, SourceKilled} }
+// TakeoverKinds are the faults that only a takeover can meet.
+func TakeoverKinds() []Kind { return []Kind{TrialKilled, CopyKilled, CopyDeleted, SourceKilled} }
 
 // copyPod is the restore Pod, until it has finished.
 func (s *scene) copyPod(ctx context.Context) (*corev1.Pod, error) {

@@ -7,7 +7,7 @@ import (
 )
 
 // takeover is the etcd that the user wants to take over, and the outcome. It is nil in other schedules.
-type move struct {
+type takeover struct {
 	// sources are the cluster that the endpoints lead to, and a stopped one that can take its place.
 	sources [2]*source
 	// programs run in restore Pods, and copies counts their downloads.
@@ -30,8 +30,8 @@ type move struct {
 	over bool
 }
 
-func newMove(members int) *move {
-	m := &move{
+func newTakeover(members int) *takeover {
+	m := &takeover{
 		sources:  [2]*source{newSource(0xa11ce, members), newSource(0xb0b, members)},
 		restored: map[*etcdmodel.DataDir]*sourceCopy{}, agreed: map[uint64]bool{},
 	}
@@ -41,11 +41,11 @@ func newMove(members int) *move {
 	return m
 }
 
-func (m *move) current() *source { return m.sources[0] }
+func (m *takeover) current() *source { return m.sources[0] }
 
-// tickMove lets the source's client write and renew its lease, and the operators' watches see that.
-func (w *world) tickMove() {
-	m := w.move
+// tickTakeover lets the source's client write and renew its lease, and the operators' watches see that.
+func (w *world) tickTakeover() {
+	m := w.takeover
 	if m == nil {
 		return
 	}
@@ -58,7 +58,7 @@ func (w *world) tickMove() {
 }
 
 func (w *world) useSource() {
-	w.move.current().put()
+	w.takeover.current().put()
 	for _, op := range w.operators {
 		op.sources.poll()
 	}
@@ -68,9 +68,9 @@ func (w *world) useSource() {
 func (w *world) startSource(members ...*sourceMember) {
 	for _, m := range members {
 		if !m.runs && !m.streams {
-			w.log("%s of cluster %x starts", m.name, w.move.current().id)
+			w.log("%s of cluster %x starts", m.name, w.takeover.current().id)
 			m.start()
-			w.move.returned = true
+			w.takeover.returned = true
 		}
 	}
 }
@@ -81,7 +81,7 @@ func (w *world) stopSource(kill bool, members ...*sourceMember) {
 		if !m.runs {
 			continue
 		}
-		w.log("%s of cluster %x stops, at once: %t", m.name, w.move.current().id, kill)
+		w.log("%s of cluster %x stops, at once: %t", m.name, w.takeover.current().id, kill)
 		if m.stop(w.now); kill {
 			m.kill()
 		}
@@ -90,7 +90,7 @@ func (w *world) stopSource(kill bool, members ...*sourceMember) {
 
 // replaceSource lets the other cluster answer at the source's URLs, as after a reinstallation or a wrong DNS record.
 func (w *world) replaceSource() {
-	m := w.move
+	m := w.takeover
 	for _, member := range m.current().members {
 		member.kill()
 	}
@@ -101,7 +101,7 @@ func (w *world) replaceSource() {
 
 // wipeSource restarts a source that has no volumes. Its ID follows from its configuration, so it stays the same.
 func (w *world) wipeSource() {
-	old := w.move.current()
+	old := w.takeover.current()
 	w.log("cluster %x loses its data", old.id)
 	if r := w.restoring(); r != nil && r.TakeOver.Copy != nil {
 		if c := w.copyOf(r.To); c != nil && c.source == old {
@@ -111,13 +111,13 @@ func (w *world) wipeSource() {
 	for _, member := range old.members {
 		member.kill()
 	}
-	w.move.sources[0] = newSource(old.id, len(old.members))
-	w.startSource(w.move.current().members...)
+	w.takeover.sources[0] = newSource(old.id, len(old.members))
+	w.startSource(w.takeover.current().members...)
 }
 
 // disarmByHand is etcdctl alarm disarm, after which the client writes at once.
 func (w *world) disarmByHand() {
-	s := w.move.current()
+	s := w.takeover.current()
 	if !s.quorate() || len(s.alarms) == 0 {
 		return
 	}
@@ -137,9 +137,9 @@ func (c *sourceCopy) disarmedBy(deadline time.Time) bool {
 
 // What schedules with takeovers count. The coverage check requires the common ones.
 const (
-	movedIn        = "a cluster takes over its source"
-	movedAlone     = "left alone, a move finishes"
-	endsWith       = "left alone, a move ends with "
+	tookOver       = "a cluster takes over its source"
+	finishedAlone  = "left alone, a takeover finishes"
+	endsWith       = "left alone, a takeover ends with "
 	copiedAgain    = "a fenced source changes during the copy, and is copied again"
 	sourceReturns  = "the status warns that the source runs again"
 	unnoticedWrite = "writes after a manual disarm are lost, because no operator process that saw them survived"
