@@ -13,7 +13,7 @@ import (
 
 // issued are all certificates that the operator makes for a new cluster.
 type issued struct {
-	authorities  map[state.Side]pki.Pair
+	cas          map[state.Side]pki.Pair
 	certificates map[state.CertificateName]pki.Pair
 }
 
@@ -25,10 +25,10 @@ func issueAll(c *v1alpha1.EtcdCluster, now time.Time) (issued, error) {
 		if err != nil {
 			return issued{}, fmt.Errorf("make the %s CA: %w", side, err)
 		}
-		out.authorities[side] = ca
+		out.cas[side] = ca
 	}
 	for _, name := range state.CertificateNames() {
-		p, err := pki.Issue(out.authorities[name.Side()], resources.CertificateRequest(c, name, nil, 0), now)
+		p, err := pki.Issue(out.cas[name.Side()], resources.CertificateRequest(c, name, nil, 0), now)
 		if err != nil {
 			return issued{}, fmt.Errorf("issue the %s certificate: %w", name, err)
 		}
@@ -53,8 +53,8 @@ func prepareCertificates(c *v1alpha1.EtcdCluster, now time.Time) (*certificates,
 		return nil, err
 	}
 	return &certificates{
-		PeerCA:   all.authorities[state.PeerSide],
-		ClientCA: all.authorities[state.ClientSide],
+		PeerCA:   all.cas[state.PeerSide],
+		ClientCA: all.cas[state.ClientSide],
 		Peer:     all.certificates[state.PeerCertificate],
 		Server:   all.certificates[state.ServerCertificate],
 		PeerName: resources.PeerCommonName(c),

@@ -94,7 +94,7 @@ func (s *stage) loseVolume(ctx context.Context, l *sample) error {
 	lost := followers[0]
 	w, chains := s.replacing(refilled, leader, lost)
 	t, err := s.timeInUse(ctx, l, volumeLost, w, chains, func(ctx context.Context) error {
-		if err := deleteClaim(ctx, s.env.Client, &lost.pod); err != nil {
+		if err := deletePVC(ctx, s.env.Client, &lost.pod); err != nil {
 			return err
 		}
 		if err := deletePod(ctx, s.env.Client, &lost.pod); err != nil {
@@ -154,15 +154,15 @@ func deletePod(ctx context.Context, c client.Client, pod *corev1.Pod, how ...cli
 	return nil
 }
 
-// deleteClaim deletes the Pod's PVC, which Kubernetes keeps until the Pod is gone.
-func deleteClaim(ctx context.Context, c client.Client, pod *corev1.Pod) error {
+// deletePVC deletes the Pod's PVC, which Kubernetes keeps until the Pod is gone.
+func deletePVC(ctx context.Context, c client.Client, pod *corev1.Pod) error {
 	i := slices.IndexFunc(pod.Spec.Volumes, func(v corev1.Volume) bool { return v.PersistentVolumeClaim != nil })
 	if i < 0 {
 		return fmt.Errorf("the Pod %s has no PVC", pod.Name)
 	}
 	name := pod.Spec.Volumes[i].PersistentVolumeClaim.ClaimName
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: name}}
-	if err := c.Delete(ctx, claim); err != nil {
+	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: name}}
+	if err := c.Delete(ctx, pvc); err != nil {
 		return fmt.Errorf("delete PVC %s: %w", name, err)
 	}
 	return nil

@@ -36,7 +36,7 @@ func measureIssue(o options) (issuing, error) {
 			if err != nil {
 				return r, err
 			}
-			r.Authorities, r.Certificates = len(all.authorities), len(all.certificates)
+			r.Authorities, r.Certificates = len(all.cas), len(all.certificates)
 		}
 		after, err := ownCPU()
 		if err != nil {

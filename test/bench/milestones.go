@@ -24,11 +24,11 @@ import (
 // picture is all of a namespace that milestones look at.
 type picture struct {
 	pods       []corev1.Pod
-	claims     []corev1.PersistentVolumeClaim
+	pvcs       []corev1.PersistentVolumeClaim
 	secrets    []corev1.Secret
 	configMaps []corev1.ConfigMap
 	endpoints  []discoveryv1.EndpointSlice
-	budgets    []policyv1.PodDisruptionBudget
+	pdbs       []policyv1.PodDisruptionBudget
 	cluster    *v1alpha1.EtcdCluster
 }
 
@@ -43,7 +43,7 @@ const (
 	milestoneLatch        = "latch created"
 	milestoneCertificates = "certificates published"
 	milestoneTrust        = "trust published"
-	milestoneClaims       = "volume claims created"
+	milestonePVCs         = "volume claims created"
 	milestonePods         = "Pods created"
 	milestoneBound        = "volumes bound"
 	milestoneScheduled    = "Pods scheduled"
@@ -61,19 +61,19 @@ func milestones(members int) []milestone {
 	pods := func(name string, is func(*corev1.Pod) bool) milestone {
 		return milestone{name, func(p picture) bool { return all(p.pods, members, is) }}
 	}
-	claims := func(name string, is func(*corev1.PersistentVolumeClaim) bool) milestone {
-		return milestone{name, func(p picture) bool { return all(p.claims, members, is) }}
+	pvcs := func(name string, is func(*corev1.PersistentVolumeClaim) bool) milestone {
+		return milestone{name, func(p picture) bool { return all(p.pvcs, members, is) }}
 	}
 	return []milestone{
 		{milestoneLatch, func(p picture) bool { return latch(p) != nil }},
 		{milestoneCertificates, hasCertificates},
 		{milestoneTrust, hasTrust},
-		claims(milestoneClaims, func(*corev1.PersistentVolumeClaim) bool { return true }),
+		pvcs(milestonePVCs, func(*corev1.PersistentVolumeClaim) bool { return true }),
 		pods(milestonePods, func(*corev1.Pod) bool { return true }),
-		claims(milestoneBound, func(c *corev1.PersistentVolumeClaim) bool { return c.Status.Phase == corev1.ClaimBound }),
+		pvcs(milestoneBound, func(c *corev1.PersistentVolumeClaim) bool { return c.Status.Phase == corev1.ClaimBound }),
 		pods(milestoneScheduled, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" }),
 		pods(milestoneRunning, running),
-		claims(milestoneRecorded, func(c *corev1.PersistentVolumeClaim) bool {
+		pvcs(milestoneRecorded, func(c *corev1.PersistentVolumeClaim) bool {
 			return c.Annotations[resources.AnnotationStarted] == "true"
 		}),
 		pods(milestoneSealed, func(p *corev1.Pod) bool {
@@ -225,20 +225,20 @@ func (j *journal) look(ctx context.Context) {
 
 func (j *journal) picture(ctx context.Context) (picture, error) {
 	var pods corev1.PodList
-	var claims corev1.PersistentVolumeClaimList
+	var pvcs corev1.PersistentVolumeClaimList
 	var secrets corev1.SecretList
 	var configMaps corev1.ConfigMapList
 	var endpoints discoveryv1.EndpointSliceList
-	var budgets policyv1.PodDisruptionBudgetList
+	var pdbs policyv1.PodDisruptionBudgetList
 	var clusters v1alpha1.EtcdClusterList
-	for _, list := range []client.ObjectList{&pods, &claims, &secrets, &configMaps, &endpoints, &budgets, &clusters} {
+	for _, list := range []client.ObjectList{&pods, &pvcs, &secrets, &configMaps, &endpoints, &pdbs, &clusters} {
 		if err := j.objects.List(ctx, list); err != nil {
 			return picture{}, fmt.Errorf("read the watched objects: %w", err)
 		}
 	}
 	p := picture{
-		pods: pods.Items, claims: claims.Items, secrets: secrets.Items, configMaps: configMaps.Items,
-		endpoints: endpoints.Items, budgets: budgets.Items,
+		pods: pods.Items, pvcs: pvcs.Items, secrets: secrets.Items, configMaps: configMaps.Items,
+		endpoints: endpoints.Items, pdbs: pdbs.Items,
 	}
 	if len(clusters.Items) > 0 {
 		p.cluster = &clusters.Items[0]

@@ -13,32 +13,32 @@ import (
 )
 
 func TestRemovalBegun(t *testing.T) {
-	budget := func(least int) picture {
-		return picture{budgets: []policyv1.PodDisruptionBudget{
+	pdb := func(least int) picture {
+		return picture{pdbs: []policyv1.PodDisruptionBudget{
 			{Spec: policyv1.PodDisruptionBudgetSpec{MinAvailable: new(intstr.FromInt(least))}},
 		}}
 	}
-	claim := func(id, key string) picture {
+	pvc := func(id, key string) picture {
 		c := corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
 			resources.AnnotationMemberID: id,
 		}}}
 		if key != "" {
 			c.Annotations[key] = "true"
 		}
-		return picture{claims: []corev1.PersistentVolumeClaim{c}}
+		return picture{pvcs: []corev1.PersistentVolumeClaim{c}}
 	}
 	for name, tc := range map[string]struct {
 		picture picture
 		want    bool
 	}{
 		"nothing is there":                   {picture{}, false},
-		"the PDB at rest":                    {budget(2), false},
-		"a PDB that protects all voters":     {budget(3), true},
-		"a PDB without minAvailable":         {picture{budgets: []policyv1.PodDisruptionBudget{{}}}, false},
-		"a PVC without a removal annotation": {claim("abc", ""), false},
-		"its removal is about to be sent":    {claim("abc", resources.AnnotationRetiring), true},
-		"it is removed already":              {claim("abc", resources.AnnotationRetired), true},
-		"another member retires":             {claim("def", resources.AnnotationRetiring), false},
+		"the PDB at rest":                    {pdb(2), false},
+		"a PDB that protects all voters":     {pdb(3), true},
+		"a PDB without minAvailable":         {picture{pdbs: []policyv1.PodDisruptionBudget{{}}}, false},
+		"a PVC without a removal annotation": {pvc("abc", ""), false},
+		"its removal is about to be sent":    {pvc("abc", resources.AnnotationRetiring), true},
+		"it is removed already":              {pvc("abc", resources.AnnotationRetired), true},
+		"another member retires":             {pvc("def", resources.AnnotationRetiring), false},
 	} {
 		if got := removalBegun(tc.picture, 0xabc); got != tc.want {
 			t.Errorf("%s: begun is %t, want %t", name, got, tc.want)

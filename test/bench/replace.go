@@ -38,7 +38,7 @@ func (s *byHand) exchange(ctx context.Context, leader, lost member) (learner uin
 // replace force-deletes the Pod only after the member's removal is confirmed: the removal is the fence.
 func (s *byHand) replace(ctx context.Context, leader, lost member) (decided time.Time, err error) {
 	decided = time.Now()
-	if err := deleteClaim(ctx, s.client, &lost.pod); err != nil {
+	if err := deletePVC(ctx, s.client, &lost.pod); err != nil {
 		return decided, err
 	}
 	id, err := s.exchange(ctx, leader, lost)
@@ -61,12 +61,12 @@ func (s operated) replace(ctx context.Context, _, lost member) (decided time.Tim
 // removalBegun reports whether the removal of one of three voters was announced to Kubernetes, by a disruption budget
 // that allows no other one to stop, or recorded on its volume.
 func removalBegun(p picture, id uint64) bool {
-	for _, b := range p.budgets {
+	for _, b := range p.pdbs {
 		if least := b.Spec.MinAvailable; least != nil && least.IntValue() == 3 {
 			return true
 		}
 	}
-	for _, c := range p.claims {
+	for _, c := range p.pvcs {
 		if c.Annotations[resources.AnnotationMemberID] == resources.FormatID(id) &&
 			(c.Annotations[resources.AnnotationRetiring] != "" || c.Annotations[resources.AnnotationRetired] != "") {
 			return true

@@ -115,7 +115,7 @@ func losePod(r *draws, w *world, how string) {
 		return
 	}
 	pod := pickPod(r, pods)
-	last := w.ephemeral() && w.formed == 0 || w.formed != 0 && !w.kube.claimStays(pod) && !w.affordable(pod)
+	last := w.ephemeral() && w.formed == 0 || w.formed != 0 && !w.kube.pvcStays(pod) && !w.affordable(pod)
 	if how != "kill" && last {
 		return
 	}

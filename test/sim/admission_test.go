@@ -26,7 +26,7 @@ func admissionActions(w *world) []action {
 		}},
 		{"a member loses its Pod, and no other is created", 5, always, func(r *draws) {
 			pod := anyPod(r, w)
-			if pod == nil || claimOf(pod) == "" && !w.affordable(pod) {
+			if pod == nil || pvcOf(pod) == "" && !w.affordable(pod) {
 				return
 			}
 			w.refusePods(how(r), pod.Name)

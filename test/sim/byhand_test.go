@@ -67,9 +67,9 @@ func (w *world) undoRefused() bool {
 			return true
 		}
 	case asked("set spec.version back"):
-		for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-			if claim.Annotations[resources.AnnotationRetired] == "" {
-				w.editVersion(claim.Annotations[resources.AnnotationVersion])
+		for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+			if pvc.Annotations[resources.AnnotationRetired] == "" {
+				w.editVersion(pvc.Annotations[resources.AnnotationVersion])
 				return true
 			}
 		}

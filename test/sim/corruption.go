@@ -28,7 +28,7 @@ func (w *world) corrupt(pod *corev1.Pod, named string) {
 		return
 	}
 	for _, other := range view[*corev1.Pod](w.store) {
-		if claimOf(other) == "" && !w.affordable(pod, other) {
+		if pvcOf(other) == "" && !w.affordable(pod, other) {
 			return // an eviction before the alarm is seen would destroy too much ephemeral data
 		}
 	}
@@ -144,8 +144,8 @@ func (w *world) deleteWrongData() bool {
 			continue
 		}
 		w.log("the user deletes the corrupt data of %s", pod.Name)
-		if claim := claimOf(pod); claim != "" {
-			must(w.store.remove(ref{"PersistentVolumeClaim", pod.Namespace, claim}, nil, false))
+		if pvc := pvcOf(pod); pvc != "" {
+			must(w.store.remove(ref{"PersistentVolumeClaim", pod.Namespace, pvc}, nil, false))
 		}
 		must(w.store.remove(refOf(pod), nil, false))
 		return true

@@ -101,8 +101,8 @@ func (w *world) destroy(keepRecords bool) {
 	for _, pod := range all[*corev1.Pod](w.store) {
 		deleteNamed(w, "Pod", pod.Name)
 	}
-	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
-		deleteNamed(w, "PersistentVolumeClaim", claim.Name)
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
 	}
 	for _, cm := range all[*corev1.ConfigMap](w.store) {
 		if !keepRecords || cm.Labels[resources.ComponentLabel] != resources.ComponentRecovery {

@@ -13,7 +13,7 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 	state, _ := w.etcd.State(string(pod.UID))
 	t := w.truth()
 	leaving, listed := t.find(state.MemberID)
-	if !t.quorate || w.formed == 0 || !w.budgeted(pod) || !listed || !leaving.Voter || !leaving.Healthy || !w.reported(t) {
+	if !t.quorate || w.formed == 0 || !w.hasPDB(pod) || !listed || !leaving.Voter || !leaving.Healthy || !w.reported(t) {
 		return
 	}
 	after := t.stopped(state.MemberID)
@@ -23,7 +23,7 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 }
 
 // hasPDB reports whether a PDB covers the Pod. It may have been deleted.
-func (w *world) budgeted(pod *corev1.Pod) bool {
+func (w *world) hasPDB(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(view[*policyv1.PodDisruptionBudget](w.store), func(pdb *policyv1.PodDisruptionBudget) bool {
 		return selects(pdb, pod)
 	})

@@ -42,11 +42,11 @@ func (k *kube) goOnDraining() {
 // onlyCopy reports whether an eviction would destroy data, which no user intends: the Pod holds the cluster's only
 // copy, or it holds data and the PDB was deleted, or a majority of the data would be lost with its volume.
 func (k *kube) onlyCopy(pod *corev1.Pod) bool {
-	if claimOf(pod) != "" {
-		return k.world.formed != 0 && !k.claimStays(pod) && !k.world.affordable(pod)
+	if pvcOf(pod) != "" {
+		return k.world.formed != 0 && !k.pvcStays(pod) && !k.world.affordable(pod)
 	}
 	voters, _ := standing(k.world.truth().members)
-	return voters <= 1 || !k.world.budgeted(pod)
+	return voters <= 1 || !k.world.hasPDB(pod)
 }
 
 // evictOne asks for the eviction of one of the Pods.
@@ -68,7 +68,7 @@ func (k *kube) evict(pod *corev1.Pod) {
 		}
 		// The operator answers only for its PDB, not for what others have just done to the Pods.
 		observed := pdb.Status.ObservedGeneration >= pdb.Generation
-		k.reportBudget(pdb)
+		k.reportPDB(pdb)
 		// IfHealthyBudget: a Pod that is not ready may be evicted while the PDB is met without it.
 		if s := pdb.Status; !podReady(pod) && s.CurrentHealthy >= s.DesiredHealthy && s.DesiredHealthy > 0 {
 			continue
@@ -96,8 +96,8 @@ func selects(pdb *policyv1.PodDisruptionBudget, pod *corev1.Pod) bool {
 	return pdb.Namespace == pod.Namespace && selector.Matches(labels.Set(pod.Labels))
 }
 
-// reportBudget is the disruption controller (pkg/controller/disruption/disruption.go, updatePdbStatus).
-func (k *kube) reportBudget(pdb *policyv1.PodDisruptionBudget) {
+// reportPDB is the disruption controller (pkg/controller/disruption/disruption.go, updatePdbStatus).
+func (k *kube) reportPDB(pdb *policyv1.PodDisruptionBudget) {
 	before := pdb.DeepCopy()
 	pdb.Status = policyv1.PodDisruptionBudgetStatus{ObservedGeneration: pdb.Generation}
 	for _, pod := range all[*corev1.Pod](k.world.store) {

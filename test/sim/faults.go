@@ -71,11 +71,11 @@ func (w *world) faultAt(op *operator, call string) (outcome etcdmodel.Outcome, r
 			w.kube.evictOne(f.evicted)
 		case f.other:
 			w.log("meanwhile the other operator reconciles")
-			before := w.authorities()
+			before := w.caVersions()
 			w.operators[1-w.indexOf(op)].cache.sync()
 			w.reconcile(1 - w.indexOf(op))
 			// A Pod that the first operator is about to create loads the previous trust bundle.
-			w.interrupted = w.interrupted || w.authorities() != before
+			w.interrupted = w.interrupted || w.caVersions() != before
 		case f.crash && !f.after:
 			panic(crash{})
 		case f.crash:

@@ -124,9 +124,9 @@ func wantedVoters(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Rep
 
 // runsOnCopy reports whether the member's PVC is bound to another PersistentVolume than it recorded.
 func (w *world) runsOnCopy(id uint64) bool {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		recorded := claim.Annotations[resources.AnnotationVolumeName]
-		if memberOf(claim) == id && recorded != "" && recorded != claim.Spec.VolumeName {
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		recorded := pvc.Annotations[resources.AnnotationVolumeName]
+		if memberOf(pvc) == id && recorded != "" && recorded != pvc.Spec.VolumeName {
 			return true
 		}
 	}

@@ -71,9 +71,9 @@ func (w *world) mayStartEmpty(id string) bool {
 			return pod.Annotations[resources.AnnotationInitialClusterState] != "existing"
 		}
 	}
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if isOf(claim, id) {
-			return claim.Annotations[resources.AnnotationStarted] == ""
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if isOf(pvc, id) {
+			return pvc.Annotations[resources.AnnotationStarted] == ""
 		}
 	}
 	return false // the latch records that it was launched

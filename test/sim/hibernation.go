@@ -28,11 +28,11 @@ func (w *world) hibernated() bool {
 // checkSleep: a running member is stopped for hibernation only if its volume is not being deleted and records that it
 // ran, and no membership change is in flight.
 func (w *world) checkSleep(pod *corev1.Pod) {
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
 	switch {
-	case !exists || claim.DeletionTimestamp != nil:
+	case !exists || pvc.DeletionTimestamp != nil:
 		w.fail("Pod %s is stopped to hibernate, although its PVC is being deleted", pod.Name)
-	case claim.Annotations[resources.AnnotationStarted] == "":
+	case pvc.Annotations[resources.AnnotationStarted] == "":
 		w.fail("Pod %s is stopped to hibernate, although nothing records that it ran", pod.Name)
 	}
 	for _, m := range w.truth().members {

@@ -98,15 +98,15 @@ func (w *world) checkStart(pod *corev1.Pod) {
 	if pod.Labels[resources.ComponentLabel] == resources.ComponentInspection {
 		return
 	}
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
-	if exists && claim.Annotations[resources.AnnotationRetired] != "" {
-		w.fail("Pod %s is created on the retired volume %s", pod.Name, claim.Name)
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
+	if exists && pvc.Annotations[resources.AnnotationRetired] != "" {
+		w.fail("Pod %s is created on the retired volume %s", pod.Name, pvc.Name)
 	}
 	if exists && !isHelper(pod) {
-		recorded := claim.Annotations[resources.AnnotationVolumeName]
-		if bound := claim.Spec.VolumeName; recorded != "" && bound != "" && recorded != bound {
+		recorded := pvc.Annotations[resources.AnnotationVolumeName]
+		if bound := pvc.Spec.VolumeName; recorded != "" && bound != "" && recorded != bound {
 			w.fail("Pod %s is created on the PVC %s, which is bound to %s and records %s",
-				pod.Name, claim.Name, bound, recorded)
+				pod.Name, pvc.Name, bound, recorded)
 		}
 	}
 }
@@ -161,7 +161,7 @@ func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
 	if w.useless(pod) {
 		return
 	}
-	if claimOf(pod) != "" && w.admission.refuses(pod) == againstRule {
+	if pvcOf(pod) != "" && w.admission.refuses(pod) == againstRule {
 		w.fail("Pod %s is deleted, although a policy denies its replacement", pod.Name)
 	}
 	after := t.stopped(member)
@@ -194,8 +194,8 @@ func (t truth) lists(id uint64) bool {
 
 // checkVolumeDeletion: the volume of a listed member is never deleted, and no volume is while the member list is
 // unknown.
-func (w *world) checkVolumeDeletion(claim *corev1.PersistentVolumeClaim) {
-	live, exists := get[*corev1.PersistentVolumeClaim](w.store, claim.Namespace, claim.Name)
+func (w *world) checkVolumeDeletion(pvc *corev1.PersistentVolumeClaim) {
+	live, exists := get[*corev1.PersistentVolumeClaim](w.store, pvc.Namespace, pvc.Name)
 	if exists && w.losses.kept[live.UID] {
 		w.fail("volume %s is deleted, although it must be kept since the quorum was lost", live.Name)
 	}
@@ -220,9 +220,9 @@ func (w *world) checkVolumeDeletion(claim *corev1.PersistentVolumeClaim) {
 
 // checkBootstrap: a latch is never created over existing data, except to resume from it.
 func (w *world) checkBootstrap() {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if claim.Annotations[resources.AnnotationRetired] == "" && w.formed == 0 {
-			w.log("a latch is created beside volume %s", claim.Name)
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if pvc.Annotations[resources.AnnotationRetired] == "" && w.formed == 0 {
+			w.log("a latch is created beside volume %s", pvc.Name)
 		}
 	}
 }
@@ -230,10 +230,10 @@ func (w *world) checkBootstrap() {
 // checkRetired: no listed member's volume is retired.
 func (w *world) checkRetired() {
 	t := w.truth()
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		id, err := resources.ParseID(claim.Annotations[resources.AnnotationMemberID])
-		if err == nil && claim.Annotations[resources.AnnotationRetired] != "" && t.lists(id) {
-			w.fail("volume %s is retired, although member %x is listed", claim.Name, id)
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		id, err := resources.ParseID(pvc.Annotations[resources.AnnotationMemberID])
+		if err == nil && pvc.Annotations[resources.AnnotationRetired] != "" && t.lists(id) {
+			w.fail("volume %s is retired, although member %x is listed", pvc.Name, id)
 		}
 	}
 }

@@ -47,11 +47,11 @@ func newKube(w *world, nodes int) *kube {
 func (k *kube) tick() {
 	k.collect()
 	k.endOrphans()
-	for _, claim := range all[*corev1.PersistentVolumeClaim](k.world.store) {
-		k.finishClaim(claim)
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](k.world.store) {
+		k.finishPVC(pvc)
 	}
-	for _, claim := range all[*corev1.PersistentVolumeClaim](k.world.store) {
-		k.expand(claim)
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](k.world.store) {
+		k.expand(pvc)
 	}
 	for _, pv := range all[*corev1.PersistentVolume](k.world.store) {
 		k.finishVolume(pv)
@@ -71,7 +71,7 @@ func (k *kube) tick() {
 	}
 	k.collectPods()
 	for _, pdb := range all[*policyv1.PodDisruptionBudget](k.world.store) {
-		k.reportBudget(pdb)
+		k.reportPDB(pdb)
 	}
 }
 

@@ -70,13 +70,13 @@ func (k *kube) runPod(pod *corev1.Pod) {
 	c := k.containers[pod.UID]
 	if c == nil {
 		c = &container{dir: &etcdmodel.DataDir{}, node: pod.Spec.NodeName, paths: pathsOf(pod)}
-		if name := claimOf(pod); name != "" {
-			claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
-			if !exists || !k.usable(claim.Spec.VolumeName) {
+		if name := pvcOf(pod); name != "" {
+			pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
+			if !exists || !k.usable(pvc.Spec.VolumeName) {
 				k.cannotMount(pod)
 				return
 			}
-			c.dir = k.disks[claim.Spec.VolumeName].dir
+			c.dir = k.disks[pvc.Spec.VolumeName].dir
 		}
 		k.containers[pod.UID] = c
 	}

@@ -42,12 +42,12 @@ func (w *world) loseQuorum(left int) {
 	}
 	w.log("all but %d of %d voters lose their volumes", left, voters)
 	w.seen.faults["a majority loses its data"]++
-	for _, claim := range w.keepVolumes(t) {
-		if m, listed := t.find(memberOf(claim)); listed && m.Voter && left > 0 {
+	for _, pvc := range w.keepVolumes(t) {
+		if m, listed := t.find(memberOf(pvc)); listed && m.Voter && left > 0 {
 			left--
 			continue
 		}
-		w.detach(claim)
+		w.detach(pvc)
 	}
 }
 
@@ -55,18 +55,18 @@ func (w *world) loseQuorum(left int) {
 func (w *world) keepVolumes(t truth) []*corev1.PersistentVolumeClaim {
 	w.losses.lost[w.formed] = t
 	var kept []*corev1.PersistentVolumeClaim
-	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
-		if memberOf(claim) != 0 && claim.Annotations[resources.AnnotationRetired] == "" && !w.isRestoredCopy(claim) {
-			w.losses.kept[claim.UID] = true
-			kept = append(kept, claim)
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		if memberOf(pvc) != 0 && pvc.Annotations[resources.AnnotationRetired] == "" && !w.isRestoredCopy(pvc) {
+			w.losses.kept[pvc.UID] = true
+			kept = append(kept, pvc)
 		}
 	}
 	return kept
 }
 
 // memberOf returns the volume's member ID, or 0.
-func memberOf(claim *corev1.PersistentVolumeClaim) uint64 {
-	id, err := resources.ParseID(claim.Annotations[resources.AnnotationMemberID])
+func memberOf(pvc *corev1.PersistentVolumeClaim) uint64 {
+	id, err := resources.ParseID(pvc.Annotations[resources.AnnotationMemberID])
 	if err != nil {
 		return 0
 	}
@@ -74,16 +74,16 @@ func memberOf(claim *corev1.PersistentVolumeClaim) uint64 {
 }
 
 // detach removes a volume but keeps its content. A process on a partitioned node keeps running.
-func (w *world) detach(claim *corev1.PersistentVolumeClaim) {
+func (w *world) detach(pvc *corev1.PersistentVolumeClaim) {
 	for _, pod := range all[*corev1.Pod](w.store) {
-		if slices.Contains(claimsOf(pod), claim.Name) {
+		if slices.Contains(pvcsOf(pod), pvc.Name) {
 			if !w.partitioned[pod.Spec.NodeName] {
 				w.etcd.Stop(string(pod.UID))
 			}
 			must(w.store.remove(refOf(pod), nil, true))
 		}
 	}
-	pv, exists := get[*corev1.PersistentVolume](w.store, "", claim.Spec.VolumeName)
+	pv, exists := get[*corev1.PersistentVolume](w.store, "", pvc.Spec.VolumeName)
 	if !exists {
 		return
 	}
@@ -94,18 +94,18 @@ func (w *world) detach(claim *corev1.PersistentVolumeClaim) {
 
 // comeBack brings back a missing volume.
 func (w *world) comeBack() {
-	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
-		pv := w.losses.gone[claim.Spec.VolumeName]
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		pv := w.losses.gone[pvc.Spec.VolumeName]
 		if pv == nil {
 			continue
 		}
-		w.log("the volume of PVC %s comes back", claim.Name)
+		w.log("the volume of PVC %s comes back", pvc.Name)
 		w.seen.faults["a missing member comes back"]++
 		delete(w.losses.gone, pv.Name)
 		w.kube.disks[pv.Name].lost = false
 		must(w.store.create(pv))
-		claim.Status.Phase = corev1.ClaimBound
-		w.store.put(claim)
+		pvc.Status.Phase = corev1.ClaimBound
+		w.store.put(pvc)
 		return
 	}
 }

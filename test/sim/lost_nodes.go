@@ -8,8 +8,8 @@ import (
 )
 
 // machineOf is the node on whose disk the volume is; empty when it has none.
-func (w *world) machineOf(claim *corev1.PersistentVolumeClaim) string {
-	if d := w.kube.disks[claim.Spec.VolumeName]; d != nil {
+func (w *world) machineOf(pvc *corev1.PersistentVolumeClaim) string {
+	if d := w.kube.disks[pvc.Spec.VolumeName]; d != nil {
 		return d.node
 	}
 	return ""
@@ -17,9 +17,9 @@ func (w *world) machineOf(claim *corev1.PersistentVolumeClaim) string {
 
 // endMember has the user make sure that a member on an unreachable node is stopped, before confirming it as missing.
 func (w *world) endMember(id string) {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		node := w.machineOf(claim)
-		if claim.Annotations[resources.AnnotationMemberID] == id && w.partitioned[node] && !w.kube.down[node] {
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		node := w.machineOf(pvc)
+		if pvc.Annotations[resources.AnnotationMemberID] == id && w.partitioned[node] && !w.kube.down[node] {
 			w.kube.powerOff(node)
 		}
 	}
@@ -44,9 +44,9 @@ func (w *world) checkConsent(record *corev1.ConfigMap) {
 }
 
 func (w *world) fenced(m state.Missing) bool {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if memberOf(claim) == m.MemberID && w.machineOf(claim) != "" {
-			node := w.kube.node(w.machineOf(claim))
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if memberOf(pvc) == m.MemberID && w.machineOf(pvc) != "" {
+			node := w.kube.node(w.machineOf(pvc))
 			return node == nil || outOfService(node)
 		}
 	}
@@ -56,11 +56,11 @@ func (w *world) fenced(m state.Missing) bool {
 // checkAbsence: a cluster is not replaced once a missing member is back with its data. A member that was removed
 // earlier does not count.
 func (w *world) checkAbsence(r *state.Recovery) {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		back := w.kube.usable(claim.Spec.VolumeName) && w.kube.node(w.machineOf(claim)) != nil &&
-			claim.Annotations[resources.AnnotationRetired] == "" && readable(w.kube.disks[claim.Spec.VolumeName])
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		back := w.kube.usable(pvc.Spec.VolumeName) && w.kube.node(w.machineOf(pvc)) != nil &&
+			pvc.Annotations[resources.AnnotationRetired] == "" && readable(w.kube.disks[pvc.Spec.VolumeName])
 		for _, m := range r.Loss.Missing {
-			if back && memberOf(claim) == m.MemberID {
+			if back && memberOf(pvc) == m.MemberID {
 				w.fail("the lost cluster is replaced, although the volume of %s is back", m.Name)
 			}
 		}

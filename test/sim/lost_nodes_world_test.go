@@ -55,8 +55,8 @@ func (w *world) waitForNodes() {
 
 func (w *world) votersOn(node string, t truth) int {
 	n := 0
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if m, listed := t.find(memberOf(claim)); listed && m.Voter && w.machineOf(claim) == node {
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if m, listed := t.find(memberOf(pvc)); listed && m.Voter && w.machineOf(pvc) == node {
 			n++
 		}
 	}
@@ -72,9 +72,9 @@ func (w *world) loseNode(node string, how nodeLoss) {
 		return
 	}
 	w.partition(node, true)
-	for _, claim := range all[*corev1.PersistentVolumeClaim](w.store) {
-		if how == nodeEmptied && w.machineOf(claim) == node {
-			w.detach(claim)
+	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
+		if how == nodeEmptied && w.machineOf(pvc) == node {
+			w.detach(pvc)
 		}
 	}
 }

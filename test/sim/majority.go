@@ -75,7 +75,7 @@ func (w *world) affordable(leaving ...*corev1.Pod) bool {
 	for _, pod := range view[*corev1.Pod](w.store) {
 		state, _ := w.etcd.State(string(pod.UID))
 		d := w.kube.diskOf(pod)
-		intact := claimOf(pod) == "" || d != nil && !d.lost && !d.damaged && w.kube.claimStays(pod)
+		intact := pvcOf(pod) == "" || d != nil && !d.lost && !d.damaged && w.kube.pvcStays(pod)
 		intact = intact && !w.etcd.Corrupted(state.ClusterID, state.MemberID)
 		staying[state.MemberID] = pod.DeletionTimestamp == nil && intact &&
 			!slices.ContainsFunc(leaving, func(p *corev1.Pod) bool { return p.UID == pod.UID })
@@ -88,7 +88,7 @@ func (w *world) affordable(leaving ...*corev1.Pod) bool {
 }
 
 // pvcStays reports whether neither the Pod's PVC nor its volume is being deleted.
-func (k *kube) claimStays(pod *corev1.Pod) bool {
-	claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, claimOf(pod))
-	return exists && claim.DeletionTimestamp == nil && k.usable(claim.Spec.VolumeName)
+func (k *kube) pvcStays(pod *corev1.Pod) bool {
+	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, pvcOf(pod))
+	return exists && pvc.DeletionTimestamp == nil && k.usable(pvc.Spec.VolumeName)
 }

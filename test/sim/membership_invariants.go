@@ -90,8 +90,8 @@ func (w *world) checkRetiring(id uint64) {
 			recorded = recorded || obj.GetAnnotations()[resources.AnnotationRetiring] != ""
 		}
 	}
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		look(claim)
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		look(pvc)
 	}
 	if !found {
 		for _, pod := range view[*corev1.Pod](w.store) {

@@ -18,7 +18,7 @@ import (
 type mishap string
 
 const (
-	claimDeleted  mishap = "its claim is deleted"
+	pvcDeleted    mishap = "its claim is deleted"
 	volumeDeleted mishap = "its PersistentVolume is deleted"
 	volumeGone    mishap = "its PersistentVolume is gone for good"
 	volumeWiped   mishap = "its volume is wiped"
@@ -28,29 +28,29 @@ const (
 
 // mishaps lists all mishaps except the one that a backup tool causes.
 func mishaps() []mishap {
-	return []mishap{claimDeleted, volumeDeleted, volumeGone, volumeWiped, dataDamaged}
+	return []mishap{pvcDeleted, volumeDeleted, volumeGone, volumeWiped, dataDamaged}
 }
 
 // suffer destroys the data of the member in the Pod, if the cluster can afford it.
 func (w *world) suffer(pod *corev1.Pod, what mishap) {
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
 	d := w.kube.diskOf(pod)
-	if !exists || d == nil || w.formed == 0 || !w.kube.claimStays(pod) || !w.affordable(pod) {
+	if !exists || d == nil || w.formed == 0 || !w.kube.pvcStays(pod) || !w.affordable(pod) {
 		return
 	}
 	records := map[mishap]string{volumeWiped: resources.AnnotationStarted, volumeForeign: resources.AnnotationVolumeName}
-	if record := records[what]; record != "" && claim.Annotations[record] == "" {
+	if record := records[what]; record != "" && pvc.Annotations[record] == "" {
 		return // until then, it looks like an unused volume
 	}
 	w.log("%s: %s", pod.Name, what)
 	w.seen.faults[string(what)]++
 	switch what {
-	case claimDeleted:
-		must(w.store.remove(refOf(claim), nil, false))
+	case pvcDeleted:
+		must(w.store.remove(refOf(pvc), nil, false))
 	case volumeDeleted:
-		must(w.store.remove(ref{kind: "PersistentVolume", name: claim.Spec.VolumeName}, nil, false))
+		must(w.store.remove(ref{kind: "PersistentVolume", name: pvc.Spec.VolumeName}, nil, false))
 	case volumeGone:
-		w.store.drop(ref{kind: "PersistentVolume", name: claim.Spec.VolumeName})
+		w.store.drop(ref{kind: "PersistentVolume", name: pvc.Spec.VolumeName})
 		d.lost = true
 	case volumeWiped:
 		d.dir.Wipe()
@@ -58,7 +58,7 @@ func (w *world) suffer(pod *corev1.Pod, what mishap) {
 		d.damaged = true
 		w.etcd.Stop(string(pod.UID))
 	case volumeForeign:
-		w.replaceByCopy(pod, claim, d)
+		w.replaceByCopy(pod, pvc, d)
 	}
 }
 
@@ -74,13 +74,13 @@ func (w *world) snapshot() {
 
 // replaceByCopy deletes the Pod and PVC, and creates a PVC with the same name and records that is bound to another
 // volume: the last copy, or an empty one.
-func (w *world) replaceByCopy(pod *corev1.Pod, claim *corev1.PersistentVolumeClaim, d *disk) {
+func (w *world) replaceByCopy(pod *corev1.Pod, pvc *corev1.PersistentVolumeClaim, d *disk) {
 	w.etcd.Stop(string(pod.UID))
 	must(w.store.remove(refOf(pod), nil, true))
-	w.store.drop(refOf(claim))
-	copied := claim.DeepCopy()
+	w.store.drop(refOf(pvc))
+	copied := pvc.DeepCopy()
 	copied.ObjectMeta = metav1.ObjectMeta{
-		Namespace: claim.Namespace, Name: claim.Name, Labels: claim.Labels, Annotations: claim.Annotations,
+		Namespace: pvc.Namespace, Name: pvc.Name, Labels: pvc.Labels, Annotations: pvc.Annotations,
 	}
 	copied.Spec.VolumeName = ""
 	must(w.store.create(copied))
@@ -140,8 +140,8 @@ func (w *world) deleteCluster(how string) bool {
 	}
 	owned, free := 0, 0
 	for _, obj := range sorted(w.store.objects, "") {
-		_, isClaim := obj.(*corev1.PersistentVolumeClaim)
-		if !isClaim && obj.GetName() != resources.LatchName(clusterName) {
+		_, isPVC := obj.(*corev1.PersistentVolumeClaim)
+		if !isPVC && obj.GetName() != resources.LatchName(clusterName) {
 			continue
 		}
 		if metav1.IsControlledBy(obj, c) {
@@ -183,8 +183,8 @@ func (w *world) disown(owner types.UID) {
 // not adopted yet. Ephemeral members may be lost as long as a majority remains.
 func (w *world) spared(cm *corev1.ConfigMap, latch state.Latch) bool {
 	kept, tolerated := map[uint64]bool{}, 0
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if v, err := resources.ParseVolume(clusterName, claim); err == nil && w.stays(claim) {
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if v, err := resources.ParseVolume(clusterName, pvc); err == nil && w.stays(pvc) {
 			kept[v.MemberID] = true
 		}
 	}

@@ -26,7 +26,7 @@ func isHelper(pod *corev1.Pod) bool {
 }
 
 // pvcsOf returns the names of all PVCs that the Pod mounts.
-func claimsOf(pod *corev1.Pod) []string {
+func pvcsOf(pod *corev1.Pod) []string {
 	var names []string
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
@@ -38,10 +38,10 @@ func claimsOf(pod *corev1.Pod) []string {
 
 // provisionOthers provisions the volumes of a Pod's other PVCs next to the first one's.
 func (k *kube) provisionOthers(pod *corev1.Pod, node string) {
-	for _, name := range claimsOf(pod)[min(1, len(claimsOf(pod))):] {
-		claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
-		if exists && claim.Spec.VolumeName == "" {
-			k.provision(claim, node)
+	for _, name := range pvcsOf(pod)[min(1, len(pvcsOf(pod))):] {
+		pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
+		if exists && pvc.Spec.VolumeName == "" {
+			k.provision(pvc, node)
 		}
 	}
 }
@@ -60,12 +60,12 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 		return
 	}
 	disks := make([]*disk, 0, 2)
-	for _, name := range claimsOf(pod) {
-		claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
-		if !exists || !k.usable(claim.Spec.VolumeName) {
+	for _, name := range pvcsOf(pod) {
+		pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
+		if !exists || !k.usable(pvc.Spec.VolumeName) {
 			return
 		}
-		disks = append(disks, k.disks[claim.Spec.VolumeName])
+		disks = append(disks, k.disks[pvc.Spec.VolumeName])
 	}
 	if isRestorer(pod) {
 		k.restore(pod, disks[0])

@@ -34,7 +34,7 @@ func (w *world) restoring() *state.Recovery {
 }
 
 // pvcsWith returns the PVCs of the cluster with this token.
-func (w *world) claimsWith(token string) []*corev1.PersistentVolumeClaim {
+func (w *world) pvcsWith(token string) []*corev1.PersistentVolumeClaim {
 	return slices.DeleteFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
 		v, err := resources.ParseVolume(clusterName, c)
 		return err != nil || v.Token != token
@@ -52,9 +52,9 @@ func (w *world) carriedOut(spec *v1alpha1.RestoreSpec) bool {
 
 // dataRestored reports whether the state that was asked for is on a volume that stays.
 func (w *world) dataRestored(r *state.Recovery) bool {
-	return slices.ContainsFunc(w.claimsWith(r.To), func(claim *corev1.PersistentVolumeClaim) bool {
-		return w.stays(claim) && w.kube.usable(claim.Spec.VolumeName) && slices.Equal(
-			w.etcd.AcknowledgedWrites(w.kube.disks[claim.Spec.VolumeName].dir.ClusterID()),
+	return slices.ContainsFunc(w.pvcsWith(r.To), func(pvc *corev1.PersistentVolumeClaim) bool {
+		return w.stays(pvc) && w.kube.usable(pvc.Spec.VolumeName) && slices.Equal(
+			w.etcd.AcknowledgedWrites(w.kube.disks[pvc.Spec.VolumeName].dir.ClusterID()),
 			archived(w.restores.wanted(&r.Restore.Asked)))
 	})
 }
@@ -99,9 +99,9 @@ func (w *world) noteRestored(latch state.Latch) {
 		}
 		w.log("%s: %x", how, latch.ClusterID)
 		w.seen.faults[how]++
-		for _, claim := range w.claimsWith(r.From) {
-			if w.stays(claim) && claim.Annotations[resources.AnnotationRetired] == "" {
-				w.restores.kept[claim.UID], w.restores.replaced[memberOf(claim)] = claim.Name, true
+		for _, pvc := range w.pvcsWith(r.From) {
+			if w.stays(pvc) && pvc.Annotations[resources.AnnotationRetired] == "" {
+				w.restores.kept[pvc.UID], w.restores.replaced[memberOf(pvc)] = pvc.Name, true
 			}
 		}
 		w.restores.done, w.formed = append(w.restores.done, asked), latch.ClusterID
@@ -117,10 +117,10 @@ func (w *world) checkRestoreTarget(pod *corev1.Pod, into *disk) {
 }
 
 // isRestoredCopy reports whether the PVC was created for a restore that has not switched.
-func (w *world) isRestoredCopy(claim *corev1.PersistentVolumeClaim) bool {
+func (w *world) isRestoredCopy(pvc *corev1.PersistentVolumeClaim) bool {
 	r := w.restoring()
-	return r != nil && slices.ContainsFunc(w.claimsWith(r.To),
-		func(c *corev1.PersistentVolumeClaim) bool { return c.UID == claim.UID })
+	return r != nil && slices.ContainsFunc(w.pvcsWith(r.To),
+		func(c *corev1.PersistentVolumeClaim) bool { return c.UID == pvc.UID })
 }
 
 // copyRecorded reports whether the operator has recorded that the data is restored. The members stop next.
@@ -171,8 +171,8 @@ func (w *world) checkRestores() {
 		w.fail("member %x of the replaced cluster runs next to the restored one", old)
 	}
 	for uid, name := range w.restores.kept {
-		claim, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
-		if !exists || claim.UID != uid || !w.stays(claim) {
+		pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
+		if !exists || pvc.UID != uid || !w.stays(pvc) {
 			w.fail("a volume of a replaced cluster is deleted")
 		}
 	}
@@ -194,9 +194,9 @@ func (w *world) checkRestoresAtRest() {
 		}
 	}
 	t := w.truth()
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if claim.Annotations[resources.AnnotationRetired] == "" && !t.lists(memberOf(claim)) {
-			w.fail("the cluster is at rest, but volume %s is neither a member's nor retired", claim.Name)
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if pvc.Annotations[resources.AnnotationRetired] == "" && !t.lists(memberOf(pvc)) {
+			w.fail("the cluster is at rest, but volume %s is neither a member's nor retired", pvc.Name)
 		}
 	}
 }

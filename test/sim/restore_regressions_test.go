@@ -63,7 +63,7 @@ func reportOfFormerPod(w *world) {
 	w.askRestoreAgain()
 	w.mustReach("the PVC is recreated", func() bool {
 		r := w.restoring()
-		return r != nil && len(w.claimsWith(r.To)) > 0 && !w.copyRecorded()
+		return r != nil && len(w.pvcsWith(r.To)) > 0 && !w.copyRecorded()
 	})
 	w.operators[1].cache.syncBut("Pod")
 	w.reconcile(1)

@@ -75,9 +75,9 @@ func (w *world) applyAgain(how string) {
 
 // deleteRestoredCopy deletes the PVC of a restore that has not switched, as the status sometimes advises.
 func (w *world) deleteRestoredCopy() {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if w.isRestoredCopy(claim) {
-			deleteNamed(w, "PersistentVolumeClaim", claim.Name)
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if w.isRestoredCopy(pvc) {
+			deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
 		}
 	}
 }

@@ -19,7 +19,7 @@ func damageWhileRestoreWaits(r *draws, w *world) {
 	pods := w.podsWithoutHelpers()
 	if len(pods) > 1 && flip(r, "a member loses its volume") {
 		lost := pickPod(r, pods)
-		deleteNamed(w, "PersistentVolumeClaim", claimOf(lost))
+		deleteNamed(w, "PersistentVolumeClaim", pvcOf(lost))
 		deleteNamed(w, "Pod", lost.Name)
 	} else {
 		for _, pod := range pickPods(r, pods) {

@@ -32,7 +32,7 @@ func sequenceActions(w *world) []action {
 // durableSequences are those that only a cluster with volumes survives.
 func durableSequences(w *world) []action {
 	how := func(r *draws) mishap {
-		return pick(r, "how", []mishap{claimDeleted, volumeWiped})
+		return pick(r, "how", []mishap{pvcDeleted, volumeWiped})
 	}
 	return []action{
 		{"all nodes lose power, and a volume its data", 2, durable, func(r *draws) {

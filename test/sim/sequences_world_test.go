@@ -64,9 +64,9 @@ func (w *world) hideAllBut(seen *corev1.Pod, ticks int) {
 // outage cuts the power of all nodes. One member's volume is lost or comes back empty, and its Pod is force-deleted.
 // Its node boots first, and the others once it has had time to start.
 func (w *world) outage(victim *corev1.Pod, what mishap, alone, together int) {
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, victim.Namespace, claimOf(victim))
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, victim.Namespace, pvcOf(victim))
 	d := w.kube.diskOf(victim)
-	spared := w.formed == 0 || w.kube.claimStays(victim) && w.affordable(victim)
+	spared := w.formed == 0 || w.kube.pvcStays(victim) && w.affordable(victim)
 	if !exists || d == nil || d.lost || !spared || w.kube.node(d.node) == nil {
 		return
 	}
@@ -79,7 +79,7 @@ func (w *world) outage(victim *corev1.Pod, what mishap, alone, together int) {
 	}
 	w.log("%s is force-deleted", victim.Name)
 	must(w.store.remove(refOf(victim), nil, true))
-	w.loseUnused(claim, what)
+	w.loseUnused(pvc, what)
 	w.kube.powerOn(d.node)
 	w.steps(alone)
 	for _, node := range dark {
@@ -91,15 +91,15 @@ func (w *world) outage(victim *corev1.Pod, what mishap, alone, together int) {
 }
 
 // loseUnused destroys the data on a PVC that no Pod uses.
-func (w *world) loseUnused(claim *corev1.PersistentVolumeClaim, what mishap) {
-	if claim.Annotations[resources.AnnotationStarted] == "" {
-		what = claimDeleted // until that is recorded, an emptied volume looks like an unused one
+func (w *world) loseUnused(pvc *corev1.PersistentVolumeClaim, what mishap) {
+	if pvc.Annotations[resources.AnnotationStarted] == "" {
+		what = pvcDeleted // until that is recorded, an emptied volume looks like an unused one
 	}
-	w.log("%s: %s", claim.Name, what)
+	w.log("%s: %s", pvc.Name, what)
 	w.seen.faults[string(what)]++
-	switch d := w.kube.disks[claim.Spec.VolumeName]; what {
-	case claimDeleted:
-		must(w.store.remove(refOf(claim), nil, false))
+	switch d := w.kube.disks[pvc.Spec.VolumeName]; what {
+	case pvcDeleted:
+		must(w.store.remove(refOf(pvc), nil, false))
 	default:
 		d.dir.Wipe()
 	}
@@ -107,10 +107,10 @@ func (w *world) loseUnused(claim *corev1.PersistentVolumeClaim, what mishap) {
 
 // loseAsleep has the user hibernate the cluster, and wake it when one member's data is gone.
 func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
-	name, t := claimOf(victim), w.truth()
+	name, t := pvcOf(victim), w.truth()
 	voters, _ := standing(t.members)
 	learning := voters < len(t.members) // a learner may still become a voter that the quorum needs
-	if w.formed == 0 || learning || !w.kube.claimStays(victim) || !w.affordable(victim) {
+	if w.formed == 0 || learning || !w.kube.pvcStays(victim) || !w.affordable(victim) {
 		return
 	}
 	w.hibernate(true)
@@ -120,10 +120,10 @@ func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
 		}
 		w.step(0)
 	}
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
-	asleep := len(view[*corev1.Pod](w.store)) == 0 && exists && claim.DeletionTimestamp == nil
-	if asleep && w.kube.usable(claim.Spec.VolumeName) && claim.Annotations[resources.AnnotationRetired] == "" {
-		w.loseUnused(claim, what)
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
+	asleep := len(view[*corev1.Pod](w.store)) == 0 && exists && pvc.DeletionTimestamp == nil
+	if asleep && w.kube.usable(pvc.Spec.VolumeName) && pvc.Annotations[resources.AnnotationRetired] == "" {
+		w.loseUnused(pvc, what)
 	}
 	w.hibernate(false)
 	w.steps(ticks)

@@ -36,28 +36,28 @@ func newSpace() space {
 }
 
 // expand is the storage provider: a volume grows to its PVC's request one tick later.
-func (k *kube) expand(claim *corev1.PersistentVolumeClaim) {
-	wanted, has := claim.Spec.Resources.Requests.Storage(), claim.Status.Capacity.Storage()
-	pv, exists := get[*corev1.PersistentVolume](k.world.store, "", claim.Spec.VolumeName)
-	if !exists || wanted.Cmp(*has) <= 0 && len(claim.Status.Conditions) == 0 {
+func (k *kube) expand(pvc *corev1.PersistentVolumeClaim) {
+	wanted, has := pvc.Spec.Resources.Requests.Storage(), pvc.Status.Capacity.Storage()
+	pv, exists := get[*corev1.PersistentVolume](k.world.store, "", pvc.Spec.VolumeName)
+	if !exists || wanted.Cmp(*has) <= 0 && len(pvc.Status.Conditions) == 0 {
 		return
 	}
-	before := claim.DeepCopy()
-	claim.Status.Conditions = nil
+	before := pvc.DeepCopy()
+	pvc.Status.Conditions = nil
 	switch {
 	case wanted.Cmp(*has) <= 0:
 	case k.world.space.stuck:
-		claim.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
+		pvc.Status.Conditions = []corev1.PersistentVolumeClaimCondition{{
 			Type: corev1.PersistentVolumeClaimControllerResizeError, Status: corev1.ConditionTrue, Message: "no room",
 		}}
 	default:
 		k.world.log("volume %s is expanded to %s", pv.Name, wanted)
 		pv.Spec.Capacity = corev1.ResourceList{corev1.ResourceStorage: *wanted}
 		k.world.store.put(pv)
-		claim.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: *wanted}
+		pvc.Status.Capacity = corev1.ResourceList{corev1.ResourceStorage: *wanted}
 	}
-	if !equal(before.Status, claim.Status) {
-		k.world.store.put(claim)
+	if !equal(before.Status, pvc.Status) {
+		k.world.store.put(pvc)
 	}
 }
 

@@ -18,18 +18,18 @@ const roomPercent = 80
 // checkQuota: a quota that follows the volume size never exceeds what the member's own volume can hold. It only rises,
 // unless the user has since given another member a smaller volume.
 func (w *world) checkQuota(pod *corev1.Pod, quota int64) {
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
 	if !exists || w.space.quotaEdited {
 		return
 	}
-	if has := claim.Status.Capacity.Storage().Value(); quota > has/5*2 {
+	if has := pvc.Status.Capacity.Storage().Value(); quota > has/5*2 {
 		w.fail("%s starts with a quota of %d bytes on a volume of %d", pod.Name, quota, has)
 	}
 	d := w.kube.diskOf(pod)
 	if d == nil || d.dir.Empty() {
 		return
 	}
-	if before := w.space.quotas[d.dir.MemberID()]; quota < before && !w.followsSmaller(claim) {
+	if before := w.space.quotas[d.dir.MemberID()]; quota < before && !w.followsSmaller(pvc) {
 		w.fail("%s starts with a quota of %d bytes, after %d", pod.Name, quota, before)
 	}
 	w.space.quotas[d.dir.MemberID()] = quota
@@ -37,25 +37,25 @@ func (w *world) checkQuota(pod *corev1.Pod, quota int64) {
 
 // followsSmaller reports whether the quota of a Pod may have been planned while a member had a volume smaller than this
 // one, even if that has been deleted since.
-func (w *world) followsSmaller(claim *corev1.PersistentVolumeClaim) bool {
-	seen, ever := w.space.smaller[claim.UID]
+func (w *world) followsSmaller(pvc *corev1.PersistentVolumeClaim) bool {
+	seen, ever := w.space.smaller[pvc.UID]
 	return ever && w.now.Sub(seen) <= time.Minute
 }
 
 // noteSizes remembers which volumes were not the smallest, and when.
 func (w *world) noteSizes() {
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if w.hasSmaller(claim) {
-			w.space.smaller[claim.UID] = w.now
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		if w.hasSmaller(pvc) {
+			w.space.smaller[pvc.UID] = w.now
 		}
 	}
 }
 
 // hasSmaller reports whether a member may run on a volume smaller than this one.
-func (w *world) hasSmaller(claim *corev1.PersistentVolumeClaim) bool {
+func (w *world) hasSmaller(pvc *corev1.PersistentVolumeClaim) bool {
 	for _, other := range view[*corev1.PersistentVolumeClaim](w.store) {
 		inUse := other.Labels[resources.LabelCluster] == clusterName && other.Annotations[resources.AnnotationRetired] == ""
-		if inUse && other.Status.Capacity.Storage().Cmp(*claim.Status.Capacity.Storage()) < 0 {
+		if inUse && other.Status.Capacity.Storage().Cmp(*pvc.Status.Capacity.Storage()) < 0 {
 			return true
 		}
 	}
@@ -129,8 +129,8 @@ func (w *world) outgrown(pod *corev1.Pod) bool {
 		return quotaOf(pod) != resources.QuotaBackendBytes(c, 0)
 	}
 	smallest := int64(0)
-	for _, claim := range view[*corev1.PersistentVolumeClaim](w.store) {
-		v, err := resources.ParseVolume(clusterName, claim)
+	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
+		v, err := resources.ParseVolume(clusterName, pvc)
 		if has := v.Capacity; err == nil && !v.Retired && !v.Rebound() && has > 0 && (smallest == 0 || has < smallest) {
 			smallest = has
 		}

@@ -187,9 +187,9 @@ func checkImmutable(obj, old client.Object) error {
 
 // checkSize rejects the PVC sizes that the API server rejects.
 func (s *store) checkSize(obj, old client.Object) error {
-	was, isClaim := old.(*corev1.PersistentVolumeClaim)
+	was, isPVC := old.(*corev1.PersistentVolumeClaim)
 	now, _ := obj.(*corev1.PersistentVolumeClaim)
-	if !isClaim {
+	if !isPVC {
 		return nil
 	}
 	why, forbidden := s.refuseSize(was, now)
@@ -247,10 +247,10 @@ func (s *store) remove(r ref, pre *metav1.Preconditions, force bool) error {
 		return apierrors.NewConflict(r.resource(), r.name, fmt.Errorf("the precondition failed"))
 	}
 	pod, isPod := old.(*corev1.Pod)
-	_, isClaim := old.(*corev1.PersistentVolumeClaim)
+	_, isPVC := old.(*corev1.PersistentVolumeClaim)
 	_, isVolume := old.(*corev1.PersistentVolume)
 	atOnce := isPod && (pod.Spec.NodeName == "" || ptr.Deref(pod.Spec.TerminationGracePeriodSeconds, 1) == 0)
-	if force || !isClaim && !isVolume && (!isPod || atOnce) {
+	if force || !isPVC && !isVolume && (!isPod || atOnce) {
 		s.drop(r)
 		return nil
 	}

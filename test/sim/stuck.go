@@ -69,7 +69,7 @@ func (k *kube) terminate(pod *corev1.Pod, c *container) {
 		return
 	}
 	k.world.etcd.Stop(string(pod.UID))
-	if claimOf(pod) == "" {
+	if pvcOf(pod) == "" {
 		c.dir.Wipe()
 	}
 	switch {

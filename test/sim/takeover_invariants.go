@@ -80,16 +80,16 @@ func (w *world) podsOfMembers() []*corev1.Pod {
 
 // copyOf is the finished copy on a volume of the cluster with this token, or nil.
 func (w *world) copyOf(token string) *sourceCopy {
-	for _, claim := range w.claimsWith(token) {
-		if c := w.copyOn(claim); c != nil {
+	for _, pvc := range w.pvcsWith(token) {
+		if c := w.copyOn(pvc); c != nil {
 			return c
 		}
 	}
 	return nil
 }
 
-func (w *world) copyOn(claim *corev1.PersistentVolumeClaim) *sourceCopy {
-	if d := w.kube.disks[claim.Spec.VolumeName]; d != nil {
+func (w *world) copyOn(pvc *corev1.PersistentVolumeClaim) *sourceCopy {
+	if d := w.kube.disks[pvc.Spec.VolumeName]; d != nil {
 		return w.takeover.restored[d.dir]
 	}
 	return nil
@@ -152,11 +152,11 @@ func (w *world) checkFirstPod(op *operator, pod *corev1.Pod) {
 
 // checkCopyDeletion: the operator never deletes the copy of a source that lost its data when it was stopped.
 func (w *world) checkCopyDeletion(name string) {
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
-	if !exists || claim.DeletionTimestamp != nil {
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
+	if !exists || pvc.DeletionTimestamp != nil {
 		return
 	}
-	if c := w.copyOn(claim); c != nil && c.sole {
+	if c := w.copyOn(pvc); c != nil && c.sole {
 		w.fail("PVC %s is deleted, although it holds the only copy of the source's data", name)
 	}
 }

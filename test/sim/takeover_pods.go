@@ -109,14 +109,14 @@ func (k *kube) startCopier(pod *corev1.Pod) {
 			status.LastTerminationState = last.LastTerminationState
 		}
 	}
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
-	if pod.Status.Phase == corev1.PodSucceeded || w.now.Before(due) || !exists || !k.usable(claim.Spec.VolumeName) {
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
+	if pod.Status.Phase == corev1.PodSucceeded || w.now.Before(due) || !exists || !k.usable(pvc.Spec.VolumeName) {
 		return
 	}
 	status.State.Running = &corev1.ContainerStateRunning{StartedAt: metav1.NewTime(w.now)}
 	pod.Status.Phase, pod.Status.ContainerStatuses = corev1.PodRunning, []corev1.ContainerStatus{status}
 	w.store.put(pod)
-	p := &program{world: w, pod: pod, into: k.disks[claim.Spec.VolumeName]}
+	p := &program{world: w, pod: pod, into: k.disks[pvc.Spec.VolumeName]}
 	p.next, p.stop = iter.Pull(func(yield func(struct{}) bool) {
 		p.yield = yield
 		p.err = p.run()

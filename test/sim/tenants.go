@@ -145,8 +145,8 @@ func (w *world) noteRestoredUsers() {
 			continue
 		}
 		w.tenants.restorers[pod.UID] = true
-		claim, _ := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimsOf(pod)[0])
-		cluster := w.kube.disks[claim.Spec.VolumeName].dir.ClusterID()
+		pvc, _ := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcsOf(pod)[0])
+		cluster := w.kube.disks[pvc.Spec.VolumeName].dir.ClusterID()
 		delete(w.tenants.stores, cluster)
 		s := w.tenants.users(cluster)
 		s.Enabled = slices.Contains(pod.Spec.Containers[0].Command, "--authentication")

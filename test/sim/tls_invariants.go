@@ -202,7 +202,7 @@ func (w *world) wantedTrust(c *v1alpha1.EtcdCluster) string {
 }
 
 // caVersions returns the versions of both CA Secrets.
-func (w *world) authorities() [2]string {
+func (w *world) caVersions() [2]string {
 	var versions [2]string
 	for i, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		if s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side)); exists {
@@ -219,7 +219,7 @@ func (w *world) unsettled() string {
 		return ""
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if problem := w.unsettledAuthority(c, side); problem != "" {
+		if problem := w.unsettledCA(c, side); problem != "" {
 			return fmt.Sprintf("the %s CA: %s", side, problem)
 		}
 	}
@@ -236,7 +236,7 @@ func (w *world) unsettled() string {
 	return cmp.Or(w.plainTextLeft(), w.unsettledPods())
 }
 
-func (w *world) unsettledAuthority(c *v1alpha1.EtcdCluster, side state.Side) string {
+func (w *world) unsettledCA(c *v1alpha1.EtcdCluster, side state.Side) string {
 	s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side))
 	if !exists {
 		return "there is none"

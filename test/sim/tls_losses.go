@@ -40,7 +40,7 @@ func (w *world) lockOut(why string, args ...any) {
 
 // noteStandstill: no majority serves, and none will without a certificate that cannot be issued. Members of the former
 // CA and of the next do not accept each other until all have restarted.
-func (w *world) noteStandstill(side state.Side, authority *corev1.Secret, key bool) {
+func (w *world) noteStandstill(side state.Side, caSecret *corev1.Secret, key bool) {
 	if key || w.formed == 0 || w.truth().quorate {
 		return
 	}
@@ -50,7 +50,7 @@ func (w *world) noteStandstill(side state.Side, authority *corev1.Secret, key bo
 		}
 		s, exists := get[*corev1.Secret](w.store, namespace, resources.CertificateSecretName(clusterName, name))
 		if exists {
-			if _, _, _, err := resources.CertificateIn(s); err == nil && resources.IssuerID(authority, s) != "" {
+			if _, _, _, err := resources.CertificateIn(s); err == nil && resources.IssuerID(caSecret, s) != "" {
 				continue
 			}
 		}

@@ -11,12 +11,12 @@ import (
 
 // onRebound reports whether the Pod's PVC is bound to another PersistentVolume than it records.
 func (w *world) onRebound(pod *corev1.Pod) bool {
-	claim, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
+	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
 	if !exists {
 		return false
 	}
-	recorded := claim.Annotations[resources.AnnotationVolumeName]
-	return recorded != "" && recorded != claim.Spec.VolumeName
+	recorded := pvc.Annotations[resources.AnnotationVolumeName]
+	return recorded != "" && recorded != pvc.Spec.VolumeName
 }
 
 // agreedToCopies reports whether the spec has an unused consent to the loss that the status shows.
@@ -39,13 +39,13 @@ func (w *world) awaitsAutoCompaction() bool {
 // restoreCopy replaces a member's PVC with one that is bound to the latest copy of its disk, and returns the Pod as a
 // backup tool would restore it.
 func (w *world) restoreCopy(pod *corev1.Pod) *corev1.Pod {
-	claim, _ := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, claimOf(pod))
+	pvc, _ := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
 	d := w.kube.diskOf(pod)
 	w.etcd.Stop(string(pod.UID))
 	must(w.store.remove(refOf(pod), nil, true))
-	w.store.drop(refOf(claim))
-	w.store.drop(ref{kind: "PersistentVolume", name: claim.Spec.VolumeName}) // the model keeps its data for comparison
-	restored := &corev1.PersistentVolumeClaim{ObjectMeta: restoredMeta(claim), Spec: *claim.Spec.DeepCopy()}
+	w.store.drop(refOf(pvc))
+	w.store.drop(ref{kind: "PersistentVolume", name: pvc.Spec.VolumeName}) // the model keeps its data for comparison
+	restored := &corev1.PersistentVolumeClaim{ObjectMeta: restoredMeta(pvc), Spec: *pvc.Spec.DeepCopy()}
 	restored.Spec.VolumeName = ""
 	must(w.store.create(restored))
 	w.kube.provision(restored, d.node)

@@ -105,7 +105,7 @@ func deletePVCAndPod(r *draws, w *world) {
 		return
 	}
 	pod := pickPod(r, pods)
-	w.suffer(pod, claimDeleted)
+	w.suffer(pod, pvcDeleted)
 	learners := func() int { return len(w.truth().members) - len(pods) }
 	for range pick(r, "delay", []int{0, 2, 30}) {
 		if learners() == 0 {

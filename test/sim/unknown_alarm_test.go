@@ -19,9 +19,9 @@ func TestUnknownAlarm_OnlyLostMembersReplaced(t *testing.T) {
 	settle(w)
 	require := func(when, quorum string, volumes int) {
 		t.Helper()
-		got, claims := w.cluster().Status.Quorum.Summary, len(all[*corev1.PersistentVolumeClaim](w.store))
-		if got != quorum || claims != volumes || w.failed() {
-			t.Fatalf("%s: quorum %s and %d volumes, want %s and %d; failures: %v\n\ntrace:\n%s", when, got, claims, quorum,
+		got, pvcs := w.cluster().Status.Quorum.Summary, len(all[*corev1.PersistentVolumeClaim](w.store))
+		if got != quorum || pvcs != volumes || w.failed() {
+			t.Fatalf("%s: quorum %s and %d volumes, want %s and %d; failures: %v\n\ntrace:\n%s", when, got, pvcs, quorum,
 				volumes, w.failures, strings.Join(w.trace, "\n"))
 		}
 	}

@@ -32,22 +32,22 @@ func (k *kube) usable(volume string) bool {
 }
 
 // provision creates a volume for the PVC on the node and binds them.
-func (k *kube) provision(claim *corev1.PersistentVolumeClaim, node string) {
-	name := "pv-" + string(claim.UID)
+func (k *kube) provision(pvc *corev1.PersistentVolumeClaim, node string) {
+	name := "pv-" + string(pvc.UID)
 	k.disks[name] = &disk{dir: &etcdmodel.DataDir{}, node: node}
 	must(k.world.store.create(&corev1.PersistentVolume{
 		ObjectMeta: metav1.ObjectMeta{Name: name},
 		Spec: corev1.PersistentVolumeSpec{
-			ClaimRef:                      &corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID},
+			ClaimRef:                      &corev1.ObjectReference{Namespace: pvc.Namespace, Name: pvc.Name, UID: pvc.UID},
 			PersistentVolumeReclaimPolicy: corev1.PersistentVolumeReclaimDelete,
-			Capacity:                      claim.Spec.Resources.Requests,
+			Capacity:                      pvc.Spec.Resources.Requests,
 			NodeAffinity:                  &corev1.VolumeNodeAffinity{Required: onHost(node)},
 		},
 		Status: corev1.PersistentVolumeStatus{Phase: corev1.VolumeBound},
 	}))
-	claim.Spec.VolumeName = name
-	claim.Status.Phase, claim.Status.Capacity = corev1.ClaimBound, claim.Spec.Resources.Requests
-	k.world.store.put(claim)
+	pvc.Spec.VolumeName = name
+	pvc.Status.Phase, pvc.Status.Capacity = corev1.ClaimBound, pvc.Spec.Resources.Requests
+	k.world.store.put(pvc)
 }
 
 func onHost(node string) *corev1.NodeSelector {
@@ -60,23 +60,23 @@ func onHost(node string) *corev1.NodeSelector {
 
 // finishPVC removes a terminating PVC once no Pod uses it (the pvc-protection finalizer), and marks one whose volume is
 // gone.
-func (k *kube) finishClaim(claim *corev1.PersistentVolumeClaim) {
-	if claim.DeletionTimestamp == nil {
-		_, exists := get[*corev1.PersistentVolume](k.world.store, "", claim.Spec.VolumeName)
-		if claim.Spec.VolumeName != "" && !exists && claim.Status.Phase != corev1.ClaimLost {
-			claim.Status.Phase = corev1.ClaimLost
-			k.world.store.put(claim)
+func (k *kube) finishPVC(pvc *corev1.PersistentVolumeClaim) {
+	if pvc.DeletionTimestamp == nil {
+		_, exists := get[*corev1.PersistentVolume](k.world.store, "", pvc.Spec.VolumeName)
+		if pvc.Spec.VolumeName != "" && !exists && pvc.Status.Phase != corev1.ClaimLost {
+			pvc.Status.Phase = corev1.ClaimLost
+			k.world.store.put(pvc)
 		}
 		return
 	}
-	if k.podUsing(claim) == nil {
-		k.world.store.drop(refOf(claim))
+	if k.podUsing(pvc) == nil {
+		k.world.store.drop(refOf(pvc))
 	}
 }
 
-func (k *kube) podUsing(claim *corev1.PersistentVolumeClaim) *corev1.Pod {
+func (k *kube) podUsing(pvc *corev1.PersistentVolumeClaim) *corev1.Pod {
 	for _, pod := range view[*corev1.Pod](k.world.store) {
-		if slices.Contains(claimsOf(pod), claim.Name) && pod.Namespace == claim.Namespace {
+		if slices.Contains(pvcsOf(pod), pvc.Name) && pod.Namespace == pvc.Namespace {
 			return pod
 		}
 	}
@@ -85,8 +85,8 @@ func (k *kube) podUsing(claim *corev1.PersistentVolumeClaim) *corev1.Pod {
 
 // finishVolume removes a volume once its PVC is gone: the provisioner deletes the disk (reclaim policy Delete).
 func (k *kube) finishVolume(pv *corev1.PersistentVolume) {
-	claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pv.Spec.ClaimRef.Namespace, pv.Spec.ClaimRef.Name)
-	if exists && claim.UID == pv.Spec.ClaimRef.UID {
+	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pv.Spec.ClaimRef.Namespace, pv.Spec.ClaimRef.Name)
+	if exists && pvc.UID == pv.Spec.ClaimRef.UID {
 		return
 	}
 	k.world.store.drop(refOf(pv))
@@ -95,7 +95,7 @@ func (k *kube) finishVolume(pv *corev1.PersistentVolume) {
 	}
 }
 
-func claimOf(pod *corev1.Pod) string {
+func pvcOf(pod *corev1.Pod) string {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
 			return v.PersistentVolumeClaim.ClaimName
@@ -106,11 +106,11 @@ func claimOf(pod *corev1.Pod) string {
 
 // diskOf is the disk on which the Pod's member has its data; nil when it is ephemeral or has none yet.
 func (k *kube) diskOf(pod *corev1.Pod) *disk {
-	claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, claimOf(pod))
+	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, pvcOf(pod))
 	if !exists {
 		return nil
 	}
-	return k.disks[claim.Spec.VolumeName]
+	return k.disks[pvc.Spec.VolumeName]
 }
 
 // schedule binds the Pod to the node of its volume, or to one with the fewest members, and provisions the volume.
@@ -119,16 +119,16 @@ func (k *kube) schedule(pod *corev1.Pod) {
 		k.world.store.drop(refOf(pod))
 		return
 	}
-	name := claimOf(pod)
-	claim, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
-	if name != "" && (!exists || claim.DeletionTimestamp != nil) {
+	name := pvcOf(pod)
+	pvc, exists := get[*corev1.PersistentVolumeClaim](k.world.store, pod.Namespace, name)
+	if name != "" && (!exists || pvc.DeletionTimestamp != nil) {
 		k.unschedulable(pod, "its claim cannot be used")
 		return
 	}
 	node := k.pick(pod)
-	if name != "" && claim.Spec.VolumeName != "" {
+	if name != "" && pvc.Spec.VolumeName != "" {
 		node = ""
-		if d := k.disks[claim.Spec.VolumeName]; k.usable(claim.Spec.VolumeName) && pinnedTo(pod, d.node) {
+		if d := k.disks[pvc.Spec.VolumeName]; k.usable(pvc.Spec.VolumeName) && pinnedTo(pod, d.node) {
 			node = d.node
 		}
 	}
@@ -136,8 +136,8 @@ func (k *kube) schedule(pod *corev1.Pod) {
 		k.unschedulable(pod, "no node can run it")
 		return
 	}
-	if name != "" && claim.Spec.VolumeName == "" {
-		k.provision(claim, node)
+	if name != "" && pvc.Spec.VolumeName == "" {
+		k.provision(pvc, node)
 	}
 	k.provisionOthers(pod, node)
 	pod.Spec.NodeName = node

@@ -19,22 +19,22 @@ type disruption struct{ client client.Client }
 
 // Reconcile counts those of one, which has the name of its cluster.
 func (d disruption) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Result, error) {
-	var budget policyv1.PodDisruptionBudget
-	if err := d.client.Get(ctx, req.NamespacedName, &budget); err != nil {
+	var pdb policyv1.PodDisruptionBudget
+	if err := d.client.Get(ctx, req.NamespacedName, &pdb); err != nil {
 		return ctrl.Result{}, client.IgnoreNotFound(err)
 	}
-	selector, err := metav1.LabelSelectorAsSelector(budget.Spec.Selector)
+	selector, err := metav1.LabelSelectorAsSelector(pdb.Spec.Selector)
 	if err != nil {
-		return ctrl.Result{}, fmt.Errorf("selector of PodDisruptionBudget %s: %w", budget.Name, err)
+		return ctrl.Result{}, fmt.Errorf("selector of PodDisruptionBudget %s: %w", pdb.Name, err)
 	}
 	var pods corev1.PodList
 	of := client.MatchingFields{byCluster: req.Name}
 	if err := d.client.List(ctx, &pods, client.InNamespace(req.Namespace), of); err != nil {
-		return ctrl.Result{}, fmt.Errorf("list the Pods of %s: %w", budget.Name, err)
+		return ctrl.Result{}, fmt.Errorf("list the Pods of %s: %w", pdb.Name, err)
 	}
 	now := policyv1.PodDisruptionBudgetStatus{
-		ObservedGeneration: budget.Generation,
-		DesiredHealthy:     int32(budget.Spec.MinAvailable.IntValue()), //nolint:gosec // at most 8
+		ObservedGeneration: pdb.Generation,
+		DesiredHealthy:     int32(pdb.Spec.MinAvailable.IntValue()), //nolint:gosec // at most 8
 	}
 	for i := range pods.Items {
 		if !selector.Matches(labels.Set(pods.Items[i].Labels)) {
@@ -48,11 +48,11 @@ func (d disruption) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resul
 		}
 	}
 	now.DisruptionsAllowed = max(0, now.CurrentHealthy-now.DesiredHealthy)
-	if equality.Semantic.DeepEqual(now, budget.Status) {
+	if equality.Semantic.DeepEqual(now, pdb.Status) {
 		return ctrl.Result{}, nil
 	}
-	budget.Status = now
-	err = d.client.Status().Update(ctx, &budget)
+	pdb.Status = now
+	err = d.client.Status().Update(ctx, &pdb)
 	if apierrors.IsConflict(err) {
 		return ctrl.Result{RequeueAfter: probePeriod}, nil // the cache lags
 	}

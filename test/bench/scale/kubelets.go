@@ -80,7 +80,7 @@ func (k kubelets) schedule(ctx context.Context, pod *corev1.Pod) error {
 	return nil
 }
 
-func claimOf(pod *corev1.Pod) string {
+func pvcOf(pod *corev1.Pod) string {
 	for _, v := range pod.Spec.Volumes {
 		if v.PersistentVolumeClaim != nil {
 			return v.PersistentVolumeClaim.ClaimName
@@ -90,38 +90,38 @@ func claimOf(pod *corev1.Pod) string {
 }
 
 func (k kubelets) provision(ctx context.Context, pod *corev1.Pod) error {
-	var claim corev1.PersistentVolumeClaim
-	if err := k.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: claimOf(pod)}, &claim); err != nil {
+	var pvc corev1.PersistentVolumeClaim
+	if err := k.client.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: pvcOf(pod)}, &pvc); err != nil {
 		return fmt.Errorf("read the claim of Pod %s: %w", pod.Name, err)
 	}
-	size := claim.Spec.Resources.Requests
-	if claim.Spec.VolumeName == "" {
+	size := pvc.Spec.Resources.Requests
+	if pvc.Spec.VolumeName == "" {
 		volume := &corev1.PersistentVolume{
-			ObjectMeta: metav1.ObjectMeta{Name: "pv-" + string(claim.UID)},
+			ObjectMeta: metav1.ObjectMeta{Name: "pv-" + string(pvc.UID)},
 			Spec: corev1.PersistentVolumeSpec{
-				Capacity: size, AccessModes: claim.Spec.AccessModes,
-				ClaimRef: &corev1.ObjectReference{Namespace: claim.Namespace, Name: claim.Name, UID: claim.UID},
+				Capacity: size, AccessModes: pvc.Spec.AccessModes,
+				ClaimRef: &corev1.ObjectReference{Namespace: pvc.Namespace, Name: pvc.Name, UID: pvc.UID},
 				PersistentVolumeSource: corev1.PersistentVolumeSource{CSI: &corev1.CSIPersistentVolumeSource{
-					Driver: "simulated.quorate.dev", VolumeHandle: string(claim.UID),
+					Driver: "simulated.quorate.dev", VolumeHandle: string(pvc.UID),
 				}},
 			},
 		}
 		if err := k.client.Create(ctx, volume); err != nil && !apierrors.IsAlreadyExists(err) {
-			return fmt.Errorf("create the volume of claim %s: %w", claim.Name, err)
+			return fmt.Errorf("create the volume of claim %s: %w", pvc.Name, err)
 		}
-		claim.Spec.VolumeName = volume.Name
-		if err := k.client.Update(ctx, &claim); err != nil {
-			return fmt.Errorf("bind claim %s: %w", claim.Name, err)
+		pvc.Spec.VolumeName = volume.Name
+		if err := k.client.Update(ctx, &pvc); err != nil {
+			return fmt.Errorf("bind claim %s: %w", pvc.Name, err)
 		}
 	}
-	if claim.Status.Phase == corev1.ClaimBound {
+	if pvc.Status.Phase == corev1.ClaimBound {
 		return nil
 	}
-	claim.Status = corev1.PersistentVolumeClaimStatus{
-		Phase: corev1.ClaimBound, Capacity: size, AccessModes: claim.Spec.AccessModes,
+	pvc.Status = corev1.PersistentVolumeClaimStatus{
+		Phase: corev1.ClaimBound, Capacity: size, AccessModes: pvc.Spec.AccessModes,
 	}
-	if err := k.client.Status().Update(ctx, &claim); err != nil {
-		return fmt.Errorf("report claim %s as bound: %w", claim.Name, err)
+	if err := k.client.Status().Update(ctx, &pvc); err != nil {
+		return fmt.Errorf("report claim %s as bound: %w", pvc.Name, err)
 	}
 	return nil
 }
@@ -179,10 +179,10 @@ func (k kubelets) process(pod *corev1.Pod, ip string) etcdmodel.ProcessConfig {
 	quota, _ := strconv.ParseInt(argument("quota-backend-bytes"), 10, 64) // none: the default
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	disk := k.disks[claimOf(pod)]
+	disk := k.disks[pvcOf(pod)]
 	if disk == nil {
 		disk = &etcdmodel.DataDir{}
-		k.disks[claimOf(pod)] = disk
+		k.disks[pvcOf(pod)] = disk
 	}
 	return etcdmodel.ProcessConfig{
 		PodUID: string(pod.UID), Name: pod.Name, Address: net.JoinHostPort(ip, strconv.Itoa(resources.ClientPort)),

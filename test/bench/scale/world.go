@@ -115,13 +115,13 @@ func (w *world) join(ctx context.Context, mgr ctrl.Manager) error {
 	options := controller.Options{MaxConcurrentReconciles: hands, SkipNameValidation: new(true)}
 	pods := ctrl.NewControllerManagedBy(mgr).Named("kubelets").For(&corev1.Pod{}).WithOptions(options).
 		WatchesRawSource(source.Channel(w.changed, &handler.EnqueueRequestForObject{}))
-	budgetOf := func(_ context.Context, pod client.Object) []ctrl.Request {
+	pdbOf := func(_ context.Context, pod client.Object) []ctrl.Request {
 		name := pod.GetLabels()[resources.LabelCluster]
 		return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: pod.GetNamespace(), Name: name}}}
 	}
-	budgets := ctrl.NewControllerManagedBy(mgr).Named("disruption").For(&policyv1.PodDisruptionBudget{}).
-		WithOptions(options).Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(budgetOf))
-	if err := errors.Join(pods.Complete(kubelets{w}), budgets.Complete(disruption{w.client})); err != nil {
+	pdbs := ctrl.NewControllerManagedBy(mgr).Named("disruption").For(&policyv1.PodDisruptionBudget{}).
+		WithOptions(options).Watches(&corev1.Pod{}, handler.EnqueueRequestsFromMapFunc(pdbOf))
+	if err := errors.Join(pods.Complete(kubelets{w}), pdbs.Complete(disruption{w.client})); err != nil {
 		return fmt.Errorf("set up the controllers of the nodes: %w", err)
 	}
 	return nil
