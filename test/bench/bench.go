@@ -19,7 +19,7 @@ import (
 // measure runs all that the options want. Whatever happens, no namespace of it is left. After an error, the
 // results have what was measured before it, and are nil only if nothing was started.
 func measure(ctx context.Context, o options) (*results, error) {
-	log.SetLogger(logr.Discard()) // of the watches; their failures are told by who waits for them
+	log.SetLogger(logr.Discard()) // of the watches; their callers report failures
 	kube, err := framework.NewKube()
 	if err != nil {
 		return nil, err

@@ -150,16 +150,16 @@ func (s *byHand) shrink(ctx context.Context) error {
 
 // remove does not wait for the Pod's end: once the removal is confirmed, its member never votes again.
 func (s *byHand) remove(ctx context.Context, members []member, slot int) error {
-	victim, heir, err := s.find(members, s.manifest.member(slot))
+	victim, transferee, err := s.find(members, s.manifest.member(slot))
 	if err != nil {
 		return err
 	}
 	if victim.leads() {
-		if err := handOver(ctx, victim, heir); err != nil {
+		if err := transferLeadership(ctx, victim, transferee); err != nil {
 			return err
 		}
 	}
-	if err := removeMember(ctx, heir.conn, victim); err != nil {
+	if err := removeMember(ctx, transferee.conn, victim); err != nil {
 		return err
 	}
 	return s.resize(ctx, slot)
@@ -175,29 +175,29 @@ func removeMember(ctx context.Context, through connection, victim member) error 
 	})
 }
 
-// handOver returns when the heir leads.
-func handOver(ctx context.Context, leader, heir member) error {
-	if _, err := leader.conn.maintenance.MoveLeader(ctx, heir.id()); err != nil {
-		return fmt.Errorf("move the leadership from %s to %s: %w", leader.pod.Name, heir.pod.Name, err)
+// transferLeadership returns when the transferee leads.
+func transferLeadership(ctx context.Context, leader, transferee member) error {
+	if _, err := leader.conn.maintenance.MoveLeader(ctx, transferee.id()); err != nil {
+		return fmt.Errorf("transfer leadership from %s to %s: %w", leader.pod.Name, transferee.pod.Name, err)
 	}
 	return nil
 }
 
 // find returns the named member, and member 0, through which it is removed and which leads when it no longer does.
-func (s *byHand) find(members []member, name string) (named, heir member, err error) {
+func (s *byHand) find(members []member, name string) (named, transferee member, err error) {
 	first := s.manifest.member(0)
 	for _, m := range members {
 		switch m.pod.Name {
 		case name:
 			named = m
 		case first:
-			heir = m
+			transferee = m
 		}
 	}
-	if named.status == nil || heir.status == nil {
+	if named.status == nil || transferee.status == nil {
 		return member{}, member{}, fmt.Errorf("no Pod %s or no Pod %s", name, first)
 	}
-	return named, heir, nil
+	return named, transferee, nil
 }
 
 var _ subject = &byHand{}

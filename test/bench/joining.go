@@ -33,7 +33,7 @@ func joiningMoments() []string {
 	}
 }
 
-// Who joins, as it is told before its moments.
+// Who joins, as printed before its milestones.
 const (
 	fourth      = "4th member: "
 	fifth       = "5th member, since the 4th votes: "
@@ -41,7 +41,7 @@ const (
 	replacement = "lost node: "
 )
 
-// joiningFigures are all names, in the order in which they are told.
+// joiningFigures are all names, in the order in which they are printed.
 func joiningFigures() []string {
 	var names []string
 	for _, who := range []string{fourth, fifth, refilled, replacement} {
@@ -69,7 +69,7 @@ type moment struct {
 
 // joining is a member that is to join, through a leader that stays. Its Pod may have had a predecessor.
 type joining struct {
-	who    string // as told before its moments
+	who    string // as printed before its milestones
 	name   string
 	former types.UID
 	leader member
@@ -143,7 +143,7 @@ func (s *stage) etcdMoments(j joining) []moment {
 
 func anyMember(*etcdserverpb.Member) bool { return true }
 
-// started reports whether a member has told its client URLs, as each does once it serves.
+// started reports whether a member has published its client URLs, as each does once it serves.
 func started(m *etcdserverpb.Member) bool { return len(m.ClientURLs) > 0 }
 
 // lists looks for a member by the name in its peer URL: it tells its own only once it has started.

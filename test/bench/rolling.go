@@ -74,12 +74,12 @@ func (s *byHand) roll(ctx context.Context, version string, change func(context.C
 		if err != nil {
 			return err
 		}
-		next, heir := nextToChange(members, done)
+		next, transferee := nextToChange(members, done)
 		switch {
 		case next.status == nil:
 			return nil
 		case next.leads():
-			if err := handOver(ctx, next, heir); err != nil {
+			if err := transferLeadership(ctx, next, transferee); err != nil {
 				return err
 			}
 		}
@@ -94,17 +94,17 @@ func (s *byHand) roll(ctx context.Context, version string, change func(context.C
 }
 
 // nextToChange is a follower that was not changed yet, then the leader; without a status when all were changed. The
-// heir is one to which the leader can hand over: one that was changed, so that it stays the leader.
-func nextToChange(members []member, done map[uint64]bool) (next, heir member) {
+// transferee is the member that leadership can go to: one that was changed already, so that it stays the leader.
+func nextToChange(members []member, done map[uint64]bool) (next, transferee member) {
 	leader, followers := leaderOf(members)
 	for _, m := range append(followers, leader) {
 		switch {
 		case m.status == nil:
 		case done[m.id()]:
-			heir = m
+			transferee = m
 		case next.status == nil:
 			next = m
 		}
 	}
-	return next, heir
+	return next, transferee
 }

@@ -25,27 +25,27 @@ func running3(leader uint64) []member {
 
 func TestNextToChange_FollowersBeforeLeader(t *testing.T) {
 	for name, tc := range map[string]struct {
-		leader     uint64
-		done       []uint64
-		next, heir uint64
+		leader           uint64
+		done             []uint64
+		next, transferee uint64
 	}{
 		"a follower is the first":                         {leader: 1, next: 2},
-		"then the other one":                              {leader: 1, done: []uint64{2}, next: 3, heir: 2},
-		"the leader is the last, and a changed one leads": {leader: 1, done: []uint64{2, 3}, next: 1, heir: 3},
-		"leadership was transferred meanwhile":            {leader: 2, done: []uint64{2}, next: 1, heir: 2},
-		"no member is left":                               {leader: 2, done: []uint64{1, 2, 3}, heir: 2},
-		"without a leader all are followers":              {leader: 0, done: []uint64{1}, next: 2, heir: 1},
+		"then the other one":                              {leader: 1, done: []uint64{2}, next: 3, transferee: 2},
+		"the leader is the last, and a changed one leads": {leader: 1, done: []uint64{2, 3}, next: 1, transferee: 3},
+		"leadership was transferred meanwhile":            {leader: 2, done: []uint64{2}, next: 1, transferee: 2},
+		"no member is left":                               {leader: 2, done: []uint64{1, 2, 3}, transferee: 2},
+		"without a leader all are followers":              {leader: 0, done: []uint64{1}, next: 2, transferee: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			done := map[uint64]bool{}
 			for _, id := range tc.done {
 				done[id] = true
 			}
-			next, heir := nextToChange(running3(tc.leader), done)
+			next, transferee := nextToChange(running3(tc.leader), done)
 			for what, m := range map[string]struct {
 				got  member
 				want uint64
-			}{"next": {next, tc.next}, "heir": {heir, tc.heir}} {
+			}{"next": {next, tc.next}, "transferee": {transferee, tc.transferee}} {
 				got := uint64(0)
 				if m.got.status != nil {
 					got = m.got.id()

@@ -2,7 +2,7 @@ package main
 
 import "slices"
 
-// summary is what is told about repeated measurements of one thing.
+// summary describes repeated measurements of one thing.
 type summary struct {
 	// Values in the order in which they were measured.
 	Values []float64 `json:"values"`

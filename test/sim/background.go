@@ -53,7 +53,7 @@ func (c exclusiveClient) begin(method etcdmodel.Method, call func() error) error
 }
 
 // advanceOperations advances the operations, and finishes those that are due.
-func (w *world) goOn() {
+func (w *world) advanceOperations() {
 	var left []*operation
 	for _, o := range w.operations {
 		if o.left--; o.left > 0 {

@@ -19,7 +19,7 @@ import (
 
 // byHand performs one manual action, if any is needed, and reports whether it did.
 func (w *world) byHand() bool {
-	return w.undoRefused() || w.replaceDamaged() || w.replaceAsTold() || w.recreateLatch()
+	return w.undoRefused() || w.replaceDamaged() || w.replaceAsAdvised() || w.recreateLatch()
 }
 
 // recreateLatch puts a deleted latch back. The operator cannot rebuild it during a restore or a recovery.
@@ -34,17 +34,17 @@ func (w *world) recreateLatch() bool {
 	return true
 }
 
-var toldToReplace = regexp.MustCompile(`To replace it, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
+var replaceAdvice = regexp.MustCompile(`To replace it, run [^=]*` + v1alpha1.AnnotationReplaceMember + `=([0-9a-f]+)`)
 
 // replaceAsAdvised requests the member replacement that the status advises.
-func (w *world) replaceAsTold() bool {
+func (w *world) replaceAsAdvised() bool {
 	c := w.cluster()
-	told := toldToReplace.FindStringSubmatch(describeStatus(c))
-	if told == nil || c.Annotations[v1alpha1.AnnotationReplaceMember] == told[1] {
+	match := replaceAdvice.FindStringSubmatch(describeStatus(c))
+	if match == nil || c.Annotations[v1alpha1.AnnotationReplaceMember] == match[1] {
 		return false
 	}
-	w.log("the user requests the replacement of %s", told[1])
-	metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, told[1])
+	w.log("the user requests the replacement of %s", match[1])
+	metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, match[1])
 	must(w.store.update(c, false))
 	return true
 }

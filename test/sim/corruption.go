@@ -15,9 +15,9 @@ import (
 
 // Which member etcd's alarm names when a member's data differs from the others'.
 const (
-	theRight = "whom its release names"
-	another  = "another member"
-	nobody   = "nobody"
+	namedByRelease = "whom its release names"
+	another        = "another member"
+	noMember       = "nobody"
 )
 
 // corrupt corrupts the data of the member in the Pod, if the cluster can afford it, and has etcd raise its alarm.
@@ -35,7 +35,7 @@ func (w *world) corrupt(pod *corev1.Pod, named string) {
 	w.etcd.Corrupt(string(pod.UID))
 	id := uint64(0)
 	switch named {
-	case theRight:
+	case namedByRelease:
 		w.etcd.FindCorrupt(string(pod.UID))
 		w.log("the data of %s is corrupt, and etcd raises %v", pod.Name, w.corruptAlarms())
 		w.seen.faults["CORRUPT names "+named]++
@@ -66,24 +66,24 @@ func (w *world) calledCorrupt(id uint64) bool {
 
 // checkCorrectData: the voters with correct data remain a majority, whichever member an alarm names. Without an alarm,
 // the operator cannot know.
-func (w *world) checkRightData(leaving uint64) {
+func (w *world) checkCorrectData(leaving uint64) {
 	if len(w.corruptAlarms()) == 0 {
 		return
 	}
-	right := func(members []voter) (voters, right int) {
+	correct := func(members []voter) (voters, correct int) {
 		for _, m := range members {
 			if m.Voter {
 				voters++
 				if !w.etcd.Corrupted(w.formed, m.ID) {
-					right++
+					correct++
 				}
 			}
 		}
-		return voters, right
+		return voters, correct
 	}
 	t := w.truth()
-	before, held := right(t.members)
-	if after, holds := right(t.without(leaving)); 2*held > before && 2*holds <= after {
+	before, held := correct(t.members)
+	if after, holds := correct(t.without(leaving)); 2*held > before && 2*holds <= after {
 		w.fail("member %x is removed, after which only %d of %d voters have correct data", leaving, holds, after)
 	}
 }
@@ -118,14 +118,14 @@ func (w *world) settleCorruption(status string) bool {
 // removeLost removes the first member that the status lists as lost. The operator does not do that while it is unknown
 // whose data is correct.
 func (w *world) removeLost(status string) bool {
-	_, names, told := strings.Cut(status, "First remove the members whose data is lost (etcdctl member remove): ")
+	_, names, found := strings.Cut(status, "First remove the members whose data is lost (etcdctl member remove): ")
 	for _, m := range w.cluster().Status.Members {
 		id, err := resources.ParseID(ptr.Deref(m.ID, ""))
-		if !told || err != nil || !strings.HasPrefix(names, m.Name) {
+		if !found || err != nil || !strings.HasPrefix(names, m.Name) {
 			continue
 		}
 		for _, pod := range view[*corev1.Pod](w.store) {
-			target := etcd.Target{Cluster: aPerson, PodUID: string(pod.UID), Address: w.kube.address(pod)}
+			target := etcd.Target{Cluster: manualCaller, PodUID: string(pod.UID), Address: w.kube.address(pod)}
 			c, err := w.etcd.Dialer().Client(target)
 			if err == nil && c.Remove(context.Background(), id) == nil {
 				w.log("the user removes %s, whose data is lost", m.Name)

@@ -129,7 +129,7 @@ func stepTypes(t *testing.T) []string {
 // allFaults are the faults and outcomes that must occur.
 func allFaults() []string {
 	names := []string{
-		injected, mirrored, inWindow, crashed, "CORRUPT names " + theRight, "CORRUPT names " + another, "CORRUPT names " + nobody,
+		injected, mirrored, inWindow, crashed, "CORRUPT names " + namedByRelease, "CORRUPT names " + another, "CORRUPT names " + noMember,
 		restoreFails, restoredNew, restoredOver, takenBackEarly, takenBackLate, repairedFirst,
 		startedEmpty, cameBack, stanzaAdded, waitedRefused, userEdited, accessEdited,
 		tookOver, finishedAlone, sourceReturns, endsWith + v1alpha1.ReasonTakeOverCanceled,

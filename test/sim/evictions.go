@@ -29,7 +29,7 @@ func (k *kube) uncordon(node string) {
 	k.cordon(node, false)
 }
 
-func (k *kube) goOnDraining() {
+func (k *kube) continueDrains() {
 	for _, node := range k.draining {
 		for _, pod := range k.podsOf(node) {
 			if pod.DeletionTimestamp == nil && !k.onlyCopy(pod) {

@@ -108,11 +108,11 @@ func (w *world) indexOf(op *operator) int {
 }
 
 // manualCaller replaces the cluster's name in etcd calls that do not come from the operator.
-const aPerson = "by hand"
+const manualCaller = "by hand"
 
 // etcdFault checks and disturbs the operator's changes of the membership. Reads are not disturbed here: partitions do.
 func (w *world) etcdFault(call etcdmodel.Call) etcdmodel.Outcome {
-	if call.Target.Cluster == aPerson {
+	if call.Target.Cluster == manualCaller {
 		return etcdmodel.OK
 	}
 	switch call.Method {

@@ -56,7 +56,7 @@ func (k *kube) tick() {
 	for _, pv := range all[*corev1.PersistentVolume](k.world.store) {
 		k.finishVolume(pv)
 	}
-	k.goOnDraining()
+	k.continueDrains()
 	for _, pod := range all[*corev1.Pod](k.world.store) {
 		if pod.Spec.NodeName == "" {
 			k.schedule(pod)

@@ -28,7 +28,7 @@ type container struct {
 	node     string
 	// files are nil until all could be mounted. announced and refreshAt determine when they are read again.
 	files     files
-	told      string
+	announced string
 	refreshAt time.Time
 	paths     certificatePaths
 	// image is what it runs, or would run if it could be pulled. since is its start time.
@@ -90,7 +90,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 			k.report(pod, c)
 			return
 		}
-		c.files, c.told = mounted, pod.Annotations[resources.AnnotationCertificates]
+		c.files, c.announced = mounted, pod.Annotations[resources.AnnotationCertificates]
 		c.refreshAt = k.world.now.Add(k.resync)
 	}
 	k.refresh(pod, c)

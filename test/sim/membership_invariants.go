@@ -43,10 +43,10 @@ func (w *world) checkMembership(call etcdmodel.Call) {
 		}
 		w.checkNotRestarting(call.ID)
 	case call.Method == etcdmodel.MethodMoveLeader:
-		w.checkHeirLinked(call.ID, t.members)
+		w.checkTransfereeLinked(call.ID, t.members)
 	case call.Method == etcdmodel.MethodRemove:
 		after = t.without(call.ID)
-		w.checkRightData(call.ID)
+		w.checkCorrectData(call.ID)
 		w.checkForeseen(fmt.Sprintf("the removal of member %x", call.ID), t.members, after)
 	}
 	if voters, healthy := standing(after); !quorate(after) {

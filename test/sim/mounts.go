@@ -100,11 +100,11 @@ func mountPathOf(pod *corev1.Pod, volume string) string {
 // refresh updates the Secrets of a running Pod: immediately when its annotation changes, and periodically otherwise.
 // Secrets that are unreadable or lack a key stay as they were mounted. An immutable ConfigMap is never reread.
 func (k *kube) refresh(pod *corev1.Pod, c *container) {
-	told := pod.Annotations[resources.AnnotationCertificates]
-	if c.files == nil || told == c.told && k.world.now.Before(c.refreshAt) {
+	announced := pod.Annotations[resources.AnnotationCertificates]
+	if c.files == nil || announced == c.announced && k.world.now.Before(c.refreshAt) {
 		return
 	}
-	c.told, c.refreshAt = told, k.world.now.Add(k.resync)
+	c.announced, c.refreshAt = announced, k.world.now.Add(k.resync)
 	for _, v := range pod.Spec.Volumes {
 		if v.Secret != nil {
 			_ = k.mountVolume(pod, v, c.files)

@@ -43,12 +43,12 @@ func (w *world) giveUp(status string) bool {
 	asked := func(what string) bool { return says(status, what) }
 	switch {
 	case asked("cancel the recovery"):
-		return deleteTold[*corev1.ConfigMap](w, status, "delete the ConfigMap ", "")
+		return deleteAsAdvised[*corev1.ConfigMap](w, status, "delete the ConfigMap ", "")
 	case asked("holds its data, because its PVC was deleted"):
-		return deleteTold[*corev1.Pod](w, status, "only Pod ", " holds its data")
+		return deleteAsAdvised[*corev1.Pod](w, status, "only Pod ", " holds its data")
 	case asked("holds data from another cluster with this name"):
 		w.discardSalvaged()
-		return deleteTold[*corev1.PersistentVolumeClaim](w, status, "PersistentVolumeClaim ", " (it holds data from another")
+		return deleteAsAdvised[*corev1.PersistentVolumeClaim](w, status, "PersistentVolumeClaim ", " (it holds data from another")
 	case asked("no node can attach the volume"):
 		gone := slices.IndexFunc(w.losses.nodes, func(node string) bool { return w.kube.node(node) == nil })
 		if gone >= 0 {
@@ -74,7 +74,7 @@ func (w *world) discardSalvaged() {
 }
 
 // deleteAsAdvised deletes the object that the status names between these words.
-func deleteTold[T client.Object](w *world, status, before, after string) bool {
+func deleteAsAdvised[T client.Object](w *world, status, before, after string) bool {
 	for _, obj := range all[T](w.store) {
 		if strings.Contains(status, before+obj.GetName()+after) {
 			w.log("the user deletes %s %s", kindOf(obj), obj.GetName())

@@ -42,7 +42,7 @@ func requestActions(w *world) []action {
 		}},
 		{"the user takes back an etcd that crashes", 3, always, func(*draws) { w.undoCrash() }},
 		{"the data of a member is corrupt", 3, always, func(r *draws) {
-			named := pick(r, "named", []string{theRight, theRight, another, nobody})
+			named := pick(r, "named", []string{namedByRelease, namedByRelease, another, noMember})
 			if pod := anyPod(r, w); pod != nil {
 				w.corrupt(pod, named)
 			}

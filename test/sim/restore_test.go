@@ -6,7 +6,7 @@ import "slices"
 func drawRevision(r *draws) int64 { return number[int64](r, "revision", 1, newestRevision+1) }
 
 func restoreActions(w *world) []action {
-	return slices.Concat(restoreRequests(w), restoreTroubles(w))
+	return slices.Concat(restoreRequests(w), restoreFaults(w))
 }
 
 // restoreRequests are the edits of spec.restore. Each leaves the restore at some stage for the next action.
@@ -45,7 +45,7 @@ func restoreRequests(w *world) []action {
 }
 
 // restoreFaults are the other things that may happen during a restore.
-func restoreTroubles(w *world) []action {
+func restoreFaults(w *world) []action {
 	return []action{
 		{"the store is away, or is back", 2, durable | notTakingOver, func(*draws) { w.toggleStore() }},
 		{"the claim of the restored data is deleted", 2, durable | notTakingOver, func(*draws) { w.deleteRestoredCopy() }},

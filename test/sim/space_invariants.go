@@ -88,7 +88,7 @@ func (w *world) checkOperation(o *operation) {
 			w.fail("history is compacted, although the spec does not permit it")
 		}
 		return
-	case slices.ContainsFunc(w.operations, func(other *operation) bool { return w.goesOn(other) && !o.unaware(other) }):
+	case slices.ContainsFunc(w.operations, func(other *operation) bool { return w.stillRunning(other) && !o.unaware(other) }):
 		w.fail("member %x is defragmented while another operation is running", state.MemberID)
 	}
 	voters, _ := standing(t.members)
@@ -113,7 +113,7 @@ func (o *operation) unaware(other *operation) bool {
 }
 
 // stillRunning reports whether the process in which an operation began still runs. The operation stops with it.
-func (w *world) goesOn(o *operation) bool {
+func (w *world) stillRunning(o *operation) bool {
 	state, known := w.etcd.State(o.target.PodUID)
 	return known && state.Running
 }

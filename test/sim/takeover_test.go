@@ -75,7 +75,7 @@ func takeoverStages(w *world) []action {
 
 // takeoverActions disturb a new cluster that takes over a running etcd.
 func takeoverActions(w *world) []action {
-	return slices.Concat(takeoverStages(w), sourceActions(w), consentActions(w), copyTroubles(w))
+	return slices.Concat(takeoverStages(w), sourceActions(w), consentActions(w), copyFaults(w))
 }
 
 // sourceActions are what happens to the source.
@@ -159,7 +159,7 @@ func consentActions(w *world) []action {
 }
 
 // copyFaults affect the restore Pod, its volume and the operator.
-func copyTroubles(w *world) []action {
+func copyFaults(w *world) []action {
 	eachCopier := func(do func(*corev1.Pod)) {
 		for _, pod := range all[*corev1.Pod](w.store) {
 			if isCopier(pod) {

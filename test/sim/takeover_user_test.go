@@ -71,7 +71,7 @@ func (w *world) followStatus() {
 	case reason == v1alpha1.ReasonStopSource:
 		w.stopSource(false, s.members...)
 	case reason == v1alpha1.ReasonTakeOverCanceled && says(status, "delete pvc "):
-		deleteTold[*corev1.PersistentVolumeClaim](w, status, "delete pvc ", "")
+		deleteAsAdvised[*corev1.PersistentVolumeClaim](w, status, "delete pvc ", "")
 	case reason == v1alpha1.ReasonTakeOverCanceled:
 		w.withdrawConsent()
 	case reason == v1alpha1.ReasonSourceStillFenced:

@@ -55,15 +55,15 @@ func (w *world) checkWindow(member uint64) {
 
 const inWindow = "a member is defragmented in a maintenance window"
 
-var toldWindow = regexp.MustCompile(`maintenance window opens, at (\S+Z)`)
+var windowOpensAt = regexp.MustCompile(`maintenance window opens, at (\S+Z)`)
 
 // awaitWindow advances time to the opening of the window that the status is waiting for.
 func (w *world) awaitWindow(status string) bool {
-	told := toldWindow.FindStringSubmatch(status)
-	if told == nil {
+	match := windowOpensAt.FindStringSubmatch(status)
+	if match == nil {
 		return false
 	}
-	opens, err := time.Parse(time.RFC3339, told[1])
+	opens, err := time.Parse(time.RFC3339, match[1])
 	must(err)
 	if !opens.After(w.now) {
 		return false

@@ -268,7 +268,7 @@ func (w *world) tick() {
 	w.user.tick()
 	w.link()
 	w.etcd.Tick()
-	w.goOn()
+	w.advanceOperations()
 	w.check()
 }
 

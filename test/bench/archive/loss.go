@@ -82,7 +82,7 @@ func (b *bench) loseEverything(ctx context.Context) (time.Duration, error) {
 	return ended.Sub(slices.MinFunc(missing, time.Time.Compare)), nil
 }
 
-var told = regexp.MustCompile(`has the (\d+) keys of revision (\d+)`)
+var keysReport = regexp.MustCompile(`has the (\d+) keys of revision (\d+)`)
 
 // restoreTo writes the newest state of the archive to a snapshot, as people do.
 func (w *world) restoreTo(path string) (revision int64, keys int, err error) {
@@ -95,7 +95,7 @@ func (w *world) restoreTo(path string) (revision int64, keys int, err error) {
 		return 0, 0, err
 	}
 	w.restoreMemory = <-p.memory
-	found := told.FindStringSubmatch(p.Log())
+	found := keysReport.FindStringSubmatch(p.Log())
 	if found == nil {
 		return 0, 0, fmt.Errorf("the program does not tell what it restored: %s", p.Log())
 	}

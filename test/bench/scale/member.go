@@ -42,7 +42,7 @@ func startMember(
 		side    state.Side
 	}{
 		{resources.ClientPort, api, state.ClientSide},
-		{resources.MetricsPort, http.HandlerFunc(m.tellMetrics), ""},
+		{resources.MetricsPort, http.HandlerFunc(m.serveMetrics), ""},
 	}
 	if certs != nil {
 		// Peers speak within the model: others only look which certificate is served.
@@ -104,8 +104,8 @@ func (m *member) kill() {
 	m.ensemble.change(func(model *etcdmodel.Model) { model.Stop(m.config.PodUID) })
 }
 
-// tellMetrics tells what the operator reads of a member's metrics: who its peers are.
-func (m *member) tellMetrics(w http.ResponseWriter, r *http.Request) {
+// serveMetrics serves the part of a member's metrics that the operator reads: its peers.
+func (m *member) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	if m.ensemble.hangs.Load() {
 		<-r.Context().Done()
 		return
