@@ -91,7 +91,9 @@ func (w *world) checkLinked(what string, before, after []voter) {
 
 // checkTransfereeLinked: leadership is transferred only to a member that all serving voters reach.
 func (w *world) checkTransfereeLinked(transferee uint64, members []voter) {
-	pairs := slices.DeleteFunc(w.separatedVoters(members), func(p [2]uint64) bool { return p[0] != transferee && p[1] != transferee })
+	pairs := slices.DeleteFunc(w.separatedVoters(members), func(p [2]uint64) bool {
+		return p[0] != transferee && p[1] != transferee
+	})
 	w.failIfSeparated(fmt.Sprintf("transferring leadership to %x", transferee), pairs)
 }
 

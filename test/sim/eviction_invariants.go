@@ -18,7 +18,8 @@ func (w *world) checkEviction(pod *corev1.Pod) {
 	}
 	after := t.stopped(state.MemberID)
 	if voters, healthy := standing(after); !quorate(after) && voters > 1 {
-		w.fail("the PDB allows the eviction of Pod %s, after which %d of %d voters would be healthy", pod.Name, healthy, voters)
+		w.fail("the PDB allows the eviction of Pod %s, after which %d of %d voters would be healthy",
+			pod.Name, healthy, voters)
 	}
 }
 

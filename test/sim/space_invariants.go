@@ -88,7 +88,9 @@ func (w *world) checkOperation(o *operation) {
 			w.fail("history is compacted, although the spec does not permit it")
 		}
 		return
-	case slices.ContainsFunc(w.operations, func(other *operation) bool { return w.stillRunning(other) && !o.unaware(other) }):
+	case slices.ContainsFunc(w.operations, func(other *operation) bool {
+		return w.stillRunning(other) && !o.unaware(other)
+	}):
 		w.fail("member %x is defragmented while another operation is running", state.MemberID)
 	}
 	voters, _ := standing(t.members)

@@ -26,7 +26,7 @@ import (
 //go:embed source.yaml
 var sourceManifest string
 
-// Takeover takes over a hand-written etcd 3.5. The first attempt runs out of time, and the second one succeeds. Clients and
+// Takeover takes over a hand-written etcd 3.5. The first attempt runs out of time, and the second succeeds. Clients and
 // watches begin at the source, and all of it is one chapter, so no revision may be lost, repeated or skipped.
 func Takeover(seed uint64) Plan {
 	random := rand.New(rand.NewPCG(seed, 0))
