@@ -162,7 +162,7 @@ func (c *cluster) nothingHappens(d time.Duration) {
 		pvcs, err := c.pvcs(c.ctx)
 		c.must(err)
 		for name, pvc := range pvcs {
-			seen["claim "+name] = pvc.UID
+			seen["PVC "+name] = pvc.UID
 		}
 		return seen
 	}

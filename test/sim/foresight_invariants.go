@@ -41,7 +41,7 @@ func (w *world) checkForeseen(what string, before, after []voter) {
 		return
 	}
 	w.fail("%s breaks the quorum: %d of %d voters would be healthy once the Pods that are being deleted, or were given "+
-		"another image, have stopped", what, healthy, voters)
+		"another image, have ended", what, healthy, voters)
 }
 
 // checkPatch: a new image restarts a member's container, so the majority must not depend on that member.

@@ -41,7 +41,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "attach a volume that holds other data than it records",
-			breaks: "a claim that a backup tool bound to an older copy is never started",
+			breaks: "a PVC that a backup tool bound to an older copy is never started",
 			focus:  "backup tool|reconciles several",
 			edits: []mutation{
 				{"internal/operator/plan/fact_start.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
@@ -194,7 +194,7 @@ func mutants() []mutant {
 		},
 		{
 			name:   "a budget that is one too low",
-			breaks: "the budget never lets a majority be evicted",
+			breaks: "the PDB never lets a majority be evicted",
 			focus:  "drain|reconciles several",
 			edits: []mutation{{
 				"internal/operator/plan/way_budget.go", "	return quorum.Majority(voters)\n", "	if MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n	return quorum.Majority(voters)\n",
@@ -213,7 +213,7 @@ func mutants() []mutant {
 		{
 			name:   "drop a CA that members still need",
 			themes: "certificates",
-			breaks: "a CA is trusted until nobody shows a certificate of it",
+			breaks: "a CA is trusted until none of its certificates is in use",
 			focus:  "kubelets are late",
 			edits: []mutation{{
 				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:

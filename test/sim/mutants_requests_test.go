@@ -23,7 +23,7 @@ func requestMutants() []mutant {
 		},
 		{
 			name:   "compare with the image that a Pod has",
-			breaks: "a webhook that changes Pods has nobody restarted for ever",
+			breaks: "a webhook that changes Pods causes no restart loop",
 			themes: "admission",
 			focus:  "webhooks",
 			edits: []mutation{{

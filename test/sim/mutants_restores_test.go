@@ -52,7 +52,7 @@ func restoreMutants() []mutant {
 		},
 		{
 			name:   "stop the members before the restored data is there",
-			breaks: "the members go on until the restored data is on a volume",
+			breaks: "the members keep running until the restored data is on a volume",
 			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/rule_recovery.go", "case r.Kind() == state.KindRestore && !salvaged(r):",
