@@ -130,14 +130,14 @@ func archive() *v1alpha1.EtcdArchive {
 	return a
 }
 
-// restoreFrom is the Pod that restores the latest state of an archive.
-func restoreFrom(c *state.Cluster, a *v1alpha1.EtcdArchive) *corev1.Pod {
-	return SalvagePod(c, state.Recovery{
+// restoreOf is the record of a restore of the latest state of an archive.
+func restoreOf(a *v1alpha1.EtcdArchive) state.Recovery {
+	return state.Recovery{
 		Restore: &state.Restore{ID: "1a", Archive: v1alpha1.ArchiveLocation{
 			Destination: a.Spec.Destination, Folder: a.Namespace + "/" + a.Name,
 		}},
 		To: "token-2", Generation: 2, Size: 1, Version: "3.6.17",
-	})
+	}
 }
 
 func inherits(labels, annotations map[string]string) func(*v1alpha1.EtcdCluster) {

@@ -29,7 +29,7 @@ func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
 		"test":     ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template.Labels,
 		"snapshot": ArchiveKeeper(c, scheduled, nil).Spec.JobTemplate.Spec.Template.Labels,
 		"backup":   BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Labels,
-		"restore":  restoreFrom(c, a).Labels,
+		"restore":  SalvagePod(c, restoreOf(a)).Labels,
 		"list":     ArchiveList(c, "list", v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}).Labels,
 	}
 	for _, tt := range []struct {

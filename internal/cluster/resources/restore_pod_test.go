@@ -30,7 +30,7 @@ func TestRestorePods_PlacedLikeMembers(t *testing.T) {
 	}
 	c, a := observed(cluster(onPool())), archive()
 	member := Pod(c.Object, bootstrapped(c.Object, 0, "3.6.17"), state.Start{})
-	restore, test := restoreFrom(c, a), ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template
+	restore, test := SalvagePod(c, restoreOf(a)), ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template
 	for name, pod := range map[string]corev1.PodSpec{"the restore": restore.Spec, "the restore test": test.Spec} {
 		if diff := cmp.Diff(placement(member.Spec), placement(pod)); diff != "" {
 			t.Errorf("%s is not placed like a member:\n%s", name, diff)
@@ -79,7 +79,7 @@ func TestRestorePod_AuthenticationUnsetFlag(t *testing.T) {
 		"Enabled":           {&v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}, false},
 	} {
 		c := observed(cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.Access = tt.access }))
-		command := restoreFrom(c, archive()).Spec.Containers[0].Command
+		command := SalvagePod(c, restoreOf(archive())).Spec.Containers[0].Command
 		if slices.Contains(command, "--authentication-unset") != tt.asks {
 			t.Errorf("%s: the command is %v", name, command)
 		}
