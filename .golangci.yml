@@ -43,6 +43,7 @@ linters:
           list-mode: lax
           files:
             - "**/internal/operator/plan/**"
+            - "**/internal/operator/status/**"
             - "**/internal/cluster/quorum/**"
             - "**/internal/cluster/state/**"
             - "**/internal/cluster/resources/**"
@@ -174,14 +175,14 @@ linters:
     rules:
       - path-except: ^api/
         linters: [kubeapilinter]
-      - path-except: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/
+      - path-except: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/
         linters: [forbidigo]
       # The dashboards use Grafana's classic JSON model, which older releases of Grafana can import too.
       - path: ^hack/tools/dashboards/
         linters: [staticcheck]
         text: "SA1019: .*DashboardBuilder is deprecated"
       # Tests may read golden files.
-      - path: ^internal/(operator/plan|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/.*_test\.go$
+      - path: ^internal/(operator/(plan|status)|cluster/(quorum|state|resources|reasons|rights)|plugin/(view|adoption))/.*_test\.go$
         linters: [depguard, forbidigo]
       # A table of cases is long without being complicated; the API's markers cannot be broken into lines.
       # Sentences as names make long lines.

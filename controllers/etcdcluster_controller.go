@@ -113,7 +113,7 @@ func (r *EtcdClusterReconciler) Reconcile(ctx context.Context, req ctrl.Request)
 	}
 	d := r.Executor.Decide(ctx, c)
 	log.FromContext(ctx).V(1).Info("Planned", "step", fmt.Sprint(d.Step), "rule", d.Rule, "reason", d.Reason,
-		"rules", d.Rules, "waits", d.Blocked)
+		"rules", d.Rules, "waits", d.Problems.Blockers())
 	o := r.act(ctx, c, d)
 	err = r.reportInTime(ctx, c, d, o)
 	if o.err != nil {
@@ -146,10 +146,8 @@ type outcome struct {
 	settles bool
 	// later is the delay before retrying what was not possible yet; zero if there is nothing to retry.
 	later time.Duration
-	// blocked is what prevented an ensure or the step.
-	blocked []plan.Blocked
-	// resting is true when the cluster is paused, but nothing would have been done anyway.
-	resting bool
+	// problems are what prevented an ensure or the step.
+	problems reasons.Problems
 	// err is a failure. The status reports it, and the step is tried again after failedRetry.
 	err error
 }
@@ -196,10 +194,10 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s plan
 		return true
 	case errors.As(err, &refused):
 		log.FromContext(ctx).V(1).Info("Refused", "step", s.String(), "cause", err.Error())
-		o.blocked, o.settles = append(o.blocked, refused.Blocked...), o.settles || refused.Live
+		o.problems, o.settles = append(o.problems, refused.Problems...), o.settles || refused.Live
 		o.later = soonest(o.later, cmp.Or(after, poll))
 	case errors.Is(err, act.ErrConflict):
-		o.blocked = append(o.blocked, plan.Blocked{Reason: v1alpha1.ReasonOwnershipConflict, Message: err.Error()})
+		o.problems = append(o.problems, reasons.WaitOn(v1alpha1.ReasonOwnershipConflict, err))
 		o.later = soonest(o.later, poll)
 	case later:
 		log.FromContext(ctx).V(1).Info("Not possible yet", "step", s.String(), "cause", err.Error())
@@ -209,9 +207,7 @@ func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s plan
 		if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 			message += " (timed out: the API server is slow, or is waiting for an admission webhook)"
 		}
-		o.blocked = append(o.blocked, plan.Blocked{
-			Reason: v1alpha1.ReasonActionFailed, Message: message, Problem: new(reasons.OfError(err)),
-		})
+		o.problems = append(o.problems, reasons.OfError(err).ShownAs(v1alpha1.ReasonActionFailed, message))
 		o.err = errors.Join(o.err, err)
 		o.later = soonest(o.later, failedRetry)
 	}
@@ -223,7 +219,7 @@ func (r *EtcdClusterReconciler) next(c *state.Cluster, d plan.Decision, o outcom
 	cluster, now := client.ObjectKeyFromObject(c.Object).String(), r.Observer.Now()
 	settling := o.settles || d.AwaitsEtcd || settles(c)
 	after := r.polls.after(cluster, c.Now, now, settling, o.done || starting(c))
-	if !settling && len(d.Blocked) == 0 && c.AllVotersHealthy() {
+	if !settling && len(d.Problems.Blockers()) == 0 && c.AllVotersHealthy() {
 		after = max(after, restingPoll(r.Metrics.clusters()))
 	}
 	if d.Wake > 0 {

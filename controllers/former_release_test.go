@@ -54,11 +54,11 @@ func TestFormerRelease_ClustersAreLeftUnchanged(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if d := plan.Next(c); d.Step != nil || len(d.Blocked) > 0 {
-				t.Fatalf("the plan is to %v (%s); blocked %v", d.Step, d.Reason, d.Blocked)
+			if d := plan.Next(c); d.Step != nil || len(d.Problems.Blockers()) > 0 {
+				t.Fatalf("the plan is to %v (%s); blocked %v", d.Step, d.Reason, d.Problems.Blockers())
 			}
 			obj.Spec.RestartedAt = new("now")
-			if d := plan.Next(c); d.Step == nil && len(d.Blocked) == 0 {
+			if d := plan.Next(c); d.Step == nil && len(d.Problems.Blockers()) == 0 {
 				t.Error("an edit causes no step either, so the test proves nothing")
 			}
 			r.reconcile(3)

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // Metrics holds the metrics of the clusters and of the operator's steps. A cluster's values are replaced atomically, so
@@ -60,8 +61,8 @@ func (m *Metrics) step(s plan.Step, err error, later bool) {
 }
 
 // observe replaces the values of the cluster.
-func (m *Metrics) observe(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []plan.Blocked) {
-	m.measured.Keep(client.ObjectKeyFromObject(c.Object).String(), measure(c, status, blocked))
+func (m *Metrics) observe(c *state.Cluster, report status.Report) {
+	m.measured.Keep(client.ObjectKeyFromObject(c.Object).String(), measure(c, report))
 }
 
 // meet records when a cluster was first seen, so that an alert fires if it is never reconciled successfully.

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // Metrics of a cluster. Each has the labels namespace and name, and then its own.
@@ -99,7 +100,7 @@ func (m measures) collect(cluster string, out chan<- prometheus.Metric) {
 }
 
 // measure computes all metrics of a cluster.
-func measure(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []plan.Blocked) measures {
+func measure(c *state.Cluster, report status.Report) measures {
 	v := quorum.Project(plan.QuorumMembers(c), quorum.Change{})
 	m := measures{}
 	m.set(clusterAvailable, number(c.Etcd.Serving))
@@ -108,20 +109,20 @@ func measure(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []pla
 	m.set(clusterRequired, float64(v.Required))
 	m.set(clusterWanted, float64(c.Replicas()))
 	m.set(clusterPaused, number(ptr.Deref(c.Object.Spec.Paused, false)))
-	m.set(clusterAsleep, number(hibernates(c)))
+	m.set(clusterAsleep, number(status.Hibernates(c)))
 	m.set(clusterInfo, 1,
-		ptr.Deref(status.Version, ""), ptr.Deref(status.ClusterID, ""), string(resources.TLSMode(c.Object)))
+		ptr.Deref(report.Status.Version, ""), ptr.Deref(report.Status.ClusterID, ""), string(resources.TLSMode(c.Object)))
 	m.set(clusterMajority, number(c.Crowded() != ""), "node")
 	m.set(clusterMajority, number(c.CrowdedZone() != ""), "zone")
-	m.setBlocked(blocked, status.Waits)
-	for _, cond := range status.Conditions {
+	m.setBlocked(report.Problems.Blockers(), report.Status.Waits)
+	for _, cond := range report.Status.Conditions {
 		m.set(clusterCondition, 1, cond.Type, string(cond.Status))
 	}
-	for certificate, of := range lives(c.TLS) {
-		m.set(certificateExpiry, float64(of.end.Unix()), certificate)
-		m.set(certificateRenewal, float64(of.renewal.Unix()), certificate)
+	for certificate, of := range status.Lifetimes(c.TLS) {
+		m.set(certificateExpiry, float64(of.End.Unix()), certificate)
+		m.set(certificateRenewal, float64(of.Renewal.Unix()), certificate)
 	}
-	for _, s := range status.Members {
+	for _, s := range report.Status.Members {
 		m.set(memberInfo, 1, s.Name, ptr.Deref(s.Node, ""), ptr.Deref(s.Version, ""), ptr.Deref(s.Volume, ""))
 	}
 	for _, member := range c.Members {
@@ -130,10 +131,10 @@ func measure(c *state.Cluster, status *v1alpha1.EtcdClusterStatus, blocked []pla
 	return m
 }
 
-func (m measures) setBlocked(blocked []plan.Blocked, waits []v1alpha1.Wait) {
-	for _, b := range blocked {
+func (m measures) setBlocked(blockers reasons.Problems, waits []v1alpha1.Wait) {
+	for _, b := range blockers {
 		m.set(clusterBlocked, 1, b.Reason)
-		if reasons.Of(b.Reason).NeedsAction && needsPerson(b, waits) {
+		if reasons.Of(b.Reason).NeedsAction && b.In(waits) {
 			m.set(clusterNeedsPerson, 1, b.Reason)
 		}
 	}

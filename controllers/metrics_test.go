@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 var demo = client.ObjectKey{Namespace: statetest.Namespace, Name: statetest.Name}
@@ -61,11 +62,13 @@ func own(labels map[string]string) string {
 
 func valueOf(m *dto.Metric) float64 { return m.GetGauge().GetValue() + m.GetCounter().GetValue() }
 
+func manual(s *v1alpha1.EtcdClusterSpec) {
+	s.Repair = &v1alpha1.RepairSpec{Mode: new(v1alpha1.RepairManual)}
+}
+
 func observed(m *Metrics, b *statetest.Builder) {
 	c := b.Build()
-	d := plan.Next(c)
-	s := status(c, d, outcome{})
-	m.observe(c, &s, d.Blocked)
+	m.observe(c, status.Of(c, plan.Next(c), nil))
 }
 
 func TestMetrics_LeaderAndHealth(t *testing.T) {

@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // maxRecent is the number of entries in status.recent.
@@ -61,7 +62,7 @@ func remember(news, past []v1alpha1.Happening) []v1alpha1.Happening {
 func stepsDone(d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	if o.done {
-		list = append(list, happening(now, d.Activity, note(d)))
+		list = append(list, happening(now, d.Activity, status.DescribeStep(d)))
 	}
 	for _, s := range o.news {
 		list = append(list, happening(now, reasonOf(s), newsNote(s)))

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -20,10 +19,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/status"
 )
-
-// maxNote bounds the notes of events, in bytes: Kubernetes takes 1024.
-const maxNote = 980
 
 // reportInTime reports even after the reconcile has timed out, because users need to know what took so long.
 func (r *EtcdClusterReconciler) reportInTime(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
@@ -44,14 +41,14 @@ const statusLag = time.Second
 func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d plan.Decision, o outcome) error {
 	obj := c.Object.DeepCopy()
 	before := obj.Status.DeepCopy()
-	d = withLingering(c, d)
+	outside := o.problems
 	if r.Observer.Nodes { // an operator that is restricted to namespaces reads no cluster-scoped objects
-		d.Problems = append(d.Problems, r.protection.problems(ctx, r.Observer.Live, c)...)
+		outside = slices.Concat(outside, r.protection.problems(ctx, r.Observer.Live, c))
 	}
-	o.resting = pausedAtRest(c)
-	obj.Status = status(c, d, o)
-	r.Metrics.observe(c, &obj.Status, append(slices.Clone(o.blocked), d.Blocked...))
-	r.linkManual(&obj.Status)
+	report := status.Of(c, d, outside)
+	obj.Status = report.Status
+	r.Metrics.observe(c, report)
+	r.linkManual(&obj.Status, report.Problems)
 	now := r.Observer.Now()
 	warnings := outsideChanges(c, d, o, now)
 	r.untold.add(obj, append(stepsDone(d, o, now), warnings...), now)
@@ -63,13 +60,13 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 	}
 	if o.done {
 		log.FromContext(ctx).Info("Done", "step", d.Step.String(), "reason", d.Reason, "rule", d.Rule)
-		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s", note(d))
+		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, d.Activity, actionOf(d.Step), "%s", status.DescribeStep(d))
 	}
 	for _, s := range o.news {
 		log.FromContext(ctx).Info("Done", "step", s.String())
 		r.Events.Eventf(obj, nil, corev1.EventTypeNormal, reasonOf(s), actionOf(s), "%s", newsNote(s))
 	}
-	if o.done && len(o.blocked) == 0 && now.Sub(r.untold.Of(client.ObjectKeyFromObject(obj).String()).since) < statusLag {
+	if o.done && len(o.problems) == 0 && now.Sub(r.untold.Of(client.ObjectKeyFromObject(obj).String()).since) < statusLag {
 		return nil
 	}
 	if err := r.writeStatus(ctx, before, obj); err != nil {
@@ -83,19 +80,23 @@ func (r *EtcdClusterReconciler) report(ctx context.Context, c *state.Cluster, d 
 
 const (
 	// maxExplained bounds the message of a condition including its final URL, in bytes.
-	maxExplained = maxMessage + 400
+	maxExplained = status.MaxMessage + 400
 	// maxMemberMessage is the CRD's limit, in characters.
 	maxMemberMessage = 1024
 )
 
-// linkManual replaces the names of manual pages in messages by URLs.
-func (r *EtcdClusterReconciler) linkManual(s *v1alpha1.EtcdClusterStatus) {
+// linkManual replaces the names of manual pages in messages by URLs, and adds the runbook of each condition.
+func (r *EtcdClusterReconciler) linkManual(s *v1alpha1.EtcdClusterStatus, problems reasons.Problems) {
 	if r.Manual == "" {
 		return
 	}
 	for i := range s.Conditions {
-		cond := &s.Conditions[i]
-		cond.Message = r.Manual.Explain(cond.Reason, cond.Message, maxExplained)
+		cond, subject := &s.Conditions[i], ""
+		if p := slices.Concat(problems.Blockers(), problems.Notes()).Find(cond.Reason); p != nil &&
+			cond.Type != v1alpha1.ConditionActionRequired {
+			subject = p.Subject
+		}
+		cond.Message = r.Manual.Explain(cond.Reason, subject, cond.Message, maxExplained)
 	}
 	for i := range s.Waits {
 		if do := s.Waits[i].Action; do != nil {
@@ -155,16 +156,7 @@ func reasonOf(s plan.Step) string {
 	}
 }
 
-func newsNote(s plan.Step) string { return state.Truncate(s.String(), maxNote) }
-
-// note describes the step, and adds its reason unless the step already includes it.
-func note(d plan.Decision) string {
-	step := d.Step.String()
-	if d.Reason == "" || strings.Contains(step, d.Reason) {
-		return state.Truncate(step, maxNote)
-	}
-	return state.Truncate(step+": "+d.Reason, maxNote)
-}
+func newsNote(s plan.Step) string { return state.Truncate(s.String(), status.MaxNote) }
 
 // tellTransition emits an event if a condition changed in a way that deserves one.
 func (r *EtcdClusterReconciler) tellTransition(
@@ -209,10 +201,10 @@ func transition(was *metav1.Condition, is metav1.Condition) string {
 // transitionNote is the text of a condition's event. For ActionRequired, it has as much of the cause as fits.
 func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition, waits []v1alpha1.Wait) string {
 	if is.Type == v1alpha1.ConditionActionRequired && len(waits) > 0 {
-		link := len(r.Manual.Explain(is.Reason, ".", maxNote))
-		is.Message = r.Manual.Explain(is.Reason, reasons.Summary(waits, maxNote-link-len("...")), maxExplained)
+		link := len(r.Manual.Explain(is.Reason, "", ".", status.MaxNote))
+		is.Message = r.Manual.Explain(is.Reason, "", reasons.Summary(waits, status.MaxNote-link-len("...")), maxExplained)
 	}
-	return fmt.Sprintf("%s is %s: %s", is.Type, is.Status, r.Manual.Shorten(is.Message, maxNote))
+	return fmt.Sprintf("%s is %s: %s", is.Type, is.Status, r.Manual.Shorten(is.Message, status.MaxNote))
 }
 
 // actionOf returns the action of an event: the step's name, plus its object if several such steps can come at once.

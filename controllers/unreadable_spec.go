@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/status"
 )
 
 // leaveAlone changes nothing in a cluster whose spec cannot be decoded, and reports that. It drops the in-memory state,
@@ -44,14 +45,13 @@ func (r *EtcdClusterReconciler) tellUnreadable(ctx context.Context, unreadable *
 	}
 	before := obj.Status.DeepCopy()
 	obj.Status.ObservedGeneration = new(obj.Generation)
-	obj.Status.Waits = reasons.Waits(r.Observer.Now(), []reasons.Problem{{
-		Cause: reasons.Of(v1alpha1.ReasonInvalidSpec), About: unreadable.Error(),
-	}}, before.Waits)
+	problems := reasons.Problems{reasons.Wait(v1alpha1.ReasonInvalidSpec, unreadable.Error())}
+	obj.Status.Waits = reasons.Waits(r.Observer.Now(), problems, before.Waits)
 	for _, cond := range append(unreadableConditions(obj, unreadable), reasons.ActionRequired(obj.Status.Waits)) {
 		cond.Reason, cond.ObservedGeneration = v1alpha1.ReasonInvalidSpec, obj.Generation
 		meta.SetStatusCondition(&obj.Status.Conditions, cond)
 	}
-	r.linkManual(&obj.Status)
+	r.linkManual(&obj.Status, problems)
 	if equality.Semantic.DeepEqual(before, &obj.Status) {
 		return nil
 	}
@@ -85,7 +85,7 @@ func withoutSpec(stored *unstructured.Unstructured) (*v1alpha1.EtcdCluster, erro
 func unreadableConditions(obj *v1alpha1.EtcdCluster, unreadable *unreadableError) []metav1.Condition {
 	message := state.Truncate(fmt.Sprintf("%v. No data is lost and running members keep running, but no member is "+
 		"started, repaired or given a new certificate until you correct the spec: kubectl --namespace %s edit "+
-		"etcdclusters.quorate.dev %s", unreadable, obj.Namespace, obj.Name), maxMessage)
+		"etcdclusters.quorate.dev %s", unreadable, obj.Namespace, obj.Name), status.MaxMessage)
 	list := []metav1.Condition{
 		{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse, Message: message},
 		{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionFalse, Message: message},

@@ -152,7 +152,7 @@ func TestEveryReasonForAPersonHasARunbook(t *testing.T) {
 			}
 		}
 	}
-	if problem := exists(t, reasons.Page("Alarm", "etcd reports CORRUPT")); problem != "" {
+	if problem := exists(t, reasons.Page("Alarm", reasons.Corruption)); problem != "" {
 		t.Error(problem)
 	}
 }

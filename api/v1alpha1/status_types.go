@@ -102,6 +102,13 @@ type Wait struct {
 	// +kubebuilder:validation:MaxLength=128
 	Reason string `json:"reason,omitempty"`
 
+	// subject is what the problem is about, such as an image, a PVC or a cluster ID. Unlike the wording of the message,
+	// it is meant for programs. Unset if the problem has none.
+	// +optional
+	// +kubebuilder:validation:MinLength=1
+	// +kubebuilder:validation:MaxLength=1024
+	Subject *string `json:"subject,omitempty"`
+
 	// message describes the problem.
 	// +required
 	// +kubebuilder:validation:MinLength=1

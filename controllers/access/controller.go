@@ -95,8 +95,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 			e.grants = o.renewals(d)
 		}
 	default:
-		e.Standing, e.grants, e.held = standing(o.cluster, d.enabled, d.obstacle), o.grants(d), ""
-		if !d.enabled && d.obstacle.What != "" {
+		e.Standing, e.grants, e.held = standing(o.cluster, d.enabled, d.problem), o.grants(d), ""
+		if !d.enabled && d.problem.Message != "" {
 			e.held = "its status shows why authentication is not enabled yet"
 		}
 	}

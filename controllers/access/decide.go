@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
@@ -21,8 +22,8 @@ type decision struct {
 	record  *resources.RootUser
 	changes []rights.Change
 	// enabled is the state of authentication after the changes.
-	enabled  bool
-	obstacle Obstacle
+	enabled bool
+	problem reasons.Problem
 	// more reports whether another decision has to follow before users get their answer.
 	more bool
 }
@@ -36,11 +37,11 @@ func decide(o observation) decision {
 	d := decision{record: &record, enabled: o.store.Enabled}
 	exposed := o.accepts(record.TenantCAs)
 	if rights.WantsAuthentication(o.cluster) {
-		d.obstacle = o.againstOn()
-		if d.obstacle.What != "" && !d.enabled && !exposed {
+		d.problem = o.againstOn()
+		if d.problem.Message != "" && !d.enabled && !exposed {
 			return d
 		}
-	} else if d.obstacle = o.againstOff(users, record); d.obstacle.What == "" {
+	} else if d.problem = o.againstOff(users, record); d.problem.Message == "" {
 		return o.switchOff(record)
 	}
 	if !d.enabled {

@@ -6,6 +6,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/memory"
@@ -26,8 +27,8 @@ type Grant struct {
 	Signer string
 }
 
-// Obstacle is what prevents authentication from matching the spec.
-type Obstacle = state.Obstacle
+// Obstacle is the released name for what keeps authentication from matching the spec.
+type Obstacle = reasons.Problem
 
 // Standing is the authentication state of a cluster.
 type Standing = state.Authentication
@@ -49,13 +50,13 @@ func (l *Ledger) entry(c *v1alpha1.EtcdCluster) entry {
 	if e := l.entries.Of(client.ObjectKeyFromObject(c).String()); e.cluster == c.UID {
 		return e
 	}
-	e := entry{Standing: standing(c, rights.HasAuthentication(c), Obstacle{}), cluster: c.UID}
+	e := entry{Standing: standing(c, rights.HasAuthentication(c), reasons.Problem{}), cluster: c.UID}
 	e.Users = c.Status.Users.DeepCopy()
 	return e
 }
 
-func standing(c *v1alpha1.EtcdCluster, enabled bool, obstacle Obstacle) Standing {
-	s := Standing{Enabled: enabled, Obstacle: obstacle}
+func standing(c *v1alpha1.EtcdCluster, enabled bool, problem reasons.Problem) Standing {
+	s := Standing{Enabled: enabled, Problem: problem}
 	if enabled {
 		s.ClusterID = ptr.Deref(c.Status.ClusterID, "")
 	}

@@ -62,13 +62,14 @@ func (o observation) refused() []v1alpha1.UserNotice {
 		if r == nil {
 			continue
 		}
+		message := r.Text()
 		if rights.AllowanceOf(o.cluster, u.Namespace).Empty() {
-			r.Message, rank[title(u)] = "spec.access.users does not list the namespace "+u.Namespace, 1
+			message, rank[title(u)] = "spec.access.users does not list the namespace "+u.Namespace, 1
 		}
 		if u.Status.Issuer != nil {
 			rank[title(u)] = -1
 		}
-		list = append(list, v1alpha1.UserNotice{Name: title(u), Reason: r.Reason, Message: r.Message})
+		list = append(list, v1alpha1.UserNotice{Name: title(u), Reason: r.Reason, Message: message})
 	}
 	slices.SortFunc(list, func(a, b v1alpha1.UserNotice) int {
 		return cmp.Or(cmp.Compare(rank[a.Name], rank[b.Name]), cmp.Compare(a.Name, b.Name))

@@ -37,8 +37,8 @@ func TestWithdrawal_WithoutAuthentication(t *testing.T) {
 			t.Errorf("%s: with authentication the status is still %+v", name, o.notices(true))
 		}
 		spec.Authentication = nil
-		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.obstacle.Do, "caRotation") {
-			t.Errorf("%s: before a rotation, enabled is %t, and the status says %v", name, o.store.Enabled, d.obstacle)
+		if d := o.settled(); !o.store.Enabled || !strings.Contains(d.problem.Action, "caRotation") {
+			t.Errorf("%s: before a rotation, enabled is %t, and the status says %v", name, o.store.Enabled, d.problem)
 		}
 		for range 4 {
 			o.rotate()
@@ -55,7 +55,7 @@ func TestDecide_DisablingNeedsNoRotationWithoutRestrictedUsers(t *testing.T) {
 	o.settled()
 	o.cluster.Spec.Access.Authentication = nil
 	if d := o.settled(); o.store.Enabled {
-		t.Errorf("authentication stays on: %v", d.obstacle)
+		t.Errorf("authentication stays on: %v", d.problem)
 	}
 }
 

@@ -129,7 +129,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	a.Status = status(a, seen)
 	for i := range a.Status.Conditions {
 		cond := &a.Status.Conditions[i]
-		cond.Message = r.Manual.Explain(cond.Reason, cond.Message, maxMessage)
+		cond.Message = r.Manual.Explain(cond.Reason, "", cond.Message, maxMessage)
 	}
 	r.Metrics.set(a, seen.report, seen.every(), seen.now)
 	if !equality.Semantic.DeepEqual(*before, a.Status) {

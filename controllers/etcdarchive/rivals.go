@@ -12,7 +12,7 @@ import (
 )
 
 // rivalry returns the problem if the folder holds another history that a restore of the newest state could mean.
-func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Problem {
+func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 	if o.cluster == nil || o.cluster.Status.ClusterID == nil {
 		return nil
 	}
@@ -30,28 +30,26 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) []reasons.Problem {
 	}
 	earlier := slices.DeleteFunc(slices.Clone(rivals), func(rival archive.Rival) bool { return !rival.Earlier })
 	if r.StartedEmpty && len(earlier) > 0 {
-		return []reasons.Problem{{
-			Cause: reasons.StartedEmpty,
-			What: fmt.Sprintf("cluster %s started empty, but its backup folder holds earlier data: %s", id,
-				describeRivals(earlier)),
-			Do: fmt.Sprintf("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. If you meant to "+
-				"start empty, %s", a.Spec.ClusterName, stanza(a, earlier, id), supersede(a, earlier)),
-		}}
+		return reasons.Problems{
+			reasons.StartedEmpty.With(fmt.Sprintf("cluster %s started empty, but its backup folder holds earlier data: %s", id,
+				describeRivals(earlier))).About(id).
+				Do(fmt.Sprintf("To replace the current data with it, set spec.restore of EtcdCluster %s to %s. If you meant to "+
+					"start empty, %s", a.Spec.ClusterName, stanza(a, earlier, id), supersede(a, earlier))),
+		}
 	}
-	return []reasons.Problem{{
-		Cause: reasons.SeveralHistories,
-		What: fmt.Sprintf("the backup folder of cluster %s also holds another history, so a restore of the newest state "+
-			"would be refused: %s", id, describeRivals(rivals)),
-		Do: fmt.Sprintf("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data that "+
-			"counts, %s", a.Name, a.Namespace, supersede(a, rivals)),
-	}}
+	return reasons.Problems{
+		reasons.SeveralHistories.With(fmt.Sprintf("the backup folder of cluster %s also holds another history, so a "+
+			"restore of the newest state would be refused: %s", id, describeRivals(rivals))).About(id).
+			Do(fmt.Sprintf("Compare them with kubectl quorate archive list %s -n %s. If this cluster has the data that "+
+				"counts, %s", a.Name, a.Namespace, supersede(a, rivals))),
+	}
 }
 
 // lastRivalry keeps the problem of a cluster while its archiver does not report.
-func lastRivalry(a *v1alpha1.EtcdArchive, id string) []reasons.Problem {
+func lastRivalry(a *v1alpha1.EtcdArchive, id string) reasons.Problems {
 	for _, w := range a.Status.Waits {
-		if reasons.OfHistories(w) && strings.Contains(w.Message, "cluster "+id) {
-			return []reasons.Problem{reasons.OfWait(w, "")}
+		if reasons.OfHistories(w) && reasons.MayBeAbout(w, id) {
+			return reasons.Problems{reasons.OfWait(w)}
 		}
 	}
 	return nil

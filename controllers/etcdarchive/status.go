@@ -79,9 +79,8 @@ func status(a *v1alpha1.EtcdArchive, o observation) v1alpha1.EtcdArchiveStatus {
 		archiving, proven, s.NewestSnapshot = o.snapshotting(a), o.provenSnapshot(), o.newest()
 	}
 	ready := o.ready(archiving, proven, s.Gaps)
-	waits, action := reasons.OfReady(o.now, ready, s.Waits, o.rivalry(a)...)
-	s.Waits = waits
-	for _, c := range []metav1.Condition{action, ready, archiving, proven} {
+	s.Waits = reasons.Waits(o.now, append(reasons.Problems{reasons.OfReady(ready)}, o.rivalry(a)...), s.Waits)
+	for _, c := range []metav1.Condition{reasons.ActionRequired(s.Waits), ready, archiving, proven} {
 		c.ObservedGeneration = a.Generation
 		meta.SetStatusCondition(&s.Conditions, c)
 	}

@@ -88,7 +88,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 	b.Status = status(b, seen, time.Now())
 	for i := range b.Status.Conditions {
 		cond := &b.Status.Conditions[i]
-		cond.Message = r.Manual.Explain(cond.Reason, cond.Message, maxMessage)
+		cond.Message = r.Manual.Explain(cond.Reason, "", cond.Message, maxMessage)
 	}
 	if !equality.Semantic.DeepEqual(*before, b.Status) {
 		if err := r.Client.Status().Update(ctx, b); err != nil {

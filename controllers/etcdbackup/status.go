@@ -81,9 +81,13 @@ func status(b *v1alpha1.EtcdBackup, o observation, now time.Time) v1alpha1.EtcdB
 	s.ObservedGeneration = new(b.Generation)
 	ready := o.ready(b)
 	ready.Type = v1alpha1.ConditionReady
-	waits, action := reasons.OfReady(now, ready, s.Waits)
-	s.Waits = waits
-	for _, c := range []metav1.Condition{action, ready} {
+	problem := reasons.OfReady(ready)
+	if ready.Reason == v1alpha1.ReasonNothingStored {
+		problem = problem.Then(reasons.NothingStored.Action)
+		ready.Message = problem.Text()
+	}
+	s.Waits = reasons.Waits(now, reasons.Problems{problem}, s.Waits)
+	for _, c := range []metav1.Condition{reasons.ActionRequired(s.Waits), ready} {
 		c.ObservedGeneration = b.Generation
 		meta.SetStatusCondition(&s.Conditions, c)
 	}
@@ -105,8 +109,7 @@ func (o observation) ready(b *v1alpha1.EtcdBackup) metav1.Condition {
 				"%s in an EtcdCluster",
 			o.made.Revision, o.made.Etcd, b.Name)}
 	case o.gaveUp:
-		return no(v1alpha1.ReasonNothingStored, "the backup failed and will not be retried: "+o.cause()+
-			". Fix the cause, then delete this EtcdBackup and create it again")
+		return no(v1alpha1.ReasonNothingStored, "the backup failed and will not be retried: "+o.cause())
 	case o.reason != "":
 		return no(o.reason, "nothing is stored yet: "+o.missing)
 	case o.failed != "":

@@ -16,6 +16,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
@@ -58,9 +59,11 @@ func (r *Reconciler) fromCertManager(ctx context.Context, u *v1alpha1.EtcdUser, 
 	case encoded == "" && waited < signingTime:
 		return pki.Pair{}, errNotYet
 	case encoded == "":
-		return pki.Pair{}, fmt.Errorf("cert-manager has not signed it. To see why, run: kubectl -n %s describe "+
-			"certificaterequest %s",
-			o.request.GetNamespace(), o.request.GetName())
+		return pki.Pair{}, &reasons.AdvisedError{
+			Err: errors.New("cert-manager has not signed it"),
+			Advice: fmt.Sprintf("To see why, run: kubectl -n %s describe certificaterequest %s", o.request.GetNamespace(),
+				o.request.GetName()),
+		}
 	}
 	certificate, err := base64.StdEncoding.DecodeString(encoded)
 	return pki.Pair{Cert: certificate, Key: o.key}, errors.Join(err, r.closeOrder(ctx, user))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
@@ -50,27 +51,28 @@ func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 
 // pair is the certificate to have in all Secrets: the one that is there if it will do, else a new one. If there is a
 // problem with a new one, it is the one that is there if members accept it, or empty.
-func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem string, err error) {
+func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons.Problem, err error) {
 	want, has := request(u, o.cluster), o.present()
 	for _, p := range append(has, o.signed) {
 		if o.willDo(u, p, want) {
-			return p, "", nil
+			return p, nil, nil
 		}
 	}
 	switch {
 	case !o.confirmed:
-		return pair, "", errUnconfirmed
+		return pair, nil, errUnconfirmed
 	case len(o.authority.signer.Key) > 0:
 		pair, err = pki.Issue(o.authority.signer, want, o.now)
-		return pair, "", err
+		return pair, nil, err
 	case !resources.HasSource(o.cluster):
-		problem = fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost. The operator replaces the CA and then "+
-			"issues the certificate", resources.ClusterOfUser(u))
+		problem = new(noCertificate(fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost",
+			resources.ClusterOfUser(u))).Then("The operator replaces the CA and then issues the certificate"))
 	case o.unsigned == nil && len(o.signed.Cert) == 0:
-		return pair, "", errUnsigned
+		return pair, nil, errUnsigned
 	default:
-		problem = "no new certificate was issued: " + cmp.Or(o.unsigned, errors.New("the issuer signs with a CA that the "+
-			"cluster does not use yet, or changes the name or the lifetime")).Error()
+		why := cmp.Or(o.unsigned, errors.New("the issuer signs with a CA that the "+
+			"cluster does not use yet, or changes the name or the lifetime"))
+		problem = new(reasons.WaitOn(v1alpha1.ReasonNoCertificate, fmt.Errorf("no new certificate was issued: %w", why)))
 	}
 	for _, p := range has {
 		if o.accepted(p) {

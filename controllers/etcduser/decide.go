@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
@@ -48,8 +49,8 @@ type observation struct {
 type decision struct {
 	// ready is the condition; without a reason it stays as it is.
 	ready metav1.Condition
-	// advice replaces the usual advice for the condition's reason.
-	advice string
+	// problem is why it is not ready; zero if that never requires action.
+	problem reasons.Problem
 	// changes are the Secrets to write, and unwanted those to delete afterwards.
 	changes  []change
 	unwanted []*corev1.Secret
@@ -61,10 +62,18 @@ type decision struct {
 }
 
 // refusal leaves all Secrets unchanged. Their clients keep access until the certificate expires.
-func refusal(reason, message string) decision {
-	return decision{
-		ready: metav1.Condition{Status: metav1.ConditionFalse, Reason: reason, Message: message}, again: retry,
-	}
+func refusal(p reasons.Problem) decision { return decision{again: retry}.notReady(p) }
+
+// notReady makes the problem the reason of the Ready condition.
+func (d decision) notReady(p reasons.Problem) decision {
+	d.ready = metav1.Condition{Status: metav1.ConditionFalse, Reason: p.Reason, Message: p.Brief().Text()}
+	d.problem = p
+	return d
+}
+
+// noCertificate is the problem of a user for which no certificate can be issued.
+func noCertificate(why string) reasons.Problem {
+	return reasons.Wait(v1alpha1.ReasonNoCertificate, why)
 }
 
 // decide says what to write. Invariant: nothing is issued without a grant, or for more than spec.access of the
@@ -81,17 +90,18 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	}
 	pair, problem, err := seen.pair(u)
 	if err != nil || len(pair.Cert) == 0 {
-		return refusal(v1alpha1.ReasonNoCertificate, problem), err
+		return refusal(ptr.Deref(problem, noCertificate(""))), err
 	}
 	certificate, err := pki.ParseCertificate(pair.Cert)
 	if err != nil {
 		return decision{}, fmt.Errorf("read the certificate: %w", err)
 	}
-	d := decision{again: max(soon, seen.renewAt(u, certificate).Sub(seen.now)), ready: given(u, seen.cluster)}
-	if problem != "" && resources.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
-		d.ready = refusal(v1alpha1.ReasonNoCertificate, problem).ready
+	d := given(u, seen.cluster)
+	d.again = max(soon, seen.renewAt(u, certificate).Sub(seen.now))
+	if problem != nil && resources.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
+		d = d.notReady(*problem)
 	}
-	if problem != "" || seen.grant.Kept {
+	if problem != nil || seen.grant.Kept {
 		d.again = retry
 	}
 	d.certificate, d.issuer = certificate, seen.authority.id(pair)
@@ -113,23 +123,24 @@ func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 	if due.IsZero() || now.Before(due.Add(retry)) {
 		return decision{again: retry}
 	}
-	return refusal(v1alpha1.ReasonNoCertificate, fmt.Sprintf("a certificate is due, but EtcdCluster %s has not "+
-		"published its client CA or set up this user. Ask its owner to check its status", resources.ClusterOfUser(u)))
+	return refusal(noCertificate(fmt.Sprintf("a certificate is due, but EtcdCluster %s has not published its client "+
+		"CA or set up this user", resources.ClusterOfUser(u))).Then("Ask its owner to check its status"))
 }
 
 // refused says why the user gets nothing until an administrator makes a change.
 func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	c, r := seen.cluster, rights.Refuse(seen.cluster, u)
 	switch {
-	case !rights.AllowanceOf(c, u.Namespace).Empty() && noCA(c) != "":
-		return refusal(v1alpha1.ReasonNoCertificate, noCA(c)), true
+	case !rights.AllowanceOf(c, u.Namespace).Empty() && noCA(c) != nil:
+		return refusal(*noCA(c)), true
 	case r != nil && (seen.grant == nil || !seen.grant.Kept || !rights.Effective(c, u).HasRights()):
-		return refusal(r.Reason, r.Message), true
+		return refusal(*r), true
 	case seen.authority != nil && seen.authority.shared:
-		return refusal(v1alpha1.ReasonNoCertificate, sharedCA(c)), true
+		return refusal(sharedCA(c)), true
 	case seen.grant != nil && seen.grant.Taken:
-		return refusal(v1alpha1.ReasonUserExists, fmt.Sprintf("etcd has a user %[1]s that the operator did not create "+
-			"and will not change. Choose another name, or run etcdctl user delete %[1]s", rights.Name(u))), true
+		return refusal(reasons.Wait(v1alpha1.ReasonUserExists,
+			"etcd has a user "+rights.Name(u)+" that the operator did not create and will not change").
+			Then("Choose another name, or run etcdctl user delete " + rights.Name(u))), true
 	default:
 		return decision{}, false
 	}
@@ -151,10 +162,11 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 		return decision{}, seen.authority == nil ||
 			seen.grant.Signer != "" && seen.grant.Signer != seen.authority.signedBy.Hash()
 	case ptr.Deref(c.Spec.Hibernated, false):
-		ready = given(u, c)
-		if ready.Status == metav1.ConditionTrue && !seen.hasCertificate(u) {
-			ready.Message += ". The user's Secrets are written then"
+		d := given(u, c)
+		if d.ready.Status == metav1.ConditionTrue && !seen.hasCertificate(u) {
+			d.ready.Message += ". The user's Secrets are written then"
 		}
+		return d, true
 	case seen.held == "":
 		return decision{}, true // the answer comes in a moment
 	case was.Status == metav1.ConditionTrue && was.ObservedGeneration == u.Generation && seen.hasCertificate(u):
@@ -165,47 +177,47 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 	return decision{ready: ready}, true
 }
 
-// noCA says why no CA can sign for the users of the cluster; empty when one can.
-func noCA(c *v1alpha1.EtcdCluster) string {
+// noCA says why no CA can sign for the users of the cluster; nil if one can.
+func noCA(c *v1alpha1.EtcdCluster) *reasons.Problem {
 	switch mode := resources.TLSMode(c); {
 	case mode == v1alpha1.TLSDisabled:
-		return fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: anyone who can connect has full access, without an EtcdUser",
-			c.Namespace, c.Name, mode)
+		return new(noCertificate(fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: anyone who can connect has full access, "+
+			"without an EtcdUser", c.Namespace, c.Name, mode)))
 	case mode == v1alpha1.TLSSecrets:
-		return fmt.Sprintf("the CA of EtcdCluster %s/%s is not managed by the operator (tls.mode %s). Request a client "+
-			"certificate from that CA's administrator", c.Namespace, c.Name, mode)
+		return new(noCertificate(fmt.Sprintf("the CA of EtcdCluster %s/%s is not managed by the operator (tls.mode %s)",
+			c.Namespace, c.Name, mode)).Then("Request a client certificate from that CA's administrator"))
 	case mode == v1alpha1.TLSCertManager && c.Spec.TLS.CertManager != nil &&
 		strings.HasSuffix(ptr.Deref(c.Spec.TLS.CertManager.ClientIssuer.Kind, ""), "ClusterIssuer"):
-		return sharedCA(c)
+		return new(sharedCA(c))
 	default:
-		return ""
+		return nil
 	}
 }
 
-func sharedCA(c *v1alpha1.EtcdCluster) string {
-	return fmt.Sprintf("the client CA of EtcdCluster %s/%s is shared, so a certificate would grant access beyond this "+
-		"cluster. Give the cluster a dedicated Issuer with a self-signed CA", c.Namespace, c.Name)
+func sharedCA(c *v1alpha1.EtcdCluster) reasons.Problem {
+	return noCertificate(fmt.Sprintf("the client CA of EtcdCluster %s/%s is shared, so a certificate would grant "+
+		"access beyond this cluster", c.Namespace, c.Name)).Then("Give the cluster a dedicated Issuer with a self-signed CA")
 }
 
-// given is the condition of a user whose Secrets are written.
-func given(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) metav1.Condition {
+// given is the decision for a user whose Secrets are written.
+func given(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
 	if r := rights.Refuse(c, u); r != nil {
-		return refusal(r.Reason, r.Message).ready
+		return decision{}.notReady(*r)
 	}
 	if ptr.Deref(c.Spec.Hibernated, false) {
 		// Like the cluster and its archive, the user is as specified, so a pipeline that waits for Ready continues.
-		return metav1.Condition{
+		return decision{ready: metav1.Condition{
 			Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonHibernated,
 			Message: fmt.Sprintf("EtcdCluster %s is hibernated. To connect, set its spec.hibernated to false",
 				resources.ClusterOfUser(u)),
-		}
+		}}
 	}
 	var names []string
 	for _, s := range resources.UserSecrets(u) {
 		names = append(names, s.Name)
 	}
-	return metav1.Condition{
+	return decision{ready: metav1.Condition{
 		Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonAccessGiven,
 		Message: "up to date: Secret " + strings.Join(names, ", ") + ignoredRenewal(u, c),
-	}
+	}}
 }

@@ -12,6 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 )
 
@@ -28,9 +29,12 @@ func ownLabels() map[string]string {
 // foreignError says that a Secret with the wanted name was not created for this EtcdUser.
 type foreignError struct{ name string }
 
-func (e *foreignError) Error() string {
-	return fmt.Sprintf("Secret %s does not belong to this EtcdUser, so the operator leaves it unchanged. Delete it, or "+
-		"choose another name in spec.secrets", e.name)
+func (e *foreignError) Error() string { return e.problem().Text() }
+
+func (e *foreignError) problem() reasons.Problem {
+	return reasons.Wait(v1alpha1.ReasonOwnershipConflict,
+		"Secret "+e.name+" does not belong to this EtcdUser, so the operator leaves it unchanged").About(e.name).
+		Then("Delete it, or choose another name in spec.secrets")
 }
 
 // confirm reads the wanted Secrets from the API server. The cache may be behind, and it has neither the Secrets of

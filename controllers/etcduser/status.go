@@ -33,25 +33,24 @@ const (
 func outcome(d decision, err error, b backoff) decision {
 	if err == nil {
 		if len(d.changes) > 0 && b.writes >= contested {
-			d.ready = refusal(v1alpha1.ReasonSecretNotWritten, "something keeps changing Secret "+d.changes[0].wanted.Name+
-				" after the operator writes it").ready
-			d.advice = "Exclude the Secret from the tool or admission policy that changes it"
+			return d.notReady(reasons.Wait(v1alpha1.ReasonSecretNotWritten,
+				"something keeps changing Secret "+d.changes[0].wanted.Name+" after the operator writes it").
+				Do("Exclude the Secret from the tool or admission policy that changes it"))
 		}
 		return d
 	}
 	text := reasons.Shorten(strings.ReplaceAll(err.Error(), "\n", "; "), maxMessage/2)
 	switch foreign, is := errors.AsType[*foreignError](err); {
 	case is:
-		return refusal(v1alpha1.ReasonOwnershipConflict, foreign.Error())
+		return refusal(foreign.problem())
 	case apierrors.IsForbidden(err), apierrors.IsInvalid(err):
-		d = refusal(v1alpha1.ReasonNotApplied, "Kubernetes rejected a Secret: "+text)
-		d.advice = "Correct spec.secrets, or the quota or policy that rejects the Secret. If the Secret is immutable, " +
-			"delete it, and the operator recreates it"
-		return d
+		return refusal(reasons.Wait(v1alpha1.ReasonNotApplied, "Kubernetes rejected a Secret: "+text).
+			Do("Correct spec.secrets, or the quota or policy that rejects the Secret. If the Secret is immutable, delete " +
+				"it, and the operator recreates it"))
 	case b.attempts <= freeAttempts, errors.Is(err, errNotYet):
 		return decision{}
 	default:
-		return refusal(v1alpha1.ReasonSecretNotWritten, "the Secrets are not up to date: "+text)
+		return refusal(reasons.Wait(v1alpha1.ReasonSecretNotWritten, "the Secrets are not up to date: "+text))
 	}
 }
 
@@ -95,12 +94,8 @@ func setConditions(u *v1alpha1.EtcdUser, d decision, now time.Time) {
 	s := &u.Status
 	s.ObservedGeneration, s.UserName = new(u.Generation), new(rights.Name(u))
 	d.ready.Type, d.ready.Message = v1alpha1.ConditionReady, state.Truncate(d.ready.Message, maxMessage)
-	if d.advice == "" {
-		s.Waits, _ = reasons.OfReady(now, d.ready, s.Waits)
-	} else {
-		problem := reasons.Problem{Cause: reasons.Of(d.ready.Reason), What: d.ready.Message, Do: d.advice}
-		s.Waits = reasons.Waits(now, []reasons.Problem{problem}, s.Waits)
-	}
+	d.problem.Cause = reasons.OfReady(d.ready).Cause
+	s.Waits = reasons.Waits(now, reasons.Problems{d.problem}, s.Waits)
 	for _, cond := range []metav1.Condition{d.ready, reasons.ActionRequired(s.Waits)} {
 		cond.ObservedGeneration = u.Generation
 		meta.SetStatusCondition(&s.Conditions, cond)

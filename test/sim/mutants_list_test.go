@@ -217,11 +217,9 @@ func mutants() []mutant {
 			focus:  "kubelets are late",
 			edits: []mutation{{
 				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these still have certificates from the old CA: %s",`,
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
 				`	case len(waiting) > 0 && !MUTANT:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these still have certificates from the old CA: %s",`,
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
 			}},
 		},
 		{
@@ -231,11 +229,11 @@ func mutants() []mutant {
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
 				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side,`,
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+`,
 				`	case len(waiting) > 0 && !MUTANT:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side,`,
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+`,
 			}},
 		},
 		{

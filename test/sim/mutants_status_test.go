@@ -42,7 +42,7 @@ func statusMutants() []mutant {
 			breaks: "the status does not reassure next to something to do",
 			focus:  pulls,
 			edits: []mutation{{
-				"controllers/status.go", "reasons.Due(w) && len(w.Members) > 0", "reasons.Due(w) && len(w.Members) > 0 && !MUTANT",
+				"internal/operator/status/conditions.go", "reasons.Due(w) && len(w.Members) > 0", "reasons.Due(w) && len(w.Members) > 0 && !MUTANT",
 			}},
 		},
 		{
@@ -51,7 +51,7 @@ func statusMutants() []mutant {
 			themes: "certificates",
 			focus:  "CAs are rotated",
 			edits: []mutation{{
-				"controllers/status_action.go", `if d.ClientsMustLoad != "" {`, `if d.ClientsMustLoad != "" && !MUTANT {`,
+				"internal/operator/status/problems.go", `if d.ClientsMustLoad == "" {`, `if d.ClientsMustLoad == "" || MUTANT {`,
 			}},
 		},
 	}

@@ -18,7 +18,7 @@ func ofImage(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 	case "InvalidImageName":
 		return notFound(s.Name, image)
 	case "ErrImageNeverPull":
-		return &Problem{Cause: ImageNeverPulled, About: image}
+		return new(ImageNeverPulled.About(image))
 	case "ErrImagePull", "ImagePullBackOff", "ImageInspectError":
 		return ofPull(s.Name, image, w.Message)
 	case "CrashLoopBackOff":
@@ -69,25 +69,27 @@ func ofPull(container, image, message string) *Problem {
 	switch {
 	case says("authorization failed", "unauthorized", "access denied", "access to the resource is denied", "403 forbidden",
 		"authentication required", "no basic auth"):
-		return &Problem{Cause: ImageDenied, About: image}
+		return new(ImageDenied.About(image))
 	case says(": not found", "manifest unknown", "name unknown", "manifest_unknown", "name_unknown"):
 		return notFound(container, image)
 	case !says(": "): // a back-off message without the error of the last pull
 		return notPulledYet(image)
 	default:
-		return &Problem{Cause: ImageNotPulled, About: image + " cannot be pulled: " + oneLine(rootCause(message))}
+		return new(ImageNotPulled.With(image + " cannot be pulled: " + oneLine(rootCause(message))).About(image))
 	}
 }
 
 func notPulledYet(image string) *Problem {
-	return &Problem{Cause: ImageNotPulled, About: image + " has not been pulled yet", Vague: true}
+	p := ImageNotPulled.With(image + " has not been pulled yet").About(image)
+	p.Vague = true
+	return &p
 }
 
 func notFound(container, image string) *Problem {
 	if container == etcdContainer {
-		return &Problem{Cause: ImageNotFound, About: image}
+		return new(ImageNotFound.About(image))
 	}
-	return &Problem{Cause: OperatorImageNotFound, About: image}
+	return new(OperatorImageNotFound.About(image))
 }
 
 // rootCause is the end of a wrapped error. What precedes it differs between a pull and its back-off.
@@ -96,7 +98,7 @@ func rootCause(message string) string {
 	return strings.Join(parts[max(0, len(parts)-2):], ": ")
 }
 
-// AboutImage reports whether a problem with this reason names an image.
+// AboutImage reports whether a problem with this reason has an image as its subject.
 func AboutImage(reason string) bool {
 	return reason == ImageNotFound.Reason || reason == ImageDenied.Reason || reason == ImageNotPulled.Reason
 }

@@ -19,8 +19,8 @@ func OfPod(pod *corev1.Pod) *Problem {
 		return nil
 	}
 	for _, s := range slices.Concat(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses) {
-		if t := ofContainer(pod, s); t != nil {
-			return t
+		if p := ofContainer(pod, s); p != nil {
+			return p
 		}
 	}
 	for _, cond := range pod.Status.Conditions {
@@ -39,11 +39,11 @@ func podReady(pod *corev1.Pod) bool {
 
 // ofContainer reads the kubelet's status of a container (kubelet pkg/kubelet/images/types.go, kuberuntime).
 func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
-	if t := ofImage(pod, s); t != nil {
-		return t
+	if p := ofImage(pod, s); p != nil {
+		return p
 	}
-	if t := ofMemory(pod, s); t != nil {
-		return t
+	if p := ofMemory(pod, s); p != nil {
+		return p
 	}
 	w := s.State.Waiting
 	if w == nil {
@@ -54,7 +54,7 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 		if missing := missingObject.FindStringSubmatch(w.Message); missing != nil {
 			return objectNotFound(missing)
 		}
-		return &Problem{Cause: PodNotStarting, About: oneLine(w.Message), Since: pod.CreationTimestamp.Time}
+		return since(pod.CreationTimestamp.Time, PodNotStarting.With(oneLine(w.Message)))
 	case "CrashLoopBackOff":
 		return ofCrash(pod, s)
 	default:
@@ -65,12 +65,12 @@ func ofContainer(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 // ofCrash reports a container that keeps crashing. Our own programs leave a one-sentence termination message, which is
 // worth quoting. etcd's is JSON, which is not.
 func ofCrash(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
-	t := &Problem{Cause: CrashLoop, About: s.Name + " keeps crashing", Since: notReadySince(pod)}
+	detail := s.Name + " keeps crashing"
 	if ended := s.LastTerminationState.Terminated; ended != nil && ended.Message != "" &&
 		!strings.Contains(ended.Message, "{") {
-		t.About += ": " + oneLine(ended.Message)
+		detail += ": " + oneLine(ended.Message)
 	}
-	return t
+	return since(notReadySince(pod), CrashLoop.With(detail))
 }
 
 // missingObject matches how the kubelet, the API server and the scheduler report a missing object that a Pod needs.
@@ -85,11 +85,11 @@ var kinds = map[string][2]string{
 
 func objectNotFound(found []string) *Problem {
 	kind := kinds[strings.ToLower(found[1])]
-	t := &Problem{Cause: ObjectNotFound, About: fmt.Sprintf("%s %s does not exist", kind[0], found[2])}
+	p := ObjectNotFound.With(fmt.Sprintf("%s %s does not exist", kind[0], found[2])).About(found[2])
 	if kind[1] != "" {
-		t.Do = "Create it, or correct spec.podTemplate.spec." + kind[1]
+		p.Action = "Create it, or correct spec.podTemplate.spec." + kind[1]
 	}
-	return t
+	return &p
 }
 
 // ofMemory reports a container that was OOM-killed and has not been ready since.
@@ -105,11 +105,11 @@ func ofMemory(pod *corev1.Pod, s corev1.ContainerStatus) *Problem {
 		if limit, limited := c.Resources.Limits[corev1.ResourceMemory]; c.Name == s.Name && limited {
 			double := limit.DeepCopy()
 			double.Add(limit)
-			return &Problem{Cause: OutOfMemory, About: limit.String(), Do: "Set " + memoryLimit + " to " + double.String() +
-				" or more", Since: ended.FinishedAt.Time}
+			return since(ended.FinishedAt.Time,
+				OutOfMemory.With(limit.String()).Do("Set "+memoryLimit+" to "+double.String()+" or more"))
 		}
 	}
-	return &Problem{Cause: NodeOutOfMemory, Since: ended.FinishedAt.Time}
+	return since(ended.FinishedAt.Time, NodeOutOfMemory.Problem())
 }
 
 const memoryLimit = "spec.podTemplate.spec.resources.limits.memory"
@@ -124,18 +124,23 @@ func ofScheduling(pod *corev1.Pod, cond corev1.PodCondition) *Problem {
 	if _, why, found := strings.Cut(about, "nodes are available: "); found {
 		about, _, _ = strings.Cut(why, ". ")
 	}
-	t := &Problem{Cause: Unschedulable, About: oneLine(about), Since: cond.LastTransitionTime.Time}
-	if t.Since.IsZero() {
-		t.Since = pod.CreationTimestamp.Time
+	cause, began := Unschedulable, cond.LastTransitionTime.Time
+	if began.IsZero() {
+		began = pod.CreationTimestamp.Time
 	}
 	switch {
 	case strings.Contains(about, "Insufficient "), strings.Contains(about, "Too many pods"):
-		t.Cause = NoRoom
+		cause = NoRoom
 	case strings.Contains(about, "affinity"), strings.Contains(about, "taint"), strings.Contains(about, "unschedulable"),
 		strings.Contains(about, "topology spread"):
-		t.Cause = NoNodeAdmits
+		cause = NoNodeAdmits
 	}
-	return t
+	return since(began, cause.With(oneLine(about)))
+}
+
+func since(began time.Time, p Problem) *Problem {
+	p.Since = began
+	return &p
 }
 
 func notReadySince(pod *corev1.Pod) time.Time {

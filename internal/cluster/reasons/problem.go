@@ -2,97 +2,201 @@ package reasons
 
 import (
 	"cmp"
+	"errors"
+	"slices"
 	"strings"
 	"time"
-
-	"k8s.io/utils/ptr"
-
-	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Problem is one occurrence of a Cause: a problem that an administrator may have to fix.
+// Problem is anything that a status reports: something that is wrong, or that the operator waits for. Create it with
+// Wait, Note or a Cause, and add the rest with its methods:
+//
+//	reasons.Wait(v1alpha1.ReasonMemberLost, "demo-1 is lost").Do("Replace it").Blocking(membership)
+//	reasons.ImageNotFound.About(image).Of("demo-1")
 type Problem struct {
+	Kind Kind
+	// Reason is what conditions report it as.
+	Reason string
+	// Cause is its row in the table. Only a problem that has one is listed in status.waits, and can require action.
 	Cause *Cause
-	// About is the subject that the text of the cause names, such as an image.
-	About string
-	// What replaces the text of the cause.
-	What string
-	// Do replaces the advice of the cause.
-	Do string
+	// Subject is what it is about, such as an image, a PVC or a cluster ID. Code reads this, never the texts.
+	Subject string
 	// Member is the affected member; empty if the problem affects the whole cluster.
 	Member string
+
+	// Message says what is wrong, in one sentence.
+	Message string
+	// Next continues the message with what happens next, or what the user can do.
+	Next string
+	// Action is what the user must do. Without it and without Next, the cause's action applies.
+	Action string
+	// Summary holds the sentences that conditions show instead of those three; nil for most problems.
+	Summary []string
+
+	// Blocks are the classes of steps that later rules must not take.
+	Blocks Class
 	// Since is when the problem began; zero if only the status remembers that.
 	Since time.Time
 	// Deadline is when the operator stops waiting and continues; zero if there is no such time.
 	Deadline time.Time
 	// Vague means that Kubernetes shows only a symptom right now, so an earlier, more exact cause still applies.
 	Vague bool
+	// AwaitsEtcd means that etcd is about to resolve it, and that no event will signal that.
+	AwaitsEtcd bool
 }
 
-// Text says what is wrong.
-func (t Problem) Text() string {
-	if t.What != "" {
-		return t.What
+// Kind says which conditions show a problem.
+type Kind int
+
+const (
+	// KindWarning shows only in status.waits and ActionRequired. The cluster can still be Ready.
+	KindWarning Kind = iota
+	// KindBlocker is what the operator waits for. The first one is the reason of Ready and Progressing.
+	KindBlocker
+	// KindNote is background work or a recommendation, and shows only in Progressing.
+	KindNote
+)
+
+// Class is a set of classes of steps, which package plan defines.
+type Class int
+
+// Wait returns a blocker. It requires action if its reason does, or once it is given one with Do.
+func Wait(reason, message string) Problem {
+	p := Problem{Kind: KindBlocker, Reason: reason, Message: message}
+	if cause := Of(reason); cause.NeedsAction {
+		p.Cause = cause
 	}
-	return strings.Replace(cmp.Or(t.Cause.Message, "%s"), "%s", t.About, 1)
+	return p
 }
 
-// Advice says what to do; empty if the text already does.
-func (t Problem) Advice() string {
-	if t.Do != "" || t.Cause.OwnAdvice && strings.Contains(t.What, ". ") {
-		return t.Do
-	}
-	return t.Cause.Action
+// Note returns a note.
+func Note(reason, message string) Problem {
+	return Problem{Kind: KindNote, Reason: reason, Message: message}
 }
 
-// Within returns the same problem with a grace time of at most limit.
-func (t Problem) Within(limit time.Duration) Problem {
-	t.Cause = t.Cause.after(min(t.Cause.GracePeriod, limit))
-	return t
+// Problem returns a warning with the cause's message.
+func (c *Cause) Problem() Problem { return c.With("") }
+
+// With returns a warning with the detail in the cause's message.
+func (c *Cause) With(detail string) Problem {
+	return Problem{Reason: c.Reason, Cause: c, Message: strings.Replace(cmp.Or(c.Message, "%s"), "%s", detail, 1)}
 }
 
-// OfWait turns an entry of status.waits back into a problem of one of its members.
-func OfWait(w v1alpha1.Wait, member string) Problem {
-	t := Problem{Cause: Of(w.Reason).variant("", ptr.Deref(w.Action, "")), What: w.Message, Member: member}
-	t.Cause.OwnAdvice = false
-	if Due(w) {
-		return t.Within(0)
-	}
-	return t
+// About is With for a detail that is the problem's subject.
+func (c *Cause) About(subject string) Problem { return c.With(subject).About(subject) }
+
+// About sets the subject.
+func (p Problem) About(subject string) Problem {
+	p.Subject = subject
+	return p
 }
 
-// OfBlocked returns the problem behind something that the operator waits for; nil if no administrator is needed.
-func OfBlocked(reason, message string, known *Problem) *Problem {
-	switch {
-	case known != nil:
-		return known
-	case Of(reason).NeedsAction:
-		return &Problem{Cause: Of(reason), What: message}
-	default:
-		return nil
-	}
+// Of sets the member.
+func (p Problem) Of(member string) Problem {
+	p.Member = member
+	return p
 }
 
-// Shorten cuts the middle out of a text that is longer than limit bytes, and marks the cut with three dots. It keeps
-// more of the end, because Go errors put the cause last and our messages put the advice last.
-func Shorten(text string, limit int) string {
-	if len(text) <= limit {
-		return text
-	}
-	head, tail := text[:limit/3], text[len(text)-(limit-limit/3):]
-	if i := strings.LastIndexByte(head, ' '); i >= 0 && len(head)-i <= longWord {
-		head = head[:i+1]
-	}
-	if i := strings.IndexByte(tail, ' '); i >= 0 && i < longWord {
-		tail = tail[i:]
-	}
-	return strings.ToValidUTF8(head, "") + "..." + strings.ToValidUTF8(tail, "")
+// Then sets what comes next.
+func (p Problem) Then(next string) Problem {
+	p.Next = next
+	return p
 }
 
-// longWord is how many more bytes Shorten drops to avoid cutting a word.
-const longWord = 16
+// Do sets the action, and so lists the problem in status.waits. An empty action changes nothing.
+func (p Problem) Do(action string) Problem {
+	if action != "" {
+		p.Action, p.Cause = action, cmp.Or(p.Cause, Of(p.Reason))
+	}
+	return p
+}
 
-// oneLine joins the lines of a text, and removes its final period.
-func oneLine(text string) string {
-	return strings.TrimRight(strings.Join(strings.Fields(text), " "), ". ")
+// Blocking makes the problem a blocker, and forbids these classes of steps.
+func (p Problem) Blocking(classes ...Class) Problem {
+	p.Kind = KindBlocker
+	for _, c := range classes {
+		p.Blocks |= c
+	}
+	return p
+}
+
+// ShownAs makes the problem a blocker that conditions describe differently. status.waits still shows its cause.
+func (p Problem) ShownAs(reason string, sentences ...string) Problem {
+	p.Kind, p.Reason, p.Summary = KindBlocker, reason, nonEmpty(sentences...)
+	return p
+}
+
+// Brief leaves a long action to status.waits and ActionRequired.
+func (p Problem) Brief() Problem { return p.ShownAs(p.Reason, p.Message, p.Next) }
+
+// Within limits the grace period.
+func (p Problem) Within(limit time.Duration) Problem {
+	p.Cause = p.Cause.after(min(p.Cause.GracePeriod, limit))
+	return p
+}
+
+// Sentences are what a condition says about the problem.
+func (p Problem) Sentences() []string {
+	if p.Summary != nil {
+		return p.Summary
+	}
+	return nonEmpty(p.Message, p.Next, p.Action)
+}
+
+// Text is the sentences as one message.
+func (p Problem) Text() string { return Join(p.Sentences()...) }
+
+// Advice is the action that status.waits shows; empty if the message already continues with it.
+func (p Problem) Advice() string {
+	if p.Action != "" || p.Next != "" || p.Cause == nil {
+		return p.Action
+	}
+	return p.Cause.Action
+}
+
+// Problems is a list of problems, the most important first.
+type Problems []Problem
+
+// Blockers returns the problems of that kind.
+func (l Problems) Blockers() Problems { return l.ofKind(KindBlocker) }
+
+// Warnings returns the problems of that kind.
+func (l Problems) Warnings() Problems { return l.ofKind(KindWarning) }
+
+// Notes returns the problems of that kind.
+func (l Problems) Notes() Problems { return l.ofKind(KindNote) }
+
+func (l Problems) ofKind(kind Kind) Problems {
+	var list Problems
+	for _, p := range l {
+		if p.Kind == kind {
+			list = append(list, p)
+		}
+	}
+	return list
+}
+
+// Find returns the first problem with this reason; nil if there is none.
+func (l Problems) Find(reason string) *Problem {
+	if i := slices.IndexFunc(l, func(p Problem) bool { return p.Reason == reason }); i >= 0 {
+		return &l[i]
+	}
+	return nil
+}
+
+// AdvisedError is an error that comes with advice.
+type AdvisedError struct {
+	Err    error
+	Advice string
+}
+
+func (e *AdvisedError) Error() string { return Join(e.Err.Error(), e.Advice) }
+func (e *AdvisedError) Unwrap() error { return e.Err }
+
+// WaitOn is Wait for an error. The advice of an AdvisedError, which wrapping leaves at the end, comes next.
+func WaitOn(reason string, err error) Problem {
+	if advised, is := errors.AsType[*AdvisedError](err); is {
+		return Wait(reason, strings.TrimSuffix(err.Error(), ". "+advised.Advice)).Then(advised.Advice)
+	}
+	return Wait(reason, err.Error())
 }

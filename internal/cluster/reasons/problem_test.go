@@ -2,6 +2,7 @@ package reasons
 
 import (
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -16,14 +17,14 @@ func TestActionRequired_AfterGracePeriod(t *testing.T) {
 	t.Parallel()
 	began := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
 	missing := func(member string) Problem {
-		return Problem{Cause: StorageClassNotFound, About: "fast", Member: member}
+		return StorageClassNotFound.About("fast").Of(member)
 	}
 	early := Waits(began, []Problem{missing("demo-0"), missing("demo-1")}, nil)
 	if got := ActionRequired(early); got.Status != metav1.ConditionFalse || got.Reason != v1alpha1.ReasonNone {
 		t.Errorf("at once it is %s (%s)", got.Status, got.Reason)
 	}
 	// The status remembers when each wait began, and those that require action come first.
-	later := Waits(began.Add(applied), []Problem{missing("demo-0"), missing("demo-1"), {Cause: ImageNotFound, About: "x"}},
+	later := Waits(began.Add(applied), []Problem{missing("demo-0"), missing("demo-1"), ImageNotFound.About("x")},
 		early)
 	const want = "StorageClass fast does not exist (affects 2 members). Create it, or set " +
 		"spec.storage.storageClassName to an existing class; 1 more in status.waits"
@@ -39,8 +40,8 @@ func TestActionRequired_AfterGracePeriod(t *testing.T) {
 func TestWaits_NewCauseStartsOver(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	before := Waits(now.Add(-time.Hour), []Problem{{Cause: StorageClassNotFound, About: "fast"}}, nil)
-	waits := Waits(now, []Problem{{Cause: QuotaExceeded, About: "team-a"}}, before)
+	before := Waits(now.Add(-time.Hour), []Problem{StorageClassNotFound.About("fast")}, nil)
+	waits := Waits(now, []Problem{QuotaExceeded.About("team-a")}, before)
 	if waits[0].ActionRequired != nil || !waits[0].Since.Time.Equal(now) {
 		t.Errorf("a quota that was just exceeded requires action or is backdated: since %s", waits[0].Since)
 	}
@@ -71,13 +72,51 @@ func TestShortenCutsBetweenWords(t *testing.T) {
 func TestActionRequired_DueBeforeDeadline(t *testing.T) {
 	t.Parallel()
 	now := time.Date(2026, 1, 1, 0, 0, 0, 0, time.UTC)
-	reload := Problem{Cause: ClientsMustReload, About: "demo-client-tls", Deadline: now.Add(time.Hour)}
+	reload := ClientsMustReload.About("demo-client-tls")
+	reload.Deadline = now.Add(time.Hour)
 	if got := ActionRequired(Waits(now, []Problem{reload}, nil)); got.Status != metav1.ConditionTrue ||
 		!strings.HasPrefix(got.Message, "act before 2026-01-01T01:00:00Z: ") {
 		t.Errorf("it is %s: %s", got.Status, got.Message)
 	}
-	if got := ActionRequired(Waits(now, []Problem{reload, {Cause: ImageNotFound}}, nil)); got.Reason != "ImageNotFound" {
+	if got := ActionRequired(Waits(now, []Problem{reload, ImageNotFound.About("x")}, nil)); got.Reason != "ImageNotFound" {
 		t.Errorf("the reason is %s", got.Reason)
+	}
+}
+
+func TestProblem_Advice(t *testing.T) {
+	t.Parallel()
+	invalid := Wait(v1alpha1.ReasonInvalidSpec, "first. Second")
+	for name, test := range map[string]struct {
+		problem Problem
+		want    string
+	}{
+		"the cause's, however the message is worded": {invalid, invalid.Cause.Action},
+		"its own":                               {invalid.Then("Next").Do("Act"), "Act"},
+		"none if the message continues with it": {invalid.Then("Next"), ""},
+		"none for a mere wait":                  {Wait(v1alpha1.ReasonScalingUp, "soon").Do(""), ""},
+	} {
+		if got := test.problem.Advice(); got != test.want {
+			t.Errorf("%s: got %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestWaitOn_WrappedAdvice(t *testing.T) {
+	t.Parallel()
+	err := fmt.Errorf("create: %w", &AdvisedError{Err: errors.New("taken"), Advice: "Rename it"})
+	if p := WaitOn(v1alpha1.ReasonOwnershipConflict, err); p.Message != "create: taken" || p.Next != "Rename it" {
+		t.Errorf("got %+v", p)
+	}
+}
+
+func TestMayBeAbout(t *testing.T) {
+	t.Parallel()
+	w := Waits(time.Now(), Problems{ImageNotFound.About("etcd:a")}, nil)[0]
+	if !MayBeAbout(w, "etcd:a") || MayBeAbout(w, "etcd:b") || OfWait(w).Subject != "etcd:a" {
+		t.Errorf("the subject is %v", w.Subject)
+	}
+	if w.Subject = nil; !MayBeAbout(w, "etcd:b") {
+		t.Error("a wait from an earlier release is dropped")
 	}
 }
 

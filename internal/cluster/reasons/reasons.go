@@ -1,5 +1,6 @@
-// Package reasons is the table of all condition reasons: what each means, how long it may clear by itself, what to do
-// about it, and which runbook covers it. The operator, the plugin and the manual's tests all read this one table.
+// Package reasons has Problem, the one type for whatever a status reports, and the table of all condition reasons: what
+// each means, how long it may clear by itself, what to do about it, and which runbook covers it. The operator, the
+// plugin and the manual's tests all read this one table.
 //
 // To add a reason, add one row to the table_*.go file of its topic. Nothing else has to be kept in step.
 package reasons
@@ -28,16 +29,14 @@ type Cause struct {
 	// Advisory means that the user may accept the problem for a long time, so it must not hide any other.
 	Advisory bool
 
-	// GracePeriod is the grace time: how long the problem may clear by itself before ActionRequired becomes True.
+	// GracePeriod is how long the problem may clear by itself before ActionRequired becomes True.
 	GracePeriod time.Duration
 	// Runbook is the page below docs/runbooks, without ".md". Its anchor is the reason in lower case.
 	Runbook string
-	// Message is what is wrong. A %s stands for Problem.About. If it is empty, About is the whole text.
+	// Message is what is wrong. A %s stands for the detail; see With. If it is empty, the detail is the message.
 	Message string
-	// Action is the advice, unless the Problem has a more specific one. Only rows with advice can be ActionRequired.
+	// Action is what to do, unless the Problem says it more exactly. Only rows with one can be ActionRequired.
 	Action string
-	// OwnAdvice means that a message of several sentences already ends with its advice, so Do is not repeated.
-	OwnAdvice bool
 }
 
 // Grace times.
@@ -64,9 +63,9 @@ func row(c Cause) *Cause {
 }
 
 // variant is the same reason with another text and advice.
-func (c *Cause) variant(says, do string) *Cause {
+func (c *Cause) variant(message, action string) *Cause {
 	v := *c
-	v.Message, v.Action = says, do
+	v.Message, v.Action = message, action
 	return &v
 }
 
@@ -97,10 +96,13 @@ func Words() []string {
 	return words
 }
 
+// Corruption is the subject of the problems that an alarm about corrupt data causes.
+const Corruption = "CORRUPT"
+
 // Page returns the runbook for a condition, such as docs/runbooks/member-lost.md#memberlost, or "" if it has none.
-// The message, which may be empty, tells etcd's alarms apart.
-func Page(reason, message string) string {
-	if reason == v1alpha1.ReasonAlarm && strings.Contains(strings.ToUpper(message), "CORRUPT") {
+// The subject of its problem, which may be empty, tells etcd's alarms apart.
+func Page(reason, subject string) string {
+	if reason == v1alpha1.ReasonAlarm && subject == Corruption {
 		return "docs/runbooks/alarm-corrupt.md#corrupt"
 	}
 	runbook := Of(reason).Runbook

@@ -13,7 +13,7 @@ type refusal struct {
 	cause *Cause
 }
 
-// refusals are tried in order. The capture groups become Problem.About.
+// refusals are tried in order. The capture groups become the detail of the message.
 var refusals = []refusal{
 	// apiserver pkg/admission/plugin/resourcequota/controller.go
 	{regexp.MustCompile(`exceeded quota: ([^,]+), requested: (.+), used: (.+), limited: (.+)`), QuotaExceeded},
@@ -37,13 +37,13 @@ func OfError(err error) Problem {
 	}
 	for _, r := range refusals {
 		if found := r.words.FindStringSubmatch(message); found != nil {
-			return Problem{Cause: r.cause, About: about(r.cause, found[1:])}
+			return r.cause.With(detail(r.cause, found[1:]))
 		}
 	}
-	return Problem{Cause: Failed, About: oneLine(message)}
+	return Failed.With(oneLine(message))
 }
 
-func about(cause *Cause, found []string) string {
+func detail(cause *Cause, found []string) string {
 	switch {
 	case cause == QuotaNeedsResources:
 		return found[0] + " requires Pods to set " + strings.Join(resourceName.FindAllString(found[1], -1), " and ")

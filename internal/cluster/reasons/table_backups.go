@@ -44,8 +44,8 @@ var (
 		Reason: v1alpha1.ReasonRetrying, GracePeriod: unknown, Runbook: "archive-late",
 		Action: "Check the log of the backup Pod, and that the cluster and the object storage are available",
 	})
-	_ = row(Cause{
-		Reason: v1alpha1.ReasonNothingStored, OwnAdvice: true, Runbook: "archive-late",
+	NothingStored = row(Cause{
+		Reason: v1alpha1.ReasonNothingStored, Runbook: "archive-late",
 		Action: "Fix the cause, then delete this EtcdBackup and create it again",
 	})
 )

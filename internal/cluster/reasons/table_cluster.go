@@ -34,24 +34,24 @@ var (
 		Action:  "Check DNS, and allow TCP port 2380 between the members' Pods and nodes",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, OwnAdvice: true, Runbook: "member-lost",
+		Reason: v1alpha1.ReasonMemberLost, NeedsAction: true, Degrades: true, Runbook: "member-lost",
 		Action: "Bring its node or volume back, or replace the member with kubectl quorate replace",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, OwnAdvice: true, Runbook: "member-lost",
+		Reason: v1alpha1.ReasonVolumeWiped, NeedsAction: true, Degrades: true, Runbook: "member-lost",
 		Action: "Put its data back, or replace the member with kubectl quorate replace",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonVolumeRebound, NeedsAction: true, Degrades: true, OwnAdvice: true, Runbook: "quorum-lost",
+		Reason: v1alpha1.ReasonVolumeRebound, NeedsAction: true, Degrades: true, Runbook: "quorum-lost",
 		Action: "Keep the PVCs, and review the plan with kubectl quorate recover",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true, OwnAdvice: true,
+		Reason: v1alpha1.ReasonWrongClusterID, NeedsAction: true, Degrades: true,
 		Runbook: "stuck-change",
 		Action:  "Put back the volumes that hold this cluster's data",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonUnmanagedMember, NeedsAction: true, OwnAdvice: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonUnmanagedMember, NeedsAction: true, Runbook: "stuck-change",
 		Action: "Check the peer URLs with etcdctl member list, and remove only members that were added by hand",
 	})
 )
@@ -82,7 +82,7 @@ var (
 		Action:  "Set spec.etcd.autoCompaction, for example to {mode: Periodic, retention: 1h}",
 	})
 	VolumeFull = row(Cause{
-		Reason: v1alpha1.ReasonVolumeFull, NeedsAction: true, Degrades: true, OwnAdvice: true,
+		Reason: v1alpha1.ReasonVolumeFull, NeedsAction: true, Degrades: true,
 		Runbook: "alarm-nospace",
 		Action:  "Raise spec.storage.size, or set spec.storage.maxSize to let volumes grow automatically",
 	})
@@ -91,16 +91,16 @@ var (
 // The spec, and objects that it conflicts with.
 var (
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonInvalidSpec, NeedsAction: true, OwnAdvice: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonInvalidSpec, NeedsAction: true, Runbook: "stuck-change",
 		Action: "Correct the spec, or revert your last change to it",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonOwnershipConflict, NeedsAction: true, OwnAdvice: true, GracePeriod: applied,
+		Reason: v1alpha1.ReasonOwnershipConflict, NeedsAction: true, GracePeriod: applied,
 		Runbook: "stuck-change",
 		Action:  "Find out what owns the conflicting object, then rename or delete that object, or use another name",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonVersionRefused, NeedsAction: true, OwnAdvice: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonVersionRefused, NeedsAction: true, Runbook: "stuck-change",
 		Action: "Set spec.version back to the version that the members run",
 	})
 	VersionTooOld = row(Cause{
@@ -113,7 +113,7 @@ var (
 		Action:  "Correct spec.image or spec.version",
 	})
 	RestoreRefused = row(Cause{
-		Reason: v1alpha1.ReasonRestoreRefused, NeedsAction: true, OwnAdvice: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonRestoreRefused, NeedsAction: true, Runbook: "stuck-change",
 		Action: "Correct spec.restore, or remove it",
 	})
 	// ArchiveNotApplied is RestoreRefused for a new cluster whose EtcdArchive may be next in the same set of manifests.
@@ -129,12 +129,12 @@ var (
 // Certificates and authentication.
 var (
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonCertificateProblem, NeedsAction: true, OwnAdvice: true, GracePeriod: applied,
+		Reason: v1alpha1.ReasonCertificateProblem, NeedsAction: true, GracePeriod: applied,
 		Runbook: "certificates",
 		Action:  "Check the Secrets and their issuer with kubectl quorate status",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, OwnAdvice: true, Runbook: "stuck-change",
+		Reason: v1alpha1.ReasonAuthRequired, NeedsAction: true, Runbook: "stuck-change",
 		Action: "Give the operator's user the root role in etcd, or run etcdctl auth disable",
 	})
 	ClientsMustReload = row(Cause{
@@ -155,12 +155,13 @@ var (
 	})
 	AuthEnabledManually = row(Cause{
 		Reason: v1alpha1.ReasonAuthEnabledManually, Runbook: "authentication",
-		Message: "authentication was enabled in etcd by hand and the user client does not exist, so etcd denies all clients " +
+		Message: "authentication was enabled in etcd by hand and the user client does not exist, so etcd denies all " +
+			"clients " +
 			"that use Secret %s",
 		Action: "Set spec.access.authentication to Enabled, create the user client, or run etcdctl auth disable",
 	})
 	PermissionsNotEnforced = row(Cause{
-		Reason: v1alpha1.ReasonPermissionsNotEnforced, OwnAdvice: true, Runbook: "authentication",
+		Reason: v1alpha1.ReasonPermissionsNotEnforced, Runbook: "authentication",
 		Message: "etcd %s lets a restricted user get around its permissions, so no new one gets a certificate",
 		Action:  "Set spec.version of the EtcdCluster to the latest patch release",
 	})

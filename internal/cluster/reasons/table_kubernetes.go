@@ -82,7 +82,7 @@ var (
 		Action:  "Check the events of the PVC with kubectl describe pvc",
 	})
 	GrowthRefused = row(Cause{
-		Reason: v1alpha1.ReasonVolumeGrowthRefused, NeedsAction: true, Degrades: true, OwnAdvice: true,
+		Reason: v1alpha1.ReasonVolumeGrowthRefused, NeedsAction: true, Degrades: true,
 		Runbook: "stuck-change",
 		Message: "Kubernetes refuses to change volumes from %s",
 		Action:  "Use a StorageClass that allows volume expansion, or revert the change to spec.storage",

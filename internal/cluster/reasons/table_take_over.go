@@ -8,9 +8,9 @@ import (
 
 // What happens while a cluster takes over a running etcd, its source.
 var (
-	_ = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Requested: true, InProgress: true})
-	_ = row(Cause{Reason: v1alpha1.ReasonTakingOver, Requested: true, InProgress: true})
-	_ = row(Cause{
+	_             = row(Cause{Reason: v1alpha1.ReasonTrialCopy, Requested: true, InProgress: true})
+	_             = row(Cause{Reason: v1alpha1.ReasonTakingOver, Requested: true, InProgress: true})
+	TakeOverReady = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverReady, NeedsAction: true, Runbook: "take-over",
 		Action: "Set spec.adopt.takeOver to status.takeOver.sourceID, and be ready to stop the source",
 	})
@@ -19,15 +19,17 @@ var (
 		Action: "Stop all members of the source, and point its Service at this cluster",
 	})
 	TakeOverRefused = row(Cause{
-		Reason: v1alpha1.ReasonTakeOverRefused, NeedsAction: true, OwnAdvice: true, Runbook: "take-over",
+		Reason: v1alpha1.ReasonTakeOverRefused, NeedsAction: true, Runbook: "take-over",
 		Action: "Correct spec.adopt. If you remove it, a new cluster starts empty",
 	})
 	// SourceUnreachable is TakeOverRefused for an error that the next attempt may not have.
 	SourceUnreachable = TakeOverRefused.after(time.Minute)
-	_                 = row(Cause{
+	TakeOverCanceled  = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsAction: true, Runbook: "take-over",
 		Action: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",
 	})
+	// CopyKept is TakeOverCanceled while the source may have lost data.
+	CopyKept          = TakeOverCanceled.variant("", "Check the source's data before you delete the copy")
 	SourceStillFenced = row(Cause{
 		Reason: v1alpha1.ReasonSourceStillFenced, NeedsAction: true, Runbook: "take-over",
 		Action: "Start the source again, so that the operator can lift the fence",
@@ -45,7 +47,7 @@ var (
 	Fenced = row(Cause{
 		Reason: v1alpha1.ReasonFenced, NeedsAction: true, Degrades: true, Runbook: "take-over",
 		Message: "another cluster is taking over this cluster's data or has done so, and has stopped all writes with the " +
-			"alarm CORRUPT for the ID %s. No data is corrupt",
+			"alarm CORRUPT for the ID %s",
 		Action: "Finish or cancel the move at the EtcdCluster that has this ID in status.takeOver.fenceID. Run etcdctl " +
 			"alarm disarm only if that cluster never started and no longer exists",
 	})

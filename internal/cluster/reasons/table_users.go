@@ -5,15 +5,15 @@ import "github.com/quorate/quorate/api/v1alpha1"
 // Reasons why an EtcdUser is not Ready.
 var (
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNotPermitted, OwnAdvice: true, GracePeriod: applied, Runbook: "certificates",
+		Reason: v1alpha1.ReasonNotPermitted, GracePeriod: applied, Runbook: "certificates",
 		Action: "Request fewer permissions, or ask the cluster's owner to allow them in spec.access",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonAuthenticationDisabled, OwnAdvice: true, GracePeriod: applied, Runbook: "authentication",
+		Reason: v1alpha1.ReasonAuthenticationDisabled, GracePeriod: applied, Runbook: "authentication",
 		Action: "Set spec.access.authentication of the EtcdCluster to Enabled",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonUserExists, OwnAdvice: true, Runbook: "authentication",
+		Reason: v1alpha1.ReasonUserExists, Runbook: "authentication",
 		Action: "Choose another name, or delete the existing user with etcdctl user delete",
 	})
 	_ = row(Cause{
@@ -21,11 +21,11 @@ var (
 		Action: "Check the admission webhooks for Secrets in this namespace, and the finalizers of the Secret",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNameTooLong, OwnAdvice: true, Runbook: "certificates",
+		Reason: v1alpha1.ReasonNameTooLong, Runbook: "certificates",
 		Action: "Create an EtcdUser with a shorter name",
 	})
 	_ = row(Cause{
-		Reason: v1alpha1.ReasonNoCertificate, OwnAdvice: true, GracePeriod: unknown, Runbook: "certificates",
+		Reason: v1alpha1.ReasonNoCertificate, GracePeriod: unknown, Runbook: "certificates",
 		Action: "Check the CertificatesValid condition of the EtcdCluster, and the issuer of its client certificates",
 	})
 )

@@ -13,8 +13,9 @@ import (
 )
 
 const (
-	// maxMessage, maxMembers and maxWaits keep status.waits within the limits of the CRD.
+	// maxMessage, maxSubject, maxMembers and maxWaits keep status.waits within the limits of the CRD.
 	maxMessage = 2000
+	maxSubject = 1024
 	maxMembers = 16
 	maxWaits   = 16
 	// maxSummary is the length in bytes that the message of ActionRequired aims for, and minCause is how much of the
@@ -24,17 +25,35 @@ const (
 )
 
 // wait is the problem as status.waits shows it.
-func (t Problem) wait() v1alpha1.Wait {
+func (p Problem) wait() v1alpha1.Wait {
 	w := v1alpha1.Wait{
-		Reason: t.Cause.Reason, Message: Shorten(oneLine(t.Text()), maxMessage), Members: withMember(nil, t.Member),
+		Reason: p.Cause.Reason, Message: Shorten(oneLine(Join(p.Message, p.Next)), maxMessage),
+		Members: withMember(nil, p.Member),
 	}
-	if do := t.Advice(); do != "" {
+	if p.Subject != "" && len(p.Subject) <= maxSubject {
+		w.Subject = &p.Subject
+	}
+	if do := p.Advice(); do != "" {
 		w.Action = &do
 	}
-	if !t.Deadline.IsZero() {
-		w.Deadline = new(metav1.NewTime(t.Deadline.Truncate(time.Second)))
+	if !p.Deadline.IsZero() {
+		w.Deadline = new(metav1.NewTime(p.Deadline.Truncate(time.Second)))
 	}
 	return w
+}
+
+// OfWait turns an entry of status.waits back into a warning.
+func OfWait(w v1alpha1.Wait) Problem {
+	p := Of(w.Reason).variant("", "").With(w.Message).About(ptr.Deref(w.Subject, "")).Do(ptr.Deref(w.Action, ""))
+	if Due(w) {
+		return p.Within(0)
+	}
+	return p
+}
+
+// MayBeAbout reports whether the wait has this subject, or has none because an earlier release wrote it.
+func MayBeAbout(w v1alpha1.Wait, subject string) bool {
+	return ptr.Deref(w.Subject, subject) == subject
 }
 
 // same reports whether both describe the same problem, regardless of the members.
@@ -46,22 +65,27 @@ func same(a, b v1alpha1.Wait) bool {
 func Due(w v1alpha1.Wait) bool { return ptr.Deref(w.ActionRequired, false) }
 
 // In reports whether the status lists the problem as one that requires action.
-func (t Problem) In(waits []v1alpha1.Wait) bool {
-	return slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool { return Due(w) && same(w, t.wait()) })
+func (p Problem) In(waits []v1alpha1.Wait) bool {
+	return p.Cause != nil &&
+		slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool { return Due(w) && same(w, p.wait()) })
 }
 
-// Waits lists each problem once, starting with those that require action. The previous list tells when they began.
+// Waits lists each problem that has a cause once, starting with those that require action. The previous list shows when
+// they began.
 func Waits(now time.Time, all []Problem, before []v1alpha1.Wait) []v1alpha1.Wait {
 	var list []v1alpha1.Wait
-	for _, t := range all {
-		wait := t.wait()
-		if i := slices.IndexFunc(list, func(w v1alpha1.Wait) bool { return same(w, wait) }); i >= 0 {
-			list[i].Members = withMember(list[i].Members, t.Member)
+	for _, p := range all {
+		if p.Cause == nil {
 			continue
 		}
-		since := began(now, t, before)
+		wait := p.wait()
+		if i := slices.IndexFunc(list, func(w v1alpha1.Wait) bool { return same(w, wait) }); i >= 0 {
+			list[i].Members = withMember(list[i].Members, p.Member)
+			continue
+		}
+		since := began(now, p, before)
 		wait.Since = new(metav1.NewTime(since))
-		if !now.Before(since.Add(t.Cause.GracePeriod)) {
+		if !now.Before(since.Add(p.Cause.GracePeriod)) {
 			wait.ActionRequired = new(true)
 		}
 		list = append(list, wait)
@@ -70,7 +94,7 @@ func Waits(now time.Time, all []Problem, before []v1alpha1.Wait) []v1alpha1.Wait
 	return list[:min(len(list), maxWaits)]
 }
 
-// rank puts what has to be done now before what has to be done by a deadline, then standing warnings, then
+// rank puts what has to be done now before what has to be done by a deadline, then advisory warnings, then
 // the rest.
 func rank(w v1alpha1.Wait) int {
 	switch {
@@ -93,16 +117,16 @@ func withMember(members []string, name string) []string {
 }
 
 // began is when the problem began, truncated to seconds as the status stores it.
-func began(now time.Time, t Problem, before []v1alpha1.Wait) time.Time {
+func began(now time.Time, p Problem, before []v1alpha1.Wait) time.Time {
 	for _, w := range before {
-		if w.Reason == t.Cause.Reason && w.Since != nil && (t.Since.IsZero() || w.Since.Time.Before(t.Since)) {
+		if w.Reason == p.Cause.Reason && w.Since != nil && (p.Since.IsZero() || w.Since.Time.Before(p.Since)) {
 			return w.Since.Time
 		}
 	}
-	if t.Since.IsZero() || t.Since.After(now) {
+	if p.Since.IsZero() || p.Since.After(now) {
 		return now.Truncate(time.Second)
 	}
-	return t.Since.Truncate(time.Second)
+	return p.Since.Truncate(time.Second)
 }
 
 // ActionRequired is the condition that summarizes the waits: it reports the first one.
@@ -152,15 +176,12 @@ func affected(members []string) string {
 	}
 }
 
-// OfReady derives status.waits and ActionRequired from the Ready condition of an EtcdArchive, EtcdBackup or EtcdUser,
-// and from any other problems that leave Ready alone.
-func OfReady(
-	now time.Time, ready metav1.Condition, before []v1alpha1.Wait, others ...Problem,
-) ([]v1alpha1.Wait, metav1.Condition) {
-	var all []Problem
+// OfReady returns the problem behind the Ready condition of an EtcdArchive, EtcdBackup or EtcdUser. It has a cause only
+// if the condition is not True, and its reason has an action.
+func OfReady(ready metav1.Condition) Problem {
+	p := Problem{Kind: KindBlocker, Reason: ready.Reason, Message: ready.Message}
 	if cause := Of(ready.Reason); cause.Action != "" && ready.Status != metav1.ConditionTrue {
-		all = []Problem{{Cause: cause, What: ready.Message}}
+		p.Cause = cause
 	}
-	waits := Waits(now, append(all, others...), before)
-	return waits, ActionRequired(waits)
+	return p
 }

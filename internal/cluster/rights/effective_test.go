@@ -48,7 +48,7 @@ func TestEffective_IntersectsBothSpecs(t *testing.T) {
 		if got := Effective(c, u).Summary(); got != tt.want {
 			t.Errorf("%q is allowed and %q requested: the user gets %q, want %q", tt.allowed, tt.asked, got, tt.want)
 		}
-		if r := Refuse(c, u); r != nil && tt.allowed != "" && !strings.Contains(r.Message, "leaves it "+tt.want) {
+		if r := Refuse(c, u); r != nil && tt.allowed != "" && !strings.Contains(r.Text(), "leaves it "+tt.want) {
 			t.Errorf("the message does not say what is left: %s", r.Message)
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 // maxName is the longest common name that a certificate can have (RFC 5280, ub-common-name).
@@ -85,40 +86,39 @@ func Asked(u *v1alpha1.EtcdUser) User {
 	return asked
 }
 
-// Refusal is the reason and the message of a condition.
-type Refusal struct{ Reason, Message string }
-
 // Refuse returns why the user gets less than it requests, or nil. It may still get a part: see Effective. A nil cluster
 // does not exist. It gets the same answer as one that allows nothing, so that the answer reveals nothing about other
 // namespaces.
-func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *Refusal {
+func Refuse(c *v1alpha1.EtcdCluster, u *v1alpha1.EtcdUser) *reasons.Problem {
 	asked, allowed, permitted := Asked(u), AllowanceOf(c, u.Namespace), Permitted(c, u)
 	cluster := ptr.Deref(u.Spec.ClusterNamespace, u.Namespace) + "/" + u.Spec.ClusterName
 	missing := allowed.lacks(asked)
 	add := fmt.Sprintf("add {namespaces: [%s], %s} to spec.access.users of the EtcdCluster", u.Namespace, missing)
 	switch {
 	case len(asked.Name) > maxName:
-		return &Refusal{v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, but the common name of a "+
-			"certificate can have at most %d. Create an EtcdUser with a shorter name", asked.Name, len(asked.Name), maxName)}
+		return new(reasons.Wait(v1alpha1.ReasonNameTooLong, fmt.Sprintf("%s has %d characters, but the common name of a "+
+			"certificate can have at most %d", asked.Name, len(asked.Name), maxName)).
+			Then("Create an EtcdUser with a shorter name"))
 	case allowed.Empty():
-		return &Refusal{v1alpha1.ReasonNotPermitted,
-			"there is no EtcdCluster " + cluster + " that permits this user. Recreate it for the correct cluster, or " + add}
+		return new(reasons.Wait(v1alpha1.ReasonNotPermitted, "there is no EtcdCluster "+cluster+" that permits this user").
+			Then("Recreate it for the correct cluster, or " + add))
 	case missing != "" && permitted.HasRights() && !WantsAuthentication(c):
-		return &Refusal{v1alpha1.ReasonNotPermitted, "EtcdCluster " + cluster + " permits less than this user requests, " +
-			"and has no authentication to enforce that, so no certificate is issued or renewed. Set its " +
-			"spec.access.authentication to Enabled, or " + add}
+		return new(reasons.Wait(v1alpha1.ReasonNotPermitted, "EtcdCluster "+cluster+" permits less than this user "+
+			"requests, and has no authentication to enforce that, so no certificate is issued or renewed").
+			Then("Set its spec.access.authentication to Enabled, or " + add))
 	case missing != "":
-		return &Refusal{v1alpha1.ReasonNotPermitted, "EtcdCluster " + cluster + " permits less than this user requests, " +
-			"which leaves it " + Effective(c, u).Summary() + ". Request fewer permissions, or " + add}
+		return new(reasons.Wait(v1alpha1.ReasonNotPermitted,
+			"EtcdCluster "+cluster+" permits less than this user requests, which leaves it "+Effective(c, u).Summary()).
+			Then("Request fewer permissions, or " + add))
 	case !asked.All && !WantsAuthentication(c):
-		return &Refusal{v1alpha1.ReasonAuthenticationDisabled, "without authentication the certificate would grant " +
-			"access to all keys. Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this " +
-			"EtcdUser"}
+		return new(reasons.Wait(v1alpha1.ReasonAuthenticationDisabled,
+			"without authentication the certificate would grant access to all keys").
+			Then("Set spec.access.authentication of EtcdCluster " + cluster + " to Enabled, or delete this EtcdUser"))
 	case permitted.HasRights() && !Effective(c, u).HasRights():
 		b := BypassIn(c)
-		return &Refusal{v1alpha1.ReasonPermissionsNotEnforced, fmt.Sprintf("etcd %s lets a restricted user get around "+
-			"its permissions, so no new one gets a certificate. Set spec.version of EtcdCluster %s to %s or later",
-			b.Release, cluster, b.FixedIn)}
+		return new(reasons.Wait(v1alpha1.ReasonPermissionsNotEnforced, fmt.Sprintf("etcd %s lets a restricted user get "+
+			"around its permissions, so no new one gets a certificate", b.Release)).
+			Then(fmt.Sprintf("Set spec.version of EtcdCluster %s to %s or later", cluster, b.FixedIn)))
 	default:
 		return nil
 	}

@@ -1,6 +1,9 @@
 package state
 
-import "github.com/quorate/quorate/api/v1alpha1"
+import (
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+)
 
 // Authentication is the state of a cluster's authentication, as the controller for etcd's users last found it.
 type Authentication struct {
@@ -8,16 +11,10 @@ type Authentication struct {
 	Enabled bool
 	// ClusterID identifies the etcd cluster whose users were last written. A restore or recovery changes it.
 	ClusterID string
-	Obstacle  Obstacle
+	// Problem is what keeps authentication from matching the spec; zero if nothing does.
+	Problem reasons.Problem
 	// Failure is why the last attempt to read or change the users failed.
 	Failure string
 	// Users lists refused and withdrawn users; nil if there are none. It is shared, so do not modify it.
 	Users *v1alpha1.UsersStatus
-}
-
-// Obstacle is what prevents authentication from matching the spec.
-type Obstacle struct {
-	What string
-	// Do is the advice. It is empty if the obstacle clears by itself.
-	Do string
 }

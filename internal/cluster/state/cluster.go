@@ -57,6 +57,8 @@ type Cluster struct {
 	// Restore is what spec.restore selects; nil if it is not set. RestoreProblem is why it could not be resolved.
 	Restore        *Restore
 	RestoreProblem string
+	// RestoreAdvice is what to do about that, unless it says so itself.
+	RestoreAdvice string
 	// Source is what is known about the etcd that the cluster takes over; nil if there is none.
 	Source *Source
 	// OtherHistories are the waits of the cluster's EtcdArchives about other histories in their folders.

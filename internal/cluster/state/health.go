@@ -124,7 +124,7 @@ func (c *Cluster) notRunning(m *Member) string {
 	case m.refusesPeers():
 		return "refuses to start because its data differs from a peer's"
 	case !m.Pod.Running && m.heldUp() != nil:
-		return "is not running: " + Truncate(What(m.heldUp()), maxWaiting)
+		return "is not running: " + Truncate(m.heldUp().Message, maxWaiting)
 	case m.Pod.Waiting != "":
 		return "is not running: " + Truncate(m.Pod.Waiting, maxWaiting)
 	case !m.Pod.Running:

@@ -41,7 +41,7 @@ func TestAssessMember(t *testing.T) {
 		"whose container does not run says why": {healthy().Crash(1), state.Unhealthy, "is not running: CrashLoopBackOff"},
 		"with a Pod problem reports its cause": {
 			healthy().Crash(1).Member(1, func(m *state.Member) {
-				m.Pod.Problem = &reasons.Problem{Cause: reasons.OutOfMemory, About: "1Gi"}
+				m.Pod.Problem = new(reasons.OutOfMemory.With("1Gi"))
 			}), state.Unhealthy, "is not running: etcd was OOM-killed at its memory limit of 1Gi",
 		},
 		"whose volume is not provisioned names its PVC": {

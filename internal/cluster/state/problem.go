@@ -17,20 +17,17 @@ func (c *Cluster) Problem(m Member) *reasons.Problem {
 	if m.Pod == nil || m.Pod.Terminating || m.Health == Healthy {
 		return nil
 	}
-	t := m.heldUp()
+	p := m.heldUp()
 	switch {
 	case c.wrongImage(&m):
-		t = &reasons.Problem{Cause: reasons.WrongImage, About: fmt.Sprintf("etcd %s, but spec.version asks for %s",
-			m.Probe.Version, m.Pod.Version)}
+		p = new(reasons.WrongImage.With(fmt.Sprintf("etcd %s, but spec.version asks for %s", m.Probe.Version, m.Pod.Version)))
 	case m.refusesPeers():
-		t = &reasons.Problem{Cause: reasons.DiffersFromPeers, Do: c.settleDifference()}
+		p = new(reasons.DiffersFromPeers.Problem().Do(c.settleDifference()))
 	}
-	if t == nil {
+	if p == nil {
 		return nil
 	}
-	of := *t
-	of.Member = m.Name
-	return &of
+	return new(p.Of(m.Name))
 }
 
 // steady is how long a container must run after a crash before the cause of the crash counts as gone.
@@ -47,7 +44,7 @@ func (c *Cluster) Lingering(m Member) []reasons.Problem {
 	var list []reasons.Problem
 	for _, w := range status.Waits {
 		if slices.Contains(w.Members, m.Name) && m.mayStillHave(w) {
-			list = append(list, reasons.OfWait(w, m.Name))
+			list = append(list, reasons.OfWait(w).Of(m.Name))
 		}
 	}
 	return list
@@ -60,7 +57,7 @@ func (m *Member) mayStillHave(w v1alpha1.Wait) bool {
 	case p != nil && p.Problem != nil && !p.Problem.Vague:
 		return false
 	case reasons.AboutImage(w.Reason): // a new Pod does not bring the image
-		return p == nil || !p.Running && strings.Contains(w.Message+" ", " "+p.Image+" ")
+		return p == nil || !p.Running && reasons.MayBeAbout(w, p.Image)
 	case p == nil, p.Terminating, p.Finished, p.Problem != nil, p.LastExit == nil:
 		return false
 	case p.Running:
@@ -76,8 +73,8 @@ func (m *Member) heldUp() *reasons.Problem {
 	if m.Volume == nil || m.Pod.Node != "" || m.Volume.PersistentVolume != "" {
 		return m.Pod.Problem
 	}
-	if t := m.Volume.Problem(); t.Cause != reasons.VolumeNotProvisioned || m.Pod.Problem == nil {
-		return t
+	if p := m.Volume.Problem(); p.Cause != reasons.VolumeNotProvisioned || m.Pod.Problem == nil {
+		return p
 	}
 	return m.Pod.Problem
 }
@@ -88,16 +85,13 @@ func (v *Volume) Problem() *reasons.Problem {
 	case v.PersistentVolume != "":
 		return nil
 	case v.ActualStorageClass == "":
-		return &reasons.Problem{Cause: reasons.NoDefaultStorageClass}
+		return new(reasons.NoDefaultStorageClass.Problem())
 	case v.ClassMissing:
-		return &reasons.Problem{Cause: reasons.StorageClassNotFound, About: v.ActualStorageClass}
+		return new(reasons.StorageClassNotFound.About(v.ActualStorageClass))
 	default:
-		return &reasons.Problem{Cause: reasons.VolumeNotProvisioned, About: v.Name}
+		return new(reasons.VolumeNotProvisioned.About(v.Name))
 	}
 }
-
-// What describes the problem, as part of a sentence.
-func What(t *reasons.Problem) string { return t.Text() }
 
 // refusesPeers reports whether etcd refuses to start because its data differs from a peer's.
 func (m *Member) refusesPeers() bool {

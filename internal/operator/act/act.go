@@ -188,8 +188,8 @@ func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step plan.Step
 	switch d := e.Decide(ctx, live); {
 	case d.Proposes(step):
 		return live, nil
-	case d.Step == nil && len(d.Blocked) > 0:
-		return nil, &RefusedError{Step: step, Blocked: d.Blocked, Live: true}
+	case d.Step == nil && len(d.Problems.Blockers()) > 0:
+		return nil, &RefusedError{Step: step, Problems: d.Problems.Blockers(), Live: true}
 	default:
 		return nil, fmt.Errorf("%q is no longer the next step for the live state: %w", step, errChanged)
 	}

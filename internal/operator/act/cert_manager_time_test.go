@@ -82,10 +82,10 @@ func (w *world) keepCertificates() *state.Cluster {
 			}
 		}
 	}
-	for _, said := range slices.Concat(d.Blocked, d.Pending) {
+	for _, said := range slices.Concat(d.Problems.Blockers(), d.Problems.Notes()) {
 		if certificates := said.Reason == v1alpha1.ReasonCertificateProblem; c.TLS.Usable() && certificates ||
-			strings.Contains(said.Message, "expires at") {
-			w.t.Fatalf("%s: reported to the user: %s", c.Now, said.Message)
+			strings.Contains(said.Text(), "expires at") {
+			w.t.Fatalf("%s: reported to the user: %s", c.Now, said.Text())
 		}
 	}
 	return c

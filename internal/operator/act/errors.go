@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -41,10 +42,10 @@ func noExecutor(s plan.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s
 var errNamespaceGone = errors.New("the namespace is being deleted")
 
 // RefusedError means that a step cannot be executed yet: the live state forbids it although the cache did not, or
-// Kubernetes or etcd rejects it. Blocked says what it is waiting for. Step is nil if Blocked is self-explanatory.
+// Kubernetes or etcd rejects it. Problems are what it is waiting for. Step is nil if they are self-explanatory.
 type RefusedError struct {
-	Step    plan.Step
-	Blocked []plan.Blocked
+	Step     plan.Step
+	Problems reasons.Problems
 	// Live is true if the live state forbids the step. That may soon change, or soon show up in the cache.
 	Live bool
 	// Cause is the error from etcd; see Later for when to retry.
@@ -55,17 +56,17 @@ func (e *RefusedError) Unwrap() error { return e.Cause }
 
 func (e *RefusedError) Error() string {
 	if e.Step == nil {
-		return e.Blocked[0].Message
+		return e.Problems[0].Text()
 	}
-	return fmt.Sprintf("cannot %s now: %s", e.Step, e.Blocked[0].Message)
+	return fmt.Sprintf("cannot %s now: %s", e.Step, e.Problems[0].Text())
 }
 
 // awaitEnd returns the error for an object that is being deleted. Finalizers may keep it for a long time. Its removal
 // triggers an event.
 func awaitEnd(obj client.Object) error {
-	return &RefusedError{Blocked: []plan.Blocked{{
-		Reason: v1alpha1.ReasonWaiting, Message: describe(obj) + " " + resources.BeingDeleted,
-	}}}
+	return &RefusedError{Problems: reasons.Problems{
+		reasons.Wait(v1alpha1.ReasonWaiting, describe(obj)+" "+resources.BeingDeleted),
+	}}
 }
 
 // etcdRetry is how long to wait after etcd answered "later". No event says when etcd would accept the change (members

@@ -8,6 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -83,9 +84,11 @@ func createLatch(ctx context.Context, w *writer, l state.Latch) error {
 		return fmt.Errorf("read the latch ConfigMap: %w", liveErr)
 	}
 	if seen.Labels[resources.LabelCluster] != w.cluster.Name {
-		return conflictError(fmt.Sprintf("ConfigMap %s is missing the label %s=%s: restore it, or an empty cluster may "+
-			"start next to the existing data. Delete the ConfigMap only if it belongs to something else", seen.Name,
-			resources.LabelCluster, w.cluster.Name))
+		return &reasons.AdvisedError{
+			Err: conflictError(fmt.Sprintf("ConfigMap %s is missing the label %s=%s: restore it, or an empty cluster may "+
+				"start next to the existing data", seen.Name, resources.LabelCluster, w.cluster.Name)),
+			Advice: "Delete the ConfigMap only if it belongs to something else",
+		}
 	}
 	return err
 }

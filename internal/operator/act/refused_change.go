@@ -10,6 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
@@ -55,8 +56,6 @@ func (e *Executor) tellRefusal(c *state.Cluster, step plan.Step, err error) erro
 	}
 	// The member that was asked is left out: it changes with the leader, and the status would be written each time.
 	_, reason, _ := strings.Cut(err.Error(), "etcdserver: ")
-	return &RefusedError{Cause: err, Blocked: []plan.Blocked{{
-		Reason:  v1alpha1.ReasonWaiting,
-		Message: fmt.Sprintf("etcd temporarily rejects the request to %s (%q)", step, cmp.Or(reason, err.Error())),
-	}}}
+	return &RefusedError{Cause: err, Problems: reasons.Problems{reasons.Wait(v1alpha1.ReasonWaiting,
+		fmt.Sprintf("etcd temporarily rejects the request to %s (%q)", step, cmp.Or(reason, err.Error())))}}
 }

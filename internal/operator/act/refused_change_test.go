@@ -60,7 +60,7 @@ func TestPromote_ReportsPersistentRefusal(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			err := promoteAt(t, row.seconds, row.forget)
 			var refused *RefusedError
-			if told := errors.As(err, &refused); told != row.told || told && refused.Blocked[0].Message != want {
+			if told := errors.As(err, &refused); told != row.told || told && refused.Problems[0].Text() != want {
 				t.Errorf("reported: %t (%v), want %t", told, err, row.told)
 			}
 			if after, later := Later(err); !later || after != etcdRetry {

@@ -52,14 +52,12 @@ func judge(err error, pod *corev1.Pod, step plan.Step) error {
 	case NamespaceGone(err), !errors.As(err, &answer), !refusesPod(err) && passing(err):
 		return fmt.Errorf("dry-run the replacement of %s: %w", describe(pod), err)
 	case refusesPod(err):
-		return &RefusedError{Step: step, Blocked: []plan.Blocked{{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf("Kubernetes rejects the new Pod for %s: %s. Nothing is stopped: all members keep "+
-				"running unchanged. Fix the spec or the policy that rejects the Pod; the operator retries every few seconds. "+
-				"Until then, the PodDisruptionBudget blocks node drains if the cluster has more than one member", pod.Name,
-				answerOf(answer.Status())),
-			Problem: new(reasons.OfError(err)),
-		}}}
+		return &RefusedError{Step: step, Problems: reasons.Problems{reasons.OfError(err).ShownAs(v1alpha1.ReasonInvalidSpec,
+			fmt.Sprintf("Kubernetes rejects the new Pod for %s: %s", pod.Name, answerOf(answer.Status())),
+			"Nothing is stopped: all members keep running unchanged",
+			"Fix the spec or the policy that rejects the Pod; the operator retries every few seconds",
+			"Until then, the PodDisruptionBudget blocks node drains if the cluster has more than one member",
+		)}}
 	default:
 		return nil
 	}

@@ -9,6 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -39,12 +40,11 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step plan.Ste
 		return fmt.Errorf("only a new Pod %s can get the image: %w", s.Member, errChanged)
 	}
 	if bypasses {
-		return &RefusedError{Step: step, Blocked: []plan.Blocked{{
-			Reason: v1alpha1.ReasonInvalidSpec,
-			Message: fmt.Sprintf("%s keeps its image, because an admission policy rewrites only the images of new Pods and "+
-				"this Pod cannot be recreated. Make the policy cover Pod updates, or set the rewritten image in spec.image",
-				s.Member),
-		}}}
+		return &RefusedError{Step: step, Problems: reasons.Problems{
+			reasons.Wait(v1alpha1.ReasonInvalidSpec, s.Member+" keeps its image, because an admission policy rewrites only "+
+				"the images of new Pods and this Pod cannot be recreated").
+				Then("Make the policy cover Pod updates, or set the rewritten image in spec.image"),
+		}}
 	}
 	return judge(err, pod, step)
 }

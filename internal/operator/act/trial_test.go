@@ -104,7 +104,7 @@ func (w *world) restart() (*state.Cluster, plan.Step) {
 	c := w.observe()
 	d := plan.Next(c)
 	if s, ok := d.Step.(plan.DeletePod); !ok || s.UID != "uid-demo-0" {
-		w.t.Fatalf("the plan is %v, want a restart of demo-0; blocked by %v", d.Step, d.Blocked)
+		w.t.Fatalf("the plan is %v, want a restart of demo-0; blocked by %v", d.Step, d.Problems.Blockers())
 	}
 	return c, d.Step
 }
@@ -206,8 +206,8 @@ func TestDeletePod_DryRunsReplacement(t *testing.T) {
 				tc.fails.check(t, err)
 			case told != !tc.deleted || err != nil && !told:
 				t.Errorf("the step returned %v", err)
-			case told && refused.Blocked[0].Reason != v1alpha1.ReasonInvalidSpec:
-				t.Errorf("the reason is %s, want %s", refused.Blocked[0].Reason, v1alpha1.ReasonInvalidSpec)
+			case told && refused.Problems[0].Reason != v1alpha1.ReasonInvalidSpec:
+				t.Errorf("the reason is %s, want %s", refused.Problems[0].Reason, v1alpha1.ReasonInvalidSpec)
 			}
 			for _, part := range tc.says {
 				if err == nil || !strings.Contains(err.Error(), part) {
@@ -233,7 +233,7 @@ func TestDeletePod_DryRunMatchesCreatedPod(t *testing.T) {
 	c := w.observe()
 	d := plan.Next(c)
 	if _, starts := d.Step.(plan.StartMembers); !starts {
-		t.Fatalf("the plan is %v, want the start of demo-0; blocked by %v", d.Step, d.Blocked)
+		t.Fatalf("the plan is %v, want the start of demo-0; blocked by %v", d.Step, d.Problems.Blockers())
 	}
 	if err := w.do(c, d.Step); err != nil {
 		t.Fatal(err)

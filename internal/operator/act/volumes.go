@@ -91,11 +91,7 @@ func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Cla
 		advice = fmt.Sprintf("Set %s back to %s, or change the LimitRange", field, was)
 	}
 	about := fmt.Sprintf("%s to %s: %s", was, wanted, reasonOf(cause))
-	return &RefusedError{Step: s, Blocked: []plan.Blocked{{
-		Reason:  v1alpha1.ReasonVolumeGrowthRefused,
-		Message: fmt.Sprintf(reasons.GrowthRefused.Message+". %s", about, advice),
-		Problem: &reasons.Problem{Cause: reasons.GrowthRefused, About: about, Do: advice},
-	}}}
+	return &RefusedError{Step: s, Problems: reasons.Problems{reasons.GrowthRefused.With(about).Do(advice).Blocking()}}
 }
 
 // reasonOf is what the API server says, without what the operator was about to do.

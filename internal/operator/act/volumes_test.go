@@ -56,10 +56,10 @@ func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 	}
 	for range 3 {
 		var refused *RefusedError
-		if err := grow(16 << 30); !errors.As(err, &refused) || len(refused.Blocked) != 1 ||
-			refused.Blocked[0].Reason != v1alpha1.ReasonVolumeGrowthRefused ||
-			!strings.Contains(refused.Blocked[0].Message, "from 8Gi to 16Gi") ||
-			!strings.Contains(refused.Blocked[0].Message, "set storage.size back to 8Gi") {
+		if err := grow(16 << 30); !errors.As(err, &refused) || len(refused.Problems) != 1 ||
+			refused.Problems[0].Reason != v1alpha1.ReasonVolumeGrowthRefused ||
+			!strings.Contains(refused.Problems[0].Text(), "from 8Gi to 16Gi") ||
+			!strings.Contains(refused.Problems[0].Text(), "set storage.size back to 8Gi") {
 			t.Fatalf("got %v, want a refusal with advice", err)
 		}
 	}
@@ -106,8 +106,8 @@ func TestGrowthRefused_Advice(t *testing.T) {
 		cause := &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusForbidden, Message: tc.cause}}
 		err := growthRefused(c, step, plan.Claim{Name: "data", Request: tc.request}, cause)
 		var refused *RefusedError
-		if !errors.As(err, &refused) || !strings.Contains(refused.Blocked[0].Message, tc.cause+". "+tc.want) &&
-			!strings.Contains(refused.Blocked[0].Message, tc.want) {
+		if !errors.As(err, &refused) || !strings.Contains(refused.Problems[0].Text(), tc.cause+". "+tc.want) &&
+			!strings.Contains(refused.Problems[0].Text(), tc.want) {
 			t.Errorf("%s: %v, want %q", name, err, tc.want)
 		}
 	}

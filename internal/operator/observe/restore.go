@@ -33,8 +33,8 @@ func (o *Observer) readRestore(ctx context.Context, c *state.Cluster) error {
 	err := o.Live.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: name}, &a)
 	switch {
 	case apierrors.IsNotFound(err), meta.IsNoMatchError(err):
-		c.RestoreProblem = fmt.Sprintf("there is no EtcdArchive %s in this namespace. Create it, or set "+
-			"spec.restore.from.archive to the location of the backup", name)
+		c.RestoreProblem = "there is no EtcdArchive " + name + " in this namespace"
+		c.RestoreAdvice = "Create it, or set spec.restore.from.archive to the location of the backup"
 		return nil
 	case err != nil:
 		return fmt.Errorf("read the EtcdArchive: %w", err)

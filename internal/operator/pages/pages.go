@@ -44,10 +44,10 @@ func (u URL) Link(text string, limit int) string {
 	return u.Shorten(text, limit)
 }
 
-// Explain does the same for a condition message, and appends the page for its reason unless the message already refers
-// to a page.
-func (u URL) Explain(reason, message string, limit int) string {
-	about := reasons.Page(reason, message)
+// Explain does the same for a condition message, and appends the page for its reason and subject, unless the message
+// already refers to a page.
+func (u URL) Explain(reason, subject, message string, limit int) string {
+	about := reasons.Page(reason, subject)
 	if u == "" || about == "" || message == "" || page.MatchString(message) || strings.Contains(message, u.base()) {
 		return u.Link(message, limit)
 	}

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 func TestOf_Version(t *testing.T) {
@@ -44,26 +45,23 @@ func TestExplain_LinksToPages(t *testing.T) {
 			v1alpha1.ReasonAlarm, "etcd reports CORRUPT.",
 			"etcd reports CORRUPT; see https://wiki.example/quorate/runbooks/alarm-corrupt.md#corrupt",
 		},
-		"a volume with corrupt data": {
-			v1alpha1.ReasonAlarm, "the volume is kept, because its data is corrupt",
-			"the volume is kept, because its data is corrupt; see https://wiki.example/quorate/runbooks/alarm-corrupt.md#corrupt",
-		},
 		"the URL of something else": {
 			v1alpha1.ReasonQuorate, "https://example.com/docs/operate/tls.md", "https://example.com/docs/operate/tls.md",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			got := url.Explain(test.reason, test.message, 1000)
+			subject := map[string]string{v1alpha1.ReasonAlarm: reasons.Corruption}[test.reason]
+			got := url.Explain(test.reason, subject, test.message, 1000)
 			if got != test.want {
 				t.Errorf("it says %q, want %q", got, test.want)
 			}
-			if again := url.Explain(test.reason, got, 1000); again != got {
+			if again := url.Explain(test.reason, subject, got, 1000); again != got {
 				t.Errorf("the second time it says %q", again)
 			}
 		})
 	}
-	if got := URL("").Explain(v1alpha1.ReasonMemberLost, "lost", 1000); got != "lost" {
+	if got := URL("").Explain(v1alpha1.ReasonMemberLost, "", "lost", 1000); got != "lost" {
 		t.Errorf("without a manual it says %q", got)
 	}
 }
@@ -71,7 +69,7 @@ func TestExplain_LinksToPages(t *testing.T) {
 func TestShorten_KeepsAdviceAndURL(t *testing.T) {
 	t.Parallel()
 	url, long := Of("v0.2.0"), strings.Repeat("demo-1 is lost. ", 100)+"Replace it"
-	got := url.Shorten(url.Explain(v1alpha1.ReasonMemberLost, long, 800), 500)
+	got := url.Shorten(url.Explain(v1alpha1.ReasonMemberLost, "", long, 800), 500)
 	if len(got) > 500 || !strings.HasSuffix(got, "Replace it; see "+string(url)+"/runbooks/member-lost.md#memberlost") {
 		t.Errorf("%d bytes: %s", len(got), got)
 	}

@@ -24,11 +24,11 @@ const (
 // everythingTold joins all user-facing messages of a decision.
 func everythingTold(d plan.Decision) string {
 	var messages []string
-	for _, b := range slices.Concat(d.Blocked, d.Pending) {
-		messages = append(messages, b.Message)
+	for _, b := range slices.Concat(d.Problems.Blockers(), d.Problems.Notes()) {
+		messages = append(messages, b.Text())
 	}
-	for _, t := range d.Problems {
-		messages = append(messages, t.Text()+". "+t.Do)
+	for _, t := range d.Problems.Warnings() {
+		messages = append(messages, t.Message+". "+t.Action)
 	}
 	return strings.Join(messages, "\n")
 }
@@ -49,7 +49,7 @@ func (a advices) run(t *testing.T) {
 			text := everythingTold(plan.Next(c))
 			for _, m := range c.Members {
 				if t := c.Problem(m); t != nil {
-					text += "\n" + t.Do
+					text += "\n" + t.Action
 				}
 			}
 			for _, words := range row.says {

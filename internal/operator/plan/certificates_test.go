@@ -406,10 +406,10 @@ func TestCertificates_RefreshMembers(t *testing.T) {
 func TestCertificate_ExternalExpiryWake(t *testing.T) {
 	sourced := func() *statetest.Builder { return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets) }
 	before := plan.Next(sourced().Build())
-	if len(before.Pending) > 0 || before.Wake == 0 {
-		t.Fatalf("at first: pending %v, wakes after %s", before.Pending, before.Wake)
+	if len(before.Problems.Notes()) > 0 || before.Wake == 0 {
+		t.Fatalf("at first: pending %v, wakes after %s", before.Problems.Notes(), before.Wake)
 	}
-	if then := fmt.Sprint(plan.Next(sourced().Later(before.Wake).Build()).Pending); !strings.Contains(then, "expires at") {
+	if then := fmt.Sprint(plan.Next(sourced().Later(before.Wake).Build()).Problems.Notes()); !strings.Contains(then, "expires at") {
 		t.Errorf("after %s there is no warning: %s", before.Wake, then)
 	}
 }

@@ -120,7 +120,7 @@ func TestDigest_SingleMember(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(stale(test.edited).Spec(test.spec).Build())
 			if p, patches := d.Step.(plan.PatchPod); !patches || p.Version != test.gets {
-				t.Errorf("the step is %v, want the Pod to get etcd %s; blocked: %+v", d.Step, test.gets, d.Blocked)
+				t.Errorf("the step is %v, want the Pod to get etcd %s; blocked: %+v", d.Step, test.gets, d.Problems.Blockers())
 			}
 		})
 	}

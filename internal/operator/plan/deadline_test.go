@@ -83,13 +83,13 @@ func TestNoProgress_RequiresAction(t *testing.T) {
 		c := row.cluster.Build()
 		c.Progressed = c.Now.Add(-row.idle)
 		var found reasons.Problem
-		for _, problem := range plan.Next(c).Problems {
+		for _, problem := range plan.Next(c).Problems.Warnings() {
 			if problem.Cause == reasons.NoProgress {
 				found = problem
 			}
 		}
-		if (found.Cause == nil) != (row.says == "") || !strings.Contains(found.About, row.says) || !strings.Contains(found.Do, row.do) {
-			t.Errorf("%s: says %q and advises %q, want %q and %q", name, found.About, found.Do, row.says, row.do)
+		if (found.Cause == nil) != (row.says == "") || !strings.Contains(found.Message, row.says) || !strings.Contains(found.Action, row.do) {
+			t.Errorf("%s: says %q and advises %q, want %q and %q", name, found.Message, found.Action, row.says, row.do)
 		}
 	}
 }
@@ -98,8 +98,8 @@ func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
 	waiting := func(m *state.Member) { m.Started, m.Peer = false, state.PeerActive }
 	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
 	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
-	problems := plan.Next(c).Problems
-	if len(problems) != 1 || !strings.HasSuffix(problems[0].Do, "replace-member="+resources.FormatID(c.Learner().ID)) {
+	problems := plan.Next(c).Problems.Warnings()
+	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action, "replace-member="+resources.FormatID(c.Learner().ID)) {
 		t.Fatalf("got %+v, want the advice to replace the learner", problems)
 	}
 	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Learner().ID)}

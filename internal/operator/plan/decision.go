@@ -14,20 +14,16 @@ type Decision struct {
 	Ensures []Step
 	// Step is the one action that affects membership or availability; nil if there is none.
 	Step Step
-	// Activity is the reason (a constant of the API) under which Step or the first of Blocked is reported.
+	// Activity is the reason (a constant of the API) under which Step or the first blocker is reported.
 	Activity string
 	// Reason is one sentence that says why Step is done; empty without a step.
 	Reason string
 	// Rule is the rule that proposed Step; empty without a step.
 	Rule string
-	// Rules are the rules that contributed an ensure, the Step or a wait, in their order.
+	// Rules are the rules that contributed an ensure, the Step, a blocker or a note, in their order.
 	Rules []string
-	// Blocked lists what the operator is waiting for, most important first.
-	Blocked []Blocked
-	// Problems are problems that need an administrator, in addition to those in Blocked whose reasons say so.
-	Problems []reasons.Problem
-	// Pending lists background work that needs no attention. The cluster still counts as matching its spec.
-	Pending []Blocked
+	// Problems are what the rules report, in their order.
+	Problems reasons.Problems
 	// ClientsMustLoad identifies what clients must load before a rotation continues; empty if no rotation is waiting for
 	// them.
 	ClientsMustLoad string
@@ -48,17 +44,4 @@ type Decision struct {
 func (d Decision) Proposes(step Step) bool {
 	same := func(s Step) bool { return reflect.DeepEqual(s, step) }
 	return same(d.Step) || slices.ContainsFunc(d.Ensures, same)
-}
-
-// Blocked is one thing that the operator is waiting for.
-type Blocked struct {
-	// Reason is a constant of the API.
-	Reason string
-	// Message says what the operator is waiting for and, if action is required, what to do.
-	Message string
-	// Problem is what Kubernetes rejects or an administrator must fix; nil if the reason alone says whether action is
-	// required.
-	Problem *reasons.Problem
-	// Until is when the operator stops waiting for a member that may be lost; zero for any other wait.
-	Until time.Time
 }

@@ -216,7 +216,7 @@ func TestDecision_AwaitsEtcd(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			if d := plan.Next(tt.cluster.Build()); d.AwaitsEtcd != tt.want {
-				t.Errorf("awaits etcd: %v, want %v: %v", d.AwaitsEtcd, tt.want, d.Blocked)
+				t.Errorf("awaits etcd: %v, want %v: %v", d.AwaitsEtcd, tt.want, d.Problems.Blockers())
 			}
 		})
 	}
@@ -229,9 +229,9 @@ func TestLearner_WakeInterval(t *testing.T) {
 	}
 	corrupt := func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT"}} }
 	if d := plan.Next(behind().Build()); d.Wake == 0 || d.Wake > time.Second {
-		t.Errorf("a learner that is catching up is checked again after %s, want at most a second: %v", d.Wake, d.Blocked)
+		t.Errorf("a learner that is catching up is checked again after %s, want at most a second: %v", d.Wake, d.Problems.Blockers())
 	}
 	if d := plan.Next(behind().With(corrupt).Build()); d.Wake != 0 {
-		t.Errorf("a learner that waits for user action is checked again after %s, want never: %v", d.Wake, d.Blocked)
+		t.Errorf("a learner that waits for user action is checked again after %s, want never: %v", d.Wake, d.Problems.Blockers())
 	}
 }

@@ -58,7 +58,7 @@ func reissue(c *state.Cluster, a state.Authority) string {
 	if len(former) == 0 {
 		return ""
 	}
-	return ". To make cert-manager reissue the others, delete the Secrets " + strings.Join(former, ", ")
+	return "To make cert-manager reissue the others, delete the Secrets " + strings.Join(former, ", ")
 }
 
 // lostForGood reports whether there is no accepted certificate, and no way to get one back.

@@ -77,7 +77,7 @@ func memberAdvice(c *state.Cluster, m state.Member) string {
 	logs := "read the log: " + kubectl + " logs " + m.Name
 	switch {
 	case onNode(c, p.Node) != "":
-		return "Bring node " + p.Node + " back" + ifOff(c, p.Node)
+		return reasons.Join("Bring node "+p.Node+" back", ifOff(c, p.Node))
 	case !p.Running && !p.Terminating, m.Health == state.Healthy:
 		return "Check the Pod's events: " + kubectl + " describe pod " + m.Name
 	case busy(c, m):
@@ -108,7 +108,7 @@ func isolation(c *state.Cluster, m state.Member) reasons.Problem {
 	if mayReplace(c, m) {
 		do += ". If you cannot fix that, replace the member: " + askCommand(c, m)
 	}
-	return reasons.Problem{Cause: reasons.MemberIsolated, About: m.Name, Do: do, Member: m.Name}
+	return reasons.MemberIsolated.About(m.Name).Of(m.Name).Do(do)
 }
 
 // restartAdvice says how to restart a member without losing its data.

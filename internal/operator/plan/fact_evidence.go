@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -16,23 +18,21 @@ type examination struct {
 	// loss is proven; nil otherwise.
 	loss *state.QuorumLoss
 	// unknown says what has to be known before it can be.
-	unknown []doubt
+	unknown reasons.Problems
 	// inspect are the volumes to inspect, and stale are the inspection Pods whose reports are outdated.
 	inspect []InspectVolume
 	stale   []string
 	wake    time.Duration
 }
 
-// doubt is something that must be known first, and what an administrator can do about it (empty if it resolves itself).
-type doubt struct{ what, do string }
-
+// doubt adds something that must be known first, and that resolves itself.
 func (e *examination) doubt(format string, args ...any) {
-	e.unknown = append(e.unknown, doubt{what: fmt.Sprintf(format, args...)})
+	e.needs("", format, args...)
 }
 
 // needs adds a doubt that an administrator must resolve before the loss can be judged.
 func (e *examination) needs(do, format string, args ...any) {
-	e.unknown = append(e.unknown, doubt{what: fmt.Sprintf(format, args...), do: do})
+	e.unknown = append(e.unknown, reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf(format, args...)).Do(do))
 }
 
 // judge compares what is left with the voters that the newest log names.

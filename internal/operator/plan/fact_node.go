@@ -65,7 +65,7 @@ func ifOff(c *state.Cluster, node string) string {
 	if n, known := c.Nodes[node]; !known || n.Ready || n.OutOfService {
 		return ""
 	}
-	return ". If node " + node + " is permanently down, taint it with " +
+	return "If node " + node + " is permanently down, taint it with " +
 		"node.kubernetes.io/out-of-service=nodeshutdown:NoExecute"
 }
 

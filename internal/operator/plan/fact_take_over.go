@@ -15,6 +15,9 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
+// cannotBegin introduces the reason why a move is refused.
+const cannotBegin = "the source is unchanged, and the move cannot begin: "
+
 // sourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is silent.
 func sourceOf(c *state.Cluster) state.Source { return ptr.Deref(c.Source, state.Source{}) }
 
@@ -78,7 +81,8 @@ func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
 	})
 	switch {
 	case len(unreached) > 0:
-		return "the operator cannot reach the source at " + abbreviate(unreached) + ", so it could not tell when the source " +
+		return "the operator cannot reach the source at " + abbreviate(unreached) + ", so it could not tell when the " +
+				"source " +
 				"has stopped",
 			"Check that these members run, and that NetworkPolicies let the operator connect. If the source's members " +
 				"have changed, run " + repeatTrial(c, r)

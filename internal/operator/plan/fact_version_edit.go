@@ -6,38 +6,30 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// refusal is why a version edit does not reach a member now.
-type refusal struct {
-	// reason is an API constant: VersionRefused if action is required.
-	reason  string
-	message string
-	// etcd is about to do what is waited for.
-	etcd bool
-}
-
-// refuse says what an administrator must fix or change.
-func refuse(wanted, format string, args ...any) *refusal {
-	return &refusal{
-		reason: v1alpha1.ReasonVersionRefused, message: "version " + wanted + " is refused: " + fmt.Sprintf(format, args...),
-	}
+// refuse says why the wanted version does not reach the members, and what an administrator must change.
+func refuse(wanted, why, next string) *reasons.Problem {
+	return new(reasons.Wait(v1alpha1.ReasonVersionRefused, "version "+wanted+" is refused: "+why).About(wanted).Then(next))
 }
 
 // postpone says what an upgrade waits for.
-func postpone(format string, args ...any) *refusal {
-	return &refusal{reason: v1alpha1.ReasonUpgrading, message: fmt.Sprintf(format, args...)}
+func postpone(format string, args ...any) *reasons.Problem {
+	return new(reasons.Wait(v1alpha1.ReasonUpgrading, fmt.Sprintf(format, args...)))
 }
 
 // awaitEtcd reports a wait for something that etcd does by itself.
-func awaitEtcd(reason, format string, args ...any) *refusal {
-	return &refusal{reason: reason, message: fmt.Sprintf(format, args...), etcd: true}
+func awaitEtcd(reason, format string, args ...any) *reasons.Problem {
+	p := reasons.Wait(reason, fmt.Sprintf(format, args...))
+	p.AwaitsEtcd = true
+	return &p
 }
 
 // target is the version that a member with a Pod should get: the desired one if the change is allowed, or else its
 // current one. Patch releases of one minor version can change in both directions.
-func target(c *state.Cluster, m state.Member) (string, *refusal) {
+func target(c *state.Cluster, m state.Member) (string, *reasons.Problem) {
 	wanted, has := c.Version(), m.Pod.Version
 	switch {
 	case !m.Pod.Running && !m.Probe.Answered:
@@ -52,8 +44,8 @@ func target(c *state.Cluster, m state.Member) (string, *refusal) {
 		refused = refuseReturn(c, has)
 	}
 	if refused == nil && c.Ephemeral() && !sameFlags(c, m, wanted) {
-		refused = refuse(wanted, "it needs different flags, and with ephemeral storage that would lose the data. Set "+
-			"spec.version back, or copy the data into a new cluster"+howTo)
+		refused = refuse(wanted, "it needs different flags, and with ephemeral storage that would lose the data",
+			"Set spec.version back, or copy the data into a new cluster"+howTo)
 	}
 	if refused != nil {
 		return has, refused
@@ -64,7 +56,7 @@ func target(c *state.Cluster, m state.Member) (string, *refusal) {
 // backForSnapshots is the version for a member that is already upgraded. It is reverted if another member, which joined
 // since or whose record was lost, must save a snapshot, because a downgrade to 3.5 needs all members at 3.6. That is
 // possible because etcd's cluster version has not followed the upgrade (refuseReturn).
-func backForSnapshots(c *state.Cluster, wanted string) (string, *refusal) {
+func backForSnapshots(c *state.Cluster, wanted string) (string, *reasons.Problem) {
 	name := oldLogs(c)
 	if name == "" || c.Etcd.ClusterVersion != forgotten || c.DowngradeTarget() != "" {
 		return wanted, nil
@@ -79,7 +71,7 @@ func backForSnapshots(c *state.Cluster, wanted string) (string, *refusal) {
 
 // refuseUpgrade says why no member may be upgraded to the desired minor version now; nil if one may. etcd itself would
 // allow anything and then break: skipping a minor version misses the migration of the membership between its stores.
-func refuseUpgrade(c *state.Cluster) *refusal {
+func refuseUpgrade(c *state.Cluster) *reasons.Problem {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
 	switch {
 	case current == "":
@@ -91,17 +83,16 @@ func refuseUpgrade(c *state.Cluster) *refusal {
 		return awaitEtcd(v1alpha1.ReasonUpgrading, "the upgrade to %s is waiting for etcd's cluster version %s to catch up "+
 			"with its members", wanted, current)
 	case nextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
-		return refuse(wanted, "the cluster is at etcd %s, and minor versions cannot be skipped. Set spec.version to a "+
-			"release of %s first", current, nextMinor(current+".0"))
+		return refuse(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
+			fmt.Sprintf("Set spec.version to a release of %s first", nextMinor(current+".0")))
 	case belowFloor(wanted) != "":
-		return refuse(wanted, "upgrading to a release before %s is not supported. Set spec.version to that release or later",
-			belowFloor(wanted))
+		return refuse(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", belowFloor(wanted)),
+			"Set spec.version to that release or later")
 	}
 	for _, m := range c.Members {
 		if floor := belowFloor(m.Probe.Version); m.Probe.Answered && floor != "" {
-			return refuse(wanted, "%s runs %s, and only %s or later can be upgraded. Set spec.version to that release first",
-				m.Name,
-				m.Probe.Version, floor)
+			return refuse(wanted, fmt.Sprintf("%s runs %s, and only %s or later can be upgraded", m.Name, m.Probe.Version,
+				floor), "Set spec.version to that release first")
 		}
 	}
 	if why := whyMinorMustWait(c); why != "" {
@@ -144,9 +135,9 @@ func whyMinorMustWait(c *state.Cluster) string {
 // refuseReturn says why a member may not go back one minor version now. Replacing the binary is enough until etcd's
 // cluster version has followed the upgrade, which happens once no member runs the old version. After that, etcd must
 // lower it first.
-func refuseReturn(c *state.Cluster, has string) *refusal {
+func refuseReturn(c *state.Cluster, has string) *reasons.Problem {
 	wanted, current := c.Version(), c.Etcd.ClusterVersion
-	waits := func(format string, args ...any) *refusal {
+	waits := func(format string, args ...any) *reasons.Problem {
 		return awaitEtcd(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting "+format, args...)
 	}
 	switch {
@@ -169,17 +160,17 @@ func refuseReturn(c *state.Cluster, has string) *refusal {
 	}
 }
 
-func refuseSkip(wanted, has string) *refusal {
-	return refuse(wanted, "the cluster runs %s, and can be downgraded by only one minor version. Set spec.version to a "+
-		"later release", has)
+func refuseSkip(wanted, has string) *reasons.Problem {
+	return refuse(wanted, fmt.Sprintf("the cluster runs %s, and can be downgraded by only one minor version", has),
+		"Set spec.version to a later release")
 }
 
 // refuseDowngrade says why etcd's downgrade cannot be enabled now; nil when it can.
-func refuseDowngrade(c *state.Cluster) *refusal {
+func refuseDowngrade(c *state.Cluster) *reasons.Problem {
 	wanted := c.Version()
 	if floor := belowFloor(wanted); floor != "" {
-		return refuse(wanted, "downgrading to a release before %s is not supported. Set spec.version to that "+
-			"release or later", floor)
+		return refuse(wanted, fmt.Sprintf("downgrading to a release before %s is not supported", floor),
+			"Set spec.version to that release or later")
 	}
 	why := whyMinorMustWait(c)
 	for _, m := range c.Members {
@@ -194,7 +185,7 @@ func refuseDowngrade(c *state.Cluster) *refusal {
 	if why == "" {
 		return nil
 	}
-	return &refusal{reason: v1alpha1.ReasonDowngrading, message: "the downgrade to " + wanted + " is waiting: " + why}
+	return new(reasons.Wait(v1alpha1.ReasonDowngrading, "the downgrade to "+wanted+" is waiting: "+why))
 }
 
 // unconverted names members whose data cannot be opened by the wanted minor yet.

@@ -165,8 +165,8 @@ func TestHibernation_AsleepAndWaking(t *testing.T) {
 	for name, row := range tests {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(row.cluster.Build())
-			if d.Step != nil || len(d.Blocked)+len(d.Pending) > 0 {
-				t.Errorf("it does %v, waits for %v and for %v in the background; want nothing", d.Step, d.Blocked, d.Pending)
+			if d.Step != nil || len(d.Problems.Blockers())+len(d.Problems.Notes()) > 0 {
+				t.Errorf("it does %v, waits for %v and for %v in the background; want nothing", d.Step, d.Problems.Blockers(), d.Problems.Notes())
 			}
 			if !strings.Contains(d.Asleep, row.says) {
 				t.Errorf("it says %q, want %q in it", d.Asleep, row.says)

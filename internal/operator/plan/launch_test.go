@@ -47,7 +47,7 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 			}
 			d := plan.Next(after)
 			if diff := cmp.Diff(plan.Step(plan.StartMembers{Members: []plan.Launch{told}}), d.Step); diff != "" {
-				t.Errorf("another launch is planned (-predicted +planned), blocked by %v:\n%s", d.Blocked, diff)
+				t.Errorf("another launch is planned (-predicted +planned), blocked by %v:\n%s", d.Problems.Blockers(), diff)
 			}
 		})
 	}

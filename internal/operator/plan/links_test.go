@@ -74,8 +74,8 @@ func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
 func TestLinks_DownIsReported(t *testing.T) {
 	for age, want := range map[time.Duration]int{10 * time.Second: 0, time.Hour: 1} {
 		d := plan.Next(linked(statetest.Formed(3).Leader(0).Outdate(0), disconnected, disconnected, age).Build())
-		if len(d.Problems) != want || want == 1 && d.Problems[0].Cause != reasons.PeersDisconnected {
-			t.Errorf("after %s the problems are %v, want %d PeersDisconnected", age, d.Problems, want)
+		if len(d.Problems.Warnings()) != want || want == 1 && d.Problems.Warnings()[0].Cause != reasons.PeersDisconnected {
+			t.Errorf("after %s the problems are %v, want %d PeersDisconnected", age, d.Problems.Warnings(), want)
 		}
 	}
 }

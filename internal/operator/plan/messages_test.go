@@ -17,8 +17,8 @@ const (
 // wordy returns the messages of a decision that are too long. Random clusters and scenario tables both check it.
 func wordy(d plan.Decision) []string {
 	var all []string
-	for _, b := range slices.Concat(d.Blocked, d.Pending) {
-		all = append(all, b.Message)
+	for _, b := range slices.Concat(d.Problems.Blockers(), d.Problems.Notes()) {
+		all = append(all, b.Text())
 	}
 	if d.Step != nil {
 		all = append(all, fmt.Sprintf("%s: %s", d.Step, d.Reason))

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -91,10 +92,10 @@ func TestEnableTLS_TwoRounds(t *testing.T) {
 			if !strings.HasPrefix(step, row.step) || row.step == "" && step != "" {
 				t.Errorf("the step is %q, want %q", step, row.step)
 			}
-			if !slices.ContainsFunc(d.Blocked, func(b plan.Blocked) bool {
-				return b.Reason == v1alpha1.ReasonEnablingTLS && strings.Contains(b.Message, row.wait)
+			if !slices.ContainsFunc(d.Problems.Blockers(), func(b reasons.Problem) bool {
+				return b.Reason == v1alpha1.ReasonEnablingTLS && strings.Contains(b.Text(), row.wait)
 			}) {
-				t.Errorf("it waits for %q, want EnablingTLS with %q", heard(d.Blocked), row.wait)
+				t.Errorf("it waits for %q, want EnablingTLS with %q", heard(d.Problems.Blockers()), row.wait)
 			}
 		})
 	}
@@ -104,9 +105,9 @@ func TestEnableTLS_WaitsForLearner(t *testing.T) {
 	c := changing(statetest.Formed(4).Replicas(5), withCertificates, withCertificates, withCertificates, finished)
 	c.Members[3].Learner = true
 	d := plan.Next(c)
-	if _, updates := d.Step.(plan.UpdatePeerURL); updates || !strings.Contains(strings.Join(heard(d.Blocked), " "),
+	if _, updates := d.Step.(plan.UpdatePeerURL); updates || !strings.Contains(strings.Join(heard(d.Problems.Blockers()), " "),
 		"First, learner demo-3 must be promoted or removed") {
-		t.Errorf("the step is %v, and it waits for %q", d.Step, heard(d.Blocked))
+		t.Errorf("the step is %v, and it waits for %q", d.Step, heard(d.Problems.Blockers()))
 	}
 }
 
@@ -176,7 +177,7 @@ func TestEnableTLS_NoWayBack(t *testing.T) {
 	c := changing(statetest.Formed(3), plainText, plainText, withCertificates)
 	c.Object.Spec.TLS, c.TLS = &v1alpha1.TLSSpec{Mode: new(v1alpha1.TLSDisabled)}, nil
 	d := plan.Next(c)
-	if why := blockedDiffer([]string{"InvalidSpec: cannot go back to plain text"}, d.Blocked); why != "" || d.Step != nil {
+	if why := blockedDiffer([]string{"InvalidSpec: cannot go back to plain text"}, d.Problems.Blockers()); why != "" || d.Step != nil {
 		t.Errorf("the step is %v, and %s", d.Step, why)
 	}
 }
@@ -191,11 +192,11 @@ func TestPlainClients_AliasesBlockNothing(t *testing.T) {
 	c.Aliases = []state.Alias{{Name: "free"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}
 	d := plan.Next(c)
 	var problems []string
-	for _, problem := range d.Problems {
-		problems = append(problems, problem.Cause.Reason+" "+problem.About)
+	for _, problem := range d.Problems.Warnings() {
+		problems = append(problems, problem.Cause.Reason+" "+problem.Subject)
 	}
-	if d.Step != nil || len(d.Blocked) > 0 || !slices.Equal(problems, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
-		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Blocked), problems)
+	if d.Step != nil || len(d.Problems.Blockers()) > 0 || !slices.Equal(problems, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
+		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Problems.Blockers()), problems)
 	}
 	if s, _ := ensureLike(d, plan.ApplyServices{}).(plan.ApplyServices); !slices.Equal(s.Aliases, []string{"free"}) {
 		t.Errorf("it keeps Services for %q, want only the name that is free", s.Aliases)
@@ -209,7 +210,7 @@ func TestPlainClients_ReportedUntilHTTPIsClosed(t *testing.T) {
 		if open {
 			c.Members[0].Pod.Args = []string{"--listen-client-urls=http://0.0.0.0:2379,https://0.0.0.0:2379"}
 		}
-		problems := plan.Next(c).Problems
+		problems := plan.Next(c).Problems.Warnings()
 		if got := len(problems) == 1 && strings.Contains(problems[0].Advice(), "closes http"); got != open {
 			t.Errorf("with a member that accepts http (%t), it reports %v", open, problems)
 		}

@@ -4,7 +4,7 @@
 //	plan.go    the rules in their order, and the walk over them
 //	rule_*.go  the rules by theme; no other file names them
 //	way_*.go   procedures that several rules share: start, restart, remove a member
-//	walk.go    what rules and ways can say: do this step, wait for that
+//	walk.go    what rules and ways can say: do this step, report that problem
 //	fact_*.go  what is true of the cluster
 //	step*.go   what can be done, as plain data: to members (step.go), to data, and to supporting objects
 //
@@ -136,7 +136,7 @@ func (w *walk) finish() {
 	if again := w.c.Etcd.ListenAgain; again > 0 {
 		w.wakeAfter(again)
 	}
-	if w.d.Step == nil && len(w.d.Blocked) > 0 {
-		w.d.Activity = w.d.Blocked[0].Reason
+	if blockers := w.d.Problems.Blockers(); w.d.Step == nil && len(blockers) > 0 {
+		w.d.Activity = blockers[0].Reason
 	}
 }

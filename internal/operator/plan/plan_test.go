@@ -10,6 +10,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -48,11 +49,11 @@ func (s scenarios) run(t *testing.T) {
 			if diff := cmp.Diff(row.step, begun(d.Step)); diff != "" {
 				t.Errorf("step (-want +got):\n%s", diff)
 			}
-			if why := blockedDiffer(row.blocked, d.Blocked); why != "" {
-				t.Errorf("blocked: %s\nwant %q\ngot  %q", why, row.blocked, heard(d.Blocked))
+			if why := blockedDiffer(row.blocked, d.Problems.Blockers()); why != "" {
+				t.Errorf("blocked: %s\nwant %q\ngot  %q", why, row.blocked, heard(d.Problems.Blockers()))
 			}
-			if why := blockedDiffer(row.pending, d.Pending); why != "" {
-				t.Errorf("pending: %s\nwant %q\ngot  %q", why, row.pending, heard(d.Pending))
+			if why := blockedDiffer(row.pending, d.Problems.Notes()); why != "" {
+				t.Errorf("pending: %s\nwant %q\ngot  %q", why, row.pending, heard(d.Problems.Notes()))
 			}
 			if row.mustLoad != d.ClientsMustLoad {
 				t.Errorf("clients must load %q, want %q", d.ClientsMustLoad, row.mustLoad)
@@ -88,21 +89,21 @@ func begun(s plan.Step) plan.Step {
 	return s
 }
 
-func heard(things []plan.Blocked) []string {
+func heard(things reasons.Problems) []string {
 	var list []string
 	for _, b := range things {
-		list = append(list, b.Reason+": "+b.Message)
+		list = append(list, b.Reason+": "+b.Text())
 	}
 	return list
 }
 
-func blockedDiffer(want []string, got []plan.Blocked) string {
+func blockedDiffer(want []string, got reasons.Problems) string {
 	if len(want) != len(got) {
 		return fmt.Sprintf("%d entries, want %d", len(got), len(want))
 	}
 	for i, w := range want {
 		reason, message, _ := strings.Cut(w, ": ")
-		if got[i].Reason != reason || !strings.Contains(got[i].Message, message) {
+		if got[i].Reason != reason || !strings.Contains(got[i].Text(), message) {
 			return fmt.Sprintf("entry %d differs", i+1)
 		}
 	}

@@ -49,8 +49,8 @@ func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 		advices{name: {b, []string{notice, command}, wrong}}.run(t)
 		c := b.Build()
 		d := plan.Next(c)
-		if d.Step != nil || d.Blocked[0].Reason != v1alpha1.ReasonVolumeRebound || c.AllVotersHealthy() {
-			t.Errorf("%s: step %v, blocked %q, healthy %t; want it to wait for consent", name, d.Step, heard(d.Blocked), c.AllVotersHealthy())
+		if d.Step != nil || d.Problems.Blockers()[0].Reason != v1alpha1.ReasonVolumeRebound || c.AllVotersHealthy() {
+			t.Errorf("%s: step %v, blocked %q, healthy %t; want it to wait for consent", name, d.Step, heard(d.Problems.Blockers()), c.AllVotersHealthy())
 		}
 		if long := wordy(d); len(long) > 0 {
 			t.Errorf("%s: too long: %q", name, long)
@@ -83,7 +83,7 @@ func TestRebound_Consent(t *testing.T) {
 		"an unreadable volume needs a new consent": {restoredAndInspected().Report(unreadable).Consent(serving.ID), nil},
 	} {
 		if d := plan.Next(row.cluster.Build()); kindOf(d.Step) != kindOf(row.step) {
-			t.Errorf("%s: step %v, want a %T; blocked by %q", name, d.Step, row.step, heard(d.Blocked))
+			t.Errorf("%s: step %v, want a %T; blocked by %q", name, d.Step, row.step, heard(d.Problems.Blockers()))
 		}
 	}
 }

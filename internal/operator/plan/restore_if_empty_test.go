@@ -59,10 +59,8 @@ func TestRestore_IfEmptyStart(t *testing.T) {
 // actionRequired is the condition that the decision's waits lead to, once they have lasted so long.
 func actionRequired(c *state.Cluster, lasted time.Duration) metav1.Condition {
 	var all []reasons.Problem
-	for _, b := range plan.Next(c).Blocked {
-		if t := reasons.OfBlocked(b.Reason, b.Message, b.Problem); t != nil {
-			all = append(all, *t)
-		}
+	for _, b := range plan.Next(c).Problems.Blockers() {
+		all = append(all, b)
 	}
 	return reasons.ActionRequired(reasons.Waits(c.Now.Add(lasted), all, reasons.Waits(c.Now, all, nil)))
 }

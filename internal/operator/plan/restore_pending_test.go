@@ -46,13 +46,13 @@ func TestPendingRestore_RepairsContinue(t *testing.T) {
 			"requested": restoreRequested, "begun": restoreBegun, "failing": restoreFailing,
 		} {
 			usual, got := plan.Next(cluster().Build()), plan.Next(restore(cluster()).Build())
-			if usual.Step == nil && len(usual.Blocked) == 0 {
+			if usual.Step == nil && len(usual.Problems.Blockers()) == 0 {
 				t.Fatalf("%s: nothing is planned even without a restore", damage)
 			}
-			waits := heard(got.Blocked)
-			if usual.Step != nil && !got.Proposes(usual.Step) || len(waits) < len(usual.Blocked) ||
-				!slices.Equal(waits[:len(usual.Blocked)], heard(usual.Blocked)) {
-				t.Errorf("%s, restore %s: step %v and waits %q, want %v and first %q", damage, stage, got.Step, waits, usual.Step, heard(usual.Blocked))
+			waits := heard(got.Problems.Blockers())
+			if usual.Step != nil && !got.Proposes(usual.Step) || len(waits) < len(usual.Problems.Blockers()) ||
+				!slices.Equal(waits[:len(usual.Problems.Blockers())], heard(usual.Problems.Blockers())) {
+				t.Errorf("%s, restore %s: step %v and waits %q, want %v and first %q", damage, stage, got.Step, waits, usual.Step, heard(usual.Problems.Blockers()))
 			}
 		}
 	}
@@ -68,13 +68,13 @@ func TestPendingRestore_NotStarvedByRepair(t *testing.T) {
 
 func TestPendingRestore_ReportsFailure(t *testing.T) {
 	d := plan.Next(restoreFailing(statetest.Formed(3)).Build())
-	if len(d.Blocked) != 1 || len(d.Problems) > 0 {
-		t.Fatalf("waits %q and problems %v, want only the restore", heard(d.Blocked), d.Problems)
+	if len(d.Problems.Blockers()) != 1 || len(d.Problems.Warnings()) > 0 {
+		t.Fatalf("waits %q and problems %v, want only the restore", heard(d.Problems.Blockers()), d.Problems.Warnings())
 	}
-	b := d.Blocked[0]
-	if b.Reason != v1alpha1.ReasonRestoring || !strings.HasSuffix(b.Message, storeDown) ||
-		b.Problem.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Problem.Advice(), "delete pod p") {
-		t.Errorf("got %+v with %+v", b, b.Problem)
+	b := d.Problems.Blockers()[0]
+	if b.Reason != v1alpha1.ReasonRestoring || !strings.HasSuffix(b.Text(), storeDown) ||
+		b.Cause != reasons.RestoreFailed || !strings.HasSuffix(b.Advice(), "delete pod p") {
+		t.Errorf("got %+v", b)
 	}
 }
 

@@ -140,7 +140,7 @@ func TestRestore_NoQuorumLostWhileMemberStarts(t *testing.T) {
 		c := b.Restoring(begins(b).Restore).NoPod(0).Build()
 		c.Recoveries[0].From, c.Recoveries[0].To, c.Latch.Since = "a former token", c.Latch.Token, c.Now.Add(-since)
 		c.Etcd.Serving = false
-		if blocked := plan.Next(c).Blocked; len(blocked) == 0 || blocked[0].Reason != want {
+		if blocked := plan.Next(c).Problems.Blockers(); len(blocked) == 0 || blocked[0].Reason != want {
 			t.Errorf("%s after the switch it waits for %+v, want %s", since, blocked, want)
 		}
 	}

@@ -111,8 +111,8 @@ func manage(w *world) {
 
 // obey follows the advice of a message, after a while.
 func (w *world) obey(d plan.Decision) {
-	for _, b := range d.Blocked {
-		if strings.Contains(b.Message, "delete all member Pods at once") && w.one(100) {
+	for _, b := range d.Problems.Blockers() {
+		if strings.Contains(b.Text(), "delete all member Pods at once") && w.one(100) {
 			deletePods(w)
 		}
 	}

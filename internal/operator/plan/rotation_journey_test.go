@@ -75,8 +75,8 @@ func tell(d plan.Decision) string {
 	if d.Step != nil {
 		parts = append(parts, "STEP "+d.Step.String())
 	}
-	for _, b := range slices.Concat(d.Blocked, d.Pending) {
-		parts = append(parts, b.Reason+" "+b.Message)
+	for _, b := range slices.Concat(d.Problems.Blockers(), d.Problems.Notes()) {
+		parts = append(parts, b.Reason+" "+b.Text())
 	}
 	return strings.Join(parts, "\n    ")
 }
@@ -145,7 +145,7 @@ func (w *world) strangers() []string {
 
 // rests reports whether all is done: only the new CAs are trusted, and nothing is left to do.
 func (w *world) rests(c *state.Cluster, d plan.Decision, former map[state.Side][]string) bool {
-	if d.Step != nil || len(d.Blocked)+len(d.Pending)+len(w.late) > 0 || slices.ContainsFunc(d.Ensures, isCertificates) {
+	if d.Step != nil || len(d.Problems.Blockers())+len(d.Problems.Notes())+len(w.late) > 0 || slices.ContainsFunc(d.Ensures, isCertificates) {
 		return false
 	}
 	for _, m := range c.Members {

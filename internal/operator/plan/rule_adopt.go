@@ -20,11 +20,11 @@ func adopt(w *walk) {
 			state.TrialWords.Asked)
 		w.end()
 	case c.Adoption() == nil:
-		w.call(reasons.TakeOverRefused, "spec.adopt is ignored, because this cluster already has data",
-			"Remove spec.adopt. To take over the source, create an EtcdCluster with another name")
+		w.report(reasons.TakeOverRefused.With("spec.adopt is ignored, because this cluster already has data").
+			Do("Remove spec.adopt. To take over the source, create an EtcdCluster with another name"))
 		w.spoke()
 	case sourceOf(c).Returned:
-		w.call(reasons.SourceRunning, resources.FormatID(c.Adoption().TakeOver.Copy.ClusterID), "")
+		w.report(reasons.SourceRunning.About(resources.FormatID(c.Adoption().TakeOver.Copy.ClusterID)))
 		w.spoke()
 	}
 }

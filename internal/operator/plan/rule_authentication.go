@@ -15,45 +15,38 @@ import (
 func authentication(w *walk) {
 	c := w.c
 	if failure := c.Authentication.Failure; failure != "" {
-		w.call(reasons.UsersNotWritten, failure, "")
+		w.report(reasons.UsersNotWritten.With(failure))
 	}
 	w.reportBypass()
-	wait := authenticationWait(c)
-	if wait.Problem != nil {
-		w.d.Problems = append(w.d.Problems, *wait.Problem)
+	p := authenticationProblem(c)
+	if p.Cause != nil {
+		w.report(p)
 	}
-	if wait.Message == "" || w.d.Step != nil || len(w.d.Blocked) > 0 || !c.Etcd.Serving {
+	if p.Message == "" || !w.idle() || !c.Etcd.Serving {
 		return
 	}
-	w.d.Blocked = append(w.d.Blocked, wait)
-	w.spoke()
-	if o := c.Authentication.Obstacle; o.What != "" && o.Do == "" && c.Now.After(w.scheduled) {
+	w.report(p.Blocking())
+	if known := c.Authentication.Problem; known.Message != "" && known.Action == "" && c.Now.After(w.scheduled) {
 		w.scheduled = c.Now // it waits for a CA rotation, which has its own deadlines
 	}
 }
 
-// authenticationWait says how authentication differs from the spec. Its message is empty if it does not.
-func authenticationWait(c *state.Cluster) Blocked {
-	a, wait := c.Authentication, Blocked{Reason: v1alpha1.ReasonAuthChanging}
-	switch wanted := rights.WantsAuthentication(c.Object); {
-	case a.Obstacle.Do != "":
-		return blockedBy(reasons.Problem{Cause: reasons.AuthChangeRefused, What: a.Obstacle.What, Do: a.Obstacle.Do})
-	case a.Obstacle.What != "":
-		wait.Message = a.Obstacle.What
+// authenticationProblem says how authentication differs from the spec. It is zero if it does not.
+func authenticationProblem(c *state.Cluster) reasons.Problem {
+	switch a, wanted := c.Authentication, rights.WantsAuthentication(c.Object); {
+	case a.Problem.Message != "":
+		return a.Problem
 	case c.Etcd.ClientsLockedOut:
-		return blockedBy(lockout(c))
+		return lockout(c)
 	case a.Enabled && a.ClusterID != resources.FormatID(c.Etcd.ClusterID):
-		wait.Message = "the users are being created in the new cluster"
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "the users are being created in the new cluster")
 	case wanted && !a.Enabled:
-		wait.Message = "authentication is being enabled"
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being enabled")
 	case !wanted && a.Enabled:
-		wait.Message = "authentication is being disabled"
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being disabled")
+	default:
+		return reasons.Problem{}
 	}
-	return wait
-}
-
-func blockedBy(t reasons.Problem) Blocked {
-	return Blocked{Reason: t.Cause.Reason, Message: t.Text() + ". " + t.Do, Problem: &t}
 }
 
 // lockout reports authentication that was enabled by hand, and the ways to let clients in again.
@@ -62,12 +55,10 @@ func lockout(c *state.Cluster) reasons.Problem {
 	if len(c.Members) > 0 {
 		pod = c.Members[0].Name
 	}
-	return reasons.Problem{
-		Cause: reasons.AuthEnabledManually, About: resources.CertificateSecretName(name, state.ClientCertificate),
-		Do: fmt.Sprintf("Set spec.access.authentication to Enabled to let the operator manage users, create the user "+
-			"client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable",
-			c.Object.Namespace, pod),
-	}
+	return reasons.AuthEnabledManually.About(resources.CertificateSecretName(name, state.ClientCertificate)).
+		Do(fmt.Sprintf("Set spec.access.authentication to Enabled to let the operator manage users, create the user "+
+			"client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable", c.Object.Namespace,
+			pod))
 }
 
 // reportBypass asks for an upgrade while authentication relies on an etcd release with a known bypass.
@@ -77,15 +68,16 @@ func (w *walk) reportBypass() {
 		return
 	}
 	if b := rights.BypassAmong(c.Version()); b != nil {
-		w.call(reasons.PermissionsNotEnforced, b.Release, fmt.Sprintf(`Upgrade to %[1]s or later: kubectl -n %[2]s patch `+
-			`etcdclusters.quorate.dev %[3]s --type=merge -p '{"spec":{"version":"%[1]s"}}'`,
-			b.FixedIn, c.Object.Namespace, c.Object.Name))
+		w.report(reasons.PermissionsNotEnforced.About(b.Release).
+			Do(fmt.Sprintf(`Upgrade to %[1]s or later: kubectl -n %[2]s patch `+
+				`etcdclusters.quorate.dev %[3]s --type=merge -p '{"spec":{"version":"%[1]s"}}'`, b.FixedIn, c.Object.Namespace,
+				c.Object.Name)))
 		return
 	}
 	for _, m := range c.Members {
 		if b := rights.BypassAmong(m.Probe.Version, presentVersion(m)); b != nil {
-			w.call(reasons.PermissionsNotEnforced, b.Release, "Let the rollout of "+c.Version()+" finish. If it is "+
-				"waiting, the Progressing condition says why")
+			w.report(reasons.PermissionsNotEnforced.About(b.Release).
+				Do("Let the rollout of " + c.Version() + " finish. If it is waiting, the Progressing condition says why"))
 			return
 		}
 	}

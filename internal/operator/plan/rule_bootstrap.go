@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -22,15 +23,14 @@ func bootstrap(w *walk) {
 	case c.Latch == nil && len(c.Members) > 0:
 		restoreLatch(w)
 	case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:
-		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonResuming, "the bootstrap ConfigMap is missing, and no member can start from what remains",
-			withoutClaims(c))
+		w.report(reasons.Wait(v1alpha1.ReasonResuming,
+			"the bootstrap ConfigMap is missing, and no member can start from what remains").Do(withoutClaims(c)).
+			Blocking(everything))
 	case c.Latch == nil && len(c.Object.Status.Endpoints) > 0:
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
 		// EtcdCluster has no status.
-		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
-			resources.LatchName(c.Object.Name)+" can be found", withoutAnything(c))
+		w.report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
+			resources.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(everything))
 	case c.Latch == nil:
 		w.propose(creation, CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new")
@@ -58,10 +58,9 @@ func restoreLatch(w *walk) {
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
 	}
 	if len(records) > 1 {
-		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+byBootstrap(c), fmt.Sprintf("Restore the "+
-			"ConfigMap %s, or choose one cluster and %s the other PVCs, which keeps their data",
-			resources.LatchName(c.Object.Name), unlabel))
+		w.report(reasons.Wait(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+byBootstrap(c)).
+			Do(fmt.Sprintf("Restore the ConfigMap %s, or choose one cluster and %s the other PVCs, which keeps their data",
+				resources.LatchName(c.Object.Name), unlabel)).Blocking(everything))
 		return
 	}
 	for o := range records {
@@ -93,8 +92,8 @@ func form(w *walk) {
 	if formedNow(c) {
 		w.ensure(FormLatch{})
 	} else if why := bootstrapFailed(c); why != "" && bootstrapPausing(c) {
-		w.forbid(creation, v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap will be "+
-			"retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation)))
+		w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap "+
+			"will be retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation))).Blocking(creation))
 		w.wakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
 		return
 	} else if why != "" {
@@ -103,7 +102,7 @@ func form(w *walk) {
 		return
 	}
 	if c.PeerService == nil {
-		w.forbid(creation, v1alpha1.ReasonBootstrapping, "the peer Service does not exist yet")
+		w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, "the peer Service does not exist yet").Blocking(creation))
 		return
 	}
 	var launches []Launch
@@ -113,7 +112,7 @@ func form(w *walk) {
 			w.tidyPod(m, v1alpha1.ReasonBootstrapping)
 		case c.SlotHeld(m.Slot):
 		case whyCannotStart(c, m) != "":
-			w.wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+whyCannotStart(c, m))
+			w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, m.Name+" cannot start: "+whyCannotStart(c, m)))
 		default:
 			launches = append(launches, launch(c, m))
 		}
@@ -208,7 +207,8 @@ func waitForMembers(w *walk) {
 			waiting = append(waiting, m)
 		}
 	}
-	w.wait(v1alpha1.ReasonBootstrapping, "the members are starting for the first time: "+state.Summarize(waiting))
+	w.report(reasons.Wait(v1alpha1.ReasonBootstrapping,
+		"the members are starting for the first time: "+state.Summarize(waiting)))
 }
 
 // recordBootstrapVersion keeps the latch's record of it. Nothing is started before it says the minor.
@@ -229,6 +229,7 @@ func (w *walk) reportDeferredVersion() {
 	if wanted == has || len(resources.Validate(w.c.Object, wanted)) > 0 {
 		return // the same, or refused anyway
 	}
-	w.wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("etcd %s will be used once the cluster has formed with %s. If %s "+
-		"does not start, set spec.version to another release of %s", wanted, has, has, state.Minor(has)))
+	w.report(reasons.Wait(v1alpha1.ReasonBootstrapping,
+		fmt.Sprintf("etcd %s will be used once the cluster has formed with %s", wanted, has)).
+		Then(fmt.Sprintf("If %s does not start, set spec.version to another release of %s", has, state.Minor(has))))
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -39,13 +40,16 @@ func (w *walk) renewalAsked() time.Time {
 	at, err := time.Parse(time.RFC3339, asked)
 	switch {
 	case err != nil:
-		w.wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a timestamp. Set it to a "+
-			"value such as %s, or remove it", v1alpha1.AnnotationRenewCertificates, asked, w.c.Now.UTC().Format(time.RFC3339)))
+		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a timestamp",
+			v1alpha1.AnnotationRenewCertificates, asked)).
+			Then(fmt.Sprintf("Set it to a value such as %s, or remove it", w.c.Now.UTC().Format(time.RFC3339))))
 	case !w.c.TLS.Managed:
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s has no effect because the operator does not "+
-			"issue the certificates: remove it, and renew them at their issuer", v1alpha1.AnnotationRenewCertificates))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s has no effect because the "+
+			"operator does not issue the certificates: remove it, and renew them at their issuer",
+			v1alpha1.AnnotationRenewCertificates)))
 	case w.c.Now.Before(at):
-		w.pend(v1alpha1.ReasonAsSpecified, "certificate renewal is scheduled for "+at.UTC().Format(time.RFC3339))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"certificate renewal is scheduled for "+at.UTC().Format(time.RFC3339)))
 		w.wakeAfter(at.Sub(w.c.Now))
 	default:
 		return at
@@ -63,8 +67,9 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	}
 	why := w.outOfDate(name, cert, a, asked)
 	if needed := name == state.PeerCertificate || name == state.ServerCertificate; needed && lostForGood(w.c, name, cert) {
-		w.ask(v1alpha1.ReasonCertificateProblem, "the certificate in Secret "+cert.Secret+" cannot be reissued, and "+
-			"members need it to start", "Restore the Secret, or "+withoutTrust(w.c))
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
+			"the certificate in Secret "+cert.Secret+" cannot be reissued, and members need it to start").
+			Do("Restore the Secret, or " + withoutTrust(w.c)))
 	}
 	switch {
 	case why != "":
@@ -117,7 +122,7 @@ func (w *walk) outOfDate(
 func (w *walk) sourceHasNew(name state.CertificateName, cert state.Certificate, a state.Authority) string {
 	switch source := cert.Source; {
 	case source.Problem != "":
-		w.wait(v1alpha1.ReasonCertificateProblem, source.Problem+w.untilThen(cert))
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(w.untilThen(cert)))
 	case source.Fingerprint == cert.Fingerprint:
 		w.remind(name, cert, a)
 	case source.CA.ID != a.Signer.ID:
@@ -132,11 +137,11 @@ func (w *walk) untilThen(cert state.Certificate) string {
 	end := cert.NotAfter.UTC().Format("2006-01-02 15:04")
 	switch {
 	case !cert.Exists:
-		return ". No member can start without it"
+		return "No member can start without it"
 	case !w.c.Now.Before(cert.NotAfter):
-		return ". The previous certificate expired at " + end
+		return "The previous certificate expired at " + end
 	default:
-		return ". The previous certificate remains in use until " + end
+		return "The previous certificate remains in use until " + end
 	}
 }
 
@@ -163,8 +168,8 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 	if why := cert.Source.NotIssued; why != "" {
 		advice = "Fix its renewal: " + why
 	}
-	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA in its chain, expires at %s. %s",
-		cert.Secret, end.UTC().Format(time.RFC3339), advice))
+	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA in its "+
+		"chain, expires at %s", cert.Secret, end.UTC().Format(time.RFC3339))).Then(advice))
 }
 
 // trust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap that a
@@ -221,7 +226,8 @@ func (w *walk) refresh() {
 		}
 	}
 	if len(waiting) > 0 {
-		w.pend(v1alpha1.ReasonCertificateRenewing, "members are loading renewed certificates: "+abbreviate(waiting))
+		w.report(reasons.Note(v1alpha1.ReasonCertificateRenewing,
+			"members are loading renewed certificates: "+abbreviate(waiting)))
 	}
 	if reached { // a connection to one that cannot be reached yet wakes us
 		w.wakeAfter(servedPoll)

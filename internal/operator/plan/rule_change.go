@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -39,7 +40,7 @@ func changeMembers(w *walk) {
 	default:
 		w.resumeUnwanted(0) // no removal before there is one more
 	}
-	w.wait(n.activity, changesLeft(c, m, changing))
+	w.report(reasons.Wait(n.activity, changesLeft(c, m, changing)))
 }
 
 // changesLeft says what is done to the member and why, and which members follow.

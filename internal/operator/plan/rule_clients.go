@@ -18,8 +18,8 @@ func foreignAliases(w *walk) {
 			w.wakeAfter(aliasPoll)
 		}
 		if a.Switch != "" {
-			w.call(reasons.AliasNotSwitched, a.Name, "Remove the alias or, if its clients should use this cluster, run "+
-				a.Switch)
+			w.report(reasons.AliasNotSwitched.About(a.Name).
+				Do("Remove the alias or, if its clients should use this cluster, run " + a.Switch))
 		}
 	}
 }
@@ -33,5 +33,5 @@ func plainClients(w *walk) {
 	if !resources.AcceptsPlainClients(w.c.Object) {
 		do = "Let the rolling restart that closes http finish. If it is waiting, the Progressing condition says why"
 	}
-	w.call(reasons.PlainTextOpen, "", do)
+	w.report(reasons.PlainTextOpen.Problem().Do(do))
 }

@@ -27,9 +27,8 @@ func alarms(w *walk) {
 
 // fenced handles the alarm with which another cluster takes over this one. Members that are down are still restarted.
 func (w *walk) fenced(a state.Alarm) {
-	t := &reasons.Problem{Cause: reasons.Fenced, About: resources.FormatID(a.ID)}
-	w.forbid(membership|cleanup, v1alpha1.ReasonFenced, t.Text())
-	w.d.Blocked[len(w.d.Blocked)-1].Problem = t
+	w.report(reasons.Fenced.About(resources.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
+		Blocking(membership | cleanup).Brief())
 }
 
 // unknownAlarm handles an alarm that is newer than this operator. It may concern the data of any member, so no volume
@@ -41,10 +40,10 @@ func (w *walk) unknownAlarm(a state.Alarm) {
 		slices.ContainsFunc(c.Voters(), func(m state.Member) bool { return lost(c, m) != "" }) {
 		forbidden = cleanup
 	}
-	w.call(reasons.UnknownAlarm, a.Type, "")
-	w.forbid(forbidden, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd has raised the alarm %s for %s, which this operator "+
-		"does not recognize. Until it is disarmed, only lost members are replaced, and no volume is deleted", a.Type,
-		a.Member))
+	w.report(reasons.UnknownAlarm.About(a.Type))
+	w.report(reasons.Wait(v1alpha1.ReasonAlarm,
+		fmt.Sprintf("etcd has raised the alarm %s for %s, which this operator does not recognize", a.Type, a.Member)).
+		Then("Until it is disarmed, only lost members are replaced, and no volume is deleted").Blocking(forbidden))
 }
 
 // corruption handles a corruption alarm, during which etcd rejects writes. Another rule replaces the member, and the
@@ -54,25 +53,31 @@ func (w *walk) corruption(a state.Alarm) {
 	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
 	switch {
 	case recoveredWith(c, a):
-		w.call(reasons.DataDiffers, a.Member, "Check the data, and run etcdctl alarm disarm to accept it")
-		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes. "+
-			"The cluster was recovered from the data of one member, and that data may be corrupt", a.Type, a.Member))
+		w.report(reasons.DataDiffers.About(a.Member).Do("Check the data, and run etcdctl alarm disarm to accept it"))
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes", a.Type,
+			a.Member)).About(reasons.Corruption).
+			Then("The cluster was recovered from the data of one member, and that data may be corrupt").
+			Blocking(membership | cleanup))
 	case overcome(c, a):
 		w.propose(cleanup, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
 			"all members hold the same data")
-		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s and is rejecting writes until the alarm is disarmed",
-			a.Type))
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm,
+			fmt.Sprintf("etcd reports %s and is rejecting writes until the alarm is disarmed", a.Type)).
+			About(reasons.Corruption))
 	case len(wrong) > 0:
-		w.wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s: the data of %s differs from the majority's. etcd "+
-			"rejects writes until that member is replaced", a.Type, namesOf(wrong)))
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm,
+			fmt.Sprintf("etcd reports %s: the data of %s differs from the majority's", a.Type, namesOf(wrong))).
+			About(reasons.Corruption).Then("etcd rejects writes until that member is replaced"))
 	case c.Etcd.Hashing && (a.ID == 0 || !majorityAgrees(c)):
-		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes. "+
-			"The operator is comparing the members' data", a.Type, a.Member))
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes", a.Type,
+			a.Member)).About(reasons.Corruption).Then("The operator is comparing the members' data").
+			Blocking(membership | cleanup))
 	default:
-		w.call(reasons.DataDiffers, a.Member, corruptionAdvice(c))
-		w.forbid(membership|cleanup, v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes. "+
-			"The hashes of %d of %d voters agree, which does not show whose data is wrong", a.Type, a.Member, c.Agreeing(),
-			len(c.Voters())))
+		w.report(reasons.DataDiffers.About(a.Member).Do(corruptionAdvice(c)))
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes", a.Type,
+			a.Member)).About(reasons.Corruption).
+			Then(fmt.Sprintf("The hashes of %d of %d voters agree, which does not show whose data is wrong", c.Agreeing(),
+				len(c.Voters()))).Blocking(membership | cleanup))
 	}
 }
 
@@ -117,8 +122,9 @@ func corruptionAdvice(c *state.Cluster) string {
 func keptEvidence(w *walk) {
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Evidence && v.Retired {
-			w.pend(v1alpha1.ReasonAlarm, fmt.Sprintf("the PVC %s of a removed member is kept because its data is corrupt or "+
-				"made etcd crash. Delete the PVC when you no longer need it", v.Name))
+			w.report(reasons.Note(v1alpha1.ReasonAlarm,
+				fmt.Sprintf("the PVC %s of a removed member is kept because its data is corrupt or made etcd crash", v.Name)).
+				About(reasons.Corruption).Then("Delete the PVC when you no longer need it"))
 		}
 	}
 }

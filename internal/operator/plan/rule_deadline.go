@@ -25,28 +25,27 @@ func deadline(w *walk) {
 		return
 	}
 	shown, do := diagnose(c)
-	w.d.Problems = append(w.d.Problems, reasons.Problem{
-		Cause: reasons.NoProgress, Since: c.Progressed, Do: do,
-		About: c.Progressed.UTC().Format(time.RFC3339) + ": " + cmp.Or(shown, what),
-	})
+	p := reasons.NoProgress.With(c.Progressed.UTC().Format(time.RFC3339) + ": " + cmp.Or(shown, what)).Do(do)
+	p.Since = c.Progressed
+	w.report(p)
 }
 
 // unfinished says what has not happened yet; empty when the cluster is as specified.
 func (w *walk) unfinished() string {
-	c, d := w.c, w.d
+	c, blockers := w.c, w.d.Problems.Blockers()
 	unhealthy := ""
 	if !c.Hibernated() && (!c.Etcd.Serving || !c.AllVotersHealthy()) {
 		unhealthy = cmp.Or(c.UnhealthyVoters(), "etcd is not responding")
 	}
 	switch {
-	case hasReason(d.Blocked, v1alpha1.ReasonDeleting):
+	case w.waitsFor(v1alpha1.ReasonDeleting):
 		return ""
-	case hasReason(d.Blocked, v1alpha1.ReasonPaused):
+	case w.waitsFor(v1alpha1.ReasonPaused):
 		return unhealthy // a pause may last for as long as it harms nothing
-	case len(d.Blocked) > 0:
-		return d.Blocked[0].Message
-	case d.Step != nil:
-		return "the operator keeps trying to " + d.Step.String()
+	case len(blockers) > 0:
+		return blockers[0].Text()
+	case w.d.Step != nil:
+		return "the operator keeps trying to " + w.d.Step.String()
 	default:
 		return unhealthy
 	}

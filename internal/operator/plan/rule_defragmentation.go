@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -36,8 +37,9 @@ func defragmentation(w *walk) {
 		return
 	}
 	if len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
-		w.pend(v1alpha1.ReasonDefragmenting, namesOf(fragmented)+" has a lot of unused space in its database file, but "+
-			"defragmenting the only member causes downtime. Set maintenance.defragmentation.singleMember to allow it")
+		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, namesOf(fragmented)+" has a lot of unused space in its "+
+			"database file, but defragmenting the only member causes downtime").
+			Then("Set maintenance.defragmentation.singleMember to allow it"))
 		return
 	}
 	opens, known := windowOpens(c)
@@ -46,8 +48,8 @@ func defragmentation(w *walk) {
 	}
 	if opens.After(c.Now) {
 		w.wakeAfter(opens.Sub(c.Now))
-		w.pend(v1alpha1.ReasonDefragmenting, fmt.Sprintf("%s will be defragmented when the maintenance window opens, at %s",
-			namesOf(fragmented), opens.UTC().Format(time.RFC3339)))
+		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("%s will be defragmented when the maintenance "+
+			"window opens, at %s", namesOf(fragmented), opens.UTC().Format(time.RFC3339))))
 		return
 	}
 	w.defragmentNext(fragmented)
@@ -65,8 +67,9 @@ func (w *walk) copies() {
 			w.ensure(RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})
 		}
 		if left := m.Copies().Left; left > 0 && !w.c.DataDiffers() {
-			w.pend(v1alpha1.ReasonDefragmenting, fmt.Sprintf("up to %s of the volume of %s is used by files left over from a "+
-				"defragmentation. To move the member to a new volume, run %s", size(left), m.Name, askCommand(w.c, m)))
+			w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("up to %s of the volume of %s is used by files "+
+				"left over from a defragmentation", size(left), m.Name)).
+				Then(fmt.Sprintf("To move the member to a new volume, run %s", askCommand(w.c, m))))
 		}
 	}
 }
@@ -78,12 +81,13 @@ func (w *walk) defragmentNext(fragmented []state.Member) {
 		switch {
 		case recently(w.c, m.Defragmentation, operationRetry):
 			w.wakeAfter(operationRetry - w.c.Now.Sub(m.Defragmentation.Ended))
-			w.pend(v1alpha1.ReasonDefragmenting, fmt.Sprintf("the defragmentation of %s failed (%s) and will be retried at %s",
-				m.Name, state.Truncate(m.Defragmentation.Err, maxHeard),
-				m.Defragmentation.Ended.Add(operationRetry).UTC().Format(time.RFC3339)))
+			w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("the defragmentation of %s failed (%s) and will "+
+				"be retried at %s", m.Name, state.Truncate(m.Defragmentation.Err, maxHeard),
+				m.Defragmentation.Ended.Add(operationRetry).UTC().Format(time.RFC3339))))
 		case room(m) < 0:
-			w.pend(v1alpha1.ReasonDefragmenting, m.Name+" cannot be defragmented because its volume has no space for a copy "+
-				"of the data. To make room, "+largerVolumes(w.c))
+			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
+				m.Name+" cannot be defragmented because its volume has no space for a copy of the data").
+				Then("To make room, " + largerVolumes(w.c)))
 		default:
 			ready = append(ready, m)
 		}
@@ -93,8 +97,8 @@ func (w *walk) defragmentNext(fragmented []state.Member) {
 	}
 	m := w.lastLeader(ready)
 	if staysWithLeader(w.c, m) {
-		w.pend(v1alpha1.ReasonDefragmenting, m.Name+" is the leader and will be defragmented once another voter is on a "+
-			"node that is not cordoned")
+		w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
+			m.Name+" is the leader and will be defragmented once another voter is on a node that is not cordoned"))
 		return
 	}
 	w.defragment(m, v1alpha1.ReasonDefragmenting, "much of its database file is unused")
@@ -106,7 +110,7 @@ func atRest(w *walk) bool {
 	ready := !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Learner || m.Pod == nil || !m.Pod.Ready || m.Pod.Terminating
 	})
-	return w.d.Step == nil && len(w.d.Blocked) == 0 && w.forbidden == 0 && ready && c.Formed() && c.Etcd.Serving &&
+	return w.idle() && w.forbidden == 0 && ready && c.Formed() && c.Etcd.Serving &&
 		c.Etcd.Listed && c.AllVotersHealthy() && len(c.Etcd.Alarms) == 0 && !growing(c)
 }
 

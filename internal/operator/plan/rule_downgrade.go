@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -36,8 +37,8 @@ func downgrade(w *walk) {
 
 func (w *walk) cancelDowngrade(why string) {
 	w.propose(membership, CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
-	w.forbid(membership, v1alpha1.ReasonDowngrading, fmt.Sprintf("etcd's downgrade to %s is being canceled because %s",
-		w.c.DowngradeTarget(), why))
+	w.report(reasons.Wait(v1alpha1.ReasonDowngrading, fmt.Sprintf("etcd's downgrade to %s is being canceled because %s",
+		w.c.DowngradeTarget(), why)).Blocking(membership))
 	w.wakeAfter(learnerPoll)
 }
 
@@ -83,9 +84,8 @@ func (w *walk) forceSnapshots() bool {
 	case converted(c, below):
 		w.ensure(RecordSnapshots{Members: idsOf(c)})
 	}
-	w.wait(v1alpha1.ReasonUpgrading, "the members are saving snapshots because etcd "+c.Version()+
-		" cannot read what etcd "+
-		"3.5 wrote to their logs")
+	w.report(reasons.Wait(v1alpha1.ReasonUpgrading,
+		"the members are saving snapshots because etcd "+c.Version()+" cannot read what etcd 3.5 wrote to their logs"))
 	w.wakeAfter(learnerPoll)
 	return true
 }

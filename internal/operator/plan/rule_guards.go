@@ -10,6 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -18,7 +19,8 @@ import (
 // does the deletion of its namespace, in which nothing can be created anymore.
 func deleting(w *walk) {
 	if w.c.NamespaceDeleting {
-		w.forbid(everything, v1alpha1.ReasonDeleting, "the namespace is being deleted, along with the cluster and its data")
+		w.report(reasons.Wait(v1alpha1.ReasonDeleting, "the namespace is being deleted, along with the cluster and its data").
+			Blocking(everything))
 		w.end()
 		return
 	}
@@ -26,8 +28,8 @@ func deleting(w *walk) {
 		return
 	}
 	w.releaseData()
-	w.forbid(everything, v1alpha1.ReasonDeleting, "the cluster is being deleted; Kubernetes garbage-collects the "+
-		"objects that it owns")
+	w.report(reasons.Wait(v1alpha1.ReasonDeleting,
+		"the cluster is being deleted; Kubernetes garbage-collects the objects that it owns").Blocking(everything))
 	w.end()
 }
 
@@ -37,11 +39,11 @@ func paused(w *walk) {
 		return
 	}
 	w.releaseData()
-	message := "spec.paused is set: the operator changes nothing until it is removed"
+	p := reasons.Wait(v1alpha1.ReasonPaused, "spec.paused is set: the operator changes nothing until it is removed")
 	if d := w.c.Disruption; d != nil && w.c.Etcd.Listed && d.MinAvailable > protectedMajority(len(w.c.Voters())) {
-		message += ". A removal was about to begin, so the PodDisruptionBudget blocks node drains until then"
+		p.Next = "A removal was about to begin, so the PodDisruptionBudget blocks node drains until then"
 	}
-	w.forbid(everything, v1alpha1.ReasonPaused, message)
+	w.report(p.Blocking(everything))
 	w.end()
 }
 
@@ -56,11 +58,10 @@ func strayVolumes(w *walk) {
 	if len(names) == 0 {
 		return
 	}
-	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonInvalidSpec, "PVCs from an earlier cluster with this name exist: "+abbreviate(names),
-		"Recreate it without storage.ephemeral to use their data, or "+unlabel+" them, which keeps their data, and delete "+
-			"the ConfigMap "+
-			resources.LatchName(c.Object.Name))
+	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec,
+		"PVCs from an earlier cluster with this name exist: "+abbreviate(names)).
+		Do("Recreate it without storage.ephemeral to use their data, or " + unlabel + " them, which keeps their data, " +
+			"and delete the ConfigMap " + resources.LatchName(c.Object.Name)).Blocking(everything))
 	w.end()
 }
 
@@ -79,13 +80,13 @@ func ownership(w *walk) {
 		}
 	}
 	if len(others) > 0 {
-		w.ask(v1alpha1.ReasonOwnershipConflict, "objects with names that this cluster needs have a different owner: "+
-			abbreviate(others),
-			"The operator continues once they are deleted")
+		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict,
+			"objects with names that this cluster needs have a different owner: "+abbreviate(others)).
+			Do("The operator continues once they are deleted"))
 	}
 	if len(damaged) > 0 {
-		w.ask(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+abbreviate(damaged), "Correct that, but do not delete "+
-			"anything, because data could be lost"+anotherLatch(w.c))
+		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "the operator cannot read "+abbreviate(damaged)).
+			Do("Correct that, but do not delete anything, because data could be lost" + anotherLatch(w.c)))
 	}
 	if !w.c.Formed() {
 		w.end()
@@ -103,7 +104,8 @@ func invalidSpec(w *walk) {
 	if len(faults) == 0 {
 		return
 	}
-	w.forbid(forbidden, v1alpha1.ReasonInvalidSpec, "the spec is invalid: "+strings.Join(faults, "; "))
+	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, "the spec is invalid: "+strings.Join(faults, "; ")).
+		Blocking(forbidden))
 	if w.c.Latch == nil {
 		w.end()
 	}
@@ -114,9 +116,9 @@ func tlsModeChanged(w *walk) {
 	if resources.SpeaksTLS(w.c.Object) || !usesTLS(w.c) {
 		return
 	}
-	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonInvalidSpec, "tls.mode cannot be Disabled because this cluster already uses TLS, and its "+
-		"members cannot go back to plain text", "Set another tls.mode, and tls.plainClients: true if clients need http")
+	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec,
+		"tls.mode cannot be Disabled because this cluster already uses TLS, and its members cannot go back to plain text").
+		Do("Set another tls.mode, and tls.plainClients: true if clients need http").Blocking(everything))
 	w.end()
 }
 
@@ -126,11 +128,13 @@ func operationInFlight(w *walk) {
 	const nothing = membership | cleanup | authority
 	for _, m := range w.c.Members {
 		if m.Defragmentation.Running {
-			w.forbid(nothing, v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: other changes are on hold")
+			w.report(reasons.Wait(v1alpha1.ReasonDefragmenting, m.Name+" is being defragmented: other changes are on hold").
+				Blocking(nothing))
 		}
 	}
 	if w.c.Etcd.Compaction.Running {
-		w.forbid(nothing, v1alpha1.ReasonAlarm, "etcd's history is being compacted: other changes are on hold")
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm, "etcd's history is being compacted: other changes are on hold").
+			Blocking(nothing))
 	}
 }
 
@@ -140,9 +144,9 @@ func wrongClusterID(w *walk) {
 	if len(w.c.Etcd.WrongClusterID) == 0 || !w.c.Formed() {
 		return
 	}
-	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to belong to another cluster: its cluster "+
-		"ID is not %x", abbreviate(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID), "Restore its original data")
+	w.report(reasons.Wait(v1alpha1.ReasonWrongClusterID, fmt.Sprintf("the data of %s seems to belong to another "+
+		"cluster: its cluster ID is not %x", abbreviate(w.c.Etcd.WrongClusterID), w.c.Latch.ClusterID)).
+		Do("Restore its original data").Blocking(everything))
 	w.end()
 }
 
@@ -156,10 +160,10 @@ func unmanagedMember(w *walk) {
 	for _, f := range w.c.Etcd.Unmanaged {
 		list = append(list, fmt.Sprintf("%x at %s", f.ID, strings.Join(f.PeerURLs, ",")))
 	}
-	w.forbidden |= membership | cleanup
-	w.ask(v1alpha1.ReasonUnmanagedMember, "etcd lists members whose peer URLs do not belong to this cluster: "+abbreviate(list),
-		"Revert a changed peer URL (etcdctl member update), and remove only members that were added by hand (etcdctl "+
-			"member remove)")
+	w.report(reasons.Wait(v1alpha1.ReasonUnmanagedMember,
+		"etcd lists members whose peer URLs do not belong to this cluster: "+abbreviate(list)).
+		Do("Revert a changed peer URL (etcdctl member update), and remove only members that were added by hand (etcdctl " +
+			"member remove)").Blocking(membership | cleanup))
 }
 
 // authRequired reports that etcd's authentication was enabled without giving the operator access. The members serve,
@@ -176,8 +180,9 @@ func authRequired(w *walk) {
 			do = fmt.Sprintf("To give it access, grant the role root to the user %q", name)
 		}
 	}
-	w.forbidden |= membership | cleanup | authority | leadership
-	w.ask(v1alpha1.ReasonAuthRequired, "etcd's authentication locks the operator out, so it cannot repair the cluster", do)
+	w.report(reasons.Wait(v1alpha1.ReasonAuthRequired,
+		"etcd's authentication locks the operator out, so it cannot repair the cluster").Do(do).
+		Blocking(membership | cleanup | authority | leadership))
 }
 
 // noMajority forbids every change of the membership while no majority is proven. Members that do not run are started
@@ -186,27 +191,29 @@ func noMajority(w *walk) {
 	if w.c.Etcd.Serving && w.c.Etcd.Listed && w.project(quorum.None, 0).Allowed {
 		return
 	}
-	w.forbidden |= membership | cleanup
+	var p reasons.Problem
 	switch starting, first := FirstStart(w.c); {
 	case len(w.c.Members) == 0 && len(w.c.Leftovers.Foreign) > 0:
-		w.forbid(everything, v1alpha1.ReasonQuorumLost, "no member has a usable Pod or PVC")
+		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "no member has a usable Pod or PVC").Blocking(everything)
 	case len(w.c.Members) == 0:
 		// The rule about lost data says how to start empty.
-		w.forbid(membership|cleanup, v1alpha1.ReasonQuorumLost, "no members or PVCs remain")
+		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "no members or PVCs remain")
 	case starting != "":
-		w.wait(starting, first)
+		p = reasons.Wait(starting, first)
 	case w.c.Etcd.Serving && !w.c.Etcd.Listed:
-		w.wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, so it is making no changes: "+
-			state.Truncate(w.c.Etcd.Err, maxHeard))
+		p = reasons.Wait(v1alpha1.ReasonObservationFailed, "the operator cannot read etcd's member list, so it is making "+
+			"no changes: "+state.Truncate(w.c.Etcd.Err, maxHeard))
 	case w.c.Etcd.Serving && w.c.DataDiffers():
-		// The alarm says what helps, which is not what helps an unhealthy member.
+		w.hold(membership | cleanup) // the alarm says what helps, which is not what helps an unhealthy member
+		return
 	case w.c.Etcd.Serving:
-		w.wait(v1alpha1.ReasonMemberUnhealthy, "etcd is serving, but too few voters are healthy for a change: "+
-			w.c.UnhealthyVoters())
+		p = reasons.Wait(v1alpha1.ReasonMemberUnhealthy,
+			"etcd is serving, but too few voters are healthy for a change: "+w.c.UnhealthyVoters())
 	default:
-		w.wait(v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+cmp.Or(w.c.UnhealthyVoters(),
+		p = reasons.Wait(v1alpha1.ReasonQuorumLost, "the cluster has no quorum: "+cmp.Or(w.c.UnhealthyVoters(),
 			"etcd is not responding"))
 	}
+	w.report(p.Blocking(membership | cleanup))
 }
 
 // volumeNames are the PVCs that carry the cluster's name and are not retired.

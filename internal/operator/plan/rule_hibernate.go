@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -19,13 +20,14 @@ func hibernate(w *walk) {
 		return
 	case c.Etcd.Listed && c.Learner() != nil:
 		// The rule about learners promotes or removes it, and forbids all other changes meanwhile.
-		w.wait(v1alpha1.ReasonHibernating, "learner "+c.Learner().Name+" will be promoted or removed before the members stop")
+		w.report(reasons.Wait(v1alpha1.ReasonHibernating,
+			"learner "+c.Learner().Name+" will be promoted or removed before the members stop"))
 		return
 	case c.Etcd.Listed && len(c.Leftovers.Pods) > 0:
 		// Its end is waited for by the rule about removals.
 	case !c.Etcd.Listed && majorityReady(c):
-		w.wait(v1alpha1.ReasonHibernating, "the members will stop once the operator can read etcd's member list ("+
-			state.Truncate(c.Etcd.Err, maxHeard)+")")
+		w.report(reasons.Wait(v1alpha1.ReasonHibernating,
+			"the members will stop once the operator can read etcd's member list ("+state.Truncate(c.Etcd.Err, maxHeard)+")"))
 	default:
 		w.resumeUnwanted(0)
 		w.stopAll()
@@ -52,7 +54,7 @@ func (w *walk) stopAll() {
 		w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
 	case len(ending) > 0:
-		w.wait(v1alpha1.ReasonHibernating, "the members are stopping: "+abbreviate(ending)+hint)
+		w.report(reasons.Wait(v1alpha1.ReasonHibernating, "the members are stopping: "+abbreviate(ending)).Then(hint))
 	case all == 0:
 		w.asleep()
 	}
@@ -60,13 +62,11 @@ func (w *walk) stopAll() {
 
 // mustRun reports whether the member must not be stopped now, and says why.
 func (w *walk) mustRun(m state.Member) bool {
-	problem, do := stopObstacle(w.c, m)
-	if what := m.Name + " cannot be stopped because " + problem; do != "" {
-		w.ask(v1alpha1.ReasonHibernating, what, do)
-	} else if problem != "" {
-		w.wait(v1alpha1.ReasonHibernating, what)
+	p := stopProblem(w.c, m)
+	if p != nil {
+		w.report(*p)
 	}
-	return problem != ""
+	return p != nil
 }
 
 // toStop returns the running members, the names of the terminating Pods, and the advice for a node that is down. While
@@ -102,22 +102,25 @@ func (w *walk) stopsBefore(a, b state.Member) int {
 	return leaderLast(w.c, a, b)
 }
 
-// stopObstacle says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
-// it is not yet recorded that it must never start empty. Both are empty if nothing blocks it.
-func stopObstacle(c *state.Cluster, m state.Member) (problem, do string) {
+// stopProblem says why the member's Pod must not be stopped now, and what to do about it: its data would be lost, or
+// it is not yet recorded that it must never start empty. It is nil if nothing blocks it.
+func stopProblem(c *state.Cluster, m state.Member) *reasons.Problem {
+	because := func(why, do string) *reasons.Problem {
+		return new(reasons.Wait(v1alpha1.ReasonHibernating, m.Name+" cannot be stopped because "+why).Do(do))
+	}
 	switch v := m.Volume; {
 	case v == nil:
-		return "its PVC cannot be found", wakeAdvice(c, m)
+		return because("its PVC cannot be found", wakeAdvice(c, m))
 	case v.Terminating:
-		return "its PVC " + v.Name + " is being deleted and would disappear with its Pod", wakeAdvice(c, m)
+		return because("its PVC "+v.Name+" is being deleted and would disappear with its Pod", wakeAdvice(c, m))
 	case v.Vanishing() != "":
-		return "only its Pod holds the data: " + v.Vanishing(), wakeAdvice(c, m)
+		return because("only its Pod holds the data: "+v.Vanishing(), wakeAdvice(c, m))
 	case v.Retired, v.Rebound():
-		return "its PVC " + v.Name + " no longer belongs to it", wakeAdvice(c, m)
+		return because("its PVC "+v.Name+" no longer belongs to it", wakeAdvice(c, m))
 	case c.Etcd.Listed && m.Pod.Running && !m.Sealed():
-		return "it has just started", ""
+		return because("it has just started", "")
 	default:
-		return "", ""
+		return nil
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -16,7 +17,7 @@ import (
 func spread(w *walk) {
 	c := w.c
 	node, zone := c.Crowded(), c.CrowdedZone()
-	if node == "" && zone == "" || w.d.Step != nil || len(w.d.Blocked) > 0 || !c.AllVotersHealthy() {
+	if node == "" && zone == "" || !w.idle() || !c.AllVotersHealthy() {
 		return
 	}
 	place, shares := "node "+node, func(m state.Member) bool { return m.NodeName() == node }
@@ -33,8 +34,8 @@ func spread(w *walk) {
 	if c.Spare != "" {
 		do = fmt.Sprintf("To move one, for example to node %s, run %s", c.Spare, askCommand(c, follower))
 	}
-	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share %s, so its failure would break quorum. %s",
-		strings.Join(names(together), " and "), place, do))
+	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share %s, so its failure would break quorum",
+		strings.Join(names(together), " and "), place)).Then(do))
 }
 
 // pullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
@@ -42,27 +43,27 @@ func spread(w *walk) {
 func pullSecrets(w *walk) {
 	c := w.c
 	image := c.Object.Spec.Image
-	if len(c.OperatorPullSecrets) == 0 || image != nil && len(image.PullSecrets) > 0 || w.d.Step != nil ||
-		len(w.d.Blocked) > 0 {
+	if len(c.OperatorPullSecrets) == 0 || image != nil && len(image.PullSecrets) > 0 || !w.idle() {
 		return
 	}
-	w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("backups and recovery run the operator's image, which the operator "+
-		"pulls with Secret %s, but this cluster has no pull Secret. Copy it to namespace %s and add it to "+
-		"spec.image.pullSecrets", c.OperatorPullSecrets[0], c.Object.Namespace))
+	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("backups and recovery run the operator's image, "+
+		"which the operator pulls with Secret %s, but this cluster has no pull Secret", c.OperatorPullSecrets[0])).
+		Then(fmt.Sprintf("Copy it to namespace %s and add it to spec.image.pullSecrets", c.Object.Namespace)))
 }
 
 // logRoom warns about write-ahead logs that can fill a member's storage. It blocks nothing, and stays silent while
 // there is something else to report.
 func logRoom(w *walk) {
 	c := w.c
-	if w.d.Step != nil || len(w.d.Blocked) > 0 {
+	if !w.idle() {
 		return
 	}
 	if c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil {
 		if limit := resources.MemoryOfData(c.Object); limit > 0 {
-			w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("heavy writes can fill the memory limit of %s with data and get "+
-				"all members OOM-killed. Set storage.ephemeral.sizeLimit to %s or more, and resources.limits.memory above it",
-				size(limit), size(resources.SmallestVolume)))
+			w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("heavy writes can fill the memory limit of %s "+
+				"with data and get all members OOM-killed", size(limit))).
+				Then(fmt.Sprintf("Set storage.ephemeral.sizeLimit to %s or more, and resources.limits.memory above it",
+					size(resources.SmallestVolume))))
 		}
 		return
 	}
@@ -71,15 +72,18 @@ func logRoom(w *walk) {
 		place, field = "ephemeral storage of "+size(storageBytes(c)), "storage.ephemeral.sizeLimit"
 	}
 	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the write-ahead log of %s can fill their %s until they are "+
-			"restarted. To restart them one at a time, change spec.restartedAt", abbreviate(names(outgrown)), place))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the write-ahead log of %s can fill their %s until "+
+			"they are restarted", abbreviate(names(outgrown)), place)).
+			Then("To restart them one at a time, change spec.restartedAt"))
 	}
 	switch limit := resources.LogLimit(c.Object, quotaSize(c)); {
 	case storageBytes(c) < resources.SmallestVolume:
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("heavy writes can fill %s with the write-ahead log, which crashes "+
-			"members. Raise %s to %s or more", place, field, size(resources.SmallestVolume)))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			fmt.Sprintf("heavy writes can fill %s with the write-ahead log, which crashes members", place)).
+			Then(fmt.Sprintf("Raise %s to %s or more", field, size(resources.SmallestVolume))))
 	case limit > resources.LogRoom(storageBytes(c)):
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("large requests can fill %s with the write-ahead log, which crashes "+
-			"members. Lower or remove etcd.snapshotCount, which lets the log grow to %s", place, size(limit)))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			fmt.Sprintf("large requests can fill %s with the write-ahead log, which crashes members", place)).
+			Then(fmt.Sprintf("Lower or remove etcd.snapshotCount, which lets the log grow to %s", size(limit))))
 	}
 }

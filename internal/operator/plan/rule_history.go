@@ -16,9 +16,10 @@ func growingHistory(w *walk) {
 	switch {
 	case c.AutoCompaction() != nil || quotaReached(c):
 	case c.Etcd.History.Growing:
-		w.call(reasons.HistoryGrowing, fmt.Sprintf("%d%%", state.HistoryAlertPercent), reasons.HistoryGrowing.Action)
-	case w.d.Step == nil && len(w.d.Blocked) == 0 && len(w.d.Pending) == 0 && slices.ContainsFunc(c.Members, halfFull):
-		w.pend(v1alpha1.ReasonAsSpecified, "the database uses more than half of its quota, and etcd keeps every old "+
-			"revision until it is compacted. Set etcd.autoCompaction, unless a client such as kube-apiserver compacts")
+		w.report(reasons.HistoryGrowing.With(fmt.Sprintf("%d%%", state.HistoryAlertPercent)))
+	case w.idle() && len(w.d.Problems.Notes()) == 0 && slices.ContainsFunc(c.Members, halfFull):
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the database uses more than half of its quota, and etcd keeps every old revision until it is compacted").
+			Then("Set etcd.autoCompaction, unless a client such as kube-apiserver compacts"))
 	}
 }

@@ -28,9 +28,7 @@ func hungMembers(w *walk) {
 			const why = "etcd is hung, and its Pod has no liveness probe"
 			w.propose(revival, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonStartingMember, why)
 		default:
-			w.d.Problems = append(w.d.Problems, reasons.Problem{
-				Cause: reasons.MemberHung, About: m.Name, Do: restartAdvice(c, m), Member: m.Name,
-			})
+			w.report(reasons.MemberHung.About(m.Name).Of(m.Name).Do(restartAdvice(c, m)))
 		}
 	}
 }

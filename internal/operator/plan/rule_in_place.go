@@ -50,10 +50,10 @@ func resize(w *walk) {
 		return
 	}
 	for _, m := range membersThat(c, isResized) {
-		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not resized its CPU and memory yet (%s)",
-			m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard)))
+		w.report(reasons.Wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not resized its CPU and memory "+
+			"yet (%s)", m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard))))
 		if failure := m.Pod.Resize.Failure; failure != "" {
-			w.d.Problems = append(w.d.Problems, reasons.Problem{Cause: reasons.ResizeFailed, About: failure, Member: m.Name})
+			w.report(reasons.ResizeFailed.With(failure).Of(m.Name))
 		}
 	}
 	if slices.ContainsFunc(c.Members, mayRunShort) { // it may get what the spec asks for by now, and no other
@@ -65,9 +65,8 @@ func resize(w *walk) {
 	m := slices.MinFunc(wanting, func(a, b state.Member) int { return turn(c, a, b) })
 	for _, other := range c.Voters() {
 		if other.ID != m.ID && (other.Health != state.Healthy || !other.Pod.Ready) {
-			w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("CPU and memory of %s will be resized once %s is healthy and ready",
-				m.Name,
-				other.Name))
+			w.report(reasons.Wait(v1alpha1.ReasonResizing,
+				fmt.Sprintf("CPU and memory of %s will be resized once %s is healthy and ready", m.Name, other.Name)))
 			return
 		}
 	}
@@ -96,11 +95,12 @@ func (w *walk) tellFitsNoNode() bool {
 		if !fitsNoNode(w.c, m) {
 			continue
 		}
-		w.call(reasons.NoRoom, "the spec asks for more CPU or memory than the node of "+m.Name+" can provide", "")
-		w.wait(v1alpha1.ReasonResizing, fmt.Sprintf("%s cannot be resized because no known node has the CPU and memory "+
-			"that the spec asks for (%s). Lower podTemplate.spec.resources.requests, add a larger node, or change "+
-			"spec.restartedAt to restart the members anyway", m.Name,
-			cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard), whyNot(m))))
+		w.report(reasons.NoRoom.With("the spec asks for more CPU or memory than the node of " + m.Name + " can provide"))
+		w.report(reasons.Wait(v1alpha1.ReasonResizing, fmt.Sprintf("%s cannot be resized because no known node has the "+
+			"CPU and memory that the spec asks for (%s)", m.Name, cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard),
+			whyNot(m)))).
+			Then("Lower podTemplate.spec.resources.requests, add a larger node, or change spec.restartedAt to restart the " +
+				"members anyway"))
 		return true
 	}
 	return false

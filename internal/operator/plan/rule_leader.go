@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -59,16 +60,17 @@ func preferredLeader(w *walk) {
 		}
 	}
 	if to == nil {
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %q, but no voter has this name. Set it to "+
-			"one of %s, or remove it", v1alpha1.AnnotationPreferredLeader, name, strings.Join(names, ", ")))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			fmt.Sprintf("the annotation %s names %q, but no voter has this name", v1alpha1.AnnotationPreferredLeader, name)).
+			Then(fmt.Sprintf("Set it to one of %s, or remove it", strings.Join(names, ", "))))
 		return
 	}
-	if w.d.Step != nil || len(w.d.Blocked) > 0 || !c.AllVotersHealthy() {
+	if !w.idle() || !c.AllVotersHealthy() {
 		return
 	}
 	if to.Pod.Terminating || !to.Pod.Ready || to.Retiring() || nodeLeaving(c, to.Pod.Node) {
-		w.pend(v1alpha1.ReasonMovingLeader, name+" cannot become the leader as requested, because it or its node is "+
-			"about to stop")
+		w.report(reasons.Note(v1alpha1.ReasonMovingLeader,
+			name+" cannot become the leader as requested, because it or its node is about to stop"))
 		return
 	}
 	if !w.linkedForNewLeader() {
@@ -82,7 +84,8 @@ func preferredLeader(w *walk) {
 func (w *walk) linkedForNewLeader() bool {
 	missing := w.awaitLinks(w.c.Etcd.Leader, v1alpha1.ReasonMovingLeader)
 	if missing != "" {
-		w.pend(v1alpha1.ReasonMovingLeader, "before leadership is transferred from "+w.c.LeaderName()+", "+missing)
+		w.report(reasons.Note(v1alpha1.ReasonMovingLeader,
+			"before leadership is transferred from "+w.c.LeaderName()+", "+missing))
 	}
 	return missing == ""
 }

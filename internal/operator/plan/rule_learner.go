@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -14,7 +15,7 @@ import (
 func learnerInFlight(w *walk) {
 	c, blocked := w.c, w.forbidden&membership != 0
 	if c.Etcd.Listed && c.PeerService == nil { // a new member would not be found, nor are its flags known
-		w.forbid(membership, v1alpha1.ReasonStartingMember, "the peer Service does not exist yet")
+		w.report(reasons.Wait(v1alpha1.ReasonStartingMember, "the peer Service does not exist yet").Blocking(membership))
 		return
 	}
 	l := c.Learner()
@@ -23,7 +24,8 @@ func learnerInFlight(w *walk) {
 	}
 	if why := learnerUnwanted(c, *l); why != "" {
 		w.remove(*l, v1alpha1.ReasonScalingDown, why)
-		w.forbid(membership, v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why)
+		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, "learner "+l.Name+" is being removed because "+why).
+			Blocking(membership))
 		return
 	}
 	w.resumeUnwanted(0)
@@ -81,17 +83,11 @@ func starved(c *state.Cluster, l state.Member) bool {
 
 // awaitLearner says what a new member is waiting for, and what an administrator can do about it.
 func (w *walk) awaitLearner(l state.Member) {
-	w.forbidden |= membership
-	if l.Health == state.Healthy {
-		w.wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" is in sync and is being promoted")
-		return
+	what, do := "is in sync and is being promoted", ""
+	if l.Health != state.Healthy {
+		what, do = l.Reason, cmp.Or(eventsOf(w.c, l), formerVolumesAdvice(w.c, l))
 	}
-	what := "learner " + l.Name + " " + l.Reason
-	if do := cmp.Or(eventsOf(w.c, l), formerVolumesAdvice(w.c, l)); do != "" {
-		w.ask(v1alpha1.ReasonScalingUp, what, do)
-		return
-	}
-	w.wait(v1alpha1.ReasonScalingUp, what)
+	w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" "+what).Do(do).Blocking(membership))
 }
 
 // promote makes a learner in sync a voter, after the budget protects the larger majority.
@@ -99,13 +95,14 @@ func promote(w *walk, l state.Member) {
 	c := w.c
 	verdict := w.project(quorum.Promote, l.ID)
 	if !verdict.Allowed {
-		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot be promoted yet: "+verdict.Reason)
+		w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot be promoted yet: "+verdict.Reason).
+			Blocking(membership))
 		return
 	}
 	w.promoting = true
 	if !budgeted(c, protectedMajority(verdict.Voters)) {
-		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" will be promoted once "+
-			announced(protectedMajority(verdict.Voters)))
+		w.report(reasons.Wait(v1alpha1.ReasonScalingUp,
+			"learner "+l.Name+" will be promoted once "+announced(protectedMajority(verdict.Voters))).Blocking(membership))
 		return
 	}
 	w.propose(membership, Promote{Name: l.Name, ID: l.ID, PodUID: l.Pod.UID}, v1alpha1.ReasonScalingUp,
@@ -121,8 +118,8 @@ func learnerPod(w *walk) {
 	}
 	switch {
 	case l.Pod == nil && (c.SlotHeld(l.Slot) || whyCannotStart(c, *l) != ""):
-		w.forbid(membership, v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+
-			cmp.Or(whyCannotStart(c, *l), "an old Pod with the same name still exists"))
+		w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+cmp.Or(whyCannotStart(c, *l),
+			"an old Pod with the same name still exists")).Blocking(membership))
 	case l.Pod == nil:
 		w.propose(creation, StartMembers{Members: []Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" has no Pod")

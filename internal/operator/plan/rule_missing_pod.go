@@ -76,26 +76,22 @@ func (w *walk) await(members []state.Member) {
 	if len(members) == 0 {
 		return
 	}
-	message, told := state.Summarize(members), false
+	p := reasons.Wait(v1alpha1.ReasonStartingMember, state.Summarize(members))
 	for _, m := range members {
-		if m.Pod != nil && m.Pod.Terminating && !told && ifOff(w.c, m.Pod.Node) != "" {
-			message, told = m.Name+" "+m.Reason+ifOff(w.c, m.Pod.Node), true
-		}
 		if isolated(w.c, m) {
-			w.d.Problems = append(w.d.Problems, isolation(w.c, m))
+			w.report(isolation(w.c, m))
 		}
 		do := wayToStart(w.c, m)
-		if do == "" {
-			continue
+		if do != "" {
+			w.report(reasons.MemberNotStarting.With(m.Name + " " + m.Reason).Of(m.Name).Do(do))
+		} else if m.Pod != nil && m.Pod.Terminating {
+			do = ifOff(w.c, m.Pod.Node)
 		}
-		w.d.Problems = append(w.d.Problems, reasons.Problem{
-			Cause: reasons.MemberNotStarting, About: m.Name + " " + m.Reason, Do: do, Member: m.Name,
-		})
-		if !told {
-			message, told = m.Name+" "+m.Reason+". "+do, true
+		if do != "" && p.Next == "" { // the first member that the user can help stands for all
+			p.Message, p.Next = m.Name+" "+m.Reason, do
 		}
 	}
-	w.wait(v1alpha1.ReasonStartingMember, message)
+	w.report(p)
 }
 
 // removable reports whether a lost member is about to be removed, so that it need not be started. Any other is: its Pod

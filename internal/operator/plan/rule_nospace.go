@@ -27,22 +27,20 @@ func noSpace(w *walk) {
 	}
 	if slices.ContainsFunc(w.c.Members, func(m state.Member) bool { return corrupt(w.c, m) }) {
 		// etcd compacts nothing before that is settled (server/etcdserver/apply/corrupt.go, Compaction).
-		w.wait(v1alpha1.ReasonAlarm, abbreviate(names)+" has reached its quota. The member with corrupt data must be replaced "+
-			"first, so do not disarm any alarm yet")
+		w.report(reasons.Wait(v1alpha1.ReasonAlarm, abbreviate(names)+" has reached its quota").About(reasons.Corruption).
+			Then("The member with corrupt data must be replaced first, so do not disarm any alarm yet"))
 		return
 	}
-	full := abbreviate(names) + " has reached its quota, so etcd is rejecting writes. "
+	full := reasons.Wait(v1alpha1.ReasonAlarm, abbreviate(names)+" has reached its quota, so etcd is rejecting writes")
 	if above := aboveQuota(w.c); len(above) == 1 && above[0].Learner {
 		// etcd defragments no learner (server/etcdserver/api/v3rpc/util.go, isRPCSupportedForLearner).
-		w.wait(v1alpha1.ReasonAlarm, full+"Learner "+above[0].Name+" will be defragmented once it is promoted")
+		w.report(full.Then("Learner " + above[0].Name + " will be defragmented once it is promoted"))
 		return
 	}
-	message := full + w.makeSpace(raised)
-	if replacing(w.c) {
-		w.wait(v1alpha1.ReasonAlarm, message)
-		return
+	if !replacing(w.c) {
+		full.Blocks = membership
 	}
-	w.forbid(membership, v1alpha1.ReasonAlarm, message)
+	w.report(full.Then(w.makeSpace(raised)))
 }
 
 // replacing reports whether a member is lost or its replacement is joining. Restarts for a larger quota and
@@ -132,7 +130,8 @@ func (w *walk) defragmentAbove(above []state.Member) string {
 			return m.Name + " will be defragmented once its volume is expanded"
 		}
 		if room(m) < 0 {
-			w.call(reasons.DatabaseFull, m.Name, "It can be defragmented once its volume is larger: "+largerVolumes(w.c))
+			w.report(reasons.DatabaseFull.About(m.Name).
+				Do("It can be defragmented once its volume is larger: " + largerVolumes(w.c)))
 			return m.Name + " can be defragmented once its volume is larger: " + largerVolumes(w.c)
 		}
 		if !recently(w.c, m.Defragmentation, operationRetry) || beforeCompaction(w.c, m) {
@@ -142,7 +141,7 @@ func (w *walk) defragmentAbove(above []state.Member) string {
 	if len(rested) == 0 {
 		w.wakeAfter(operationRetry)
 		do := either(append([]string{"delete data"}, largerQuota(w.c)...))
-		w.call(reasons.DatabaseFull, above[0].Name, do)
+		w.report(reasons.DatabaseFull.About(above[0].Name).Do(do))
 		return do + ", because a defragmentation did not help" + because(above[0].Defragmentation)
 	}
 	m := w.lastLeader(rested)
@@ -184,7 +183,7 @@ func (w *walk) advice(above []state.Member) string {
 		todo = append(todo, "lower maintenance.keepRevisions")
 	}
 	do := either(append(todo, largerQuota(c)...))
-	w.call(reasons.DatabaseFull, namesOf(above), do)
+	w.report(reasons.DatabaseFull.About(namesOf(above)).Do(do))
 	return do
 }
 

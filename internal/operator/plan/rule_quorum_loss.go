@@ -33,8 +33,9 @@ func dataLostForGood(w *walk) {
 		w.tellDoubts(e.unknown)
 	case e.loss != nil && restorePending(c):
 		// Invariant: only one record at a time replaces a cluster.
-		w.wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data ("+missingNames(*e.loss)+"), and the "+
-			"restore will replace the cluster. To recover from the remaining volumes instead, remove spec.restore")
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"a majority has permanently lost its data ("+missingNames(*e.loss)+"), and the restore will replace the cluster").
+			Then("To recover from the remaining volumes instead, remove spec.restore"))
 	case e.loss != nil:
 		w.consented(*e.loss)
 	}
@@ -42,21 +43,21 @@ func dataLostForGood(w *walk) {
 
 // tellDoubts says what must be known before a loss is proven: what an administrator can do about it, or else what is in
 // progress.
-func (w *walk) tellDoubts(doubts []doubt) {
+func (w *walk) tellDoubts(doubts reasons.Problems) {
 	asked := false
 	for _, d := range doubts {
-		if d.do != "" {
-			w.ask(v1alpha1.ReasonQuorumLost, d.what, d.do)
+		if d.Action != "" {
+			w.report(d)
 			asked = true
 		}
 	}
 	switch {
 	case asked:
 	case dependsOnRebound(w.c):
-		w.wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].what)
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the operator is looking for the newest log: "+doubts[0].Message))
 	default:
-		w.wait(v1alpha1.ReasonQuorumLost, "the operator is checking whether a majority has permanently lost its data: "+
-			doubts[0].what)
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"the operator is checking whether a majority has permanently lost its data: "+doubts[0].Message))
 	}
 }
 
@@ -77,12 +78,14 @@ func (w *walk) consented(loss state.QuorumLoss) {
 	c, consent := w.c, w.c.Object.Spec.Recovery
 	say := func(message string) {
 		if loss.Rebound() {
-			w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss)), message)
+			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice(reboundNames(loss))).Do(message))
 			return
 		}
-		w.wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)+". "+message)
-		w.call(reasons.DataLost, missingNames(loss), fmt.Sprintf("Bring one of them back, %sor see the plan: kubectl "+
-			"quorate recover %s -n %s", orRestore(c, loss), c.Object.Name, c.Object.Namespace))
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "a majority has permanently lost its data: "+missingNames(loss)).
+			Then(message))
+		w.report(reasons.DataLost.With(missingNames(loss)).
+			Do(fmt.Sprintf("Bring one of them back, %sor see the plan: kubectl quorate recover %s -n %s", orRestore(c, loss),
+				c.Object.Name, c.Object.Namespace)))
 	}
 	if consent == nil && loss.Rebound() {
 		say(fmt.Sprintf("To continue from the newest log, review and accept the plan in status.quorumLoss: kubectl "+
@@ -211,7 +214,8 @@ func copyPlan(loss state.QuorumLoss) string {
 	for _, s := range loss.Survivors {
 		volumes = append(volumes, s.Volume)
 	}
-	return "The logs on " + abbreviate(volumes) + " are read, and the data with the newest log is copied to a new volume, " +
+	return "The logs on " + abbreviate(volumes) + " are read, and the data with the newest log is copied to a new " +
+		"volume, " +
 		"under a new cluster ID and new member IDs."
 }
 

@@ -9,6 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -29,18 +30,20 @@ func quotaEdit(w *walk) {
 	})
 	switch {
 	case len(above) == 0:
-		w.wait(v1alpha1.ReasonVolumeGrowing, asks+"the smallest volume has only "+size(quotaSize(c)))
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowing, asks+"the smallest volume has only "+size(quotaSize(c))))
 	case len(data) > 0:
 		field := "etcd.quotaBackendBytes"
 		if c.Ephemeral() {
 			field += " or storage.ephemeral.sizeLimit"
 		}
-		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("%sthe data of %s uses more than %d%% of it", asks, namesOf(data),
-			highPercent), "Delete data, compact and defragment, or raise "+field)
+		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("%sthe data of %s uses more than %d%% of it", asks,
+			namesOf(data), highPercent)).Do("Delete data, compact and defragment, or raise " + field))
 	case !c.AllVotersHealthy() || !c.Formed():
-		w.wait(v1alpha1.ReasonRollingOut, asks+"database files will be defragmented first, once all voters are healthy")
+		w.report(reasons.Wait(v1alpha1.ReasonRollingOut,
+			asks+"database files will be defragmented first, once all voters are healthy"))
 	default:
-		w.wait(v1alpha1.ReasonRollingOut, asks+w.defragmentForQuota(above))
+		what, next := w.defragmentForQuota(above)
+		w.report(reasons.Wait(v1alpha1.ReasonRollingOut, asks+what).Then(next))
 	}
 }
 
@@ -60,37 +63,37 @@ func editsOf(c *state.Cluster, held []state.Member) string {
 
 // defragmentForQuota defragments one member whose file is too large for the quota, and says what is pending. If the
 // spec forbids that, or it does not help, it is left to an administrator.
-func (w *walk) defragmentForQuota(above []state.Member) string {
-	const by = ". Defragment by hand (etcdctl defrag --cluster), or raise etcd.quotaBackendBytes"
+func (w *walk) defragmentForQuota(above []state.Member) (what, next string) {
+	const by = "Defragment by hand (etcdctl defrag --cluster), or raise etcd.quotaBackendBytes"
 	c, names := w.c, namesOf(above)
 	o := ptr.Deref(c.Maintenance().Defragmentation, v1alpha1.Defragmentation{})
 	if ptr.Deref(o.Mode, v1alpha1.DefragmentationAutomatic) == v1alpha1.DefragmentationDisabled ||
 		len(c.Voters()) == 1 && !ptr.Deref(o.SingleMember, false) {
 		return "the database file of " + names + " is too large, and maintenance.defragmentation does not allow " +
-			"shrinking it" + by
+			"shrinking it", by
 	}
 	switch opens, known := windowOpens(c); {
 	case !known:
-		return "the database file of " + names + " is too large, and maintenance.window is invalid"
+		return "the database file of " + names + " is too large, and maintenance.window is invalid", ""
 	case opens.After(c.Now):
 		w.wakeAfter(opens.Sub(c.Now))
 		return "the database file of " + names + " will be defragmented when the maintenance window opens, at " +
-			opens.UTC().Format(time.RFC3339)
+			opens.UTC().Format(time.RFC3339), ""
 	}
 	for _, m := range above {
 		switch {
 		case room(m) < 0:
-			return m.Name + " cannot be defragmented because its volume has no space for a copy of the data. To make room, " +
+			return m.Name + " cannot be defragmented because its volume has no space for a copy of the data", "To make room, " +
 				largerVolumes(c)
 		case recently(c, m.Defragmentation, operationRetry):
 			w.wakeAfter(operationRetry - c.Now.Sub(m.Defragmentation.Ended))
-			return "the database file of " + m.Name + " is still too large" + because(m.Defragmentation) + by
+			return "the database file of " + m.Name + " is still too large" + because(m.Defragmentation), by
 		}
 	}
 	m := w.lastLeader(above)
 	if staysWithLeader(c, m) {
-		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned"
+		return m.Name + " is the leader and will be defragmented once another voter is on a node that is not cordoned", ""
 	}
 	w.defragment(m, v1alpha1.ReasonRollingOut, "its file is too large for the new quota")
-	return "database files will be defragmented first: " + names
+	return "database files will be defragmented first: " + names, ""
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -18,20 +19,23 @@ func reboundVolumes(w *walk) {
 	notice := reboundNotice(names(rebound))
 	switch {
 	case c.Hibernated():
-		w.ask(v1alpha1.ReasonVolumeRebound, notice, "Remove spec.hibernated so that the operator can check it")
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
+			Do("Remove spec.hibernated so that the operator can check it"))
 	case !dependsOnRebound(c):
 		if !c.Etcd.Listed {
-			w.wait(v1alpha1.ReasonReplacingMember, notice+". It will be replaced once the other members have a quorum")
+			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, notice).
+				Then("It will be replaced once the other members have a quorum"))
 		}
 	case agreedTo(c, uninspectedLoss(c)) && !restorePending(c):
-		w.forbid(membership|cleanup|authority|leadership, v1alpha1.ReasonRecovering, "spec.recovery approves continuing "+
-			"from the newest log, so the members are being stopped to inspect their volumes")
+		w.report(reasons.Wait(v1alpha1.ReasonRecovering, "spec.recovery approves continuing from the newest log, so the "+
+			"members are being stopped to inspect their volumes").Blocking(membership | cleanup | authority | leadership))
 		w.stopRebound()
 	default:
-		w.forbidden |= membership | cleanup | authority | leadership
+		w.hold(membership | cleanup | authority | leadership) // once there is a plan, a later rule reports it
 		if examine(c).loss == nil {
-			w.ask(v1alpha1.ReasonVolumeRebound, notice, fmt.Sprintf("Keep the PVCs, and once they have been inspected, review "+
-				"the plan: kubectl quorate recover %s -n %s", c.Object.Name, c.Object.Namespace))
+			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
+				Do(fmt.Sprintf("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate recover %s "+
+					"-n %s", c.Object.Name, c.Object.Namespace)))
 		}
 	}
 }
@@ -57,6 +61,7 @@ func keptRebound(w *walk) {
 		}
 	}
 	if len(kept) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, "these restored PVCs are no longer used, and you can delete them: "+abbreviate(kept))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"these restored PVCs are no longer used, and you can delete them: "+abbreviate(kept)))
 	}
 }

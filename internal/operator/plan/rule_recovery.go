@@ -8,6 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -51,9 +52,9 @@ func recovery(w *walk) {
 func (w *walk) advance(r *state.Recovery) {
 	c := w.c
 	if why := contradiction(c, r); why != "" {
-		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why, "Undo that change "+
-			"without deleting any PVC, or cancel the recovery: remove spec.recovery and delete the ConfigMap "+r.Object)
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "the recovery has stopped without losing any data: "+why).
+			Do("Undo that change without deleting any PVC, or cancel the recovery: remove spec.recovery and delete the " +
+				"ConfigMap " + r.Object).Blocking(everything))
 		return
 	}
 	switch {
@@ -98,7 +99,7 @@ func (w *walk) endStrays(r *state.Recovery) {
 		if !p.Terminating {
 			w.ensure(DeleteHelper{Name: p.Name, UID: p.UID})
 		}
-		w.wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping")
+		w.report(reasons.Wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping"))
 	}
 }
 
@@ -114,9 +115,8 @@ func (w *walk) latchLostInRecovery() {
 		if left := w.c.Leftovers; len(w.c.Members)+len(left.Pods)+len(unretired(left.Volumes))+len(left.Foreign) == 0 {
 			way = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
 		}
-		w.forbidden |= everything
-		w.ask(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s was deleted during a %s",
-			resources.LatchName(w.c.Object.Name), r.Words().Name), way)
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s was deleted during a %s",
+			resources.LatchName(w.c.Object.Name), r.Words().Name)).Do(way).Blocking(everything))
 		w.end()
 		return
 	}
@@ -206,7 +206,8 @@ func (w *walk) fence(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	w.forbid(everything, words.Activity, "the old cluster is stopping: "+abbreviate(waiting)+hint)
+	w.report(reasons.Wait(words.Activity, "the old cluster is stopping: "+abbreviate(waiting)).Then(hint).
+		Blocking(everything))
 	return true
 }
 
@@ -271,9 +272,10 @@ func ofMember(c *state.Cluster, i state.Inspection) bool {
 func (w *walk) awaitSaving(p state.Pod) {
 	if left := mayServeIn(w.c, p); left > 0 {
 		w.wakeAfter(left)
-		w.forbid(everything, v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start")
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data and may still start").
+			Blocking(everything))
 		return
 	}
-	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data", saveThenDelete(w.c, p))
+	w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, "Pod "+p.Name+" holds data").Do(saveThenDelete(w.c, p)).
+		Blocking(everything))
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -33,12 +34,11 @@ func finishRemoval(w *walk) {
 			w.propose(cleanup, DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member", Force: force},
 				v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
 		}
-		ends := p.Name + " is being removed" + removedPodHint(c, p)
-		if p.Terminating && len(c.Voters()) > c.Replicas() {
-			w.wait(v1alpha1.ReasonScalingDown, ends) // the next surplus member needs neither its slot nor its node
-			continue
+		removal := removalProblem(c, p)
+		if !p.Terminating || len(c.Voters()) <= c.Replicas() { // the next surplus member needs neither its slot nor its node
+			removal.Blocks = membership
 		}
-		w.forbid(membership, v1alpha1.ReasonScalingDown, ends)
+		w.report(removal)
 	}
 }
 
@@ -55,16 +55,17 @@ func (w *walk) trimLaunched() {
 	}
 }
 
-// removedPodHint says what keeps the Pod of a removed member, and what an administrator can do.
-func removedPodHint(c *state.Cluster, p state.Pod) string {
+// removalProblem says what keeps the Pod of a removed member, and what an administrator can do.
+func removalProblem(c *state.Cluster, pod state.Pod) reasons.Problem {
+	p := reasons.Wait(v1alpha1.ReasonScalingDown, pod.Name+" is being removed").About(pod.Name)
 	switch {
-	case p.Forced:
-		return ", but finalizers block the deletion of its Pod. The controller that owns them must remove them"
+	case pod.Forced:
+		p.Message += ", but finalizers block the deletion of its Pod"
+		p.Next = "The controller that owns them must remove them"
 	case c.Nodes == nil:
-		return ". If its node is permanently down, delete its Pod with --force"
-	default:
-		return ""
+		p.Next = "If its node is permanently down, delete its Pod with --force"
 	}
+	return p
 }
 
 // cleanUp deletes retired volumes once the cluster is healthy without them. Invariant: the volume's record says

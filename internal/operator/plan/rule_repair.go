@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -35,16 +36,16 @@ func replaceLost(w *walk) {
 		l := lossOf(c, m)
 		switch {
 		case len(c.Voters()) == 1:
-			w.forbidden |= membership
-			w.ask(reasonOf(m), m.Name+", the only member, is lost: "+l.why, "If it still responds, "+saveFirst)
+			w.report(reasons.Wait(reasonOf(m), m.Name+", the only member, is lost: "+l.why).
+				Do("If it still responds, " + saveFirst).Blocking(membership))
 		case !replaceable(c, m):
 			w.reportLost(m, l)
 		case i > 0:
-			w.forbid(membership, v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
-				due[0].Name, l.why))
+			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, fmt.Sprintf("%s will be replaced after %s: %s", m.Name,
+				due[0].Name, l.why)).Blocking(membership))
 		default:
 			w.remove(m, v1alpha1.ReasonReplacingMember, l.why)
-			w.forbid(membership, v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.why)
+			w.report(reasons.Wait(v1alpha1.ReasonReplacingMember, m.Name+" is being replaced: "+l.why).Blocking(membership))
 		}
 	}
 }
@@ -80,24 +81,26 @@ func (w *walk) awaitLoss(m state.Member) {
 	}
 	if l.pending(w.c) {
 		w.waitUntil(l.at)
-		w.wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s. Unless it recovers, %s after %s", what, fate,
-			l.at.UTC().Format(time.RFC3339)))
-		w.d.Blocked[len(w.d.Blocked)-1].Until = l.at
+		p := reasons.AwaitedMember.With(what).About(m.Name).
+			Then(fmt.Sprintf("Unless it recovers, %s after %s", fate, l.at.UTC().Format(time.RFC3339)))
+		p.Deadline = l.at
+		w.report(p.Blocking())
 		return
 	}
-	w.wait(v1alpha1.ReasonMemberUnhealthy, what+". It is not being replaced because "+l.doubt(w.c, m))
+	w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).
+		Then("It is not being replaced because " + l.doubt(w.c, m)))
 }
 
 // reportLost says how to request the replacement of a lost member.
 func (w *walk) reportLost(m state.Member, l loss) {
-	if len(w.c.Voters()) <= w.c.Replicas() { // else scaling down removes the lost one first
-		w.forbidden |= membership
-	}
+	p := reasons.Wait(reasonOf(m), m.Name+" is lost: "+l.why)
 	if m.Rebound() {
-		w.ask(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}), "To replace it, run "+askCommand(w.c, m))
-		return
+		p = reasons.Wait(v1alpha1.ReasonVolumeRebound, reboundNotice([]string{m.Name}))
 	}
-	w.ask(reasonOf(m), m.Name+" is lost: "+l.why, "To replace it, run "+askCommand(w.c, m))
+	if len(w.c.Voters()) <= w.c.Replicas() { // else scaling down removes the lost one first
+		p.Blocks = membership
+	}
+	w.report(p.About(m.Name).Do("To replace it, run " + askCommand(w.c, m)))
 }
 
 func reasonOf(m state.Member) string {
@@ -112,8 +115,8 @@ func reportEndangered(w *walk) {
 	for _, m := range w.c.Voters() {
 		why := endangered(w.c, m)
 		if m.Listed && m.Health == state.Healthy && why != "" && !replaceable(w.c, m) {
-			w.ask(v1alpha1.ReasonMemberLost, m.Name+" will lose its data when its Pod stops: "+why,
-				"To move it first, run "+askCommand(w.c, m))
+			w.report(reasons.Wait(v1alpha1.ReasonMemberLost, m.Name+" will lose its data when its Pod stops: "+why).
+				Do("To move it first, run " + askCommand(w.c, m)))
 		}
 	}
 }
@@ -131,7 +134,7 @@ func reportCrashLoops(w *walk) {
 		if strings.Contains(m.Pod.LastExit.Message, state.DiffersFromPeers) {
 			unless = "If the others have the same data (docs/runbooks/alarm-corrupt.md#corrupt)"
 		}
-		w.ask(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s keeps crashing (last exit code %d)", m.Name,
-			m.Pod.LastExit.Code), unless+", replace it: "+askCommand(w.c, m))
+		w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, fmt.Sprintf("%s keeps crashing (last exit code %d)", m.Name,
+			m.Pod.LastExit.Code)).Do(unless + ", replace it: " + askCommand(w.c, m)))
 	}
 }

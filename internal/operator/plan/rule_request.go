@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -19,23 +20,25 @@ func unmetRequests(w *walk) {
 	id, err := resources.ParseID(asked)
 	switch m := c.MemberByID(id); {
 	case err != nil:
-		w.ask(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
-			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard)), "Set it to one of "+memberIDs(c)+
-			", or remove it")
+		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
+			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard))).
+			Do("Set it to one of " + memberIDs(c) + ", or remove it"))
 	case m == nil:
-		w.pend(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %s, but no member has this ID now. That is "+
-			"expected after a replacement; otherwise set it to one of %s", v1alpha1.AnnotationReplaceMember, asked,
-			memberIDs(c)))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %s, but no member has "+
+			"this ID now", v1alpha1.AnnotationReplaceMember, asked)).
+			Then(fmt.Sprintf("That is expected after a replacement; otherwise set it to one of %s", memberIDs(c))))
 	case lostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
-		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It will be replaced as requested once its health is known",
-			m.Name, m.Reason))
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s", m.Name, m.Reason)).
+			Then("It will be replaced as requested once its health is known"))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "" && loading(c, *m):
-		w.wait(v1alpha1.ReasonMovingMember, m.Name+" is starting. It will be replaced as requested once it is healthy")
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" is starting").
+			Then("It will be replaced as requested once it is healthy"))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "":
 		// A running member that may be needed is not removed for a problem that may be temporary.
-		w.wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s. It will be replaced as requested once it is healthy or has "+
-			"not been ready for %s", m.Name, m.Reason, requestPatience))
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s", m.Name, m.Reason)).
+			Then(fmt.Sprintf("It will be replaced as requested once it is healthy or has not been ready for %s",
+				requestPatience)))
 	}
 }
 

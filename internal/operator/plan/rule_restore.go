@@ -24,11 +24,13 @@ func restore(w *walk) {
 		w.awaitArchive()
 		w.end()
 	case want == nil:
-		w.wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem)
+		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused, "the restore cannot start: "+c.RestoreProblem).
+			Then(c.RestoreAdvice))
 	case !empty && !restoreHasConsent(c):
-		w.ask(v1alpha1.ReasonRestoreRefused, "the restore cannot start because the cluster has data"+otherCluster(c),
-			"To replace its data and keep the volumes, set spec.restore.replaces to "+resources.FormatID(c.Latch.ClusterID)+
-				", or else remove spec.restore")
+		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
+			"the restore cannot start because the cluster has data"+otherCluster(c)).
+			Do("To replace its data and keep the volumes, set spec.restore.replaces to " +
+				resources.FormatID(c.Latch.ClusterID) + ", or else remove spec.restore"))
 	case want.Asked.Replaces != nil && !restoreHasConsent(c):
 		w.refuseStaleRestore()
 		w.end()
@@ -45,23 +47,21 @@ func restore(w *walk) {
 
 // awaitArchive keeps a new cluster from starting while the source of its restore is unknown.
 func (w *walk) awaitArchive() {
-	what := "no member can start: " + w.c.RestoreProblem
-	if !w.c.Object.Spec.Restore.StartsIfEmpty() {
-		w.forbid(everything, v1alpha1.ReasonRestoreRefused, what)
-		return
+	cause := reasons.RestoreRefused
+	if w.c.Object.Spec.Restore.StartsIfEmpty() {
+		cause = reasons.ArchiveNotApplied
 	}
-	w.block(v1alpha1.ReasonRestoreRefused, &reasons.Problem{Cause: reasons.ArchiveNotApplied, What: what})
+	w.report(cause.With("no member can start: " + w.c.RestoreProblem).Then(w.c.RestoreAdvice).Blocking(everything))
 }
 
 // refuseStaleRestore stops a one-time restore that was left in the manifest from rolling back a later cluster.
 // Invariant: consent to replace one cluster is no consent to fill another with the same old data.
 func (w *walk) refuseStaleRestore() {
 	c := w.c
-	w.forbidden |= everything
-	w.ask(v1alpha1.ReasonRestoreRefused, "no member starts: this cluster is new"+otherCluster(c)+
-		", so the data could be outdated",
-		fmt.Sprintf(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that restore, or `+
-			"else remove spec.restore to start empty", resources.FormatID(c.Latch.ClusterID)))
+	w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
+		"no member starts: this cluster is new"+otherCluster(c)+", so the data could be outdated").
+		Do(fmt.Sprintf(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that restore, or `+
+			"else remove spec.restore to start empty", resources.FormatID(c.Latch.ClusterID))).Blocking(everything))
 }
 
 // otherCluster continues a sentence if spec.restore.replaces is set. The caller knows that it does not match.

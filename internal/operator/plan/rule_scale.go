@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -29,7 +30,7 @@ func addBeforeMove(w *walk) {
 		m, n := moving[0], needOf(c, moving[0])
 		if left := podMayFollowIn(c, m); left > 0 {
 			w.wakeAfter(left)
-			w.wait(n.activity, m.Name+" will be replaced in a few seconds because "+n.why)
+			w.report(reasons.Wait(n.activity, m.Name+" will be replaced in a few seconds because "+n.why))
 			return
 		}
 		w.addLearner(slotInPlaceOf(c, m), n.activity,
@@ -79,20 +80,21 @@ func scaleDown(w *walk) {
 	}
 	why := otherSize(c)
 	if i := slices.IndexFunc(voters, func(m state.Member) bool { return followsOtherLeader(c, m) }); i >= 0 {
-		w.forbid(membership, v1alpha1.ReasonScalingDown, why+". "+voters[i].Name+" is not following the leader yet")
+		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(voters[i].Name + " is not following the leader yet").
+			Blocking(membership))
 		w.wakeAfter(learnerPoll)
 		return
 	}
 	victim := surplus(c, voters)
 	if left := arriving(c, victim); left > 0 && w.mayLinger(victim) {
-		w.forbid(membership, v1alpha1.ReasonScalingDown, why+". "+victim.Name+" is starting")
+		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then(victim.Name + " is starting").Blocking(membership))
 		w.wakeAfter(left)
 		return
 	}
 	w.resumeUnwanted(victim.ID)
 	w.remove(victim, v1alpha1.ReasonScalingDown, why)
-	if w.d.Step == nil && !hasReason(w.d.Blocked, v1alpha1.ReasonScalingDown) {
-		w.wait(v1alpha1.ReasonScalingDown, why+". This is the next step")
+	if w.d.Step == nil && !w.waitsFor(v1alpha1.ReasonScalingDown) {
+		w.report(reasons.Wait(v1alpha1.ReasonScalingDown, why).Then("This is the next step"))
 	}
 }
 

@@ -28,8 +28,8 @@ func versionEdit(w *walk) {
 			continue
 		}
 		if _, refused := target(c, m); refused != nil {
-			w.wait(refused.reason, refused.message)
-			w.d.AwaitsEtcd = refused.etcd
+			w.report(*refused)
+			w.d.AwaitsEtcd = refused.AwaitsEtcd
 			return
 		}
 	}
@@ -45,7 +45,8 @@ func (w *walk) tellOtherReleases() {
 		}
 	}
 	if len(names) > 0 {
-		w.pend(v1alpha1.ReasonAsSpecified, abbreviate(names)+". Check what is rewriting the images, such as an admission webhook")
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, abbreviate(names)).
+			Then("Check what is rewriting the images, such as an admission webhook"))
 	}
 }
 
@@ -61,8 +62,9 @@ func (w *walk) tellCrashingVersion() {
 			continue
 		}
 		if has := versionFor(w.c, m); state.Minor(has) != state.Minor(wanted) {
-			w.ask(v1alpha1.ReasonVersionRefused, fmt.Sprintf("%s crashes with etcd %s, and version %s is refused until %s",
-				m.Name, has, wanted, until), "Set spec.version to another release of "+state.Minor(has))
+			w.report(reasons.Wait(v1alpha1.ReasonVersionRefused,
+				fmt.Sprintf("%s crashes with etcd %s, and version %s is refused until %s", m.Name, has, wanted, until)).
+				Do("Set spec.version to another release of " + state.Minor(has)))
 			return
 		}
 	}
@@ -134,9 +136,9 @@ func (w *walk) correctVersion() {
 		}
 		switch later := nextMinor(p.Version); {
 		case later != state.Minor(wanted):
-			w.ask(v1alpha1.ReasonVersionRefused, fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s",
-				wanted,
-				m.Name, later), "Set spec.version to a release of "+later)
+			w.report(reasons.Wait(v1alpha1.ReasonVersionRefused,
+				fmt.Sprintf("version %s is refused: the data of %s was written by etcd %s", wanted, m.Name, later)).
+				Do("Set spec.version to a release of " + later))
 		case m.Volume == nil && sameFlags(w.c, m, wanted):
 			w.propose(creation, patchStep(w.c, m, wanted), v1alpha1.ReasonStartingMember, "its data is from a later "+
 				"minor version")
@@ -146,8 +148,8 @@ func (w *walk) correctVersion() {
 				way = "Copy the data into a new cluster" + howTo
 			}
 			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)
-			w.call(reasons.VersionTooOld, what, way)
-			w.wait(v1alpha1.ReasonMemberUnhealthy, what+". "+way)
+			w.report(reasons.VersionTooOld.With(what).Do(way))
+			w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Then(way))
 		case nextMinor(m.Volume.Version) == later:
 			w.ensure(RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
 		}

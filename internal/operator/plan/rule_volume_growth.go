@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -60,8 +61,8 @@ func (w *walk) automaticGrowth(size int64) growth {
 	case due.stuck && due.full:
 		w.reportFullVolumes("raise storage.maxSize, which the volumes have reached")
 	case due.stuck:
-		w.pend(v1alpha1.ReasonVolumeGrowing, due.why+". Raise storage.maxSize (a quota above 8Gi requires "+
-			"etcd.quotaBackendBytes), or delete data")
+		w.report(reasons.Note(v1alpha1.ReasonVolumeGrowing, due.why).
+			Then("Raise storage.maxSize (a quota above 8Gi requires etcd.quotaBackendBytes), or delete data"))
 	default:
 		return due
 	}
@@ -99,9 +100,9 @@ func (w *walk) tellGrowth() {
 	switch {
 	case len(waiting) == 0:
 	case behind && !c.Hibernated(): // a file system grows when a Pod mounts it
-		w.wait(v1alpha1.ReasonVolumeGrowing, message)
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowing, message))
 	default:
-		w.pend(v1alpha1.ReasonVolumeGrowing, message)
+		w.report(reasons.Note(v1alpha1.ReasonVolumeGrowing, message))
 	}
 }
 
@@ -112,14 +113,15 @@ func (w *walk) tellFailedGrowth(failed, inUse []string) {
 		if maxSize(w.c) > 0 {
 			field = "storage.maxSize" // up to which the PVCs keep their requests
 		}
-		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider failed to expand "+abbreviate(failed),
-			"Add storage capacity, or set "+
-				field+" to a smaller value that is still above the current volume size")
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowthRefused,
+			"the storage provider failed to expand "+abbreviate(failed)).
+			Do("Add storage capacity, or set " + field + " to a smaller value that is still above the current volume size"))
 	}
 	if len(inUse) > 0 {
-		w.ask(v1alpha1.ReasonVolumeGrowthRefused, "the storage provider cannot expand volumes that are in use: "+abbreviate(inUse),
-			"Stop the cluster with spec.hibernated until they are expanded, or replace the members one at a time ("+
-				v1alpha1.AnnotationReplaceMember+")")
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowthRefused,
+			"the storage provider cannot expand volumes that are in use: "+abbreviate(inUse)).
+			Do("Stop the cluster with spec.hibernated until they are expanded, or replace the members one at a time (" +
+				v1alpha1.AnnotationReplaceMember + ")"))
 	}
 }
 
@@ -140,13 +142,15 @@ func (w *walk) tellShrinking() {
 	case growing(c) || maxSize(c) > 0:
 		return
 	case !shrinking(c) && presentSize(c) > specSize(c):
-		w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s. They will not "+
-			"shrink, because their size did not come from storage.size", size(presentSize(c)), size(specSize(c))))
+		w.report(reasons.Note(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s",
+			size(presentSize(c)), size(specSize(c)))).
+			Then("They will not shrink, because their size did not come from storage.size"))
 		return
 	case !shrinking(c) || fit(c) != dataTooLarge:
 		return
 	}
-	w.pend(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s. Members will move "+
-		"to smaller volumes once the database file is below %s: delete data and defragment", size(presentSize(c)),
-		size(specSize(c)), size(shrunkLimit(c)/100*roomyPercent)))
+	w.report(reasons.Note(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s",
+		size(presentSize(c)), size(specSize(c)))).
+		Then(fmt.Sprintf("Members will move to smaller volumes once the database file is below %s: delete data and "+
+			"defragment", size(shrunkLimit(c)/100*roomyPercent))))
 }

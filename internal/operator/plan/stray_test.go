@@ -18,9 +18,9 @@ func TestEphemeralCluster_LeavesRetainedVolumesAlone(t *testing.T) {
 	if d.Step != nil || len(d.Ensures) > 0 {
 		t.Errorf("step %v and ensures %v, want nothing to be done", d.Step, d.Ensures)
 	}
-	if len(d.Blocked) != 1 || d.Blocked[0].Reason != v1alpha1.ReasonInvalidSpec ||
-		!strings.Contains(d.Blocked[0].Message, "PVCs from an earlier cluster with this name exist") {
-		t.Errorf("blocked %v, want InvalidSpec that names the volumes", d.Blocked)
+	if len(d.Problems.Blockers()) != 1 || d.Problems.Blockers()[0].Reason != v1alpha1.ReasonInvalidSpec ||
+		!strings.Contains(d.Problems.Blockers()[0].Text(), "PVCs from an earlier cluster with this name exist") {
+		t.Errorf("blocked %v, want InvalidSpec that names the volumes", d.Problems.Blockers())
 	}
 }
 

@@ -280,8 +280,8 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
 	for want, m := range map[string]move{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
 		d := plan.Next(m.Build())
-		if moving := d.Blocked[0].Reason == v1alpha1.ReasonTakingOver; moving != (want != "") {
-			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Blocked))
+		if moving := d.Problems.Blockers()[0].Reason == v1alpha1.ReasonTakingOver; moving != (want != "") {
+			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Problems.Blockers()))
 		}
 		step, _ := d.Step.(plan.StartMembers)
 		if len(step.Members) != 1 || step.Members[0].Start.Node != want || !step.Members[0].Start.Sealed {
@@ -319,7 +319,7 @@ func TestTakeover_Cancel(t *testing.T) {
 	} {
 		d := plan.Next(m.Build())
 		if step, _ := d.Step.(plan.CancelTakeOver); !strings.Contains(step.Why, want) {
-			t.Errorf("want it canceled with %q, got %#v and %q", want, d.Step, heard(d.Blocked))
+			t.Errorf("want it canceled with %q, got %#v and %q", want, d.Step, heard(d.Problems.Blockers()))
 		}
 	}
 }
@@ -377,8 +377,8 @@ func TestTakeover_UndoOrder(t *testing.T) {
 func TestTakeover_PausedReportsFence(t *testing.T) {
 	for want, m := range map[int]move{0: tried(), 1: fenced()} {
 		d := plan.Next(m.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = new(true) }).Build())
-		if len(d.Problems) != want || want > 0 && d.Problems[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
-			t.Errorf("want %d reports of the fence, got %+v", want, d.Problems)
+		if len(d.Problems.Warnings()) != want || want > 0 && d.Problems.Warnings()[0].Cause.Reason != v1alpha1.ReasonSourceStillFenced {
+			t.Errorf("want %d reports of the fence, got %+v", want, d.Problems.Warnings())
 		}
 	}
 }
@@ -390,11 +390,11 @@ func TestTakeover_NeverChangesClusterWithData(t *testing.T) {
 		"TakeOverRefused": adopting(statetest.Formed(3)),
 	} {
 		d, got := plan.Next(b.Build()), ""
-		for _, problem := range d.Problems {
+		for _, problem := range d.Problems.Warnings() {
 			got += problem.Cause.Reason
 		}
-		if d.Step != nil || len(d.Blocked) > 0 || got != want {
-			t.Errorf("want only the problem %q, got %q, %v and %q", want, got, d.Step, heard(d.Blocked))
+		if d.Step != nil || len(d.Problems.Blockers()) > 0 || got != want {
+			t.Errorf("want only the problem %q, got %q, %v and %q", want, got, d.Step, heard(d.Problems.Blockers()))
 		}
 	}
 }

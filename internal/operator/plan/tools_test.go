@@ -25,7 +25,7 @@ func (rows nextSteps) run(t *testing.T) {
 	for name, row := range rows {
 		d := plan.Next(row.cluster.Build())
 		if reflect.TypeOf(d.Step) != reflect.TypeOf(row.kind) || d.Step != nil && !strings.Contains(d.Step.String(), row.about) {
-			t.Errorf("%s: step %v, want a %T about %q; blocked by %q", name, d.Step, row.kind, row.about, heard(d.Blocked))
+			t.Errorf("%s: step %v, want a %T about %q; blocked by %q", name, d.Step, row.kind, row.about, heard(d.Problems.Blockers()))
 		}
 	}
 }

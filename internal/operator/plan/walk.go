@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"slices"
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
@@ -10,7 +9,7 @@ import (
 )
 
 // class of steps that a rule can forbid.
-type class int
+type class = reasons.Class
 
 const (
 	// membership: add, promote or remove a member, and transfer leadership for that.
@@ -62,43 +61,23 @@ func (w *walk) propose(c class, s Step, activity, reason string) {
 	w.spoke()
 }
 
-// wait adds something to wait for. Its reason determines whether action is required; see call.
-func (w *walk) wait(reason, message string) {
-	w.d.Blocked = append(w.d.Blocked, Blocked{Reason: reason, Message: message})
-	w.spoke()
+// report adds a problem to the decision, and forbids what it blocks to later rules.
+func (w *walk) report(p reasons.Problem) {
+	w.d.Problems = append(w.d.Problems, p)
+	w.hold(p.Blocks)
+	if p.Kind != reasons.KindWarning {
+		w.spoke()
+	}
 }
 
-// ask adds a problem that only an administrator can fix: what is wrong and what to do, in one sentence each.
-func (w *walk) ask(reason, what, do string) {
-	w.d.Blocked = append(w.d.Blocked, Blocked{
-		Reason: reason, Message: what + ". " + do, Problem: &reasons.Problem{Cause: reasons.Of(reason), What: what, Do: do},
-	})
-	w.spoke()
-}
+// hold forbids classes of steps to later rules. Call it only if another rule reports why.
+func (w *walk) hold(classes class) { w.forbidden |= classes }
 
-// block adds a problem with a grace time or advice of its own, and forbids all steps to later rules.
-func (w *walk) block(reason string, t *reasons.Problem) {
-	w.forbidden |= everything
-	w.d.Blocked = append(w.d.Blocked, Blocked{Reason: reason, Message: t.Text(), Problem: t})
-	w.spoke()
-}
+// waitsFor reports whether a blocker with this reason has been reported.
+func (w *walk) waitsFor(reason string) bool { return w.d.Problems.Blockers().Find(reason) != nil }
 
-// call reports what an administrator must do, for waits whose reason does not imply that action is required.
-func (w *walk) call(cause *reasons.Cause, about, do string) {
-	w.d.Problems = append(w.d.Problems, reasons.Problem{Cause: cause, About: about, Do: do})
-}
-
-// forbid adds something to wait for, and forbids classes of steps to later rules.
-func (w *walk) forbid(classes class, reason, message string) {
-	w.forbidden |= classes
-	w.wait(reason, message)
-}
-
-// pend adds background work.
-func (w *walk) pend(reason, message string) {
-	w.d.Pending = append(w.d.Pending, Blocked{Reason: reason, Message: message})
-	w.spoke()
-}
+// idle reports whether the rules so far have nothing to do and nothing to wait for.
+func (w *walk) idle() bool { return w.d.Step == nil && len(w.d.Problems.Blockers()) == 0 }
 
 func (w *walk) ensure(s Step) {
 	w.d.Ensures = append(w.d.Ensures, s)
@@ -131,10 +110,6 @@ func (w *walk) waitUntil(t time.Time) {
 const learnerPoll = 500 * time.Millisecond
 
 func (w *walk) end() { w.ended = true }
-
-func hasReason(blocked []Blocked, reason string) bool {
-	return slices.ContainsFunc(blocked, func(b Blocked) bool { return b.Reason == reason })
-}
 
 // project asks whether the change leaves a proven majority behind.
 func (w *walk) project(kind quorum.Kind, id uint64) quorum.Verdict {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -16,11 +17,12 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		return
 	}
 	if !c.AllVotersHealthy() {
-		w.forbid(membership, activity, want+". A member will be added once all voters are healthy: "+c.UnhealthyVoters())
+		w.report(reasons.Wait(activity, want).
+			Then("A member will be added once all voters are healthy: " + c.UnhealthyVoters()).Blocking(membership))
 		return
 	}
 	if c.TLS != nil && !c.TLS.Usable() {
-		w.wait(activity, want+". The certificates are not ready yet")
+		w.report(reasons.Wait(activity, want).Then("The certificates are not ready yet"))
 		return
 	}
 	if m := voterRejectingJoiners(c); m != nil {
@@ -28,15 +30,15 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		return
 	}
 	if verdict := w.project(quorum.AddLearner, 0); !verdict.Allowed {
-		w.forbid(membership, activity, want+". This must wait: "+verdict.Reason)
+		w.report(reasons.Wait(activity, want).Then("This must wait: " + verdict.Reason).Blocking(membership))
 		return
 	}
 	w.propose(membership, AddLearner{
 		Slot: slot, Name: resources.MemberName(c.Object.Name, slot),
 		PeerURL: joinerPeerURL(c, slot),
 	}, activity, want)
-	if w.d.Step == nil && !hasReason(w.d.Blocked, activity) {
-		w.wait(activity, want+". This is the next step")
+	if w.d.Step == nil && !w.waitsFor(activity) {
+		w.report(reasons.Wait(activity, want).Then("This is the next step"))
 	}
 }
 
@@ -44,12 +46,11 @@ func (w *walk) addLearner(slot int, activity, want string) {
 // restart before the addition.
 func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
 	c := w.c
-	want += ". " + m.Name + " cannot accept a new member until it restarts"
 	if c.Ephemeral() {
-		w.ask(activity, m.Name+" cannot accept a new member until it restarts, which would lose its data",
-			sentence(saveFirst))
+		w.report(reasons.Wait(activity, m.Name+" cannot accept a new member until it restarts, which would lose its data").
+			Do(sentence(saveFirst)))
 	} else {
-		w.wait(activity, want)
+		w.report(reasons.Wait(activity, want).Then(m.Name + " cannot accept a new member until it restarts"))
 	}
 	accepts := func(other state.Member) bool { return other.Health == state.Healthy && !rejectsJoiners(c, other) }
 	fate := "restarted"

@@ -17,8 +17,8 @@ func (w *walk) authority(side state.Side) {
 	a := w.c.TLS.Authority(side)
 	why, urgent := rotationDue(w.c, side, a)
 	if name := disagreeing(w.c.TLS, side); name != "" {
-		w.wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" has a different ca.crt than the other Secrets"+reissue(w.c,
-			a))
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
+			"Secret "+name+" has a different ca.crt than the other Secrets").Then(reissue(w.c, a)))
 	}
 	switch {
 	case !a.Recorded || unrelated(w.c, side):
@@ -30,7 +30,7 @@ func (w *walk) authority(side state.Side) {
 	case why != "":
 		// The old CA stays trusted if its replacement cannot sign, or is about to expire.
 		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: %s", side, why))
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: %s", side, why)))
 	}
 }
 
@@ -41,24 +41,24 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 	t, name := w.c.TLS, resources.AuthorityName(w.c.Object.Name, side)
 	switch a.Problem {
 	case resources.BelongsToOther:
-		w.forbidden |= creation | revival
-		w.ask(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem, "Delete or rename it")
+		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem).Do("Delete or rename it").
+			Blocking(creation | revival))
 		return
 	case resources.BeingDeleted:
-		w.forbid(creation|revival, v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem)
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem).Blocking(creation | revival))
 		return
 	}
 	if _, problem := sourceCA(w.c, side); problem != "" && !t.Managed {
-		w.wait(v1alpha1.ReasonCertificateProblem, problem)
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, problem))
 		return
 	}
 	why, change := "it does not exist yet", RestoreAuthority
 	switch {
 	case a.Recorded:
 		why, change = "no member trusts the recorded CA", SupplantAuthority
-		w.forbid(membership|creation|revival, v1alpha1.ReasonCertificateProblem,
-			"no member trusts the CA in Secret "+name+", which was overwritten. The Secret is being rebuilt from the CAs that "+
-				"they trust")
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
+			"no member trusts the CA in Secret "+name+", which was overwritten").
+			Then("The Secret is being rebuilt from the CAs that they trust").Blocking(membership | creation | revival))
 	case a.Problem != "":
 		why = "its Secret is damaged: " + a.Problem
 	}
@@ -84,9 +84,9 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 	case trusting == 0:
 		w.ensure(SetAuthority{Side: side, Change: CreateAuthority, Why: why})
 	default:
-		w.ask(v1alpha1.ReasonCertificateProblem, "Secret "+name+" and the ConfigMaps with the CAs that members "+
-			"trust are lost",
-			"Restore them, or "+withoutTrust(w.c))
+		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
+			"Secret "+name+" and the ConfigMaps with the CAs that members trust are lost").
+			Do("Restore them, or " + withoutTrust(w.c)))
 	}
 }
 
@@ -102,8 +102,8 @@ func (w *walk) introduce(side state.Side, a state.Authority) {
 	case oldCAUnusable(w.c, side, a):
 		why = "the old CA has expired, or its certificates are lost"
 	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, abbreviate(waiting)))
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+			fmt.Sprintf("the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, abbreviate(waiting))))
 		return
 	case side == state.ClientSide && !w.clientsLoaded(a):
 		return
@@ -124,15 +124,15 @@ func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 	distrusting := distrusting(w.c, side, a.Signer)
 	switch {
 	case len(waiting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these still have certificates from the old CA: %s", side, abbreviate(waiting)))
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still have "+
+			"certificates from the old CA: %s", side, abbreviate(waiting))))
 	case len(distrusting) > 0:
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf(
-			"the %s CA is being rotated: these Pods do not trust the new CA yet: %s", side, abbreviate(distrusting)))
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these Pods do not "+
+			"trust the new CA yet: %s", side, abbreviate(distrusting))))
 	case side == state.ClientSide && !w.clientsLoaded(a):
 	case otherRotationPending(w.c, side):
-		w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs",
-			side))
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+			fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs", side)))
 	default:
 		w.propose(authority, SetAuthority{Side: side, Change: FinishRotation, Why: "the old CA is no longer in use"},
 			v1alpha1.ReasonRotatingCA, "the old CA is no longer in use")
@@ -151,7 +151,8 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 		return true // it comes with the next authority only
 	}
 	if !cert.Exists || cert.Bundle != a.Bundle {
-		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is being rotated: Secret "+cert.Secret+" has not been updated yet")
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+			"the client CA is being rotated: Secret "+cert.Secret+" has not been updated yet"))
 		return false
 	}
 	if clientsDone(w.c, a) {
@@ -159,11 +160,10 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 	}
 	if behind := usersBehind(c, a); len(behind) > 0 {
 		w.wakeAfter(usersPoll)
-		w.pend(v1alpha1.ReasonRotatingCA, "the client CA is being rotated: the Secrets of these EtcdUsers have not been "+
-			"updated yet: "+
-			abbreviate(behind))
+		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+			"the client CA is being rotated: the Secrets of these EtcdUsers have not been updated yet: "+abbreviate(behind)))
 		if c.Etcd.Serving { // otherwise they wait for the cluster
-			w.call(reasons.UsersHoldRotation, abbreviate(behind), "")
+			w.report(reasons.UsersHoldRotation.With(abbreviate(behind)))
 		}
 		return false
 	}
@@ -174,9 +174,9 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 	load, until := clientsLoad(c), clientsUntil(c, a)
 	w.d.ClientsMustLoad, w.d.ClientsDeadline = load, until
 	w.wakeAfter(until.Sub(c.Now))
-	w.pend(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the client CA is being rotated: clients must reload Secret %s. "+
-		"Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or wait until %s%s",
-		cert.Secret,
-		v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339), delayed))
+	w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
+		fmt.Sprintf("the client CA is being rotated: clients must reload Secret %s", cert.Secret)).
+		Then(fmt.Sprintf("Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or "+
+			"wait until %s%s", v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339), delayed)))
 	return false
 }

@@ -22,7 +22,7 @@ func (w *walk) joinBackground() {
 		default:
 			w.d.Ensures = append(w.d.Ensures, b.Step)
 		}
-		w.d.Blocked = append(w.d.Blocked, b.Blocked...)
+
 		w.d.Problems = append(w.d.Problems, b.Problems...)
 		if b.Wake > 0 {
 			w.wakeAfter(b.Wake)

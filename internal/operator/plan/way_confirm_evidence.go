@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -40,11 +41,11 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 	if len(waiting) == 0 {
 		return false
 	}
-	message := "these PVCs are being inspected again: " + abbreviate(waiting)
+	p := reasons.Wait(r.Words().Activity, "these PVCs are being inspected again: "+abbreviate(waiting))
 	if stuck {
-		message += ". " + w.c.GiveUp(r)
+		p.Next = w.c.GiveUp(r)
 	}
-	w.forbid(everything, r.Words().Activity, message)
+	w.report(p.Blocking(everything))
 	return true
 }
 

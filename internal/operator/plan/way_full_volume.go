@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -18,8 +19,7 @@ func (w *walk) reportFullVolumes(grow string) {
 			what += fmt.Sprintf(", although the database takes less than a quarter of its %s", size(m.Volume.Capacity))
 			do = fmt.Sprintf("Look for files on PVC %s that are not etcd's and remove them, or %s", m.Volume.Name, grow)
 		}
-		w.ask(v1alpha1.ReasonVolumeFull, what, do)
-		w.d.Blocked[len(w.d.Blocked)-1].Problem.Member = m.Name
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeFull, what).Of(m.Name).Do(do))
 	}
 }
 

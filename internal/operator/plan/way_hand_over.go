@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -23,11 +24,12 @@ func (w *walk) handOver(leader state.Member, activity, fate string) {
 		return m.ID == leader.ID || m.Health != state.Healthy
 	})
 	if len(heirs) == 0 {
-		w.forbid(membership, activity, leader.Name+" is the leader, and no other voter is healthy")
+		w.report(reasons.Wait(activity, leader.Name+" is the leader, and no other voter is healthy").Blocking(membership))
 		return
 	}
 	if missing := w.awaitLinks(leader.ID, activity); missing != "" {
-		w.forbid(membership, activity, leader.Name+" must transfer leadership before it is "+fate+". First, "+missing)
+		w.report(reasons.Wait(activity, leader.Name+" must transfer leadership before it is "+fate).
+			Then("First, " + missing).Blocking(membership))
 		return
 	}
 	to := bestHeir(c, heirs)

@@ -3,6 +3,7 @@ package plan
 import (
 	"fmt"
 
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -12,7 +13,8 @@ import (
 // whose member list would become outdated.
 func (w *walk) updatePeerURL(m state.Member, activity, why string) {
 	if first := beforePeerURL(w.c, m); first != "" {
-		w.wait(activity, fmt.Sprintf("%s will be restarted because %s. First, %s", m.Name, why, first))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be restarted because %s", m.Name, why)).
+			Then(fmt.Sprintf("First, %s", first)))
 		return
 	}
 	if w.mayInterrupt(m, activity, why) {

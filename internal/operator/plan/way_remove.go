@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -14,8 +15,8 @@ import (
 func (w *walk) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
-		w.forbid(membership, activity, fmt.Sprintf("%s cannot be removed yet: %s. It must be removed because %s", m.Name,
-			verdict.Reason, why))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s cannot be removed yet: %s", m.Name, verdict.Reason)).
+			Then(fmt.Sprintf("It must be removed because %s", why)).Blocking(membership))
 		return
 	}
 	if l := c.Learner(); !m.Learner && l != nil && needsMemberList(*l) {
@@ -23,21 +24,22 @@ func (w *walk) remove(m state.Member, activity, why string) {
 		return
 	}
 	if other := terminating(c, m); !m.Learner && m.Pod != nil && other != "" {
-		w.forbid(membership, activity, fmt.Sprintf("%s will be removed once %s is running again, because %s", m.Name, other,
-			why))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed once %s is running again, because %s", m.Name,
+			other, why)).Blocking(membership))
 		return
 	}
 	if !m.Learner && m.Health != state.Unhealthy {
 		if missing := w.awaitLinks(m.ID, activity); missing != "" {
-			w.forbid(membership, activity, fmt.Sprintf("%s will be removed because %s. First, %s", m.Name, why, missing))
+			w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed because %s", m.Name, why)).
+				Then(fmt.Sprintf("First, %s", missing)).Blocking(membership))
 			return
 		}
 	}
 	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
 	if w.announce {
 		if all := w.minAvailable(); !budgeted(c, all) {
-			w.forbid(membership, activity, fmt.Sprintf("%s will be removed because %s. This continues once %s", m.Name, why,
-				announced(all)))
+			w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed because %s", m.Name, why)).
+				Then(fmt.Sprintf("This continues once %s", announced(all))).Blocking(membership))
 			return
 		}
 	}
@@ -55,8 +57,9 @@ func (w *walk) remove(m state.Member, activity, why string) {
 			w.propose(membership, record, activity, why)
 			return
 		}
-		w.forbid(membership, activity, fmt.Sprintf("%s will be removed because %s. This continues once the leader's "+
-			"connection to it times out, in at most %s", m.Name, why, m.PeerStuck.Round(time.Second)))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed because %s", m.Name, why)).
+			Then(fmt.Sprintf("This continues once the leader's connection to it times out, in at most %s",
+				m.PeerStuck.Round(time.Second))).Blocking(membership))
 		return
 	}
 	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)

@@ -40,13 +40,14 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 		return false
 	}
 	if missing := w.awaitLinks(m.ID, activity); missing != "" {
-		w.wait(activity, fmt.Sprintf("%s will be restarted because %s. First, %s", m.Name, why, missing))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be restarted because %s", m.Name, why)).
+			Then(fmt.Sprintf("First, %s", missing)))
 		return false
 	}
 	w.announce = true
 	if voters := len(c.Voters()); voters > 1 && !budgeted(c, voters) {
-		w.forbid(membership, activity, fmt.Sprintf("%s will be restarted because %s. This continues once %s", m.Name, why,
-			announced(voters)))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be restarted because %s", m.Name, why)).
+			Then(fmt.Sprintf("This continues once %s", announced(voters))).Blocking(membership))
 		return false
 	}
 	if handsOver(c, m) {
@@ -68,13 +69,13 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 		return false
 	}
 	wait := func(first string) bool {
-		w.wait(activity, fmt.Sprintf("%s will be %s because %s. %s", m.Name, fates[kind], why, first))
+		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be %s because %s", m.Name, fates[kind], why)).Then(first))
 		return false
 	}
 	if kind == quorum.Stop {
 		if problem := returnProblem(c, m); problem != "" {
 			if do := wayOut(c, m); do != "" {
-				w.call(reasons.MemberNotStarting, m.Name+" cannot be restarted: "+problem, do)
+				w.report(reasons.MemberNotStarting.With(m.Name + " cannot be restarted: " + problem).Do(do))
 			}
 			return wait("It would not start again: " + problem)
 		}

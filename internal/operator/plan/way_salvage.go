@@ -17,12 +17,12 @@ func (w *walk) salvage(r *state.Recovery) {
 	volume, words := resources.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
 	switch s := r.Salvage; {
 	case c.OperatorImage == "":
-		w.forbidden |= everything
-		w.ask(words.Activity, "the operator does not know its own image", "Set the operator's --image flag")
+		w.report(reasons.Wait(words.Activity, "the operator does not know its own image").
+			Do("Set the operator's --image flag").Blocking(everything))
 	case r.Volume != nil && r.Volume.Terminating && s != nil:
 		w.salvageAgain(r, "the new PVC is being deleted")
 	case r.Volume != nil && r.Volume.Terminating:
-		w.forbid(everything, words.Activity, "the new PVC is being deleted and will then be recreated")
+		w.report(reasons.Wait(words.Activity, "the new PVC is being deleted and will then be recreated").Blocking(everything))
 	case !r.HasVolume() && s != nil:
 		w.salvageAgain(r, "the new volume was deleted")
 	case !r.HasVolume() && r.Volume != nil:
@@ -42,8 +42,8 @@ func (w *walk) salvage(r *state.Recovery) {
 		w.propose(creation, record, words.Activity, filledWith(s.Report))
 	case s.Finished && c.Now.Before(s.Created.Add(helperRetry)):
 		w.wakeAfter(s.Created.Add(helperRetry).Sub(c.Now))
-		w.forbidden |= everything
-		w.ask(words.Activity, failedSalvage(r)+", and will be retried in a minute", w.c.GiveUp(r))
+		w.report(reasons.Wait(words.Activity, failedSalvage(r)+", and will be retried in a minute").Do(w.c.GiveUp(r)).
+			Blocking(everything))
 	case s.Finished:
 		w.salvageAgain(r, failedSalvage(r))
 	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
@@ -81,19 +81,19 @@ func filledWith(report *state.SalvageReport) string {
 
 // reportRefusedRestore requires action at once. The refusal contains its own advice, so it is never shortened.
 func (w *walk) reportRefusedRestore(s *state.Salvage) {
-	what := fmt.Sprintf("the restore was refused, and no data has been changed: %s. After a fix outside the spec, retry "+
-		"with kubectl -n %s delete pod %s", strings.TrimRight(s.Failure, ". "), w.c.Object.Namespace, s.Pod)
-	w.block(v1alpha1.ReasonRestoreRefused, &reasons.Problem{Cause: reasons.RestoreRefused, What: what})
+	w.report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
+		strings.TrimRight(s.Failure, ". ")).
+		Then(fmt.Sprintf("After a fix outside the spec, retry with kubectl -n %s delete pod %s", w.c.Object.Namespace,
+			s.Pod)).Blocking(everything))
 }
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five
 // minutes.
 func (w *walk) reportFailedRestore(s *state.Salvage) {
-	w.block(v1alpha1.ReasonRestoring, &reasons.Problem{
-		Cause: reasons.RestoreFailed, About: s.Failure,
-		Do: fmt.Sprintf("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
-			reasons.RestoreFailed.Action, w.c.Object.Namespace, s.Pod),
-	})
+	p := reasons.RestoreFailed.With(s.Failure).
+		Do(fmt.Sprintf("%s. The restore is retried every few minutes; to retry at once, run kubectl -n %s delete pod %s",
+			reasons.RestoreFailed.Action, w.c.Object.Namespace, s.Pod))
+	w.report(p.ShownAs(v1alpha1.ReasonRestoring, p.Message).Blocking(everything))
 }
 
 // reportFailedCopy reports why a running etcd could not be copied. A refusal contains its own advice.
@@ -102,43 +102,39 @@ func (w *walk) reportFailedCopy(r *state.Recovery) {
 	failure, retry := strings.TrimRight(s.Failure, ". "), "To retry at once, run "+repeatTrial(w.c, r)
 	switch {
 	case r.TakeOver.Trial != nil:
-		w.forbid(everything, v1alpha1.ReasonTakingOver, "the copy failed, and is retried until spec.adopt.maxPause is "+
-			"over: "+failure+". "+w.c.GiveUp(r))
+		w.report(reasons.Wait(v1alpha1.ReasonTakingOver,
+			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Then(w.c.GiveUp(r)).
+			Blocking(everything))
 	case s.Refused:
-		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Problem{
-			Cause: reasons.TakeOverRefused,
-			What:  "the source is unchanged, and the move cannot begin: " + failure + ". " + retry,
-		})
+		w.report(reasons.TakeOverRefused.With(cannotBegin + failure).Then(retry).Blocking(everything))
 	default:
-		w.block(v1alpha1.ReasonTakeOverRefused, &reasons.Problem{
-			Cause: reasons.SourceUnreachable, What: "the source is unchanged, and the trial copy failed: " + failure,
-			Do: "Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry + ". If the " +
-				"move finished long ago and this cluster was recreated, replace spec.adopt with spec.restore",
-		})
+		w.report(reasons.SourceUnreachable.With("the source is unchanged, and the trial copy failed: " + failure).
+			Do("Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry +
+				". If the move finished long ago and this cluster was recreated, replace spec.adopt with spec.restore").
+			Blocking(everything).Brief())
 	}
 }
 
 // awaitSalvage says what the salvage Pod is waiting for, and what an administrator can do.
 func (w *walk) awaitSalvage(r *state.Recovery) {
-	w.forbidden |= everything
 	words, waiting, do := r.Words(), r.Salvage.Waiting, w.c.GiveUp(r)
 	switch v := r.Volume; {
 	case v != nil && v.Problem() != nil && (waiting == "" || v.ClassMissing || v.ActualStorageClass == ""):
-		waiting = state.What(v.Problem())
+		waiting = v.Problem().Message
 		do = "If the spec now names a different StorageClass, delete the PVC " + v.Name + ", which will be recreated"
 	case waiting == "":
-		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
+		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).Blocking(everything))
 		return
 	case r.Kind() == state.KindTakeover && strings.HasPrefix(waiting, "its containers are not created yet"):
-		w.wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill)
-		w.call(reasons.MemberNotStarting, "Pod "+r.Salvage.Pod+" cannot "+words.Fill+" yet: "+waiting, do)
+		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).Blocking(everything))
+		w.report(reasons.MemberNotStarting.With("Pod " + r.Salvage.Pod + " cannot " + words.Fill + " yet: " + waiting).Do(do))
 		return
 	case v != nil && strings.HasPrefix(waiting, "Unschedulable"):
 		do = "If no node can attach both volumes, delete the PVC " + v.Name + ", which will be recreated"
 	}
 	why := fmt.Sprintf("Pod %s cannot %s yet: %s", r.Salvage.Pod, words.Fill, state.Truncate(waiting, maxHeard))
-	w.wait(words.Activity, why+". "+do)
-	w.call(reasons.MemberNotStarting, why, w.c.GiveUp(r)) // it may never start
+	w.report(reasons.Wait(words.Activity, why).Then(do).Blocking(everything))
+	w.report(reasons.MemberNotStarting.With(why).Do(w.c.GiveUp(r))) // it may never start
 }
 
 // failedSalvage says why a Pod that its kubelet does not start again has not brought the data.
@@ -152,7 +148,7 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	if !r.Salvage.Terminating {
 		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
-	w.forbid(everything, r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why)
+	w.report(reasons.Wait(r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why).Blocking(everything))
 }
 
 // giveUpRestore rolls back a restore that the spec no longer asks for. Invariant: the latch still belongs to the old
@@ -166,7 +162,7 @@ func (w *walk) giveUpRestore(r *state.Recovery) {
 	case r.Volume != nil && !r.Volume.Terminating:
 		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil, r.Salvage != nil:
-		w.forbid(everything, activity, "the "+r.Words().Name+" is being canceled because "+why)
+		w.report(reasons.Wait(activity, "the "+r.Words().Name+" is being canceled because "+why).Blocking(everything))
 	default:
 		w.propose(creation, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
 	}

@@ -69,9 +69,9 @@ func hopelessPod(c *state.Cluster, m state.Member) string {
 func (w *walk) awaitAdmission(p state.Pod, activity string) {
 	if rest := admissionRetryIn(w.c, p); rest > 0 {
 		why := state.Truncate(p.Waiting, maxHeard)
-		w.call(reasons.PodNotStarting, p.Node+" rejected it: "+why, "")
-		w.wait(activity, fmt.Sprintf("node %s refuses to run %s (%s). The Pod is recreated every %s", p.Node, p.Name, why,
-			admissionPause))
+		w.report(reasons.PodNotStarting.With(p.Node + " rejected it: " + why))
+		w.report(reasons.Wait(activity, fmt.Sprintf("node %s refuses to run %s (%s)", p.Node, p.Name, why)).
+			Then(fmt.Sprintf("The Pod is recreated every %s", admissionPause)))
 		w.wakeAfter(rest)
 	}
 }

@@ -83,7 +83,8 @@ func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	case consent == nil:
 		w.askForConsent(trial)
 	case c.PeerService == nil || c.TLS != nil && !c.TLS.Usable():
-		w.forbid(everything, v1alpha1.ReasonTakingOver, "the move begins once the certificates and the peer Service exist")
+		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the move begins once the certificates and the peer Service exist").
+			Blocking(everything))
 	default:
 		w.propose(creation, BeginTakeOver{Record: r.Object, Trial: *trial}, v1alpha1.ReasonTakingOver,
 			"spec.adopt.takeOver approves it. If this EtcdCluster is deleted before the switch, the source stays fenced "+
@@ -102,21 +103,15 @@ func (w *walk) askForConsent(t *state.Trial) {
 	if pause >= c.MaxPause() {
 		do = fmt.Sprintf("Increase spec.adopt.maxPause (%s) first. %s", c.MaxPause(), do)
 	}
-	w.blockWith(reasons.Problem{
-		Cause: reasons.Of(v1alpha1.ReasonTakeOverReady), Do: do,
-		What: fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and the source is unchanged. The "+
-			"move will pause writes for about %s", t.ClusterID, t.Version, count(len(t.Members), "member"), size(t.Size),
-			pause),
-	})
+	w.report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
+		"the source is unchanged", t.ClusterID, t.Version, count(len(t.Members), "member"), size(t.Size))).
+		Then(fmt.Sprintf("The move will pause writes for about %s", pause)).Do(do).Blocking(everything).Brief())
 }
 
 // refuse reports why the move cannot begin.
 func (w *walk) refuse(cause *reasons.Cause, why, do string) {
-	w.blockWith(reasons.Problem{Cause: cause, What: "the source is unchanged, and the move cannot begin: " + why, Do: do})
+	w.report(cause.With(cannotBegin + why).Do(do).Blocking(everything).Brief())
 }
-
-// blockWith forbids all steps, and reports a problem under the reason of its cause.
-func (w *walk) blockWith(t reasons.Problem) { w.block(t.Cause.Reason, &t) }
 
 // copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
 func (w *walk) copyBehindFence(r *state.Recovery) {
@@ -132,7 +127,8 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 		if !s.Terminating {
 			w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
 		}
-		w.forbid(everything, v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy")
+		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy").
+			Blocking(everything))
 	case r.TakeOver.Copy == nil:
 		w.propose(anyway, RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
 			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
@@ -152,13 +148,10 @@ func (w *walk) awaitSilence(r *state.Recovery) bool {
 	case silent.After(c.PauseDeadline(r)):
 		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
 		longer := (silent.Sub(r.TakeOver.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
-		w.blockWith(reasons.Problem{
-			Cause: reasons.TakeOverRefused,
-			What: "the source does not respond, but the operator did not see it stop before the deadline. If the fence " +
-				"was lifted by hand meanwhile, the copy lacks writes",
-			Do: "If it was, or if you are not sure, start the source again, which cancels the move. Otherwise finish " +
-				"the move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours())),
-		})
+		w.report(reasons.TakeOverRefused.With("the source does not respond, but the operator did not see it stop before " +
+			"the deadline").Then("If the fence was lifted by hand meanwhile, the copy lacks writes").
+			Do("If it was, or if you are not sure, start the source again, which cancels the move. Otherwise finish the " +
+				"move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours()))).Blocking(everything).Brief())
 	case c.Now.Before(silent.Add(drainTime)):
 		w.awaitDrain()
 	default:
@@ -169,19 +162,19 @@ func (w *walk) awaitSilence(r *state.Recovery) bool {
 
 // awaitDrain waits for streams that a stopping source may still serve, and that this operator could not join.
 func (w *walk) awaitDrain() {
-	w.forbid(everything, v1alpha1.ReasonTakingOver, fmt.Sprintf("the source refuses connections, but may serve open "+
-		"ones for up to %s. The operator has restarted, and cannot watch them end", drainTime))
+	w.report(reasons.Wait(v1alpha1.ReasonTakingOver,
+		fmt.Sprintf("the source refuses connections, but may serve open ones for up to %s", drainTime)).
+		Then("The operator has restarted, and cannot watch them end").Blocking(everything))
 }
 
 // askToStop asks the user to stop the source. Its message names no member, so it does not change while they stop.
 func (w *walk) askToStop(deadline time.Time, otherwise string) {
-	w.blockWith(reasons.Problem{
-		Cause: reasons.StopSource, Deadline: deadline,
-		What: "the source is copied, and clients cannot write until all of its members have stopped. " + otherwise,
-		Do: fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
-			"it to 0, which saves 7 s), and set the selector of its Service to %s",
-			AdoptCommand(w.c), resources.VoterSelector(w.c.Object.Name)),
-	})
+	p := reasons.StopSource.With("the source is copied, and clients cannot write until all of its members have stopped")
+	p.Deadline = deadline
+	w.report(p.Then(otherwise).
+		Do(fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
+			"it to 0, which saves 7 s), and set the selector of its Service to %s", AdoptCommand(w.c),
+			resources.VoterSelector(w.c.Object.Name))).Blocking(everything).Brief())
 }
 
 // holdFirstMember keeps the first member from starting if the source has come back since the switch.
@@ -194,12 +187,10 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 		if !r.TakeOver.LaterWrites {
 			w.ensure(RecordLaterWrites{Record: r.Object})
 		}
-		w.blockWith(reasons.Problem{
-			Cause: reasons.TakeOverRefused,
-			What:  "no member starts: the source has come back after the switch, and has accepted writes that the copy lacks",
-			Do: "Keep using the source, and move it into an EtcdCluster with another name. To discard those writes " +
-				"instead, stop the source and remove spec.adopt",
-		})
+		w.report(reasons.TakeOverRefused.With("no member starts: the source has come back after the switch, and has " +
+			"accepted writes that the copy lacks").
+			Do("Keep using the source, and move it into an EtcdCluster with another name. To discard those writes instead, " +
+				"stop the source and remove spec.adopt").Blocking(everything).Brief())
 	case len(sourceOf(c).Answering) > 0:
 		w.askToStop(time.Time{}, "It has come back after the switch: do not disarm its alarm, or writes will be lost")
 	case len(sourceOf(c).Unproven) > 0 && c.Now.Sub(sourceOf(c).SilentSince) < drainTime:
@@ -224,11 +215,9 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 		w.propose(anyway, LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
 	case t.Trial != nil && !t.Lifted:
 		w.wakeAfter(2 * sourcePoll)
-		w.blockWith(reasons.Problem{
-			Cause: reasons.SourceStillFenced, Do: reasons.SourceStillFenced.Action,
-			What: fmt.Sprintf("%s (%s), but the source may still reject writes, because the operator cannot reach it: %s",
-				why, t.Canceled, cmp.Or(source.Problem, source.Err)),
-		})
+		w.report(reasons.SourceStillFenced.With(fmt.Sprintf("%s (%s), but the source may still reject writes, because "+
+			"the operator cannot reach it: %s", why, t.Canceled, cmp.Or(source.Problem, source.Err))).
+			Do(reasons.SourceStillFenced.Action).Blocking(everything).Brief())
 	default:
 		w.discardCopy(r)
 	}
@@ -245,15 +234,13 @@ func (w *walk) discardCopy(r *state.Recovery) {
 		w.keepCopy(r)
 	// Invariant: and only once the user has reacted, because a stop of the source may still be under way.
 	case consentsTo(c, t.Trial):
-		w.blockWith(reasons.Problem{
-			Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
-			What:  why + ", and the source accepts writes again: " + t.Canceled,
-			Do:    "If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again",
-		})
+		w.report(reasons.TakeOverCanceled.With(why + ", and the source accepts writes again: " + t.Canceled).
+			Do("If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again").
+			Blocking(everything).Brief())
 	case present:
 		w.propose(anyway, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil:
-		w.forbid(everything, activity, why+", and PVC "+r.Volume.Name+" is being deleted")
+		w.report(reasons.Wait(activity, why+", and PVC "+r.Volume.Name+" is being deleted").Blocking(everything))
 	default:
 		w.propose(anyway, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
 	}
@@ -261,27 +248,23 @@ func (w *walk) discardCopy(r *state.Recovery) {
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
 func (w *walk) keepCopy(r *state.Recovery) {
-	w.blockWith(reasons.Problem{
-		Cause: reasons.Of(v1alpha1.ReasonTakeOverCanceled),
-		What: fmt.Sprintf("the move was canceled (%s). The source may have lost data, because it is down, has an older "+
-			"revision or had lost the fence, so PVC %s is kept", r.TakeOver.Canceled, r.Volume.Name),
-		Do: fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
-			"is complete, run kubectl -n %s delete pvc %s", r.TakeOver.Copy.Revision, w.c.Object.Namespace, r.Volume.Name),
-	})
+	w.report(reasons.CopyKept.With(fmt.Sprintf("the move was canceled (%s)", r.TakeOver.Canceled)).
+		Then(fmt.Sprintf("The source may have lost data, because it is down, has an older revision or had lost the "+
+			"fence, so PVC %s is kept", r.Volume.Name)).
+		Do(fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
+			"is complete, run kubectl -n %s delete pvc %s", r.TakeOver.Copy.Revision, w.c.Object.Namespace, r.Volume.Name)).
+		Blocking(everything).Brief())
 }
 
 // reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the walk.
 func (w *walk) reportUnattendedFence() {
-	r := w.c.Adoption()
-	if r == nil || r.TakeOver.Trial == nil || r.TakeOver.Lifted || w.c.Formed() || len(w.d.Blocked) == 0 {
+	r, blockers := w.c.Adoption(), w.d.Problems.Blockers()
+	if r == nil || r.TakeOver.Trial == nil || r.TakeOver.Lifted || w.c.Formed() || len(blockers) == 0 {
 		return
 	}
-	w.d.Problems = append(w.d.Problems, reasons.Problem{
-		Cause: reasons.SourceStillFenced,
-		What: "the source may be rejecting writes, and the operator can neither finish nor cancel the move: " +
-			w.d.Blocked[0].Message,
-		Do: "Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against the source",
-	})
+	w.report(reasons.SourceStillFenced.With("the source may be rejecting writes, and the operator can neither finish " +
+		"nor cancel the move: " + blockers[0].Text()).
+		Do("Resolve that. Or remove spec.adopt.takeOver, and then run etcdctl alarm disarm against the source"))
 }
 
 // stopCopy deletes the Pod of a canceled move.
@@ -289,8 +272,7 @@ func (w *walk) stopCopy(s *state.Salvage) {
 	if !s.Terminating {
 		w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
 	}
-	w.block(v1alpha1.ReasonTakingOver, &reasons.Problem{
-		Cause: reasons.CopyStillRunning, About: s.Pod,
-		Do: fmt.Sprintf("If its node is down, run kubectl -n %s delete pod %s --force", w.c.Object.Namespace, s.Pod),
-	})
+	p := reasons.CopyStillRunning.About(s.Pod).
+		Do(fmt.Sprintf("If its node is down, run kubectl -n %s delete pod %s --force", w.c.Object.Namespace, s.Pod))
+	w.report(p.ShownAs(v1alpha1.ReasonTakingOver, p.Message).Blocking(everything))
 }

@@ -6,6 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -24,8 +25,8 @@ func (w *walk) releaseData() {
 		return
 	}
 	w.ensure(ApplyOwners{Owned: false})
-	w.wait(v1alpha1.ReasonWaiting, "reclaimPolicy Retain is not in effect yet. Do not delete the EtcdCluster now: that "+
-		"would delete its volumes")
+	w.report(reasons.Wait(v1alpha1.ReasonWaiting, "reclaimPolicy Retain is not in effect yet").
+		Then("Do not delete the EtcdCluster now: that would delete its volumes"))
 }
 
 func owned(c *state.Cluster) bool { return c.ReclaimPolicy() == "Delete" }

@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"errors"
@@ -17,13 +17,11 @@ import (
 
 func TestStatus_KnownCauseRequiresActionAfterAMinute(t *testing.T) {
 	t.Parallel()
-	rejected := plan.Blocked{
-		Reason:  v1alpha1.ReasonActionFailed,
-		Problem: new(reasons.OfError(errors.New("failed quota: team: must specify limits.memory for: etcd"))),
-	}
+	rejected := reasons.OfError(errors.New("failed quota: team: must specify limits.memory for: etcd")).
+		ShownAs(v1alpha1.ReasonActionFailed, "create Pod: forbidden")
 	for name, test := range map[string]struct {
 		cluster        *statetest.Builder
-		failed         []plan.Blocked
+		failed         reasons.Problems
 		reason, advice string
 	}{
 		"a member is cut off from its peers": {
@@ -41,17 +39,17 @@ func TestStatus_KnownCauseRequiresActionAfterAMinute(t *testing.T) {
 			reason: "ResizeFailed", advice: "limit below current usage (affects demo-1). Set spec.podTemplate",
 		},
 		"a quota rejects the Pods that would restore the quorum": {
-			cluster: statetest.Formed(3).NoPod(1, 2).Unlisted().NotServing(), failed: []plan.Blocked{rejected},
+			cluster: statetest.Formed(3).NoPod(1, 2).Unlisted().NotServing(), failed: reasons.Problems{rejected},
 			reason: "QuotaExceeded", advice: "requires Pods to set limits.memory. Add the missing values",
 		},
 	} {
 		c := test.cluster.Build()
-		c.Object.Status = status(c, plan.Next(c), outcome{blocked: test.failed})
+		c.Object.Status = Of(c, plan.Next(c), test.failed).Status
 		if meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionActionRequired) {
 			t.Errorf("%s: action is required before it could clear by itself", name)
 		}
 		c.Now = c.Now.Add(time.Minute)
-		later := status(c, plan.Next(c), outcome{blocked: test.failed})
+		later := Of(c, plan.Next(c), test.failed).Status
 		action := meta.FindStatusCondition(later.Conditions, v1alpha1.ConditionActionRequired)
 		if action.Reason != test.reason || !strings.Contains(action.Message, test.advice) {
 			t.Errorf("%s: ActionRequired is %s: %s", name, action.Reason, action.Message)

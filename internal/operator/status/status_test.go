@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"strings"
@@ -12,6 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -47,62 +48,62 @@ func TestConditions(t *testing.T) {
 	const stopped = "False Hibernated: the members are stopped"
 	tests := map[string]struct {
 		cluster *statetest.Builder
-		outcome outcome
+		outside reasons.Problems
 		want    conditions
 	}{
-		"a cluster at rest": {statetest.Formed(3), outcome{}, conditions{
+		"a cluster at rest": {statetest.Formed(3), nil, conditions{
 			"True AsSpecified: all 3 voters are healthy", quorate, asSpecified, fine,
 		}},
-		"a request that was carried out": {statetest.Formed(3).With(replacementAsked), outcome{}, conditions{
+		"a request that was carried out": {statetest.Formed(3).With(replacementAsked), nil, conditions{
 			"True AsSpecified: all 3 voters are healthy", quorate,
 			"False AsSpecified: the annotation quorate.dev/replace-member names 8e9e05c52164694d, but no member has this ID now", fine,
 		}},
-		"a single member reports that it tolerates no failure": {statetest.Formed(1).Replicas(1), outcome{}, conditions{
+		"a single member reports that it tolerates no failure": {statetest.Formed(1).Replicas(1), nil, conditions{
 			"True AsSpecified: the only member is healthy", "True SingleMember: no failure is tolerated", asSpecified, fine,
 		}},
-		"a NetworkPolicy that allows no clients": {statetest.Formed(3).Spec(closed), outcome{}, conditions{
+		"a NetworkPolicy that allows no clients": {statetest.Formed(3).Spec(closed), nil, conditions{
 			"True AsSpecified: all 3 voters are healthy", "True Quorate: spec.networkPolicy lists no clients", asSpecified, fine,
 		}},
-		"a new cluster": {statetest.Fresh(), outcome{}, conditions{
+		"a new cluster": {statetest.Fresh(), nil, conditions{
 			"False Bootstrapping: this cluster is new", notYet, "True Bootstrapping: bootstrap 3 members of etcd 3.6.16",
 			notYet,
 		}},
-		"a bootstrap that waits for its members": {statetest.Bootstrap(3).Launch(0, 1, 2), outcome{}, conditions{
+		"a bootstrap that waits for its members": {statetest.Bootstrap(3).Launch(0, 1, 2), nil, conditions{
 			"False Bootstrapping: the members are starting for the first time: demo-0 is not running", notYet,
 			"True Bootstrapping: is not running: ContainerCreating (demo-1, demo-2 too)", notYet,
 		}},
-		"one member down": {statetest.Formed(3).Crash(1), outcome{}, conditions{
+		"one member down": {statetest.Formed(3).Crash(1), nil, conditions{
 			"False StartingMember: demo-1 is not running: CrashLoopBackOff", quorate,
 			"True StartingMember: demo-1 is not running", "True MemberUnhealthy: demo-1 is not running",
 		}},
-		"one member that the operator cannot reach": {statetest.Formed(3).Unreachable(1), outcome{}, conditions{
+		"one member that the operator cannot reach": {statetest.Formed(3).Unreachable(1), nil, conditions{
 			"False StartingMember: demo-1 is unreachable", quorate, "True StartingMember: demo-1",
 			"True MemberUnhealthy: demo-1",
 		}},
 		"members that the operator cannot reach may still be serving": {statetest.Formed(3).Unreachable(0, 1, 2).Unlisted(),
-			outcome{},
+			nil,
 			conditions{
 				"False ObservationFailed: may be serving", "Unknown ObservationFailed: the operator cannot reach them: demo-0",
 				"True ObservationFailed: may be serving", "Unknown ObservationFailed: may be serving",
 			}},
 		"a crashed member is not hidden by others that the operator cannot reach": {
-			statetest.Formed(3).Crash(2).Unreachable(0, 1).Unlisted(), outcome{}, conditions{
+			statetest.Formed(3).Crash(2).Unreachable(0, 1).Unlisted(), nil, conditions{
 				"False ObservationFailed: may be serving", "Unknown ObservationFailed: may be serving",
 				"True ObservationFailed: may be serving", "True MemberUnhealthy: demo-0",
 			}},
-		"a lost quorum": {statetest.Formed(3).Crash(1, 2).Unlisted(), outcome{}, conditions{
+		"a lost quorum": {statetest.Formed(3).Crash(1, 2).Unlisted(), nil, conditions{
 			"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients cannot write: demo-1 is not running",
 			"True QuorumLost: the cluster has no quorum", "True QuorumLost: the cluster has no quorum",
 		}},
 		"losing two of three ephemeral Pods is quorum loss, not an unreachable single member": {
-			statetest.Ephemeral(3).NoPod(1, 2).Unlisted().Unreachable(0), outcome{}, conditions{
+			statetest.Ephemeral(3).NoPod(1, 2).Unlisted().Unreachable(0), nil, conditions{
 				"False QuorumLost: the cluster has no quorum", "False QuorumLost: quorum is lost, so clients", "True QuorumLost: ", "True QuorumLost: ",
 			}},
-		"a scale-up with a step to do": {statetest.Formed(3).Replicas(5), outcome{}, conditions{
+		"a scale-up with a step to do": {statetest.Formed(3).Replicas(5), nil, conditions{
 			"False ScalingUp: the spec asks for 5 voters, and etcd has 3", quorate,
 			"True ScalingUp: add demo-3 as a learner: the spec asks for 5 voters", fine,
 		}},
-		"a scale-down that waits": {statetest.Formed(3).Replicas(1), outcome{}, conditions{
+		"a scale-down that waits": {statetest.Formed(3).Replicas(1), nil, conditions{
 			"False ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once",
 			quorate,
 			"True ScalingDown: Kubernetes has observed minAvailable 3", fine,
@@ -112,107 +113,105 @@ func TestConditions(t *testing.T) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE",
 					Member: "demo-1"}}
 			}),
-			outcome{}, conditions{
+			nil, conditions{
 				"False Alarm: demo-1 has reached its quota", quorate, "True Alarm: demo-1",
 				"True Alarm: demo-1 has reached its quota",
 			}},
-		"a lost volume": {statetest.Formed(3).NoPod(1).NoVolume(1), outcome{}, conditions{
+		"a lost volume": {statetest.Formed(3).NoPod(1).NoVolume(1), nil, conditions{
 			"False ReplacingMember: demo-1 is being replaced: its PVC was deleted", quorate, "True ReplacingMember: demo-1",
 			"True ReplacingMember: demo-1 is being replaced",
 		}},
-		"a lost volume that needs the user's decision": {statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual), outcome{},
+		"a lost volume that needs the user's decision": {statetest.Formed(3).NoPod(1).NoVolume(1).Spec(manual), nil,
 			conditions{"False MemberLost: demo-1 is lost: its PVC was deleted", quorate, "True MemberLost: demo-1",
 				"True MemberLost: demo-1 is lost"}},
-		"a wiped volume": {statetest.Formed(3).Wipe(1).Spec(manual), outcome{}, conditions{
+		"a wiped volume": {statetest.Formed(3).Wipe(1).Spec(manual), nil, conditions{
 			"False VolumeWiped: demo-1 is lost", quorate, "True VolumeWiped: demo-1",
 			"True VolumeWiped: demo-1 is lost: its data was wiped",
 		}},
-		"a paused cluster is still reported on": {statetest.Formed(3).Spec(paused).Crash(1), outcome{}, conditions{
+		"a paused cluster is still reported on": {statetest.Formed(3).Spec(paused).Crash(1), nil, conditions{
 			"False Paused: spec.paused is set", quorate, "False Paused: the operator changes nothing until it is removed",
 			"True MemberUnhealthy: demo-1",
 		}},
 		"a hibernating cluster that still has quorum": {
-			statetest.Formed(3).Spec(hibernated).NoPod(2), outcome{}, conditions{
+			statetest.Formed(3).Spec(hibernated).NoPod(2), nil, conditions{
 				"False Hibernating: spec.hibernated is set", quorate, "True Hibernating: delete Pod demo-1", "False Quorate",
 			}},
 		"a cluster whose last member is stopped": {
-			statetest.Formed(3).Spec(hibernated).NoPod(1, 2).Unlisted(), outcome{}, conditions{
+			statetest.Formed(3).Spec(hibernated).NoPod(1, 2).Unlisted(), nil, conditions{
 				"False Hibernating: spec.hibernated is set", stopped, "True Hibernating: delete Pod demo-0", stopped,
 			}},
 		"a hibernated cluster is as specified, but not available": {
-			statetest.Formed(3).Spec(hibernated).NoPod(0, 1, 2).Unlisted(), outcome{}, conditions{
+			statetest.Formed(3).Spec(hibernated).NoPod(0, 1, 2).Unlisted(), nil, conditions{
 				"True Hibernated: no Pods are running", stopped, "False Hibernated: Remove spec.hibernated to wake", stopped,
 			}},
 		"a hibernated cluster that is paused": {
-			statetest.Formed(3).Spec(hibernated).Spec(paused).NoPod(0, 1, 2).Unlisted(), outcome{}, conditions{
+			statetest.Formed(3).Spec(hibernated).Spec(paused).NoPod(0, 1, 2).Unlisted(), nil, conditions{
 				"False Paused: spec.paused is set", stopped, "False Paused", stopped,
 			}},
 		"quorum lost while hibernation is paused": {
-			statetest.Formed(3).Spec(hibernated).Spec(paused).Crash(0, 1, 2).Unlisted(), outcome{}, conditions{
+			statetest.Formed(3).Spec(hibernated).Spec(paused).Crash(0, 1, 2).Unlisted(), nil, conditions{
 				"False Paused: spec.paused is set", "False QuorumLost", "False Paused", "True MemberUnhealthy",
 			}},
 		"a cluster that wakes": {
-			statetest.Formed(3).Launch(0, 1, 2).Unlisted().With(wasAsleep), outcome{}, conditions{
+			statetest.Formed(3).Launch(0, 1, 2).Unlisted().With(wasAsleep), nil, conditions{
 				"False Waking: the cluster has no quorum", "False Waking: the members are starting with their data: demo-0 is not running",
 				"True Waking: the cluster has no quorum", "False Waking",
 			}},
 		"a cluster that wakes, and a member crashes": {
-			statetest.Formed(3).Launch(0, 1).Crash(2).Unlisted().With(wasAsleep), outcome{}, conditions{
+			statetest.Formed(3).Launch(0, 1).Crash(2).Unlisted().With(wasAsleep), nil, conditions{
 				"False QuorumLost", "False QuorumLost", "True QuorumLost", "True QuorumLost",
 			}},
 		"a cluster that wakes, but does not within minutes": {
 			statetest.Formed(3).Launch(0, 1, 2).Unlisted().With(wasAsleep).
-				With(func(c *state.Cluster) { c.Now = c.Now.Add(6 * time.Minute) }), outcome{}, conditions{
+				With(func(c *state.Cluster) { c.Now = c.Now.Add(6 * time.Minute) }), nil, conditions{
 				"False QuorumLost", "False QuorumLost", "True QuorumLost", "True QuorumLost",
 			}},
 		"a member that stops for a rollout is not a problem": {
-			statetest.Formed(3).Terminate(1), outcome{}, conditions{
+			statetest.Formed(3).Terminate(1), nil, conditions{
 				"False StartingMember: demo-1 is stopping", quorate, "True StartingMember: demo-1 is stopping",
 				"False AllMembersHealthy: within the time allowed for a restart: demo-1 is stopping",
 			}},
 		"a member whose Pod is being recreated is not a problem": {
-			statetest.Formed(3).NoPod(1), outcome{}, conditions{
+			statetest.Formed(3).NoPod(1), nil, conditions{
 				"False StartingMember: it has no Pod", quorate, "True StartingMember: start the member in slot 1: it has no Pod",
 				"False AllMembersHealthy: demo-1 has no Pod",
 			}},
 		"a restart that takes too long is a problem": {
 			statetest.Formed(3).Terminate(1).Member(1, func(m *state.Member) {
 				m.Pod.NotReadySince = statetest.Now.Add(-3 * time.Minute)
-			}), outcome{}, conditions{
+			}), nil, conditions{
 				"False StartingMember: demo-1 is stopping", quorate, "True StartingMember", "True MemberUnhealthy: demo-1 is stopping",
 			}},
 		"a step that failed": {
-			statetest.Formed(3), outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed,
-				Message: "create Pod: forbidden"}}},
+			statetest.Formed(3), reasons.Problems{reasons.Wait(v1alpha1.ReasonActionFailed, "create Pod: forbidden")},
 			conditions{"False ActionFailed: create Pod: forbidden", quorate, "True ActionFailed: create Pod: forbidden", fine},
 		},
 		"failures are listed before waits": {
-			statetest.Formed(3).Crash(1), outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed,
-				Message: "forbidden"}}},
+			statetest.Formed(3).Crash(1), reasons.Problems{reasons.Wait(v1alpha1.ReasonActionFailed, "forbidden")},
 			conditions{
 				"False ActionFailed: forbidden", quorate, "True ActionFailed: forbidden. demo-1 is not running",
 				"True MemberUnhealthy: demo-1",
 			},
 		},
 		"quorum is unknown if listing members works but reading fails": {
-			statetest.Formed(3).NotServing(), outcome{}, conditions{
+			statetest.Formed(3).NotServing(), nil, conditions{
 				"False ObservationFailed: ", "Unknown ObservationFailed: etcd does not respond: context deadline exceeded",
 				"True ObservationFailed: ", "Unknown ObservationFailed: ",
 			}},
-		"an ephemeral member that is being replaced": {statetest.Ephemeral(3).NoPod(1), outcome{}, conditions{
+		"an ephemeral member that is being replaced": {statetest.Ephemeral(3).NoPod(1), nil, conditions{
 			"False ReplacingMember: demo-1 is being replaced: its Pod was deleted", quorate, "True ReplacingMember: demo-1",
 			"True ReplacingMember: demo-1 is being replaced: its Pod was deleted",
 		}},
 		"a bootstrapped member that starts late does not degrade the cluster": {
 			statetest.Formed(3).Crash(2).Member(2,
 				func(m *state.Member) { m.Volume.Started, m.Started, m.Pod.Sealed = false, false, false }),
-			outcome{}, conditions{"False StartingMember: demo-2", quorate, "True StartingMember: demo-2", "False"},
+			nil, conditions{"False StartingMember: demo-2", quorate, "True StartingMember: demo-2", "False"},
 		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			c := test.cluster.Build()
-			s := status(c, plan.Next(c), test.outcome)
+			s := Of(c, plan.Next(c), test.outside).Status
 			for i, kind := range conditionTypes {
 				cond := meta.FindStatusCondition(s.Conditions, kind)
 				head, message, _ := strings.Cut(test.want[i], ": ")
@@ -231,7 +230,7 @@ func TestConditions(t *testing.T) {
 // settled returns the status after one reconcile, starting from an empty status.
 func settled(b *statetest.Builder) (*state.Cluster, v1alpha1.EtcdClusterStatus) {
 	c := b.Build()
-	return c, status(c, plan.Next(c), outcome{})
+	return c, Of(c, plan.Next(c), nil).Status
 }
 
 func TestStatusHoldsNothingVolatile(t *testing.T) {
@@ -372,9 +371,9 @@ func manual(s *v1alpha1.EtcdClusterSpec) {
 func TestStatus_RepeatedFailureHasStableMessage(t *testing.T) {
 	told := func(port, at string) string {
 		c := statetest.Formed(3).Build()
-		s := status(c, plan.Next(c), outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed, Message: "remove " +
-			"member 1 at 192.0.2.2:2379: read tcp 192.0.2.1:" + port + "->192.0.2.2:2379: reset; x509: certificate has expired or is " +
-			"not yet valid: current time " + at + " is after 2026-11-21T12:00:00Z"}}})
+		s := Of(c, plan.Next(c), reasons.Problems{reasons.Wait(v1alpha1.ReasonActionFailed, "remove "+
+			"member 1 at 192.0.2.2:2379: read tcp 192.0.2.1:"+port+"->192.0.2.2:2379: reset; x509: certificate has expired or is "+
+			"not yet valid: current time "+at+" is after 2026-11-21T12:00:00Z")}).Status
 		return meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady).Message
 	}
 	first := told("43210", "2026-11-21T12:00:01Z")

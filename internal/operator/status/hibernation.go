@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"slices"
@@ -9,15 +9,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // wakingTime is how long the members of a waking cluster may take to start. After that its quorum counts as lost.
 const wakingTime = 5 * time.Minute
 
-// hibernates reports whether the cluster is stopped at the user's request. A cluster that is paused while it still has
+// Hibernates reports whether the cluster is stopped at the user's request. A cluster that is paused while it still has
 // Pods does not hibernate.
-func hibernates(c *state.Cluster) bool {
+func Hibernates(c *state.Cluster) bool {
 	return c.Hibernated() && (!ptr.Deref(c.Object.Spec.Paused, false) || len(c.Pods()) == 0)
 }
 
@@ -31,17 +30,4 @@ func waking(c *state.Cluster) bool {
 	return !c.Hibernated() && !c.Etcd.Serving && !slices.ContainsFunc(c.Pods(), func(p state.Pod) bool {
 		return !p.Terminating && (p.Finished || p.Restarts > 0 || c.Now.Sub(p.Created) > wakingTime)
 	})
-}
-
-// whileWaking reports Waking instead of QuorumLost while the members of a hibernated cluster start.
-func whileWaking(c *state.Cluster, blocked []plan.Blocked) []plan.Blocked {
-	if !waking(c) {
-		return blocked
-	}
-	for i := range blocked {
-		if blocked[i].Reason == v1alpha1.ReasonQuorumLost {
-			blocked[i].Reason = v1alpha1.ReasonWaking
-		}
-	}
-	return blocked
 }

@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"strings"
@@ -6,14 +6,13 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
-	"github.com/prometheus/client_golang/prometheus"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -28,71 +27,71 @@ func TestCertificatesValid(t *testing.T) {
 	}
 	tests := map[string]struct {
 		cluster *statetest.Builder
-		outcome outcome
+		outside reasons.Problems
 		want    string
 		parts   []string
 	}{
-		"at rest": {statetest.Formed(3).TLS(), outcome{}, "True CertificatesValid", []string{"all certificates are valid"}},
+		"at rest": {statetest.Formed(3).TLS(), nil, "True CertificatesValid", []string{"all certificates are valid"}},
 		"at rest while something else is pending": {
-			statetest.Formed(3).TLS().With(replacementAsked), outcome{}, "True CertificatesValid", []string{"all certificates are valid"},
+			statetest.Formed(3).TLS().With(replacementAsked), nil, "True CertificatesValid", []string{"all certificates are valid"},
 		},
 		"external certificates": {
-			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets), outcome{}, "True CertificatesValid", nil,
+			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets), nil, "True CertificatesValid", nil,
 		},
 		"a new cluster lists the missing certificates": {
-			statetest.Fresh().TLS(), outcome{}, "False CertificateProblem",
+			statetest.Fresh().TLS(), nil, "False CertificateProblem",
 			[]string{"not issued yet: Secret demo-peer-tls, Secret demo-server-tls, Secret demo-client-tls, Secret demo-operator-tls"},
 		},
 		"a damaged certificate is reported with the cause": {
-			statetest.Formed(3).TLS().DamageCertificate(state.ServerCertificate, "lacks the key tls.key"), outcome{},
+			statetest.Formed(3).TLS().DamageCertificate(state.ServerCertificate, "lacks the key tls.key"), nil,
 			"False CertificateProblem", []string{"Secret demo-server-tls lacks the key tls.key"},
 		},
 		"a certificate that belongs to something else": {
-			statetest.Formed(3).TLS().DamageCertificate(state.PeerCertificate, resources.BelongsToOther), outcome{},
+			statetest.Formed(3).TLS().DamageCertificate(state.PeerCertificate, resources.BelongsToOther), nil,
 			"False CertificateProblem", []string{"Secret demo-peer-tls belongs to something else"},
 		},
 		"an unusable external Secret is reported with its key, although the previous certificate is valid": {
 			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).
-				SourceProblem(state.PeerCertificate, "Secret my-peer: lacks the key tls.key"), outcome{},
+				SourceProblem(state.PeerCertificate, "Secret my-peer: lacks the key tls.key"), nil,
 			"False CertificateProblem", []string{"Secret my-peer: lacks the key tls.key", "The previous certificate remains in use until"},
 		},
 		"an expired certificate": {
-			statetest.Formed(3).TLS().Later(lifetime), outcome{}, "False CertificateExpired",
+			statetest.Formed(3).TLS().Later(lifetime), nil, "False CertificateExpired",
 			[]string{"Secret demo-peer-tls (2027-11-21T12:00:00Z)", "Secret demo-operator-tls (2027-11-21T12:00:00Z)"},
 		},
 		"an expired CA": {
-			shorter(statetest.Formed(3).TLS()).Later(time.Hour), outcome{}, "False CertificateExpired",
+			shorter(statetest.Formed(3).TLS()).Later(time.Hour), nil, "False CertificateExpired",
 			[]string{"the peer CA (2026-11-21T13:00:00Z)"},
 		},
 		"certificates issued while the clock was ahead": {
-			statetest.Formed(3).TLS().Later(-lifetime), outcome{}, "False CertificateProblem",
+			statetest.Formed(3).TLS().Later(-lifetime), nil, "False CertificateProblem",
 			[]string{"not valid yet, because the clock of the operator", "Secret demo-peer-tls (2026-11-21T"},
 		},
 		"everything is still valid just before expiry": {
-			shorter(statetest.Formed(3).TLS()).Later(time.Hour - time.Second), outcome{}, "True RotatingCA", nil,
+			shorter(statetest.Formed(3).TLS()).Later(time.Hour - time.Second), nil, "True RotatingCA", nil,
 		},
 		"renewed certificates that are not served yet": {
-			statetest.Formed(3).TLS().Issue(state.PeerCertificate), outcome{}, "True CertificateRenewing",
+			statetest.Formed(3).TLS().Issue(state.PeerCertificate), nil, "True CertificateRenewing",
 			[]string{"members are loading renewed certificates: demo-0, demo-1, demo-2"},
 		},
 		"a rotation": {
-			rotating(), outcome{}, "True RotatingCA", []string{"the client CA is being rotated"},
+			rotating(), nil, "True RotatingCA", []string{"the client CA is being rotated"},
 		},
 		"unrelated failures are ignored": {
 			statetest.Formed(3).TLS(),
-			outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonActionFailed, Message: "create Pod: forbidden"}}},
+			reasons.Problems{reasons.Wait(v1alpha1.ReasonActionFailed, "create Pod: forbidden")},
 			"True CertificatesValid", nil,
 		},
 		"a problem reported by the API server": {
 			statetest.Formed(3).TLS(),
-			outcome{blocked: []plan.Blocked{{Reason: v1alpha1.ReasonCertificateProblem, Message: "Secret x: lacks y"}}},
+			reasons.Problems{reasons.Wait(v1alpha1.ReasonCertificateProblem, "Secret x: lacks y")},
 			"False CertificateProblem", []string{"Secret x: lacks y"},
 		},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			c := test.cluster.Build()
-			s := status(c, plan.Next(c), test.outcome)
+			s := Of(c, plan.Next(c), test.outside).Status
 			cond := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionCertificatesValid)
 			if cond == nil {
 				t.Fatal("the CertificatesValid condition is missing")
@@ -122,7 +121,7 @@ func rotating() *statetest.Builder {
 func TestTLSStatus(t *testing.T) {
 	c := rotating().Build()
 	d := plan.Next(c)
-	got := status(c, d, outcome{}).TLS
+	got := Of(c, d, nil).Status.TLS
 	if got == nil || ptr.Deref(got.ClientSecret, "") != "demo-client-tls" {
 		t.Fatalf("status.tls is %+v", got)
 	}
@@ -130,23 +129,23 @@ func TestTLSStatus(t *testing.T) {
 	if want := resources.ClientsLoad(client.Bundle, client.Issuer); ptr.Deref(got.ClientsMustLoad, "") != want {
 		t.Errorf("clients must load %q, want %q", ptr.Deref(got.ClientsMustLoad, ""), want)
 	}
-	if cond := meta.FindStatusCondition(status(c, d, outcome{}).Conditions, v1alpha1.ConditionProgressing); cond.Status != metav1.ConditionTrue ||
+	if cond := meta.FindStatusCondition(Of(c, d, nil).Status.Conditions, v1alpha1.ConditionProgressing); cond.Status != metav1.ConditionTrue ||
 		cond.Reason != v1alpha1.ReasonRotatingCA || !strings.Contains(cond.Message, "quorate.dev/clients-loaded="+*got.ClientsMustLoad) {
 		t.Errorf("Progressing is %s %s: %s", cond.Status, cond.Reason, cond.Message)
 	}
-	if cond := meta.FindStatusCondition(status(c, d, outcome{}).Conditions, v1alpha1.ConditionReady); cond.Status != metav1.ConditionTrue {
+	if cond := meta.FindStatusCondition(Of(c, d, nil).Status.Conditions, v1alpha1.ConditionReady); cond.Status != metav1.ConditionTrue {
 		t.Errorf("a rotation that waits for clients makes Ready %s %s: %s", cond.Status, cond.Reason, cond.Message)
 	}
 
-	rest := status(statetest.Formed(3).TLS().Build(), plan.Decision{}, outcome{}).TLS
+	rest := Of(statetest.Formed(3).TLS().Build(), plan.Decision{}, nil).Status.TLS
 	if rest.ClientsMustLoad != nil {
 		t.Errorf("at rest clients must load %q", *rest.ClientsMustLoad)
 	}
 	older := statetest.Formed(3).TLS().Later(time.Hour).Issue(state.PeerCertificate)
-	if at := status(older.Build(), plan.Decision{}, outcome{}).TLS.CertificatesIssued; at == nil || !at.Time.Equal(statetest.Now) {
+	if at := Of(older.Build(), plan.Decision{}, nil).Status.TLS.CertificatesIssued; at == nil || !at.Time.Equal(statetest.Now) {
 		t.Errorf("the oldest certificate was issued at %s, want %s", at, statetest.Now)
 	}
-	fresh := status(statetest.Fresh().TLS().Build(), plan.Decision{}, outcome{}).TLS
+	fresh := Of(statetest.Fresh().TLS().Build(), plan.Decision{}, nil).Status.TLS
 	if fresh.CertificatesExpire != nil || fresh.CertificatesIssued != nil {
 		t.Errorf("certificates that do not exist were issued at %s and expire at %s", fresh.CertificatesIssued,
 			fresh.CertificatesExpire)
@@ -172,7 +171,7 @@ func TestTLSStatus_EarliestExpiry(t *testing.T) {
 		}, 365 * 24 * time.Hour},
 	} {
 		c := statetest.Formed(3).TLS().With(tc.change).Build()
-		got := status(c, plan.Decision{}, outcome{}).TLS.CertificatesExpire
+		got := Of(c, plan.Decision{}, nil).Status.TLS.CertificatesExpire
 		if got == nil || !got.Time.Equal(c.Now.Add(tc.want)) {
 			t.Errorf("%s: certificatesExpire is %v, want %s", name, got, c.Now.Add(tc.want))
 		}
@@ -215,56 +214,4 @@ func TestTLSStatus_HoldsNothingVolatile(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestTheExpiryMetric(t *testing.T) {
-	registry := prometheus.NewRegistry()
-	m := NewMetrics(registry)
-	year := float64(statetest.Now.Add(365 * 24 * time.Hour).Unix())
-	decade := float64(statetest.Now.Add(10 * 365 * 24 * time.Hour).Unix())
-	for _, tc := range []struct {
-		name    string
-		cluster *statetest.Builder
-		want    map[string]float64
-	}{
-		{"at rest", statetest.Formed(3).TLS(), map[string]float64{
-			"peer": year, "server": year, "client": year, "operator": year, "peer-ca": decade, "client-ca": decade,
-		}},
-		{"after two were lost", statetest.Formed(3).TLS().LoseCertificates(state.ServerCertificate).LoseAuthority(state.PeerSide),
-			map[string]float64{"peer": year, "client": year, "operator": year, "client-ca": decade}},
-		{"without TLS", statetest.Formed(3), map[string]float64{}},
-	} {
-		m.observe(tc.cluster.Build(), &v1alpha1.EtcdClusterStatus{}, nil)
-		if diff := cmp.Diff(tc.want, expiryMetric(t, registry)); diff != "" {
-			t.Errorf("%s (-want +got):\n%s", tc.name, diff)
-		}
-	}
-	m.observe(statetest.Formed(3).TLS().Build(), &v1alpha1.EtcdClusterStatus{}, nil)
-	m.forget(client.ObjectKey{Namespace: statetest.Namespace, Name: statetest.Name})
-	if left := expiryMetric(t, registry); len(left) > 0 {
-		t.Errorf("a deleted cluster still has the series %v", left)
-	}
-}
-
-// expiryMetric is the value of each certificate's series.
-func expiryMetric(t *testing.T, registry *prometheus.Registry) map[string]float64 {
-	t.Helper()
-	families, err := registry.Gather()
-	if err != nil {
-		t.Fatal(err)
-	}
-	got := map[string]float64{}
-	for _, family := range families {
-		if family.GetName() != "quorate_certificate_expiry_timestamp_seconds" {
-			continue
-		}
-		for _, series := range family.GetMetric() {
-			for _, label := range series.GetLabel() {
-				if label.GetName() == "certificate" {
-					got[label.GetValue()] = series.GetGauge().GetValue()
-				}
-			}
-		}
-	}
-	return got
 }

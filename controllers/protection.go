@@ -31,9 +31,9 @@ type protection struct {
 	missing bool
 }
 
-// troubles reports a cluster that asks for deletion protection while nothing enforces it. If the policy cannot be read,
+// problems reports a cluster that asks for deletion protection while nothing enforces it. If the policy cannot be read,
 // the last result stands.
-func (p *protection) problems(ctx context.Context, live client.Reader, c *state.Cluster) []reasons.Problem {
+func (p *protection) problems(ctx context.Context, live client.Reader, c *state.Cluster) reasons.Problems {
 	if !ptr.Deref(c.Object.Spec.DeletionProtection, false) || c.NamespaceDeleting {
 		return nil
 	}
@@ -50,7 +50,7 @@ func (p *protection) problems(ctx context.Context, live client.Reader, c *state.
 	if !p.missing {
 		return nil
 	}
-	return []reasons.Problem{{Cause: reasons.DeletionNotProtected}}
+	return reasons.Problems{reasons.DeletionNotProtected.Problem()}
 }
 
 // +kubebuilder:rbac:groups=admissionregistration.k8s.io,resources=validatingadmissionpolicybindings,verbs=list

@@ -1,13 +1,12 @@
-package controllers
+package status
 
 import (
-	"slices"
-	"strings"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -17,7 +16,7 @@ import (
 const maxSourceMembers = 16
 
 // takeOverStatus describes the move from its trial copy on, for as long as the spec names it or it needs cleaning up.
-func takeOverStatus(c *state.Cluster, blocked []plan.Blocked) *v1alpha1.TakeOverStatus {
+func takeOverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
 	r := c.Adoption()
 	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() {
 		return nil
@@ -39,7 +38,7 @@ func takeOverStatus(c *state.Cluster, blocked []plan.Blocked) *v1alpha1.TakeOver
 	default:
 		s.Result = new(v1alpha1.TakeOverSwitched)
 	}
-	s.NextCommand = nilWhenEmpty(nextCommand(c, blocked))
+	s.NextCommand = nilWhenEmpty(nextCommand(c, problems))
 	return s
 }
 
@@ -65,11 +64,13 @@ func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 }
 
 // nextCommand is the command that the current advice names, if it is one that continues the move.
-func nextCommand(c *state.Cluster, blocked []plan.Blocked) string {
-	for _, command := range []string{plan.AdoptCommand(c), plan.RetryCommand(c)} {
-		advises := func(b plan.Blocked) bool { return b.Problem != nil && strings.Contains(b.Problem.Do, command) }
-		if slices.ContainsFunc(blocked, advises) {
-			return command
+func nextCommand(c *state.Cluster, problems reasons.Problems) string {
+	for _, p := range problems {
+		switch p.Cause {
+		case reasons.TakeOverReady, reasons.StopSource:
+			return plan.AdoptCommand(c)
+		case reasons.TakeOverCanceled:
+			return plan.RetryCommand(c)
 		}
 	}
 	return ""

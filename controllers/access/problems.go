@@ -7,34 +7,37 @@ import (
 
 	"k8s.io/utils/ptr"
 
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // againstOn says who would lose access if authentication were switched on, or keeps more than the spec asks.
-func (o observation) againstOn() Obstacle {
+func (o observation) againstOn() reasons.Problem {
 	c := o.cluster
 	if o.store.Foreign(rights.Client) && !rights.ClientHasAllRights(c) {
-		return Obstacle{What: "the user client keeps its permissions, because the operator did not create it",
-			Do: "Run etcdctl user delete client"}
+		return reasons.AuthChangeRefused.With("the user client keeps its permissions, because the operator did not " +
+			"create it").Do("Run etcdctl user delete client")
 	}
 	if o.store.Enabled {
-		return Obstacle{}
+		return reasons.Problem{}
 	}
 	for _, name := range o.withAllRights() {
 		if o.store.Foreign(name) && !o.store.User(name).All {
-			return Obstacle{What: "authentication stays off: user " + name + " was created manually without the root role",
-				Do: fmt.Sprintf("Run etcdctl user delete %s, and the operator will recreate it", name)}
+			return reasons.AuthChangeRefused.With("authentication stays off: user " + name + " was created manually without " +
+				"the root role").Do(fmt.Sprintf("Run etcdctl user delete %s, and the operator will recreate it", name))
 		}
 	}
 	// A cluster that was created with authentication has had no clients without it.
 	if resources.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
-		return Obstacle{What: "authentication stays off: the JSON gateway would reject any certificate with a common name",
-			Do: "Give its clients an EtcdUser with a password and withCommonName: false, then set " +
-				"spec.access.gatewayClientsHavePasswords: true"}
+		return reasons.AuthChangeRefused.With("authentication stays off: the JSON gateway would reject any certificate " +
+			"with a common name").
+			Do("Give its clients an EtcdUser with a password and withCommonName: false, then set " +
+				"spec.access.gatewayClientsHavePasswords: true")
 	}
-	return Obstacle{}
+	return reasons.Problem{}
 }
 
 // withAllRights are the users that have full permissions without authentication, and should keep them.
@@ -50,22 +53,23 @@ func (o observation) withAllRights() []string {
 
 // againstOff reports who would get full permissions if authentication were disabled.
 // Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
-func (o observation) againstOff(users []rights.User, record resources.RootUser) Obstacle {
+func (o observation) againstOff(users []rights.User, record resources.RootUser) reasons.Problem {
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
-		return Obstacle{What: stays + ", because these users would otherwise get full access: " + abbreviate(tenants),
-			Do: "Delete them, or set spec.access.authentication: Enabled"}
+		return reasons.AuthChangeRefused.With(stays + ", because these users would otherwise get full access: " +
+			abbreviate(tenants)).Do("Delete them, or set spec.access.authentication: Enabled")
 	case !o.accepts(record.TenantCAs):
-		return Obstacle{}
+		return reasons.Problem{}
 	case !overlap(record.TenantCAs, ptr.Deref(o.authority.Next, o.authority.Signer).Certificates):
-		return Obstacle{What: stays + " until the rotation of the client CA has finished"}
+		return reasons.Wait(v1alpha1.ReasonAuthChanging, stays+" until the rotation of the client CA has finished")
 	}
 	do := "Rotate the CAs: set spec.tls.caRotation to a new value"
 	if resources.HasSource(o.cluster) {
 		do = "Give the client certificate issuer a new CA"
 	}
-	return Obstacle{What: stays + ", because withdrawn users' certificates would otherwise grant full access", Do: do}
+	return reasons.AuthChangeRefused.With(stays + ", because withdrawn users' certificates would otherwise grant full " +
+		"access").Do(do)
 }
 
 // tenants are the users with limited permissions, whether or not the operator created them.

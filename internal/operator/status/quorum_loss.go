@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"k8s.io/utils/ptr"

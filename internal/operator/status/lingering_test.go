@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"strings"
@@ -22,7 +22,7 @@ func TestStatus_FullVolumeReportedUntilMemberIsStable(t *testing.T) {
 	reported := func(b *statetest.Builder, before v1alpha1.EtcdClusterStatus) v1alpha1.EtcdClusterStatus {
 		c := b.Build()
 		c.Object.Status = before
-		return status(c, withLingering(c, plan.Next(c)), outcome{})
+		return Of(c, plan.Next(c), nil).Status
 	}
 	crashed := reported(healthy().Crash(1).Member(1, func(m *state.Member) { m.Pod.LastExit = full }),
 		v1alpha1.EtcdClusterStatus{})

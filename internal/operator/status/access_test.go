@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"strings"
@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
@@ -27,10 +28,11 @@ func TestStatus_Authentication(t *testing.T) {
 			c.Authentication.Enabled, c.Progressed = false, c.Now.Add(-time.Hour)
 		}, "AuthChanging", "NoProgress: no progress"},
 		"waiting for a rotation": {func(c *state.Cluster) {
-			c.Authentication.Obstacle.What, c.Progressed = "it stays on", c.Now.Add(-time.Hour)
+			c.Authentication.Problem = reasons.Wait(v1alpha1.ReasonAuthChanging, "it stays on")
+			c.Progressed = c.Now.Add(-time.Hour)
 		}, "AuthChanging", "None"},
 		"refused": {func(c *state.Cluster) {
-			c.Authentication.Obstacle = state.Obstacle{What: "it stays on", Do: "Rotate the CAs"}
+			c.Authentication.Problem = reasons.AuthChangeRefused.With("it stays on").Do("Rotate the CAs")
 		}, "AuthChangeRefused", "AuthChangeRefused: Rotate the CAs"},
 		"a member with a bypass": {func(c *state.Cluster) {
 			c.Members[1].Probe.Version = "3.6.13"
@@ -43,7 +45,7 @@ func TestStatus_Authentication(t *testing.T) {
 		c.Object.Spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
 		c.Authentication = state.Authentication{Enabled: true, ClusterID: resources.FormatID(c.Etcd.ClusterID)}
 		tt.change(c)
-		s := status(c, plan.Next(c), outcome{})
+		s := Of(c, plan.Next(c), nil).Status
 		ready := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady)
 		action := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionActionRequired)
 		reason, words, _ := strings.Cut(tt.action, ": ")

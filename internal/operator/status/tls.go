@@ -1,4 +1,4 @@
-package controllers
+package status
 
 import (
 	"cmp"
@@ -12,13 +12,14 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
-// setTLS sets status.tls and the CertificatesValid condition, or removes them in mode Disabled.
-func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision, blocked []plan.Blocked) {
+// setTLS sets status.tls. In mode Disabled it removes that, and the CertificatesValid condition.
+func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 	if c.TLS == nil {
 		s.TLS = nil
 		meta.RemoveStatusCondition(&s.Conditions, v1alpha1.ConditionCertificatesValid)
@@ -34,10 +35,6 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision, bl
 	if at := oldest(c.TLS); !at.IsZero() {
 		s.TLS.CertificatesIssued = ptr.To(metav1.NewTime(at))
 	}
-	cond := certificatesValid(c, d, blocked)
-	cond.ObservedGeneration = c.Object.Generation
-	cond.Message = lasting(cond.Message)
-	meta.SetStatusCondition(&s.Conditions, cond)
 }
 
 // servesTLS reports whether the endpoints use https. A client uses one scheme for all of them, so they stay http as
@@ -51,9 +48,9 @@ func servesTLS(c *state.Cluster) bool {
 // firstExpiry is when the first certificate, or the first CA that signs, expires; zero without certificates.
 func firstExpiry(t *state.TLS) time.Time {
 	var first time.Time
-	for _, l := range lives(t) {
-		if first.IsZero() || l.end.Before(first) {
-			first = l.end
+	for _, l := range Lifetimes(t) {
+		if first.IsZero() || l.End.Before(first) {
+			first = l.End
 		}
 	}
 	return first.Truncate(time.Second)
@@ -70,35 +67,33 @@ func oldest(t *state.TLS) time.Time {
 	return first.Truncate(time.Second)
 }
 
-// life holds when a certificate is due for renewal, and when it expires.
-type life struct{ renewal, end time.Time }
+// Lifetime holds when a certificate is due for renewal, and when it expires.
+type Lifetime struct{ Renewal, End time.Time }
 
-// lives has an entry for each existing certificate, and for each CA that signs.
-func lives(t *state.TLS) map[string]life {
-	all := map[string]life{}
+// Lifetimes has an entry for each existing certificate, and for each CA that signs.
+func Lifetimes(t *state.TLS) map[string]Lifetime {
+	all := map[string]Lifetime{}
 	if t == nil {
 		return all
 	}
 	for _, name := range state.CertificateNames() {
 		if cert := t.Certificates[name]; cert.Exists {
-			all[string(name)] = life{cert.RenewAt, cert.NotAfter}
+			all[string(name)] = Lifetime{cert.RenewAt, cert.NotAfter}
 		}
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		if a := t.Authority(side); a.Recorded {
-			all[string(side)+"-ca"] = life{a.Signer.RenewAt, a.Signer.NotAfter}
+			all[string(side)+"-ca"] = Lifetime{a.Signer.RenewAt, a.Signer.NotAfter}
 		}
 	}
 	return all
 }
 
-func certificatesValid(c *state.Cluster, d plan.Decision, blocked []plan.Blocked) metav1.Condition {
+func certificatesValid(c *state.Cluster, problems reasons.Problems) metav1.Condition {
 	cond := metav1.Condition{Type: v1alpha1.ConditionCertificatesValid, Status: metav1.ConditionFalse}
-	for _, b := range blocked {
-		if b.Reason == v1alpha1.ReasonCertificateProblem {
-			cond.Reason, cond.Message = b.Reason, b.Message
-			return cond
-		}
+	if p := problems.Blockers().Find(v1alpha1.ReasonCertificateProblem); p != nil {
+		cond.Reason, cond.Message = p.Reason, p.Text()
+		return cond
 	}
 	if expired := expiredCertificates(c); len(expired) > 0 {
 		cond.Reason = v1alpha1.ReasonCertificateExpired
@@ -122,26 +117,20 @@ func certificatesValid(c *state.Cluster, d plan.Decision, blocked []plan.Blocked
 		// Between two steps of a rotation the operator waits for nothing, so nothing else would mention it.
 		cond.Reason, cond.Message = v1alpha1.ReasonRotatingCA, "the "+string(side)+" CA is being replaced"
 	}
-	return withRenewals(cond, d.Pending)
+	return withRenewals(cond, problems.Notes())
 }
 
 // withRenewals adds the renewals in progress to a CertificatesValid condition that is True.
-func withRenewals(cond metav1.Condition, pending []plan.Blocked) metav1.Condition {
-	message := ""
-	for _, p := range pending {
-		switch p.Reason {
-		case v1alpha1.ReasonRotatingCA:
+func withRenewals(cond metav1.Condition, notes reasons.Problems) metav1.Condition {
+	renewals := slices.DeleteFunc(notes, func(p reasons.Problem) bool {
+		return p.Reason != v1alpha1.ReasonRotatingCA && p.Reason != v1alpha1.ReasonCertificateRenewing
+	})
+	for _, p := range renewals {
+		if cond.Reason != v1alpha1.ReasonRotatingCA {
 			cond.Reason = p.Reason
-		case v1alpha1.ReasonCertificateRenewing:
-			if cond.Reason != v1alpha1.ReasonRotatingCA {
-				cond.Reason = p.Reason
-			}
-		default:
-			continue
 		}
-		message = also(message, p.Message)
 	}
-	cond.Message = cmp.Or(message, cond.Message)
+	cond.Message = cmp.Or(joinMessages(nil, renewals), cond.Message)
 	return cond
 }
 
@@ -195,25 +184,4 @@ func missingCertificates(t *state.TLS) []string {
 		}
 	}
 	return list
-}
-
-// withPending adds background work to the message of Progressing. A recommendation for a cluster that matches its spec
-// does not make the condition True.
-func withPending(cond metav1.Condition, pending []plan.Blocked) metav1.Condition {
-	if len(pending) == 0 || cond.Reason == v1alpha1.ReasonPaused || cond.Reason == v1alpha1.ReasonDeleting {
-		return cond
-	}
-	message := ""
-	goesOn := slices.IndexFunc(pending, func(p plan.Blocked) bool { return p.Reason != v1alpha1.ReasonAsSpecified })
-	switch {
-	case cond.Status == metav1.ConditionTrue:
-		message = cond.Message
-	case goesOn >= 0:
-		cond.Status, cond.Reason = metav1.ConditionTrue, pending[goesOn].Reason
-	}
-	for _, p := range pending {
-		message = also(message, p.Message)
-	}
-	cond.Message = message
-	return cond
 }

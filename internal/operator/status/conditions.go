@@ -1,0 +1,196 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// firstStart describes a cluster before its first quorum.
+const firstStart = "the members are starting for the first time: there is no quorum yet"
+
+func ready(c *state.Cluster, d plan.Decision, blockers reasons.Problems) metav1.Condition {
+	cond := metav1.Condition{Type: v1alpha1.ConditionReady, Status: metav1.ConditionFalse}
+	switch {
+	case len(blockers) > 0:
+		cond.Reason, cond.Message = blockers[0].Reason, blockers[0].Text()
+	case d.Step != nil:
+		cond.Reason, cond.Message = d.Activity, DescribeStep(d)
+	case d.Asleep != "":
+		// These are the rules of kstatus: the cluster is as the spec asks. Available says that it does not serve.
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionTrue, v1alpha1.ReasonHibernated, d.Asleep
+	case !c.Etcd.Serving || !c.AllVotersHealthy():
+		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
+	default:
+		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonAsSpecified
+		cond.Message = fmt.Sprintf("all %d voters are healthy", len(c.Voters()))
+		if len(c.Voters()) == 1 {
+			cond.Message = "the only member is healthy"
+		}
+	}
+	return cond
+}
+
+// pausedAtRest reports whether a paused cluster would be Ready if it were not paused. Then the pause holds nothing
+// back, and must not block a pipeline that waits for Ready.
+func pausedAtRest(c *state.Cluster) bool {
+	resumed := *c
+	resumed.Object = c.Object.DeepCopy()
+	resumed.Object.Spec.Paused = nil
+	d := plan.Next(&resumed)
+	return ready(&resumed, d, d.Problems.Blockers()).Status == metav1.ConditionTrue
+}
+
+func available(c *state.Cluster) metav1.Condition {
+	cond := metav1.Condition{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionFalse}
+	switch starting, first := plan.FirstStart(c); {
+	case c.Etcd.Serving && len(c.Voters()) == 1:
+		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonSingleMember
+		cond.Message = "the only member is serving; no failure is tolerated, and a node drain causes downtime" +
+			withoutClients(c)
+	case c.Etcd.Serving:
+		cond.Status, cond.Reason = metav1.ConditionTrue, v1alpha1.ReasonQuorate
+		cond.Message = "the cluster has quorum" + withoutClients(c)
+	case c.Latch == nil && ptr.Deref(c.Object.Status.ClusterID, "") != "":
+		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
+		cond.Message = "ConfigMap " + resources.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
+			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
+	case !c.Formed():
+		cond.Reason, cond.Message = beforeQuorum(c)
+	case starting != "":
+		cond.Reason, cond.Message = starting, first
+	case Hibernates(c):
+		cond.Reason = v1alpha1.ReasonHibernated
+		cond.Message = "spec.hibernated is set: the members are stopped, and their data is kept"
+	case waking(c):
+		cond.Reason, cond.Message = v1alpha1.ReasonWaking, "the members are starting with their data: "+unhealthy(c)
+	case plan.RestoreStopsMembers(c):
+		cond.Reason = v1alpha1.ReasonRestoring
+		cond.Message = "the members are stopped so that the restored data can replace theirs, as spec.restore asks"
+	case unreachable(c):
+		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
+		cond.Message = "the Pods are ready and may be serving clients, but the operator cannot reach them: " + unhealthy(c)
+	case plan.QuorumLoss(c) != nil && plan.QuorumLoss(c).Rebound():
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "the data came back on other PersistentVolumes, and the "+
+			"cluster needs a recovery to use it: status.quorumLoss shows the plan"
+	case plan.QuorumLoss(c) != nil:
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "a majority of the members has permanently lost its "+
+			"data: status.quorumLoss shows what is left and how to recover"
+	default:
+		cond.Reason, cond.Message = v1alpha1.ReasonQuorumLost, "quorum is lost, so clients cannot write: "+unhealthy(c)
+	}
+	return cond
+}
+
+// withoutClients warns about a NetworkPolicy without clients, which may be a mistake: charts render networkPolicy: {}
+// for an unset value.
+func withoutClients(c *state.Cluster) string {
+	if p := c.Object.Spec.NetworkPolicy; p == nil || len(p.Clients) > 0 {
+		return ""
+	}
+	return ". spec.networkPolicy lists no clients, so only clients that another NetworkPolicy allows can connect: " +
+		"list them, or remove networkPolicy"
+}
+
+// unreachable reports whether the cluster may have a quorum although the operator cannot reach it, because the kubelets
+// report enough voters as ready.
+func unreachable(c *state.Cluster) bool {
+	maybe := 0
+	for _, m := range c.Voters() {
+		if m.Health != state.Unhealthy {
+			maybe++
+		}
+	}
+	return maybe >= quorum.Majority(max(knownVoters(c), len(c.Voters())))
+}
+
+// quorumUnknown reports whether the members may be serving clients, although the operator cannot reach them.
+func quorumUnknown(c *state.Cluster) bool {
+	return c.Latch != nil && available(c).Reason == v1alpha1.ReasonObservationFailed
+}
+
+// progressing reports the step or the blockers, and then the notes. A mere recommendation does not make it True.
+func progressing(d plan.Decision, problems reasons.Problems) metav1.Condition {
+	cond := metav1.Condition{Type: v1alpha1.ConditionProgressing, Status: metav1.ConditionTrue}
+	blockers, notes := problems.Blockers(), problems.Notes()
+	inProgress := slices.IndexFunc(notes, func(p reasons.Problem) bool { return p.Reason != v1alpha1.ReasonAsSpecified })
+	var sentences []string
+	switch {
+	case len(blockers) > 0:
+		cond.Reason = blockers[0].Reason
+		if cond.Reason == v1alpha1.ReasonPaused || cond.Reason == v1alpha1.ReasonDeleting {
+			cond.Status, notes = metav1.ConditionFalse, nil
+		}
+	case d.Step != nil:
+		cond.Reason, sentences = d.Activity, []string{DescribeStep(d)}
+	case inProgress >= 0:
+		cond.Reason = notes[inProgress].Reason
+	case d.Asleep != "":
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, v1alpha1.ReasonHibernated, d.Asleep
+	default:
+		cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonAsSpecified
+	}
+	cond.Message = cmp.Or(joinMessages(sentences, slices.Concat(blockers, notes)), cond.Message)
+	return cond
+}
+
+// degraded reports unplanned failures. A member that restarts or leaves as planned does not count, unless it takes too
+// long or needs an administrator.
+func degraded(c *state.Cluster, d plan.Decision, blockers reasons.Problems, waits []v1alpha1.Wait) metav1.Condition {
+	cond := metav1.Condition{Type: v1alpha1.ConditionDegraded, Status: metav1.ConditionTrue}
+	planned := allReturn(c, d) && !slices.ContainsFunc(waits, func(w v1alpha1.Wait) bool {
+		return reasons.Due(w) && len(w.Members) > 0
+	})
+	for _, b := range blockers {
+		if reasons.Of(b.Reason).Degrades && (b.Reason != v1alpha1.ReasonQuorumLost || !planned) {
+			cond.Reason, cond.Message = b.Reason, b.Text()
+			return cond
+		}
+	}
+	if Hibernates(c) || waking(c) {
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionFalse, available(c).Reason, available(c).Message
+		return cond
+	}
+	failed := func(m state.Member) bool { return m.Health == state.Unhealthy }
+	if quorumUnknown(c) && !slices.ContainsFunc(c.Voters(), failed) {
+		cond.Status, cond.Reason, cond.Message = metav1.ConditionUnknown, available(c).Reason, available(c).Message
+		return cond
+	}
+	// A member that failed soon after its start looks like one that is still restarting.
+	already := meta.IsStatusConditionTrue(c.Object.Status.Conditions, v1alpha1.ConditionDegraded)
+	if c.Formed() && !c.AllVotersHealthy() && (!planned || already) {
+		cond.Reason, cond.Message = v1alpha1.ReasonMemberUnhealthy, unhealthy(c)
+		return cond
+	}
+	cond.Status, cond.Reason = metav1.ConditionFalse, v1alpha1.ReasonAllMembersHealthy
+	cond.Message = "all voting members are healthy"
+	switch {
+	case !c.Formed():
+		cond.Reason, cond.Message = beforeQuorum(c)
+	case !c.AllVotersHealthy():
+		cond.Message = "within the time allowed for a restart: " + unhealthy(c)
+	}
+	return cond
+}
+
+// allReturn reports whether some voters are unhealthy, and all of those are only restarting.
+func allReturn(c *state.Cluster, d plan.Decision) bool {
+	return len(c.Members) > 0 && !c.AllVotersHealthy() && !slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
+		return m.Health != state.Healthy && !plan.Returns(c, d, m)
+	})
+}
+
+func unhealthy(c *state.Cluster) string {
+	return cmp.Or(c.UnhealthyVoters(), "etcd does not respond: "+c.Etcd.Err)
+}

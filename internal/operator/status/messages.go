@@ -1,0 +1,49 @@
+package status
+
+import (
+	"strings"
+
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+const (
+	// MaxMessage bounds the messages of conditions, in bytes.
+	MaxMessage = 2000
+	// MaxNote bounds the notes of events, in bytes: Kubernetes takes 1024.
+	MaxNote = 980
+	// briefMessage is the length in bytes up to which a message is easy to read during an incident.
+	briefMessage = 300
+)
+
+// stableMessage fits a message into a condition, and removes details that differ between attempts.
+func stableMessage(message string) string { return state.Truncate(state.Lasting(message), MaxMessage) }
+
+// joinMessages appends the problems to the sentences, without repeating anything. A problem of several sentences has
+// advice, and is appended if the condition can hold it. A single sentence is a mere detail, which only completes
+// another one to a brief message.
+func joinMessages(sentences []string, problems reasons.Problems) string {
+	for _, p := range problems {
+		message, more := reasons.Join(sentences...), p.Sentences()
+		length := len(reasons.Join(message, p.Text()))
+		switch {
+		case message == "":
+		case strings.Contains(message, p.Text()), length > MaxMessage:
+			continue
+		case len(more) == 1 && (length > briefMessage || len(sentences) > 1):
+			continue
+		}
+		sentences = append(sentences, more...)
+	}
+	return reasons.Join(sentences...)
+}
+
+// DescribeStep describes the step, and adds its reason unless the step already includes it.
+func DescribeStep(d plan.Decision) string {
+	step := d.Step.String()
+	if d.Reason == "" || strings.Contains(step, d.Reason) {
+		return state.Truncate(step, MaxNote)
+	}
+	return state.Truncate(step+": "+d.Reason, MaxNote)
+}

@@ -1,0 +1,164 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// lingeringBlockers returns the blocking causes that the Pods do not show at this moment, but that are not gone either.
+// The rules do not see them, so they affect only the status and the metrics.
+func lingeringBlockers(c *state.Cluster, known reasons.Problems) reasons.Problems {
+	var all reasons.Problems
+	for _, m := range c.Members {
+		for _, p := range c.Lingering(m) {
+			if p.Cause.NeedsAction && !listed(known, p) {
+				all = append(all, p.Blocking())
+			}
+		}
+	}
+	return all
+}
+
+// explainMissingQuorum replaces QuorumLost where it would mislead: while the members of a hibernated cluster start, and
+// while the operator cannot reach them. No other reason is ever replaced.
+func explainMissingQuorum(c *state.Cluster, reported reasons.Problems) reasons.Problems {
+	all := slices.Clone(reported)
+	for i, p := range all {
+		switch {
+		case p.Kind != reasons.KindBlocker || p.Reason != v1alpha1.ReasonQuorumLost:
+		case waking(c):
+			all[i].Reason = v1alpha1.ReasonWaking
+		case p.Cause == nil && quorumUnknown(c):
+			all[i] = p.ShownAs(v1alpha1.ReasonObservationFailed, available(c).Message)
+		}
+	}
+	return all
+}
+
+// waits lists what status.waits shows, in order: the warnings and blockers, what keeps Pods from running, the outage
+// that follows from those, the waits that end at a fixed time, and other histories.
+func waits(c *state.Cluster, d plan.Decision, problems reasons.Problems) reasons.Problems {
+	outage := outageProblem(c)
+	// A possible cause is reported no later than the outage, whose own advice is only general.
+	inTime := func(p reasons.Problem) reasons.Problem {
+		if outage == nil || outage.Cause.GracePeriod == 0 {
+			return p
+		}
+		return p.Within(outage.Cause.GracePeriod)
+	}
+	all, awaited := problems.Warnings(), reasons.Problems{}
+	for _, p := range problems.Blockers() {
+		switch {
+		case p.Cause == reasons.AwaitedMember:
+			awaited = append(awaited, p)
+		case p.Reason == v1alpha1.ReasonActionFailed:
+			all = append(all, inTime(p))
+		default:
+			all = append(all, p)
+		}
+	}
+	for _, p := range memberProblems(c, all) {
+		all = append(all, inTime(p))
+	}
+	for _, p := range append(helperProblems(c), outage, reloadProblem(c, d)) {
+		if p != nil {
+			all = append(all, *p)
+		}
+	}
+	return slices.Concat(all, awaited, otherHistories(c))
+}
+
+// memberProblems lists what keeps the members' Pods from running, in addition to the known problems.
+func memberProblems(c *state.Cluster, known reasons.Problems) reasons.Problems {
+	var all reasons.Problems
+	for _, m := range c.Members {
+		lingering := slices.DeleteFunc(c.Lingering(m), func(p reasons.Problem) bool { return listed(known, p) })
+		exact := slices.ContainsFunc(lingering, func(p reasons.Problem) bool { return reasons.AboutImage(p.Cause.Reason) })
+		if p := c.Problem(m); p != nil && (!p.Vague || !exact) {
+			all = append(all, *p)
+		} else {
+			all = append(all, lingering...)
+		}
+	}
+	return all
+}
+
+// listed reports whether the list has a problem with the same reason for the same member.
+func listed(list reasons.Problems, p reasons.Problem) bool {
+	return slices.ContainsFunc(list, func(l reasons.Problem) bool {
+		return l.Cause != nil && l.Member == p.Member && l.Cause.Reason == p.Cause.Reason
+	})
+}
+
+// reloadProblem asks for the clients to reload the CA before a rotation continues; nil if none waits for them.
+func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
+	if d.ClientsMustLoad == "" {
+		return nil
+	}
+	p := reasons.ClientsMustReload.About(resources.ClientSecretName(c.Object.Name)).Do(fmt.Sprintf(
+		"%s, then run kubectl annotate --overwrite etcdclusters.quorate.dev %s -n %s %s=%s",
+		reasons.ClientsMustReload.Action, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
+		d.ClientsMustLoad))
+	p.Deadline = d.ClientsDeadline
+	return &p
+}
+
+// helperProblems lists the problems of the Pods that inspect volumes after a quorum loss, and that restore data.
+func helperProblems(c *state.Cluster) []*reasons.Problem {
+	var all []*reasons.Problem
+	for _, i := range c.Inspections {
+		all = append(all, i.Problem)
+	}
+	if r := c.Underway(); r != nil && r.Salvage != nil {
+		all = append(all, r.Salvage.Problem)
+	}
+	return all
+}
+
+// outageProblem reports that clients cannot write, or that the operator cannot determine whether they can. It is nil if
+// they can, or if the downtime is intended.
+func outageProblem(c *state.Cluster) *reasons.Problem {
+	if c.NamespaceDeleting || !c.Object.DeletionTimestamp.IsZero() {
+		return nil
+	}
+	switch available(c).Reason {
+	case v1alpha1.ReasonQuorumLost:
+		if plan.QuorumLoss(c) != nil || len(c.Inspections) > 0 {
+			return nil // the plan says how to recover, or soon will
+		}
+		p := reasons.QuorumLost.With(unhealthy(c)).Do(plan.Remedy(c))
+		withPods := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return m.Pod == nil })
+		if ptr.Deref(c.Object.Spec.Paused, false) && len(withPods) < quorum.Majority(len(c.Voters())) {
+			return new(p.Within(0)) // nothing recreates the Pods, so the outage cannot end by itself
+		}
+		return &p
+	case v1alpha1.ReasonObservationFailed:
+		return new(reasons.Unreachable.With(unhealthy(c)))
+	default:
+		return nil
+	}
+}
+
+// otherHistories repeats what the cluster's EtcdArchives report, because a cluster that started empty after a disaster
+// otherwise looks healthy. It is silent during a restore, and about the cluster that a restore replaced.
+func otherHistories(c *state.Cluster) reasons.Problems {
+	if c.Latch == nil || c.Underway() != nil {
+		return nil
+	}
+	var all reasons.Problems
+	for _, w := range c.OtherHistories {
+		if reasons.MayBeAbout(w, resources.FormatID(c.Latch.ClusterID)) {
+			all = append(all, reasons.OfWait(w))
+		}
+	}
+	return all
+}

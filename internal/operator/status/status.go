@@ -1,0 +1,183 @@
+// Package status turns an observation and its problems into the status of an EtcdCluster. It is pure. Of has the whole
+// sequence, problems.go everything that is added to the rules' problems or reworded, and conditions.go the conditions.
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/quorum"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/plan"
+)
+
+// Report is what the operator says about a cluster.
+type Report struct {
+	Status v1alpha1.EtcdClusterStatus
+	// Problems are those behind the conditions, with the reasons that the rules gave them.
+	Problems reasons.Problems
+}
+
+// Of computes the whole status. outside are the problems that no rule can know, such as a request that failed. The
+// status holds only stable values, so an idle cluster gets the same one every time, and no write.
+func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
+	s := *c.Object.Status.DeepCopy()
+	s.ObservedGeneration = ptr.To(c.Object.Generation)
+	setCluster(&s, c)
+	setAccess(&s, c.Authentication)
+	s.QuorumLoss = quorumLossStatus(c)
+
+	reported := slices.Concat(outside.Blockers(), lingeringBlockers(c, d.Problems), d.Problems, outside.Warnings())
+	problems := explainMissingQuorum(c, reported)
+	s.Waits = reasons.Waits(c.Now, waits(c, d, problems), c.Object.Status.Waits)
+	s.TakeOver = takeOverStatus(c, problems)
+	setTLS(&s, c, d)
+
+	isReady, progress := ready(c, d, problems.Blockers()), progressing(d, problems)
+	if isReady.Reason == v1alpha1.ReasonPaused && pausedAtRest(c) {
+		isReady.Status = metav1.ConditionTrue
+	}
+	progress.Message = cmp.Or(progress.Message, isReady.Message) // the plugin shows it only if it says more than Ready
+	conditions := []metav1.Condition{
+		reasons.ActionRequired(s.Waits), isReady, available(c), progress, degraded(c, d, problems.Blockers(), s.Waits),
+	}
+	if c.TLS != nil {
+		conditions = append(conditions, certificatesValid(c, problems))
+	}
+	for _, cond := range conditions {
+		cond.ObservedGeneration, cond.Message = c.Object.Generation, stableMessage(cond.Message)
+		meta.SetStatusCondition(&s.Conditions, cond)
+	}
+	return Report{Status: s, Problems: reported}
+}
+
+// setCluster sets the identity, the version, the members and the quorum.
+func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
+	s.Selector = ptr.To(resources.Selector(c.Object.Name).String())
+	s.Version = ptr.To(version(c))
+	if c.Latch != nil {
+		s.ClusterID = ptr.To(resources.FormatID(c.Latch.ClusterID))
+	}
+	served := len(c.Object.Status.Endpoints) > 0
+	if c.Latch == nil && len(c.Members) == 0 && !served || c.Latch != nil && (c.Etcd.Listed || !c.Formed()) {
+		setMembership(s, c)
+	}
+	s.Leader = nilWhenEmpty(c.LeaderName())
+	s.Members = members(c)
+	quorumStatus(s, c)
+}
+
+// setAccess sets the status fields for authentication and users.
+func setAccess(s *v1alpha1.EtcdClusterStatus, a state.Authentication) {
+	s.Authentication, s.Users = nil, a.Users.DeepCopy()
+	if a.Enabled {
+		s.Authentication = new(v1alpha1.AuthenticationEnabled)
+	}
+}
+
+// setMembership sets what depends on the membership. While the members cannot be listed, the last known values stay.
+func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
+	s.Endpoints = nil
+	listed := int32(0)
+	for _, m := range c.Voters() {
+		if m.Listed {
+			listed++
+		}
+		if c.Formed() {
+			s.Endpoints = append(s.Endpoints, resources.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
+		}
+	}
+	s.Replicas = &listed
+}
+
+func quorumStatus(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
+	v := quorum.Project(plan.QuorumMembers(c), quorum.Change{})
+	if known := knownVoters(c); v.Voters < known {
+		v.Voters, v.Required = known, quorum.Majority(known)
+	}
+	s.ReadyReplicas = ptr.To(int32(v.Healthy))
+	s.Quorum = &v1alpha1.QuorumStatus{
+		Voters: ptr.To(int32(v.Voters)), Healthy: ptr.To(int32(v.Healthy)), Required: ptr.To(int32(v.Required)),
+		FailureTolerance: ptr.To(int32(v.FailureTolerance())), Summary: fmt.Sprintf("%d/%d", v.Healthy, v.Voters),
+		MajorityNode: nilWhenEmpty(c.Crowded()), MajorityZone: nilWhenEmpty(c.CrowdedZone()),
+	}
+}
+
+// knownVoters is the last known number of voters while the members cannot be listed; else 0.
+func knownVoters(c *state.Cluster) int {
+	q := c.Object.Status.Quorum
+	switch {
+	case c.Latch != nil && (c.Etcd.Listed || !c.Latch.Formed):
+		return 0
+	case q != nil:
+		return int(ptr.Deref(q.Voters, 0))
+	case c.Latch != nil:
+		return c.Latch.Size
+	default:
+		return 0
+	}
+}
+
+// version is the lowest version that a member runs, or the chosen version before the first member has started.
+func version(c *state.Cluster) string {
+	lowest := ""
+	for _, m := range c.Members {
+		if m.Probe.Answered && (lowest == "" || state.Older(m.Probe.Version, lowest)) {
+			lowest = m.Probe.Version
+		}
+	}
+	if lowest != "" {
+		return lowest
+	}
+	if v := ptr.Deref(c.Object.Status.Version, ""); v != "" && c.Formed() {
+		return v
+	}
+	return c.Version()
+}
+
+func members(c *state.Cluster) []v1alpha1.MemberStatus {
+	var list []v1alpha1.MemberStatus
+	for _, m := range c.Members {
+		st := v1alpha1.MemberStatus{
+			Name: m.Name, ID: ptr.To(resources.FormatID(m.ID)), Role: role(c, m),
+			Health: v1alpha1.MemberHealth(m.Health.String()), Message: nilWhenEmpty(state.Truncate(m.Reason, 1000)),
+		}
+		if m.Volume != nil {
+			st.Volume, st.Version = &m.Volume.Name, nilWhenEmpty(m.Volume.Version)
+		}
+		if m.Pod != nil {
+			st.Node, st.Version = nilWhenEmpty(m.Pod.Node), nilWhenEmpty(m.Pod.Version)
+		}
+		if m.Probe.Answered {
+			st.Version = &m.Probe.Version
+		}
+		list = append(list, st)
+	}
+	return list
+}
+
+func role(c *state.Cluster, m state.Member) v1alpha1.MemberRole {
+	switch {
+	case !c.Formed():
+		return v1alpha1.RoleStarting
+	case m.Learner:
+		return v1alpha1.RoleLearner
+	default:
+		return v1alpha1.RoleVoter
+	}
+}
+
+func nilWhenEmpty(s string) *string {
+	if s == "" {
+		return nil
+	}
+	return &s
+}
