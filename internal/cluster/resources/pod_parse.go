@@ -113,6 +113,7 @@ func readContainer(pod *corev1.Pod, p *state.Pod) {
 	}
 	if p.Waiting == podInitializing {
 		p.Waiting = initializing(pod)
+		p.Initializing = p.Waiting != containerCreating
 	}
 }
 

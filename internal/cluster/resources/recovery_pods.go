@@ -82,8 +82,8 @@ func ParseInspection(pod *corev1.Pod) state.Inspection {
 	at, waiting := result(pod, &report)
 	if at != nil {
 		i.At, i.Report = at.Time, &report
-	} else if waiting != "" {
-		i.Waiting = waiting
+	} else if waiting.text != "" {
+		i.Waiting = waiting.text
 	}
 	return i
 }
@@ -149,11 +149,11 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	at, waiting := result(pod, &report)
 	if at != nil {
 		s.Report, s.Ended = &report, at.Time
-	} else if waiting != "" {
-		s.Waiting = waiting
+	} else if waiting.text != "" {
+		s.Waiting, s.Uncreated = waiting.text, waiting.uncreated
 	}
-	if failure, failed := strings.CutPrefix(waiting, failedPrefix); failed {
-		s.Failure = state.Lasting(strings.Join(strings.Fields(failure), " "))
+	if waiting.exit != nil {
+		s.Failure = state.Lasting(strings.Join(strings.Fields(waiting.exit.Message), " "))
 		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
 			exit := lastExit(&status)
 			return exit != nil && exit.Code == state.ExitRefused
@@ -165,39 +165,47 @@ func ParseSalvage(pod *corev1.Pod) state.Salvage {
 	return s
 }
 
-// failedPrefix introduces the error with which a helper's program exited.
-const failedPrefix = "it failed: "
+// helperWait is why a helper Pod has no result.
+type helperWait struct {
+	text string
+	// exit is set if its program failed.
+	exit *state.Exit
+	// uncreated means that its containers are not created yet.
+	uncreated bool
+}
 
 // killed is the exit code after SIGKILL, which the kernel sends to a process that exceeds its memory limit.
 const killed = 137
 
 // result returns the message and exit time of a helper Pod's container if it succeeded, or else why it failed or has
 // not finished.
-func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting string) {
+func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting helperWait) {
 	for i, status := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
 		switch w := status.State.Waiting; {
 		case w == nil, w.Reason == "":
 		case w.Reason != podInitializing && w.Reason != containerCreating:
-			waiting = "container " + describe(status)
+			waiting = helperWait{text: "container " + describe(status)}
 		case i == 0: // a Secret that it mounts may not exist, which no status says
-			waiting = fmt.Sprintf("its containers are not created yet. If this persists, check its events: kubectl -n %s "+
-				"describe pod %s", pod.Namespace, pod.Name)
+			waiting = helperWait{uncreated: true, text: fmt.Sprintf("its containers are not created yet. If this persists, "+
+				"check its events: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)}
 		}
 		exit := lastExit(&status)
 		switch {
 		case exit == nil:
 		case exit.Code == killed:
-			waiting = "it was killed, probably because it ran out of memory (podTemplate.spec.resources.limits.memory)"
+			waiting = helperWait{text: "it was killed, probably because it ran out of memory " +
+				"(podTemplate.spec.resources.limits.memory)"}
 		case strings.Contains(exit.Message, "exec format error"):
-			waiting = "its image does not match the node's CPU architecture: deploy the operator with a multi-arch " +
-				"image (README, Install)"
+			waiting = helperWait{text: "its image does not match the node's CPU architecture: deploy the operator with a " +
+				"multi-arch " +
+				"image (README, Install)"}
 		case exit.Code != 0:
-			waiting = failedPrefix + exit.Message
+			waiting = helperWait{text: "it failed: " + exit.Message, exit: exit}
 		case status.Name == helperContainer:
 			if err := json.Unmarshal([]byte(exit.Message), into); err != nil {
-				return nil, "its termination message cannot be parsed: " + err.Error()
+				return nil, helperWait{text: "its termination message cannot be parsed: " + err.Error()}
 			}
-			return &metav1.Time{Time: exit.At}, ""
+			return &metav1.Time{Time: exit.At}, helperWait{}
 		}
 	}
 	return nil, waiting

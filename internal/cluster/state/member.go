@@ -232,6 +232,8 @@ type Pod struct {
 	Restarts    int
 	// Waiting is why the container or the Pod is not running yet, as Kubernetes reports it.
 	Waiting string
+	// Initializing means that etcd is waiting for an init container that has been created.
+	Initializing bool
 	// Problem is what keeps it from running and may need an administrator; nil if Kubernetes reports nothing.
 	Problem *reasons.Problem
 	// LastExit is how the container last exited; nil if it never has, other than to be restarted with its ImageAlias.

@@ -217,6 +217,8 @@ type Salvage struct {
 	Node  string
 	// Waiting is why it has not succeeded yet, as Kubernetes or the last attempt reports it.
 	Waiting string
+	// Uncreated means that the kubelet has not created its containers yet, and does not say why.
+	Uncreated bool
 	// Failure is the error of the last attempt. It stays set while the next attempt runs.
 	Failure string
 	// Refused reports whether that attempt exited with ExitRefused.

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -15,7 +14,7 @@ import (
 // container of the restored Pod.
 func beingFilled(m state.Member) bool {
 	p := m.Pod
-	return m.Rebound() && p != nil && !p.Finished && !p.Terminating && strings.HasPrefix(p.Waiting, "init container ")
+	return m.Rebound() && p != nil && !p.Finished && !p.Terminating && p.Initializing
 }
 
 // reboundNotice says which members are on rebound volumes.

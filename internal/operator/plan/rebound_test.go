@@ -35,6 +35,7 @@ func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 	unbound := func(m *state.Member) { m.Volume.PersistentVolume = "" }
 	filling := func(m *state.Member) {
 		m.Probe, m.Pod.Running, m.Pod.Ready, m.Pod.Waiting = state.Probe{}, false, false, "init container restore-wait runs"
+		m.Pod.Initializing = true
 	}
 	for name, b := range map[string]*statetest.Builder{
 		"with their Pods":          restoredWithPods(),

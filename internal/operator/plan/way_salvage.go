@@ -125,7 +125,7 @@ func (w *walk) awaitSalvage(r *state.Recovery) {
 	case waiting == "":
 		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).Blocking(everything))
 		return
-	case r.Kind() == state.KindTakeover && strings.HasPrefix(waiting, "its containers are not created yet"):
+	case r.Kind() == state.KindTakeover && r.Salvage.Uncreated:
 		w.report(reasons.Wait(words.Activity, "Pod "+r.Salvage.Pod+" is about to "+words.Fill).Blocking(everything))
 		w.report(reasons.MemberNotStarting.With("Pod " + r.Salvage.Pod + " cannot " + words.Fill + " yet: " + waiting).Do(do))
 		return
