@@ -5,15 +5,12 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
-
-	"github.com/quorate/quorate/internal/cluster/reasons"
 )
 
 const (
@@ -77,30 +74,6 @@ func TestHealth(t *testing.T) {
 					t.Error(diff)
 				}
 			})
-		}
-	}
-}
-
-func TestHealth_DegradedWhenActionRequired(t *testing.T) {
-	t.Parallel()
-	source, err := os.ReadFile("../../api/v1alpha1/conditions.go")
-	if err != nil {
-		t.Fatal(err)
-	}
-	all := regexp.MustCompile(`Reason\w+\s*= "(\w+)"`).FindAllSubmatch(source, -1)
-	if len(all) == 0 {
-		t.Fatal("the API has no reasons")
-	}
-	for _, found := range all {
-		reason := string(found[1])
-		got := healthOf(t, "EtcdCluster", map[string]any{
-			"metadata": map[string]any{"generation": 1.0},
-			"status": map[string]any{"observedGeneration": 1.0, "conditions": []any{
-				map[string]any{"type": "Ready", "status": "False", "reason": reason, "message": "why"},
-			}},
-		})
-		if (got.Status == "Degraded") != reasons.Of(reason).NeedsAction {
-			t.Errorf("a cluster with the reason %s is %s", reason, got.Status)
 		}
 	}
 }

@@ -19,8 +19,6 @@ const (
 	NothingUrgent = "nothing urgent"
 	// AsTold is the advice to show when the message already contains the instructions.
 	AsTold = "follow the instructions in the message"
-	// patience is how long quorum may be lost before action is required. Restarting members are back by then.
-	patience = time.Minute
 	// fleeting is how long a problem is left out if it may clear by itself. Most changes cause some for a few seconds.
 	fleeting = 15 * time.Second
 )
@@ -47,7 +45,7 @@ func (c *Cluster) setHeadline(k Known, obj *v1alpha1.EtcdCluster) {
 	if !since.LastTransitionTime.IsZero() {
 		c.Since = ptr.To(since.LastTransitionTime.Time)
 	}
-	c.callPerson(k, obj, conditions)
+	c.callPerson(obj, conditions)
 	if quiet, silent := silentSince(k, obj); silent {
 		c.unwatch(k, quiet)
 	}
@@ -121,11 +119,8 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 }
 
 // callPerson sets the required action from the ActionRequired condition.
-func (c *Cluster) callPerson(k Known, obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
-	action, known := conditions[v1alpha1.ConditionActionRequired]
-	switch {
-	case !known && len(conditions) > 0:
-		c.callAsFormerly(k, obj, conditions)
+func (c *Cluster) callPerson(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
+	switch action := conditions[v1alpha1.ConditionActionRequired]; {
 	case ptr.Deref(obj.Status.ObservedGeneration, 0) < obj.Generation:
 		c.Advice = "wait for the operator to process the latest change"
 	case action.Status == metav1.ConditionTrue:
@@ -167,31 +162,6 @@ func (c *Cluster) callFor(waits []v1alpha1.Wait, action metav1.Condition) {
 		if ptr.Deref(w.ActionRequired, false) {
 			c.Also = append(c.Also, strings.TrimSpace(w.Message+". "+ptr.Deref(w.Action, "")))
 		}
-	}
-}
-
-// callAsFormerly derives the required action for operator versions without ActionRequired.
-func (c *Cluster) callAsFormerly(k Known, obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) {
-	for _, name := range []string{
-		v1alpha1.ConditionProgressing, v1alpha1.ConditionDegraded, v1alpha1.ConditionCertificatesValid,
-		v1alpha1.ConditionReady,
-	} {
-		if cond := conditions[name]; reasons.Of(cond.Reason).NeedsAction {
-			c.tell(cond)
-			c.act(AsTold)
-			return
-		}
-	}
-	loss := obj.Status.QuorumLoss
-	switch away := c.Since != nil && k.Time.Sub(*c.Since) > patience; {
-	case loss != nil && !ptr.Deref(loss.Recovering, false):
-		c.tell(conditions[v1alpha1.ConditionAvailable])
-		c.act(fmt.Sprintf("bring a missing member back, or review the plan: kubectl quorate recover %s -n %s", c.Name,
-			c.Namespace))
-	case c.State == Down && away:
-		c.act("bring the nodes and volumes back: no data is lost while a majority of the volumes exist")
-	case c.State == Unknown && away:
-		c.act("check that the operator can reach the members, and do not delete anything")
 	}
 }
 

@@ -3,7 +3,6 @@ package viewtest
 import (
 	"time"
 
-	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
@@ -112,14 +111,14 @@ var Scenes = map[string]Scene{
 	"waiting-for-a-person": {State: view.Degraded, Act: true, Health: 1, Change: func(
 		k *view.Known, c *v1alpha1.EtcdCluster,
 	) {
-		// An earlier operator wrote this status, so it has that operator's wording.
+		// The message includes the advice, so the wait has no action.
 		message := "demo-2 is lost: its volume is gone. spec.repair.mode is Manual: to have it replaced, run " +
 			"kubectl annotate --overwrite etcdclusters.quorate.dev demo -n shop " +
 			"quorate.dev/replace-member=8e9e05c521646942; see " +
 			"https://github.com/quorate/quorate/blob/v0.2.0/docs/runbooks/member-lost.md#memberlost"
 		fail(k, "is not running yet", 2)
 		c.Spec.Repair = &v1alpha1.RepairSpec{Mode: ptr.To(v1alpha1.RepairManual)}
-		formerly(c)
+		call(c, v1alpha1.Wait{Reason: v1alpha1.ReasonMemberLost, Message: message})
 		set(c, v1alpha1.ConditionProgressing, "True", v1alpha1.ReasonMemberLost, message)
 		set(c, v1alpha1.ConditionDegraded, "True", v1alpha1.ReasonMemberLost, message)
 	}},
@@ -247,11 +246,6 @@ func call(c *v1alpha1.EtcdCluster, waits ...v1alpha1.Wait) {
 	}
 	c.Status.Waits = waits
 	set(c, v1alpha1.ConditionActionRequired, "True", waits[0].Reason, waits[0].Message)
-}
-
-// formerly converts the status to the status of an earlier operator, which has no ActionRequired condition.
-func formerly(c *v1alpha1.EtcdCluster) {
-	meta.RemoveStatusCondition(&c.Status.Conditions, v1alpha1.ConditionActionRequired)
 }
 
 func archive(name string) v1alpha1.EtcdArchive {

@@ -7,32 +7,8 @@ for _, condition in ipairs(obj.status.conditions or {}) do
     conditions[condition.type] = condition
 end
 
--- Operator versions without ActionRequired report the same through these reasons.
-local needsPerson = {
-    ActionFailed = true,
-    AuthRequired = true,
-    CertificateProblem = true,
-    InvalidSpec = true,
-    MemberLost = true,
-    OwnershipConflict = true,
-    RestoreRefused = true,
-    UnmanagedMember = true,
-    VersionRefused = true,
-    VolumeFull = true,
-    VolumeGrowthRefused = true,
-    VolumeRebound = true,
-    VolumeWiped = true,
-    WrongClusterID = true,
-}
-
 local action = conditions.ActionRequired
-if action == nil then
-    for _, kind in ipairs({ "Ready", "Progressing", "CertificatesValid" }) do
-        if conditions[kind] ~= nil and needsPerson[conditions[kind].reason] then
-            return { status = "Degraded", message = conditions[kind].message }
-        end
-    end
-elseif action.status == "True" then
+if action ~= nil and action.status == "True" then
     return { status = "Degraded", message = action.message }
 end
 

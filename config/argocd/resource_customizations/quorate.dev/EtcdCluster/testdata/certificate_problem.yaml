@@ -11,6 +11,12 @@ spec:
 status:
   clusterID: b7e174d3075668a1
   conditions:
+  - lastTransitionTime: '2026-12-21T08:06:58Z'
+    message: Secret demo-ca has no certificate in ca.crt
+    observedGeneration: 1
+    reason: CertificateProblem
+    status: 'True'
+    type: ActionRequired
   - lastTransitionTime: '2026-12-21T08:07:02Z'
     message: the only member is healthy
     observedGeneration: 1

@@ -18,6 +18,12 @@ status:
     message: 'nothing is restored, and no member is started: there is no EtcdArchive missing in this namespace. Create it, or set spec.restore.from.archive to the location of the backup; see https://github.com/quorate/quorate/blob/main/docs/runbooks/stuck-change.md#restorerefused'
     observedGeneration: 1
     reason: RestoreRefused
+    status: 'True'
+    type: ActionRequired
+  - lastTransitionTime: '2026-12-21T08:06:58Z'
+    message: 'nothing is restored, and no member is started: there is no EtcdArchive missing in this namespace. Create it, or set spec.restore.from.archive to the location of the backup; see https://github.com/quorate/quorate/blob/main/docs/runbooks/stuck-change.md#restorerefused'
+    observedGeneration: 1
+    reason: RestoreRefused
     status: 'False'
     type: Ready
   - lastTransitionTime: '2026-12-21T08:06:58Z'
