@@ -22,9 +22,10 @@ type scenario struct {
 	cluster *statetest.Builder
 	// step that is done now; nil when none may be.
 	step plan.Step
-	// blocked is what is waited for, in order, each as "Reason: part of the message".
+	// blocked are the blockers in order, each as "Reason" or "Reason: part | part". The parts are what the message must
+	// contain: names, figures, fields and commands. Use wording only if nothing else tells two problems apart.
 	blocked []string
-	// pending is what continues in the background, in the same format.
+	// pending are the notes, in the same format.
 	pending []string
 	// mustLoad is what clients have to load.
 	mustLoad string
@@ -102,8 +103,9 @@ func blockedDiffer(want []string, got reasons.Problems) string {
 		return fmt.Sprintf("%d entries, want %d", len(got), len(want))
 	}
 	for i, w := range want {
-		reason, message, _ := strings.Cut(w, ": ")
-		if got[i].Reason != reason || !strings.Contains(got[i].Text(), message) {
+		reason, parts, _ := strings.Cut(w, ": ")
+		missing := func(part string) bool { return !strings.Contains(got[i].Text(), part) }
+		if got[i].Reason != reason || slices.ContainsFunc(strings.Split(parts, " | "), missing) {
 			return fmt.Sprintf("entry %d differs", i+1)
 		}
 	}
