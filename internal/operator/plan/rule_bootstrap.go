@@ -59,8 +59,8 @@ func restoreLatch(w *walk) {
 	}
 	if len(records) > 1 {
 		w.report(reasons.Wait(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+byBootstrap(c)).
-			Do(fmt.Sprintf("Restore the ConfigMap %s, or choose one cluster and %s the other PVCs, which keeps their data",
-				resources.LatchName(c.Object.Name), unlabel)).Blocking(everything))
+			Do("Restore the ConfigMap " + resources.LatchName(c.Object.Name) + ", or choose one cluster and " + unlabel +
+				" the other PVCs, which keeps their data").Blocking(everything))
 		return
 	}
 	for o := range records {
@@ -230,6 +230,6 @@ func (w *walk) reportDeferredVersion() {
 		return // the same, or refused anyway
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonBootstrapping,
-		fmt.Sprintf("etcd %s will be used once the cluster has formed with %s", wanted, has)).
-		Then(fmt.Sprintf("If %s does not start, set spec.version to another release of %s", has, state.Minor(has))))
+		"etcd "+wanted+" will be used once the cluster has formed with "+has).
+		Then("If " + has + " does not start, set spec.version to another release of " + state.Minor(has)))
 }

@@ -42,11 +42,10 @@ func (w *walk) renewalAsked() time.Time {
 	case err != nil:
 		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a timestamp",
 			v1alpha1.AnnotationRenewCertificates, asked)).
-			Then(fmt.Sprintf("Set it to a value such as %s, or remove it", w.c.Now.UTC().Format(time.RFC3339))))
+			Then("Set it to a value such as " + w.c.Now.UTC().Format(time.RFC3339) + ", or remove it"))
 	case !w.c.TLS.Managed:
-		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s has no effect because the "+
-			"operator does not issue the certificates: remove it, and renew them at their issuer",
-			v1alpha1.AnnotationRenewCertificates)))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, "the annotation "+v1alpha1.AnnotationRenewCertificates+
+			" has no effect because the operator does not issue the certificates: remove it, and renew them at their issuer"))
 	case w.c.Now.Before(at):
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"certificate renewal is scheduled for "+at.UTC().Format(time.RFC3339)))
@@ -168,8 +167,9 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 	if why := cert.Source.NotIssued; why != "" {
 		advice = "Fix its renewal: " + why
 	}
-	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the certificate in Secret %s, or a CA in its "+
-		"chain, expires at %s", cert.Secret, end.UTC().Format(time.RFC3339))).Then(advice))
+	w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+		"the certificate in Secret "+cert.Secret+", or a CA in its chain, expires at "+end.UTC().Format(time.RFC3339)).
+		Then(advice))
 }
 
 // trust publishes the members' CA bundle, and deletes bundles that no Pod mounts anymore. Invariant: a ConfigMap that a

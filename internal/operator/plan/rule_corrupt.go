@@ -42,7 +42,7 @@ func (w *walk) unknownAlarm(a state.Alarm) {
 	}
 	w.report(reasons.UnknownAlarm.About(a.Type))
 	w.report(reasons.Wait(v1alpha1.ReasonAlarm,
-		fmt.Sprintf("etcd has raised the alarm %s for %s, which this operator does not recognize", a.Type, a.Member)).
+		"etcd has raised the alarm "+a.Type+" for "+a.Member+", which this operator does not recognize").
 		Then("Until it is disarmed, only lost members are replaced, and no volume is deleted").Blocking(forbidden))
 }
 
@@ -50,34 +50,27 @@ func (w *walk) unknownAlarm(a state.Alarm) {
 // alarm is then disarmed. What a majority cannot settle is left to an administrator.
 func (w *walk) corruption(a state.Alarm) {
 	c := w.c
+	alarm := func(what string) reasons.Problem {
+		return reasons.Wait(v1alpha1.ReasonAlarm, "etcd reports "+a.Type+what).About(reasons.Corruption)
+	}
+	unsettled := alarm(" for " + a.Member + " and is rejecting writes").Blocking(membership | cleanup)
 	wrong := membersThat(c, func(m state.Member) bool { return (a.ID == 0 || a.ID == m.ID) && corrupt(c, m) })
 	switch {
 	case recoveredWith(c, a):
 		w.report(reasons.DataDiffers.About(a.Member).Do("Check the data, and run etcdctl alarm disarm to accept it"))
-		w.report(reasons.Wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes", a.Type,
-			a.Member)).About(reasons.Corruption).
-			Then("The cluster was recovered from the data of one member, and that data may be corrupt").
-			Blocking(membership | cleanup))
+		w.report(unsettled.Then("The cluster was recovered from the data of one member, and that data may be corrupt"))
 	case overcome(c, a):
-		w.propose(cleanup, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
-			"all members hold the same data")
-		w.report(reasons.Wait(v1alpha1.ReasonAlarm,
-			fmt.Sprintf("etcd reports %s and is rejecting writes until the alarm is disarmed", a.Type)).
-			About(reasons.Corruption))
+		w.propose(cleanup, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm, "all members hold the same data")
+		w.report(alarm(" and is rejecting writes until the alarm is disarmed"))
 	case len(wrong) > 0:
-		w.report(reasons.Wait(v1alpha1.ReasonAlarm,
-			fmt.Sprintf("etcd reports %s: the data of %s differs from the majority's", a.Type, namesOf(wrong))).
-			About(reasons.Corruption).Then("etcd rejects writes until that member is replaced"))
+		w.report(alarm(": the data of " + namesOf(wrong) + " differs from the majority's").
+			Then("etcd rejects writes until that member is replaced"))
 	case c.Etcd.Hashing && (a.ID == 0 || !majorityAgrees(c)):
-		w.report(reasons.Wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes", a.Type,
-			a.Member)).About(reasons.Corruption).Then("The operator is comparing the members' data").
-			Blocking(membership | cleanup))
+		w.report(unsettled.Then("The operator is comparing the members' data"))
 	default:
 		w.report(reasons.DataDiffers.About(a.Member).Do(corruptionAdvice(c)))
-		w.report(reasons.Wait(v1alpha1.ReasonAlarm, fmt.Sprintf("etcd reports %s for %s and is rejecting writes", a.Type,
-			a.Member)).About(reasons.Corruption).
-			Then(fmt.Sprintf("The hashes of %d of %d voters agree, which does not show whose data is wrong", c.Agreeing(),
-				len(c.Voters()))).Blocking(membership | cleanup))
+		w.report(unsettled.Then(fmt.Sprintf("The hashes of %d of %d voters agree, which does not show whose data is wrong",
+			c.Agreeing(), len(c.Voters()))))
 	}
 }
 
@@ -123,7 +116,7 @@ func keptEvidence(w *walk) {
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Evidence && v.Retired {
 			w.report(reasons.Note(v1alpha1.ReasonAlarm,
-				fmt.Sprintf("the PVC %s of a removed member is kept because its data is corrupt or made etcd crash", v.Name)).
+				"the PVC "+v.Name+" of a removed member is kept because its data is corrupt or made etcd crash").
 				About(reasons.Corruption).Then("Delete the PVC when you no longer need it"))
 		}
 	}

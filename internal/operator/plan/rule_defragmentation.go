@@ -48,8 +48,8 @@ func defragmentation(w *walk) {
 	}
 	if opens.After(c.Now) {
 		w.wakeAfter(opens.Sub(c.Now))
-		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("%s will be defragmented when the maintenance "+
-			"window opens, at %s", namesOf(fragmented), opens.UTC().Format(time.RFC3339))))
+		w.report(reasons.Note(v1alpha1.ReasonDefragmenting, namesOf(fragmented)+" will be defragmented when the "+
+			"maintenance window opens, at "+opens.UTC().Format(time.RFC3339)))
 		return
 	}
 	w.defragmentNext(fragmented)
@@ -67,9 +67,9 @@ func (w *walk) copies() {
 			w.ensure(RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})
 		}
 		if left := m.Copies().Left; left > 0 && !w.c.DataDiffers() {
-			w.report(reasons.Note(v1alpha1.ReasonDefragmenting, fmt.Sprintf("up to %s of the volume of %s is used by files "+
-				"left over from a defragmentation", size(left), m.Name)).
-				Then(fmt.Sprintf("To move the member to a new volume, run %s", askCommand(w.c, m))))
+			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
+				"up to "+size(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
+				Then("To move the member to a new volume, run " + askCommand(w.c, m)))
 		}
 	}
 }

@@ -37,8 +37,8 @@ func downgrade(w *walk) {
 
 func (w *walk) cancelDowngrade(why string) {
 	w.propose(membership, CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
-	w.report(reasons.Wait(v1alpha1.ReasonDowngrading, fmt.Sprintf("etcd's downgrade to %s is being canceled because %s",
-		w.c.DowngradeTarget(), why)).Blocking(membership))
+	w.report(reasons.Wait(v1alpha1.ReasonDowngrading,
+		"etcd's downgrade to "+w.c.DowngradeTarget()+" is being canceled because "+why).Blocking(membership))
 	w.wakeAfter(learnerPoll)
 }
 

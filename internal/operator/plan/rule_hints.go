@@ -34,8 +34,8 @@ func spread(w *walk) {
 	if c.Spare != "" {
 		do = fmt.Sprintf("To move one, for example to node %s, run %s", c.Spare, askCommand(c, follower))
 	}
-	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("%s share %s, so its failure would break quorum",
-		strings.Join(names(together), " and "), place)).Then(do))
+	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, strings.Join(names(together),
+		" and ")+" share "+place+", so its failure would break quorum").Then(do))
 }
 
 // pullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
@@ -46,9 +46,9 @@ func pullSecrets(w *walk) {
 	if len(c.OperatorPullSecrets) == 0 || image != nil && len(image.PullSecrets) > 0 || !w.idle() {
 		return
 	}
-	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("backups and recovery run the operator's image, "+
-		"which the operator pulls with Secret %s, but this cluster has no pull Secret", c.OperatorPullSecrets[0])).
-		Then(fmt.Sprintf("Copy it to namespace %s and add it to spec.image.pullSecrets", c.Object.Namespace)))
+	w.report(reasons.Note(v1alpha1.ReasonAsSpecified, "backups and recovery run the operator's image, which the "+
+		"operator pulls with Secret "+c.OperatorPullSecrets[0]+", but this cluster has no pull Secret").
+		Then("Copy it to namespace " + c.Object.Namespace + " and add it to spec.image.pullSecrets"))
 }
 
 // logRoom warns about write-ahead logs that can fill a member's storage. It blocks nothing, and stays silent while
@@ -60,10 +60,10 @@ func logRoom(w *walk) {
 	}
 	if c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil {
 		if limit := resources.MemoryOfData(c.Object); limit > 0 {
-			w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("heavy writes can fill the memory limit of %s "+
-				"with data and get all members OOM-killed", size(limit))).
-				Then(fmt.Sprintf("Set storage.ephemeral.sizeLimit to %s or more, and resources.limits.memory above it",
-					size(resources.SmallestVolume))))
+			w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+				"heavy writes can fill the memory limit of "+size(limit)+" with data and get all members OOM-killed").
+				Then("Set storage.ephemeral.sizeLimit to " + size(resources.SmallestVolume) + " or more, and " +
+					"resources.limits.memory above it"))
 		}
 		return
 	}
@@ -72,18 +72,18 @@ func logRoom(w *walk) {
 		place, field = "ephemeral storage of "+size(storageBytes(c)), "storage.ephemeral.sizeLimit"
 	}
 	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
-		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the write-ahead log of %s can fill their %s until "+
-			"they are restarted", abbreviate(names(outgrown)), place)).
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the write-ahead log of "+abbreviate(names(outgrown))+" can fill their "+place+" until they are restarted").
 			Then("To restart them one at a time, change spec.restartedAt"))
 	}
 	switch limit := resources.LogLimit(c.Object, quotaSize(c)); {
 	case storageBytes(c) < resources.SmallestVolume:
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
-			fmt.Sprintf("heavy writes can fill %s with the write-ahead log, which crashes members", place)).
-			Then(fmt.Sprintf("Raise %s to %s or more", field, size(resources.SmallestVolume))))
+			"heavy writes can fill "+place+" with the write-ahead log, which crashes members").
+			Then("Raise " + field + " to " + size(resources.SmallestVolume) + " or more"))
 	case limit > resources.LogRoom(storageBytes(c)):
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
-			fmt.Sprintf("large requests can fill %s with the write-ahead log, which crashes members", place)).
-			Then(fmt.Sprintf("Lower or remove etcd.snapshotCount, which lets the log grow to %s", size(limit))))
+			"large requests can fill "+place+" with the write-ahead log, which crashes members").
+			Then("Lower or remove etcd.snapshotCount, which lets the log grow to " + size(limit)))
 	}
 }

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
@@ -50,8 +49,8 @@ func resize(w *walk) {
 		return
 	}
 	for _, m := range membersThat(c, isResized) {
-		w.report(reasons.Wait(v1alpha1.ReasonResizing, fmt.Sprintf("the node of %s has not resized its CPU and memory "+
-			"yet (%s)", m.Name, state.Truncate(m.Pod.Resize.Pending, maxHeard))))
+		w.report(reasons.Wait(v1alpha1.ReasonResizing, "the node of "+m.Name+" has not resized its CPU and memory yet ("+
+			state.Truncate(m.Pod.Resize.Pending, maxHeard)+")"))
 		if failure := m.Pod.Resize.Failure; failure != "" {
 			w.report(reasons.ResizeFailed.With(failure).Of(m.Name))
 		}
@@ -66,7 +65,7 @@ func resize(w *walk) {
 	for _, other := range c.Voters() {
 		if other.ID != m.ID && (other.Health != state.Healthy || !other.Pod.Ready) {
 			w.report(reasons.Wait(v1alpha1.ReasonResizing,
-				fmt.Sprintf("CPU and memory of %s will be resized once %s is healthy and ready", m.Name, other.Name)))
+				"CPU and memory of "+m.Name+" will be resized once "+other.Name+" is healthy and ready"))
 			return
 		}
 	}
@@ -96,9 +95,8 @@ func (w *walk) tellFitsNoNode() bool {
 			continue
 		}
 		w.report(reasons.NoRoom.With("the spec asks for more CPU or memory than the node of " + m.Name + " can provide"))
-		w.report(reasons.Wait(v1alpha1.ReasonResizing, fmt.Sprintf("%s cannot be resized because no known node has the "+
-			"CPU and memory that the spec asks for (%s)", m.Name, cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard),
-			whyNot(m)))).
+		w.report(reasons.Wait(v1alpha1.ReasonResizing, m.Name+" cannot be resized because no known node has the CPU and "+
+			"memory that the spec asks for ("+cmp.Or(state.Truncate(m.Pod.Resize.Pending, maxHeard), whyNot(m))+")").
 			Then("Lower podTemplate.spec.resources.requests, add a larger node, or change spec.restartedAt to restart the " +
 				"members anyway"))
 		return true

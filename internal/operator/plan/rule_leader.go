@@ -62,7 +62,7 @@ func preferredLeader(w *walk) {
 	if to == nil {
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			fmt.Sprintf("the annotation %s names %q, but no voter has this name", v1alpha1.AnnotationPreferredLeader, name)).
-			Then(fmt.Sprintf("Set it to one of %s, or remove it", strings.Join(names, ", "))))
+			Then("Set it to one of " + strings.Join(names, ", ") + ", or remove it"))
 		return
 	}
 	if !w.idle() || !c.AllVotersHealthy() {

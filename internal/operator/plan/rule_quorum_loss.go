@@ -215,8 +215,7 @@ func copyPlan(loss state.QuorumLoss) string {
 		volumes = append(volumes, s.Volume)
 	}
 	return "The logs on " + abbreviate(volumes) + " are read, and the data with the newest log is copied to a new " +
-		"volume, " +
-		"under a new cluster ID and new member IDs."
+		"volume, under a new cluster ID and new member IDs."
 }
 
 // keptVolumes are the PVCs of former members.

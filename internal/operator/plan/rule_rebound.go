@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -34,8 +32,8 @@ func reboundVolumes(w *walk) {
 		w.hold(membership | cleanup | authority | leadership) // once there is a plan, a later rule reports it
 		if examine(c).loss == nil {
 			w.report(reasons.Wait(v1alpha1.ReasonVolumeRebound, notice).
-				Do(fmt.Sprintf("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate recover %s "+
-					"-n %s", c.Object.Name, c.Object.Namespace)))
+				Do("Keep the PVCs, and once they have been inspected, review the plan: kubectl quorate recover " + c.Object.Name +
+					" -n " + c.Object.Namespace))
 		}
 	}
 }

@@ -115,8 +115,9 @@ func (w *walk) latchLostInRecovery() {
 		if left := w.c.Leftovers; len(w.c.Members)+len(left.Pods)+len(unretired(left.Volumes))+len(left.Foreign) == 0 {
 			way = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
 		}
-		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost, fmt.Sprintf("ConfigMap %s was deleted during a %s",
-			resources.LatchName(w.c.Object.Name), r.Words().Name)).Do(way).Blocking(everything))
+		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
+			"ConfigMap "+resources.LatchName(w.c.Object.Name)+" was deleted during a "+r.Words().Name).Do(way).
+			Blocking(everything))
 		w.end()
 		return
 	}

@@ -24,19 +24,19 @@ func unmetRequests(w *walk) {
 			v1alpha1.AnnotationReplaceMember, state.Truncate(asked, maxHeard))).
 			Do("Set it to one of " + memberIDs(c) + ", or remove it"))
 	case m == nil:
-		w.report(reasons.Note(v1alpha1.ReasonAsSpecified, fmt.Sprintf("the annotation %s names %s, but no member has "+
-			"this ID now", v1alpha1.AnnotationReplaceMember, asked)).
-			Then(fmt.Sprintf("That is expected after a replacement; otherwise set it to one of %s", memberIDs(c))))
+		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
+			"the annotation "+v1alpha1.AnnotationReplaceMember+" names "+asked+", but no member has this ID now").
+			Then("That is expected after a replacement; otherwise set it to one of " + memberIDs(c)))
 	case lostByRestart(c, *m): // it is replaced once all others are healthy
 	case m.Health == state.Unknown:
-		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s", m.Name, m.Reason)).
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).
 			Then("It will be replaced as requested once its health is known"))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "" && loading(c, *m):
 		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" is starting").
 			Then("It will be replaced as requested once it is healthy"))
 	case m.Health == state.Unhealthy && lossOf(c, *m).why == "":
 		// A running member that may be needed is not removed for a problem that may be temporary.
-		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, fmt.Sprintf("%s %s", m.Name, m.Reason)).
+		w.report(reasons.Wait(v1alpha1.ReasonMovingMember, m.Name+" "+m.Reason).
 			Then(fmt.Sprintf("It will be replaced as requested once it is healthy or has not been ready for %s",
 				requestPatience)))
 	}

@@ -142,15 +142,15 @@ func (w *walk) tellShrinking() {
 	case growing(c) || maxSize(c) > 0:
 		return
 	case !shrinking(c) && presentSize(c) > specSize(c):
-		w.report(reasons.Note(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s",
-			size(presentSize(c)), size(specSize(c)))).
+		w.report(reasons.Note(v1alpha1.ReasonMovingMember,
+			"the volumes are "+size(presentSize(c))+" and storage.size asks for "+size(specSize(c))).
 			Then("They will not shrink, because their size did not come from storage.size"))
 		return
 	case !shrinking(c) || fit(c) != dataTooLarge:
 		return
 	}
-	w.report(reasons.Note(v1alpha1.ReasonMovingMember, fmt.Sprintf("the volumes are %s and storage.size asks for %s",
-		size(presentSize(c)), size(specSize(c)))).
-		Then(fmt.Sprintf("Members will move to smaller volumes once the database file is below %s: delete data and "+
-			"defragment", size(shrunkLimit(c)/100*roomyPercent))))
+	w.report(reasons.Note(v1alpha1.ReasonMovingMember,
+		"the volumes are "+size(presentSize(c))+" and storage.size asks for "+size(specSize(c))).
+		Then("Members will move to smaller volumes once the database file is below " + size(shrunkLimit(c)/100*roomyPercent) +
+			": delete data and defragment"))
 }

@@ -175,7 +175,7 @@ func (w *walk) clientsLoaded(a state.Authority) bool {
 	w.d.ClientsMustLoad, w.d.ClientsDeadline = load, until
 	w.wakeAfter(until.Sub(c.Now))
 	w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
-		fmt.Sprintf("the client CA is being rotated: clients must reload Secret %s", cert.Secret)).
+		"the client CA is being rotated: clients must reload Secret "+cert.Secret).
 		Then(fmt.Sprintf("Restart those that read it once, such as kube-apiserver, then set the annotation %s=%s, or "+
 			"wait until %s%s", v1alpha1.AnnotationClientsLoaded, load, until.UTC().Format(time.RFC3339), delayed)))
 	return false

@@ -1,8 +1,6 @@
 package plan
 
 import (
-	"fmt"
-
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources"
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -13,8 +11,7 @@ import (
 // whose member list would become outdated.
 func (w *walk) updatePeerURL(m state.Member, activity, why string) {
 	if first := beforePeerURL(w.c, m); first != "" {
-		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be restarted because %s", m.Name, why)).
-			Then(fmt.Sprintf("First, %s", first)))
+		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Then("First, " + first))
 		return
 	}
 	if w.mayInterrupt(m, activity, why) {

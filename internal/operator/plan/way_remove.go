@@ -15,8 +15,8 @@ import (
 func (w *walk) remove(m state.Member, activity, why string) {
 	c := w.c
 	if verdict := w.project(quorum.Remove, m.ID); !verdict.Allowed {
-		w.report(reasons.Wait(activity, fmt.Sprintf("%s cannot be removed yet: %s", m.Name, verdict.Reason)).
-			Then(fmt.Sprintf("It must be removed because %s", why)).Blocking(membership))
+		w.report(reasons.Wait(activity, m.Name+" cannot be removed yet: "+verdict.Reason).
+			Then("It must be removed because " + why).Blocking(membership))
 		return
 	}
 	if l := c.Learner(); !m.Learner && l != nil && needsMemberList(*l) {
@@ -30,16 +30,17 @@ func (w *walk) remove(m state.Member, activity, why string) {
 	}
 	if !m.Learner && m.Health != state.Unhealthy {
 		if missing := w.awaitLinks(m.ID, activity); missing != "" {
-			w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed because %s", m.Name, why)).
-				Then(fmt.Sprintf("First, %s", missing)).Blocking(membership))
+			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).Then("First, " + missing).
+				Blocking(membership))
 			return
 		}
 	}
 	w.announce = w.announce || !m.Learner && m.Pod != nil && w.forbidden&membership == 0
 	if w.announce {
 		if all := w.minAvailable(); !budgeted(c, all) {
-			w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed because %s", m.Name, why)).
-				Then(fmt.Sprintf("This continues once %s", announced(all))).Blocking(membership))
+			w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).
+				Then("This continues once " + announced(all)).
+				Blocking(membership))
 			return
 		}
 	}
@@ -57,7 +58,7 @@ func (w *walk) remove(m state.Member, activity, why string) {
 			w.propose(membership, record, activity, why)
 			return
 		}
-		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be removed because %s", m.Name, why)).
+		w.report(reasons.Wait(activity, m.Name+" will be removed because "+why).
 			Then(fmt.Sprintf("This continues once the leader's connection to it times out, in at most %s",
 				m.PeerStuck.Round(time.Second))).Blocking(membership))
 		return

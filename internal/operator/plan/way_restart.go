@@ -40,14 +40,13 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 		return false
 	}
 	if missing := w.awaitLinks(m.ID, activity); missing != "" {
-		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be restarted because %s", m.Name, why)).
-			Then(fmt.Sprintf("First, %s", missing)))
+		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).Then("First, " + missing))
 		return false
 	}
 	w.announce = true
 	if voters := len(c.Voters()); voters > 1 && !budgeted(c, voters) {
-		w.report(reasons.Wait(activity, fmt.Sprintf("%s will be restarted because %s", m.Name, why)).
-			Then(fmt.Sprintf("This continues once %s", announced(voters))).Blocking(membership))
+		w.report(reasons.Wait(activity, m.Name+" will be restarted because "+why).
+			Then("This continues once " + announced(voters)).Blocking(membership))
 		return false
 	}
 	if handsOver(c, m) {

@@ -83,8 +83,8 @@ func filledWith(report *state.SalvageReport) string {
 func (w *walk) reportRefusedRestore(s *state.Salvage) {
 	w.report(reasons.RestoreRefused.With("the restore was refused, and no data has been changed: " +
 		strings.TrimRight(s.Failure, ". ")).
-		Then(fmt.Sprintf("After a fix outside the spec, retry with kubectl -n %s delete pod %s", w.c.Object.Namespace,
-			s.Pod)).Blocking(everything))
+		Then("After a fix outside the spec, retry with kubectl -n " + w.c.Object.Namespace + " delete pod " + s.Pod).
+		Blocking(everything))
 }
 
 // reportFailedRestore reports the error of the last attempt in full. The kubelet retries, with a backoff of up to five

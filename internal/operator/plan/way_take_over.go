@@ -248,9 +248,9 @@ func (w *walk) discardCopy(r *state.Recovery) {
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
 func (w *walk) keepCopy(r *state.Recovery) {
-	w.report(reasons.CopyKept.With(fmt.Sprintf("the move was canceled (%s)", r.TakeOver.Canceled)).
-		Then(fmt.Sprintf("The source may have lost data, because it is down, has an older revision or had lost the "+
-			"fence, so PVC %s is kept", r.Volume.Name)).
+	w.report(reasons.CopyKept.With("the move was canceled (" + r.TakeOver.Canceled + ")").
+		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
+			r.Volume.Name + " is kept").
 		Do(fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
 			"is complete, run kubectl -n %s delete pvc %s", r.TakeOver.Copy.Revision, w.c.Object.Namespace, r.Volume.Name)).
 		Blocking(everything).Brief())

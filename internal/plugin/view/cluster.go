@@ -116,8 +116,8 @@ func (c Cluster) ArchiveWaits() bool {
 	return slices.ContainsFunc(c.Archives, func(a Archive) bool { return a.Act })
 }
 
-// trouble ranks a cluster for sorting. Lower is more urgent.
-func (c Cluster) problem() int {
+// urgency ranks a cluster for sorting. Lower is more urgent.
+func (c Cluster) urgency() int {
 	place := len(order)
 	for i, s := range order {
 		if s == c.State {

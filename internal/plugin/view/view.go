@@ -81,7 +81,7 @@ func Look(k Known) Overview {
 		o.Clusters = append(o.Clusters, lookAt(k, &k.Clusters[i]))
 	}
 	slices.SortStableFunc(o.Clusters, func(a, b Cluster) int {
-		return cmp.Or(cmp.Compare(a.problem(), b.problem()), strings.Compare(a.Namespace, b.Namespace),
+		return cmp.Or(cmp.Compare(a.urgency(), b.urgency()), strings.Compare(a.Namespace, b.Namespace),
 			strings.Compare(a.Name, b.Name))
 	})
 	o.Summary = summary(o.Clusters)
