@@ -67,8 +67,11 @@ var everySpecField = []specEdits{
 	{from: "storage: {ephemeral: {sizeLimit: 1Gi}}", to: map[string]string{
 		"storage.ephemeral.medium": "Memory", "storage.ephemeral.sizeLimit": "2Gi",
 	}},
-	{from: "etcd: {autoCompaction: {mode: Periodic, retention: '10'}, extraArgs: [{name: max-txn-ops, value: '2000000'}]}", to: map[string]string{
+	// No retention is valid in both modes, so these edits start from a spec that each of them repairs.
+	{from: "etcd: {autoCompaction: {mode: Periodic, retention: '10'}}", to: map[string]string{
 		"etcd.autoCompaction.mode": "Revision", "etcd.autoCompaction.retention": "1h",
+	}},
+	{from: "etcd: {extraArgs: [{name: max-txn-ops, value: '2000000'}]}", to: map[string]string{
 		"etcd.extraArgs.name": "max-request-bytes", "etcd.extraArgs.value": "'256'",
 	}},
 
@@ -157,8 +160,11 @@ func TestSpecFields_ReachRunningMembers(t *testing.T) {
 				if equality.Semantic.DeepEqual(from, to) {
 					t.Fatalf("spec.%s is %s before the edit too: choose another value", path, value)
 				}
-				running, runningRecord := podAndRecord(t, from)
-				created, createdRecord := podAndRecord(t, to)
+				if problems := Validate(&v1alpha1.EtcdCluster{Spec: to}, "3.6.0"); len(problems) > 0 {
+					t.Fatalf("the edited spec is invalid: %q", problems)
+				}
+				running, runningRecord := podAndRecord(from)
+				created, createdRecord := podAndRecord(to)
 				changed := !equality.Semantic.DeepEqual(running, created)
 				reached := updatesEverything(Compare(runningRecord, createdRecord), running, created)
 				switch {
@@ -193,13 +199,9 @@ func updatesEverything(d state.Difference, running, created *corev1.Pod) bool {
 }
 
 // podAndRecord returns the Pod of a new member, and separately its record of the applied spec.
-func podAndRecord(t *testing.T, spec v1alpha1.EtcdClusterSpec) (*corev1.Pod, string) {
-	t.Helper()
+func podAndRecord(spec v1alpha1.EtcdClusterSpec) (*corev1.Pod, string) {
 	c := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}, Spec: spec}
 	member, start := state.Incarnation{Version: ptr.Deref(spec.Version, "3.6.0"), PeerURL: "https://demo-0:2380"}, state.Start{}
-	if problems := Validate(c, member.Version); len(problems) > 0 {
-		t.Fatalf("the spec is invalid: %q", problems)
-	}
 	if SpeaksTLS(c) {
 		start.Trust = "demo-trust"
 	}
