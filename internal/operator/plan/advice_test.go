@@ -28,7 +28,7 @@ func everythingTold(d plan.Decision) string {
 		messages = append(messages, b.Text())
 	}
 	for _, t := range d.Problems.Warnings() {
-		messages = append(messages, t.Message+". "+t.Action)
+		messages = append(messages, t.Message+". "+t.Advice())
 	}
 	return strings.Join(messages, "\n")
 }
