@@ -146,7 +146,7 @@ func TestConditions(t *testing.T) {
 			}},
 		"a hibernated cluster that is paused": {
 			statetest.Formed(3).Spec(hibernated).Spec(paused).NoPod(0, 1, 2).Unlisted(), nil, conditions{
-				"False Paused: spec.paused is set", stopped, "False Paused", stopped,
+				"True Paused: spec.paused is set", stopped, "False Paused", stopped,
 			}},
 		"quorum lost while hibernation is paused": {
 			statetest.Formed(3).Spec(hibernated).Spec(paused).Crash(0, 1, 2).Unlisted(), nil, conditions{
