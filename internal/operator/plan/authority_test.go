@@ -71,7 +71,7 @@ func TestCA_Create(t *testing.T) {
 		},
 		"not while a Secret of that name has another owner": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BelongsToOther), absent: noChange,
-			blocked: append([]string{"OwnershipConflict: Secret demo-peer-ca belongs to something else. Delete or rename it"},
+			blocked: append([]string{"OwnershipConflict: demo-peer-ca"},
 				notYet...),
 		},
 		"not while its Secret is being deleted, which needs no user action": {
@@ -85,7 +85,7 @@ func TestCA_Create(t *testing.T) {
 		},
 		"not while ephemeral Pods, which must not be deleted, trust a lost CA": {
 			cluster: everything(statetest.Ephemeral(3).TLS()).LoseTrusts(), absent: noChange,
-			blocked: []string{"CertificateProblem: Secret demo-peer-ca and the ConfigMaps with the CAs that members trust are lost. Restore them, or copy the data into a new cluster with etcdctl snapshot save"},
+			blocked: []string{"CertificateProblem: demo-peer-ca | ConfigMaps | etcdctl snapshot save"},
 		},
 		"not while a Pod cannot be read, which may trust one": {
 			cluster: everything(trusting()).With(unreadable), absent: noChange,
@@ -139,12 +139,12 @@ func TestCARotation_Begin(t *testing.T) {
 		},
 		"not while the sources disagree, which is reported": {
 			cluster: sourced().Renew(state.OperatorCertificate, another), absent: noChange,
-			blocked: []string{"CertificateProblem: Secret my-client has a different ca.crt than the other Secrets"},
+			blocked: []string{"CertificateProblem: my-client | ca.crt"},
 		},
 		"not while a source cannot be used": {
 			cluster: sourced().SourceCA(state.PeerSide, another).
 				SourceProblem(state.PeerCertificate, "Secret my-peer does not exist"),
-			absent: noChange, blocked: []string{"CertificateProblem: Secret my-peer does not exist. The previous certificate remains in use until 2027-11-21 12:00"},
+			absent: noChange, blocked: []string{"CertificateProblem: my-peer | 2027-11-21 12:00"},
 		},
 		"in mode Secrets not for the sake of age, nor because the spec asks": {
 			cluster: due(sourced()).TLSSpec(wants), absent: noChange,

@@ -53,7 +53,7 @@ func TestLatch(t *testing.T) {
 		},
 		"a cluster that has served but left no trace requires user action": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Object.Status.Endpoints = []string{"https://demo-0:2379"} }),
-			blocked: []string{"Resuming: this cluster has run before, but neither its PVCs nor ConfigMap demo-latch can be found."},
+			blocked: []string{"Resuming: ConfigMap | demo-latch"},
 		},
 		"no Service is deleted while the latch is lost": {
 			cluster: statetest.Formed(3).LatchLost(), step: latchOf(statetest.Fresh(), 3, true),
@@ -61,7 +61,7 @@ func TestLatch(t *testing.T) {
 		},
 		"the operator does not choose between data of two bootstraps": {
 			cluster: statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
-			blocked: []string{"WrongClusterID: found data from several clusters: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 / demo-1-30f2dc217cfdb1fb. Restore the ConfigMap demo-latch, or choose one"},
+			blocked: []string{"WrongClusterID: demo-0-459d40b101f9d5c9, demo-2-33dd4db283440442 | demo-1-30f2dc217cfdb1fb | ConfigMap | demo-latch"},
 		},
 		"an unretired volume that fits no member is never bootstrapped over": {
 			cluster: statetest.Fresh().LeftoverVolume(0, false), blocked: []string{resumedHint},

@@ -251,7 +251,7 @@ func TestCertificate_External(t *testing.T) {
 		},
 		"that is unusable is reported, with the expiry of the one still in use": {
 			cluster: sourced().SourceProblem(state.ServerCertificate, "Secret my-server: key tls.crt: has expired"),
-			blocked: []string{"CertificateProblem: Secret my-server: key tls.crt: has expired. The previous certificate remains in use until 2027-11-21 12:00"},
+			blocked: []string{"CertificateProblem: my-server | tls.crt | 2027-11-21 12:00"},
 		},
 		"that cannot be used when there is none yet": {
 			cluster: statetest.Bootstrap(1).Replicas(1).TLS().From(v1alpha1.TLSSecrets).LoseCertificates(state.PeerCertificate).
@@ -261,13 +261,13 @@ func TestCertificate_External(t *testing.T) {
 		},
 		"that is about to expire is reported": {
 			cluster: sourced().Later(350 * day), absent: noCertificates, pending: []string{
-				"AsSpecified: the certificate in Secret demo-peer-tls, or a CA in its chain, expires at",
-				"AsSpecified: Secret demo-server-tls", "AsSpecified: Secret demo-client-tls", "AsSpecified: Secret demo-operator-tls",
+				"AsSpecified: demo-peer-tls",
+				"AsSpecified: demo-server-tls", "AsSpecified: demo-client-tls", "AsSpecified: demo-operator-tls",
 			},
 		},
 		"is reported if a CA in its chain is about to expire": {
 			cluster: mortal(sourced()).Later(85 * day), absent: noCertificates, pending: []string{
-				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-02-19T12:00:00Z",
+				"AsSpecified: demo-peer-tls | 2027-02-19T12:00:00Z",
 			},
 		},
 		"is reported if its CA is near the end of its lifetime, even though it expires later": {
@@ -275,7 +275,7 @@ func TestCertificate_External(t *testing.T) {
 				a.Signer.RenewAt, a.Signer.NotAfter = statetest.Now.Add(-1000*day), statetest.Now.Add(400*day)
 			}),
 			absent: noCertificates, pending: []string{
-				"AsSpecified: Secret demo-peer-tls, or a CA in its chain, expires at 2027-12-26T12:00:00Z",
+				"AsSpecified: demo-peer-tls | 2027-12-26T12:00:00Z",
 			},
 		},
 		"is not reported while its CA is still valid for long": {
@@ -297,7 +297,7 @@ func TestCertificate_External(t *testing.T) {
 		},
 		"from cert-manager keeps the former CA until the user has it reissued": {
 			cluster: managed().Renew(state.ServerCertificate, another), absent: []plan.Step{plan.PublishCertificate{}},
-			blocked: []string{"CertificateProblem: Secret demo-client-issued has a different ca.crt than the other Secrets. To make cert-manager reissue the others, delete the Secrets demo-client-issued, demo-operator-issued"},
+			blocked: []string{"CertificateProblem: demo-client-issued | ca.crt | demo-client-issued, demo-operator-issued"},
 		},
 	}.run(t)
 }
@@ -335,7 +335,7 @@ func TestTrust(t *testing.T) {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().
 				Bundle(state.CertificateNames()...),
 			absent: []plan.Step{plan.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
-			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. This continues once Kubernetes has", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
+			blocked: []string{"RotatingCA: demo-2 | minAvailable 3", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
 		"that the Pod of a removed member mounts is kept": {
 			cluster: stale().LeftoverPod(4).With(func(c *state.Cluster) {

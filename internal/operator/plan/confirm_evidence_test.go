@@ -58,7 +58,7 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 		},
 		"a log that has grown stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report.LastTerm, i.Report.LastIndex = 5, 300 }),
-			blocked: []string{"QuorumLost: the log of demo-1 now ends at entry 300 instead of 110"},
+			blocked: []string{"QuorumLost: demo-1 | 300 | 110"},
 		},
 		"a log that is no longer readable stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),

@@ -18,7 +18,7 @@ func TestVersion_RevertsCrashingRelease(t *testing.T) {
 	remade := plan.DeletePod{
 		Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 	}
-	lost := []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"}
+	lost := []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"}
 	scenarios{
 		"when a downgrade to it is no longer wanted": {
 			cluster: crashing("3.5.99", "3.6.16"), step: remade, blocked: lost,
@@ -44,8 +44,8 @@ func TestVersion_RevertsCrashingRelease(t *testing.T) {
 			cluster: statetest.Formed(3).RunVersion("3.6.99", 2).RunVersion("3.7.3", 0, 1).Spec(version("3.7.3")).Crash(2).
 				ClusterVersion("3.6").With(established("3.6.99")).With(func(c *state.Cluster) { c.Latch.LogSince = "3.5" }).
 				Member(2, func(m *state.Member) { m.Pod.Restarts = 3 }),
-			blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff", "VersionRefused: demo-2 crashes with etcd 3.6.99, and version 3.7.3 is refused until all members are serving. Set spec.version to another release of 3.6", "Upgrading: the upgrade to 3.7.3 is waiting for demo-2 to save a snapshot, which requires all members to run", "Downgrading: demo-1 will be restarted because etcd 3.6.99 replaces 3.7.3. demo-2 must be healthy and",
-				"Downgrading: demo-1 will be restarted because etcd 3.6.99 replaces 3.7.3; then demo-0"},
+			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", "VersionRefused: demo-2 crashes with etcd 3.6.99, and version 3.7.3 is refused until all members are serving. Set spec.version to another release of 3.6", "Upgrading: the upgrade to 3.7.3 is waiting for demo-2 to save a snapshot, which requires all members to run", "Downgrading: demo-1 | 3.6.99 | 3.7.3 | demo-2",
+				"Downgrading: demo-1 | 3.6.99 | 3.7.3 | demo-0"},
 		},
 	}.run(t)
 }

@@ -69,12 +69,12 @@ func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	scenarios{
 		"a voter is replaced only on request, and the user is shown how": {
 			cluster: voter, blocked: []string{
-				"StartingMember: demo-2 is not running: CrashLoopBackOff. To replace it, run kubectl -n", "RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;",
-				"RollingOut: demo-2 will be replaced by a new member because"},
+				"StartingMember: demo-2 | CrashLoopBackOff | kubectl -n default annotate", "RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;",
+				"RollingOut: demo-2 | CrashLoopBackOff"},
 		},
 		"the same if Kubernetes refuses to give its Pod more memory": {
-			cluster: refused, blocked: []string{"StartingMember: demo-2 is not running: CrashLoopBackOff. To replace it, run kubectl -n",
-				"Resizing: CPU and memory of demo-1 will be resized once demo-2 is healthy and ready", "RollingOut: demo-2 will be", "RollingOut: demo-2 will be replaced by a new member because"},
+			cluster: refused, blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff | kubectl -n default annotate",
+				"Resizing: demo-1 | demo-2", "RollingOut: demo-2", "RollingOut: demo-2 | CrashLoopBackOff"},
 		},
 		"a learner, which has no vote yet, is replaced at once": {
 			cluster: learner, step: plan.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{

@@ -64,7 +64,7 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		},
 		"is not replaced for differing from a peer: either side may be wrong": {
 			cluster: crashed("discovery failed: 1a2b found data inconsistency with peers", func(p *state.Pod) { p.LastExit.Code = 1 }),
-			blocked: append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 1). If the others have the same"}, waits...),
+			blocked: append([]string{"MemberUnhealthy: demo-1 | exit code 1 | docs/runbooks/alarm-corrupt.md#corrupt"}, waits...),
 		},
 		"is not replaced if the node lacks memory or threads": {
 			cluster: crashed("mmap allocate error: cannot allocate memory"), blocked: told,
@@ -218,7 +218,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 		},
 		"its volume is kept and reported": {
 			cluster: three().LeftoverVolume(1, true).With(func(c *state.Cluster) { c.Leftovers.Volumes[0].Evidence = true }),
-			pending: []string{"Alarm: the PVC demo-1-00000000000000f1 of a removed member is kept"},
+			pending: []string{"Alarm: demo-1-00000000000000f1"},
 		},
 	}.run(t)
 }

@@ -57,14 +57,14 @@ func TestDefragmentation(t *testing.T) {
 		"a failed defragmentation is retried sooner": {cluster: ended(10*time.Minute, "x"), step: defragment(three(), 1)},
 		"a failed defragmentation is not retried at once": {
 			cluster: ended(4*time.Minute, "no answer in time"), wake: 6 * time.Minute,
-			pending: []string{"Defragmenting: the defragmentation of demo-1 failed (no answer in time) and will be retried at 2026-11-21T12:06:00Z"},
+			pending: []string{"Defragmenting: demo-1 | 2026-11-21T12:06:00Z"},
 		},
 		"not into a volume without room for the copy": {
 			cluster: three().Volumes("1Gi").Database("700Mi", "300Mi", 1).MaxSize("1Gi"),
 			pending: []string{
 				"VolumeGrowing: the database leaves too little free space on its volume. Raise storage.maxSize (a quota above",
-				"Defragmenting: demo-1 cannot be defragmented because its volume has no space for a copy of the",
-				"AsSpecified: heavy writes can fill volumes of 1Gi with the write-ahead log, which crashes members.",
+				"Defragmenting: demo-1 | storage.size",
+				"AsSpecified: 1Gi",
 			},
 		},
 		"nothing else changes while it runs, and the member is not blamed": {
@@ -94,7 +94,7 @@ func TestDefragmentation(t *testing.T) {
 			step:    plan.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
 		},
 		"not a single member: nothing would serve": {
-			cluster: single(), pending: []string{"Defragmenting: demo-0 has a lot of unused space in its database file, but defragmenting the only member"},
+			cluster: single(), pending: []string{"Defragmenting: demo-0 | maintenance.defragmentation.singleMember"},
 		},
 		"a single member if the spec permits it": {
 			cluster: single().Spec(defragmentations(v1alpha1.Defragmentation{SingleMember: ptr.To(true)})),
@@ -103,7 +103,7 @@ func TestDefragmentation(t *testing.T) {
 		"in the maintenance window": {cluster: fragmented(1).Spec(window("30 11 * * *")), step: defragment(three(), 1)},
 		"not outside of it": {
 			cluster: fragmented(1, 2).Spec(window("30 13 * * *")), wake: 90 * time.Minute,
-			pending: []string{"Defragmenting: demo-1, demo-2 will be defragmented when the maintenance window opens, at 2026-11-21T13:30:00Z"},
+			pending: []string{"Defragmenting: demo-1, demo-2 | 2026-11-21T13:30:00Z"},
 		},
 	}.run(t)
 }
@@ -157,7 +157,7 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 		},
 		"it is not retried if the database could no longer grow to its quota": {
 			cluster: three("3.7.3", state.Copies{Left: 3 << 30}),
-			pending: []string{"Defragmenting: up to 3Gi of the volume of demo-1 is used by files left over from a defragmentation", "Defragmenting: demo-1 cannot be defragmented because its volume has no space for a copy of the"},
+			pending: []string{"Defragmenting: 3Gi | demo-1", "Defragmenting: demo-1 | storage.size"},
 		},
 		"none if etcd deletes them at startup": {
 			cluster: three("3.6.16", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),

@@ -57,7 +57,7 @@ func TestDowngrade(t *testing.T) {
 		"is over when all have it": {cluster: enabled().RunVersion("3.6.16", 0, 1, 2).With(established("3.6.16"))},
 		"is not enabled while a member is unhealthy": {
 			cluster: at37().Crash(1), blocked: []string{"StartingMember: demo-1",
-				"Downgrading: the downgrade to 3.6.16 is waiting: demo-1 is not running: CrashLoopBackOff"},
+				"Downgrading: 3.6.16 | demo-1 | CrashLoopBackOff"},
 		},
 		"nor to a release that is too old": {
 			cluster: at37().Spec(version("3.6.13")),
@@ -183,7 +183,7 @@ func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 		"upgraded members are reverted first if a later member needs a snapshot": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 2)), step: patched(old(), 2, "3.6.16"), blocked: []string{
 				waits + "demo-1 to save a snapshot",
-				"Downgrading: demo-2 will be restarted because etcd 3.6.16 replaces 3.7.3"},
+				"Downgrading: demo-2 | 3.6.16 | 3.7.3"},
 		},
 		"nothing is reverted once all have saved snapshots": {
 			cluster: old().RunVersion("3.7.3", 2).With(saved(0, 1, 2)), step: patched(old(), 1, "3.7.3"),
@@ -194,7 +194,7 @@ func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 		},
 		"not while a member is unhealthy": {
 			cluster: old().Crash(1), blocked: []string{"StartingMember: demo-1",
-				"Upgrading: the upgrade to 3.7.3 is waiting: demo-1 is not running: CrashLoopBackOff"},
+				"Upgrading: 3.7.3 | demo-1 | CrashLoopBackOff"},
 		},
 	}.run(t)
 }

@@ -49,7 +49,7 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 		},
 		"not to a Pod that clients do not reach yet": {
 			cluster: three(0, 1).Member(2, func(m *state.Member) { m.Pod.Ready, m.Pod.Beside = false, "container proxy: ErrImagePull" }),
-			blocked: []string{"StartingMember: demo-2 is healthy, but not ready for clients yet (container proxy: ErrImagePull)"},
+			blocked: []string{"StartingMember: demo-2 | ErrImagePull"},
 		},
 		"not to a member that is about to be removed, which would hand it back": {
 			cluster: five(), blocked: []string{waiting},
@@ -109,7 +109,7 @@ func TestDrain_UnschedulableLearner(t *testing.T) {
 		"the spec admits none of the nodes to which it can be attached": {
 			cluster: learner().With(onNodes(4)).Member(3, func(m *state.Member) { m.Volume.Disk.Excluded = true }),
 			step:    retire(learner(), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because its volume can be attached only to nodes that spec.podTemplate does not allow (node-3)"},
+			blocked: []string{"ScalingDown: demo-3 | spec.podTemplate | node-3"},
 		},
 		"not when it can be attached to another node": {
 			cluster: learner().Member(3, func(m *state.Member) { m.Volume.Disk.Hosts = []string{"node-0", "node-3"} }), blocked: waits,

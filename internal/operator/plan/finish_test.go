@@ -35,7 +35,7 @@ func TestCARotation_Finish(t *testing.T) {
 		return "CertificateRenewing: members are loading renewed certificates: " + who
 	}
 	another := statetest.Fresh().CA("another")
-	mustLoad := []string{"RotatingCA: or wait until 2026-11-22T12:00:00Z"}
+	mustLoad := []string{"RotatingCA: 2026-11-22T12:00:00Z"}
 	keyless := func(a *state.Authority) { a.Signer.Key = false }
 	former := func(m *state.Member) { m.Serves.Peer = formed(3)().Build().Members[1].Serves.Peer }
 	signsFor := func(d time.Duration) func(*state.Authority) {
@@ -100,7 +100,7 @@ func TestCARotation_Finish(t *testing.T) {
 		"the clients' grace period is over": {cluster: switched(client).Later(24 * time.Hour), step: drop(client)},
 		"clients get less time if the new CA is due for rotation sooner": {
 			cluster:  switched(client).Record(client, signsFor(time.Hour)),
-			pending:  []string{"RotatingCA: or wait until 2026-11-21T13:00:00Z"},
+			pending:  []string{"RotatingCA: 2026-11-21T13:00:00Z"},
 			mustLoad: load(switched(client)), wake: time.Hour,
 		},
 		"the peer CA waits for the client CA, so that members restart once for both": {

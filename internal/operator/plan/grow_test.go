@@ -108,12 +108,12 @@ func TestLearner(t *testing.T) {
 		},
 		"in sync has the PDB raised": {
 			cluster: inSync(), ensures: []plan.Step{budget(3)},
-			blocked: []string{"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", about},
+			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
 		},
 		"then the disruption controller must have seen the PDB": {
 			cluster: inSync().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
 			ensures: []plan.Step{budget(3)},
-			blocked: []string{"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", about},
+			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
 		},
 		"then it is promoted": {
 			cluster: inSync().Budget(3), step: promote, ensures: []plan.Step{budget(3)}, blocked: []string{about},
@@ -121,11 +121,11 @@ func TestLearner(t *testing.T) {
 		"keeps the PDB raised if it is labeled and just stopped: a promotion may have been sent": {
 			cluster: labelled().Crash(3).Member(3, func(m *state.Member) { m.Pod.LastExit.At = statetest.Now.Add(-time.Second) }),
 			ensures: []plan.Step{budget(3)},
-			blocked: []string{"ScalingUp: learner demo-3 is not running: CrashLoopBackOff"},
+			blocked: []string{"ScalingUp: demo-3 | CrashLoopBackOff"},
 		},
 		"that stays down holds up no drain": {
 			cluster: labelled().Crash(3), ensures: []plan.Step{budget(2)},
-			blocked: []string{"ScalingUp: learner demo-3 is not running: CrashLoopBackOff"},
+			blocked: []string{"ScalingUp: demo-3 | CrashLoopBackOff"},
 		},
 		"is promoted before a voter is started, whose Pod may be refused for long": {
 			cluster: labelled().NoPod(1).Budget(3), step: promote, blocked: []string{about},

@@ -123,8 +123,8 @@ func TestInvalidSpec(t *testing.T) {
 				s.RestartedAt = ptr.To("now")
 			}),
 			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"InvalidSpec: the spec is invalid: spec.maintenance.window is invalid",
-				"RollingOut: demo-2 will be restarted because spec.restartedAt changed; then demo-0, demo-1"},
+			blocked: []string{"InvalidSpec: spec.maintenance.window",
+				"RollingOut: demo-2 | spec.restartedAt | demo-0, demo-1"},
 		},
 	}.run(t)
 }

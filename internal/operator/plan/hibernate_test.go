@@ -54,7 +54,7 @@ func TestHibernation_StopsMembers(t *testing.T) {
 		"a single member is stopped": {cluster: formed(1), step: stop(0)},
 		"a Pod on a dead node is waited for and reported": {
 			cluster: stopped(formed(3), 0, 1).Terminate(2).With(func(c *state.Cluster) { c.Nodes["node-2"] = state.Node{} }),
-			blocked: []string{"Hibernating: demo-2 on node node-2, which is not ready"},
+			blocked: []string{"Hibernating: demo-2 | node-2"},
 		},
 		"members that do not run are not started": {cluster: formed(3).NoPod(1), step: stop(2)},
 		"members that crash are stopped like others": {
@@ -69,7 +69,7 @@ func TestHibernation_StopsMembers(t *testing.T) {
 		},
 		"a paused cluster is left alone": {
 			cluster: formed(3).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }),
-			blocked: []string{"Paused: the operator changes nothing"},
+			blocked: []string{"Paused"},
 		},
 	}.run(t)
 }
@@ -85,28 +85,28 @@ func TestHibernationWaits(t *testing.T) {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Budget(3).
 				Member(3, func(m *state.Member) { m.Pod.Voter = true }),
 			step:    plan.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingUp: demo-3"},
+			blocked: []string{"Hibernating: demo-3", "ScalingUp: demo-3"},
 		},
 		"for a learner that is not in sync, which is removed": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3),
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
+			blocked: []string{"Hibernating: demo-3", "ScalingDown: demo-3 | spec.hibernated"},
 		},
 		"for a learner, and no voter that is lost is removed meanwhile": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).NoPod(1).NoVolume(1),
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
+			blocked: []string{"Hibernating: demo-3", "ScalingDown: demo-3 | spec.hibernated"},
 		},
 		"for a learner in sync beside a lost voter, which is promoted": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).NoPod(1).NoVolume(1).
 				Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
 			step:    plan.Promote{Name: "demo-3", ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingUp: demo-3"},
+			blocked: []string{"Hibernating: demo-3", "ScalingUp: demo-3"},
 		},
 		"for a learner that does not run, and not until a voter is started, whose Pod may be refused for long": {
 			cluster: formed().Replicas(5).Learner(3).Launch(3).NoPod(1),
 			step:    plan.Retire{Name: "demo-3", Volume: volume(statetest.Formed(3).Learner(3), 3)},
-			blocked: []string{"Hibernating: learner demo-3", "ScalingDown: learner demo-3 is being removed because spec.hibernated is set, and it is not in sync yet"},
+			blocked: []string{"Hibernating: demo-3", "ScalingDown: demo-3 | spec.hibernated"},
 		},
 		"for the Pod of a removed member": {
 			cluster: formed().Leftover(3, true).With(terminateLeftovers),
@@ -138,15 +138,15 @@ func TestHibernationWaits(t *testing.T) {
 		},
 		"for the user if a PersistentVolume is gone: only the Pod holds the data": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.Disk = &state.Disk{Gone: true} }),
-			blocked: []string{"Hibernating: demo-1 cannot be stopped because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-1 | PersistentVolume"}, ensures: []plan.Step{budget(2)},
 		},
 		"for the user if a PVC lost its PersistentVolume": {
 			cluster: formed().Member(1, func(m *state.Member) { m.Volume.DiskGone = true }),
-			blocked: []string{"Hibernating: demo-1 cannot be stopped because only its Pod holds the data: the PersistentVolume of"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"Hibernating: demo-1 | PersistentVolume"}, ensures: []plan.Step{budget(2)},
 		},
 		"for a spec that is refused": {
 			cluster: formed().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.4.1") }),
-			blocked: []string{"InvalidSpec: version"}, ensures: []plan.Step{budget(2)},
+			blocked: []string{"InvalidSpec: spec.version"}, ensures: []plan.Step{budget(2)},
 		},
 	}.run(t)
 }

@@ -36,7 +36,7 @@ func TestServices(t *testing.T) {
 		},
 		"none is taken away while etcd's list is not known": {
 			cluster: statetest.Ephemeral(3).NoPod(1).Crash(2).Unlisted(),
-			blocked: []string{"QuorumLost: no", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: CrashLoopBackOff", "StartingMember: demo-0"},
 			ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 2}}},
 		},
 	}.run(t)
@@ -101,7 +101,7 @@ func TestPlacement(t *testing.T) {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.PersistentVolume, m.Volume.Node = "pv-velero", ""
 			}).Spec(repairedManually),
-			blocked: []string{"VolumeRebound: the data of demo-1 was restored", "StartingMember: demo-1"},
+			blocked: []string{"VolumeRebound: demo-1", "StartingMember: demo-1"},
 			absent:  []plan.Step{plan.RecordPlacement{}},
 		},
 	}.run(t)

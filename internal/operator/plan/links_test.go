@@ -62,11 +62,11 @@ func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
 		},
 		"a preferred leader waits too": {
 			cluster: linked(preferring, disconnected, disconnected, young),
-			pending: []string{"MovingLeader: demo-1 and demo-2 must connect to each other"},
+			pending: []string{"MovingLeader: demo-1 and demo-2"},
 		},
 		"a scale-down waits too": {
 			cluster: linked(statetest.Formed(5).Leader(0).Replicas(3), disconnected, disconnected, young),
-			blocked: []string{"ScalingDown: demo-1 and demo-2 must connect to each other"},
+			blocked: []string{"ScalingDown: demo-1 and demo-2"},
 		},
 	}.run(t)
 }

@@ -18,16 +18,16 @@ func TestLog_CanFillVolume(t *testing.T) {
 		"a log that fits is not reported": {cluster: three()},
 		"members started by a former release are reported": {
 			cluster: three().FormerLog(0, 2),
-			pending: []string{"AsSpecified: the write-ahead log of demo-0, demo-2 can fill their volumes of 8Gi"},
+			pending: []string{"AsSpecified: demo-0, demo-2 | 8Gi"},
 		},
 		"not where the volumes have room for it": {cluster: statetest.Formed(3).Volumes("100Gi").FormerLog(0, 1, 2)},
 		"small volumes are reported": {
 			cluster: three().Volumes("1Gi"),
-			pending: []string{"AsSpecified: heavy writes can fill volumes of 1Gi with the write-ahead log, which crashes members."},
+			pending: []string{"AsSpecified: 1Gi"},
 		},
 		"data in memory that has no limit of its own": {
 			cluster: statetest.Ephemeral(3).Spec(inMemory).Template(func(*v1alpha1.EtcdClusterSpec) {}, 0, 1, 2),
-			pending: []string{"AsSpecified: heavy writes can fill the memory limit of 256Mi with data and get all members OOM-killed"},
+			pending: []string{"AsSpecified: 256Mi"},
 		},
 		"not reported while there is another problem": {
 			cluster: three().Volumes("1Gi").Crash(2), blocked: []string{"StartingMember: demo-2"},
@@ -36,7 +36,7 @@ func TestLog_CanFillVolume(t *testing.T) {
 			cluster: three().Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: ptr.To[int64](10000)}
 			}).Volumes("8Gi"),
-			pending: []string{"AsSpecified: large requests can fill volumes of 8Gi with the write-ahead log, which crashes members."},
+			pending: []string{"AsSpecified: 8Gi | etcd.snapshotCount"},
 		},
 	}.run(t)
 }
@@ -79,7 +79,7 @@ func TestLog_DefragmentationLeavesRoom(t *testing.T) {
 		"beside the file, the copy and the log": {cluster: three().Database("4Gi", "2Gi", 2), step: defragment(three(), 2)},
 		"not if the copy would use the fifth reserved for the log": {
 			cluster: three().Database("5Gi", "2Gi", 2),
-			pending: []string{"Defragmenting: demo-2 cannot be defragmented because its volume has no space for a copy of the"},
+			pending: []string{"Defragmenting: demo-2 | storage.size"},
 		},
 	}.run(t)
 }

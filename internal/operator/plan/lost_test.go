@@ -38,7 +38,7 @@ func TestLostMember(t *testing.T) {
 					{Kind: "PersistentVolumeClaim", Name: volume(statetest.Formed(3), 1), Problem: "quorate.dev/size is missing"},
 				}
 			}).Member(1, func(m *state.Member) { m.Started = false }),
-			blocked: []string{"OwnershipConflict: PersistentVolumeClaim demo-1-", "StartingMember: demo-1 has just started"},
+			blocked: []string{"OwnershipConflict: PersistentVolumeClaim | demo-1", "StartingMember: demo-1 has just started"},
 		},
 	}.run(t)
 }
@@ -64,7 +64,7 @@ func TestLostEphemeralMember(t *testing.T) {
 		"with a terminated Pod keeps it until the removal, because it holds the record": {
 			cluster: three().Finish(1), ensures: []plan.Step{budget(3)},
 			blocked: []string{
-				"ReplacingMember: demo-1 will be removed because its",
+				"ReplacingMember: demo-1 | minAvailable 3",
 				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1",
 			},
 		},
@@ -92,17 +92,17 @@ func TestLostEphemeralMember(t *testing.T) {
 			cluster: three().Unreachable(1), blocked: []string{"StartingMember: demo-1 is unreachable"},
 		},
 		"that crashed keeps its Pod and data": {
-			cluster: three().Crash(1), blocked: []string{"StartingMember: demo-1 is not running: CrashLoopBackOff"},
+			cluster: three().Crash(1), blocked: []string{"StartingMember: demo-1 | CrashLoopBackOff"},
 		},
 		"that crashed keeps its Pod and data also when the spec was edited": {
 			cluster: three().Crash(1).Outdate(0, 1, 2),
-			blocked: []string{"StartingMember: demo-1 is not running",
-				"RollingOut: demo-1 will be replaced by a new member because spec.restartedAt changed; then demo-0, demo-2",
-				"RollingOut: demo-2 will be replaced by a new member because spec.restartedAt changed. A member will be added once all voters are healthy: demo-1"},
+			blocked: []string{"StartingMember: demo-1 | CrashLoopBackOff",
+				"RollingOut: demo-1 | spec.restartedAt | demo-0, demo-2",
+				"RollingOut: demo-2 | spec.restartedAt | demo-1 | CrashLoopBackOff"},
 		},
 		"all crashed at once after an edit of the spec keep their data: they come back by themselves": {
 			cluster: three().Crash(0, 1, 2).Outdate(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 		"that was stopped before it was seen to serve keeps its data as well while no majority serves": {
 			cluster: three().NoPod(2).Crash(1).Outdate(1).Unlisted().
@@ -154,7 +154,7 @@ func TestMissingPod(t *testing.T) {
 		"on a volume that another tool re-created is never created": {
 			cluster: statetest.Formed(3).NoPod(1).Member(1, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }).
 				Spec(repairedManually),
-			blocked: []string{"VolumeRebound: the data of demo-1 was restored"},
+			blocked: []string{"VolumeRebound: demo-1"},
 		},
 		"waits for a terminating predecessor": {
 			cluster: statetest.Formed(3).Terminate(1), blocked: []string{"StartingMember: demo-1 is stopping"},
@@ -189,7 +189,7 @@ func TestMissingPod(t *testing.T) {
 		"that its node refuses to run is not created again several times a second": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(10*time.Second)), wake: 20 * time.Second,
 			blocked: []string{
-				"StartingMember: node node-1 refuses to run demo-1 (OutOfcpu: too much). The Pod is recreated every",
+				"StartingMember: node-1 | demo-1 | OutOfcpu",
 				"StartingMember: demo-1 is not running: OutOfcpu",
 			},
 		},
@@ -212,11 +212,11 @@ func TestMissingPod(t *testing.T) {
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"that does not run and is up to date is left to the kubelet": {
-			cluster: statetest.Formed(3).Crash(1), blocked: []string{"StartingMember: demo-1 is not running: CrashLoopBackOff"},
+			cluster: statetest.Formed(3).Crash(1), blocked: []string{"StartingMember: demo-1 | CrashLoopBackOff"},
 		},
 		"that runs but does not answer is not deleted at once, however old its template": {
 			cluster: statetest.Formed(3).Unreachable(1).Outdate(1),
-			blocked: []string{"StartingMember: demo-1", "RollingOut: demo-1 will be restarted because spec.restartedAt changed. This continues once Kubernetes has observed minAvailable 3", "RollingOut: demo-1 will be restarted because"},
+			blocked: []string{"StartingMember: demo-1", "RollingOut: demo-1 | spec.restartedAt | minAvailable 3", "RollingOut: demo-1 will be restarted because"},
 		},
 	}.run(t)
 }

@@ -83,7 +83,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 		},
 		"the learner in that slot is promoted": {
 			cluster: settled().Member(0, func(m *state.Member) { m.Learner = true }).Leader(1).Budget(2),
-			blocked: []string{"ScalingUp: learner demo-0 will be promoted once Kubernetes has observed minAvailable 3 in the",
+			blocked: []string{"ScalingUp: demo-0 | minAvailable 3",
 				"ScalingUp: learner demo-0 is in sync and is being promoted", "MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
 		},
 		"the surge member is removed": {

@@ -33,7 +33,7 @@ func TestNodeDown_Member(t *testing.T) {
 		},
 		"as long as the spec says": {
 			cluster: dead(three()).With(node(since(2 * time.Minute))).Spec(repairAfter(time.Hour)), wake: 58 * time.Minute,
-			blocked: []string{"MemberUnhealthy: it will be replaced after 2026-11-21T12:58:00Z", starting},
+			blocked: []string{"MemberUnhealthy: 2026-11-21T12:58:00Z", starting},
 		},
 		"counts from the creation of its Pod: downtime during hibernation does not count": {
 			cluster: dead(three()).With(node(since(10*time.Hour))).Member(1, func(m *state.Member) {

@@ -55,14 +55,14 @@ func TestNoSpace_Repair(t *testing.T) {
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2"},
 		},
 		"also while a volume expansion is failing and may never succeed": {
-			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{"VolumeGrowthRefused: the storage provider failed to expand", "VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to", accepts + "Members are being defragmented"},
+			cluster: failing(three()), step: defragment(three(), 1), blocked: []string{"VolumeGrowthRefused: storage.size", "VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi", accepts + "Members are being defragmented"},
 		},
 		"a learner only once it votes, because etcd defragments no learner": {
 			cluster: three().Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").Database("3276Mi", "1Gi", 3),
 			step:    defragment(three(), 1),
 			blocked: []string{
 				accepts + "Members are being defragmented one at a time: demo-0, demo-1, demo-2",
-				"ScalingUp: learner demo-3 will be promoted once Kubernetes has observed minAvailable 3 in the", "ScalingUp: learner demo-3 is in sync and is being promoted",
+				"ScalingUp: demo-3 | minAvailable 3", "ScalingUp: learner demo-3 is in sync and is being promoted",
 			},
 		},
 		"a lost member is replaced when the rest waits for it": {
@@ -75,7 +75,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		"a new member takes the place of a lost one": {
 			cluster: larger(filled()).With(func(c *state.Cluster) { c.Members = c.Members[:2] }).Budget(2), step: addLearner(2),
 			blocked: []string{
-				"Alarm: only 1 of 2 voters would be healthy", accepts, "VolumeGrowing: only 1 of 2 voters would be healthy",
+				"Alarm: 1 of 2", accepts, "VolumeGrowing: 1 of 2",
 				"VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
 		},
@@ -194,22 +194,22 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"defragmentation does not wait for volumes that are being expanded": {
 			cluster: three().With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2), step: defragment(three(), 1),
-			blocked: []string{accepts}, pending: []string{"VolumeGrowing: from 8Gi to 12Gi"},
+			blocked: []string{accepts}, pending: []string{"VolumeGrowing: 8Gi | 12Gi"},
 		},
 		"defragmentation does not wait for a quota that needs volumes that are still growing": {
 			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), step: defragment(three(), 1),
-			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,", accepts + "Members are being defragmented",
-				"VolumeGrowing: the new quota of 15Gi, and with it the change to etcd, is on hold: the smallest"},
+			blocked: []string{"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi | 20Gi", accepts + "Members are being defragmented",
+				"VolumeGrowing: 15Gi"},
 		},
 		"a volume without space for it is expanded first": {
 			cluster: three().Database("7Gi", "1Gi", 1).Request("20Gi", 0, 1, 2).Spec(sizeOf("20Gi")),
-			blocked: []string{"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to 20Gi,",
+			blocked: []string{"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi | 20Gi",
 				accepts + "demo-1 will be defragmented once its volume is expanded"},
 		},
 		"no compaction if volumes may grow": {
 			cluster: filled().Spec(compactable).With(history(false)).MaxSize("64Gi").Request("12Gi", 0, 1, 2),
 			blocked: []string{accepts + "The quota will grow once the volumes are expanded"},
-			pending: []string{"VolumeGrowing: from 8Gi to 12Gi"},
+			pending: []string{"VolumeGrowing: 8Gi | 12Gi"},
 		},
 		"a larger quota is loaded by restarts, a follower first": {
 			cluster: larger(filled()),
@@ -243,7 +243,7 @@ func TestNoSpace_Repair(t *testing.T) {
 			cluster: three().With(func(c *state.Cluster) {
 				c.Etcd.Alarms = append(c.Etcd.Alarms, state.Alarm{Type: "CORRUPT", Member: "demo-2"})
 			}),
-			blocked: []string{"Alarm: etcd reports CORRUPT for demo-2", accepts + "Another operation must finish first"},
+			blocked: []string{"Alarm: CORRUPT | demo-2", accepts + "Another operation must finish first"},
 		},
 	}.run(t)
 }

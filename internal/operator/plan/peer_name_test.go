@@ -145,7 +145,7 @@ func TestPeerName_ExternalCertificate(t *testing.T) {
 		signer := b.Build().TLS.Peer.Signer
 		return b.Renew(state.PeerCertificate, b.CA("another")).Renew(state.PeerCertificate, signer)
 	}
-	blocked := []string{"RotatingCA: demo-1 will be restarted because it must load the new CA bundle. This continues once Kubernetes has", "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}
+	blocked := []string{"RotatingCA: demo-1 | minAvailable 3", "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}
 	taken := []plan.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")}
 	hidden := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-7", Problem: "damaged"}}
@@ -184,7 +184,7 @@ func TestPeerName_SwappedCertificate(t *testing.T) {
 			cluster: b.AnyPeerName(resources.AcceptsAnyPeerName(b.Build())),
 			ensures: []plan.Step{publish(state.PeerCertificate, "its source demo-peer-issued has a new certificate")},
 			absent:  []plan.Step{plan.DeletePod{}, plan.PublishTrust{}},
-			pending: []string{"CertificateRenewing: members are loading renewed certificates: demo-0, demo-1, demo-2"},
+			pending: []string{"CertificateRenewing: demo-0, demo-1, demo-2"},
 		},
 	}.run(t)
 }

@@ -23,7 +23,7 @@ type scenario struct {
 	// step that is done now; nil when none may be.
 	step plan.Step
 	// blocked are the blockers in order, each as "Reason" or "Reason: part | part". The parts are what the message must
-	// contain: names, figures, fields and commands. Use wording only if nothing else tells two problems apart.
+	// contain, in order: names, figures, fields and commands. Use wording only if nothing else tells two apart.
 	blocked []string
 	// pending are the notes, in the same format.
 	pending []string
@@ -104,12 +104,21 @@ func blockedDiffer(want []string, got reasons.Problems) string {
 	}
 	for i, w := range want {
 		reason, parts, _ := strings.Cut(w, ": ")
-		missing := func(part string) bool { return !strings.Contains(got[i].Text(), part) }
-		if got[i].Reason != reason || slices.ContainsFunc(strings.Split(parts, " | "), missing) {
+		if got[i].Reason != reason || !containsInOrder(got[i].Text(), strings.Split(parts, " | ")) {
 			return fmt.Sprintf("entry %d differs", i+1)
 		}
 	}
 	return ""
+}
+
+func containsInOrder(text string, parts []string) bool {
+	for _, part := range parts {
+		var found bool
+		if _, text, found = strings.Cut(text, part); !found {
+			return false
+		}
+	}
+	return true
 }
 
 // ensureLike finds the decision's ensure of the same kind.

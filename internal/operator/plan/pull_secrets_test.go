@@ -16,7 +16,7 @@ func TestPullSecrets_PrivateOperatorImage(t *testing.T) {
 	scenarios{
 		"a cluster without one is warned": {
 			cluster: private(),
-			pending: []string{"AsSpecified: pulls with Secret registry, but this cluster has no pull Secret. Copy it to namespace default"},
+			pending: []string{"AsSpecified: spec.image.pullSecrets"},
 		},
 		"a cluster with one is not": {cluster: private().With(func(c *state.Cluster) {
 			c.Object.Spec.Image = &v1alpha1.ImageSpec{PullSecrets: []v1alpha1.PullSecret{{Name: "registry"}}}

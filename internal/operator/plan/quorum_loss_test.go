@@ -140,7 +140,7 @@ func TestQuorumLoss_InspectsVolumesFirst(t *testing.T) {
 		},
 		"not without the operator's image": {
 			cluster: lost().With(func(c *state.Cluster) { c.OperatorImage = "" }), absent: []plan.Step{plan.InspectVolume{}},
-			blocked: []string{"QuorumLost: because the operator does not know its own image", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: --image", noQuorum, waiting0},
 		},
 		"a report about another member's data is ignored": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report.MemberID = 7 }),
@@ -148,15 +148,15 @@ func TestQuorumLoss_InspectsVolumesFirst(t *testing.T) {
 		},
 		"no loss is reported if the only remaining data is unreadable": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }),
-			blocked: []string{"QuorumLost: the remaining data is not usable as it is: demo-0: its data cannot be read: crc mismatch", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: demo-0 | docs/operate/copy-data.md#damaged-data", noQuorum, waiting0},
 		},
 		"not for ephemeral members, whose data is in their Pods": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2),
-			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: demo-0 | etcdctl snapshot save", noQuorum, waiting0},
 		},
 		"ephemeral members whose Pods have terminated have no data": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2).Finish(0),
-			blocked: []string{"QuorumLost: a majority has permanently lost its data: demo-0, demo-1, demo-2. Bring one of them back,", noQuorum, waiting0},
+			blocked: []string{"QuorumLost: demo-0, demo-1, demo-2", noQuorum, waiting0},
 		},
 	}.run(t)
 }

@@ -26,12 +26,12 @@ func TestQuorumLost(t *testing.T) {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(1, func(m *state.Member) {
 				m.Pod.Node, m.Volume.Disk = "", &state.Disk{Searched: true, Hosts: []string{"node-1"}}
 			}).With(func(c *state.Cluster) { c.Nodes["node-1"] = state.Node{OutOfService: true} }),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: Its volume can be attached only to node-1 (out of service): bring the node back, or delete the Node object if it is permanently gone"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: CrashLoopBackOff | node-1"},
 		},
 		"Pods that wait for volumes that are gone, after a restart of their nodes, are named": {
 			cluster: statetest.Formed(3).Crash(1, 2).Unlisted().Member(2, func(m *state.Member) {
 				m.Volume.DiskGone, m.Pod.Waiting = true, "ContainerCreating"
-			}), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: Its PersistentVolume is missing: restore it, or set it to Retain if it still exists, then delete Pod demo-2"},
+			}), blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-2 | ContainerCreating | PersistentVolume"},
 		},
 		"all members are started again if no Pod is left": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).Unlisted(),
@@ -77,28 +77,28 @@ func TestQuorumLost(t *testing.T) {
 			cluster: statetest.Formed(3).Replicas(1).Unlisted().Leader(0).With(func(c *state.Cluster) {
 				c.Etcd.Serving, c.Etcd.Err = true, "permission denied"
 			}),
-			blocked: []string{"ObservationFailed: the operator cannot read etcd's member list, so it is making no changes: permission"},
+			blocked: []string{"ObservationFailed"},
 		},
 		"all ephemeral members lost is a loss, and never a new bootstrap": {
 			cluster: statetest.Ephemeral(3).NoPod(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: a majority has permanently lost its data",
+			blocked: []string{"QuorumLost: status.quorumLoss",
 				"QuorumLost: no members or PVCs remain"},
 		},
 		"two of three ephemeral members lost require user action": {
 			cluster: statetest.Ephemeral(3).Lose(1, 2),
-			blocked: []string{"QuorumLost: the data of demo-0 is in its Pod", "QuorumLost: the cluster has no quorum",
+			blocked: []string{"QuorumLost: demo-0 | etcdctl snapshot save", "QuorumLost: the cluster has no quorum",
 				"StartingMember: demo-0"},
 		},
 		"a cluster that lost all volumes reports how to start empty": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).NoVolume(0, 1, 2).Unlisted(),
-			blocked: []string{"QuorumLost: spec.recovery.quorumLossID: ", "QuorumLost: no members or PVCs remain"},
+			blocked: []string{"QuorumLost: spec.recovery.quorumLossID | spec.recovery.confirmMissing", "QuorumLost: no members or PVCs remain"},
 		},
 		"volumes that cannot be read are no loss of data": {
 			cluster: statetest.Formed(3).NoPod(0, 1, 2).NoVolume(0, 1, 2).Unlisted().With(func(c *state.Cluster) {
 				c.Leftovers.Foreign = []state.ForeignObject{{Kind: "PersistentVolumeClaim", Name: "demo-0-1",
 					Problem: "no version"}}
 			}),
-			blocked: []string{"OwnershipConflict: PersistentVolumeClaim demo-0-1",
+			blocked: []string{"OwnershipConflict: PersistentVolumeClaim | demo-0-1",
 				"QuorumLost: no member has a usable Pod or PVC"},
 		},
 	}.run(t)

@@ -78,7 +78,7 @@ func TestQuota_Edit(t *testing.T) {
 		},
 		"waits for volumes that are to hold it": {
 			cluster: three().Spec(sizeOf("20Gi")).Spec(quotaOf("15Gi")).Request("20Gi", 0, 1, 2), blocked: []string{
-				"VolumeGrowing: Kubernetes is expanding volumes: demo-0-459d40b101f9d5c9 from 8Gi to", "VolumeGrowing: " + holds("15Gi", "the smallest volume has only 8Gi")},
+				"VolumeGrowing: demo-0-459d40b101f9d5c9 | 8Gi", "VolumeGrowing: " + holds("15Gi", "the smallest volume has only 8Gi")},
 		},
 		"may be raised while data fills the former one": {
 			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(quotaOf("6Gi")), blocked: []string{left},

@@ -52,7 +52,7 @@ func TestRecovery(t *testing.T) {
 			step:    plan.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"the salvage Pod is waited for": {
-			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: there is no default StorageClass"},
+			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: demo-recovery-bf3e4140961f62b0-salvage | StorageClass"},
 		},
 		"the salvage Pod is recreated if its image was corrected": {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
@@ -63,7 +63,7 @@ func TestRecovery(t *testing.T) {
 		},
 		"a report for another loss is ignored": {
 			cluster: fenced().Salvaged().Recovery(salvage(&state.SalvageReport{QuorumLossID: "other"})),
-			blocked: []string{"Recovering: Pod demo-recovery-bf3e4140961f62b0-salvage cannot salvage the data yet: there is no default StorageClass"},
+			blocked: []string{"Recovering: demo-recovery-bf3e4140961f62b0-salvage | StorageClass"},
 		},
 		"the salvage is recorded, so that the member never starts empty": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)),
@@ -93,7 +93,7 @@ func TestRecovery(t *testing.T) {
 			cluster: fenced().Salvaged().Consent("0123456789abcdef"), step: plan.SwitchCluster{LossID: loss.ID},
 		},
 		"unless it is paused": {
-			cluster: fenced().Salvaged().With(pause), blocked: []string{"Paused: spec.paused is set"},
+			cluster: fenced().Salvaged().With(pause), blocked: []string{"Paused: spec.paused"},
 		},
 	}.run(t)
 }
@@ -133,11 +133,11 @@ func TestRecovery_Stops(t *testing.T) {
 		},
 		"when the latch is lost, and bootstraps nothing": {
 			cluster: recovering(lostQuorum()).LatchLost(),
-			blocked: []string{"QuorumLost: ConfigMap demo-latch was deleted during a recovery. Recreate it as it was,"},
+			blocked: []string{"QuorumLost: ConfigMap | demo-latch"},
 		},
 		"when only its record is left, as after a user tried to start over": {
 			cluster: statetest.Fresh().With(func(c *state.Cluster) { c.Recoveries = recovering(lostQuorum()).Build().Recoveries }),
-			blocked: []string{"QuorumLost: ConfigMap demo-latch was deleted during a recovery. Recreate it as it was,"},
+			blocked: []string{"QuorumLost: ConfigMap | demo-latch"},
 		},
 	}.run(t)
 }

@@ -190,7 +190,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 		},
 		"a single ephemeral member never restarts, which is reported": {
 			cluster: outcast(statetest.Ephemeral(1).TLS()).Replicas(3), pending: left0, blocked: []string{
-				"RotatingCA: will be replaced by a new member", "ScalingUp: demo-0 cannot accept a new member until it restarts, which would lose its data. Copy the"},
+				"RotatingCA: will be replaced by a new member", "ScalingUp: demo-0 | etcdctl snapshot save"},
 		},
 	}.run(t)
 }

@@ -54,20 +54,20 @@ func TestRelocation_StorageClass(t *testing.T) {
 		},
 		"a member that does not run is started first, and none leaves meanwhile": {
 			cluster: four().NoPod(2), step: start(resumed(4, 2)),
-			blocked: []string{"MovingMember: will be replaced by a new member"},
+			blocked: []string{"MovingMember: StorageClass"},
 		},
 		"a member that does not run is started on its old volume, and none is removed": {
 			cluster: slow(3).NoPod(1), step: start(resumed(3, 1)),
-			blocked: []string{"MovingMember: will be replaced by a new member"},
+			blocked: []string{"MovingMember: StorageClass"},
 		},
 		"a learner on a volume of another class than is wanted by now is removed": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("slow", "slow")), step: retire(slow(3).Learner(3), 3),
-			blocked: []string{"ScalingDown: learner demo-3 is being removed because " + why, "MovingMember: demo-2 will be replaced by a new member because its PVC uses StorageClass \"slow\" and"},
+			blocked: []string{"ScalingDown: learner demo-3 is being removed because " + why, "MovingMember: demo-2 | StorageClass | \"slow\""},
 		},
 		"a learner whose volume cannot be provisioned is waited for, and nothing is lost": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("fast", "fast")).Member(3, func(m *state.Member) {
 				m.Volume.PersistentVolume = ""
-			}), blocked: []string{"ScalingUp: learner demo-3 is not running: no volume was provisioned for PVC demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
+			}), blocked: []string{"ScalingUp: demo-3 | demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
 		},
 		"the relocation ends when the class is edited back": {
 			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),
@@ -112,7 +112,7 @@ func TestRelocation_NoAllowedNode(t *testing.T) {
 		},
 		"not if an allowed node can attach the volume": {
 			cluster: statetest.Formed(3).Member(1, near).Outdate(1), blocked: []string{
-				"RollingOut: demo-1 will be restarted because spec.restartedAt changed. This continues once Kubernetes has", "RollingOut: demo-1 will be restarted because"},
+				"RollingOut: demo-1 | spec.restartedAt | minAvailable 3", "RollingOut: demo-1 will be restarted because"},
 		},
 		"not because a node's labels have changed": {cluster: statetest.Formed(3).Member(1, apart)},
 		"not if volumes have grown since, and the quota has not": {

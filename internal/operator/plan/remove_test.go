@@ -230,7 +230,7 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 		},
 		"a removal is withdrawn when another voter has become the one to go": {
 			cluster: five().Retire(4).Crash(1), step: resume(five(), 4),
-			blocked: []string{"StartingMember: demo-1 is not running: CrashLoopBackOff"},
+			blocked: []string{"StartingMember: demo-1 | CrashLoopBackOff"},
 		},
 		"two removals are begun by accident: the highest slot goes, the other is kept": {
 			cluster: five().Retire(3, 4), step: resume(five(), 3),

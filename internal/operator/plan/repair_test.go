@@ -83,7 +83,7 @@ func TestRepair_LostData(t *testing.T) {
 		},
 		"when its volume was wiped: announced first": {
 			cluster: three().Wipe(1), ensures: []plan.Step{budget(3)},
-			blocked: []string{"ReplacingMember: demo-1 will be removed because its",
+			blocked: []string{"ReplacingMember: demo-1 | minAvailable 3",
 				replaced("demo-1", wiped), starting},
 		},
 		"then recorded": {
@@ -114,7 +114,7 @@ func TestRepair_LostData(t *testing.T) {
 		},
 		"but not a single member: there is nothing to repair it from": {
 			cluster: statetest.Formed(1).Replicas(1).Wipe(0).NotServing(),
-			blocked: []string{"QuorumLost: ", "VolumeWiped: demo-0, the only member, is lost: its data was wiped and it refuses to start empty", "StartingMember: demo-0"},
+			blocked: []string{"QuorumLost: ", "VolumeWiped: demo-0 | etcdctl snapshot save", "StartingMember: demo-0"},
 		},
 		"not a member that only the operator cannot reach": {
 			cluster: three().Unreachable(1).Member(1, deleting), blocked: []string{starting},
@@ -146,7 +146,7 @@ func TestRepair_LostData(t *testing.T) {
 				m.Pod.Waiting, m.Pod.Restarts, m.Pod.LastExit = "ImagePullBackOff", 0, nil
 				m.Pod.NotReadySince = ago(24 * time.Hour)
 			}),
-			blocked: []string{"StartingMember: demo-1 is not running: ImagePullBackOff"},
+			blocked: []string{"StartingMember: demo-1 | ImagePullBackOff"},
 		},
 		"a throttled member, which never answers in time, is not dead": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) {

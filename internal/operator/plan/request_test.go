@@ -41,7 +41,7 @@ func TestReplaceMember_Request(t *testing.T) {
 		},
 		"a Pod that never was ready gets a minute from its creation": {
 			cluster: ask(three().Crash(1).Member(1, func(m *state.Member) { m.Pod.Created = ago(59 * time.Second) }), id),
-			wake:    time.Second, blocked: []string{"MemberUnhealthy: demo-1 is not running: CrashLoopBackOff", starting},
+			wake:    time.Second, blocked: []string{"MemberUnhealthy: demo-1 | CrashLoopBackOff", starting},
 		},
 		"a member that is loading its data is waited for, however long": {
 			cluster: ask(loads(down(three(), 20*time.Minute), 1), id),

@@ -140,7 +140,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 		},
 		"none of a paused cluster": {
 			cluster: ready().Spec(pausing), absent: noCertificates,
-			blocked: []string{"Paused: A removal was about to begin"},
+			blocked: []string{"Paused: PodDisruptionBudget"},
 		},
 	}.run(t)
 }
@@ -193,7 +193,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 		"not while older certificates that they accept are published": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
 				PublishTrust().Unlisted(),
-			blocked: []string{lost, starting}, pending: []string{"RotatingCA: the peer CA is being rotated: these still have certificates from the old CA: Secret demo-peer-tls"},
+			blocked: []string{lost, starting}, pending: []string{"RotatingCA: demo-peer-tls"},
 		},
 		"not when their volume is being deleted": {
 			cluster: stranded(1).Member(0, func(m *state.Member) { m.Volume.Terminating = true }).Unlisted(),

@@ -89,7 +89,7 @@ func TestPendingRestore_BlocksIrreversibleSteps(t *testing.T) {
 		"a downgrade": {cluster: restoreFailing(version("3.5.35")), blocked: failing},
 		"a recovery": {
 			cluster: restoreFailing(lostQuorum().Consent(loss.ID, "demo-1", "demo-2")),
-			blocked: []string{"QuorumLost: the restore will replace the cluster", "QuorumLost: ", "StartingMember: ", failing[0]},
+			blocked: []string{"QuorumLost: spec.restore", "QuorumLost: ", "StartingMember: ", failing[0]},
 		},
 	}.run(t)
 }

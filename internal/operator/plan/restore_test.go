@@ -125,7 +125,7 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 		},
 		"then the members stop": {
 			cluster: begun().Salvaged(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
-			blocked: []string{"Restoring: the old cluster is stopping: demo-0, demo-1, demo-2"},
+			blocked: []string{"Restoring: demo-0, demo-1, demo-2"},
 		},
 		"then the new cluster takes their place, with the same certificates": {
 			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: plan.SwitchCluster{LossID: restore.ID},

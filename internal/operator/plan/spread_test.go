@@ -38,7 +38,7 @@ func TestSpread_VotersShareZone(t *testing.T) {
 	}
 	scenarios{
 		"are reported if there are three zones": {
-			cluster: zoned(3, "a", "b", "b"), pending: []string{"AsSpecified: demo-1 and demo-2 share zone b"},
+			cluster: zoned(3, "a", "b", "b"), pending: []string{"AsSpecified: demo-1 and demo-2"},
 		},
 		"cannot be helped with two zones": {cluster: zoned(2, "a", "b", "b")},
 		"one in each zone is fine":        {cluster: zoned(3, "a", "b", "c")},

@@ -231,7 +231,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 		"the pause begins when the fence is seen": {
 			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.FencedAt = time.Time{} }).Builder,
 			ensures: []plan.Step{plan.RecordFence{Record: r.Object, At: statetest.Now}},
-			blocked: []string{"TakingOver: fence and copy the source"}, wake: time.Second,
+			blocked: []string{"TakingOver: StorageClass"}, wake: time.Second,
 		},
 		"the final copy is recorded": {
 			cluster: fenced().reports(sourceReport(true)).Builder,
@@ -241,9 +241,9 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 			cluster: copied().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Started = false }).Builder,
 			step:    plan.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
 		},
-		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource: is copied"}},
+		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource"}},
 		"nothing starts while the source's state is unknown": {
-			cluster: copied().With(func(c *state.Cluster) { c.Source = nil }), blocked: []string{"StopSource: is copied"},
+			cluster: copied().With(func(c *state.Cluster) { c.Source = nil }), blocked: []string{"StopSource"},
 		},
 		"the switch follows the end of the last watch":             {cluster: copied().silent().Builder, step: switchTo},
 		"the switch happens even if the deadline has passed since": {cluster: copied().silent().after(time.Hour).Builder, step: switchTo},
@@ -347,7 +347,7 @@ func TestTakeover_UndoOrder(t *testing.T) {
 		},
 		"no empty cluster starts while the source is down": {
 			cluster: canceled().source(func(s *state.Source) { s.Answer = nil }).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Adopt = nil }),
-			blocked: []string{"SourceStillFenced: may still reject writes"},
+			blocked: []string{"SourceStillFenced"},
 		},
 		"the copy outlasts a stop of the source that is still under way": {
 			cluster: lifted().Builder, blocked: []string{"TakeOverCanceled: accepts writes again"},
@@ -412,7 +412,7 @@ func TestTakeover_SourceKeepsItsFence(t *testing.T) {
 		t.Fatal("the alarm of a removed member is not disarmed, so this test proves nothing")
 	}
 	scenarios{
-		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced: No data is corrupt"}},
+		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced"}},
 	}.run(t)
 	sleeps := alarmed(state.FenceID(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
 	if _, stops := plan.Next(sleeps.Build()).Step.(plan.DeletePod); !stops {

@@ -74,7 +74,7 @@ func TestRollout_ImageInPlace(t *testing.T) {
 		},
 		"a new process that reports the old version is no proof": {
 			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")), ensures: []plan.Step{budget(2)},
-			blocked: []string{"StartingMember: demo-2 runs etcd 3.6.16, but spec.version asks for 3.6.17",
+			blocked: []string{"StartingMember: demo-2 | 3.6.16 | spec.version | 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
 		"a new process with the new version lets the rollout continue": {
@@ -87,7 +87,7 @@ func TestRollout_ImageInPlace(t *testing.T) {
 		},
 		"a bad image stops at the first member": {
 			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []plan.Step{budget(2)},
-			blocked: []string{"StartingMember: demo-2 is not running", waits("demo-2 must be healthy and ready first"),
+			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", waits("demo-2 must be healthy and ready first"),
 				left("demo-0, demo-1")},
 		},
 		"an edit repairs a bad image at once": {
@@ -95,7 +95,7 @@ func TestRollout_ImageInPlace(t *testing.T) {
 			step: plan.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
-			blocked: []string{"StartingMember: demo-2 is not running"},
+			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff"},
 		},
 		"changed flags need a new Pod": {
 			cluster: to().Budget(3).Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }),
@@ -116,19 +116,19 @@ func TestRollout_ImageInPlace(t *testing.T) {
 				c.Object.Spec.Version = new("3.6.17")
 			}).Template(repository("right"), 0, 1),
 			step: patched(statetest.Ephemeral(3), 2, "3.6.17"),
-			blocked: []string{"StartingMember: demo-2 is not running",
+			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff",
 				"RollingOut: demo-1 will be restarted because " + why + ". demo-2 must be healthy", left("demo-0, demo-1")},
 		},
 		"an ephemeral member is repaired in place even if other edits need a relocation": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Outdate(0).Template(repository("wrong"), 0).Crash(0).Unlisted().
 				Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(5000))} }),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 		"an ephemeral member is repaired in place without a quorum": {
 			cluster: statetest.Ephemeral(1).Replicas(1).Template(repository("wrong"), 0).Crash(0).Unlisted(),
 			step:    patched(statetest.Ephemeral(1), 0, "3.6.16"),
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 	}.run(t)
 }
@@ -155,7 +155,7 @@ func TestRollout_Template(t *testing.T) {
 		"nothing while etcd raises an alarm": {
 			cluster: three().Budget(3).With(func(c *state.Cluster) {
 				c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}}
-			}), blocked: []string{"Alarm: demo-0 has reached its quota", all},
+			}), blocked: []string{"Alarm: demo-0 | etcd.autoCompaction", all},
 		},
 		"labels are changed at once, on all": {
 			cluster: statetest.Formed(3).Template(labelled, 0, 2), ensures: []plan.Step{
@@ -214,7 +214,7 @@ func TestResize_InPlace(t *testing.T) {
 		}).Leader(1).Member(0, func(m *state.Member) { m.Probe.Leader = 0 }), step: resized(0), blocked: []string{
 			"StartingMember: demo-0 is not following the leader"}},
 		"not while another is unhealthy": {cluster: statetest.Formed(3).Template(cpu("200m"), 2).Crash(1), blocked: []string{
-			"StartingMember: demo-1", "Resizing: CPU and memory of demo-2 will be resized once demo-1 is healthy and ready"}},
+			"StartingMember: demo-1", "Resizing: demo-2 | demo-1"}},
 		"not while another is being resized": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 0, 1).Member(2, pending("Deferred: node is full", false)),
 			blocked: []string{waiting},
@@ -232,7 +232,7 @@ func TestResize_InPlace(t *testing.T) {
 		"what its node can never fit takes a new Pod, where another node has room for it": {
 			cluster: statetest.Formed(3).Budget(3).Member(2, infeasible(true)),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
-			blocked: []string{"RollingOut: demo-2 will be"},
+			blocked: []string{"RollingOut: demo-2"},
 		},
 		"a size that fits no node disturbs no member, and is not tried on the others": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
@@ -247,11 +247,11 @@ func TestResize_InPlace(t *testing.T) {
 			blocked: []string{strings.Replace(nowhere("requires a new Pod"), "demo-2", "demo-0", 1)},
 		},
 		"a Pod is recreated for a new QoS class if a node has room": {
-			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 cannot be resized because no known node has the CPU and memory that the spec", "RollingOut: demo-2 will be"},
+			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 | podTemplate.spec.resources.requests", "RollingOut: demo-2"},
 			step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
 		},
 		"a refused size takes a new Pod if another node has room": {
-			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2 will be"},
+			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2"},
 		},
 		"an infeasible resize is resolved by asking for less": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, infeasible(false)), step: resized(2),
@@ -262,14 +262,14 @@ func TestResize_InPlace(t *testing.T) {
 		"a requested restart is done all the same": {
 			cluster: statetest.Formed(3).Budget(3).Outdate(2).Member(2, infeasible(false)),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"RollingOut: demo-2 will be"},
+			blocked: []string{"RollingOut: demo-2"},
 		},
 		"a resize that Kubernetes refused takes a new Pod": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
 				m.Pod.Resize.Refused = hash
 			}),
 			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
-			blocked: []string{"RollingOut: demo-2 will be"},
+			blocked: []string{"RollingOut: demo-2"},
 		},
 		"another size is tried in place again": {
 			cluster: statetest.Formed(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) { m.Pod.Resize.Refused = "other" }),
@@ -280,7 +280,7 @@ func TestResize_InPlace(t *testing.T) {
 				cpu("200m")(s)
 				s.RestartedAt = new("earlier")
 			}, 2), step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
-			blocked: []string{"RollingOut: demo-2 will be"},
+			blocked: []string{"RollingOut: demo-2"},
 		},
 	}.run(t)
 }

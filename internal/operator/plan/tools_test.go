@@ -99,7 +99,7 @@ func TestHistory_GrowthIsReported(t *testing.T) {
 	growing := using("2400Mi").With(func(c *state.Cluster) { c.Etcd.History.Growing = true })
 	scenarios{
 		"below half of the quota": {cluster: using("1500Mi")},
-		"above it":                {cluster: using("1700Mi"), pending: []string{"AsSpecified: Set etcd.autoCompaction"}},
+		"above it":                {cluster: using("1700Mi"), pending: []string{"AsSpecified: etcd.autoCompaction"}},
 		"never compacted":         {cluster: growing},
 	}.run(t)
 	advices{

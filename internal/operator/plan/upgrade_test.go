@@ -37,11 +37,11 @@ func TestUpgrade(t *testing.T) {
 		"needs every member at a release that can be upgraded": {
 			cluster: to().With(reports(1, "3.6.13")), blocked: []string{refused +
 				"demo-1 runs 3.6.13, and only 3.6.14 or later can be upgraded. Set spec.version to that release first"},
-			pending: []string{"AsSpecified: demo-1 runs etcd 3.6.13 instead of 3.6.16. Check what is rewriting the images, such as an"},
+			pending: []string{"AsSpecified: demo-1 | 3.6.13 | 3.6.16"},
 		},
 		"goes to no release that is too old": {
 			cluster: to().Spec(version("3.7.1")),
-			blocked: []string{"VersionRefused: version 3.7.1 is refused: upgrading to a release before 3.7.2 is not supported"},
+			blocked: []string{"VersionRefused: 3.7.1 | 3.7.2"},
 		},
 		"needs members that agree on the member list": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.ListsDiffer = []string{"demo-1"} }),
@@ -56,18 +56,18 @@ func TestUpgrade(t *testing.T) {
 		},
 		"needs a cluster without alarms": {
 			cluster: to().With(func(c *state.Cluster) { c.Etcd.Alarms = []state.Alarm{{Type: "NOSPACE", Member: "demo-0"}} }),
-			blocked: []string{"Alarm: demo-0", "Upgrading: the upgrade to 3.7.3 is waiting: etcd has raised the alarm NOSPACE"},
+			blocked: []string{"Alarm: demo-0", "Upgrading: 3.7.3 | NOSPACE"},
 		},
 		"once begun, waits for the member that has the new version": {
 			cluster: to().RunVersion("3.7.3", 2).Crash(2), blocked: []string{
-				"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 is waiting: demo-2 is not running: CrashLoopBackOff"},
+				"StartingMember: demo-2 | CrashLoopBackOff", "Upgrading: 3.7.3 | demo-2 | CrashLoopBackOff"},
 		},
 		"of a crash-looping new version goes to another patch": {
 			cluster: statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.2", 2).Crash(2).Spec(version("3.7.3")),
 			step: plan.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
-			blocked: []string{"StartingMember: demo-2 is not running", "Upgrading: the upgrade to 3.7.3 is waiting"},
+			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", "Upgrading: 3.7.3 | CrashLoopBackOff"},
 		},
 		"with other flags creates a new Pod, and records the version first": {
 			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).Budget(3),
@@ -84,7 +84,7 @@ func TestUpgrade(t *testing.T) {
 		},
 		"with other flags is refused where the data is in the Pods": {
 			cluster: statetest.Ephemeral(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")),
-			blocked: []string{"VersionRefused: version 3.6.16 is refused: it needs different flags, and with ephemeral storage that"},
+			blocked: []string{"VersionRefused: 3.6.16 | docs/operate/copy-data.md"},
 		},
 	}.run(t)
 }
@@ -119,11 +119,11 @@ func TestUpgrade_Revert(t *testing.T) {
 			blocked: []string{"Downgrading: " + oneByOne("will be restarted", why, "demo-2")},
 		},
 		"at once where the new one does not run": {
-			cluster: mixed().Crash(2), step: remade, blocked: []string{"StartingMember: demo-2 is not running"},
+			cluster: mixed().Crash(2), step: remade, blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff"},
 		},
 		"also of a single member that the new one never served": {
 			cluster: single().Crash(0).Unlisted(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: remade.Why},
-			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 is not running"},
+			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 		"not when its completion was seen: a member that is gone returns as it was": {
 			cluster: single().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }).NoPod(0).Unlisted(),
@@ -138,11 +138,11 @@ func TestUpgrade_Revert(t *testing.T) {
 		},
 		"not by two minors from a follower that is already upgraded": {
 			cluster: mixed().Spec(version("3.5.35")), blocked: []string{
-				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and can be downgraded by only one minor version"},
+				"VersionRefused: 3.5.35 | 3.7.3"},
 		},
 		"not by two minors": {
 			cluster: mixed().Spec(version("3.5.35")).RunVersion("3.7.3", 0, 1), blocked: []string{
-				"VersionRefused: version 3.5.35 is refused: the cluster runs 3.7.3, and can be downgraded by only one minor version"},
+				"VersionRefused: 3.5.35 | 3.7.3"},
 		},
 	}.run(t)
 }
@@ -166,11 +166,11 @@ func TestUpgrade_RecordedWhenComplete(t *testing.T) {
 			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 1, 2).Budget(3),
 			absent:  []plan.Step{recorded}, step: plan.MoveLeader{
 				From: "demo-0", To: "demo-1", FromID: all().ID(0), ToID: all().ID(1),
-			}, blocked: []string{"RollingOut: demo-0 will be restarted because etcd 3.6.17 replaces 3.6.16"},
+			}, blocked: []string{"RollingOut: demo-0 | 3.6.17 | 3.6.16"},
 		},
 		"also when the next one is wanted by then": {
 			cluster: at36().Spec(version("3.7.1")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
-			blocked: []string{"VersionRefused: a release before 3.7.2"},
+			blocked: []string{"VersionRefused: 3.7.2"},
 		},
 		"also when spec.version was removed, which does not ask for the former one": {
 			cluster: at36(), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
@@ -218,7 +218,7 @@ func TestUpgrade_RevertedTooFar(t *testing.T) {
 		},
 		"if the other minor needs other flags, and so a new Pod, the user is shown how to replace the member": {
 			cluster: inPod("3.6.16", "3.5.35"), absent: []plan.Step{plan.RecordVolumeVersion{}},
-			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: etcd 3.5.35 cannot start on the data of demo-2, which is from a later minor version. To replace it, run", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35. A member will be"},
+			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: 3.5.35 | demo-2", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 | 3.6.16 | 3.5.35 | CrashLoopBackOff"},
 		},
 		"only once the spec asks for that minor again, which is advised until then": {
 			cluster: b().Spec(version("3.6.16")), absent: []plan.Step{plan.RecordVolumeVersion{}},

@@ -39,7 +39,7 @@ func TestCARotation_WaitsForEtcdUsers(t *testing.T) {
 		"the grace period counts from the last update": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(written("web/dns", current, time.Hour))),
 			wake:    time.Hour, mustLoad: current,
-			pending: []string{"RotatingCA: or wait until 2026-11-22T13:00:00Z (counted from the late update of EtcdUser web/dns)"},
+			pending: []string{"RotatingCA: 2026-11-22T13:00:00Z | EtcdUser"},
 		},
 		"not for a user that was created since": {
 			cluster: introduced(client).Later(24 * time.Hour).With(users(state.User{

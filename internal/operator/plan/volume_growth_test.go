@@ -169,30 +169,30 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 	scenarios{
 		"what the spec asks for is waited for": {
 			cluster: waits(three().Grown("16Gi", 0, 1).Spec(sizeOf("16Gi"))),
-			blocked: []string{"VolumeGrowing: from 8Gi to 16Gi (FileSystemResizePending: x)"},
+			blocked: []string{"VolumeGrowing: 8Gi | 16Gi | FileSystemResizePending"},
 		},
 		"growth beyond the spec continues in the background": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).MaxSize("16Gi")),
-			pending: []string{"VolumeGrowing: from 8Gi to 16Gi"},
+			pending: []string{"VolumeGrowing: 8Gi | 16Gi"},
 		},
 		"a failing provider is reported": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
 				m.Volume.Growth.Failed, m.Volume.Growth.Waiting = true, "ControllerResizeError: no room"
 			}),
 			blocked: []string{
-				"VolumeGrowthRefused: the storage provider failed to expand demo-2-33dd4db283440442 from 8Gi to 16Gi",
-				"VolumeGrowing: from 8Gi to 16Gi",
+				"VolumeGrowthRefused: demo-2-33dd4db283440442 | 8Gi | 16Gi",
+				"VolumeGrowing: 8Gi | 16Gi",
 			},
 		},
 		"a provider that limits the rate of changes is waited for": {
 			cluster: waits(three().Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi"))).Member(2, func(m *state.Member) {
 				m.Volume.Growth.Failed, m.Volume.Growth.TooSoon = true, true
 			}),
-			blocked: []string{"VolumeGrowing: from 8Gi to 16Gi"},
+			blocked: []string{"VolumeGrowing: 8Gi | 16Gi"},
 		},
 		"a provider that cannot expand volumes in use requires user action": {
 			cluster: inUse(three()),
-			blocked: []string{"VolumeGrowthRefused: the storage provider cannot expand volumes that are in use:"},
+			blocked: []string{"VolumeGrowthRefused: spec.hibernated"},
 		},
 		"a member can still be replaced to get a larger volume": {
 			cluster: inUse(three()).With(func(c *state.Cluster) {
@@ -200,18 +200,18 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 			}),
 			step: plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: resources.PeerURL(three().Build().Object, 3)},
 			blocked: []string{
-				"VolumeGrowthRefused: cannot expand volumes that are in use", "MovingMember: its replacement was requested",
+				"VolumeGrowthRefused: spec.hibernated", "MovingMember: its replacement was requested",
 			},
 		},
 		"volumes that may not grow further": {
 			cluster: three().MaxSize("8Gi").Database("3Gi", "3Gi", 0),
-			pending: []string{"VolumeGrowing: the data fills more than 80% of the quota. Raise storage.maxSize (a quota above 8Gi"},
+			pending: []string{"VolumeGrowing: 80% | storage.maxSize | 8Gi"},
 		},
 		"a full volume that is not allowed to grow": {
 			cluster: three().Crash(1).Member(1, func(m *state.Member) { m.Pod.LastExit.Message = "no space left on device" }),
 			blocked: []string{
-				"VolumeFull: demo-1 stopped because its volume is full, although the database takes less than a quarter of its 8Gi. Look for files on PVC",
-				"StartingMember: demo-1 is not running",
+				"VolumeFull: demo-1 | 8Gi",
+				"StartingMember: demo-1 | CrashLoopBackOff",
 			},
 		},
 		"Pods whose quota does not follow the volumes yet are restarted": {

@@ -26,7 +26,7 @@ func TestVolumeShrinking_Relocation(t *testing.T) {
 		}
 	}
 	asIs := []string{"MovingMember: the volumes are 8Gi and storage.size asks for 4Gi. They will not shrink, because"}
-	stays := []string{"MovingMember: Members will move to smaller volumes once the database file is below 819Mi"}
+	stays := []string{"MovingMember: 819Mi"}
 	scenarios{
 		"one more is added first": {
 			cluster: three(), step: addLearner(3), blocked: []string{movesBecause(why, "demo-0, demo-1, demo-2")},
