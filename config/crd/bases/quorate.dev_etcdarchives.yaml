@@ -580,6 +580,13 @@ spec:
                       description: since is when the problem started.
                       format: date-time
                       type: string
+                    subject:
+                      description: |-
+                        subject is what the problem is about, such as an image, a PVC or a cluster ID. Unlike the wording of the message,
+                        it is meant for programs. Unset if the problem has none.
+                      maxLength: 1024
+                      minLength: 1
+                      type: string
                   required:
                   - message
                   - reason

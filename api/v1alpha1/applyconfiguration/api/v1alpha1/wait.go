@@ -13,6 +13,9 @@ import (
 type WaitApplyConfiguration struct {
 	// reason is a machine-readable cause, such as ImageNotFound.
 	Reason *string `json:"reason,omitempty"`
+	// subject is what the problem is about, such as an image, a PVC or a cluster ID. Unlike the wording of the message,
+	// it is meant for programs. Unset if the problem has none.
+	Subject *string `json:"subject,omitempty"`
 	// message describes the problem.
 	Message *string `json:"message,omitempty"`
 	// action describes the fix. Unset if the message already includes it.
@@ -39,6 +42,14 @@ func Wait() *WaitApplyConfiguration {
 // If called multiple times, the Reason field is set to the value of the last call.
 func (b *WaitApplyConfiguration) WithReason(value string) *WaitApplyConfiguration {
 	b.Reason = &value
+	return b
+}
+
+// WithSubject sets the Subject field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Subject field is set to the value of the last call.
+func (b *WaitApplyConfiguration) WithSubject(value string) *WaitApplyConfiguration {
+	b.Subject = &value
 	return b
 }
 
