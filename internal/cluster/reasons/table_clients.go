@@ -8,9 +8,10 @@ var (
 
 	PlainTextOpen = row(Cause{
 		Reason: v1alpha1.ReasonPlainTextOpen, Advisory: true, Runbook: "authentication",
-		Message: "members accept http (spec.tls.plainClients) and etcd's authentication is off, so anyone who can " +
-			"connect can read and write all keys",
-		Action: "Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable authentication",
+		Message: "members accept http (spec.tls.plainClients) and etcd's authentication is off, so anyone who " +
+			"can connect can read and write all keys",
+		Action: "Move the clients to https and remove spec.tls.plainClients, or give them passwords and enable " +
+			"authentication",
 	})
 	AliasNotSwitched = row(Cause{
 		Reason: v1alpha1.ReasonAliasNotSwitched, Advisory: true, GracePeriod: applied, Runbook: "stuck-change",
