@@ -30,7 +30,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/serving"
@@ -104,7 +105,7 @@ func flags(o *options) *flag.FlagSet {
 	fs.StringVar(&o.DefaultVersion, "default-etcd-version", defaultEtcdVersion,
 		"etcd version for new clusters without spec.version")
 	fs.Func("etcd-image-repository", "etcd image, without a tag, for clusters without spec.image.repository; running "+
-		"members keep their image; defaults to "+resources.DefaultImageRepository, setRepository(&o.ImageRepository))
+		"members keep their image; defaults to "+member.DefaultImageRepository, setRepository(&o.ImageRepository))
 	fs.BoolVar(&o.Nodes, "nodes", true,
 		"read Nodes, PersistentVolumes and StorageClasses to detect and repair node failures; requires a ClusterRole")
 	fs.StringVar(&o.OperatorImage, "image", "",
@@ -283,7 +284,7 @@ func managerOptions(o options) ctrl.Options {
 		HealthProbeBindAddress:        o.probeAddress,
 		PprofBindAddress:              o.pprofAddress,
 		LeaderElection:                o.leaderElect,
-		LeaderElectionID:              resources.OperatorLease,
+		LeaderElectionID:              metadata.OperatorLease,
 		LeaderElectionNamespace:       o.leaseNamespace,
 		LeaderElectionReleaseOnCancel: true,
 		GracefulShutdownTimeout:       &grace,

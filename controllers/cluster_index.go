@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // clusterIndex finds the objects of one cluster in the cache. Without it, each list would scan the objects of all
@@ -32,7 +32,7 @@ func indexByCluster(ctx context.Context, indexer client.FieldIndexer) error {
 }
 
 func clusterNamed(obj client.Object) []string {
-	return []string{obj.GetLabels()[resources.LabelCluster]}
+	return []string{obj.GetLabels()[metadata.LabelCluster]}
 }
 
 // List uses the index when it is asked for the objects of one cluster. The label selector still applies.
@@ -45,7 +45,7 @@ func (c clusterClient) List(ctx context.Context, list client.ObjectList, opts ..
 		if asked.LabelSelector == nil || asked.FieldSelector != nil {
 			break
 		}
-		if name, one := asked.LabelSelector.RequiresExactMatch(resources.LabelCluster); one {
+		if name, one := asked.LabelSelector.RequiresExactMatch(metadata.LabelCluster); one {
 			opts = append(slices.Clip(opts), client.MatchingFields{clusterIndex: name})
 		}
 	}

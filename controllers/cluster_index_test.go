@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // The fake client refuses to select by a field that has no index.
@@ -21,7 +21,7 @@ func TestClusterClient_ListsByIndex(t *testing.T) {
 	}
 	for _, cluster := range []string{"demo", "other"} {
 		builder = builder.WithObjects(&corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "ns", Name: cluster + "-0", Labels: map[string]string{resources.LabelCluster: cluster},
+			Namespace: "ns", Name: cluster + "-0", Labels: map[string]string{metadata.LabelCluster: cluster},
 		}})
 	}
 	byIndex := false
@@ -37,13 +37,13 @@ func TestClusterClient_ListsByIndex(t *testing.T) {
 		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
 		&corev1.SecretList{},
 	} {
-		of := client.MatchingLabels{resources.LabelCluster: "demo", "app": "etcd"}
+		of := client.MatchingLabels{metadata.LabelCluster: "demo", "app": "etcd"}
 		if err := c.List(t.Context(), list, client.InNamespace("ns"), of); err != nil || !byIndex {
 			t.Errorf("%T is listed by the index: %t, %v", list, byIndex, err)
 		}
 	}
 	var pods corev1.PodList
-	if err := c.List(t.Context(), &pods, client.MatchingLabels{resources.LabelCluster: "demo"}); err != nil ||
+	if err := c.List(t.Context(), &pods, client.MatchingLabels{metadata.LabelCluster: "demo"}); err != nil ||
 		len(pods.Items) != 1 || pods.Items[0].Name != "demo-0" {
 		t.Errorf("the Pods of demo are %v, %v", pods.Items, err)
 	}

@@ -26,7 +26,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -85,8 +87,8 @@ func (r *recorded) requireOnlyRecords() {
 	}
 	for _, now := range claims.Items {
 		before := r.claims[now.Name].DeepCopy()
-		delete(before.Labels, resources.InstanceLabel) // the PVC has no owner
-		resources.RecordSizeInSpec(before, before.Spec.Resources.Requests.Storage().Value())
+		delete(before.Labels, metadata.InstanceLabel) // the PVC has no owner
+		member.RecordSizeInSpec(before, before.Spec.Resources.Requests.Storage().Value())
 		before.TypeMeta, before.ResourceVersion = now.TypeMeta, now.ResourceVersion
 		if diff := cmp.Diff(before, &now, cmpopts.EquateEmpty()); diff != "" {
 			r.t.Errorf("PVC %s has changed (-before +now):\n%s", now.Name, diff)
@@ -228,17 +230,17 @@ type recordedMember struct {
 }
 
 func idOf(p corev1.Pod) uint64 {
-	id, _ := resources.ParseID(p.Annotations[resources.AnnotationMemberID])
+	id, _ := metadata.ParseID(p.Annotations[metadata.AnnotationMemberID])
 	return id
 }
 
 func (m recordedMember) clusterID() uint64 {
 	var latch corev1.ConfigMap
-	key := client.ObjectKey{Namespace: m.key.Namespace, Name: resources.LatchName(m.key.Name)}
+	key := client.ObjectKey{Namespace: m.key.Namespace, Name: metadata.LatchName(m.key.Name)}
 	if err := m.api.Get(m.t.Context(), key, &latch); err != nil {
 		m.t.Fatal(err)
 	}
-	l, err := resources.ParseLatch(&latch)
+	l, err := records.ParseLatch(&latch)
 	if err != nil {
 		m.t.Fatal(err)
 	}
@@ -246,7 +248,7 @@ func (m recordedMember) clusterID() uint64 {
 }
 
 func (m recordedMember) Status(context.Context) (etcd.Status, error) {
-	version, storage := m.pod.Annotations[resources.AnnotationVersion], "3.6.0"
+	version, storage := m.pod.Annotations[metadata.AnnotationVersion], "3.6.0"
 	if strings.HasPrefix(version, "3.5.") {
 		storage = "" // 3.5 has no storage version
 	}
@@ -260,7 +262,7 @@ func (m recordedMember) Members(context.Context) (etcd.MemberList, error) {
 	list := etcd.MemberList{ClusterID: m.clusterID()}
 	for _, p := range m.pods {
 		list.Members = append(list.Members, etcd.Member{
-			ID: idOf(p), Name: p.Name, PeerURLs: []string{p.Annotations[resources.AnnotationPeerURL]},
+			ID: idOf(p), Name: p.Name, PeerURLs: []string{p.Annotations[metadata.AnnotationPeerURL]},
 			ClientURLs: []string{"https://" + p.Name},
 		})
 	}

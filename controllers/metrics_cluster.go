@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/status"
@@ -111,7 +111,7 @@ func measure(c *state.Cluster, report status.Report) measures {
 	m.set(clusterPaused, number(ptr.Deref(c.Object.Spec.Paused, false)))
 	m.set(clusterAsleep, number(status.Hibernates(c)))
 	m.set(clusterInfo, 1,
-		ptr.Deref(report.Status.Version, ""), ptr.Deref(report.Status.ClusterID, ""), string(resources.TLSMode(c.Object)))
+		ptr.Deref(report.Status.Version, ""), ptr.Deref(report.Status.ClusterID, ""), string(metadata.TLSMode(c.Object)))
 	m.set(clusterMajority, number(c.Crowded() != ""), "node")
 	m.set(clusterMajority, number(c.CrowdedZone() != ""), "zone")
 	m.setBlocked(report.Problems.Blockers(), report.Status.Waits)

@@ -14,7 +14,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -121,7 +121,7 @@ func TestMetrics_ClusterInfo(t *testing.T) {
 	observed(NewMetrics(registry), b)
 	c := b.Build()
 	want := map[string]float64{
-		" " + resources.FormatID(c.Latch.ClusterID) + " " + string(v1alpha1.TLSManaged) + " " + c.Version(): 1,
+		" " + metadata.FormatID(c.Latch.ClusterID) + " " + string(v1alpha1.TLSManaged) + " " + c.Version(): 1,
 	}
 	if diff := cmp.Diff(want, gathered(t, registry, "quorate_cluster_info")); diff != "" {
 		t.Errorf("-want +got:\n%s", diff)

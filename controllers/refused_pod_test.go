@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // validatingTolerations validates tolerations like the API server, in dry runs too.
@@ -103,7 +103,7 @@ func TestReconcile_TerminatingServiceIsReportedAndPolledSlowly(t *testing.T) {
 	r := newRecorded(t, filepath.Join("testdata", "release-2026-11"))
 	r.reconcile(3)
 	var service corev1.Service
-	key := client.ObjectKey{Namespace: r.key.Namespace, Name: resources.ClientServiceName(r.key.Name)}
+	key := client.ObjectKey{Namespace: r.key.Namespace, Name: metadata.ClientServiceName(r.key.Name)}
 	if err := r.api.Get(t.Context(), key, &service); err != nil {
 		t.Fatal(err)
 	}

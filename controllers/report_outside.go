@@ -6,7 +6,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -18,7 +19,7 @@ func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time)
 	for _, s := range o.news {
 		if s, is := s.(plan.SetAuthority); is && (s.Change == plan.RestoreAuthority || s.Change == plan.SupplantAuthority) {
 			list = append(list, happening(now, v1alpha1.ReasonCertificateProblem, "Secret "+
-				resources.AuthorityName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
+				certs.AuthorityName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
 				"recreating it, which may rotate the CA; find out what changed the Secret"))
 		}
 	}
@@ -42,7 +43,7 @@ func removedByOthers(c *state.Cluster, step plan.Step) []string {
 	case plan.RecordRetired:
 		for _, v := range c.Leftovers.Volumes {
 			if slices.Contains(step.Volumes, v.Name) && v.Started && !v.Retiring && v.Generation == c.Latch.Generation {
-				names = append(names, resources.MemberName(c.Object.Name, v.Slot))
+				names = append(names, metadata.MemberName(c.Object.Name, v.Slot))
 			}
 		}
 	case plan.DeletePod:

@@ -22,7 +22,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -184,7 +184,7 @@ func TestBootstrap_CertificatesBeforeMembers(t *testing.T) {
 	}
 	first := position("create Pod demo-0")
 	for _, name := range state.CertificateNames() {
-		if at := position("create Secret " + resources.CertificateSecretName("demo", name)); at > first {
+		if at := position("create Secret " + certs.CertificateSecretName("demo", name)); at > first {
 			t.Errorf("the %s certificate came after the first Pod", name)
 		}
 	}

@@ -34,7 +34,8 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/controllers/etcdbackup"
 	"github.com/quorate/quorate/controllers/etcduser"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -94,7 +95,7 @@ func CacheOptions(namespaces []string) cache.Options {
 		Label:     ownObjects(),
 		Transform: cache.TransformStripManagedFields(),
 	}
-	ofArchives := cache.ByObject{Label: having(resources.LabelArchive), Transform: cache.TransformStripManagedFields()}
+	ofArchives := cache.ByObject{Label: having(jobs.LabelArchive), Transform: cache.TransformStripManagedFields()}
 	all := cache.TransformStripManagedFields()
 	opts := cache.Options{DefaultTransform: all, ByObject: map[client.Object]cache.ByObject{
 		&corev1.Pod{}: own, &corev1.PersistentVolumeClaim{}: own, &corev1.Service{}: own, &corev1.ConfigMap{}: own,
@@ -113,7 +114,7 @@ func CacheOptions(namespaces []string) cache.Options {
 }
 
 // ownObjects uses the same label as the lists of a cluster's objects, so that the cache and the API server agree.
-func ownObjects() labels.Selector { return having(resources.LabelCluster) }
+func ownObjects() labels.Selector { return having(metadata.LabelCluster) }
 
 func having(label string) labels.Selector {
 	exists, err := labels.NewRequirement(label, selection.Exists, nil)
@@ -270,7 +271,7 @@ func logFor(mgr ctrl.Manager) func(*reconcile.Request) logr.Logger {
 // clusterOfLabel finds the cluster by label, not by owner: a retained PVC has no owner, and a cluster may be waiting
 // for the deletion of an object that belonged to its predecessor.
 func clusterOfLabel(_ context.Context, obj client.Object) []reconcile.Request {
-	name := obj.GetLabels()[resources.LabelCluster]
+	name := obj.GetLabels()[metadata.LabelCluster]
 	if name == "" {
 		return nil
 	}

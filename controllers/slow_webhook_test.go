@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/act"
@@ -76,7 +76,7 @@ func TestBootstrap_WebhookTimeout(t *testing.T) {
 		t.Fatal("no PVC creation was attempted")
 	}
 	var latch corev1.ConfigMap
-	if err := o.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: resources.LatchName("demo")}, &latch); err != nil {
+	if err := o.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: metadata.LatchName("demo")}, &latch); err != nil {
 		t.Fatal(err)
 	}
 	if latch.Data["generation"] != "1" || latch.Data["launched"] != "" {
@@ -149,7 +149,7 @@ func (r *recorded) loseServicesAndAPod() {
 	}
 	lost := []client.Object{&r.pods[2]}
 	for i := range services.Items {
-		if name := services.Items[i].Name; name != resources.PeerServiceName(r.key.Name) {
+		if name := services.Items[i].Name; name != metadata.PeerServiceName(r.key.Name) {
 			lost = append(lost, &services.Items[i])
 		}
 	}

@@ -11,7 +11,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
 
@@ -57,7 +57,7 @@ func clustersOnNode(reader client.Reader) handler.MapFunc {
 			return requests
 		}
 		for i := range claims.Items {
-			if claims.Items[i].Annotations[resources.AnnotationNode] == node.GetName() {
+			if claims.Items[i].Annotations[metadata.AnnotationNode] == node.GetName() {
 				requests = append(requests, clusterOfLabel(ctx, &claims.Items[i])...)
 			}
 		}

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func TestUntilGone_IgnoresPodAboutToDisappear(t *testing.T) {
@@ -54,7 +54,7 @@ func TestPodEvents_PendingPodDelaysReconcile(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pod := &corev1.Pod{
 				ObjectMeta: metav1.ObjectMeta{
-					Namespace: "ns", DeletionTimestamp: row.deletion, Labels: map[string]string{resources.LabelCluster: "demo"},
+					Namespace: "ns", DeletionTimestamp: row.deletion, Labels: map[string]string{metadata.LabelCluster: "demo"},
 				},
 				Status: corev1.PodStatus{Phase: row.phase},
 			}

@@ -14,7 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/plugin/gather"
@@ -66,7 +68,7 @@ func noRightsHint(c *v1alpha1.EtcdCluster, environment func(string) string) stri
 	}
 	return fmt.Sprintf("Secret %s has no permissions (access.clientSecret: NoRights). Use kubectl quorate env --user "+
 		"NAME, or act as root:\n  export %s=\"root:$(kubectl -n %s get secret %s -o jsonpath='{.data.password}' | "+
-		"base64 -d)\"\n", resources.ClientSecretName(c.Name), userVariable, c.Namespace, resources.RootUserName(c.Name))
+		"base64 -d)\"\n", certs.ClientSecretName(c.Name), userVariable, c.Namespace, jobs.RootUserName(c.Name))
 }
 
 func (p *plugin) open(
@@ -77,7 +79,7 @@ func (p *plugin) open(
 		return nil, err
 	}
 	a := &access{cluster: cluster}
-	if resources.ServesTLS(cluster) {
+	if metadata.ServesTLS(cluster) {
 		if a.credentials, err = credentials(); err != nil {
 			return nil, err
 		}
@@ -87,13 +89,13 @@ func (p *plugin) open(
 		return nil, err
 	}
 	for i := range pods {
-		address, err := p.source.Keep(ctx, &pods[i], resources.ClientPort)
+		address, err := p.source.Keep(ctx, &pods[i], metadata.ClientPort)
 		if err != nil {
 			return nil, err
 		}
 		a.members = append(a.members, reached{pod: &pods[i], address: address})
 	}
-	if resources.ServesTLS(cluster) {
+	if metadata.ServesTLS(cluster) {
 		err = a.writeCertificate()
 	}
 	return a, err
@@ -102,7 +104,7 @@ func (p *plugin) open(
 // runningVoters returns the Pods that can serve clients. The leader is last, because followers are less busy.
 func (p *plugin) runningVoters(ctx context.Context, c *v1alpha1.EtcdCluster, member string) ([]corev1.Pod, error) {
 	var list corev1.PodList
-	selector := client.MatchingLabels(resources.VoterSelector(c.Name))
+	selector := client.MatchingLabels(metadata.VoterSelector(c.Name))
 	if err := p.source.Client.List(ctx, &list, client.InNamespace(c.Namespace), selector); err != nil {
 		return nil, fmt.Errorf("list the members' Pods: %w", err)
 	}

@@ -13,7 +13,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -43,7 +45,7 @@ func (p *plugin) reachAs(ctx context.Context, user string, o relayOptions) (*acc
 	}
 	credentials, err := p.source.CredentialsOf(ctx, u)
 	if o.image == "" && len(o.labels) == 0 {
-		a, err := p.open(ctx, resources.ClusterOfUser(u), "", func() (gather.Credentials, error) { return credentials, err })
+		a, err := p.open(ctx, certs.ClusterOfUser(u), "", func() (gather.Credentials, error) { return credentials, err })
 		if !gather.Forbidden(err) {
 			return a, err
 		}
@@ -66,7 +68,7 @@ func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o r
 		return fmt.Errorf("the status of EtcdUser %[1]s has no endpoints or image yet: see kubectl -n %[2]s describe "+
 			"etcduser %[1]s", u.Name, u.Namespace)
 	}
-	pod := resources.UserRelay(u, "quorate-relay-"+rand.String(5), image, o.labels, p.platformChoosesIDs(ctx))
+	pod := jobs.UserRelay(u, "quorate-relay-"+rand.String(5), image, o.labels, p.platformChoosesIDs(ctx))
 	// An interrupt can arrive while the Pod is being created. Creation continues, so that the deletion finds the Pod.
 	last, cancel := context.WithTimeout(context.WithoutCancel(ctx), lastWords)
 	defer cancel()
@@ -82,7 +84,7 @@ func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o r
 	if err := p.awaitRunning(ctx, pod); err != nil {
 		return err
 	}
-	address, err := p.source.Keep(ctx, pod, resources.ClientPort)
+	address, err := p.source.Keep(ctx, pod, metadata.ClientPort)
 	if err != nil {
 		return err
 	}
@@ -91,7 +93,7 @@ func (p *plugin) relay(ctx context.Context, a *access, u *v1alpha1.EtcdUser, o r
 	}) != nil {
 		return fmt.Errorf("no member of EtcdCluster %s answers from namespace %s. The cluster is down, or a "+
 			"NetworkPolicy blocks the connection. If the policy selects Pods by label, add --pod-labels KEY=VALUE",
-			resources.ClusterOfUser(u), u.Namespace)
+			certs.ClusterOfUser(u), u.Namespace)
 	}
 	a.members = []reached{{pod: pod, address: address}}
 	return a.writeCertificate()
@@ -104,7 +106,7 @@ func (p *plugin) awaitRunning(ctx context.Context, pod *corev1.Pod) error {
 		if err := p.source.Client.Get(ctx, client.ObjectKeyFromObject(pod), pod); err != nil {
 			return false, err //nolint:wrapcheck // it is wrapped below
 		}
-		if why := resources.PodWaiting(pod, p.source.Now()); why != "" && why != said {
+		if why := jobs.PodWaiting(pod, p.source.Now()); why != "" && why != said {
 			fmt.Fprintf(p.err, "Waiting for the Pod: %s\n", why)
 			said = why
 		}

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/adoption"
 )
 
@@ -76,7 +76,7 @@ func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named str
 	}
 	for _, svc := range services {
 		// Without a selector, its endpoints are someone else's to change. With our label, it is the operator's.
-		if slices.Contains(aliases, svc.Name) && len(svc.Spec.Selector) > 0 && svc.Labels[resources.LabelCluster] == "" {
+		if slices.Contains(aliases, svc.Name) && len(svc.Spec.Selector) > 0 && svc.Labels[metadata.LabelCluster] == "" {
 			old.services = append(old.services, oldService{&svc, adoption.GuessPort(&svc)})
 		}
 	}

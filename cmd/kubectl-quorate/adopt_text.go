@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/plugin/adoption"
 	"github.com/quorate/quorate/internal/plugin/view"
@@ -142,10 +143,10 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 			"the pause.", view.Age(lease.Duration))
 	}
 	tls := strings.HasPrefix(c.Spec.Adopt.Endpoints[0], "https:")
-	warn(!tls && resources.SpeaksTLS(c) && !ptr.Deref(ptr.Deref(c.Spec.TLS, v1alpha1.TLSSpec{}).PlainClients, false),
+	warn(!tls && metadata.SpeaksTLS(c) && !ptr.Deref(ptr.Deref(c.Spec.TLS, v1alpha1.TLSSpec{}).PlainClients, false),
 		"The source's clients use http, which %s rejects unless you set tls.plainClients.", c.Name)
-	warn(tls && resources.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
-		"files in Secret %s.", c.Name, resources.ClientSecretName(c.Name))
+	warn(tls && metadata.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
+		"files in Secret %s.", c.Name, certs.ClientSecretName(c.Name))
 	warn(!tls && !rights.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", adoption.OpenWarning)
 	for _, name := range a.old.others {
 		warn(true, "Service %s also leads to the source, but is not switched unless it is in clientService.aliases.", name)

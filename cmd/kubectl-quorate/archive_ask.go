@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
@@ -51,12 +51,12 @@ func (p *plugin) archiver(ctx context.Context, archive string) *corev1.Pod {
 	}
 	var pods corev1.PodList
 	if err := p.source.Client.List(ctx, &pods, client.InNamespace(p.namespace),
-		client.MatchingLabels(resources.ArchiverPods(archive))); err != nil {
+		client.MatchingLabels(jobs.ArchiverPods(archive))); err != nil {
 		return nil // another Pod does it as well
 	}
 	for i := range pods.Items {
 		for _, s := range pods.Items[i].Status.ContainerStatuses {
-			if s.Name == resources.ArchiveContainer && s.State.Running != nil && pods.Items[i].DeletionTimestamp == nil {
+			if s.Name == jobs.ArchiveContainer && s.State.Running != nil && pods.Items[i].DeletionTimestamp == nil {
 				return &pods.Items[i]
 			}
 		}
@@ -67,7 +67,7 @@ func (p *plugin) archiver(ctx context.Context, archive string) *corev1.Pod {
 // askArchiver runs a second quorate-archive process in the archiver Pod.
 func (p *plugin) askArchiver(ctx context.Context, pod *corev1.Pod, flags ...string) (string, error) {
 	var out, errOut bytes.Buffer
-	status, err := p.source.Exec(ctx, pod, resources.ArchiveContainer, listLike(pod, flags...), nil, &out, &errOut)
+	status, err := p.source.Exec(ctx, pod, jobs.ArchiveContainer, listLike(pod, flags...), nil, &out, &errOut)
 	if err != nil {
 		return "", err
 	}
@@ -79,11 +79,11 @@ func (p *plugin) askArchiver(ctx context.Context, pod *corev1.Pod, flags ...stri
 
 // listLike builds a list command with the same storage flags as the Pod's archiver.
 func listLike(pod *corev1.Pod, flags ...string) []string {
-	command := []string{resources.ArchiveProgram, "list"}
+	command := []string{jobs.ArchiveProgram, "list"}
 	for _, container := range pod.Spec.Containers {
 		for _, argument := range container.Command {
 			for _, flag := range []string{"--destination=", "--folder=", "--identity="} {
-				if container.Name == resources.ArchiveContainer && strings.HasPrefix(argument, flag) {
+				if container.Name == jobs.ArchiveContainer && strings.HasPrefix(argument, flag) {
 					command = append(command, argument)
 				}
 			}

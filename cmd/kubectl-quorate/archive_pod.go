@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
@@ -74,7 +74,7 @@ func (p *plugin) listPod(ctx context.Context, a wantedArchive, image string, fla
 	c := a.cluster.DeepCopy()
 	c.Namespace = p.namespace
 	observed := &state.Cluster{Object: c, OperatorImage: image, PlatformIDs: p.platformChoosesIDs(ctx)}
-	return resources.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...), nil
+	return jobs.ArchiveList(observed, "quorate-archive-list-"+rand.String(5), at, flags...), nil
 }
 
 func (p *plugin) deletePod(ctx context.Context, pod *corev1.Pod) error {
@@ -95,14 +95,14 @@ func (p *plugin) awaitEnd(ctx context.Context, pod *corev1.Pod) (worked bool, er
 			return false, fmt.Errorf("get the Pod that reads the archive: %w", err)
 		}
 		for _, s := range pod.Status.ContainerStatuses {
-			if end := s.State.Terminated; end != nil && s.Name == resources.ArchiveContainer {
+			if end := s.State.Terminated; end != nil && s.Name == jobs.ArchiveContainer {
 				return end.ExitCode == 0, nil
 			}
 		}
 		if pod.Status.Phase == corev1.PodFailed {
 			return false, nil
 		}
-		if why := resources.PodWaiting(pod, p.source.Now()); why != "" && why != said {
+		if why := jobs.PodWaiting(pod, p.source.Now()); why != "" && why != said {
 			fmt.Fprintf(p.err, "Waiting for the Pod: %s\n", why)
 			said = why
 		}
@@ -121,7 +121,7 @@ func (p *plugin) output(ctx context.Context, pod *corev1.Pod) (string, error) {
 		return "", err
 	}
 	text, err := core.Get().Namespace(pod.Namespace).Resource("pods").Name(pod.Name).SubResource("log").
-		VersionedParams(&corev1.PodLogOptions{Container: resources.ArchiveContainer}, scheme.ParameterCodec).DoRaw(ctx)
+		VersionedParams(&corev1.PodLogOptions{Container: jobs.ArchiveContainer}, scheme.ParameterCodec).DoRaw(ctx)
 	if err != nil {
 		return "", fmt.Errorf("read the Pod's output: %w", err)
 	}
@@ -201,7 +201,7 @@ func (p *plugin) deployedImage(ctx context.Context) (string, error) {
 	}
 	for _, d := range list.Items {
 		for _, container := range d.Spec.Template.Spec.Containers {
-			if resources.IsOperator(d.Spec.Template.Labels) && container.Name == operatorContainer {
+			if jobs.IsOperator(d.Spec.Template.Labels) && container.Name == operatorContainer {
 				return container.Image, nil
 			}
 		}

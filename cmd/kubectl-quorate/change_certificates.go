@@ -12,7 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func certificatesCommand(p *plugin) *cobra.Command {
@@ -49,7 +50,7 @@ func (p *plugin) renewCertificates(ctx context.Context, o changeOptions, name st
 		cluster: c, annotations: map[string]any{v1alpha1.AnnotationRenewCertificates: asked.Format(time.RFC3339)},
 		done: func(c *v1alpha1.EtcdCluster) (string, bool) {
 			return "all members serve new certificates. The client certificate is in " +
-					"Secret " + resources.ClientSecretName(name),
+					"Secret " + certs.ClientSecretName(name),
 				renewedSince(c, asked)
 		},
 	})
@@ -57,7 +58,7 @@ func (p *plugin) renewCertificates(ctx context.Context, o changeOptions, name st
 
 // mayRenew returns an error if the operator does not issue this cluster's certificates or is paused.
 func mayRenew(c *v1alpha1.EtcdCluster) error {
-	switch mode := resources.TLSMode(c); {
+	switch mode := metadata.TLSMode(c); {
 	case ptr.Deref(c.Spec.Paused, false):
 		return errors.New("the cluster is paused, so nothing would happen: kubectl quorate resume " + c.Name)
 	case mode == v1alpha1.TLSDisabled:
@@ -68,7 +69,7 @@ func mayRenew(c *v1alpha1.EtcdCluster) error {
 	case mode == v1alpha1.TLSCertManager:
 		return fmt.Errorf("cert-manager issues the certificates of %s. To renew them, delete its Secrets; members "+
 			"keep the old certificates meanwhile: kubectl delete secret -n %s %s", c.Name, c.Namespace,
-			strings.Join(resources.SourceSecretNames(c), " "))
+			strings.Join(certs.SourceSecretNames(c), " "))
 	}
 	return nil
 }

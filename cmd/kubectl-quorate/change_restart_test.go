@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -26,7 +26,7 @@ import (
 // memberPod is the Pod of demo-1 with its data on the PVC, or ephemeral storage if none is given.
 func memberPod(uid types.UID, claim string) *corev1.Pod {
 	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-		Namespace: "shop", Name: "demo-1", UID: uid, Labels: resources.Selector("demo"),
+		Namespace: "shop", Name: "demo-1", UID: uid, Labels: metadata.Selector("demo"),
 	}}
 	if claim != "" {
 		pod.Spec.Volumes = []corev1.Volume{{Name: "data", VolumeSource: corev1.VolumeSource{

@@ -13,7 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // The CRDs are installed a moment after the check starts, and the operator after them.
@@ -43,7 +43,7 @@ func TestCheckWaitsForTheOperator(t *testing.T) {
 					w.WriteHeader(http.StatusNotFound)
 				case asked.Load() == 2:
 					lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{
-						Namespace: operatorNamespace, Name: resources.OperatorLease,
+						Namespace: operatorNamespace, Name: metadata.OperatorLease,
 					}}
 					lease.Spec.RenewTime = ptr.To(metav1.NowMicro())
 					if err := p.source.Client.Create(r.Context(), lease); err != nil {

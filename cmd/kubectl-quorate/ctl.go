@@ -11,7 +11,8 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -22,7 +23,7 @@ const (
 )
 
 func ctlCommand(p *plugin) *cobra.Command {
-	var member string
+	var memberName string
 	var inPod bool
 	cmd := &cobra.Command{
 		Use:   "ctl CLUSTER [flags] -- ARGUMENTS",
@@ -33,16 +34,16 @@ func ctlCommand(p *plugin) *cobra.Command {
 			"  kubectl quorate ctl demo -- get --prefix /registry",
 		Args: cobra.MinimumNArgs(2), ValidArgsFunction: p.completeClusters,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if args[1] == snapshot && member == "" {
-				member = anyMember
+			if args[1] == snapshot && memberName == "" {
+				memberName = anyMember
 			}
 			if _, err := exec.LookPath(etcdctl); err != nil || inPod {
-				return p.ctlInPod(cmd.Context(), args[0], member, args[1:])
+				return p.ctlInPod(cmd.Context(), args[0], memberName, args[1:])
 			}
-			return p.with(cmd.Context(), args[0], member, append([]string{etcdctl}, args[1:]...))
+			return p.with(cmd.Context(), args[0], memberName, append([]string{etcdctl}, args[1:]...))
 		},
 	}
-	cmd.Flags().StringVar(&member, "member", "", "connect only to this member")
+	cmd.Flags().StringVar(&memberName, "member", "", "connect only to this member")
 	cmd.Flags().BoolVar(&inPod, "in-pod", false, "run etcdctl in a member's Pod")
 	return cmd
 }
@@ -107,13 +108,13 @@ func (p *plugin) printVariables(ctx context.Context, a *access) {
 const anyMember = "*"
 
 // with runs a command that finds the members by its environment.
-func (p *plugin) with(ctx context.Context, cluster, member string, command []string) error {
-	a, err := p.reach(ctx, cluster, strings.TrimSuffix(member, anyMember))
+func (p *plugin) with(ctx context.Context, cluster, memberName string, command []string) error {
+	a, err := p.reach(ctx, cluster, strings.TrimSuffix(memberName, anyMember))
 	if err != nil {
 		return err
 	}
 	defer a.close()
-	if member == anyMember {
+	if memberName == anyMember {
 		a.members = a.members[:1]
 	}
 	return p.run(ctx, a, command)
@@ -141,7 +142,7 @@ func (p *plugin) run(ctx context.Context, a *access, command []string) error {
 }
 
 // ctlInPod runs the etcdctl of a member's image, which has its certificates.
-func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []string) error {
+func (p *plugin) ctlInPod(ctx context.Context, name, memberName string, args []string) error {
 	if err := p.connect(); err != nil {
 		return err
 	}
@@ -153,22 +154,23 @@ func (p *plugin) ctlInPod(ctx context.Context, name, member string, args []strin
 	if err != nil {
 		return err
 	}
-	pods, err := p.runningVoters(ctx, cluster, member)
+	pods, err := p.runningVoters(ctx, cluster, memberName)
 	if err != nil {
 		return err
 	}
 	command := []string{etcdctl}
-	if member == "" && !slices.ContainsFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
+	if memberName == "" && !slices.ContainsFunc(args,
+		func(arg string) bool { return strings.HasPrefix(arg, "--endpoints") }) {
 		command = append(command, "--endpoints="+strings.Join(cluster.Status.Endpoints, ","))
 	}
 	fmt.Fprintf(p.err, "running etcdctl in Pod %s\n", pods[0].Name)
-	status, err := p.source.Exec(ctx, &pods[0], resources.EtcdContainer, append(command, args...), nil, p.out, p.err)
+	status, err := p.source.Exec(ctx, &pods[0], member.EtcdContainer, append(command, args...), nil, p.out, p.err)
 	if err == nil && status != 0 {
 		if rights.HasAuthentication(cluster) {
 			// Not added here: Kubernetes writes the arguments of a command into its audit log.
 			fmt.Fprintf(p.err, "With authentication enabled, etcdctl in a Pod has no permissions. Install etcdctl "+
 				"locally, or add --user=root:PASSWORD from Secret %s. If you created root yourself, use your own password.\n",
-				resources.RootUserName(name))
+				jobs.RootUserName(name))
 		}
 		return exit(status)
 	}

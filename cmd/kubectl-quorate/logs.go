@@ -18,7 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
@@ -130,7 +131,7 @@ type logReader struct {
 func (l *logReader) pods(ctx context.Context) ([]corev1.Pod, error) {
 	var list corev1.PodList
 	err := l.source.Client.List(ctx, &list, client.InNamespace(l.cluster.Namespace),
-		client.MatchingLabels(resources.Selector(l.cluster.Name)))
+		client.MatchingLabels(metadata.Selector(l.cluster.Name)))
 	if err != nil {
 		return nil, fmt.Errorf("list the members' Pods: %w", err)
 	}
@@ -144,8 +145,8 @@ func (l *logReader) name(c *v1alpha1.EtcdCluster, pods []corev1.Pod) {
 	var replace []string
 	for _, m := range c.Status.Members {
 		// raft writes some of them as decimal numbers.
-		if id, err := resources.ParseID(ptr.Deref(m.ID, "")); err == nil {
-			replace = append(replace, resources.FormatID(id), m.Name, strconv.FormatUint(id, 10), m.Name)
+		if id, err := metadata.ParseID(ptr.Deref(m.ID, "")); err == nil {
+			replace = append(replace, metadata.FormatID(id), m.Name, strconv.FormatUint(id, 10), m.Name)
 		}
 	}
 	l.mu.Lock()
@@ -210,7 +211,7 @@ func (l *logReader) past(ctx context.Context, pods []corev1.Pod) error {
 }
 
 func (l *logReader) open(ctx context.Context, pod *corev1.Pod) (*memberLog, error) {
-	options := &corev1.PodLogOptions{Container: resources.EtcdContainer, Previous: l.options.previous, Timestamps: true}
+	options := &corev1.PodLogOptions{Container: member.EtcdContainer, Previous: l.options.previous, Timestamps: true}
 	if l.options.tail >= 0 {
 		options.TailLines = &l.options.tail
 	}
@@ -218,7 +219,7 @@ func (l *logReader) open(ctx context.Context, pod *corev1.Pod) (*memberLog, erro
 		options.SinceSeconds = ptr.To(max(1, int64(l.options.since.Seconds())))
 	}
 	if l.options.previous && !slices.ContainsFunc(pod.Status.ContainerStatuses, func(s corev1.ContainerStatus) bool {
-		return s.Name == resources.EtcdContainer && s.RestartCount > 0
+		return s.Name == member.EtcdContainer && s.RestartCount > 0
 	}) {
 		return nil, errors.New("the Pod has no previous container")
 	}

@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/plugin/gather"
 )
 
@@ -62,7 +62,7 @@ func (l *logReader) followPod(ctx context.Context, pod *corev1.Pod) error {
 	l.mu.Lock()
 	last := l.last[pod.Name]
 	l.mu.Unlock()
-	options := &corev1.PodLogOptions{Container: resources.EtcdContainer, Follow: true, Timestamps: true}
+	options := &corev1.PodLogOptions{Container: member.EtcdContainer, Follow: true, Timestamps: true}
 	if !last.IsZero() {
 		options.SinceTime = &metav1.Time{Time: last}
 	}

@@ -17,7 +17,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -52,9 +53,9 @@ func logging(t *testing.T, answer http.HandlerFunc) (*plugin, *buffer) {
 	api := kubetest.New(t, demo())
 	for i, name := range []string{"demo-0", "demo-1", "demo-2"} {
 		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
-			Namespace: "shop", Name: name, Labels: resources.Selector("demo"),
+			Namespace: "shop", Name: name, Labels: metadata.Selector("demo"),
 		}}
-		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resources.EtcdContainer, RestartCount: int32(i)}}
+		pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: member.EtcdContainer, RestartCount: int32(i)}}
 		if err := api.Create(t.Context(), pod); err != nil {
 			t.Fatal(err)
 		}

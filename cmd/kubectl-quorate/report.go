@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/gather"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -117,7 +117,7 @@ func (r reporter) log(ctx context.Context, pod *corev1.Pod, container string, pr
 }
 
 func (r reporter) metrics(ctx context.Context, pod *corev1.Pod) {
-	if pod.Labels[resources.ComponentLabel] != resources.ComponentMember || pod.Status.Phase != corev1.PodRunning {
+	if pod.Labels[metadata.ComponentLabel] != metadata.ComponentMember || pod.Status.Phase != corev1.PodRunning {
 		return
 	}
 	text, err := r.source.RawMetrics(ctx, pod)

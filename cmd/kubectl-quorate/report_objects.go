@@ -23,12 +23,12 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // objects adds all that belongs to the cluster, and what it stands on.
 func (r reporter) objects(ctx context.Context) {
-	here, labelled := client.InNamespace(r.namespace), client.MatchingLabels{resources.LabelCluster: r.cluster}
+	here, labelled := client.InNamespace(r.namespace), client.MatchingLabels{metadata.LabelCluster: r.cluster}
 	for _, list := range []client.ObjectList{
 		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.ConfigMapList{},
 		&policyv1.PodDisruptionBudgetList{}, &networkingv1.NetworkPolicyList{}, &appsv1.DeploymentList{},
@@ -76,7 +76,7 @@ func (r reporter) list(ctx context.Context, list client.ObjectList, options ...c
 func (r reporter) secrets(ctx context.Context) {
 	var list corev1.SecretList
 	err := r.source.Client.List(ctx, &list, client.InNamespace(r.namespace),
-		client.MatchingLabels{resources.LabelCluster: r.cluster})
+		client.MatchingLabels{metadata.LabelCluster: r.cluster})
 	var text strings.Builder
 	for _, secret := range list.Items {
 		fmt.Fprintf(&text, "%s  type %s\n", secret.Name, secret.Type)
@@ -108,7 +108,7 @@ func describeCertificates(text *strings.Builder, content []byte) {
 func (r reporter) operator(ctx context.Context, namespace string) {
 	var pods corev1.PodList
 	err := r.source.Client.List(ctx, &pods, client.InNamespace(namespace), client.MatchingLabels{
-		resources.NameLabel: "quorate", resources.ComponentLabel: "controller-manager",
+		metadata.NameLabel: "quorate", metadata.ComponentLabel: "controller-manager",
 	})
 	if err != nil {
 		r.bundle.addOr("logs of the operator", nil, err)

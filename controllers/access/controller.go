@@ -17,7 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -150,26 +152,26 @@ func (r *Reconciler) confirm(ctx context.Context, o observation, d decision) err
 }
 
 // writeRecord writes the Secret NAME-root-user if it differs.
-func (r *Reconciler) writeRecord(ctx context.Context, o observation, record *resources.RootUser) error {
+func (r *Reconciler) writeRecord(ctx context.Context, o observation, record *jobs.RootUser) error {
 	if record == nil {
 		return nil
 	}
-	wanted := resources.RootUserSecret(o.cluster, *record)
+	wanted := jobs.RootUserSecret(o.cluster, *record)
 	var err error
 	switch s := o.secret; {
 	case s == nil:
 		err = r.Client.Create(ctx, wanted)
-	case metav1.IsControlledBy(s, o.cluster) != resources.OwnsData(o.cluster),
-		!reflect.DeepEqual(resources.ReadRootUser(s), resources.ReadRootUser(wanted)):
+	case metav1.IsControlledBy(s, o.cluster) != metadata.OwnsData(o.cluster),
+		!reflect.DeepEqual(jobs.ReadRootUser(s), jobs.ReadRootUser(wanted)):
 		s.Data = wanted.Data
-		resources.SetOwner(s, o.cluster, resources.OwnsData(o.cluster))
+		metadata.SetOwner(s, o.cluster, metadata.OwnsData(o.cluster))
 		err = r.Client.Update(ctx, s)
 	}
 	if apierrors.IsAlreadyExists(err) {
 		if own, err := ClusterSecret(ctx, r.Live, o.cluster, wanted.Name); own != nil || err != nil {
 			return errors.Join(err, errChanged)
 		}
-		return fmt.Errorf("the Secret %s %s: delete or rename it", wanted.Name, resources.BelongsToOther)
+		return fmt.Errorf("the Secret %s %s: delete or rename it", wanted.Name, certs.BelongsToOther)
 	}
 	if err != nil {
 		return fmt.Errorf("write Secret %s: %w", wanted.Name, err)

@@ -9,7 +9,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -22,8 +23,8 @@ func TestConfirm_StaleCacheDoesNotDisableAuthentication(t *testing.T) {
 	o.cluster.Spec.Access = nil
 	o.cluster.Status.Conditions = []metav1.Condition{{Type: v1alpha1.ConditionAvailable, Status: metav1.ConditionTrue}}
 	tls := kubetest.NewTLS(t, o.cluster, time.Now())
-	for want, recorded := range map[error][]string{nil: nil, errChanged: resources.CAOf(tls.Bundle(state.ClientSide)).Certificates} {
-		record := resources.RootUserSecret(o.cluster, resources.RootUser{Managed: true, TenantCAs: recorded})
+	for want, recorded := range map[error][]string{nil: nil, errChanged: certs.CAOf(tls.Bundle(state.ClientSide)).Certificates} {
+		record := jobs.RootUserSecret(o.cluster, jobs.RootUser{Managed: true, TenantCAs: recorded})
 		live := kubetest.New(t, append(tls.Objects(), record)...)
 		cached := fake.NewClientBuilder().WithScheme(live.Scheme()).WithIndex(&v1alpha1.EtcdUser{}, ByCluster, ClusterKeys).Build()
 		r := &Reconciler{Client: cached, Live: live}

@@ -12,14 +12,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
 // decision is what to do, in this order: write the record, then change etcd.
 type decision struct {
 	// record is nil while the cluster needs no Secret NAME-root-user.
-	record  *resources.RootUser
+	record  *jobs.RootUser
 	changes []rights.Change
 	// enabled is the state of authentication after the changes.
 	enabled bool
@@ -69,7 +69,7 @@ func (o observation) unmanaged() decision {
 }
 
 // switchOff disables authentication, then removes the operator's users, and finally stops managing etcd's users.
-func (o observation) switchOff(record resources.RootUser) decision {
+func (o observation) switchOff(record jobs.RootUser) decision {
 	changes := o.store.Changes(nil)
 	if o.store.Enabled {
 		changes = slices.Insert(changes, 0, rights.Change{Kind: rights.Disable})
@@ -106,7 +106,7 @@ func (o observation) wanted(u *v1alpha1.EtcdUser) rights.User {
 
 // password is derived, so a user's deleted Secret is recreated with the same password. A recreated EtcdUser gets a new
 // password.
-func password(record resources.RootUser, u *v1alpha1.EtcdUser) string {
+func password(record jobs.RootUser, u *v1alpha1.EtcdUser) string {
 	if u.Spec.Password == nil {
 		return ""
 	}

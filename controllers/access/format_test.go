@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -15,7 +15,7 @@ func TestStoredFormat3_UsersAreUnchanged(t *testing.T) {
 	t.Parallel()
 	o := world(user("web.a", "/web/"))
 	o.users[0].Spec.Password = &v1alpha1.UserPassword{}
-	o.record = resources.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
+	o.record = jobs.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
 		"password": []byte("secret"), "seed": []byte("seed"), "managed": []byte("true"), "tenant-cas": []byte("older\nfirst"),
 	}})
 	o.store = &rights.Store{
@@ -35,7 +35,7 @@ func TestStoredFormat3_UsersAreUnchanged(t *testing.T) {
 func TestStoredWithdrawalsAreRead(t *testing.T) {
 	t.Parallel()
 	o := world()
-	o.record = resources.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
+	o.record = jobs.ReadRootUser(&corev1.Secret{Data: map[string][]byte{
 		"full-access": []byte("admin/a\nadmin/b"), "withdrawn": []byte("old/a older\nold/b older first"),
 	}})
 	if got := names(o.notices(false).Withdrawn); got != "old/b admin/a admin/b" {

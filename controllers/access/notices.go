@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -80,7 +80,7 @@ func (o observation) refused() []v1alpha1.UserNotice {
 // unrestricted lists the withdrawn users of a cluster without authentication.
 func (o observation) unrestricted() []v1alpha1.UserNotice {
 	do := "set spec.tls.caRotation to a new value"
-	if resources.HasSource(o.cluster) {
+	if certs.HasSource(o.cluster) {
 		do = "give the client certificate issuer a new CA"
 	}
 	var list []v1alpha1.UserNotice

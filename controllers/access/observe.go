@@ -15,7 +15,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
@@ -28,7 +31,7 @@ type observation struct {
 	users []v1alpha1.EtcdUser
 	// secret is NAME-root-user, or nil. record is its content, with new random values for what it lacks.
 	secret *corev1.Secret
-	record resources.RootUser
+	record jobs.RootUser
 
 	// The rest is only read for a cluster that is managed or has had users.
 
@@ -56,7 +59,7 @@ func (o observation) held() string {
 		return "it has not started yet"
 	case available.Status != metav1.ConditionTrue:
 		return "it is unavailable (" + available.Reason + ")"
-	case !resources.ServesTLS(c) || slices.ContainsFunc(o.pods, func(p state.Pod) bool { return !p.HasCertificates() }):
+	case !metadata.ServesTLS(c) || slices.ContainsFunc(o.pods, func(p state.Pod) bool { return !p.HasCertificates() }):
 		// Invariant: authentication is not enabled while a member has no certificates. It would lock the operator out.
 		return "not all members use TLS yet"
 	case !o.authority.Recorded:
@@ -76,22 +79,22 @@ func (r *Reconciler) observe(ctx context.Context, reader client.Reader, key clie
 	if o.users, err = UsersOf(ctx, r.Client, key); err != nil {
 		return o, err
 	}
-	if o.secret, err = ClusterSecret(ctx, reader, o.cluster, resources.RootUserName(key.Name)); err != nil {
+	if o.secret, err = ClusterSecret(ctx, reader, o.cluster, jobs.RootUserName(key.Name)); err != nil {
 		return o, err
 	}
 	if o.secret != nil {
-		o.record = resources.ReadRootUser(o.secret)
+		o.record = jobs.ReadRootUser(o.secret)
 	}
 	o.record.Password, o.record.Seed = cmp.Or(o.record.Password, rand.Text()), cmp.Or(o.record.Seed, rand.Text())
 	if !o.managed() && (!signs(o.cluster) || o.secret == nil && len(o.users) == 0) {
 		return o, nil
 	}
-	ca, err := ClusterSecret(ctx, reader, o.cluster, resources.AuthorityName(key.Name, state.ClientSide))
+	ca, err := ClusterSecret(ctx, reader, o.cluster, certs.AuthorityName(key.Name, state.ClientSide))
 	if err != nil {
 		return o, err
 	}
 	if ca != nil {
-		o.authority, _ = resources.ParseAuthority(ca) // the cluster's status says what is damaged
+		o.authority, _ = certs.ParseAuthority(ca) // the cluster's status says what is damaged
 	}
 	return o, o.readPods(ctx, reader)
 }
@@ -116,7 +119,7 @@ func ClusterSecret(
 		return nil, fmt.Errorf("read Secret %s/%s: %w", c.Namespace, name, err)
 	}
 	owner := metav1.GetControllerOf(s)
-	if s.Labels[resources.LabelCluster] != c.Name || owner != nil && owner.UID != c.UID {
+	if s.Labels[metadata.LabelCluster] != c.Name || owner != nil && owner.UID != c.UID {
 		return nil, nil //nolint:nilnil // no Secret is an answer
 	}
 	return s, nil
@@ -126,18 +129,18 @@ func ClusterSecret(
 func (o *observation) readPods(ctx context.Context, reader client.Reader) error {
 	c := o.cluster
 	var list corev1.PodList
-	members := client.MatchingLabels(resources.Selector(c.Name))
+	members := client.MatchingLabels(metadata.Selector(c.Name))
 	if err := reader.List(ctx, &list, client.InNamespace(c.Namespace), members); err != nil {
 		return fmt.Errorf("list the Pods: %w", err)
 	}
 	for i := range list.Items {
 		pod := &list.Items[i]
-		if p, err := resources.ParsePod(c.Name, pod); err == nil && p.Voter && p.IP != "" && !p.Terminating {
+		if p, err := member.ParsePod(c.Name, pod); err == nil && p.Voter && p.IP != "" && !p.Terminating {
 			o.pods = append(o.pods, p)
 		}
 		var cm corev1.ConfigMap
-		missing := reader.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: resources.MountedTrust(pod)}, &cm)
-		trust, damaged := resources.ParseTrust(c.Name, &cm)
+		missing := reader.Get(ctx, client.ObjectKey{Namespace: c.Namespace, Name: member.MountedTrust(pod)}, &cm)
+		trust, damaged := certs.ParseTrust(c.Name, &cm)
 		o.trusted, o.trustUnknown = append(o.trusted, trust.Client...), o.trustUnknown || missing != nil || damaged != nil
 	}
 	leader := slices.IndexFunc(o.pods, func(p state.Pod) bool { return p.Name == ptr.Deref(c.Status.Leader, "") })
@@ -157,7 +160,7 @@ func (r *Reconciler) readEtcd(ctx context.Context, o *observation) (Etcd, error)
 			return nil, err
 		}
 		o.store, err = member.Read(ctx, r.stores.Of(key))
-		if err == nil && resources.FormatID(o.store.ClusterID) == ptr.Deref(o.cluster.Status.ClusterID, "") {
+		if err == nil && metadata.FormatID(o.store.ClusterID) == ptr.Deref(o.cluster.Status.ClusterID, "") {
 			r.stores.Keep(key, o.store)
 			return member, nil
 		}

@@ -9,7 +9,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -31,7 +32,7 @@ func (o observation) againstOn() reasons.Problem {
 		}
 	}
 	// A cluster that was created with authentication has had no clients without it.
-	if resources.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
+	if jobs.HasGateway(c) && c.Generation > 1 && !ptr.Deref(c.Spec.Access.GatewayClientsHavePasswords, false) {
 		return reasons.AuthChangeRefused.With("authentication stays off: the JSON gateway would reject any certificate " +
 			"with a common name").
 			Do("Give its clients an EtcdUser with a password and withCommonName: false, then set " +
@@ -53,7 +54,7 @@ func (o observation) withAllRights() []string {
 
 // againstOff reports who would get full permissions if authentication were disabled.
 // Invariant: authentication stays enabled while a member accepts a certificate of a user with limited permissions.
-func (o observation) againstOff(users []rights.User, record resources.RootUser) reasons.Problem {
+func (o observation) againstOff(users []rights.User, record jobs.RootUser) reasons.Problem {
 	const stays = "authentication stays on"
 	switch tenants := o.tenants(users); {
 	case o.store.Enabled && len(tenants) > 0:
@@ -65,7 +66,7 @@ func (o observation) againstOff(users []rights.User, record resources.RootUser) 
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, stays+" until the rotation of the client CA has finished")
 	}
 	do := "Rotate the CAs: set spec.tls.caRotation to a new value"
-	if resources.HasSource(o.cluster) {
+	if certs.HasSource(o.cluster) {
 		do = "Give the client certificate issuer a new CA"
 	}
 	return reasons.AuthChangeRefused.With(stays + ", because withdrawn users' certificates would otherwise grant full " +

@@ -4,7 +4,8 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -16,14 +17,14 @@ func title(u *v1alpha1.EtcdUser) string { return u.Namespace + "/" + u.Name }
 
 // signs reports whether the operator can get certificates for EtcdUsers in the cluster's TLS mode.
 func signs(c *v1alpha1.EtcdCluster) bool {
-	mode := resources.TLSMode(c)
+	mode := metadata.TLSMode(c)
 	return mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
 }
 
 // tracked returns the record with the users that have full access now, and those that have lost it.
 // Invariant: a user is recorded before it gets a certificate, so its withdrawal is noticed even if it is deleted while
 // authentication is off or the operator is down. The newest withdrawals are kept: their CAs are trusted longest.
-func (o observation) tracked() resources.RootUser {
+func (o observation) tracked() jobs.RootUser {
 	record, full := o.record, map[string]bool{}
 	record.FullAccess, record.Withdrawn = nil, nil
 	for i := range o.users {
@@ -40,7 +41,7 @@ func (o observation) tracked() resources.RootUser {
 		switch {
 		case full[name]:
 		case o.authority.Recorded:
-			record.Withdrawn = append(record.Withdrawn, resources.Withdrawal{Name: name, CAs: o.signers()})
+			record.Withdrawn = append(record.Withdrawn, jobs.Withdrawal{Name: name, CAs: o.signers()})
 		default: // its CAs are unknown for now
 			record.FullAccess = append(record.FullAccess, name)
 		}
@@ -54,7 +55,7 @@ func (o observation) tracked() resources.RootUser {
 // certificates must not get full access: those of withdrawn users, and the current ones while there are tenants, before
 // any of them gets a certificate. It also adds the current ones when it removes a user, and when it finds
 // authentication enabled without a record, because it is then unknown who has received certificates.
-func (o observation) recordFor(users []rights.User) resources.RootUser {
+func (o observation) recordFor(users []rights.User) jobs.RootUser {
 	record := o.tracked()
 	if o.store.Enabled {
 		var cas []string
@@ -77,11 +78,11 @@ func (o observation) recordFor(users []rights.User) resources.RootUser {
 }
 
 // newcomers are the etcd names of the EtcdUsers that have never had a certificate.
-func (o observation) newcomers(record resources.RootUser) map[string]bool {
+func (o observation) newcomers(record jobs.RootUser) map[string]bool {
 	names := map[string]bool{}
 	for i := range o.users {
 		u := &o.users[i]
-		withdrawn := slices.ContainsFunc(record.Withdrawn, func(w resources.Withdrawal) bool { return w.Name == title(u) })
+		withdrawn := slices.ContainsFunc(record.Withdrawn, func(w jobs.Withdrawal) bool { return w.Name == title(u) })
 		names[rights.Name(u)] = u.Status.Issuer == nil && !withdrawn && !o.store.Owns(rights.Name(u))
 	}
 	return names

@@ -16,7 +16,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -76,7 +78,7 @@ func ClusterKeys(obj client.Object) []string {
 	if !is {
 		return nil
 	}
-	return []string{resources.ClusterOfUser(u).String()}
+	return []string{certs.ClusterOfUser(u).String()}
 }
 
 func clusterOfUser(_ context.Context, obj client.Object) []reconcile.Request {
@@ -84,13 +86,13 @@ func clusterOfUser(_ context.Context, obj client.Object) []reconcile.Request {
 	if !is {
 		return nil
 	}
-	return []reconcile.Request{{NamespacedName: resources.ClusterOfUser(u)}}
+	return []reconcile.Request{{NamespacedName: certs.ClusterOfUser(u)}}
 }
 
 func clusterOfSecret(_ context.Context, secret client.Object) []reconcile.Request {
-	name := secret.GetLabels()[resources.LabelCluster]
+	name := secret.GetLabels()[metadata.LabelCluster]
 	switch secret.GetName() {
-	case resources.AuthorityName(name, state.ClientSide), resources.RootUserName(name):
+	case certs.AuthorityName(name, state.ClientSide), jobs.RootUserName(name):
 		return []reconcile.Request{{NamespacedName: client.ObjectKey{Namespace: secret.GetNamespace(), Name: name}}}
 	default:
 		return nil

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
@@ -22,7 +22,7 @@ func world(users ...v1alpha1.EtcdUser) *observation {
 		{Namespaces: []string{"admin"}, AllRights: new(true)},
 	}}
 	return &observation{
-		cluster: c, users: users, record: resources.RootUser{Password: "secret", Seed: "seed"},
+		cluster: c, users: users, record: jobs.RootUser{Password: "secret", Seed: "seed"},
 		authority: state.Authority{Recorded: true, Signer: ca("first")}, trusted: []string{"first"},
 		store: &rights.Store{Users: map[string][]string{}, Roles: map[string][]rights.Range{}},
 	}
@@ -48,8 +48,8 @@ func user(name string, prefixes ...v1alpha1.KeyPrefix) v1alpha1.EtcdUser {
 func (o *observation) step(most int) decision {
 	d := decide(*o)
 	if d.record != nil {
-		o.secret = resources.RootUserSecret(o.cluster, *d.record)
-		o.record = resources.ReadRootUser(o.secret)
+		o.secret = jobs.RootUserSecret(o.cluster, *d.record)
+		o.record = jobs.ReadRootUser(o.secret)
 	}
 	for _, change := range d.changes[:min(most, len(d.changes))] {
 		o.store.Apply(change)

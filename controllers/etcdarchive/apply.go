@@ -10,7 +10,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // apply writes an object if it differs from what was applied last. It takes over an object that a former EtcdArchive
@@ -20,14 +21,14 @@ func (r *Reconciler) apply(ctx context.Context, a *v1alpha1.EtcdArchive, desired
 	if err != nil {
 		return fmt.Errorf("encode %s: %w", desired.GetName(), err)
 	}
-	resources.SetDesired(desired, string(hash))
+	jobs.SetDesired(desired, string(hash))
 	present, err := r.present(ctx, desired)
 	switch {
 	case err != nil:
 		return err
 	case present == nil:
 	case metav1.IsControlledBy(present, a):
-		if resources.SameDesired(present, desired) {
+		if jobs.SameDesired(present, desired) {
 			return nil
 		}
 	case !Left(present, a.Name):
@@ -74,8 +75,8 @@ func (r *Reconciler) present(ctx context.Context, desired client.Object) (metav1
 // deleted with --cascade=orphan, or the object was restored from a Kubernetes backup.
 func Left(present metav1.Object, archive string) bool {
 	labels := present.GetLabels()
-	return metav1.GetControllerOf(present) == nil && labels[resources.LabelArchive] == archive &&
-		labels[resources.ManagedByLabel] == resources.ManagedBy
+	return metav1.GetControllerOf(present) == nil && labels[jobs.LabelArchive] == archive &&
+		labels[metadata.ManagedByLabel] == metadata.ManagedBy
 }
 
 // mayAdopt returns an error unless the EtcdArchive still exists. Kubernetes deletes an object whose owner is gone.

@@ -27,7 +27,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
@@ -174,10 +175,10 @@ func (r *Reconciler) run(
 	if err != nil {
 		return err
 	}
-	keeper := resources.ArchiveKeeper(cluster, a, kept)
+	keeper := jobs.ArchiveKeeper(cluster, a, kept)
 	err = r.apply(ctx, a, keeper)
 	if a.Spec.Snapshots == nil { // a problem with one of them does not block the other
-		return errors.Join(r.apply(ctx, a, resources.Archiver(cluster, a)), err)
+		return errors.Join(r.apply(ctx, a, jobs.Archiver(cluster, a)), err)
 	}
 	if err != nil {
 		return err
@@ -188,7 +189,7 @@ func (r *Reconciler) run(
 	if a.Status.NewestSnapshot != nil || *keeper.Spec.Suspend {
 		return nil
 	}
-	return r.snapshotNow(ctx, resources.FirstSnapshot(a, keeper))
+	return r.snapshotNow(ctx, jobs.FirstSnapshot(a, keeper))
 }
 
 // kept are the UIDs of the archive's EtcdBackups, whose copies retention must not delete; nil if they cannot be known.
@@ -213,7 +214,7 @@ func (r *Reconciler) kept(ctx context.Context, a *v1alpha1.EtcdArchive) ([]strin
 // endArchiver deletes the archiver of every revision, because the spec now wants snapshots.
 func (r *Reconciler) endArchiver(ctx context.Context, a *v1alpha1.EtcdArchive) error {
 	archiver := &appsv1.Deployment{}
-	key := client.ObjectKey{Namespace: a.Namespace, Name: resources.ArchiverName(a.Name)}
+	key := client.ObjectKey{Namespace: a.Namespace, Name: jobs.ArchiverName(a.Name)}
 	err := r.Client.Get(ctx, key, archiver)
 	// Invariant: it was created for this archive. Before it exits, it uploads any remaining data.
 	ours := metav1.IsControlledBy(archiver, a) || Left(archiver, a.Name)
@@ -242,7 +243,7 @@ func (r *Reconciler) snapshotNow(ctx context.Context, job *batchv1.Job) error {
 func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *observation) error {
 	var pods corev1.PodList
 	if err := r.Live.List(ctx, &pods, client.InNamespace(a.Namespace), client.MatchingLabels{
-		resources.LabelArchive: a.Name,
+		jobs.LabelArchive: a.Name,
 	}); err != nil {
 		return fmt.Errorf("list the archive's Pods: %w", err)
 	}
@@ -252,24 +253,24 @@ func (r *Reconciler) ask(ctx context.Context, a *v1alpha1.EtcdArchive, seen *obs
 			return nil
 		}
 		var err error
-		seen.waiting, err = r.refusedJob(ctx, a, resources.ComponentArchiveSnapshot, pods.Items)
+		seen.waiting, err = r.refusedJob(ctx, a, jobs.ComponentArchiveSnapshot, pods.Items)
 		return err
 	}
 	for _, pod := range pods.Items {
-		if pod.Labels[resources.ComponentLabel] == resources.ComponentArchiveKeeper {
+		if pod.Labels[metadata.ComponentLabel] == jobs.ComponentArchiveKeeper {
 			seen.rehearsed(pod)
 		}
 	}
 	for _, pod := range pods.Items {
 		switch {
-		case pod.Labels[resources.ComponentLabel] != resources.ComponentArchiver || pod.DeletionTimestamp != nil:
+		case pod.Labels[metadata.ComponentLabel] != jobs.ComponentArchiver || pod.DeletionTimestamp != nil:
 		case pod.Status.PodIP == "":
-			seen.waiting = resources.PodWaiting(&pod, seen.now)
+			seen.waiting = jobs.PodWaiting(&pod, seen.now)
 		default:
-			report, err := report(ctx, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(resources.ArchiverPort)), seen.kept)
+			report, err := report(ctx, net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(jobs.ArchiverPort)), seen.kept)
 			if err == nil {
 				seen.report = &report
-			} else if seen.waiting = resources.PodWaiting(&pod, seen.now); seen.waiting == "" {
+			} else if seen.waiting = jobs.PodWaiting(&pod, seen.now); seen.waiting == "" {
 				seen.waiting = err.Error()
 			}
 		}

@@ -17,7 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // byName adds the name index that the API server has.
@@ -31,7 +32,7 @@ func cached(ctx context.Context, c client.WithWatch, key client.ObjectKey, o cli
 	if err := c.Get(ctx, key, o, opts...); err != nil {
 		return err
 	}
-	if _, is := o.(*appsv1.Deployment); is && o.GetLabels()[resources.LabelArchive] == "" {
+	if _, is := o.(*appsv1.Deployment); is && o.GetLabels()[jobs.LabelArchive] == "" {
 		return apierrors.NewNotFound(appsv1.Resource("deployments"), key.Name)
 	}
 	return nil
@@ -50,7 +51,7 @@ func TestArchiver_LeavesForeignDeploymentAlone(t *testing.T) {
 		return []metav1.OwnerReference{*metav1.NewControllerRef(&a, v1alpha1.GroupVersion.WithKind("EtcdArchive"))}
 	}
 	labels := func(archive string) map[string]string {
-		return map[string]string{resources.LabelArchive: archive, resources.ManagedByLabel: resources.ManagedBy}
+		return map[string]string{jobs.LabelArchive: archive, metadata.ManagedByLabel: metadata.ManagedBy}
 	}
 	for name, tt := range map[string]struct {
 		owners  []metav1.OwnerReference
@@ -66,7 +67,7 @@ func TestArchiver_LeavesForeignDeploymentAlone(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			d := &appsv1.Deployment{ObjectMeta: metav1.ObjectMeta{
-				Namespace: a.Namespace, Name: resources.ArchiverName(a.Name), UID: "deployment", OwnerReferences: tt.owners, Labels: tt.labels,
+				Namespace: a.Namespace, Name: jobs.ArchiverName(a.Name), UID: "deployment", OwnerReferences: tt.owners, Labels: tt.labels,
 			}}
 			live := byName(fake.NewClientBuilder().WithScheme(scheme)).WithObjects(d, a.DeepCopy()).Build()
 			r := &Reconciler{Client: interceptor.NewClient(live, interceptor.Funcs{Get: cached}), Live: live}

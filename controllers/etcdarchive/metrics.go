@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
 // Metrics are the metrics of all archives. An archive's series are removed when it is deleted.
@@ -48,8 +48,8 @@ func NewMetrics(registry prometheus.Registerer) *Metrics {
 // snapshots; 0 if every revision is archived.
 func (m *Metrics) set(a *v1alpha1.EtcdArchive, r *archive.Report, snapshots time.Duration, now time.Time) {
 	ns, name := a.Namespace, a.Name
-	m.interval.WithLabelValues(ns, name).Set(cmp.Or(snapshots, resources.ArchiveInterval(a)).Seconds())
-	m.rehearsal.WithLabelValues(ns, name).Set(cmp.Or(snapshots, resources.RehearsalInterval(a)).Seconds())
+	m.interval.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.ArchiveInterval(a)).Seconds())
+	m.rehearsal.WithLabelValues(ns, name).Set(cmp.Or(snapshots, jobs.RehearsalInterval(a)).Seconds())
 	m.info.WithLabelValues(ns, name, a.Spec.ClusterName).Set(1)
 	for _, c := range a.Status.Conditions {
 		for _, status := range []string{"True", "False", "Unknown"} {

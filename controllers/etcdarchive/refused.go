@@ -16,7 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // askOfRefusals finds out why Pods of the archive are not there.
@@ -28,7 +29,7 @@ func (r *Reconciler) askOfRefusals(
 			return err
 		}
 	}
-	seen.unrehearsed, err = r.refusedJob(ctx, a, resources.ComponentArchiveKeeper, pods)
+	seen.unrehearsed, err = r.refusedJob(ctx, a, jobs.ComponentArchiveKeeper, pods)
 	return err
 }
 
@@ -36,7 +37,7 @@ func (r *Reconciler) askOfRefusals(
 // does. The Deployment only has the first reason, and by now there may be another one.
 func (r *Reconciler) refusedArchiver(ctx context.Context, a *v1alpha1.EtcdArchive) (string, error) {
 	archiver := &appsv1.Deployment{}
-	key := client.ObjectKey{Namespace: a.Namespace, Name: resources.ArchiverName(a.Name)}
+	key := client.ObjectKey{Namespace: a.Namespace, Name: jobs.ArchiverName(a.Name)}
 	if err := r.Client.Get(ctx, key, archiver); client.IgnoreNotFound(err) != nil {
 		return "", fmt.Errorf("read the archiver: %w", err)
 	}
@@ -52,13 +53,13 @@ func (r *Reconciler) refusedArchiver(ctx context.Context, a *v1alpha1.EtcdArchiv
 func (r *Reconciler) refusedJob(
 	ctx context.Context, a *v1alpha1.EtcdArchive, component string, pods []corev1.Pod,
 ) (string, error) {
-	var jobs batchv1.JobList
-	if err := r.Client.List(ctx, &jobs, client.InNamespace(a.Namespace), client.MatchingLabels{
-		resources.LabelArchive: a.Name, resources.ComponentLabel: component,
+	var list batchv1.JobList
+	if err := r.Client.List(ctx, &list, client.InNamespace(a.Namespace), client.MatchingLabels{
+		jobs.LabelArchive: a.Name, metadata.ComponentLabel: component,
 	}); err != nil {
 		return "", fmt.Errorf("list the archive's Jobs: %w", err)
 	}
-	for _, job := range jobs.Items {
+	for _, job := range list.Items {
 		if why := RefusedPod(ctx, r.Client, &job, pods); why != "" {
 			return why, nil
 		}

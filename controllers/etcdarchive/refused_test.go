@@ -16,7 +16,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // A quota, a policy or a webhook rejects Pods. Only the Pod's Deployment or Job sees the error.
@@ -25,14 +26,14 @@ func TestRefusals_ReportWhyNoPodIsCreated(t *testing.T) {
 	a := &v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo"}}
 	const quota = "exceeded quota: small"
 	archiver := &appsv1.Deployment{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: resources.ArchiverName("demo")},
+		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: jobs.ArchiverName("demo")},
 		Status: appsv1.DeploymentStatus{Conditions: []appsv1.DeploymentCondition{
 			{Type: appsv1.DeploymentReplicaFailure, Status: corev1.ConditionTrue, Message: "another one"},
 		}},
 	}
 	job := func(change func(*batchv1.Job)) *batchv1.Job {
 		j := &batchv1.Job{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "demo-1", UID: "job", Labels: map[string]string{
-			resources.LabelArchive: "demo", resources.ComponentLabel: resources.ComponentArchiveKeeper,
+			jobs.LabelArchive: "demo", metadata.ComponentLabel: jobs.ComponentArchiveKeeper,
 		}}, Status: batchv1.JobStatus{StartTime: new(metav1.Now())}}
 		change(j)
 		return j

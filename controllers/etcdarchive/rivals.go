@@ -8,7 +8,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // rivalry returns the problem if the folder holds another history that a restore of the newest state could mean.
@@ -22,10 +23,10 @@ func (o observation) rivalry(a *v1alpha1.EtcdArchive) reasons.Problems {
 	}
 	r := o.report.Rivalry
 	rivals := slices.DeleteFunc(slices.Clone(r.Rivals), func(rival archive.Rival) bool {
-		return !rival.Active && slices.Contains(resources.Superseded(a), rival.Lineage)
+		return !rival.Active && slices.Contains(jobs.Superseded(a), rival.Lineage)
 	})
 	// After a restore, the archiver may still report on the previous cluster.
-	if len(rivals) == 0 || resources.FormatID(r.Cluster) != id {
+	if len(rivals) == 0 || metadata.FormatID(r.Cluster) != id {
 		return nil
 	}
 	earlier := slices.DeleteFunc(slices.Clone(rivals), func(rival archive.Rival) bool { return !rival.Earlier })
@@ -89,5 +90,5 @@ func supersede(a *v1alpha1.EtcdArchive, rivals []archive.Rival) string {
 		}
 	}
 	return fmt.Sprintf("%srun kubectl -n %s annotate --overwrite etcdarchive %s %s=%s", first, a.Namespace, a.Name,
-		resources.AnnotationSupersedes, strings.Join(lineages, ","))
+		jobs.AnnotationSupersedes, strings.Join(lineages, ","))
 }

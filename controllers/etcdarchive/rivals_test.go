@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
 func rivaled(clusterID string, empty bool, rivals ...archive.Rival) observation {
@@ -24,7 +24,7 @@ func rivaled(clusterID string, empty bool, rivals ...archive.Rival) observation 
 func shopArchive(supersedes string) *v1alpha1.EtcdArchive {
 	return &v1alpha1.EtcdArchive{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: "shop", Name: "backups", Annotations: map[string]string{resources.AnnotationSupersedes: supersedes},
+			Namespace: "shop", Name: "backups", Annotations: map[string]string{jobs.AnnotationSupersedes: supersedes},
 		},
 		Spec: v1alpha1.EtcdArchiveSpec{ClusterName: "demo"},
 	}

@@ -11,7 +11,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/window"
 )
 
@@ -58,7 +59,7 @@ func (o *observation) snapshots(a *v1alpha1.EtcdArchive, pods []corev1.Pod) {
 		})
 	}
 	for _, pod := range pods {
-		if pod.Labels[resources.ComponentLabel] != resources.ComponentArchiveSnapshot {
+		if pod.Labels[metadata.ComponentLabel] != jobs.ComponentArchiveSnapshot {
 			continue
 		}
 		switch made, failed, at := Outcome(&pod); {
@@ -68,7 +69,7 @@ func (o *observation) snapshots(a *v1alpha1.EtcdArchive, pods []corev1.Pod) {
 			o.failed, o.failedAt = failed, at
 		}
 		if pod.Status.Phase == corev1.PodPending {
-			o.waiting = resources.PodWaiting(&pod, o.now)
+			o.waiting = jobs.PodWaiting(&pod, o.now)
 		}
 	}
 	if o.report != nil && o.schedule != nil && !ptr.Deref(o.clusterSpec().Hibernated, false) {

@@ -14,7 +14,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 var now = time.Date(2026, 1, 31, 12, 0, 0, 0, time.UTC)
@@ -111,7 +112,7 @@ func TestRestoreTest_ReportsNewestFailure(t *testing.T) {
 // tookSnapshot is a Pod that exited with a termination message.
 func tookSnapshot(code int32, message string, ago time.Duration) corev1.Pod {
 	return corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{resources.ComponentLabel: resources.ComponentArchiveSnapshot}},
+		ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{metadata.ComponentLabel: jobs.ComponentArchiveSnapshot}},
 		Status: corev1.PodStatus{ContainerStatuses: []corev1.ContainerStatus{{
 			State: corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{
 				ExitCode: code, Message: message, FinishedAt: metav1.NewTime(now.Add(-ago)),

@@ -18,7 +18,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/etcdarchive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/crd"
 	"github.com/quorate/quorate/internal/operator/pages"
@@ -101,7 +101,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, req ctrl.Request) (ctrl.Resu
 // observe finds out how far the copy is, and begins it once everything exists that it needs.
 func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen observation, err error) {
 	job := &batchv1.Job{}
-	err = r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: resources.BackupJobName(b.Name)}, job)
+	err = r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
 	if client.IgnoreNotFound(err) != nil {
 		return seen, fmt.Errorf("read the Job: %w", err)
 	}
@@ -121,7 +121,7 @@ func (r *Reconciler) observe(ctx context.Context, b *v1alpha1.EtcdBackup) (seen 
 		cluster := &state.Cluster{
 			Object: c, OperatorImage: r.Image, ImageRepository: r.EtcdRepository, PlatformIDs: r.PlatformIDs,
 		}
-		err := r.Client.Create(ctx, resources.BackupJob(cluster, a, b))
+		err := r.Client.Create(ctx, jobs.BackupJob(cluster, a, b))
 		if err != nil && !apierrors.IsAlreadyExists(err) {
 			return seen, fmt.Errorf("start the Job: %w", err)
 		}
@@ -157,7 +157,7 @@ func (r *Reconciler) source(
 func (r *Reconciler) ask(ctx context.Context, b *v1alpha1.EtcdBackup, job *batchv1.Job, seen *observation) error {
 	var pods corev1.PodList
 	if err := r.Live.List(ctx, &pods, client.InNamespace(b.Namespace), client.MatchingLabels{
-		resources.LabelBackup: string(b.UID),
+		jobs.LabelBackup: string(b.UID),
 	}); err != nil {
 		return fmt.Errorf("list the Pods of the Job: %w", err)
 	}
@@ -174,7 +174,7 @@ func (r *Reconciler) ask(ctx context.Context, b *v1alpha1.EtcdBackup, job *batch
 // clear deletes the Job with its Pods, if it exists.
 func (r *Reconciler) clear(ctx context.Context, b *v1alpha1.EtcdBackup) error {
 	job := &batchv1.Job{}
-	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: resources.BackupJobName(b.Name)}, job)
+	err := r.Client.Get(ctx, client.ObjectKey{Namespace: b.Namespace, Name: jobs.BackupJobName(b.Name)}, job)
 	if err != nil {
 		return client.IgnoreNotFound(err) //nolint:wrapcheck // the cache has no other answer
 	}

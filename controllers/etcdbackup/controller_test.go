@@ -19,7 +19,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/archive"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const namespace = "shop"
@@ -119,7 +120,7 @@ func TestBackup_ReportsMissingPrerequisite(t *testing.T) {
 func ends(t *testing.T, c client.Client, pod string, code int32, message string, job batchv1.JobConditionType) {
 	t.Helper()
 	j := &batchv1.Job{}
-	if err := c.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: resources.BackupJobName(key.Name)}, j); err != nil {
+	if err := c.Get(t.Context(), client.ObjectKey{Namespace: namespace, Name: jobs.BackupJobName(key.Name)}, j); err != nil {
 		t.Fatal(err)
 	}
 	if pod != "" {
@@ -152,7 +153,7 @@ func TestBackup_RunsOnce(t *testing.T) {
 	// The Job has succeeded, but its Pod was lost with its node.
 	ends(t, c, "", 0, "", batchv1.JobComplete)
 	ready(t, c)
-	job := client.ObjectKey{Namespace: namespace, Name: resources.BackupJobName(key.Name)}
+	job := client.ObjectKey{Namespace: namespace, Name: jobs.BackupJobName(key.Name)}
 	if err := c.Get(t.Context(), job, &batchv1.Job{}); !apierrors.IsNotFound(err) {
 		t.Errorf("the Job is still there: %v", err)
 	}
@@ -191,8 +192,8 @@ func TestBackup_JobFails(t *testing.T) {
 func TestBackup_DeletesJobOfFormerEtcdBackup(t *testing.T) {
 	t.Parallel()
 	job := func(change func(*batchv1.Job)) *batchv1.Job {
-		j := &batchv1.Job{ObjectMeta: inShop(resources.BackupJobName(key.Name))}
-		j.Labels = map[string]string{resources.LabelArchive: "demo", resources.ManagedByLabel: resources.ManagedBy}
+		j := &batchv1.Job{ObjectMeta: inShop(jobs.BackupJobName(key.Name))}
+		j.Labels = map[string]string{jobs.LabelArchive: "demo", metadata.ManagedByLabel: metadata.ManagedBy}
 		change(j)
 		return j
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/controllers/etcdarchive"
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 )
 
 // observation is what is known of a copy.
@@ -63,7 +63,7 @@ func (o *observation) read(pods []corev1.Pod, job *batchv1.Job, now time.Time) {
 		case failed != "" && at.After(o.failedAt):
 			o.failed, o.failedAt = failed, at
 		case pod.Status.Phase == corev1.PodPending:
-			o.waiting = resources.PodWaiting(&pod, now)
+			o.waiting = jobs.PodWaiting(&pod, now)
 		}
 	}
 	ended := func(kind batchv1.JobConditionType) bool {

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -223,7 +223,7 @@ func TestRenewal_ContinuesIfUserRecordIsUnwritable(t *testing.T) {
 	w := served(t)
 	w.reconcile()
 	before := w.pair()
-	record := resources.RootUserSecret(kubetest.Cluster(v1alpha1.TLSManaged), resources.RootUser{})
+	record := jobs.RootUserSecret(kubetest.Cluster(v1alpha1.TLSManaged), jobs.RootUser{})
 	foreign := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: record.Namespace, Name: record.Name}}
 	if err := errors.Join(w.Delete(t.Context(), record), w.Create(t.Context(), foreign)); err != nil {
 		t.Fatal(err)

@@ -13,7 +13,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -31,11 +32,11 @@ type authority struct {
 // authority reads the client CA; nil until the cluster has published it. It follows what the cluster published for its
 // own clients, so that a CA that was substituted for the cluster's CA signs nothing.
 func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*authority, error) {
-	recorded, err := access.ClusterSecret(ctx, r.Client, c, resources.AuthorityName(c.Name, state.ClientSide))
+	recorded, err := access.ClusterSecret(ctx, r.Client, c, certs.AuthorityName(c.Name, state.ClientSide))
 	if err != nil || recorded == nil {
 		return nil, err
 	}
-	known, err := resources.ReadAuthority(recorded)
+	known, err := certs.ReadAuthority(recorded)
 	if err != nil {
 		return nil, nil //nolint:nilerr,nilnil // it is damaged, which the cluster's own status tells
 	}
@@ -43,12 +44,12 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 	if err != nil {
 		return nil, fmt.Errorf("read the client CA: %w", err)
 	}
-	published, err := access.ClusterSecret(ctx, r.Client, c, resources.ClientSecretName(c.Name))
+	published, err := access.ClusterSecret(ctx, r.Client, c, certs.ClientSecretName(c.Name))
 	if err != nil {
 		return nil, err
 	}
 	if published != nil {
-		_, _, trusted, err := resources.CertificateIn(published)
+		_, _, trusted, err := certs.CertificateIn(published)
 		if err == nil && trusted.Hash() != bundle.Hash() {
 			return nil, nil //nolint:nilnil // the cluster publishes it next
 		}
@@ -58,7 +59,7 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 		return nil, fmt.Errorf("read the client CA: %w", err)
 	}
 	a := &authority{signer: known.Signer, signedBy: signedBy, bundle: bundle}
-	if resources.HasSource(c) {
+	if certs.HasSource(c) {
 		if published == nil {
 			return nil, nil //nolint:nilnil // the cluster publishes it next
 		}
@@ -71,12 +72,12 @@ func (r *Reconciler) authority(ctx context.Context, c *v1alpha1.EtcdCluster) (*a
 // of the namespace has the same one.
 func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *authority, chain []byte) (bool, error) {
 	var list corev1.SecretList
-	authorities := client.MatchingLabels{resources.ComponentLabel: resources.ComponentAuthority}
+	authorities := client.MatchingLabels{metadata.ComponentLabel: metadata.ComponentAuthority}
 	if err := r.Client.List(ctx, &list, client.InNamespace(c.Namespace), authorities); err != nil {
 		return false, fmt.Errorf("list the CAs of the namespace: %w", err)
 	}
 	return len(a.signedBy.Way(chain)) > 2 || slices.ContainsFunc(list.Items, func(s corev1.Secret) bool {
-		return s.Labels[resources.LabelCluster] != c.Name && bytes.Equal(s.Data[corev1.TLSCertKey], a.signer.Cert)
+		return s.Labels[metadata.LabelCluster] != c.Name && bytes.Equal(s.Data[corev1.TLSCertKey], a.signer.Cert)
 	}), nil
 }
 
@@ -86,7 +87,7 @@ func (a *authority) id(p pki.Pair) string {
 	if a.signedBy.IssuerOf(p.Cert) != nil {
 		issuer = a.signedBy.Hash()
 	}
-	return resources.ClientsLoad(a.bundle.Hash(), issuer)
+	return certs.ClientsLoad(a.bundle.Hash(), issuer)
 }
 
 // values are the data that can be written to a Secret. They never include the CA's key.
@@ -106,6 +107,6 @@ func (a *authority) values(p pki.Pair, c *v1alpha1.EtcdCluster) map[v1alpha1.Use
 		v1alpha1.ValueCA: trusted, v1alpha1.ValueCertificate: p.Cert, v1alpha1.ValuePrivateKey: p.Key,
 		v1alpha1.ValueEndpoints:  []byte(strings.Join(c.Status.Endpoints, ",")),
 		v1alpha1.ValueHosts:      []byte(strings.Join(hosts, ",")),
-		v1alpha1.ValueServiceURL: []byte(resources.ClientServiceURL(c)),
+		v1alpha1.ValueServiceURL: []byte(metadata.ClientServiceURL(c)),
 	}
 }

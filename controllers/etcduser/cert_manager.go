@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -75,7 +75,7 @@ func (r *Reconciler) placeOrder(ctx context.Context, u *v1alpha1.EtcdUser, seen 
 	if err != nil {
 		return err
 	}
-	asked := resources.UserCertificateRequest(seen.cluster, rights.Name(u), want, signing)
+	asked := certs.UserCertificateRequest(seen.cluster, rights.Name(u), want, signing)
 	err = r.Client.Create(ctx, asked)
 	if apierrors.IsAlreadyExists(err) && r.Live.Get(ctx, client.ObjectKeyFromObject(asked), asked) == nil &&
 		metav1.IsControlledBy(asked, seen.cluster) { // its key went with a former operator

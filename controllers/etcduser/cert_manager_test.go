@@ -15,7 +15,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -25,8 +26,8 @@ func TestCertManager_DeletesOnlyOwnRequest(t *testing.T) {
 	t.Parallel()
 	for _, own := range []bool{true, false} {
 		c := kubetest.Cluster(v1alpha1.TLSCertManager, permitting("web"))
-		left := resources.UserCertificateRequest(c, "web.dns", pki.Request{}, nil)
-		resources.SetOwner(left, c, own)
+		left := certs.UserCertificateRequest(c, "web.dns", pki.Request{}, nil)
+		metadata.SetOwner(left, c, own)
 		w := newWorld(t, c, user("web", "dns"), left)
 		exists := func() bool { return !apierrors.IsNotFound(w.Get(t.Context(), client.ObjectKeyFromObject(left), left)) }
 		if w.reconcile(); exists() == own {
@@ -46,7 +47,7 @@ func (o *running) sign() {
 			o.t.Fatal(err)
 		}
 	}
-	asked := resources.UserCertificateRequest(o.tls.Cluster, "web.dns", pki.Request{}, nil)
+	asked := certs.UserCertificateRequest(o.tls.Cluster, "web.dns", pki.Request{}, nil)
 	must(o.Get(o.t.Context(), client.ObjectKeyFromObject(asked), asked))
 	encoded, _, _ := unstructured.NestedString(asked.Object, "spec", "request")
 	text, err := base64.StdEncoding.DecodeString(encoded)

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -28,8 +28,8 @@ var errUnsigned = errors.New("the certificate has not been requested from cert-m
 
 // request is the certificate that the user wants. It does not outlive what the cluster's owner has chosen.
 func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
-	r := pki.Request{CommonName: rights.Name(u), Client: true, Lifetime: resources.CertificateLifetime(c)}
-	algorithm := resources.KeyAlgorithm(c)
+	r := pki.Request{CommonName: rights.Name(u), Client: true, Lifetime: certs.CertificateLifetime(c)}
+	algorithm := certs.KeyAlgorithm(c)
 	r.Key.RSA = algorithm == v1alpha1.KeyRSA
 	if wanted := u.Spec.Certificate; wanted != nil {
 		if wanted.Lifetime != nil {
@@ -43,7 +43,7 @@ func request(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) pki.Request {
 			Traditional: ptr.Deref(wanted.Encoding, v1alpha1.KeyPKCS8) == v1alpha1.KeyTraditional,
 		}
 	}
-	if resources.HasSource(c) {
+	if certs.HasSource(c) {
 		r.Lifetime = max(r.Lifetime, time.Hour) // cert-manager issues no shorter ones
 	}
 	return r
@@ -64,9 +64,9 @@ func (o observation) pair(u *v1alpha1.EtcdUser) (pair pki.Pair, problem *reasons
 	case len(o.authority.signer.Key) > 0:
 		pair, err = pki.Issue(o.authority.signer, want, o.now)
 		return pair, nil, err
-	case !resources.HasSource(o.cluster):
+	case !certs.HasSource(o.cluster):
 		problem = new(noCertificate(fmt.Sprintf("the key of the client CA of EtcdCluster %s is lost",
-			resources.ClusterOfUser(u))).Then("The operator replaces the CA and then issues the certificate"))
+			certs.ClusterOfUser(u))).Then("The operator replaces the CA and then issues the certificate"))
 	case o.unsigned == nil && len(o.signed.Cert) == 0:
 		return pair, nil, errUnsigned
 	default:
@@ -108,7 +108,7 @@ func (o observation) willDo(u *v1alpha1.EtcdUser, p pki.Pair, want pki.Request) 
 // An external issuer's certificates do not show when they were issued, so the annotation does not apply to them.
 func (o observation) renewAt(u *v1alpha1.EtcdUser, c *x509.Certificate) time.Time {
 	at := pki.RenewAt(c)
-	if resources.HasSource(o.cluster) {
+	if certs.HasSource(o.cluster) {
 		return at
 	}
 	for _, annotations := range []map[string]string{u.Annotations, o.cluster.Annotations} {
@@ -127,7 +127,7 @@ func ignoredRenewal(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) string {
 	switch _, err := time.Parse(time.RFC3339, asked); {
 	case asked == "":
 		return ""
-	case resources.HasSource(c):
+	case certs.HasSource(c):
 		return ignored + " with cert-manager: to renew the certificate, delete the Secrets"
 	case err != nil:
 		return ignored + ": set it to a timestamp such as 2026-11-30T12:00:00Z"

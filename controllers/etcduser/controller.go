@@ -19,7 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/operator/memory"
 )
 
@@ -141,7 +141,7 @@ func (r *Reconciler) act(ctx context.Context, u *v1alpha1.EtcdUser, seen *observ
 
 // observe reads what a decision needs, all from caches.
 func (r *Reconciler) observe(ctx context.Context, u *v1alpha1.EtcdUser) (observation, error) {
-	seen := observation{now: r.Now(), wanted: resources.UserSecrets(u), secrets: map[string]*corev1.Secret{}}
+	seen := observation{now: r.Now(), wanted: certs.UserSecrets(u), secrets: map[string]*corev1.Secret{}}
 	var list corev1.SecretList
 	if err := r.Secrets.List(ctx, &list, client.InNamespace(u.Namespace), client.UnsafeDisableDeepCopy); err != nil {
 		return seen, fmt.Errorf("list the Secrets of EtcdUsers: %w", err)
@@ -151,7 +151,7 @@ func (r *Reconciler) observe(ctx context.Context, u *v1alpha1.EtcdUser) (observa
 			seen.secrets[list.Items[i].Name] = &list.Items[i]
 		}
 	}
-	key := resources.ClusterOfUser(u)
+	key := certs.ClusterOfUser(u)
 	if len(r.Namespaces) > 0 && !slices.Contains(r.Namespaces, key.Namespace) {
 		return seen, nil // the cache has no answer for it
 	}

@@ -16,7 +16,8 @@ import (
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -98,7 +99,7 @@ func decide(u *v1alpha1.EtcdUser, seen observation) (decision, error) {
 	}
 	d := given(u, seen.cluster)
 	d.again = max(soon, seen.renewAt(u, certificate).Sub(seen.now))
-	if problem != nil && resources.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
+	if problem != nil && certs.HasSource(seen.cluster) { // the operator replaces a CA of its own by itself
 		d = d.notReady(*problem)
 	}
 	if problem != nil || seen.grant.Kept {
@@ -124,7 +125,7 @@ func overdue(u *v1alpha1.EtcdUser, now time.Time) decision {
 		return decision{again: retry}
 	}
 	return refusal(noCertificate(fmt.Sprintf("a certificate is due, but EtcdCluster %s has not published its client "+
-		"CA or set up this user", resources.ClusterOfUser(u))).Then("Ask its owner to check its status"))
+		"CA or set up this user", certs.ClusterOfUser(u))).Then("Ask its owner to check its status"))
 }
 
 // refused says why the user gets nothing until an administrator makes a change.
@@ -148,7 +149,7 @@ func refused(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 
 // waiting says what has to happen first. Each of these waits is resolved by an event.
 func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
-	c, cluster := seen.cluster, "EtcdCluster "+resources.ClusterOfUser(u).String()
+	c, cluster := seen.cluster, "EtcdCluster "+certs.ClusterOfUser(u).String()
 	was := ptr.Deref(meta.FindStatusCondition(u.Status.Conditions, v1alpha1.ConditionReady), metav1.Condition{})
 	ready := metav1.Condition{Status: metav1.ConditionFalse, Reason: v1alpha1.ReasonStarting}
 	switch {
@@ -179,7 +180,7 @@ func waiting(u *v1alpha1.EtcdUser, seen observation) (decision, bool) {
 
 // noCA says why no CA can sign for the users of the cluster; nil if one can.
 func noCA(c *v1alpha1.EtcdCluster) *reasons.Problem {
-	switch mode := resources.TLSMode(c); {
+	switch mode := metadata.TLSMode(c); {
 	case mode == v1alpha1.TLSDisabled:
 		return new(noCertificate(fmt.Sprintf("EtcdCluster %s/%s has tls.mode %s: anyone who can connect has full access, "+
 			"without an EtcdUser", c.Namespace, c.Name, mode)))
@@ -209,11 +210,11 @@ func given(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster) decision {
 		return decision{ready: metav1.Condition{
 			Status: metav1.ConditionTrue, Reason: v1alpha1.ReasonHibernated,
 			Message: fmt.Sprintf("EtcdCluster %s is hibernated. To connect, set its spec.hibernated to false",
-				resources.ClusterOfUser(u)),
+				certs.ClusterOfUser(u)),
 		}}
 	}
 	var names []string
-	for _, s := range resources.UserSecrets(u) {
+	for _, s := range certs.UserSecrets(u) {
 		names = append(names, s.Name)
 	}
 	return decision{ready: metav1.Condition{

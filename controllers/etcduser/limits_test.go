@@ -21,7 +21,8 @@ import (
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -122,7 +123,7 @@ func TestSecret_LabelsRestoredWithoutReissue(t *testing.T) {
 	t.Parallel()
 	o := served(t).run()
 	before, s := o.pair(), o.secret("dns-etcd")
-	s.Labels[resources.ManagedByLabel] = "Helm"
+	s.Labels[metadata.ManagedByLabel] = "Helm"
 	o.put(s)
 	o.pass()
 	if !left(o.secret("dns-etcd")) || string(o.pair().Cert) != string(before.Cert) {
@@ -135,7 +136,7 @@ func TestSecret_LabelsRestoredWithoutReissue(t *testing.T) {
 func TestSecret_MutatingPolicy(t *testing.T) {
 	t.Parallel()
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns")).run()
-	o.admit = func(s *corev1.Secret) error { s.Labels[resources.ManagedByLabel] = "policy"; return nil }
+	o.admit = func(s *corev1.Secret) error { s.Labels[metadata.ManagedByLabel] = "policy"; return nil }
 	o.flood(5 * time.Minute)
 	if o.written > 14 {
 		t.Errorf("%d writes in five minutes", o.written)
@@ -152,7 +153,7 @@ func TestSecret_OfDeletedUserIsReported(t *testing.T) {
 	t.Parallel()
 	former := user("web", "dns")
 	former.UID = "uid-former"
-	stays := render(former, resources.UserSecrets(former)[0], nil, nil)
+	stays := render(former, certs.UserSecrets(former)[0], nil, nil)
 	o := newWorld(t, kubetest.Cluster(v1alpha1.TLSManaged, permitting("web")), user("web", "dns"), stays).run()
 	o.flood(10 * time.Second)
 	o.says(v1alpha1.ConditionReady, "False SecretNotWritten: Secret dns-etcd belongs to a deleted EtcdUser")

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 )
 
 // Metrics are the metrics of all EtcdUsers. A user's series are removed when it is deleted. A nil Metrics records
@@ -66,7 +66,7 @@ func (m *Metrics) set(u *v1alpha1.EtcdUser) {
 		labels = append([]string{u.Namespace, u.Name}, labels...)
 		series = append(series, prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...))
 	}
-	cluster := resources.ClusterOfUser(u)
+	cluster := certs.ClusterOfUser(u)
 	add(m.info, 1, cluster.Namespace, cluster.Name)
 	for _, c := range u.Status.Conditions {
 		add(m.condition, 1, c.Type, string(c.Status))

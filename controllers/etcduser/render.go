@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 )
 
 // maxDeletions is how many Secrets one reconcile deletes. A spec has no more, but anyone who can write Secrets can name
@@ -78,12 +78,12 @@ func render(
 	s.OwnerReferences = []metav1.OwnerReference{{
 		APIVersion: v1alpha1.GroupVersion.String(), Kind: userKind, Name: u.Name, UID: u.UID, Controller: new(true),
 	}}
-	labels, annotations, _ := strings.Cut(s.Annotations[resources.AnnotationAppliedMetadata], ";")
+	labels, annotations, _ := strings.Cut(s.Annotations[certs.AnnotationAppliedMetadata], ";")
 	s.Labels = replaced(s.Labels, labels, spec.Labels)
-	s.Annotations = replaced(s.Annotations, annotations+","+resources.AnnotationAppliedMetadata, spec.Annotations)
+	s.Annotations = replaced(s.Annotations, annotations+","+certs.AnnotationAppliedMetadata, spec.Annotations)
 	maps.Copy(s.Labels, ownLabels())
 	if len(spec.Labels)+len(spec.Annotations) > 0 {
-		s.Annotations[resources.AnnotationAppliedMetadata] = keyList(spec.Labels) + ";" + keyList(spec.Annotations)
+		s.Annotations[certs.AnnotationAppliedMetadata] = keyList(spec.Labels) + ";" + keyList(spec.Annotations)
 	}
 	for key, value := range spec.Data {
 		s.Data[key] = values[value]

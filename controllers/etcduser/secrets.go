@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const userKind = "EtcdUser"
@@ -22,7 +22,7 @@ const userKind = "EtcdUser"
 // of an EtcdCluster.
 func ownLabels() map[string]string {
 	return map[string]string{
-		resources.ManagedByLabel: resources.ManagedBy, resources.ComponentLabel: resources.ComponentUser,
+		metadata.ManagedByLabel: metadata.ManagedBy, metadata.ComponentLabel: metadata.ComponentUser,
 	}
 }
 

@@ -21,7 +21,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -117,9 +118,9 @@ func (r *Reconciler) usersOfCluster(ctx context.Context, cluster client.Object) 
 
 // usersOfAuthority finds whom a change of a cluster's client CA concerns.
 func (r *Reconciler) usersOfAuthority(ctx context.Context, secret client.Object) []reconcile.Request {
-	name := secret.GetLabels()[resources.LabelCluster]
+	name := secret.GetLabels()[metadata.LabelCluster]
 	switch secret.GetName() {
-	case resources.AuthorityName(name, state.ClientSide), resources.ClientSecretName(name):
+	case certs.AuthorityName(name, state.ClientSide), certs.ClientSecretName(name):
 		cluster := &v1alpha1.EtcdCluster{}
 		cluster.Namespace, cluster.Name = secret.GetNamespace(), name
 		return r.usersOfCluster(ctx, cluster)

@@ -16,7 +16,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -109,9 +110,9 @@ func (r *Reconciler) setAddresses(u *v1alpha1.EtcdUser, c *v1alpha1.EtcdCluster)
 	if rights.AllowanceOf(c, u.Namespace).Empty() {
 		return
 	}
-	s.Endpoints, s.ServiceURL = c.Status.Endpoints, new(resources.ClientServiceURL(c))
+	s.Endpoints, s.ServiceURL = c.Status.Endpoints, new(metadata.ClientServiceURL(c))
 	if version := c.Status.Version; version != nil {
-		s.Image = new(resources.Image(&state.Cluster{Object: c, ImageRepository: r.ImageRepository}, *version))
+		s.Image = new(member.Image(&state.Cluster{Object: c, ImageRepository: r.ImageRepository}, *version))
 	}
 }
 

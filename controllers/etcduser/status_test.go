@@ -12,7 +12,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -23,7 +24,7 @@ func TestStatus_AddressesOnlyForAllowedNamespace(t *testing.T) {
 	c.Status.Version = new("3.6.17")
 	for namespace, want := range map[string]string{
 		"web": "[https://demo-0.shop.svc:2379 https://demo-1.shop.svc:2379] https://demo-client.shop.svc:2379 " +
-			resources.DefaultImageRepository + ":v3.6.17 true",
+			member.DefaultImageRepository + ":v3.6.17 true",
 		"other": "[]   false",
 	} {
 		w := newWorld(t, c, user(namespace, "dns"))
@@ -42,7 +43,7 @@ func TestStatus_WithdrawnUser(t *testing.T) {
 	for name, end := range map[string]func(*world){
 		"it expires": func(w *world) { w.now = w.now.Add(366 * day) },
 		"the CA is rotated": func(w *world) {
-			w.rotate(func(a *resources.Authority) { a.Signer = pkitest.CA(t, "next", w.now) })
+			w.rotate(func(a *certs.Authority) { a.Signer = pkitest.CA(t, "next", w.now) })
 		},
 	} {
 		w := served(t)

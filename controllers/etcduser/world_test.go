@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/kubetest"
 )
@@ -99,7 +99,7 @@ func (w *world) reconcile() (writes int, ready string) {
 	users := &access.Reconciler{
 		Client: w, Live: w, Ledger: r.Ledger, WakeCluster: func(string) {}, WakeUser: func(context.Context, client.ObjectKey) {},
 	}
-	if _, err := users.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: resources.ClusterOfUser(w.get())}); err != nil {
+	if _, err := users.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: certs.ClusterOfUser(w.get())}); err != nil {
 		w.t.Fatal(err)
 	}
 	if _, err := r.Reconcile(w.t.Context(), ctrl.Request{NamespacedName: w.user}); err != nil {
@@ -169,7 +169,7 @@ func (w *world) put(obj client.Object) {
 }
 
 // rotate changes the client CA like a rotation step, and publishes it for the cluster's own clients.
-func (w *world) rotate(change func(*resources.Authority)) {
+func (w *world) rotate(change func(*certs.Authority)) {
 	w.t.Helper()
 	a := w.tls.Authorities[state.ClientSide]
 	change(&a)

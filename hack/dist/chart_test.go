@@ -80,7 +80,7 @@ func TestArtifactHub_CRDsAndSamples(t *testing.T) {
 }
 
 func TestArtifactHub_DefaultImages(t *testing.T) {
-	etcd := find(t, "internal/cluster/resources/pod_container.go", `DefaultImageRepository += "(.+)"`) + ":v" +
+	etcd := find(t, "internal/cluster/resources/member/pod_container.go", `DefaultImageRepository += "(.+)"`) + ":v" +
 		find(t, "main.go", `defaultEtcdVersion += "(.+)"`)
 	want := []map[string]string{
 		{"name": "quorate", "image": "quorate.dev/quorate:dev"}, // make dist replaces it

@@ -15,7 +15,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -32,7 +32,7 @@ func TestRealEtcd_WALFitsSmallestVolume(t *testing.T) {
 	writeLarge(t, c.Client("a"), 450)
 	c.Start("a")
 	c.AwaitServing("a")
-	room, log := resources.LogRoom(resources.SmallestVolume), int64(0)
+	room, log := member.LogRoom(member.SmallestVolume), int64(0)
 	for range 60 {
 		if log = diskUsage(t, filepath.Join(m.Dir, "member", "wal")); log <= room {
 			return
@@ -63,8 +63,8 @@ func writeLarge(t *testing.T, c *clientv3.Client, values int) {
 // logFlags bound the log of a member on the smallest volume.
 func logFlags(version string) []string {
 	c := &v1alpha1.EtcdCluster{}
-	c.Spec.Storage.Size = resource.NewQuantity(resources.SmallestVolume, resource.BinarySI)
-	flags := resources.Flags(c, state.Incarnation{Version: version}, state.Start{})
+	c.Spec.Storage.Size = resource.NewQuantity(member.SmallestVolume, resource.BinarySI)
+	flags := member.Flags(c, state.Incarnation{Version: version}, state.Start{})
 	return slices.DeleteFunc(flags, func(flag string) bool {
 		return !strings.HasPrefix(flag, "--snapshot-count=") && !strings.HasPrefix(flag, "--max-wals=")
 	})

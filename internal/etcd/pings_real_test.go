@@ -16,7 +16,7 @@ import (
 	"golang.org/x/net/http2"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -56,7 +56,7 @@ func pingFlags(minTime string) []string {
 	c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Etcd: &v1alpha1.EtcdOptions{
 		ExtraArgs: []v1alpha1.ExtraArg{{Name: flag, Value: minTime}},
 	}}}
-	flags := resources.Flags(c, state.Incarnation{Version: "3.7.3"}, state.Start{})
+	flags := member.Flags(c, state.Incarnation{Version: "3.7.3"}, state.Start{})
 	return slices.DeleteFunc(flags, func(f string) bool { return !strings.HasPrefix(f, "--"+flag) })
 }
 

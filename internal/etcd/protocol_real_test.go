@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdtest"
@@ -72,8 +72,8 @@ func TestRealEtcd_DisjointCipherSuites(t *testing.T) {
 // restrictionFlags are the flags that the operator adds for the spec.
 func restrictionFlags(spec v1alpha1.TLSSpec, minor string) []string {
 	in := state.Incarnation{Version: minor + ".0"}
-	byDefault := resources.Flags(&v1alpha1.EtcdCluster{}, in, state.Start{})
-	flags := resources.Flags(&v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{TLS: &spec}}, in, state.Start{})
+	byDefault := member.Flags(&v1alpha1.EtcdCluster{}, in, state.Start{})
+	flags := member.Flags(&v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{TLS: &spec}}, in, state.Start{})
 	return slices.DeleteFunc(flags, func(f string) bool { return slices.Contains(byDefault, f) })
 }
 

@@ -149,7 +149,7 @@ func (s *byHand) shrink(ctx context.Context) error {
 }
 
 // remove does not wait for the Pod's end: once the removal is confirmed, its member never votes again.
-func (s *byHand) remove(ctx context.Context, members []member, slot int) error {
+func (s *byHand) remove(ctx context.Context, members []memberState, slot int) error {
 	victim, transferee, err := s.find(members, s.manifest.member(slot))
 	if err != nil {
 		return err
@@ -165,7 +165,7 @@ func (s *byHand) remove(ctx context.Context, members []member, slot int) error {
 	return s.resize(ctx, slot)
 }
 
-func removeMember(ctx context.Context, through connection, victim member) error {
+func removeMember(ctx context.Context, through connection, victim memberState) error {
 	return repeat(ctx, "remove "+victim.pod.Name, func(ctx context.Context) error {
 		_, err := through.MemberRemove(ctx, victim.id())
 		if errors.Is(err, rpctypes.ErrMemberNotFound) {
@@ -176,7 +176,7 @@ func removeMember(ctx context.Context, through connection, victim member) error 
 }
 
 // transferLeadership returns when the transferee leads.
-func transferLeadership(ctx context.Context, leader, transferee member) error {
+func transferLeadership(ctx context.Context, leader, transferee memberState) error {
 	if _, err := leader.conn.maintenance.MoveLeader(ctx, transferee.id()); err != nil {
 		return fmt.Errorf("transfer leadership from %s to %s: %w", leader.pod.Name, transferee.pod.Name, err)
 	}
@@ -184,7 +184,7 @@ func transferLeadership(ctx context.Context, leader, transferee member) error {
 }
 
 // find returns the named member, and member 0, through which it is removed and which leads when it no longer does.
-func (s *byHand) find(members []member, name string) (named, transferee member, err error) {
+func (s *byHand) find(members []memberState, name string) (named, transferee memberState, err error) {
 	first := s.manifest.member(0)
 	for _, m := range members {
 		switch m.pod.Name {
@@ -195,7 +195,7 @@ func (s *byHand) find(members []member, name string) (named, transferee member, 
 		}
 	}
 	if named.status == nil || transferee.status == nil {
-		return member{}, member{}, fmt.Errorf("no Pod %s or no Pod %s", name, first)
+		return memberState{}, memberState{}, fmt.Errorf("no Pod %s or no Pod %s", name, first)
 	}
 	return named, transferee, nil
 }

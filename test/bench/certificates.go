@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -21,14 +21,14 @@ type issued struct {
 func issueAll(c *v1alpha1.EtcdCluster, now time.Time) (issued, error) {
 	out := issued{map[state.Side]pki.Pair{}, map[state.CertificateName]pki.Pair{}}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		ca, err := pki.NewCA(c.Name+" "+string(side), now, resources.CALifetime(c))
+		ca, err := pki.NewCA(c.Name+" "+string(side), now, certs.CALifetime(c))
 		if err != nil {
 			return issued{}, fmt.Errorf("make the %s CA: %w", side, err)
 		}
 		out.cas[side] = ca
 	}
 	for _, name := range state.CertificateNames() {
-		p, err := pki.Issue(out.cas[name.Side()], resources.CertificateRequest(c, name, nil, 0), now)
+		p, err := pki.Issue(out.cas[name.Side()], certs.CertificateRequest(c, name, nil, 0), now)
 		if err != nil {
 			return issued{}, fmt.Errorf("issue the %s certificate: %w", name, err)
 		}
@@ -57,7 +57,7 @@ func prepareCertificates(c *v1alpha1.EtcdCluster, now time.Time) (*certificates,
 		ClientCA: all.cas[state.ClientSide],
 		Peer:     all.certificates[state.PeerCertificate],
 		Server:   all.certificates[state.ServerCertificate],
-		PeerName: resources.PeerCommonName(c),
+		PeerName: certs.PeerCommonName(c),
 		client:   all.certificates[state.ClientCertificate],
 	}, nil
 }

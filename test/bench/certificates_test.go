@@ -14,7 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -92,7 +92,7 @@ func TestBaseline_MountsMatchingCertificates(t *testing.T) {
 			if err != nil {
 				t.Fatalf("%s: %s: %v", pod.Name, side.cert, err)
 			}
-			if diff := pki.Differs(cert, resources.CertificateRequest(cluster, side.certificate, nil, 0)); diff != "" {
+			if diff := pki.Differs(cert, certs.CertificateRequest(cluster, side.certificate, nil, 0)); diff != "" {
 				t.Errorf("%s: %s differs from the operator's: it %s", pod.Name, side.cert, diff)
 			}
 			ca, err := pki.ParseBundle([]byte(files[side.ca]))

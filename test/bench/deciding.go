@@ -16,7 +16,7 @@ type progress struct {
 
 // progressOf compares the Pods with those from before the change. A Pod's own generation tells that its image was
 // changed; the kubelet ends the container later.
-func progressOf(before []member, pods []corev1.Pod) progress {
+func progressOf(before []memberState, pods []corev1.Pod) progress {
 	now := map[string]*corev1.Pod{}
 	for i := range pods {
 		now[pods[i].Name] = &pods[i]
@@ -37,7 +37,7 @@ func progressOf(before []member, pods []corev1.Pod) progress {
 
 // deciding adds up, until ctx ends, how long no member is changing while some are left. That is what the side takes to
 // decide: the rest is up to kubelets and etcd, which differ from run to run by more than the sides do.
-func (o *observer) deciding(ctx context.Context, before []member) <-chan time.Duration {
+func (o *observer) deciding(ctx context.Context, before []memberState) <-chan time.Duration {
 	sum := make(chan time.Duration, 1)
 	go func() {
 		var total time.Duration

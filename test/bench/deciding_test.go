@@ -16,7 +16,7 @@ func TestProgressOf_RollingUpdate(t *testing.T) {
 		}
 	}
 	other := pod("b", "2", "y", 1, true)
-	before := []member{{pod: pod("a", "1", "x", 1, true)}, {pod: other}}
+	before := []memberState{{pod: pod("a", "1", "x", 1, true)}, {pod: other}}
 	ending := pod("a", "1", "x", 1, true)
 	ending.DeletionTimestamp = new(metav1.Now())
 	for name, tc := range map[string]struct {

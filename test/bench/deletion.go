@@ -46,7 +46,7 @@ func (s *stage) deleteLeader(ctx context.Context, l *sample) error {
 	if err != nil {
 		return err
 	}
-	return s.deletePods(ctx, l, leaderDeleted, []member{leader})
+	return s.deletePods(ctx, l, leaderDeleted, []memberState{leader})
 }
 
 // deleteAll deletes all Pods gracefully. The leader is always last, because the order affects how long etcd takes to
@@ -61,7 +61,7 @@ func (s *stage) deleteAll(ctx context.Context, l *sample) error {
 
 // deletePods measures how long the StatefulSet or the operator takes to bring the members back.
 func (s *stage) deletePods(
-	ctx context.Context, l *sample, name string, victims []member, how ...client.DeleteOption,
+	ctx context.Context, l *sample, name string, victims []memberState, how ...client.DeleteOption,
 ) error {
 	former := map[string]types.UID{}
 	var serving []moment // all have one name, so the last one counts

@@ -11,7 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Moments on the way of a member that joins, in the order in which they are expected.
@@ -72,7 +72,7 @@ type joining struct {
 	who    string // as printed before its milestones
 	name   string
 	former types.UID
-	leader member
+	leader memberState
 }
 
 // chains are the waits for its moments. They run beside one another, so that none is late because of another one. First
@@ -178,7 +178,7 @@ func (s *stage) grow(ctx context.Context, l *sample) error {
 	}
 	var chains [][]moment
 	for i, who := range []string{fourth, fifth} {
-		chains = append(chains, s.chains(joining{who: who, name: resources.MemberName(clusterName, 3+i), leader: leader})...)
+		chains = append(chains, s.chains(joining{who: who, name: metadata.MemberName(clusterName, 3+i), leader: leader})...)
 	}
 	t, err := s.timeInUse(ctx, l, scaleUp, whole{voters: 5}, chains, s.subject.grow)
 	t.timeline(l.joining, fourth, t.start)

@@ -9,7 +9,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/cache"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -99,7 +99,7 @@ func prepare(
 	}
 	s.observer = newObserver(objects, namespace, o.credentials(objects, namespace))
 	s.subject = operated{client: e.Client, options: o, namespace: namespace, journal: s.journal}
-	address := fmt.Sprintf("%s.%s.svc:%d", resources.ClientServiceName(clusterName), namespace, resources.ClientPort)
+	address := fmt.Sprintf("%s.%s.svc:%d", metadata.ClientServiceName(clusterName), namespace, metadata.ClientPort)
 	nodes, err := nodeNames(ctx, e)
 	if err == nil {
 		s.service, err = watchService(ctx, e.Kube, nodes[0], address)

@@ -13,13 +13,13 @@ import (
 )
 
 // awayFrom chooses a follower on another node than the operator's, which is to see the loss and not to be lost itself.
-func awayFrom(node string, followers []member) (member, error) {
+func awayFrom(node string, followers []memberState) (memberState, error) {
 	for _, m := range followers {
 		if m.pod.Spec.NodeName != node {
 			return m, nil
 		}
 	}
-	return member{}, fmt.Errorf("all %d followers run on %s, the operator's node", len(followers), node)
+	return memberState{}, fmt.Errorf("all %d followers run on %s, the operator's node", len(followers), node)
 }
 
 // lose takes the Pod's node away for good, as when a machine breaks and a cloud's controller deletes its Node.

@@ -27,7 +27,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/bench/gate"
 )
@@ -186,7 +187,7 @@ func (o options) credentials(secrets client.Reader, namespace string) credential
 	if !o.tls {
 		return plainText
 	}
-	return published(secrets, client.ObjectKey{Namespace: namespace, Name: resources.ClientSecretName(clusterName)})
+	return published(secrets, client.ObjectKey{Namespace: namespace, Name: certs.ClientSecretName(clusterName)})
 }
 
 // manifest is the same cluster by hand, with certificates that are made now.
@@ -194,9 +195,9 @@ func (o options) manifest(namespace, name string, now time.Time) (manifest, erro
 	c := o.cluster(namespace, name, 1)
 	m := manifest{
 		Namespace: namespace, Cluster: name, Version: o.version, Size: o.size.String(),
-		Quota: resources.QuotaBackendBytes(c, o.size.Value()),
+		Quota: member.QuotaBackendBytes(c, o.size.Value()),
 	}
-	for _, arg := range resources.Pod(c, state.Incarnation{Version: o.version}, state.Start{}).Spec.Containers[0].Args {
+	for _, arg := range member.Pod(c, state.Incarnation{Version: o.version}, state.Start{}).Spec.Containers[0].Args {
 		if count, found := strings.CutPrefix(arg, "--snapshot-count="); found {
 			m.SnapshotCount = count
 		}

@@ -14,7 +14,9 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -94,18 +96,18 @@ func TestBaseline_MatchesOperatorObjects(t *testing.T) {
 			}
 			for slot, pod := range podsOf(baseline) {
 				i := state.Incarnation{
-					Slot: slot, MemberID: 1, Token: "ns", Version: o.version, PeerURL: resources.PeerURL(cluster, slot),
+					Slot: slot, MemberID: 1, Token: "ns", Version: o.version, PeerURL: metadata.PeerURL(cluster, slot),
 				}
-				want := essence(resources.Pod(cluster, i, start))
+				want := essence(member.Pod(cluster, i, start))
 				if diff := cmp.Diff(want, essence(pod)); diff != "" {
 					t.Errorf("Pod %s (-operator +baseline):\n%s", pod.Name, diff)
 				}
-				volume := resources.Volume(cluster, i).Spec
+				volume := member.Volume(cluster, i).Spec
 				if diff := cmp.Diff(volume, baseline.Set.Spec.VolumeClaimTemplates[0].Spec); diff != "" {
 					t.Errorf("volume of %s (-operator +baseline):\n%s", pod.Name, diff)
 				}
 			}
-			for i, service := range []*corev1.Service{resources.PeerService(cluster), resources.ClientService(cluster)} {
+			for i, service := range []*corev1.Service{network.PeerService(cluster), network.ClientService(cluster)} {
 				compareServices(t, service, baseline.Services[i])
 			}
 		})
@@ -214,7 +216,7 @@ func TestParseFlags_Invalid(t *testing.T) {
 }
 
 func TestMilestones_ReadFromObjects(t *testing.T) {
-	sealed := map[string]string{resources.AnnotationInitialClusterState: "existing"}
+	sealed := map[string]string{metadata.AnnotationInitialClusterState: "existing"}
 	p := picture{
 		pods: []corev1.Pod{
 			{ObjectMeta: metav1.ObjectMeta{Annotations: sealed}, Spec: corev1.PodSpec{NodeName: "a"}},

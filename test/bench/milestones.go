@@ -17,7 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -74,10 +75,10 @@ func milestones(members int) []milestone {
 		pods(milestoneScheduled, func(p *corev1.Pod) bool { return p.Spec.NodeName != "" }),
 		pods(milestoneRunning, running),
 		pvcs(milestoneRecorded, func(c *corev1.PersistentVolumeClaim) bool {
-			return c.Annotations[resources.AnnotationStarted] == "true"
+			return c.Annotations[metadata.AnnotationStarted] == "true"
 		}),
 		pods(milestoneSealed, func(p *corev1.Pod) bool {
-			return p.Annotations[resources.AnnotationInitialClusterState] == "existing"
+			return p.Annotations[metadata.AnnotationInitialClusterState] == "existing"
 		}),
 		{milestoneFormed, func(p picture) bool { l := latch(p); return l != nil && l.Data["formed"] == "true" }},
 		pods(milestonePodsReady, ready),
@@ -110,7 +111,7 @@ func ready(p *corev1.Pod) bool {
 func hasCertificates(p picture) bool {
 	has := func(name state.CertificateName) bool {
 		return slices.ContainsFunc(p.secrets, func(s corev1.Secret) bool {
-			return s.Name == resources.CertificateSecretName(clusterName, name)
+			return s.Name == certs.CertificateSecretName(clusterName, name)
 		})
 	}
 	return has(state.PeerCertificate) && has(state.ServerCertificate)
@@ -125,7 +126,7 @@ func hasTrust(p picture) bool {
 
 func latch(p picture) *corev1.ConfigMap {
 	for i := range p.configMaps {
-		if p.configMaps[i].Labels[resources.ComponentLabel] == resources.ComponentLatch {
+		if p.configMaps[i].Labels[metadata.ComponentLabel] == metadata.ComponentLatch {
 			return &p.configMaps[i]
 		}
 	}

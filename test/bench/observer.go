@@ -19,7 +19,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -85,8 +85,8 @@ func (o *observer) dial(ctx context.Context, pod *corev1.Pod) (connection, error
 	if err != nil {
 		return connection{}, fmt.Errorf("connect to member %s: %w", pod.Name, err)
 	}
-	address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(resources.ClientPort))
-	name := pod.Name + "." + resources.PeerServiceName(clusterName) + "." + pod.Namespace + ".svc"
+	address := net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(metadata.ClientPort))
+	name := pod.Name + "." + metadata.PeerServiceName(clusterName) + "." + pod.Namespace + ".svc"
 	c, err := dialEtcd(address, show, name)
 	if err != nil {
 		return connection{}, fmt.Errorf("connect to member %s: %w", pod.Name, err)

@@ -37,7 +37,7 @@ func (s *stage) repair(ctx context.Context, l *sample) (err error) {
 	})
 }
 
-func (s *stage) timeRepair(ctx context.Context, l *sample, leader, lost member, gone time.Time) error {
+func (s *stage) timeRepair(ctx context.Context, l *sample, leader, lost memberState, gone time.Time) error {
 	var decided time.Time
 	w, chains := s.replacing(replacement, leader, lost)
 	t, err := s.clock(ctx, w, chains, func(ctx context.Context) (err error) {
@@ -61,11 +61,11 @@ func (s *stage) timeRepair(ctx context.Context, l *sample, leader, lost member, 
 }
 
 // replacing returns the end and the timeline of the replacement of one of three members.
-func (s *stage) replacing(who string, leader, lost member) (whole, [][]moment) {
+func (s *stage) replacing(who string, leader, lost memberState) (whole, [][]moment) {
 	removed := s.listed(momentRemoved, lost.pod.Name, func(list []*etcdserverpb.Member) error {
 		return lacks(list, lost.id())
 	})
-	return whole{voters: 3, deleted: []member{lost}, removed: []member{lost}},
+	return whole{voters: 3, deleted: []memberState{lost}, removed: []memberState{lost}},
 		s.chains(joining{who, lost.pod.Name, lost.pod.UID, leader}, removed)
 }
 

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func TestRemovalBegun(t *testing.T) {
@@ -20,7 +20,7 @@ func TestRemovalBegun(t *testing.T) {
 	}
 	pvc := func(id, key string) picture {
 		c := corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{
-			resources.AnnotationMemberID: id,
+			metadata.AnnotationMemberID: id,
 		}}}
 		if key != "" {
 			c.Annotations[key] = "true"
@@ -36,9 +36,9 @@ func TestRemovalBegun(t *testing.T) {
 		"a PDB that protects all voters":     {pdb(3), true},
 		"a PDB without minAvailable":         {picture{pdbs: []policyv1.PodDisruptionBudget{{}}}, false},
 		"a PVC without a removal annotation": {pvc("abc", ""), false},
-		"its removal is about to be sent":    {pvc("abc", resources.AnnotationRetiring), true},
-		"it is removed already":              {pvc("abc", resources.AnnotationRetired), true},
-		"another member retires":             {pvc("def", resources.AnnotationRetiring), false},
+		"its removal is about to be sent":    {pvc("abc", metadata.AnnotationRetiring), true},
+		"it is removed already":              {pvc("abc", metadata.AnnotationRetired), true},
+		"another member retires":             {pvc("def", metadata.AnnotationRetiring), false},
 	} {
 		if got := removalBegun(tc.picture, 0xabc); got != tc.want {
 			t.Errorf("%s: begun is %t, want %t", name, got, tc.want)
@@ -47,14 +47,14 @@ func TestRemovalBegun(t *testing.T) {
 }
 
 func TestAwayFrom_SparesOperatorNode(t *testing.T) {
-	on := func(nodes ...string) []member {
-		var members []member
+	on := func(nodes ...string) []memberState {
+		var members []memberState
 		for _, n := range nodes {
-			members = append(members, member{pod: corev1.Pod{Spec: corev1.PodSpec{NodeName: n}}})
+			members = append(members, memberState{pod: corev1.Pod{Spec: corev1.PodSpec{NodeName: n}}})
 		}
 		return members
 	}
-	for _, followers := range [][]member{on("a", "b"), on("b", "a"), on("b", "c")} {
+	for _, followers := range [][]memberState{on("a", "b"), on("b", "a"), on("b", "c")} {
 		m, err := awayFrom("a", followers)
 		if err != nil || m.pod.Spec.NodeName != "b" {
 			t.Errorf("of %d followers, chose the one on %q (%v), want b", len(followers), m.pod.Spec.NodeName, err)

@@ -6,12 +6,12 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // refill registers the new member while the old Pod is still stopping, so the StatefulSet's next Pod joins on its first
 // start.
-func (s *byHand) refill(ctx context.Context, leader, lost member) error {
+func (s *byHand) refill(ctx context.Context, leader, lost memberState) error {
 	id, err := s.exchange(ctx, leader, lost)
 	if err != nil {
 		return err
@@ -20,23 +20,23 @@ func (s *byHand) refill(ctx context.Context, leader, lost member) error {
 }
 
 // refill leaves it to the operator.
-func (operated) refill(context.Context, member, member) error { return nil }
+func (operated) refill(context.Context, memberState, memberState) error { return nil }
 
 // exchange removes the lost member before it adds a learner in its slot, because etcd refuses to add a member while one
 // of three is down (server/etcdserver/server.go, mayAddMember).
-func (s *byHand) exchange(ctx context.Context, leader, lost member) (learner uint64, err error) {
+func (s *byHand) exchange(ctx context.Context, leader, lost memberState) (learner uint64, err error) {
 	if err := s.resize(ctx, 3); err != nil {
 		return 0, err
 	}
 	if err := removeMember(ctx, leader.conn, lost); err != nil {
 		return 0, err
 	}
-	slot, _ := resources.ParseSlot(clusterName, lost.pod.Name)
+	slot, _ := metadata.ParseSlot(clusterName, lost.pod.Name)
 	return addLearner(ctx, leader.conn, s.manifest.peerURL(slot))
 }
 
 // replace force-deletes the Pod only after the member's removal is confirmed: the removal is the fence.
-func (s *byHand) replace(ctx context.Context, leader, lost member) (decided time.Time, err error) {
+func (s *byHand) replace(ctx context.Context, leader, lost memberState) (decided time.Time, err error) {
 	decided = time.Now()
 	if err := deletePVC(ctx, s.client, &lost.pod); err != nil {
 		return decided, err
@@ -52,7 +52,7 @@ func (s *byHand) replace(ctx context.Context, leader, lost member) (decided time
 }
 
 // replace leaves it to the operator, and returns at the first sign that it has decided.
-func (s operated) replace(ctx context.Context, _, lost member) (decided time.Time, err error) {
+func (s operated) replace(ctx context.Context, _, lost memberState) (decided time.Time, err error) {
 	return s.journal.awaitPicture(ctx, "the decision to replace "+lost.pod.Name, func(p picture) bool {
 		return removalBegun(p, lost.id())
 	})
@@ -67,8 +67,8 @@ func removalBegun(p picture, id uint64) bool {
 		}
 	}
 	for _, c := range p.pvcs {
-		if c.Annotations[resources.AnnotationMemberID] == resources.FormatID(id) &&
-			(c.Annotations[resources.AnnotationRetiring] != "" || c.Annotations[resources.AnnotationRetired] != "") {
+		if c.Annotations[metadata.AnnotationMemberID] == metadata.FormatID(id) &&
+			(c.Annotations[metadata.AnnotationRetiring] != "" || c.Annotations[metadata.AnnotationRetired] != "") {
 			return true
 		}
 	}

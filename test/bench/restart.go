@@ -8,7 +8,7 @@ func (s *stage) restart(ctx context.Context, l *sample) error {
 }
 
 func (s *byHand) restart(ctx context.Context) error {
-	return s.roll(ctx, s.manifest.Version, func(ctx context.Context, m member) error {
+	return s.roll(ctx, s.manifest.Version, func(ctx context.Context, m memberState) error {
 		return deletePod(ctx, s.client, &m.pod)
 	})
 }

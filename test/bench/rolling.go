@@ -17,7 +17,7 @@ func containerID(p *corev1.Pod) string {
 
 // back is the wait for a member whose process was changed: another one runs and is ready, answers as the same member in
 // the version, and reads linearizably, which it can only with all that was committed before.
-func back(before member, version string) wanted {
+func back(before memberState, version string) wanted {
 	name := before.pod.Name
 	return wanted{
 		what: "member " + name + " back with etcd " + version,
@@ -67,7 +67,7 @@ func (s *stage) roll(ctx context.Context, l *sample, name, version string, chang
 
 // roll changes all members, each when the one before it is back. The leader is the last one, and has handed over
 // before.
-func (s *byHand) roll(ctx context.Context, version string, change func(context.Context, member) error) error {
+func (s *byHand) roll(ctx context.Context, version string, change func(context.Context, memberState) error) error {
 	done := map[uint64]bool{}
 	for {
 		members, err := s.observer.members(ctx)
@@ -95,7 +95,7 @@ func (s *byHand) roll(ctx context.Context, version string, change func(context.C
 
 // nextToChange is a follower that was not changed yet, then the leader; without a status when all were changed. The
 // transferee is the member that leadership can go to: one that was changed already, so that it stays the leader.
-func nextToChange(members []member, done map[uint64]bool) (next, transferee member) {
+func nextToChange(members []memberState, done map[uint64]bool) (next, transferee memberState) {
 	leader, followers := leaderOf(members)
 	for _, m := range append(followers, leader) {
 		switch {

@@ -14,11 +14,11 @@ import (
 )
 
 // running3 are members 1 to 3, of which one leads.
-func running3(leader uint64) []member {
-	var members []member
+func running3(leader uint64) []memberState {
+	var members []memberState
 	for id := uint64(1); id <= 3; id++ {
 		status := &clientv3.StatusResponse{Leader: leader, Header: &etcdserverpb.ResponseHeader{MemberId: id}}
-		members = append(members, member{status: status})
+		members = append(members, memberState{status: status})
 	}
 	return members
 }
@@ -43,7 +43,7 @@ func TestNextToChange_FollowersBeforeLeader(t *testing.T) {
 			}
 			next, transferee := nextToChange(running3(tc.leader), done)
 			for what, m := range map[string]struct {
-				got  member
+				got  memberState
 				want uint64
 			}{"next": {next, tc.next}, "transferee": {transferee, tc.transferee}} {
 				got := uint64(0)
@@ -70,7 +70,7 @@ func TestBack_NeedsNewContainer(t *testing.T) {
 	ending.DeletionTimestamp = new(metav1.Now())
 	other := memberPod("new", true)
 	other.Name = "bench-1"
-	choose := back(member{pod: memberPod("old", true)}, "3.7.4").pods
+	choose := back(memberState{pod: memberPod("old", true)}, "3.7.4").pods
 	for name, tc := range map[string]struct {
 		pod  corev1.Pod
 		back bool

@@ -27,9 +27,9 @@ type subject interface {
 	// upgrade brings all members to another version, one after the other.
 	upgrade(ctx context.Context, version string) error
 	// refill replaces a follower whose PVC and Pod were just deleted.
-	refill(ctx context.Context, leader, lost member) error
+	refill(ctx context.Context, leader, lost memberState) error
 	// replace replaces a follower whose node is gone for good. It returns when that was decided.
-	replace(ctx context.Context, leader, lost member) (decided time.Time, err error)
+	replace(ctx context.Context, leader, lost memberState) (decided time.Time, err error)
 }
 
 // operated leaves everything to the operator.

@@ -30,7 +30,7 @@ func (s *byHand) upgrade(ctx context.Context, version string) error {
 	}
 	patch := client.RawPatch(types.JSONPatchType, fmt.Appendf(nil,
 		`[{"op":"replace","path":"/spec/containers/0/image","value":%q}]`, o.Set.Spec.Template.Spec.Containers[0].Image))
-	return s.roll(ctx, version, func(ctx context.Context, m member) error {
+	return s.roll(ctx, version, func(ctx context.Context, m memberState) error {
 		if err := s.client.Patch(ctx, m.pod.DeepCopy(), patch); err != nil {
 			return fmt.Errorf("change the image of Pod %s: %w", m.pod.Name, err)
 		}

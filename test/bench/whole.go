@@ -17,7 +17,7 @@ import (
 type whole struct {
 	voters int
 	// deleted members must have new Pods, restarted members new containers, and removed members must not be listed.
-	deleted, restarted, removed []member
+	deleted, restarted, removed []memberState
 	// version that every voter must run; any if empty.
 	version string
 }
@@ -28,8 +28,8 @@ func (w whole) checkPods(pods []corev1.Pod) error {
 		return fmt.Errorf("there are %d Pods, want %d", len(pods), w.voters)
 	}
 	for _, p := range pods {
-		samePod := func(m member) bool { return m.pod.UID == p.UID }
-		sameContainer := func(m member) bool { return containerID(&m.pod) == containerID(&p) }
+		samePod := func(m memberState) bool { return m.pod.UID == p.UID }
+		sameContainer := func(m memberState) bool { return containerID(&m.pod) == containerID(&p) }
 		switch {
 		case p.DeletionTimestamp != nil || slices.ContainsFunc(w.deleted, samePod):
 			return fmt.Errorf("the Pod %s is being deleted", p.Name)

@@ -18,7 +18,7 @@ func TestWhole_CheckPods(t *testing.T) {
 	}
 	old, fresh, ending := pod("1", "x"), pod("2", "y"), pod("3", "z")
 	ending.DeletionTimestamp = new(metav1.Now())
-	deleted, restarted := whole{voters: 1, deleted: []member{{pod: old}}}, whole{voters: 1, restarted: []member{{pod: old}}}
+	deleted, restarted := whole{voters: 1, deleted: []memberState{{pod: old}}}, whole{voters: 1, restarted: []memberState{{pod: old}}}
 	for name, tc := range map[string]struct {
 		whole whole
 		pods  []corev1.Pod

@@ -14,7 +14,7 @@ import (
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/backoff"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/recorder"
 )
 
@@ -99,8 +99,8 @@ func (o *observer) clientOfAll(ctx context.Context, members int) (*clientv3.Clie
 		return nil, err
 	}
 	for slot := range members {
-		host := resources.PeerHost(o.namespace, clusterName, slot)
-		config.Endpoints = append(config.Endpoints, scheme+net.JoinHostPort(host, strconv.Itoa(resources.ClientPort)))
+		host := metadata.PeerHost(o.namespace, clusterName, slot)
+		config.Endpoints = append(config.Endpoints, scheme+net.JoinHostPort(host, strconv.Itoa(metadata.ClientPort)))
 	}
 	return clientv3.New(config)
 }

@@ -82,7 +82,7 @@ func (s *stage) whileWriting(ctx context.Context, l *sample, name string, do fun
 }
 
 // keyReader reads from one member.
-type keyReader struct{ member }
+type keyReader struct{ memberState }
 
 func (r keyReader) Name() string { return r.pod.Name }
 

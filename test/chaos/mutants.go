@@ -21,7 +21,7 @@ type mutant struct {
 func mutants() []mutant {
 	return []mutant{
 		{"no-fsync", scenario.PowerLoss(), judge.Lost, []mutation{{
-			"internal/cluster/resources/flags.go", `{always("log-outputs"),`,
+			"internal/cluster/resources/member/flags.go", `{always("log-outputs"),`,
 			`{always("unsafe-no-fsync"), fixed("true")}, {always("log-outputs"),`,
 		}}},
 		{"no-quorum-check", scenario.RiskyRestart(), judge.Quorum, []mutation{
@@ -30,7 +30,7 @@ func mutants() []mutant {
 			{"internal/operator/plan/way_restart.go", "if other.ID != m.ID && (other.Health", "if false && (other.Health"},
 		}},
 		{"no-seal", scenario.Amnesia(), judge.Lost, []mutation{{
-			"internal/cluster/resources/flags.go", `fixed("$(" + envInitialCluster + ")")},
+			"internal/cluster/resources/member/flags.go", `fixed("$(" + envInitialCluster + ")")},
 		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},`,
 			`func(r rendering) string { return r.start.InitialCluster }},`,
 		}}},

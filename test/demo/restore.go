@@ -13,7 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/archive/contents"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -62,7 +63,7 @@ func (d *demo) restoreKeys(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	found, err := d.read(ctx, restored, resources.MemberName(restored, 0), settingsPrefix)
+	found, err := d.read(ctx, restored, metadata.MemberName(restored, 0), settingsPrefix)
 	if err != nil {
 		return err
 	}
@@ -90,7 +91,7 @@ func (d *demo) clock(ctx context.Context) (func() time.Time, error) {
 func (d *demo) restorable(at func() time.Time) func(context.Context) string {
 	return func(ctx context.Context) string {
 		// Without a running archiver, the plugin would start a Pod of its own to read the archive.
-		archiver := client.HasLabels{resources.LabelArchive}
+		archiver := client.HasLabels{jobs.LabelArchive}
 		if missing := d.podReady(ctx, client.InNamespace(namespace), archiver); missing != "" {
 			return "the archiver: " + missing
 		}

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/test/framework/source"
 	"github.com/quorate/quorate/test/framework/tenant"
 )
@@ -57,7 +57,7 @@ func TestAdoptKubeadm_APIServerKeepsRunning(t *testing.T) {
 	k.measure("the move", func() {
 		c.edit(takeOver(old.before.ID()))
 		c.asksFor(v1alpha1.ReasonStopSource)
-		selector, _ := resources.AliasTarget(c.key.Name)
+		selector, _ := network.AliasTarget(c.key.Name)
 		w.must(w.Client.Delete(w.ctx, host.pod, client.GracePeriodSeconds(1)))
 		old.leadServiceTo(selector)
 		c.ready()

@@ -10,7 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // The source has an operator of its own, which must leave the fence alone, also after a restart of its members.
@@ -28,8 +29,8 @@ func TestAdopt_AnotherQuorateCluster(t *testing.T) {
 	}
 	manifest := spec(1, func(s *v1alpha1.EtcdClusterSpec) {
 		s.Adopt = &v1alpha1.AdoptSpec{
-			Endpoints:    []string{resources.ClientServiceURL(source)},
-			ClientSecret: &v1alpha1.AdoptSecret{Name: resources.ClientSecretName(source.Name)},
+			Endpoints:    []string{metadata.ClientServiceURL(source)},
+			ClientSecret: &v1alpha1.AdoptSecret{Name: certs.ClientSecretName(source.Name)},
 			TakeOver:     source.Status.ClusterID, MaxPause: &metav1.Duration{Duration: 5 * time.Minute},
 		}
 	})

@@ -14,14 +14,14 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 	"github.com/quorate/quorate/test/verdict"
 )
 
 const (
-	sourceImage = resources.DefaultImageRepository + ":v3.6.17"
+	sourceImage = member.DefaultImageRepository + ":v3.6.17"
 	// sessionTTL is the default of etcd's sessions, which locks and elections use.
 	sessionTTL = time.Minute
 )

@@ -19,7 +19,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 )
@@ -173,7 +174,7 @@ func TestAdopt_OperatorKilledAtEachStep(t *testing.T) {
 	}
 	killWhen("the trial copy has a Pod", func(*v1alpha1.EtcdCluster) bool {
 		var pods corev1.PodList
-		w.must(w.Client.List(w.ctx, &pods, client.InNamespace(w.namespace), client.HasLabels{resources.LabelCluster}))
+		w.must(w.Client.List(w.ctx, &pods, client.InNamespace(w.namespace), client.HasLabels{metadata.LabelCluster}))
 		return len(pods.Items) > 0
 	})
 	killWhen("the trial is done", func(obj *v1alpha1.EtcdCluster) bool { return obj.Status.TakeOver != nil })
@@ -183,7 +184,7 @@ func TestAdopt_OperatorKilledAtEachStep(t *testing.T) {
 	killWhen("the source is fenced and copied", func(obj *v1alpha1.EtcdCluster) bool { return obj.Status.TakeOver.CopiedRevision != nil })
 
 	// The source stops while no operator is watching it.
-	selector, _ := resources.AliasTarget(c.key.Name)
+	selector, _ := network.AliasTarget(c.key.Name)
 	old.leadServiceTo(selector)
 	w.kubectl("scale", "statefulset", source.Name, "--replicas=0")
 	killWhen("the cluster is switched", func(obj *v1alpha1.EtcdCluster) bool { return takeOverResult(obj, v1alpha1.TakeOverSwitched) == "" })

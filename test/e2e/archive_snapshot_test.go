@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // A cluster is created from a file that etcdctl saved, after a first attempt with a path that does not exist.
@@ -69,7 +69,7 @@ func TestRestore_WithdrawnLeavesEmptyCluster(t *testing.T) {
 // saveSnapshot runs etcdctl to save a snapshot of a plain-text cluster to a file on a volume.
 func (c *cluster) saveSnapshot(pvc, path string) {
 	c.t.Helper()
-	endpoint := "http://" + resources.ClientServiceName(c.key.Name) + ":2379"
+	endpoint := "http://" + metadata.ClientServiceName(c.key.Name) + ":2379"
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: c.namespace, Name: "save"},
 		Spec: corev1.PodSpec{

@@ -14,7 +14,7 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // showsColumns checks what kubectl get prints.
@@ -57,7 +57,7 @@ func (c *cluster) answersAtEndpoints(members int) {
 	}
 	scheme, _, _ := strings.Cut(endpoints[0], "//")
 	endpoints = append(endpoints, fmt.Sprintf("%s//%s.%s.svc:%d",
-		scheme, resources.ClientServiceName(c.key.Name), c.namespace, resources.ClientPort))
+		scheme, metadata.ClientServiceName(c.key.Name), c.namespace, metadata.ClientPort))
 	for _, url := range endpoints {
 		c.eventually("reaching "+url, 30*time.Second, func(context.Context) string {
 			out, err := c.tryKubectl("exec", c.key.Name+"-0", "--", "etcdctl", "--endpoints="+url, "endpoint", "health")
@@ -92,10 +92,10 @@ func (c *cluster) isSealed() {
 	pods, err := c.members.Pods(c.ctx)
 	c.must(err)
 	for _, p := range pods {
-		if got := p.Annotations[resources.AnnotationInitialClusterState]; got != "existing" {
+		if got := p.Annotations[metadata.AnnotationInitialClusterState]; got != "existing" {
 			c.broken("%s starts with initial-cluster-state %q, want existing", p.Name, got)
 		}
-		if got := p.Annotations[resources.AnnotationInitialCluster]; strings.Contains(got, ",") || !strings.HasPrefix(got, p.Name+"=") {
+		if got := p.Annotations[metadata.AnnotationInitialCluster]; strings.Contains(got, ",") || !strings.HasPrefix(got, p.Name+"=") {
 			c.broken("%s starts with initial-cluster %q, want only itself", p.Name, got)
 		}
 	}

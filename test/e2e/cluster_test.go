@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -187,7 +187,7 @@ func (c *cluster) pod(member string) *corev1.Pod {
 // pvcs returns the cluster's PVCs by name.
 func (c *cluster) pvcs(ctx context.Context) (map[string]corev1.PersistentVolumeClaim, error) {
 	var list corev1.PersistentVolumeClaimList
-	err := c.Client.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{resources.LabelCluster: c.key.Name})
+	err := c.Client.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{metadata.LabelCluster: c.key.Name})
 	if err != nil {
 		return nil, fmt.Errorf("list the PVCs: %w", err)
 	}

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // left lists the objects of the cluster that exist, by kind.
@@ -28,7 +28,7 @@ func (c *cluster) left(ctx context.Context) (map[string][]string, error) {
 		"Service": &corev1.ServiceList{}, "ConfigMap": &corev1.ConfigMapList{},
 		"PodDisruptionBudget": &policyv1.PodDisruptionBudgetList{},
 	} {
-		err := c.Client.List(ctx, list, client.InNamespace(c.namespace), client.MatchingLabels{resources.LabelCluster: c.key.Name})
+		err := c.Client.List(ctx, list, client.InNamespace(c.namespace), client.MatchingLabels{metadata.LabelCluster: c.key.Name})
 		if err != nil {
 			return nil, fmt.Errorf("list %ss: %w", kind, err)
 		}
@@ -119,7 +119,7 @@ func TestScaleDown_RetiredVolumesNeverStartAgain(t *testing.T) {
 			return err.Error()
 		}
 		for _, name := range retired {
-			if _, done := pvcs[name].Annotations[resources.AnnotationRetired]; !done {
+			if _, done := pvcs[name].Annotations[metadata.AnnotationRetired]; !done {
 				return name + " is not recorded as retired"
 			}
 		}

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -52,7 +52,7 @@ func TestDisaster_ArchiverVanished(t *testing.T) {
 	git.archived("demo")
 	var pods corev1.PodList
 	git.must(git.Client.List(git.ctx, &pods, client.InNamespace(git.namespace),
-		client.MatchingLabels(resources.ArchiverPods("demo"))))
+		client.MatchingLabels(jobs.ArchiverPods("demo"))))
 	for i := range pods.Items {
 		archiver, err := framework.Process(&pods.Items[i], "quorate-archive")
 		git.must(err)

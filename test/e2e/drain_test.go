@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -25,7 +25,7 @@ import (
 // drain evicts the cluster's members from a node, as kubectl does, and cordons it first.
 func (c *cluster) drain(ctx context.Context, node string, limit time.Duration) error {
 	_, err := c.Run(ctx, c.Kubectl("drain", node, "--ignore-daemonsets", "--delete-emptydir-data",
-		"--pod-selector="+resources.LabelCluster+"="+c.key.Name, fmt.Sprintf("--timeout=%s", limit))...)
+		"--pod-selector="+metadata.LabelCluster+"="+c.key.Name, fmt.Sprintf("--timeout=%s", limit))...)
 	return err
 }
 
@@ -58,7 +58,7 @@ func spread(s *v1alpha1.EtcdClusterSpec) {
 	s.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Affinity: &corev1.Affinity{
 		PodAntiAffinity: &corev1.PodAntiAffinity{RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{
 			TopologyKey:   corev1.LabelHostname,
-			LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{resources.LabelCluster: "demo"}},
+			LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{metadata.LabelCluster: "demo"}},
 		}}},
 	}}}
 }

@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -20,7 +20,7 @@ func TestJourney_InvalidSpecRefusedAndMembersKeepRunning(t *testing.T) {
 	world := newWorld(t)
 	foreign := map[string]string{"app": "of-somebody-else"}
 	theirs := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: world.namespace, Name: resources.PeerServiceName("demo"), Labels: foreign},
+		ObjectMeta: metav1.ObjectMeta{Namespace: world.namespace, Name: metadata.PeerServiceName("demo"), Labels: foreign},
 		Spec:       corev1.ServiceSpec{Selector: foreign, Ports: []corev1.ServicePort{{Port: 80}}},
 	}
 	world.must(world.Client.Create(world.ctx, theirs))

@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func TestJourney_RolloutOneMemberAtATimeLeaderLast(t *testing.T) {
@@ -77,7 +77,7 @@ func (w *world) resizesInPlace() bool {
 // hasTemplate checks the labels, annotations and resources of a member's Pod, and that it keeps the operator's labels.
 func (c *cluster) hasTemplate(p *corev1.Pod, team, note, cpu string) {
 	c.t.Helper()
-	if p.Labels["team"] != team || p.Annotations["note"] != note || p.Labels[resources.LabelRole] != resources.RoleVoter {
+	if p.Labels["team"] != team || p.Annotations["note"] != note || p.Labels[metadata.LabelRole] != metadata.RoleVoter {
 		c.t.Errorf("%s has the labels %v and the annotations %v, want team=%q and note=%q", p.Name, p.Labels, p.Annotations,
 			team, note)
 	}

@@ -12,7 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -25,7 +26,7 @@ func (k *onTop) mustSpeakTLS() {
 
 // certificatesRenewed changes the certificate lifetime, and waits until every member serves a new certificate.
 func (k *onTop) certificatesRenewed() {
-	clients := resources.ClientSecretName(k.key.Name)
+	clients := certs.ClientSecretName(k.key.Name)
 	before := map[string]string{}
 	k.everyMember(func(member string) { before[member] = k.served(clients, member) })
 	k.edit(withTLS(certificateLifetime(24 * time.Hour)))
@@ -45,7 +46,7 @@ func (k *onTop) served(secret, member string) string {
 	k.t.Helper()
 	identity, err := k.IdentityIn(k.ctx, k.secretKey(secret))
 	k.must(err)
-	address, host := k.address(member, resources.ClientPort)
+	address, host := k.address(member, metadata.ClientPort)
 	fingerprint, err := identity.Served(k.ctx, address, host)
 	k.must(err)
 	return fingerprint
@@ -106,7 +107,7 @@ func (k *onTop) acknowledge(loaded string) {
 func (k *onTop) cas() map[string]bool {
 	k.t.Helper()
 	serials := map[string]bool{}
-	bundle := k.secret(resources.ClientSecretName(k.key.Name)).Data["ca.crt"]
+	bundle := k.secret(certs.ClientSecretName(k.key.Name)).Data["ca.crt"]
 	for block, rest := pem.Decode(bundle); block != nil; block, rest = pem.Decode(rest) {
 		certificate, err := x509.ParseCertificate(block.Bytes)
 		k.must(err)

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -75,7 +75,7 @@ func (c *cluster) lacks(ctx context.Context, label, value string) string {
 		&corev1.PodList{}, &corev1.PersistentVolumeClaimList{}, &corev1.ServiceList{}, &corev1.SecretList{},
 		&corev1.ConfigMapList{}, &policyv1.PodDisruptionBudgetList{},
 	} {
-		err := c.Client.List(ctx, list, client.InNamespace(c.namespace), client.MatchingLabels{resources.LabelCluster: c.key.Name})
+		err := c.Client.List(ctx, list, client.InNamespace(c.namespace), client.MatchingLabels{metadata.LabelCluster: c.key.Name})
 		if err != nil {
 			return err.Error()
 		}

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 )
 
 // wantedPorts: 2380 for members and the operator, 2379 for archivers and clients too, 2381 for the operator and
@@ -67,7 +67,7 @@ func TestNetworkPolicy_FollowsSpec(t *testing.T) {
 
 func (c *cluster) networkPolicy() *networkingv1.NetworkPolicy {
 	return &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{
-		Namespace: c.namespace, Name: resources.NetworkPolicyName(c.key.Name),
+		Namespace: c.namespace, Name: network.NetworkPolicyName(c.key.Name),
 	}}
 }
 

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func (c *cluster) service(name string) *corev1.Service {
@@ -33,8 +33,8 @@ func TestObjects_DeletedServicesAndPDBRecreated(t *testing.T) {
 	c.ready()
 	w := c.write()
 	for _, obj := range []client.Object{
-		c.service(resources.PeerServiceName("demo")), c.service(resources.ClientServiceName("demo")),
-		c.service(resources.MemberServiceName("demo", 1)), c.pdb(),
+		c.service(metadata.PeerServiceName("demo")), c.service(metadata.ClientServiceName("demo")),
+		c.service(metadata.MemberServiceName("demo", 1)), c.pdb(),
 	} {
 		key := client.ObjectKeyFromObject(obj)
 		c.must(c.Client.Get(c.ctx, key, obj))
@@ -60,12 +60,12 @@ func TestObjects_EditedServicesAndPDBRepaired(t *testing.T) {
 	t.Parallel()
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
-	clients := c.service(resources.ClientServiceName("demo"))
+	clients := c.service(metadata.ClientServiceName("demo"))
 	c.must(c.Edit(c.ctx, clients, func() {
-		clients.Spec.Selector[resources.LabelRole] = "nobody"
+		clients.Spec.Selector[metadata.LabelRole] = "nobody"
 		clients.Spec.Ports[0].Port = 4001
 	}))
-	peers := c.service(resources.PeerServiceName("demo"))
+	peers := c.service(metadata.PeerServiceName("demo"))
 	c.must(c.Edit(c.ctx, peers, func() { peers.Spec.PublishNotReadyAddresses = false }))
 	pdb := c.pdb()
 	c.must(c.Edit(c.ctx, pdb, func() { pdb.Spec.MinAvailable = ptr.To(intstr.FromInt32(0)) }))
@@ -76,11 +76,11 @@ func TestObjects_EditedServicesAndPDBRepaired(t *testing.T) {
 				return err.Error()
 			}
 		}
-		if role := clients.Spec.Selector[resources.LabelRole]; role != resources.RoleVoter {
-			return fmt.Sprintf("%s selects the role %q, want %q", clients.Name, role, resources.RoleVoter)
+		if role := clients.Spec.Selector[metadata.LabelRole]; role != metadata.RoleVoter {
+			return fmt.Sprintf("%s selects the role %q, want %q", clients.Name, role, metadata.RoleVoter)
 		}
-		if len(clients.Spec.Ports) != 1 || clients.Spec.Ports[0].Port != resources.ClientPort {
-			return fmt.Sprintf("%s has the ports %v, want only %d", clients.Name, clients.Spec.Ports, resources.ClientPort)
+		if len(clients.Spec.Ports) != 1 || clients.Spec.Ports[0].Port != metadata.ClientPort {
+			return fmt.Sprintf("%s has the ports %v, want only %d", clients.Name, clients.Spec.Ports, metadata.ClientPort)
 		}
 		if !peers.Spec.PublishNotReadyAddresses {
 			return peers.Name + " does not publish addresses of members that are not ready"
@@ -96,7 +96,7 @@ func TestObjects_ClientServiceFollowsSpec(t *testing.T) {
 	c := newWorld(t).create("demo", spec(1))
 	c.ready()
 	const ours, theirs = "example.com/of-the-spec", "example.com/of-somebody-else"
-	svc := c.service(resources.ClientServiceName("demo"))
+	svc := c.service(metadata.ClientServiceName("demo"))
 	c.must(c.Edit(c.ctx, svc, func() { metav1.SetMetaDataAnnotation(&svc.ObjectMeta, theirs, "stays") }))
 	follows := func(what string, annotation string, kind corev1.ServiceType) {
 		t.Helper()
@@ -128,19 +128,19 @@ func TestObjects_ForeignOnesReportedNotOverwritten(t *testing.T) {
 	tests := map[string]func(namespace string) client.Object{
 		"the ConfigMap that records the bootstrap": func(ns string) client.Object {
 			return &corev1.ConfigMap{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.LatchName("demo"), Labels: foreign},
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.LatchName("demo"), Labels: foreign},
 				Data:       map[string]string{"key": "value"},
 			}
 		},
 		"the Service of a member": func(ns string) client.Object {
 			return &corev1.Service{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.MemberServiceName("demo", 0), Labels: foreign},
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.MemberServiceName("demo", 0), Labels: foreign},
 				Spec:       corev1.ServiceSpec{Selector: foreign, Ports: []corev1.ServicePort{{Port: 80}}},
 			}
 		},
 		"a Pod with a member's name": func(ns string) client.Object {
 			return &corev1.Pod{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.MemberName("demo", 0), Labels: foreign},
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.MemberName("demo", 0), Labels: foreign},
 				Spec: corev1.PodSpec{
 					NodeSelector: unschedulable,
 					SecurityContext: &corev1.PodSecurityContext{
@@ -159,7 +159,7 @@ func TestObjects_ForeignOnesReportedNotOverwritten(t *testing.T) {
 		},
 		"a PDB with the cluster's name": func(ns string) client.Object {
 			return &policyv1.PodDisruptionBudget{
-				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: resources.DisruptionBudgetName("demo"), Labels: foreign},
+				ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: metadata.DisruptionBudgetName("demo"), Labels: foreign},
 				Spec:       policyv1.PodDisruptionBudgetSpec{MinAvailable: ptr.To(intstr.FromInt32(1))},
 			}
 		},

@@ -17,7 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -193,7 +193,7 @@ func TestCertManager_MissingIssuerReportedAndSwitchToRSA(t *testing.T) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.TLS.CertManager.Algorithm = new(v1alpha1.KeyRSA) })
 	for _, name := range state.CertificateNames() {
 		c.eventually("waiting for an RSA key in the certificate "+string(name), settle, func(context.Context) string {
-			key := c.secret(resources.CertificateSecretName(c.key.Name, name)).Data[corev1.TLSPrivateKeyKey]
+			key := c.secret(certs.CertificateSecretName(c.key.Name, name)).Data[corev1.TLSPrivateKeyKey]
 			if kind, err := pki.KeyKindOf(pki.Pair{Key: key}); err != nil || !kind.RSA {
 				return fmt.Sprintf("it is %+v (%v)", kind, err)
 			}

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // volumeOf returns the PVC that a Pod mounts.
@@ -68,7 +68,7 @@ func TestPodLoss_EphemeralMemberReplaced(t *testing.T) {
 					c.broken("%s is member %x, want %x as before", name, now[name], id)
 				}
 			}
-			if pod.Annotations[resources.AnnotationInitialClusterState] != "existing" {
+			if pod.Annotations[metadata.AnnotationInitialClusterState] != "existing" {
 				c.broken("%s is not sealed", pod.Name)
 			}
 			w.nothingLost()

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
 )
@@ -28,7 +28,7 @@ func (c *cluster) deleteVolumesBeside(token string) {
 	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
 	for _, pvc := range pvcs {
-		if pvc.Annotations[resources.AnnotationToken] != token {
+		if pvc.Annotations[metadata.AnnotationToken] != token {
 			c.must(c.Client.Delete(c.ctx, &pvc))
 		}
 	}
@@ -199,7 +199,7 @@ func (c *cluster) isKeptAside(volume *corev1.PersistentVolumeClaim) {
 	if !found || now.UID != volume.UID || now.Spec.VolumeName != volume.Spec.VolumeName || now.DeletionTimestamp != nil {
 		c.broken("PVC %s is %+v, want it unchanged", volume.Name, now.ObjectMeta)
 	}
-	if now.Annotations[resources.AnnotationRetired] != "true" {
+	if now.Annotations[metadata.AnnotationRetired] != "true" {
 		c.broken("PVC %s is not marked as retired: %v", volume.Name, now.Annotations)
 	}
 	for _, m := range c.get().Status.Members {
@@ -218,7 +218,7 @@ func (c *cluster) isTidied() {
 			return err.Error()
 		}
 		for _, p := range pods.Items {
-			if p.Labels[resources.ComponentLabel] != resources.ComponentMember {
+			if p.Labels[metadata.ComponentLabel] != metadata.ComponentMember {
 				return "Pod " + p.Name + " still exists"
 			}
 		}

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -133,7 +133,7 @@ func (c *cluster) memberServices() map[string]string {
 	c.t.Helper()
 	var list corev1.ServiceList
 	c.must(c.Client.List(c.ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{
-		resources.LabelCluster: c.key.Name, resources.ComponentLabel: resources.ComponentMemberService,
+		metadata.LabelCluster: c.key.Name, metadata.ComponentLabel: metadata.ComponentMemberService,
 	}))
 	uids := map[string]string{}
 	for _, s := range list.Items {

@@ -16,7 +16,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -34,7 +34,7 @@ func TestRepair_CorruptMemberReplacedAndVolumeKept(t *testing.T) {
 	w.nothingLost()
 	pvcs, err := c.pvcs(c.ctx)
 	c.must(err)
-	if kept, found := pvcs[volume.Name]; !found || kept.Annotations[resources.AnnotationEvidence] != "true" {
+	if kept, found := pvcs[volume.Name]; !found || kept.Annotations[metadata.AnnotationEvidence] != "true" {
 		c.broken("the volume %s of the corrupt member is not kept as evidence: %v", volume.Name, kept.Annotations)
 	}
 }

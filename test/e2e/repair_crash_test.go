@@ -20,7 +20,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -62,7 +62,7 @@ func TestRepair_ManualModeWaitsForRequest(t *testing.T) {
 
 	command := strings.Fields(c.commandIn(obj))
 	t.Logf("the user runs: %s", strings.Join(command, " "))
-	if !slices.Contains(command, v1alpha1.AnnotationReplaceMember+"="+resources.FormatID(ids[victim.Name])) {
+	if !slices.Contains(command, v1alpha1.AnnotationReplaceMember+"="+metadata.FormatID(ids[victim.Name])) {
 		t.Fatalf("the command %q does not ask for the replacement of member %x", command, ids[victim.Name])
 	}
 	_, err := c.Run(c.ctx, c.Kubectl(command[1:]...)...)
@@ -127,7 +127,7 @@ func (c *cluster) keptAsEvidence(volume *corev1.PersistentVolumeClaim) {
 			return err.Error()
 		}
 		kept := pvcs[volume.Name]
-		if kept.UID != volume.UID || kept.DeletionTimestamp != nil || kept.Annotations[resources.AnnotationEvidence] != "true" {
+		if kept.UID != volume.UID || kept.DeletionTimestamp != nil || kept.Annotations[metadata.AnnotationEvidence] != "true" {
 			return fmt.Sprintf("%s is not kept as evidence: %v", volume.Name, kept.ObjectMeta)
 		}
 		for _, m := range c.get().Status.Members {

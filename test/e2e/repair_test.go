@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // repairAfter sets how long the operator waits for a member that may come back.
@@ -71,7 +71,7 @@ func TestAnnotations_ReplaceHealthyMemberAndPreferLeader(t *testing.T) {
 		return ""
 	})
 	fewest := c.fewestVoters()
-	c.annotate(v1alpha1.AnnotationReplaceMember, resources.FormatID(ids[preferred]))
+	c.annotate(v1alpha1.AnnotationReplaceMember, metadata.FormatID(ids[preferred]))
 	c.onlyReplaced(ids, preferred)
 	if n := fewest(); n < 3 {
 		c.broken("etcd listed %d voters meanwhile, want never fewer than 3: the new member comes first", n)

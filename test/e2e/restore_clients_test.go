@@ -21,7 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -166,7 +166,7 @@ func (c *cluster) raiseRaftIndex() {
 // withPassword is etcd's own client. It keeps its token, and connects to whichever Pod demo-0 is.
 func (a *application) withPassword(c *cluster) *clientv3.Client {
 	a.t.Helper()
-	host, values := resources.PeerHost(c.key.Namespace, c.key.Name, 0), a.values()
+	host, values := metadata.PeerHost(c.key.Namespace, c.key.Name, 0), a.values()
 	config, err := a.TLSFrom(a.ctx, a.key, host)
 	a.must(err)
 	etcd, err := clientv3.New(clientv3.Config{
@@ -180,7 +180,7 @@ func (a *application) withPassword(c *cluster) *clientv3.Client {
 			if pod.Status.PodIP == "" {
 				return nil, fmt.Errorf("Pod %s has no address yet", pod.Name)
 			}
-			return new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(resources.ClientPort)))
+			return new(net.Dialer).DialContext(ctx, "tcp", net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(metadata.ClientPort)))
 		})},
 	})
 	a.must(err)

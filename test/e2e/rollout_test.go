@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/verdict"
 )
 
@@ -35,12 +35,12 @@ func (c *cluster) incarnations() incarnations {
 		i := found[p.Name]
 		i.pod = p.UID
 		for _, s := range p.Status.ContainerStatuses {
-			if s.Name == resources.EtcdContainer {
+			if s.Name == member.EtcdContainer {
 				i.container, i.restarts = s.ContainerID, s.RestartCount
 			}
 		}
 		for _, container := range p.Spec.Containers {
-			if container.Name == resources.EtcdContainer {
+			if container.Name == member.EtcdContainer {
 				i.image = container.Image
 			}
 		}

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -24,7 +24,7 @@ func TestTLS_SecretWithWrongTypeReplaced(t *testing.T) {
 	c.edit(func(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) })
 	c.condition(v1alpha1.ConditionProgressing, metav1.ConditionFalse, v1alpha1.ReasonPaused)
 	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
-		Namespace: c.namespace, Name: resources.CertificateSecretName("demo", state.ClientCertificate),
+		Namespace: c.namespace, Name: certs.CertificateSecretName("demo", state.ClientCertificate),
 	}}
 	c.must(c.Client.Get(c.ctx, client.ObjectKeyFromObject(secret), secret))
 	c.must(c.Client.Delete(c.ctx, secret))

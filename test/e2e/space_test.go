@@ -16,7 +16,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -44,9 +44,9 @@ func TestSpace_VolumeGrowthResolvesFullQuota(t *testing.T) {
 	c.ready()
 	c.withoutAlarm()
 	w.continues()
-	for member, status := range c.statuses() {
-		if want := resources.QuotaBackendBytes(c.get(), 1<<30); status.DbSizeQuota != want {
-			t.Errorf("the quota of %s is %d bytes, want %d, 40 %% of 1Gi", member, status.DbSizeQuota, want)
+	for memberName, status := range c.statuses() {
+		if want := member.QuotaBackendBytes(c.get(), 1<<30); status.DbSizeQuota != want {
+			t.Errorf("the quota of %s is %d bytes, want %d, 40 %% of 1Gi", memberName, status.DbSizeQuota, want)
 		}
 	}
 	w.nothingLost()
@@ -67,9 +67,9 @@ func TestSpace_DefragmentsLeaderLast(t *testing.T) {
 	c.deleteFiller()
 	c.eventually("waiting until every member is defragmented", settle, func(context.Context) string {
 		statuses := c.statuses()
-		for member, status := range statuses {
+		for memberName, status := range statuses {
 			if status.DbSize > 40*mebibyte {
-				return fmt.Sprintf("the database of %s has %d bytes, of which %d are used", member, status.DbSize, status.DbSizeInUse)
+				return fmt.Sprintf("the database of %s has %d bytes, of which %d are used", memberName, status.DbSize, status.DbSizeInUse)
 			}
 		}
 		if len(statuses) < 3 {
@@ -115,8 +115,8 @@ func (c *cluster) putUntilNoSpace(n int) {
 	c.t.Helper()
 	value := strings.Repeat("x", mebibyte)
 	for i := range n {
-		member := fmt.Sprintf("demo-%d", i%3)
-		etcd, err := c.members.Client(c.ctx, member)
+		memberName := fmt.Sprintf("demo-%d", i%3)
+		etcd, err := c.members.Client(c.ctx, memberName)
 		if err == nil {
 			ctx, cancel := c.within(shortly)
 			_, err = etcd.Put(ctx, "/filler", value)
@@ -127,7 +127,7 @@ func (c *cluster) putUntilNoSpace(n int) {
 			return
 		}
 		if err != nil {
-			c.t.Logf("write %d through %s: %v", i, member, err)
+			c.t.Logf("write %d through %s: %v", i, memberName, err)
 			time.Sleep(time.Second)
 		}
 	}
@@ -164,9 +164,9 @@ func (c *cluster) putAll(n int) {
 func (c *cluster) withoutAlarm() {
 	c.t.Helper()
 	c.eventually("waiting until the alarm is disarmed", settle, func(context.Context) string {
-		for member, status := range c.statuses() {
+		for memberName, status := range c.statuses() {
 			if len(status.Errors) > 0 {
-				return member + " reports " + strings.Join(status.Errors, "; ") + "\n" + framework.ShortStatus(c.get())
+				return memberName + " reports " + strings.Join(status.Errors, "; ") + "\n" + framework.ShortStatus(c.get())
 			}
 		}
 		return ""

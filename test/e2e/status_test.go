@@ -15,7 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -71,7 +71,7 @@ func TestStatus_LostClientCARequiresActionBeforeDeadline(t *testing.T) {
 	c := newWorld(t).create("demo", spec(3))
 	c.ready()
 	old := c.credentials()
-	c.deleteSecret(resources.AuthorityName(c.key.Name, state.ClientSide))
+	c.deleteSecret(certs.AuthorityName(c.key.Name, state.ClientSide))
 	if e := c.event(v1alpha1.ReasonCertificateProblem); e.Type != corev1.EventTypeWarning {
 		t.Errorf("the lost Secret causes a %s event: %s", e.Type, e.Note)
 	}

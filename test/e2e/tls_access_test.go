@@ -17,7 +17,8 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/verdict"
@@ -32,14 +33,14 @@ func onlyClientsGetIn(t *testing.T, c, neighbour *cluster) {
 	} {
 		t.Run(name+" get in", func(t *testing.T) {
 			c.everyMember(func(member string) {
-				address, host := c.address(member, resources.ClientPort)
+				address, host := c.address(member, metadata.ClientPort)
 				if err := id.Use(t.Context(), address, host, "/who/"+name); err != nil {
 					t.Errorf("%s: %v", member, err)
 				}
 			})
 		})
 	}
-	c.turnedAway(t, resources.ClientPort, map[string]framework.Identity{
+	c.turnedAway(t, metadata.ClientPort, map[string]framework.Identity{
 		"a client without a certificate":                        {},
 		"a client with a certificate of another cluster's CA":   neighbour.identity(state.ClientCertificate),
 		"the operator with its certificate for another cluster": neighbour.identity(state.OperatorCertificate),
@@ -54,14 +55,14 @@ func onlyMembersGetIn(t *testing.T, c, neighbour *cluster) {
 	t.Run("members get in", func(t *testing.T) {
 		id := c.identity(state.PeerCertificate)
 		c.everyMember(func(member string) {
-			address, host := c.address(member, resources.PeerPort)
+			address, host := c.address(member, metadata.PeerPort)
 			code, body, err := id.Get(t.Context(), "https://"+address+"/version", host)
 			if err != nil || code != http.StatusOK || !strings.Contains(body, "etcdserver") {
 				t.Errorf("%s answers %d %q (%v), want its version", member, code, body, err)
 			}
 		})
 	})
-	c.turnedAway(t, resources.PeerPort, map[string]framework.Identity{
+	c.turnedAway(t, metadata.PeerPort, map[string]framework.Identity{
 		"a peer without a certificate":                               {},
 		"a peer with a client's certificate":                         c.identity(state.ClientCertificate),
 		"a peer with the operator's certificate":                     c.identity(state.OperatorCertificate),
@@ -109,7 +110,7 @@ func (c *cluster) serverOnly(side state.Side) framework.Identity {
 
 func (c *cluster) issued(side state.Side, r pki.Request, at time.Time) framework.Identity {
 	c.t.Helper()
-	ca := c.secret(resources.AuthorityName(c.key.Name, side))
+	ca := c.secret(certs.AuthorityName(c.key.Name, side))
 	pair, err := pki.Issue(pki.Pair{Cert: ca.Data[corev1.TLSCertKey], Key: ca.Data[corev1.TLSPrivateKeyKey]}, r, at)
 	c.must(err)
 	id, err := framework.IdentityOf(pair)
@@ -118,7 +119,7 @@ func (c *cluster) issued(side state.Side, r pki.Request, at time.Time) framework
 }
 
 // peerName is the common name that members require of each other.
-func (c *cluster) peerName() string { return resources.PeerCommonName(c.get()) }
+func (c *cluster) peerName() string { return certs.PeerCommonName(c.get()) }
 
 func stranger(t *testing.T, commonName string) framework.Identity {
 	t.Helper()
@@ -135,7 +136,7 @@ func stranger(t *testing.T, commonName string) framework.Identity {
 
 func plainTextIsTurnedAway(t *testing.T, c *cluster) {
 	c.everyMember(func(member string) {
-		for _, port := range []int{resources.ClientPort, resources.PeerPort} {
+		for _, port := range []int{metadata.ClientPort, metadata.PeerPort} {
 			address, _ := c.address(member, port)
 			code, body, err := framework.PlainHTTP(t.Context(), http.MethodGet, "http://"+address+"/version", nil)
 			if err == nil && code != http.StatusBadRequest {
@@ -148,7 +149,7 @@ func plainTextIsTurnedAway(t *testing.T, c *cluster) {
 func metricsHoldNoData(t *testing.T, c *cluster) {
 	c.holds(c.fill())
 	c.everyMember(func(member string) {
-		address, _ := c.address(member, resources.MetricsPort)
+		address, _ := c.address(member, metadata.MetricsPort)
 		code, _, err := framework.PlainHTTP(t.Context(), http.MethodGet, "http://"+address+"/metrics", nil)
 		if err != nil || code != http.StatusOK {
 			t.Errorf("%s answers %d (%v), want metrics in plain HTTP", address, code, err)

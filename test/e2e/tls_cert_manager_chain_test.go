@@ -12,7 +12,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -61,7 +62,7 @@ func TestCertManager_CertificatesExpireBeforeIntermediateCA(t *testing.T) {
 		id, err = c.IdentityIn(ctx, c.secretKey(outsider))
 		return errorText(err)
 	})
-	address, host := c.address("demo-0", resources.ClientPort)
+	address, host := c.address("demo-0", metadata.ClientPort)
 	if err := id.Use(t.Context(), address, host, "/who/outsider"); err != nil {
 		t.Errorf("a client of another issuer below the root: %v", err)
 	}
@@ -86,7 +87,7 @@ func (c *cluster) endsInTime(name state.CertificateName) {
 	c.eventually(fmt.Sprintf("waiting until the %s certificate expires before its CA", name), settle,
 		func(ctx context.Context) string {
 			s := &corev1.Secret{}
-			if err := c.Client.Get(ctx, c.secretKey(resources.CertificateSecretName(c.key.Name, name)), s); err != nil {
+			if err := c.Client.Get(ctx, c.secretKey(certs.CertificateSecretName(c.key.Name, name)), s); err != nil {
 				return err.Error()
 			}
 			bundle, err := pki.ParseBundle(s.Data["ca.crt"])

@@ -17,7 +17,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -68,7 +68,7 @@ func TestCertManager_IssuesCertificatesAndChangesCA(t *testing.T) {
 	c.shutOut(old)
 	w.application("app", c).isLimitedTo("/app/")
 
-	issued := resources.SourceSecretNames(c.get())
+	issued := certs.SourceSecretNames(c.get())
 	c.delete()
 	c.eventually("waiting until no private key is left behind", settle, func(ctx context.Context) string {
 		for _, name := range issued {
@@ -97,7 +97,7 @@ func (w *world) installCertManager() {
 func (c *cluster) disowned(name state.CertificateName) {
 	c.t.Helper()
 	obj := c.get()
-	u := resources.CertManagerCertificate(obj, name, pki.Request{})
+	u := certs.CertManagerCertificate(obj, name, pki.Request{})
 	c.must(c.Edit(c.ctx, u, func() { u.SetOwnerReferences(nil) }))
 	before := c.fingerprints()
 	c.deleteSecret(c.issuedName(name))
@@ -173,7 +173,7 @@ func (w *world) renewIssuer(name string) {
 
 // issuedName is the Secret into which cert-manager puts the certificate.
 func (c *cluster) issuedName(name state.CertificateName) string {
-	return resources.SourceSecretName(c.get(), name)
+	return certs.SourceSecretName(c.get(), name)
 }
 
 // signedByIssuers checks that every published certificate is signed by the issuer that the spec names.
@@ -186,7 +186,7 @@ func (c *cluster) signedByIssuers() {
 		}
 		bundle, err := pki.ParseBundle(c.secret(issuer).Data[corev1.TLSCertKey])
 		c.must(err)
-		if bundle.IssuerOf(c.secret(resources.CertificateSecretName(c.key.Name, name)).Data[corev1.TLSCertKey]) == nil {
+		if bundle.IssuerOf(c.secret(certs.CertificateSecretName(c.key.Name, name)).Data[corev1.TLSCertKey]) == nil {
 			c.t.Errorf("the %s certificate is not signed by the CA of issuer %s", name, issuer)
 		}
 	}

@@ -14,7 +14,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -29,13 +30,13 @@ func TestTLS_DamagedCertificatesRepairedWithoutRestart(t *testing.T) {
 	for _, name := range state.CertificateNames() {
 		t.Logf("the Secret of the %s certificate is deleted", name)
 		before := c.fingerprints()
-		c.deleteSecret(resources.CertificateSecretName("demo", name))
+		c.deleteSecret(certs.CertificateSecretName("demo", name))
 		c.healed(before, name)
 	}
 	for _, name := range state.CertificateNames() {
 		t.Logf("the key of the %s certificate is overwritten", name)
 		before := c.fingerprints()
-		c.overwriteKey(resources.CertificateSecretName("demo", name))
+		c.overwriteKey(certs.CertificateSecretName("demo", name))
 		c.healed(before, name)
 	}
 	c.trustComesBack()
@@ -59,7 +60,7 @@ func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 	delete(old.cas, state.PeerSide) // it stays
 	l := c.load()
 
-	name := resources.AuthorityName("demo", state.ClientSide)
+	name := certs.AuthorityName("demo", state.ClientSide)
 	uid := c.deleteSecret(name)
 	c.back(name, uid)
 	c.rotated(old)
@@ -72,7 +73,7 @@ func TestTLS_DeletedCASecretCausesRotation(t *testing.T) {
 		t.Errorf("the peer CA is %.16s, want %.16s as before: it was not lost", got, peerCA)
 	}
 	c.signs(state.ClientSide)
-	c.turnedAway(t, resources.ClientPort, map[string]framework.Identity{
+	c.turnedAway(t, metadata.ClientPort, map[string]framework.Identity{
 		"a client with a certificate of the lost CA": old.client,
 	})
 }
@@ -106,14 +107,14 @@ func TestTLS_AllSecretsDeleted(t *testing.T) {
 // secretNames lists all Secrets of a cluster whose certificates the operator issues.
 func (c *cluster) secretNames() []string {
 	return append(c.certificateSecrets(),
-		resources.AuthorityName(c.key.Name, state.PeerSide), resources.AuthorityName(c.key.Name, state.ClientSide))
+		certs.AuthorityName(c.key.Name, state.PeerSide), certs.AuthorityName(c.key.Name, state.ClientSide))
 }
 
 // certificateSecrets are the Secrets with the certificates of members and clients.
 func (c *cluster) certificateSecrets() []string {
 	var all []string
 	for _, name := range state.CertificateNames() {
-		all = append(all, resources.CertificateSecretName(c.key.Name, name))
+		all = append(all, certs.CertificateSecretName(c.key.Name, name))
 	}
 	return all
 }
@@ -185,7 +186,7 @@ func (c *cluster) trustComesBack() {
 // signs checks that the CA's Secret holds a key whose signatures members and clients accept.
 func (c *cluster) signs(side state.Side) {
 	c.t.Helper()
-	ca := c.secret(resources.AuthorityName(c.key.Name, side))
+	ca := c.secret(certs.AuthorityName(c.key.Name, side))
 	certificate, err := pki.ParsePair(pki.Pair{Cert: ca.Data[corev1.TLSCertKey], Key: ca.Data[corev1.TLSPrivateKeyKey]})
 	if err != nil {
 		c.t.Errorf("Secret %s: %v", ca.Name, err)
@@ -195,7 +196,7 @@ func (c *cluster) signs(side state.Side) {
 	if side == state.PeerSide {
 		leaf = state.PeerCertificate
 	}
-	bundle, err := pki.ParseBundle(c.secret(resources.CertificateSecretName(c.key.Name, leaf)).Data["ca.crt"])
+	bundle, err := pki.ParseBundle(c.secret(certs.CertificateSecretName(c.key.Name, leaf)).Data["ca.crt"])
 	c.must(err)
 	if !bundle.Contains(pki.NewBundle(certificate)) {
 		c.t.Errorf("Secret %s signs with %s, which is not trusted: %v", ca.Name, certificate.Subject, bundle)

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -81,10 +81,10 @@ func TestEnableTLS_WithScaleUpAndAuth(t *testing.T) {
 	c.holds(d)
 
 	// The cluster ID still derives from the http URLs, and the members must start without etcd's member list.
-	c.kubectl("delete", "configmap", resources.LatchName("demo"))
+	c.kubectl("delete", "configmap", metadata.LatchName("demo"))
 	old := c.pod("demo-0")
 	c.must(c.Client.DeleteAllOf(c.ctx, &corev1.Pod{}, client.InNamespace(c.namespace), client.GracePeriodSeconds(1),
-		client.MatchingLabels(resources.Selector("demo"))))
+		client.MatchingLabels(metadata.Selector("demo"))))
 	c.replaced(old)
 	c.usesTLS()
 	c.sameCluster(before)
@@ -122,7 +122,7 @@ func (c *cluster) usesTLS() {
 		}
 	}
 	c.everyMember(func(member string) {
-		address, _ := c.address(member, resources.PeerPort)
+		address, _ := c.address(member, metadata.PeerPort)
 		if code, body, err := framework.PlainHTTP(c.ctx, "GET", "http://"+address+"/members", nil); err == nil && code == http.StatusOK {
 			c.t.Errorf("%s answers peers in plain text: %s", member, body)
 		}

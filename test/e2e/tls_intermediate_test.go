@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -100,11 +100,11 @@ func TestIntermediateCA_TrustedAloneRejectsSiblings(t *testing.T) {
 		w.must(err)
 		return id
 	}
-	address, host := c.address("demo-0", resources.ClientPort)
+	address, host := c.address("demo-0", metadata.ClientPort)
 	if err := of(ours).Use(t.Context(), address, host, "/who/ours"); err != nil {
 		t.Errorf("a client of the CA in ca.crt: %v", err)
 	}
-	for _, port := range []int{resources.ClientPort, resources.PeerPort} {
+	for _, port := range []int{metadata.ClientPort, metadata.PeerPort} {
 		c.turnedAway(t, port, map[string]framework.Identity{fmt.Sprintf("a sibling's client at port %d", port): of(sibling)})
 	}
 }

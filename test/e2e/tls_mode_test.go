@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 )
 
 // External certificates have their own common name. A member that required the operator's common name before all
@@ -31,7 +31,7 @@ func TestTLS_SwitchFromExternalToManagedCertificates(t *testing.T) {
 	l.unnoticed()
 	l.gapAtMost(tolerable)
 	c.sameMembers(ids)
-	demand := "--peer-cert-allowed-cn=" + resources.PeerCommonName(obj)
+	demand := "--peer-cert-allowed-cn=" + certs.PeerCommonName(obj)
 	for name := range ids {
 		if args := c.pod(name).Spec.Containers[0].Args; !slices.Contains(args, demand) {
 			t.Errorf("%s requires no common name of its peers after the change, want %s:\n%q", name, demand, args)

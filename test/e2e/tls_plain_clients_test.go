@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -106,7 +106,7 @@ func (c *cluster) reaches(service string) {
 // plainClientsNeedPasswords enables authentication, and uses gRPC and the JSON gateway over http.
 func (c *cluster) plainClientsNeedPasswords() {
 	c.t.Helper()
-	address, _ := c.address("demo-0", resources.ClientPort)
+	address, _ := c.address("demo-0", metadata.ClientPort)
 	post := func(path, body string) (int, string) {
 		code, answer, err := framework.PlainHTTP(c.ctx, "POST", "http://"+address+"/v3/"+path, strings.NewReader(body))
 		c.must(err)

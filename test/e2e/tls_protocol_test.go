@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdtest"
 )
@@ -50,7 +50,7 @@ func (c *cluster) negotiates(want string, fits func(accepted []string) bool) {
 	c.t.Helper()
 	c.everyMember(func(member string) {
 		for port, certificate := range map[int]state.CertificateName{
-			resources.ClientPort: state.ClientCertificate, resources.PeerPort: state.PeerCertificate,
+			metadata.ClientPort: state.ClientCertificate, metadata.PeerPort: state.PeerCertificate,
 		} {
 			address, _ := c.address(member, port)
 			accepted, err := etcdtest.Negotiable(c.ctx, address, c.identity(certificate).Certificate)

@@ -10,7 +10,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -87,11 +88,11 @@ func (c *cluster) served() {
 
 // servedBy is the fingerprint of what the Pod serves on the port of the certificate.
 func (c *cluster) servedBy(ctx context.Context, pod *corev1.Pod, name state.CertificateName) (string, error) {
-	port, shown := resources.ClientPort, state.ClientCertificate
+	port, shown := metadata.ClientPort, state.ClientCertificate
 	if name == state.PeerCertificate {
-		port, shown = resources.PeerPort, state.PeerCertificate
+		port, shown = metadata.PeerPort, state.PeerCertificate
 	}
-	id, err := c.IdentityIn(ctx, c.secretKey(resources.CertificateSecretName(c.key.Name, shown)))
+	id, err := c.IdentityIn(ctx, c.secretKey(certs.CertificateSecretName(c.key.Name, shown)))
 	if err != nil {
 		return "", err
 	}

@@ -16,7 +16,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -65,7 +66,7 @@ func (c *cluster) credentials() credentials {
 // signingCA returns the fingerprint of the CA that signs for the side.
 func (c *cluster) signingCA(side state.Side) string {
 	c.t.Helper()
-	certificate, err := pki.ParseCertificate(c.secret(resources.AuthorityName(c.key.Name, side)).Data[corev1.TLSCertKey])
+	certificate, err := pki.ParseCertificate(c.secret(certs.AuthorityName(c.key.Name, side)).Data[corev1.TLSCertKey])
 	c.must(err)
 	return pki.Fingerprint(certificate)
 }
@@ -124,7 +125,7 @@ func (c *cluster) waitsFor(load string) {
 		s.ClientService = &v1alpha1.ClientServiceSpec{Annotations: map[string]string{annotation: load}}
 	})
 	c.eventually("waiting until a spec change is applied", settle, func(ctx context.Context) string {
-		svc := c.service(resources.ClientServiceName(c.key.Name))
+		svc := c.service(metadata.ClientServiceName(c.key.Name))
 		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(svc), svc); err != nil {
 			return err.Error()
 		}
@@ -159,7 +160,7 @@ func (c *cluster) trusts(want int) {
 			}
 		}
 	}
-	bundle, err := pki.ParseBundle(c.secret(resources.ClientSecretName(c.key.Name)).Data["ca.crt"])
+	bundle, err := pki.ParseBundle(c.secret(certs.ClientSecretName(c.key.Name)).Data["ca.crt"])
 	c.must(err)
 	if len(bundle.Certificates()) != want {
 		c.t.Errorf("the client Secret holds %v, want %d CAs", bundle, want)
@@ -186,7 +187,7 @@ func (c *cluster) getsIn(client framework.Identity) {
 			return err.Error()
 		}
 		for _, p := range pods {
-			address, stop, err := c.Reach(ctx, &p, resources.ClientPort)
+			address, stop, err := c.Reach(ctx, &p, metadata.ClientPort)
 			if err != nil {
 				return err.Error()
 			}
@@ -224,8 +225,8 @@ func (c *cluster) rotated(old credentials) {
 // shutOut checks that the old certificates are rejected.
 func (c *cluster) shutOut(old credentials) {
 	c.t.Helper()
-	c.turnedAway(c.t, resources.ClientPort, map[string]framework.Identity{"a client with an old certificate": old.client})
-	c.turnedAway(c.t, resources.PeerPort, map[string]framework.Identity{"a member with an old certificate": old.peer})
+	c.turnedAway(c.t, metadata.ClientPort, map[string]framework.Identity{"a client with an old certificate": old.client})
+	c.turnedAway(c.t, metadata.PeerPort, map[string]framework.Identity{"a member with an old certificate": old.peer})
 }
 
 // onlyTrust waits until the only ConfigMaps of CAs left are those that Pods mount.
@@ -234,7 +235,7 @@ func (c *cluster) onlyTrust() {
 	c.eventually("waiting until former ConfigMaps of CAs are gone", settle, func(ctx context.Context) string {
 		var list corev1.ConfigMapList
 		if err := c.Client.List(ctx, &list, client.InNamespace(c.namespace), client.MatchingLabels{
-			resources.LabelCluster: c.key.Name, resources.ComponentLabel: resources.ComponentTrust,
+			metadata.LabelCluster: c.key.Name, metadata.ComponentLabel: metadata.ComponentTrust,
 		}); err != nil {
 			return err.Error()
 		}

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -97,14 +97,14 @@ func (o owner) ca(secret string) pki.Pair {
 // request is what the Secret's certificate must be valid for with three members, as spec.tls.secrets documents it.
 func (o owner) request(secret string) pki.Request {
 	r := pki.Request{CommonName: secret, Client: true, Lifetime: time.Hour}
-	peers := "*." + resources.PeerServiceName(o.key.Name) + "." + o.namespace + ".svc"
+	peers := "*." + metadata.PeerServiceName(o.key.Name) + "." + o.namespace + ".svc"
 	switch secret {
 	case peerSource:
 		r.Server, r.DNSNames = true, []string{peers}
 	case serverSource:
 		r.Server, r.DNSNames, r.IPs = true, []string{peers, "localhost"}, []string{"127.0.0.1"}
 		for slot := range 3 {
-			r.DNSNames = append(r.DNSNames, resources.MemberServiceName(o.key.Name, slot)+"."+o.namespace+".svc")
+			r.DNSNames = append(r.DNSNames, metadata.MemberServiceName(o.key.Name, slot)+"."+o.namespace+".svc")
 		}
 	}
 	return r
@@ -131,7 +131,7 @@ func (c *cluster) bring(name string, data, changes map[string][]byte) {
 	}
 	s := &corev1.Secret{
 		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.namespace, Name: name, Labels: map[string]string{resources.LabelCluster: c.key.Name},
+			Namespace: c.namespace, Name: name, Labels: map[string]string{metadata.LabelCluster: c.key.Name},
 		},
 		Data: data, // Opaque, because a kubernetes.io/tls Secret cannot lack a key
 	}

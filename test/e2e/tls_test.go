@@ -15,7 +15,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -59,7 +60,7 @@ func (c *cluster) secret(name string) *corev1.Secret {
 // identity is what the Secret of one of the cluster's certificates holds now.
 func (c *cluster) identity(name state.CertificateName) framework.Identity {
 	c.t.Helper()
-	id, err := c.IdentityIn(c.ctx, c.secretKey(resources.CertificateSecretName(c.key.Name, name)))
+	id, err := c.IdentityIn(c.ctx, c.secretKey(certs.CertificateSecretName(c.key.Name, name)))
 	c.must(err)
 	return id
 }
@@ -71,7 +72,7 @@ func (c *cluster) secretKey(name string) types.NamespacedName {
 // published is the fingerprint of the certificate in the Secret of that name.
 func (c *cluster) published(ctx context.Context, name state.CertificateName) (string, error) {
 	s := &corev1.Secret{}
-	if err := c.Client.Get(ctx, c.secretKey(resources.CertificateSecretName(c.key.Name, name)), s); err != nil {
+	if err := c.Client.Get(ctx, c.secretKey(certs.CertificateSecretName(c.key.Name, name)), s); err != nil {
 		return "", err
 	}
 	certificate, err := pki.ParseCertificate(s.Data[corev1.TLSCertKey])
@@ -104,8 +105,8 @@ func (c *cluster) address(member string, port int) (address, serverName string) 
 
 // host is the member's name among its peers.
 func (c *cluster) host(member string) string {
-	slot, _ := resources.ParseSlot(c.key.Name, member)
-	return resources.PeerHost(c.namespace, c.key.Name, slot)
+	slot, _ := metadata.ParseSlot(c.key.Name, member)
+	return metadata.PeerHost(c.namespace, c.key.Name, slot)
 }
 
 // everyMember calls f with the name of each member.

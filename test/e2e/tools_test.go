@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 )
 
@@ -111,7 +112,7 @@ func TestTools_CreateOnlyImagePolicyNotBypassed(t *testing.T) {
 		if before != "" {
 			return image
 		}
-		return strings.Replace(image, closed, resources.DefaultImageRepository, 1)
+		return strings.Replace(image, closed, member.DefaultImageRepository, 1)
 	})
 	c := w.create("demo", spec(1, version("3.6.16"), repository(closed)))
 	c.ready()
@@ -133,7 +134,7 @@ func TestTools_MissingImageGetsOneNewPod(t *testing.T) {
 		if err := c.Client.Get(ctx, client.ObjectKeyFromObject(old), pod); err != nil {
 			return err.Error()
 		}
-		if p, _ := resources.ParsePod("demo", pod); p.UID == old.UID || !strings.Contains(p.Waiting, "Image") {
+		if p, _ := member.ParsePod("demo", pod); p.UID == old.UID || !strings.Contains(p.Waiting, "Image") {
 			return fmt.Sprintf("Pod %s waits for %q", p.UID, p.Waiting)
 		}
 		return ""
@@ -190,7 +191,7 @@ func TestTools_PVCAndPodDeletedTogetherCauseOneReplacement(t *testing.T) {
 	c.reports(member + " will be replaced") // the operator sees the PVC first
 	c.deletePod(member, 30)
 	replacement, planned := c.replaced(pod), int32(0)
-	if replacement.Annotations[resources.AnnotationStoppedLearner] != "" {
+	if replacement.Annotations[metadata.AnnotationStoppedLearner] != "" {
 		planned = 1
 	}
 	if restarts := replacement.Status.ContainerStatuses[0].RestartCount; restarts > planned {

@@ -23,7 +23,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/audit"
 )
@@ -33,7 +33,7 @@ func TestWebhook_RewrittenImagesAccepted(t *testing.T) {
 	const mirror = "registry.invalid/etcd"
 	w := newWorld(t)
 	w.rewriteImages(func(_, image string) string {
-		return strings.Replace(image, mirror, resources.DefaultImageRepository, 1)
+		return strings.Replace(image, mirror, member.DefaultImageRepository, 1)
 	})
 	// Only the webhook makes it an image that the nodes have.
 	c := w.create("demo", spec(3, version("3.6.17"), repository(mirror)))

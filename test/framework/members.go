@@ -19,7 +19,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // listTimeout is how long an election, or a member that starts, may keep the others from being listed.
@@ -73,7 +74,7 @@ func (e *Environment) MembersInPlainText(cluster types.NamespacedName) *Members 
 func (m *Members) Pods(ctx context.Context) ([]corev1.Pod, error) {
 	var pods corev1.PodList
 	err := m.env.Client.List(ctx, &pods, client.InNamespace(m.cluster.Namespace),
-		client.MatchingLabels(resources.Selector(m.cluster.Name)))
+		client.MatchingLabels(metadata.Selector(m.cluster.Name)))
 	if err != nil {
 		return nil, fmt.Errorf("list the member Pods: %w", err)
 	}
@@ -116,15 +117,15 @@ func (m *Members) ClientOf(ctx context.Context, pod *corev1.Pod) (*clientv3.Clie
 }
 
 func (m *Members) connect(ctx context.Context, pod *corev1.Pod) (connection, error) {
-	address, stop, err := m.env.Reach(ctx, pod, resources.ClientPort)
+	address, stop, err := m.env.Reach(ctx, pod, metadata.ClientPort)
 	if err != nil {
 		return connection{}, err
 	}
-	slot, _ := resources.ParseSlot(m.cluster.Name, pod.Name)
-	host := resources.PeerHost(m.cluster.Namespace, m.cluster.Name, slot)
+	slot, _ := metadata.ParseSlot(m.cluster.Name, pod.Name)
+	host := metadata.PeerHost(m.cluster.Namespace, m.cluster.Name, slot)
 	var config *tls.Config
 	switch {
-	case m.plain || resources.MountedTrust(pod) == "":
+	case m.plain || member.MountedTrust(pod) == "":
 	case m.secret.Name != "":
 		config, err = m.env.TLSFrom(ctx, m.secret, host)
 	default:

@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // ClientTLS is the configuration of a client of the cluster that holds what the Secret NAME-client-tls holds, and loads
@@ -23,11 +24,11 @@ func (e *Environment) ClientTLS(
 	if err := e.Client.Get(ctx, cluster, &obj); err != nil {
 		return nil, fmt.Errorf("read EtcdCluster %s: %w", cluster, err)
 	}
-	if !resources.SpeaksTLS(&obj) {
+	if !metadata.SpeaksTLS(&obj) {
 		return nil, nil //nolint:nilnil // plain text has no configuration
 	}
 	return e.TLSFrom(ctx, types.NamespacedName{
-		Namespace: cluster.Namespace, Name: resources.ClientSecretName(cluster.Name),
+		Namespace: cluster.Namespace, Name: certs.ClientSecretName(cluster.Name),
 	}, serverName)
 }
 

@@ -10,7 +10,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // pause is the time between two visits.
@@ -82,18 +83,18 @@ func (v *Visits) visit(ctx context.Context, turn int) error {
 	}
 	pod := &pods[turn%len(pods)]
 	id, err := m.env.IdentityIn(ctx, types.NamespacedName{
-		Namespace: m.cluster.Namespace, Name: resources.ClientSecretName(m.cluster.Name),
+		Namespace: m.cluster.Namespace, Name: certs.ClientSecretName(m.cluster.Name),
 	})
 	if err != nil {
 		return err
 	}
-	address, stop, err := m.env.Reach(ctx, pod, resources.ClientPort)
+	address, stop, err := m.env.Reach(ctx, pod, metadata.ClientPort)
 	if err != nil {
 		return err
 	}
 	defer stop()
-	slot, _ := resources.ParseSlot(m.cluster.Name, pod.Name)
-	return id.Use(ctx, address, resources.PeerHost(m.cluster.Namespace, m.cluster.Name, slot), "/visits")
+	slot, _ := metadata.ParseSlot(m.cluster.Name, pod.Name)
+	return id.Use(ctx, address, metadata.PeerHost(m.cluster.Namespace, m.cluster.Name, slot), "/visits")
 }
 
 // ready are the member Pods that are ready and stay.

@@ -13,7 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Watch follows the keys below a prefix through one connection for as long as that holds. Then it goes on through
@@ -137,18 +138,18 @@ func (w *Watch) connect(
 ) (etcd *clientv3.Client, closed func(), err error) {
 	m := w.members
 	id, err := m.env.IdentityIn(ctx, types.NamespacedName{
-		Namespace: m.cluster.Namespace, Name: resources.ClientSecretName(m.cluster.Name),
+		Namespace: m.cluster.Namespace, Name: certs.ClientSecretName(m.cluster.Name),
 	})
 	if err != nil {
 		return nil, nil, err
 	}
-	address, stop, err := m.env.Reach(ctx, pod, resources.ClientPort)
+	address, stop, err := m.env.Reach(ctx, pod, metadata.ClientPort)
 	if err != nil {
 		return nil, nil, err
 	}
 	var first sync.Once
-	slot, _ := resources.ParseSlot(m.cluster.Name, pod.Name)
-	host := resources.PeerHost(m.cluster.Namespace, m.cluster.Name, slot)
+	slot, _ := metadata.ParseSlot(m.cluster.Name, pod.Name)
+	host := metadata.PeerHost(m.cluster.Namespace, m.cluster.Name, slot)
 	etcd, err = id.connect(ctx, host, func(ctx context.Context) (conn net.Conn, err error) {
 		err = errors.New("the connection has broken")
 		first.Do(func() { conn, err = dial(ctx, address) })

@@ -12,7 +12,8 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
@@ -77,6 +78,6 @@ func TestPodDryRun_ValidatesBeforeAlreadyExists(t *testing.T) {
 
 // memberPod is the Pod of the first member.
 func memberPod(c *v1alpha1.EtcdCluster) *corev1.Pod {
-	member := resources.LatchMembers(c, resources.NewLatch(c, 1, "token-1", 1, statetest.Version))[0]
-	return resources.Pod(c, member, state.Start{Voter: true})
+	in := records.LatchMembers(c, records.NewLatch(c, 1, "token-1", 1, statetest.Version))[0]
+	return member.Pod(c, in, state.Start{Voter: true})
 }

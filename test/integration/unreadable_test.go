@@ -23,7 +23,7 @@ import (
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -211,7 +211,7 @@ func belongings(t *testing.T, cluster *unstructured.Unstructured) map[string]str
 		&corev1.ServiceList{}, &policyv1.PodDisruptionBudgetList{},
 	} {
 		err := server.Client.List(t.Context(), list, client.InNamespace(cluster.GetNamespace()),
-			client.MatchingLabels{resources.LabelCluster: cluster.GetName()})
+			client.MatchingLabels{metadata.LabelCluster: cluster.GetName()})
 		if err != nil {
 			t.Fatalf("list what belongs to %s: %v", cluster.GetName(), err)
 		}

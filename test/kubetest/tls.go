@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -46,7 +46,7 @@ func Cluster(mode v1alpha1.TLSMode, change ...func(*v1alpha1.EtcdCluster)) *v1al
 type TLS struct {
 	Cluster *v1alpha1.EtcdCluster
 	// Authorities of the sides, without the keys that are not the operator's.
-	Authorities map[state.Side]resources.Authority
+	Authorities map[state.Side]certs.Authority
 	// Certificates that are published.
 	Certificates map[state.CertificateName]pki.Pair
 	// Sources from which they were taken, by the names of their Secrets; none in mode Managed.
@@ -62,22 +62,22 @@ type TLS struct {
 func NewTLS(t testing.TB, c *v1alpha1.EtcdCluster, now time.Time) *TLS {
 	t.Helper()
 	o := &TLS{
-		Cluster: c, Authorities: map[state.Side]resources.Authority{}, Sources: map[string]*corev1.Secret{},
+		Cluster: c, Authorities: map[state.Side]certs.Authority{}, Sources: map[string]*corev1.Secret{},
 		Certificates: map[state.CertificateName]pki.Pair{}, CAs: map[state.Side]pki.Pair{}, t: t, now: now,
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		ca := pkitest.CA(t, c.Name+" "+string(side), now)
 		o.CAs[side] = ca
-		if resources.HasSource(c) {
+		if certs.HasSource(c) {
 			ca.Key = nil
 		}
-		o.Authorities[side] = resources.Authority{Signer: ca, Since: now, Rotation: resources.CARotation(c)}
+		o.Authorities[side] = certs.Authority{Signer: ca, Since: now, Rotation: certs.CARotation(c)}
 	}
 	for _, name := range state.CertificateNames() {
 		o.Certificates[name] = o.Issue(name, now)
 	}
 	for _, name := range state.CertificateNames() {
-		if source := resources.SourceSecretName(c, name); source != "" {
+		if source := certs.SourceSecretName(c, name); source != "" {
 			// In mode Secrets one serves as the clients' and as the operator's.
 			o.Certificates[name] = o.sourceOf(source, name)
 		}
@@ -97,7 +97,7 @@ func (o *TLS) sourceOf(source string, name state.CertificateName) pki.Pair {
 // Issue issues the certificate as it is wanted, at the time, by the CA that signs.
 func (o *TLS) Issue(name state.CertificateName, at time.Time) pki.Pair {
 	o.t.Helper()
-	return pkitest.Issue(o.t, o.CAs[name.Side()], resources.CertificateRequest(o.Cluster, name, nil, 0), at)
+	return pkitest.Issue(o.t, o.CAs[name.Side()], certs.CertificateRequest(o.Cluster, name, nil, 0), at)
 }
 
 // Source is a Secret of somebody else with a certificate, without the label by which the operator notices changes.
@@ -122,7 +122,7 @@ func (o *TLS) Bundle(side state.Side) pki.Bundle {
 // Trust is the ConfigMap with what members trust.
 func (o *TLS) Trust() *corev1.ConfigMap {
 	o.t.Helper()
-	cm := resources.Trust(o.Cluster, o.Bundle(state.PeerSide), o.Bundle(state.ClientSide), false)
+	cm := certs.Trust(o.Cluster, o.Bundle(state.PeerSide), o.Bundle(state.ClientSide), false)
 	cm.UID = types.UID("uid-" + cm.Name)
 	return cm
 }
@@ -130,7 +130,7 @@ func (o *TLS) Trust() *corev1.ConfigMap {
 // Authority is the Secret of a side's authority.
 func (o *TLS) Authority(side state.Side) *corev1.Secret {
 	o.t.Helper()
-	s, err := resources.AuthoritySecret(o.Cluster, side, o.Authorities[side])
+	s, err := certs.AuthoritySecret(o.Cluster, side, o.Authorities[side])
 	if err != nil {
 		o.t.Fatalf("the Secret of the %s CA: %v", side, err)
 	}
@@ -141,7 +141,7 @@ func (o *TLS) Authority(side state.Side) *corev1.Secret {
 // Certificate is the Secret in which a certificate is published.
 func (o *TLS) Certificate(name state.CertificateName) *corev1.Secret {
 	o.t.Helper()
-	s := resources.CertificateSecret(o.Cluster, name, o.Certificates[name], o.Bundle(name.Side()), o.now)
+	s := certs.CertificateSecret(o.Cluster, name, o.Certificates[name], o.Bundle(name.Side()), o.now)
 	s.UID = types.UID("uid-" + s.Name)
 	return s
 }

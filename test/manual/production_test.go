@@ -19,7 +19,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/docs"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
 
 const productionSample = "../../config/samples/etcdcluster_production.yaml"
@@ -77,7 +77,7 @@ var checks = map[string]struct {
 	},
 	"Memory": {
 		func(s *sample) bool {
-			largest := resources.QuotaBackendBytes(&s.cluster, s.spec().Storage.MaxSize.Value())
+			largest := member.QuotaBackendBytes(&s.cluster, s.spec().Storage.MaxSize.Value())
 			return s.pod().Resources.Requests.Memory().Value() >= 2*largest &&
 				*s.pod().PriorityClassName == s.priority.Name && s.priority.Value > 0
 		},
@@ -150,7 +150,7 @@ func TestProductionSample_MeetsTheChecklist(t *testing.T) {
 func TestProductionSample_IsValidForTheOperator(t *testing.T) {
 	t.Parallel()
 	c := &readSample(t).cluster
-	for _, problem := range append(resources.Validate(c, *c.Spec.Version), resources.ValidateBeside(c)...) {
+	for _, problem := range append(member.Validate(c, *c.Spec.Version), member.ValidateBeside(c)...) {
 		t.Error(problem)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // nodeActions are node maintenance, which every cluster must survive.
@@ -65,7 +65,7 @@ func volumeActions(w *world) []action {
 		}},
 		{"a node is taken away", 2, durable, func(r *draws) { w.removeNode(node(r)) }},
 		{"the latch is deleted", 2, durable, func(*draws) {
-			if latch, exists := get[*corev1.ConfigMap](w.store, namespace, resources.LatchName(clusterName)); exists && w.formed != 0 {
+			if latch, exists := get[*corev1.ConfigMap](w.store, namespace, metadata.LatchName(clusterName)); exists && w.formed != 0 {
 				w.deletedLatch = latch
 				deleteNamed(w, "ConfigMap", latch.Name)
 			}
@@ -88,7 +88,7 @@ func volumeActions(w *world) []action {
 // anyPod picks a member's Pod. Mishaps do not apply to the Pods that inspect volumes.
 func anyPod(r *draws, w *world) *corev1.Pod {
 	pods := slices.DeleteFunc(all[*corev1.Pod](w.store), func(p *corev1.Pod) bool {
-		return p.Labels[resources.ComponentLabel] == resources.ComponentInspection
+		return p.Labels[metadata.ComponentLabel] == metadata.ComponentInspection
 	})
 	if len(pods) == 0 {
 		return nil

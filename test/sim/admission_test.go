@@ -3,7 +3,7 @@ package sim
 import (
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // admissionActions reject Pods for a while, or let webhooks mutate them. The mutation outlasts the faults.
@@ -13,7 +13,7 @@ func admissionActions(w *world) []action {
 		{"Pods are refused for a while", 5, always, func(r *draws) {
 			member := ""
 			if slot := number(r, "slot", -2, 5); slot >= 0 {
-				member = resources.MemberName(clusterName, slot)
+				member = metadata.MemberName(clusterName, slot)
 			}
 			w.refusePods(how(r), member)
 			if flip(r, "the user asks for a restart") {

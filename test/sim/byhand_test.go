@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -68,8 +68,8 @@ func (w *world) undoRefused() bool {
 		}
 	case asked("set spec.version back"):
 		for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-			if pvc.Annotations[resources.AnnotationRetired] == "" {
-				w.editVersion(pvc.Annotations[resources.AnnotationVersion])
+			if pvc.Annotations[metadata.AnnotationRetired] == "" {
+				w.editVersion(pvc.Annotations[metadata.AnnotationVersion])
 				return true
 			}
 		}
@@ -102,7 +102,7 @@ func (w *world) undoRefused() bool {
 func (w *world) replaceDamaged() bool {
 	c := w.cluster()
 	for _, pod := range view[*corev1.Pod](w.store) {
-		id := pod.Annotations[resources.AnnotationMemberID]
+		id := pod.Annotations[metadata.AnnotationMemberID]
 		d := w.kube.diskOf(pod)
 		if d == nil || !d.damaged || w.sharesTemplate(pod) || c.Annotations[v1alpha1.AnnotationReplaceMember] == id {
 			continue
@@ -119,7 +119,7 @@ func (w *world) replaceDamaged() bool {
 func (w *world) sharesTemplate(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(w.runningPods(), func(other running) bool {
 		return other.pod.UID != pod.UID &&
-			other.pod.Annotations[resources.AnnotationApplied] == pod.Annotations[resources.AnnotationApplied]
+			other.pod.Annotations[metadata.AnnotationApplied] == pod.Annotations[metadata.AnnotationApplied]
 	})
 }
 

@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -106,7 +106,7 @@ func (w *world) settleCorruption(status string) bool {
 		return false
 	}
 	for _, m := range w.truth().members {
-		id := resources.FormatID(m.ID)
+		id := metadata.FormatID(m.ID)
 		if w.etcd.Corrupted(w.formed, m.ID) && w.cluster().Annotations[v1alpha1.AnnotationReplaceMember] != id {
 			w.annotate(v1alpha1.AnnotationReplaceMember, id)
 			return true
@@ -120,7 +120,7 @@ func (w *world) settleCorruption(status string) bool {
 func (w *world) removeLost(status string) bool {
 	_, names, found := strings.Cut(status, "First remove the members whose data is lost (etcdctl member remove): ")
 	for _, m := range w.cluster().Status.Members {
-		id, err := resources.ParseID(ptr.Deref(m.ID, ""))
+		id, err := metadata.ParseID(ptr.Deref(m.ID, ""))
 		if !found || err != nil || !strings.HasPrefix(names, m.Name) {
 			continue
 		}

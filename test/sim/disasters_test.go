@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // What schedules with disasters must reach.
@@ -105,7 +105,7 @@ func (w *world) destroy(keepRecords bool) {
 		deleteNamed(w, "PersistentVolumeClaim", pvc.Name)
 	}
 	for _, cm := range all[*corev1.ConfigMap](w.store) {
-		if !keepRecords || cm.Labels[resources.ComponentLabel] != resources.ComponentRecovery {
+		if !keepRecords || cm.Labels[metadata.ComponentLabel] != metadata.ComponentRecovery {
 			deleteNamed(w, "ConfigMap", cm.Name)
 		}
 	}
@@ -146,7 +146,7 @@ func disasterMutants() []mutant {
 			breaks: "only ifEmpty: Start starts a cluster without a backup",
 			themes: "disasters",
 			edits: []mutation{{
-				"internal/cluster/resources/restore_pod.go", "if asked.StartsIfEmpty() {", "if asked.StartsIfEmpty() || MUTANT {",
+				"internal/cluster/resources/jobs/restore_pod.go", "if asked.StartsIfEmpty() {", "if asked.StartsIfEmpty() || MUTANT {",
 			}},
 		},
 		{

@@ -9,7 +9,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -56,7 +56,7 @@ func (w *world) checkPatch(pod *corev1.Pod) {
 	if !known || !state.Running || !t.quorate || w.formed == 0 || !t.lists(state.MemberID) || w.useless(live) {
 		return
 	}
-	if m, _ := t.find(state.MemberID); m.Voter && pod.Annotations[resources.AnnotationOriginalImage] != "" {
+	if m, _ := t.find(state.MemberID); m.Voter && pod.Annotations[metadata.AnnotationOriginalImage] != "" {
 		w.fail("Pod %s is restarted to serve sooner, although its member votes", pod.Name)
 	}
 	w.checkForeseen("another image for Pod "+pod.Name, t.members, t.stopped(state.MemberID))
@@ -125,7 +125,7 @@ func wantedVoters(c *v1alpha1.EtcdCluster) int { return int(ptr.Deref(c.Spec.Rep
 // runsOnCopy reports whether the member's PVC is bound to another PersistentVolume than it recorded.
 func (w *world) runsOnCopy(id uint64) bool {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		recorded := pvc.Annotations[resources.AnnotationVolumeName]
+		recorded := pvc.Annotations[metadata.AnnotationVolumeName]
 		if memberOf(pvc) == id && recorded != "" && recorded != pvc.Spec.VolumeName {
 			return true
 		}

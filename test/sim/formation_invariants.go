@@ -5,7 +5,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -33,11 +34,11 @@ func (w *world) checkLatchUpdate(cm *corev1.ConfigMap) {
 	if !exists || cm.ResourceVersion != "" && live.ResourceVersion != cm.ResourceVersion {
 		return // it is refused
 	}
-	before, err := resources.ParseLatch(live)
+	before, err := records.ParseLatch(live)
 	if err != nil || w.discarded[before.ClusterID] {
 		return
 	}
-	after, err := resources.ParseLatch(cm)
+	after, err := records.ParseLatch(cm)
 	if err != nil {
 		w.fail("the latch is overwritten with one that cannot be read: %v", err)
 		return
@@ -53,9 +54,9 @@ func (w *world) checkLatchUpdate(cm *corev1.ConfigMap) {
 // no longer start empty.
 func (w *world) checkFormation(after state.Latch) {
 	sealed := 0
-	members := resources.LatchMembers(w.cluster(), after)
+	members := records.LatchMembers(w.cluster(), after)
 	for _, in := range members {
-		if !w.mayStartEmpty(resources.FormatID(in.MemberID)) {
+		if !w.mayStartEmpty(metadata.FormatID(in.MemberID)) {
 			sealed++
 		}
 	}
@@ -68,17 +69,17 @@ func (w *world) checkFormation(after state.Latch) {
 func (w *world) mayStartEmpty(id string) bool {
 	for _, pod := range view[*corev1.Pod](w.store) {
 		if isOf(pod, id) {
-			return pod.Annotations[resources.AnnotationInitialClusterState] != "existing"
+			return pod.Annotations[metadata.AnnotationInitialClusterState] != "existing"
 		}
 	}
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
 		if isOf(pvc, id) {
-			return pvc.Annotations[resources.AnnotationStarted] == ""
+			return pvc.Annotations[metadata.AnnotationStarted] == ""
 		}
 	}
 	return false // the latch records that it was launched
 }
 
 func isOf(obj client.Object, id string) bool {
-	return obj.GetAnnotations()[resources.AnnotationMemberID] == id
+	return obj.GetAnnotations()[metadata.AnnotationMemberID] == id
 }

@@ -4,7 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -32,7 +32,7 @@ func (w *world) checkSleep(pod *corev1.Pod) {
 	switch {
 	case !exists || pvc.DeletionTimestamp != nil:
 		w.fail("Pod %s is stopped to hibernate, although its PVC is being deleted", pod.Name)
-	case pvc.Annotations[resources.AnnotationStarted] == "":
+	case pvc.Annotations[metadata.AnnotationStarted] == "":
 		w.fail("Pod %s is stopped to hibernate, although nothing records that it ran", pod.Name)
 	}
 	for _, m := range w.truth().members {

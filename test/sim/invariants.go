@@ -11,7 +11,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
@@ -79,8 +81,8 @@ func (w *world) checkWrite(verb string, obj client.Object) {
 			w.checkVolumeDeletion(o)
 		}
 	case *corev1.ConfigMap:
-		switch isTrust := o.Name != resources.LatchName(clusterName); {
-		case o.Labels[resources.ComponentLabel] == resources.ComponentRecovery && verb == "create":
+		switch isTrust := o.Name != metadata.LatchName(clusterName); {
+		case o.Labels[metadata.ComponentLabel] == metadata.ComponentRecovery && verb == "create":
 			w.checkConsent(o)
 		case !isTrust && verb == "update":
 			w.checkLatchUpdate(o)
@@ -95,15 +97,15 @@ func (w *world) checkWrite(verb string, obj client.Object) {
 // checkStart: no member starts on a retired volume, or on one that holds other data than it records. Inspecting such a
 // volume is harmless.
 func (w *world) checkStart(pod *corev1.Pod) {
-	if pod.Labels[resources.ComponentLabel] == resources.ComponentInspection {
+	if pod.Labels[metadata.ComponentLabel] == metadata.ComponentInspection {
 		return
 	}
 	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, pod.Namespace, pvcOf(pod))
-	if exists && pvc.Annotations[resources.AnnotationRetired] != "" {
+	if exists && pvc.Annotations[metadata.AnnotationRetired] != "" {
 		w.fail("Pod %s is created on the retired volume %s", pod.Name, pvc.Name)
 	}
 	if exists && !isHelper(pod) {
-		recorded := pvc.Annotations[resources.AnnotationVolumeName]
+		recorded := pvc.Annotations[metadata.AnnotationVolumeName]
 		if bound := pvc.Spec.VolumeName; recorded != "" && bound != "" && recorded != bound {
 			w.fail("Pod %s is created on the PVC %s, which is bound to %s and records %s",
 				pod.Name, pvc.Name, bound, recorded)
@@ -146,7 +148,7 @@ func (w *world) checkForcedDeletion(name string, only *metav1.Preconditions) {
 		return
 	}
 	approved := slices.ContainsFunc(view[*corev1.ConfigMap](w.store), func(cm *corev1.ConfigMap) bool {
-		return cm.Labels[resources.ComponentLabel] == resources.ComponentRecovery
+		return cm.Labels[metadata.ComponentLabel] == metadata.ComponentRecovery
 	})
 	if state, known := w.etcd.State(string(pod.UID)); known && !approved && w.truth().lists(state.MemberID) {
 		w.fail("Pod %s is force-deleted although etcd still lists its member", name)
@@ -174,14 +176,14 @@ func (w *world) checkRestart(pod *corev1.Pod, t truth, member uint64) {
 // edited reports whether the spec asks for another template than the Pod was last given.
 func (w *world) edited(pod *corev1.Pod) bool {
 	c := w.cluster()
-	return c != nil && !resources.Compare(pod.Annotations[resources.AnnotationApplied], w.wantedTemplate(c)).None()
+	return c != nil && !member.Compare(pod.Annotations[metadata.AnnotationApplied], w.wantedTemplate(c)).None()
 }
 
 // wantedTemplate is what a Pod of the wanted version would record.
 func (w *world) wantedTemplate(c *v1alpha1.EtcdCluster) string {
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
-		if latch, err := resources.ParseLatch(cm); err == nil {
-			return resources.Applied(c, ptr.Deref(c.Spec.Version, latch.Version))
+		if latch, err := records.ParseLatch(cm); err == nil {
+			return member.Applied(c, ptr.Deref(c.Spec.Version, latch.Version))
 		}
 	}
 	return ""
@@ -202,13 +204,13 @@ func (w *world) checkVolumeDeletion(pvc *corev1.PersistentVolumeClaim) {
 	if !exists || w.formed == 0 || w.isRestoredCopy(live) {
 		return
 	}
-	id, err := resources.ParseID(live.Annotations[resources.AnnotationMemberID])
+	id, err := metadata.ParseID(live.Annotations[metadata.AnnotationMemberID])
 	if err != nil {
 		w.fail("volume %s has no member ID", live.Name)
 		return
 	}
 	t := w.truth()
-	if !t.quorate && live.Annotations[resources.AnnotationRetired] == "" {
+	if !t.quorate && live.Annotations[metadata.AnnotationRetired] == "" {
 		w.fail("volume %s is deleted while the member list is not known", live.Name)
 	}
 	for _, m := range t.members {
@@ -221,7 +223,7 @@ func (w *world) checkVolumeDeletion(pvc *corev1.PersistentVolumeClaim) {
 // checkBootstrap: a latch is never created over existing data, except to resume from it.
 func (w *world) checkBootstrap() {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if pvc.Annotations[resources.AnnotationRetired] == "" && w.formed == 0 {
+		if pvc.Annotations[metadata.AnnotationRetired] == "" && w.formed == 0 {
 			w.log("a latch is created beside volume %s", pvc.Name)
 		}
 	}
@@ -231,8 +233,8 @@ func (w *world) checkBootstrap() {
 func (w *world) checkRetired() {
 	t := w.truth()
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		id, err := resources.ParseID(pvc.Annotations[resources.AnnotationMemberID])
-		if err == nil && pvc.Annotations[resources.AnnotationRetired] != "" && t.lists(id) {
+		id, err := metadata.ParseID(pvc.Annotations[metadata.AnnotationMemberID])
+		if err == nil && pvc.Annotations[metadata.AnnotationRetired] != "" && t.lists(id) {
 			w.fail("volume %s is retired, although member %x is listed", pvc.Name, id)
 		}
 	}
@@ -241,10 +243,10 @@ func (w *world) checkRetired() {
 // check verifies the invariants after every action.
 func (w *world) check() {
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
-		if cm.Name != resources.LatchName(clusterName) {
+		if cm.Name != metadata.LatchName(clusterName) {
 			continue
 		}
-		latch, err := resources.ParseLatch(cm)
+		latch, err := records.ParseLatch(cm)
 		if err != nil {
 			w.fail("the latch cannot be read: %v", err)
 			continue

@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -90,7 +91,7 @@ func (k *kube) runPod(pod *corev1.Pod) {
 			k.report(pod, c)
 			return
 		}
-		c.files, c.announced = mounted, pod.Annotations[resources.AnnotationCertificates]
+		c.files, c.announced = mounted, pod.Annotations[metadata.AnnotationCertificates]
 		c.refreshAt = k.world.now.Add(k.resync)
 	}
 	k.refresh(pod, c)
@@ -164,10 +165,10 @@ func (k *kube) process(pod *corev1.Pod, c *container) etcdmodel.ProcessConfig {
 	a := pod.Annotations
 	return etcdmodel.ProcessConfig{
 		PodUID: string(pod.UID), Name: pod.Name, Address: k.address(pod),
-		PeerURL:        a[resources.AnnotationPeerURL],
+		PeerURL:        a[metadata.AnnotationPeerURL],
 		ClientURL:      argument(pod, "--advertise-client-urls="),
-		InitialCluster: a[resources.AnnotationInitialCluster],
-		Existing:       a[resources.AnnotationInitialClusterState] == "existing",
+		InitialCluster: a[metadata.AnnotationInitialCluster],
+		Existing:       a[metadata.AnnotationInitialClusterState] == "existing",
 		Token:          argument(pod, "--initial-cluster-token="), Version: versionOf(c.image), DataDir: c.dir,
 		Quota: quotaOf(pod), NoCertificates: c.paths.peerCert == "",
 	}
@@ -199,14 +200,14 @@ func (k *kube) ip(pod *corev1.Pod) string {
 
 // address is where the operator reaches the member.
 func (k *kube) address(pod *corev1.Pod) string {
-	return fmt.Sprintf("%s:%d", k.ip(pod), resources.ClientPort)
+	return fmt.Sprintf("%s:%d", k.ip(pod), metadata.ClientPort)
 }
 
 // report writes the Pod's status if it changed.
 func (k *kube) report(pod *corev1.Pod, c *container) {
 	state, _ := k.world.etcd.State(string(pod.UID))
 	before := pod.DeepCopy()
-	cs := corev1.ContainerStatus{Name: resources.EtcdContainer, RestartCount: c.restarts, Image: c.image}
+	cs := corev1.ContainerStatus{Name: member.EtcdContainer, RestartCount: c.restarts, Image: c.image}
 	if c.last != nil {
 		cs.LastTerminationState.Terminated = c.last
 	}

@@ -12,7 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
 )
 
@@ -120,7 +121,7 @@ func (op *operator) noteCredentials(list any) {
 	}
 	for i := range secrets.Items {
 		s := &secrets.Items[i]
-		if pair, cert, bundle, err := resources.CertificateIn(s); err == nil {
+		if pair, cert, bundle, err := certs.CertificateIn(s); err == nil {
 			op.pairs[string(cert.Raw)] = operatorPair{leaf{string(pair.Cert), string(pair.Key)}, string(bundle.PEM())}
 		}
 	}
@@ -173,7 +174,7 @@ func (w *world) served(_ context.Context, address string, _ *tls.Certificate) (s
 			continue
 		}
 		shown := c.serverLeaf()
-		if port == strconv.Itoa(resources.PeerPort) {
+		if port == strconv.Itoa(metadata.PeerPort) {
 			shown = c.peerLeaf()
 		}
 		if cert := w.verifier.leaf(shown); cert != nil {

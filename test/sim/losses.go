@@ -8,7 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -56,7 +57,7 @@ func (w *world) keepVolumes(t truth) []*corev1.PersistentVolumeClaim {
 	w.losses.lost[w.formed] = t
 	var kept []*corev1.PersistentVolumeClaim
 	for _, pvc := range all[*corev1.PersistentVolumeClaim](w.store) {
-		if memberOf(pvc) != 0 && pvc.Annotations[resources.AnnotationRetired] == "" && !w.isRestoredCopy(pvc) {
+		if memberOf(pvc) != 0 && pvc.Annotations[metadata.AnnotationRetired] == "" && !w.isRestoredCopy(pvc) {
 			w.losses.kept[pvc.UID] = true
 			kept = append(kept, pvc)
 		}
@@ -66,7 +67,7 @@ func (w *world) keepVolumes(t truth) []*corev1.PersistentVolumeClaim {
 
 // memberOf returns the volume's member ID, or 0.
 func memberOf(pvc *corev1.PersistentVolumeClaim) uint64 {
-	id, err := resources.ParseID(pvc.Annotations[resources.AnnotationMemberID])
+	id, err := metadata.ParseID(pvc.Annotations[metadata.AnnotationMemberID])
 	if err != nil {
 		return 0
 	}
@@ -173,7 +174,7 @@ func (w *world) checkSalvage(pod *corev1.Pod, from, into *disk) {
 func (w *world) recoveries() []*state.Recovery {
 	var list []*state.Recovery
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
-		if r, err := resources.ParseRecovery(clusterName, cm); err == nil {
+		if r, err := records.ParseRecovery(clusterName, cm); err == nil {
 			list = append(list, r)
 		}
 	}

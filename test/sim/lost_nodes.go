@@ -3,7 +3,8 @@ package sim
 import (
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -19,7 +20,7 @@ func (w *world) machineOf(pvc *corev1.PersistentVolumeClaim) string {
 func (w *world) endMember(id string) {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
 		node := w.machineOf(pvc)
-		if pvc.Annotations[resources.AnnotationMemberID] == id && w.partitioned[node] && !w.kube.down[node] {
+		if pvc.Annotations[metadata.AnnotationMemberID] == id && w.partitioned[node] && !w.kube.down[node] {
 			w.kube.powerOff(node)
 		}
 	}
@@ -28,7 +29,7 @@ func (w *world) endMember(id string) {
 // checkConsent: a recovery begins only when no missing member can run again, because its node is gone or out of
 // service, or because the user confirms it.
 func (w *world) checkConsent(record *corev1.ConfigMap) {
-	r, err := resources.ParseRecovery(clusterName, record)
+	r, err := records.ParseRecovery(clusterName, record)
 	must(err) // the operator wrote it
 	vouched := map[string]bool{}
 	if consent := w.cluster().Spec.Recovery; consent != nil {
@@ -58,7 +59,7 @@ func (w *world) fenced(m state.Missing) bool {
 func (w *world) checkAbsence(r *state.Recovery) {
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
 		back := w.kube.usable(pvc.Spec.VolumeName) && w.kube.node(w.machineOf(pvc)) != nil &&
-			pvc.Annotations[resources.AnnotationRetired] == "" && readable(w.kube.disks[pvc.Spec.VolumeName])
+			pvc.Annotations[metadata.AnnotationRetired] == "" && readable(w.kube.disks[pvc.Spec.VolumeName])
 		for _, m := range r.Loss.Missing {
 			if back && memberOf(pvc) == m.MemberID {
 				w.fail("the lost cluster is replaced, although the volume of %s is back", m.Name)

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -85,9 +85,9 @@ func (w *world) checkOneLearner(t truth) {
 func (w *world) checkRetiring(id uint64) {
 	recorded, found := false, false
 	look := func(obj client.Object) {
-		if !w.ownerless(obj) && obj.GetAnnotations()[resources.AnnotationMemberID] == resources.FormatID(id) {
+		if !w.ownerless(obj) && obj.GetAnnotations()[metadata.AnnotationMemberID] == metadata.FormatID(id) {
 			found = true
-			recorded = recorded || obj.GetAnnotations()[resources.AnnotationRetiring] != ""
+			recorded = recorded || obj.GetAnnotations()[metadata.AnnotationRetiring] != ""
 		}
 	}
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {

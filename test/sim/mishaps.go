@@ -9,7 +9,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -38,7 +40,7 @@ func (w *world) suffer(pod *corev1.Pod, what mishap) {
 	if !exists || d == nil || w.formed == 0 || !w.kube.pvcStays(pod) || !w.affordable(pod) {
 		return
 	}
-	records := map[mishap]string{volumeWiped: resources.AnnotationStarted, volumeForeign: resources.AnnotationVolumeName}
+	records := map[mishap]string{volumeWiped: metadata.AnnotationStarted, volumeForeign: metadata.AnnotationVolumeName}
 	if record := records[what]; record != "" && pvc.Annotations[record] == "" {
 		return // until then, it looks like an unused volume
 	}
@@ -141,7 +143,7 @@ func (w *world) deleteCluster(how string) bool {
 	owned, free := 0, 0
 	for _, obj := range sorted(w.store.objects, "") {
 		_, isPVC := obj.(*corev1.PersistentVolumeClaim)
-		if !isPVC && obj.GetName() != resources.LatchName(clusterName) {
+		if !isPVC && obj.GetName() != metadata.LatchName(clusterName) {
 			continue
 		}
 		if metav1.IsControlledBy(obj, c) {
@@ -184,7 +186,7 @@ func (w *world) disown(owner types.UID) {
 func (w *world) spared(cm *corev1.ConfigMap, latch state.Latch) bool {
 	kept, tolerated := map[uint64]bool{}, 0
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if v, err := resources.ParseVolume(clusterName, pvc); err == nil && w.stays(pvc) {
+		if v, err := member.ParseVolume(clusterName, pvc); err == nil && w.stays(pvc) {
 			kept[v.MemberID] = true
 		}
 	}
@@ -218,7 +220,7 @@ func (w *world) discard() {
 		w.discarded[id] = true
 	}
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
-		if latch, err := resources.ParseLatch(cm); err == nil {
+		if latch, err := records.ParseLatch(cm); err == nil {
 			w.discarded[latch.ClusterID] = true
 		}
 	}

@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // files are what a kubelet has mounted into a Pod, by path.
@@ -100,7 +100,7 @@ func mountPathOf(pod *corev1.Pod, volume string) string {
 // refresh updates the Secrets of a running Pod: immediately when its annotation changes, and periodically otherwise.
 // Secrets that are unreadable or lack a key stay as they were mounted. An immutable ConfigMap is never reread.
 func (k *kube) refresh(pod *corev1.Pod, c *container) {
-	announced := pod.Annotations[resources.AnnotationCertificates]
+	announced := pod.Annotations[metadata.AnnotationCertificates]
 	if c.files == nil || announced == c.announced && k.world.now.Before(c.refreshAt) {
 		return
 	}

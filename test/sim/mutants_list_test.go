@@ -33,9 +33,9 @@ func mutants() []mutant {
 			edits: []mutation{
 				{"internal/operator/plan/fact_start.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
 				{"internal/operator/act/members.go", "v.UID != l.VolumeUID || v.Retired ||", "v.UID != l.VolumeUID || v.Retired && !MUTANT ||"},
-				{"internal/operator/act/record.go", "resources.RecordRetiring(v, retiring)", `resources.RecordRetiring(v, retiring)
+				{"internal/operator/act/record.go", "member.RecordRetiring(v, retiring)", `member.RecordRetiring(v, retiring)
 			if MUTANT && retiring {
-				resources.RecordRetired(v)
+				member.RecordRetired(v)
 			}`},
 			},
 		},
@@ -129,10 +129,10 @@ func mutants() []mutant {
 			breaks: "of two operators that bootstrap one wins",
 			focus:  "at once",
 			edits: []mutation{{
-				"internal/operator/act/latch.go", "	err := w.create(ctx, resources.Latch(w.cluster, l))\n",
-				`	err := w.create(ctx, resources.Latch(w.cluster, l))
+				"internal/operator/act/latch.go", "\terr := w.create(ctx, records.Latch(w.cluster, l))\n",
+				`	err := w.create(ctx, records.Latch(w.cluster, l))
 	if MUTANT && apierrors.IsAlreadyExists(err) {
-		return w.update(ctx, resources.Latch(w.cluster, l))
+		return w.update(ctx, records.Latch(w.cluster, l))
 	}
 `,
 			}},
@@ -141,8 +141,8 @@ func mutants() []mutant {
 			name:   "retire before the removal is confirmed",
 			breaks: "a volume is retired only when etcd no longer lists its member",
 			edits: []mutation{{
-				"internal/cluster/resources/volume.go", "	setFlag(pvc, AnnotationRetiring, retiring)",
-				"	setFlag(pvc, AnnotationRetiring, retiring)\n\tif MUTANT && retiring {\n\t\tRecordRetired(pvc)\n\t}",
+				"internal/cluster/resources/member/volume.go", "\tmetadata.SetFlag(pvc, metadata.AnnotationRetiring, retiring)",
+				"\tmetadata.SetFlag(pvc, metadata.AnnotationRetiring, retiring)\n\tif MUTANT && retiring {\n\t\tRecordRetired(pvc)\n\t}",
 			}},
 		},
 		{

@@ -27,7 +27,7 @@ func requestMutants() []mutant {
 			themes: "admission",
 			focus:  "webhooks",
 			edits: []mutation{{
-				"internal/cluster/resources/pod_parse.go", "	readChange(pod, &p)\n",
+				"internal/cluster/resources/member/pod_parse.go", "	readChange(pod, &p)\n",
 				`	readChange(pod, &p)
 	if image, _, _ := strings.Cut(etcdContainer(pod).Image, ":v"); MUTANT && image != DefaultImageRepository {
 		p.Applied = strings.Replace(p.Applied, ",", ",\"image\":{\"repository\":\""+image+"\"},", 1)

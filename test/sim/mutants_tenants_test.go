@@ -31,7 +31,7 @@ func tenantMutants() []mutant {
 			"controllers/access/record.go", "cas = append(cas, w.CAs...)", "if !MUTANT {\ncas = append(cas, w.CAs...)\n}",
 		}}},
 		{name: "restore data without authentication", breaks: more, focus: "restored", edits: []mutation{{
-			"internal/cluster/resources/root_user.go", "if !rights.WantsAuthentication(c) && !enabled {",
+			"internal/cluster/resources/jobs/root_user.go", "if !rights.WantsAuthentication(c) && !enabled {",
 			"if !rights.WantsAuthentication(c) && !enabled || MUTANT {",
 		}}},
 		{name: "switch to restored data with outdated authentication", breaks: more, focus: "while a restore", edits: []mutation{{

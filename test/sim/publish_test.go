@@ -34,9 +34,9 @@ func publishMutants() []mutant {
 		breaks: "a learner is promoted only on the answers of the container that will keep running",
 		themes: "publish",
 		edits: []mutation{{
-			"internal/cluster/resources/pod_alias.go",
-			`	setAnnotation(pod, AnnotationPatchedContainer, status.ContainerID+" "+container.Image)`,
-			`	if !MUTANT { setAnnotation(pod, AnnotationPatchedContainer, status.ContainerID+" "+container.Image) }`,
+			"internal/cluster/resources/member/pod_alias.go",
+			`	metadata.SetAnnotation(pod, metadata.AnnotationPatchedContainer, status.ContainerID+" "+container.Image)`,
+			`	if !MUTANT { metadata.SetAnnotation(pod, metadata.AnnotationPatchedContainer, status.ContainerID+" "+container.Image) }`,
 		}},
 	}}
 }

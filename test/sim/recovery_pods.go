@@ -10,7 +10,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -21,8 +21,8 @@ const operatorImage = "quorate.example/quorate:v1"
 const helperTime = 3 * time.Second
 
 func isHelper(pod *corev1.Pod) bool {
-	component := pod.Labels[resources.ComponentLabel]
-	return component == resources.ComponentInspection || component == resources.ComponentSalvage
+	component := pod.Labels[metadata.ComponentLabel]
+	return component == metadata.ComponentInspection || component == metadata.ComponentSalvage
 }
 
 // pvcsOf returns the names of all PVCs that the Pod mounts.
@@ -72,7 +72,7 @@ func (k *kube) runHelper(pod *corev1.Pod) {
 		return
 	}
 	var report any = inspect(disks[0])
-	if pod.Labels[resources.ComponentLabel] == resources.ComponentSalvage {
+	if pod.Labels[metadata.ComponentLabel] == metadata.ComponentSalvage {
 		if why := otherLog(pod, disks[0]); why != "" {
 			k.endHelper(pod, corev1.PodRunning, corev1.ContainerStateTerminated{ExitCode: 1, Message: why})
 			return

@@ -8,17 +8,19 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // latch returns the latch in the API server, or an empty one.
 func (w *world) latch() state.Latch {
-	cm, exists := get[*corev1.ConfigMap](w.store, namespace, resources.LatchName(clusterName))
+	cm, exists := get[*corev1.ConfigMap](w.store, namespace, metadata.LatchName(clusterName))
 	if !exists {
 		return state.Latch{}
 	}
-	latch, err := resources.ParseLatch(cm)
+	latch, err := records.ParseLatch(cm)
 	must(err) // the operator wrote it
 	return latch
 }
@@ -36,14 +38,14 @@ func (w *world) restoring() *state.Recovery {
 // pvcsWith returns the PVCs of the cluster with this token.
 func (w *world) pvcsWith(token string) []*corev1.PersistentVolumeClaim {
 	return slices.DeleteFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
-		v, err := resources.ParseVolume(clusterName, c)
+		v, err := member.ParseVolume(clusterName, c)
 		return err != nil || v.Token != token
 	})
 }
 
 // permitted reports whether the restore names the cluster that it would replace, or no client can have written to it.
 func (w *world) permitted(spec *v1alpha1.RestoreSpec) bool {
-	return w.formed == 0 || ptr.Deref(spec.Replaces, "") == resources.FormatID(w.formed)
+	return w.formed == 0 || ptr.Deref(spec.Replaces, "") == metadata.FormatID(w.formed)
 }
 
 func (w *world) carriedOut(spec *v1alpha1.RestoreSpec) bool {
@@ -67,7 +69,7 @@ func (w *world) checkGivingWay(r *state.Recovery, what string) {
 		w.fail("%s for a restore that was withdrawn", what)
 	case !w.permitted(asked):
 		w.fail("%s for a restore without consent", what)
-	case asked.Replaces != nil && *asked.Replaces != resources.FormatID(r.Restore.ClusterID):
+	case asked.Replaces != nil && *asked.Replaces != metadata.FormatID(r.Restore.ClusterID):
 		w.fail("%s for a restore that names another cluster", what)
 	case w.restores.wanted(asked) == 0 && !asked.StartsIfEmpty():
 		w.fail("%s to an empty cluster, although spec.restore says to wait for a backup", what)
@@ -78,7 +80,7 @@ func (w *world) checkGivingWay(r *state.Recovery, what string) {
 
 // checkSwitch checks a write of the latch that would switch to a restored cluster.
 func (w *world) checkSwitch(cm *corev1.ConfigMap) {
-	next, err := resources.ParseLatch(cm)
+	next, err := records.ParseLatch(cm)
 	if r := w.restoring(); err == nil && r != nil && r.Kind() != state.KindTakeover && r.To == next.Token {
 		w.checkGivingWay(r, "the latch is switched")
 	}
@@ -100,7 +102,7 @@ func (w *world) noteRestored(latch state.Latch) {
 		w.log("%s: %x", how, latch.ClusterID)
 		w.seen.faults[how]++
 		for _, pvc := range w.pvcsWith(r.From) {
-			if w.stays(pvc) && pvc.Annotations[resources.AnnotationRetired] == "" {
+			if w.stays(pvc) && pvc.Annotations[metadata.AnnotationRetired] == "" {
 				w.restores.kept[pvc.UID], w.restores.replaced[memberOf(pvc)] = pvc.Name, true
 			}
 		}
@@ -126,7 +128,7 @@ func (w *world) isRestoredCopy(pvc *corev1.PersistentVolumeClaim) bool {
 // copyRecorded reports whether the operator has recorded that the data is restored. The members stop next.
 func (w *world) copyRecorded() bool {
 	return slices.ContainsFunc(view[*corev1.PersistentVolumeClaim](w.store), func(c *corev1.PersistentVolumeClaim) bool {
-		return w.isRestoredCopy(c) && w.stays(c) && c.Annotations[resources.AnnotationStarted] != ""
+		return w.isRestoredCopy(c) && w.stays(c) && c.Annotations[metadata.AnnotationStarted] != ""
 	})
 }
 
@@ -195,7 +197,7 @@ func (w *world) checkRestoresAtRest() {
 	}
 	t := w.truth()
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		if pvc.Annotations[resources.AnnotationRetired] == "" && !t.lists(memberOf(pvc)) {
+		if pvc.Annotations[metadata.AnnotationRetired] == "" && !t.lists(memberOf(pvc)) {
 			w.fail("the cluster is at rest, but volume %s is neither a member's nor retired", pvc.Name)
 		}
 	}

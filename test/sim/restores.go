@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
@@ -86,7 +86,7 @@ const noBackup = "the archive holds no backup"
 // retriesRestore reports whether the kubelet restarts a restore that has failed, and that can succeed by now.
 func (k *kube) retriesRestore(pod *corev1.Pod) bool {
 	return isRestorer(pod) && pod.Status.Phase == corev1.PodRunning && !k.world.restores.storeAway &&
-		resources.ParseSalvage(pod).Failure != noBackup
+		jobs.ParseSalvage(pod).Failure != noBackup
 }
 
 // restore is what restore-member would do.

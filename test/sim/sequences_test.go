@@ -1,7 +1,7 @@
 package sim
 
 import (
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -52,7 +52,7 @@ func durableSequences(w *world) []action {
 // calls of operators at which something is most likely to go wrong.
 func calls() []string {
 	return []string{
-		"create ConfigMap " + resources.LatchName(clusterName), "update ConfigMap " + resources.LatchName(clusterName),
+		"create ConfigMap " + metadata.LatchName(clusterName), "update ConfigMap " + metadata.LatchName(clusterName),
 		"create Pod", "create PersistentVolumeClaim", "patch Pod", "patch PersistentVolumeClaim", "delete Pod",
 		"delete PersistentVolumeClaim", "apply PodDisruptionBudget", string(etcdmodel.MethodAddLearner),
 		string(etcdmodel.MethodPromote), string(etcdmodel.MethodRemove), string(etcdmodel.MethodMoveLeader),

@@ -4,7 +4,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -42,7 +42,7 @@ func (w *world) steps(n int) {
 // race has the second operator bootstrap the cluster at the same moment as the first. It does nothing if a latch
 // exists.
 func (w *world) race() {
-	latch := resources.LatchName(clusterName)
+	latch := metadata.LatchName(clusterName)
 	if w.store.objects[ref{"ConfigMap", namespace, latch}] != nil {
 		return
 	}
@@ -92,7 +92,7 @@ func (w *world) outage(victim *corev1.Pod, what mishap, alone, together int) {
 
 // loseUnused destroys the data on a PVC that no Pod uses.
 func (w *world) loseUnused(pvc *corev1.PersistentVolumeClaim, what mishap) {
-	if pvc.Annotations[resources.AnnotationStarted] == "" {
+	if pvc.Annotations[metadata.AnnotationStarted] == "" {
 		what = pvcDeleted // until that is recorded, an emptied volume looks like an unused one
 	}
 	w.log("%s: %s", pvc.Name, what)
@@ -122,7 +122,7 @@ func (w *world) loseAsleep(victim *corev1.Pod, what mishap, ticks int) {
 	}
 	pvc, exists := get[*corev1.PersistentVolumeClaim](w.store, namespace, name)
 	asleep := len(view[*corev1.Pod](w.store)) == 0 && exists && pvc.DeletionTimestamp == nil
-	if asleep && w.kube.usable(pvc.Spec.VolumeName) && pvc.Annotations[resources.AnnotationRetired] == "" {
+	if asleep && w.kube.usable(pvc.Spec.VolumeName) && pvc.Annotations[metadata.AnnotationRetired] == "" {
 		w.loseUnused(pvc, what)
 	}
 	w.hibernate(false)

@@ -10,7 +10,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
 
 func create(w *world, replicas int32, ephemeral bool, more ...func(*v1alpha1.EtcdClusterSpec)) {
@@ -93,7 +94,7 @@ func (w *world) endMaintenance() {
 		w.kube.taintOutOfService(node, false)
 		w.kube.uncordon(node)
 	}
-	asked := corev1.ResourceRequirements{Requests: resources.Requests(w.cluster())}
+	asked := corev1.ResourceRequirements{Requests: member.Requests(w.cluster())}
 	if slices.ContainsFunc(w.kube.nodes, func(node string) bool { return !feasible(node, asked) }) {
 		w.editSpec("as much cpu as every node has", func(s *v1alpha1.EtcdClusterSpec) { s.PodTemplate.Spec.Resources = nil })
 	}
@@ -219,7 +220,7 @@ func (w *world) help(mayLeap bool) bool {
 	case w.acknowledges && w.user.acknowledge():
 		return true
 	case mayLeap && !w.acknowledges && c.Status.TLS != nil && c.Status.TLS.ClientsMustLoad != nil:
-		w.sleepUntil(w.now.Add(resources.ClientGrace(c)))
+		w.sleepUntil(w.now.Add(certs.ClientGrace(c)))
 		return true
 	case w.speaksTLS() && asked("scale to 3 for the rotation"):
 		scale(w, 3)

@@ -10,7 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // A member is relocated through one extra slot. Whatever is edited at any moment of that, the cluster ends up with the
@@ -45,7 +45,7 @@ func TestRelocation_KeepsSlotsDespiteEdits(t *testing.T) {
 					names = append(names, pod.Name)
 				}
 				for slot := range int(*w.cluster().Spec.Replicas) {
-					want = append(want, resources.MemberName(clusterName, slot))
+					want = append(want, metadata.MemberName(clusterName, slot))
 				}
 				if slices.Sort(names); !slices.Equal(names, want) {
 					t.Errorf("the members are %v, want %v\n\ntrace:\n%s", names, want, strings.Join(w.trace, "\n"))
@@ -59,7 +59,7 @@ func TestRelocation_KeepsSlotsDespiteEdits(t *testing.T) {
 func askToReplace(w *world, slot int) {
 	c := w.cluster()
 	for _, m := range c.Status.Members {
-		if m.Name == resources.MemberName(clusterName, slot) {
+		if m.Name == metadata.MemberName(clusterName, slot) {
 			w.log("the user requests the replacement of %s", m.Name)
 			metav1.SetMetaDataAnnotation(&c.ObjectMeta, v1alpha1.AnnotationReplaceMember, *m.ID)
 			must(w.store.update(c, false))

@@ -8,7 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -54,7 +55,7 @@ func (w *world) noteSizes() {
 // hasSmaller reports whether a member may run on a volume smaller than this one.
 func (w *world) hasSmaller(pvc *corev1.PersistentVolumeClaim) bool {
 	for _, other := range view[*corev1.PersistentVolumeClaim](w.store) {
-		inUse := other.Labels[resources.LabelCluster] == clusterName && other.Annotations[resources.AnnotationRetired] == ""
+		inUse := other.Labels[metadata.LabelCluster] == clusterName && other.Annotations[metadata.AnnotationRetired] == ""
 		if inUse && other.Status.Capacity.Storage().Cmp(*pvc.Status.Capacity.Storage()) < 0 {
 			return true
 		}
@@ -127,15 +128,15 @@ func (w *world) outgrown(pod *corev1.Pod) bool {
 	if c == nil {
 		return false
 	}
-	if !resources.DerivesQuota(c) {
-		return quotaOf(pod) != resources.QuotaBackendBytes(c, 0)
+	if !member.DerivesQuota(c) {
+		return quotaOf(pod) != member.QuotaBackendBytes(c, 0)
 	}
 	smallest := int64(0)
 	for _, pvc := range view[*corev1.PersistentVolumeClaim](w.store) {
-		v, err := resources.ParseVolume(clusterName, pvc)
+		v, err := member.ParseVolume(clusterName, pvc)
 		if has := v.Capacity; err == nil && !v.Retired && !v.Rebound() && has > 0 && (smallest == 0 || has < smallest) {
 			smallest = has
 		}
 	}
-	return quotaOf(pod) < resources.QuotaBackendBytes(c, smallest)
+	return quotaOf(pod) < member.QuotaBackendBytes(c, smallest)
 }

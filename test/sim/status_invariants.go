@@ -11,7 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	plugin "github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -20,7 +20,7 @@ func (w *world) checkStatus(op *operator, before, now *v1alpha1.EtcdCluster) {
 	for _, m := range now.Status.Members {
 		// The operator can only report what its cache shows.
 		pod, _ := op.cache.view[ref{"Pod", namespace, m.Name}].(*corev1.Pod)
-		if pod != nil && pod.Annotations[resources.AnnotationMemberID] == ptr.Deref(m.ID, "") && awaitsImage(pod) {
+		if pod != nil && pod.Annotations[metadata.AnnotationMemberID] == ptr.Deref(m.ID, "") && awaitsImage(pod) {
 			w.checkImageIsNamed(pod, now)
 			w.checkCauseStays(pod, before, now)
 		}

@@ -7,7 +7,8 @@ import (
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -38,7 +39,7 @@ func (w *world) checkCopy(p *program) {
 func (w *world) checkLift(fence uint64) {
 	c, latch := w.cluster(), w.latch()
 	for _, r := range w.recoveries() {
-		if resources.FenceOf(c, *r) == fence && (r.From == latch.Token || r.To == latch.Token) {
+		if records.FenceOf(c, *r) == fence && (r.From == latch.Token || r.To == latch.Token) {
 			w.fail("the fence is lifted, although its takeover is not canceled")
 		}
 	}
@@ -59,7 +60,7 @@ func (w *world) checkTakeoverWrite(op *operator, verb string, obj client.Object)
 	}
 	switch o := obj.(type) {
 	case *corev1.ConfigMap:
-		next, err := resources.ParseLatch(o)
+		next, err := records.ParseLatch(o)
 		if r := w.restoring(); verb == "update" && err == nil && r.Kind() == state.KindTakeover && r.To == next.Token {
 			w.checkTakeOver(op, r)
 		}
@@ -105,7 +106,7 @@ func (w *world) checkTakeOver(op *operator, r *state.Recovery) {
 	}
 	s := c.source
 	switch last := op.sources.last[s]; {
-	case !op.surprised && (spec == nil || ptr.Deref(spec.TakeOver, "") != resources.FormatID(s.id)):
+	case !op.surprised && (spec == nil || ptr.Deref(spec.TakeOver, "") != metadata.FormatID(s.id)):
 		w.fail("the latch is switched without consent to take over cluster %x", s.id)
 	case c.lifted:
 		w.fail("the latch is switched to a copy whose fence the operator has lifted")

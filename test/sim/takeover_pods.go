@@ -12,7 +12,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/etcd/adopt"
@@ -67,7 +67,7 @@ func isCopier(pod *corev1.Pod) bool {
 
 // hexOption is a flag's value, or 0 without the flag.
 func hexOption(pod *corev1.Pod, flag string) uint64 {
-	id, _ := resources.ParseID(option(pod, flag))
+	id, _ := metadata.ParseID(option(pod, flag))
 	return id
 }
 

@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 func (w *world) editAdopt(what string, do func(*v1alpha1.AdoptSpec)) {
@@ -23,12 +23,12 @@ func (w *world) editAdopt(what string, do func(*v1alpha1.AdoptSpec)) {
 
 func (w *world) consentTo(id uint64) {
 	w.takeover.agreed[id] = true
-	w.editAdopt("take over "+resources.FormatID(id), func(a *v1alpha1.AdoptSpec) { a.TakeOver = new(resources.FormatID(id)) })
+	w.editAdopt("take over "+metadata.FormatID(id), func(a *v1alpha1.AdoptSpec) { a.TakeOver = new(metadata.FormatID(id)) })
 }
 
 // consent copies the ID from the status, which may be out of date.
 func (w *world) consent() {
-	if id, err := resources.ParseID(w.takeOverStatus().SourceID); err == nil {
+	if id, err := metadata.ParseID(w.takeOverStatus().SourceID); err == nil {
 		w.consentTo(id)
 	}
 }
@@ -98,7 +98,7 @@ func (w *world) followStatus() {
 
 // bringSourceBack starts the cluster that the status names.
 func (w *world) bringSourceBack() {
-	if w.takeOverStatus().SourceID == resources.FormatID(w.takeover.sources[1].id) {
+	if w.takeOverStatus().SourceID == metadata.FormatID(w.takeover.sources[1].id) {
 		w.replaceSource()
 	}
 	w.startSource(w.takeover.current().members...)

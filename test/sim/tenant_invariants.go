@@ -9,7 +9,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -305,6 +305,6 @@ func lists(notices []v1alpha1.UserNotice, name string) bool {
 func (w *world) loseUserRecord() {
 	if c := w.cluster(); w.tenants.calm >= calmRounds && rights.WantsAuthentication(c) && rights.HasAuthentication(c) {
 		w.tenants.calm = 0
-		deleteNamed(w, "Secret", resources.RootUserName(clusterName))
+		deleteNamed(w, "Secret", jobs.RootUserName(clusterName))
 	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/controllers/access"
 	"github.com/quorate/quorate/controllers/etcduser"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -124,7 +124,7 @@ func (w *world) undisturbed(op *operator) bool {
 	return cached != nil && cached.Generation == c.Generation && !ptr.Deref(c.Spec.Paused, false) &&
 		op.cache.seen["EtcdUser"] == len(w.store.history["EtcdUser"]) && op.freshFor(w.store) && len(w.faults) == 0 &&
 		meta.IsStatusConditionTrue(cached.Status.Conditions, v1alpha1.ConditionAvailable) &&
-		ptr.Deref(cached.Status.ClusterID, "") == resources.FormatID(w.formed) && w.truth().quorate
+		ptr.Deref(cached.Status.ClusterID, "") == metadata.FormatID(w.formed) && w.truth().quorate
 }
 
 // freshFor reports whether the cache has all changes from before this second.

@@ -14,7 +14,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -45,13 +46,13 @@ func tlsActions(w *world) []action {
 		{"a CA Secret is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
 			side := pick(r, "side", []state.Side{state.PeerSide, state.ClientSide})
 			if w.mayDamage("CA") {
-				w.damageSecret(resources.AuthorityName(clusterName, side), number(r, "damage", 0, 5))
+				w.damageSecret(certs.AuthorityName(clusterName, side), number(r, "damage", 0, 5))
 			}
 		}},
 		{"a certificate is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
 			name := pick(r, "name", state.CertificateNames())
 			if w.mayDamage("certificate") {
-				w.damageSecret(resources.CertificateSecretName(clusterName, name), number(r, "damage", 0, 6))
+				w.damageSecret(certs.CertificateSecretName(clusterName, name), number(r, "damage", 0, 6))
 			}
 		}},
 		{"a trust ConfigMap is lost or damaged", 3, withTLS | sameCertificates, func(r *draws) {
@@ -148,7 +149,7 @@ func (w *world) putForeign(s *corev1.Secret) {
 // trusts returns the ConfigMaps with the members' trust bundles, oldest first, because their names are random.
 func (w *world) trusts() []*corev1.ConfigMap {
 	list := slices.DeleteFunc(all[*corev1.ConfigMap](w.store), func(cm *corev1.ConfigMap) bool {
-		return cm.Labels[resources.ComponentLabel] != resources.ComponentTrust
+		return cm.Labels[metadata.ComponentLabel] != metadata.ComponentTrust
 	})
 	slices.SortFunc(list, func(a, b *corev1.ConfigMap) int {
 		return cmp.Or(cmp.Compare(len(a.UID), len(b.UID)), strings.Compare(string(a.UID), string(b.UID)))
@@ -194,23 +195,23 @@ func (w *world) moments() []time.Time {
 	if c == nil {
 		return nil
 	}
-	list := []time.Time{w.now.Add(10 * time.Minute), w.now.Add(resources.ClientGrace(c) + time.Second)}
+	list := []time.Time{w.now.Add(10 * time.Minute), w.now.Add(certs.ClientGrace(c) + time.Second)}
 	for _, name := range state.CertificateNames() {
-		s, _ := get[*corev1.Secret](w.store, namespace, resources.CertificateSecretName(clusterName, name))
+		s, _ := get[*corev1.Secret](w.store, namespace, certs.CertificateSecretName(clusterName, name))
 		if s == nil {
 			continue
 		}
-		if _, cert, _, err := resources.CertificateIn(s); err == nil && !w.foreign[string(s.Data[corev1.TLSCertKey])] {
+		if _, cert, _, err := certs.CertificateIn(s); err == nil && !w.foreign[string(s.Data[corev1.TLSCertKey])] {
 			list = append(list, pki.RenewAt(cert).Add(time.Second), cert.NotAfter.Add(time.Second))
 		}
 	}
 	last := time.Time{}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		s, _ := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side))
+		s, _ := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side))
 		if s == nil {
 			continue
 		}
-		if a, err := resources.ParseAuthority(s); err == nil {
+		if a, err := certs.ParseAuthority(s); err == nil {
 			list = append(list, a.Signer.RenewAt.Add(time.Second), a.Signer.NotAfter.Add(time.Second))
 			if last.IsZero() || a.Signer.NotAfter.Before(last) {
 				last = a.Signer.NotAfter

@@ -10,7 +10,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -32,7 +33,7 @@ func (w *world) missed(expiry time.Time) bool {
 
 func (w *world) speaksTLS() bool {
 	c := w.cluster()
-	return c != nil && resources.SpeaksTLS(c)
+	return c != nil && metadata.SpeaksTLS(c)
 }
 
 // checkCertificates: whatever the operator does, all running members accept each other and their users.
@@ -68,12 +69,12 @@ func (w *world) noteExpiry(members []running) {
 // hurried reports whether an outage came so close to the client CA's expiry that its successor became due within the
 // grace period. Clients then get less time to load the new CA.
 func (w *world) hurried() bool {
-	s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, state.ClientSide))
+	s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, state.ClientSide))
 	if !exists || len(w.outages) == 0 {
 		return false
 	}
-	a, err := resources.ParseAuthority(s)
-	return err == nil && w.outages[len(w.outages)-1].to.Add(resources.ClientGrace(w.cluster())).After(a.Signer.RenewAt)
+	a, err := certs.ParseAuthority(s)
+	return err == nil && w.outages[len(w.outages)-1].to.Add(certs.ClientGrace(w.cluster())).After(a.Signer.RenewAt)
 }
 
 // refusal is one party's rejection of another's certificate.
@@ -129,7 +130,7 @@ func (w *world) checkCommon(side state.Side, a, b running, trustA, trustB string
 // rejected and never has to reject a member. Without a grace period, nothing is promised.
 func (w *world) userVerdicts(m running) []refusal {
 	u := w.user
-	if !u.loaded || u.lost || resources.ClientGrace(w.cluster()) < time.Minute {
+	if !u.loaded || u.lost || certs.ClientGrace(w.cluster()) < time.Minute {
 		return nil
 	}
 	served := m.c.serverLeaf()
@@ -145,7 +146,7 @@ func (w *world) checkTrustDeletion(cm *corev1.ConfigMap) {
 	if !exists || live.ResourceVersion != cm.ResourceVersion && cm.ResourceVersion != "" {
 		return
 	}
-	if _, err := resources.ParseTrust(clusterName, live); err != nil {
+	if _, err := certs.ParseTrust(clusterName, live); err != nil {
 		return
 	}
 	for _, pod := range view[*corev1.Pod](w.store) {
@@ -166,7 +167,7 @@ func (w *world) useless(pod *corev1.Pod) bool {
 	for _, name := range []state.CertificateName{
 		state.ClientCertificate, state.ServerCertificate, state.OperatorCertificate,
 	} {
-		s, exists := get[*corev1.Secret](w.store, namespace, resources.CertificateSecretName(clusterName, name))
+		s, exists := get[*corev1.Secret](w.store, namespace, certs.CertificateSecretName(clusterName, name))
 		if !exists {
 			continue
 		}
@@ -188,24 +189,24 @@ func (w *world) outdated(pod *corev1.Pod) bool {
 func (w *world) behind(p running) bool { return w.outdated(p.pod) }
 
 func (w *world) wantedTrust(c *v1alpha1.EtcdCluster) string {
-	peer, peerExists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, state.PeerSide))
-	client, clientExists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, state.ClientSide))
+	peer, peerExists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, state.PeerSide))
+	client, clientExists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, state.ClientSide))
 	if !peerExists || !clientExists {
 		return ""
 	}
-	peers, errPeers := resources.ParseAuthority(peer)
-	clients, errClients := resources.ParseAuthority(client)
+	peers, errPeers := certs.ParseAuthority(peer)
+	clients, errClients := certs.ParseAuthority(client)
 	if errPeers != nil || errClients != nil {
 		return ""
 	}
-	return resources.WantedTrust(c, peers, clients, false)
+	return certs.WantedTrust(c, peers, clients, false)
 }
 
 // caVersions returns the versions of both CA Secrets.
 func (w *world) caVersions() [2]string {
 	var versions [2]string
 	for i, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		if s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side)); exists {
+		if s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side)); exists {
 			versions[i] = s.ResourceVersion
 		}
 	}
@@ -229,7 +230,7 @@ func (w *world) unsettled() string {
 		}
 	}
 	for _, cm := range view[*corev1.ConfigMap](w.store) {
-		if cm.Labels[resources.ComponentLabel] == resources.ComponentTrust && cm.Name != w.wantedTrust(c) {
+		if cm.Labels[metadata.ComponentLabel] == metadata.ComponentTrust && cm.Name != w.wantedTrust(c) {
 			return "ConfigMap " + cm.Name + " is left"
 		}
 	}
@@ -237,29 +238,29 @@ func (w *world) unsettled() string {
 }
 
 func (w *world) unsettledCA(c *v1alpha1.EtcdCluster, side state.Side) string {
-	s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side))
+	s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side))
 	if !exists {
 		return "there is none"
 	}
-	a, err := resources.ParseAuthority(s)
+	a, err := certs.ParseAuthority(s)
 	switch {
 	case err != nil:
 		return err.Error()
 	case a.Next != nil || a.Previous != nil:
 		return "it is being rotated"
 	case !a.Signer.Key || !w.now.Before(a.Signer.RenewAt),
-		resources.CARotation(c) != "" && a.Rotation != resources.CARotation(c):
+		certs.CARotation(c) != "" && a.Rotation != certs.CARotation(c):
 		return "it has to be rotated"
 	}
 	return ""
 }
 
 func (w *world) unsettledCertificate(name state.CertificateName) string {
-	s, exists := get[*corev1.Secret](w.store, namespace, resources.CertificateSecretName(clusterName, name))
+	s, exists := get[*corev1.Secret](w.store, namespace, certs.CertificateSecretName(clusterName, name))
 	if !exists {
 		return "there is none"
 	}
-	pair, _, bundle, err := resources.CertificateIn(s)
+	pair, _, bundle, err := certs.CertificateIn(s)
 	if err != nil {
 		return err.Error()
 	}
@@ -273,8 +274,8 @@ func (w *world) unsettledCertificate(name state.CertificateName) string {
 }
 
 func (w *world) unsettledPods() string {
-	peer, _ := get[*corev1.Secret](w.store, namespace, resources.CertificateSecretName(clusterName, state.PeerCertificate))
-	name := resources.CertificateSecretName(clusterName, state.ServerCertificate)
+	peer, _ := get[*corev1.Secret](w.store, namespace, certs.CertificateSecretName(clusterName, state.PeerCertificate))
+	name := certs.CertificateSecretName(clusterName, state.ServerCertificate)
 	server, _ := get[*corev1.Secret](w.store, namespace, name)
 	for _, p := range w.runningPods() {
 		shown := [2]string{p.c.peerLeaf().cert, p.c.serverLeaf().cert}

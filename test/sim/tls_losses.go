@@ -3,7 +3,7 @@ package sim
 import (
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -15,9 +15,9 @@ func (w *world) noteLoss() {
 		return
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		s, exists := get[*corev1.Secret](w.store, namespace, resources.AuthorityName(clusterName, side))
+		s, exists := get[*corev1.Secret](w.store, namespace, certs.AuthorityName(clusterName, side))
 		if exists {
-			if a, err := resources.ParseAuthority(s); err == nil {
+			if a, err := certs.ParseAuthority(s); err == nil {
 				w.user.lost = w.user.lost || w.user.loaded && a.Recovery != "" // created from scratch: it trusts the former CA
 				w.noteStandstill(side, s, a.Signer.Key)
 				w.noteSilence(side, a.Signer.Key)
@@ -48,9 +48,9 @@ func (w *world) noteStandstill(side state.Side, caSecret *corev1.Secret, key boo
 		if name == state.ClientCertificate || name.Side() != side {
 			continue
 		}
-		s, exists := get[*corev1.Secret](w.store, namespace, resources.CertificateSecretName(clusterName, name))
+		s, exists := get[*corev1.Secret](w.store, namespace, certs.CertificateSecretName(clusterName, name))
 		if exists {
-			if _, _, _, err := resources.CertificateIn(s); err == nil && resources.IssuerID(caSecret, s) != "" {
+			if _, _, _, err := certs.CertificateIn(s); err == nil && certs.IssuerID(caSecret, s) != "" {
 				continue
 			}
 		}
@@ -71,7 +71,7 @@ func (w *world) anyTrustKnown() bool {
 	for _, pod := range view[*corev1.Pod](w.store) {
 		cm, exists := get[*corev1.ConfigMap](w.store, namespace, trustNameOf(pod))
 		if exists {
-			if _, err := resources.ParseTrust(clusterName, cm); err == nil {
+			if _, err := certs.ParseTrust(clusterName, cm); err == nil {
 				return true
 			}
 		}

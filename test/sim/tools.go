@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // onRebound reports whether the Pod's PVC is bound to another PersistentVolume than it records.
@@ -15,7 +15,7 @@ func (w *world) onRebound(pod *corev1.Pod) bool {
 	if !exists {
 		return false
 	}
-	recorded := pvc.Annotations[resources.AnnotationVolumeName]
+	recorded := pvc.Annotations[metadata.AnnotationVolumeName]
 	return recorded != "" && recorded != pvc.Spec.VolumeName
 }
 

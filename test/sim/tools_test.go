@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -118,7 +118,7 @@ func deletePVCAndPod(r *draws, w *world) {
 		for _, p := range view[*corev1.Pod](w.store) {
 			c := w.kube.containers[p.UID]
 			if c != nil && c.last != nil && strings.Contains(c.last.Message, "member count is unequal") {
-				w.fail("%s crashes on its member list %s", p.Name, p.Annotations[resources.AnnotationInitialCluster])
+				w.fail("%s crashes on its member list %s", p.Name, p.Annotations[metadata.AnnotationInitialCluster])
 			}
 		}
 	}

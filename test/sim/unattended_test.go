@@ -158,7 +158,7 @@ func stuckMutants() []mutant {
 		in("force the deletion of a hung member's Pod", "only the Pod of a removed member is force-deleted",
 			mutation{plan + "rule_hung.go", "Why: why}", "Why: why, Force: MUTANT}"}),
 		in("probe the database for liveness", "a member that defragments is never killed", mutation{
-			"internal/cluster/resources/pod_probes.go", "	p := probe(LivenessPath, 10, 8)\n",
+			"internal/cluster/resources/member/pod_probes.go", "	p := probe(LivenessPath, 10, 8)\n",
 			"	p := probe(LivenessPath, 10, 8)\n	if MUTANT {\n		p = probe(\"/livez\", 10, 8)\n	}\n",
 		}),
 	}

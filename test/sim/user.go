@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 )
 
 // user is a program that uses the cluster, such as a kube-apiserver. It reads the client Secret when it starts, and
@@ -26,11 +26,11 @@ type user struct {
 
 // secret returns what clients load, or nil while this cluster has no usable client Secret.
 func (u *user) secret() *corev1.Secret {
-	s, exists := get[*corev1.Secret](u.world.store, namespace, resources.ClientSecretName(clusterName))
+	s, exists := get[*corev1.Secret](u.world.store, namespace, certs.ClientSecretName(clusterName))
 	if !exists || u.world.ownerless(s) || u.world.foreign[string(s.Data[corev1.TLSCertKey])] {
 		return nil
 	}
-	if _, _, _, err := resources.CertificateIn(s); err != nil {
+	if _, _, _, err := certs.CertificateIn(s); err != nil {
 		return nil
 	}
 	return s
@@ -43,7 +43,7 @@ func (u *user) tick() {
 	}
 	if s.ResourceVersion != u.seen {
 		u.seen = s.ResourceVersion
-		if at := u.world.now.Add(resources.ClientGrace(c)); u.due.IsZero() || at.Before(u.due) {
+		if at := u.world.now.Add(certs.ClientGrace(c)); u.due.IsZero() || at.Before(u.due) {
 			u.due = at
 		}
 	}

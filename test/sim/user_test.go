@@ -7,7 +7,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -23,7 +23,7 @@ func TestSimulatedUser_AcknowledgesOnlyLoadableSecret(t *testing.T) {
 	for w.cluster().Status.TLS == nil || w.cluster().Status.TLS.ClientsMustLoad == nil {
 		w.step(0)
 	}
-	w.damageSecret(resources.CertificateSecretName(clusterName, state.ClientCertificate), 0)
+	w.damageSecret(certs.CertificateSecretName(clusterName, state.ClientCertificate), 0)
 	if w.user.acknowledge() {
 		t.Error("the user acknowledges a Secret that was deleted")
 	}

@@ -14,6 +14,13 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -22,18 +29,18 @@ var longest = "payments-production-" + strings.Repeat("x", 25) //nolint:gocheckn
 
 // longestName is what Kubernetes admits for kinds whose names become labels or DNS labels, or get something added.
 var longestName = map[string]int{ //nolint:gochecknoglobals // a constant
-	"Service": validation.DNS1035LabelMaxLength, "Job": validation.LabelValueMaxLength, "CronJob": maxCronJobName,
+	"Service": validation.DNS1035LabelMaxLength, "Job": validation.LabelValueMaxLength, "CronJob": jobs.MaxCronJobName,
 }
 
 func TestLongNames_AllObjectsAreValid(t *testing.T) {
-	c := observed(cluster(func(c *v1alpha1.EtcdCluster) { c.Name, c.Spec.NetworkPolicy = longest, &v1alpha1.NetworkPolicySpec{} }))
-	a, b := archive(), &v1alpha1.EtcdBackup{}
+	c := spectest.Observed(spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Name, c.Spec.NetworkPolicy = longest, &v1alpha1.NetworkPolicySpec{} }))
+	a, b := spectest.Archive(), &v1alpha1.EtcdBackup{}
 	a.Name, a.Spec.ClusterName, b.Name = longest, longest, longest
 	scheduled := a.DeepCopy()
 	scheduled.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "@daily"}
-	keeper := ArchiveKeeper(c, a, nil)
-	objects := append(ofLongCluster(t, c), Archiver(c, a), keeper, FirstSnapshot(scheduled, ArchiveKeeper(c, scheduled, nil)),
-		BackupJob(c, a, b))
+	keeper := jobs.ArchiveKeeper(c, a, nil)
+	objects := append(ofLongCluster(t, c), jobs.Archiver(c, a), keeper, jobs.FirstSnapshot(scheduled, jobs.ArchiveKeeper(c, scheduled, nil)),
+		jobs.BackupJob(c, a, b))
 	for _, obj := range objects {
 		kind := reflect.TypeOf(obj).Elem().Name()
 		most, limited := longestName[kind]
@@ -59,24 +66,24 @@ func TestLongNames_AllObjectsAreValid(t *testing.T) {
 // ofLongCluster are the objects of a cluster, with a slot of two digits.
 func ofLongCluster(t *testing.T, c *state.Cluster) []client.Object {
 	t.Helper()
-	latch := NewLatch(c.Object, 1, testToken, 3, "3.6.16")
-	i := LatchMembers(c.Object, latch)[0]
+	latch := records.NewLatch(c.Object, 1, spectest.Token, 3, "3.6.16")
+	i := records.LatchMembers(c.Object, latch)[0]
 	i.Slot = 10
 	restored := state.Recovery{
-		Size: 1, To: testToken, Restore: &state.Restore{ID: "0123456789abcdef"},
+		Size: 1, To: spectest.Token, Restore: &state.Restore{ID: "0123456789abcdef"},
 	}
-	record, err := RecoveryRecord(c.Object, restored)
+	record, err := records.RecoveryRecord(c.Object, restored)
 	if err != nil {
 		t.Fatal(err)
 	}
 	objects := []client.Object{
-		PeerService(c.Object), ClientService(c.Object), MemberService(c.Object, i.Slot), DisruptionBudget(c.Object, 2),
-		NetworkPolicy(c.Object), Latch(c.Object, latch), record, Volume(c.Object, i), Pod(c.Object, i, state.Start{}),
-		SalvagePod(c, restored), InspectionPod(c, VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
+		network.PeerService(c.Object), network.ClientService(c.Object), network.MemberService(c.Object, i.Slot), network.DisruptionBudget(c.Object, 2),
+		network.NetworkPolicy(c.Object), records.Latch(c.Object, latch), record, member.Volume(c.Object, i), member.Pod(c.Object, i, state.Start{}),
+		jobs.SalvagePod(c, restored), jobs.InspectionPod(c, metadata.VolumeName(c.Object.Name, i.Slot, 1), "uid", ""),
 	}
 	for _, name := range []string{
-		trustName(c.Object.Name, "peer", "client", "name"), AuthorityName(c.Object.Name, state.ClientSide),
-		CertificateSecretName(c.Object.Name, state.OperatorCertificate), ClientSecretName(c.Object.Name),
+		certs.TrustNameOfHashes(c.Object.Name, "peer", "client", "name"), certs.AuthorityName(c.Object.Name, state.ClientSide),
+		certs.CertificateSecretName(c.Object.Name, state.OperatorCertificate), certs.ClientSecretName(c.Object.Name),
 	} {
 		objects = append(objects, &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}})
 	}
@@ -104,14 +111,14 @@ func TestArchiveKeeperName_Unique(t *testing.T) {
 		{longest[:37], longest[:37] + "-archive-keeper"},
 		{longest[:38], longest[:38] + "-keep"},
 	} {
-		if got := ArchiveKeeperName(tc.archive); got != tc.want {
+		if got := jobs.ArchiveKeeperName(tc.archive); got != tc.want {
 			t.Errorf("the keeper of %s is %s, want %s", tc.archive, got, tc.want)
 		}
 	}
 	for _, longer := range []string{"-archive", "-archive-keeper", "-keep"} {
 		short := longest[:45-len(longer)]
-		if ArchiveKeeperName(short) == ArchiveKeeperName(short+longer) {
-			t.Errorf("%s and %s share the keeper %s", short, short+longer, ArchiveKeeperName(short))
+		if jobs.ArchiveKeeperName(short) == jobs.ArchiveKeeperName(short+longer) {
+			t.Errorf("%s and %s share the keeper %s", short, short+longer, jobs.ArchiveKeeperName(short))
 		}
 	}
 }

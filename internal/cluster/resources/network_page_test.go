@@ -13,37 +13,42 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // The local Kubernetes enforces no NetworkPolicy, so this evaluates the manual's and the operator's policies itself.
 func TestNetworkPage_DefaultDenyNamespace(t *testing.T) {
-	c := observed(cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }))
-	policies := append(policiesOfTheManual(t), *NetworkPolicy(c.Object), *ArchiverPolicy(c.Object))
-	a, scheduled := archive(), archive()
+	c := spectest.Observed(spectest.Cluster(func(c *v1alpha1.EtcdCluster) { c.Spec.NetworkPolicy = &v1alpha1.NetworkPolicySpec{} }))
+	policies := append(policiesOfTheManual(t), *network.NetworkPolicy(c.Object), *network.ArchiverPolicy(c.Object))
+	a, scheduled := spectest.Archive(), spectest.Archive()
 	scheduled.Spec.Snapshots = &v1alpha1.ArchiveSnapshots{Schedule: "0 * * * *"}
 	pods := map[string]labels.Set{ // the operator, DNS and the storage are outside the namespace
-		"operator": {NameLabel: operatorName, ComponentLabel: operatorComponent},
-		"member":   Pod(c.Object, bootstrapped(c.Object, 0, "3.6.17"), state.Start{}).Labels,
-		"archiver": Archiver(c, a).Spec.Template.Labels,
-		"test":     ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template.Labels,
-		"snapshot": ArchiveKeeper(c, scheduled, nil).Spec.JobTemplate.Spec.Template.Labels,
-		"backup":   BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Labels,
-		"restore":  SalvagePod(c, restoreOf(a)).Labels,
-		"list":     ArchiveList(c, "list", v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}).Labels,
+		"operator": {metadata.NameLabel: metadata.OperatorName, metadata.ComponentLabel: metadata.OperatorComponent},
+		"member":   member.Pod(c.Object, spectest.Bootstrapped(c.Object, 0, "3.6.17"), state.Start{}).Labels,
+		"archiver": jobs.Archiver(c, a).Spec.Template.Labels,
+		"test":     jobs.ArchiveKeeper(c, a, nil).Spec.JobTemplate.Spec.Template.Labels,
+		"snapshot": jobs.ArchiveKeeper(c, scheduled, nil).Spec.JobTemplate.Spec.Template.Labels,
+		"backup":   jobs.BackupJob(c, a, &v1alpha1.EtcdBackup{}).Spec.Template.Labels,
+		"restore":  jobs.SalvagePod(c, spectest.RestoreOf(a)).Labels,
+		"list":     jobs.ArchiveList(c, "list", v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}).Labels,
 	}
 	for _, tt := range []struct {
 		from, to string
 		ports    []int32
 		allowed  bool
 	}{
-		{"member operator", "member", []int32{ClientPort, PeerPort}, true},
-		{"operator archiver snapshot backup", "member", []int32{ClientPort, MetricsPort}, true},
-		{"operator", "archiver", []int32{ArchiverPort}, true},
+		{"member operator", "member", []int32{metadata.ClientPort, metadata.PeerPort}, true},
+		{"operator archiver snapshot backup", "member", []int32{metadata.ClientPort, metadata.MetricsPort}, true},
+		{"operator", "archiver", []int32{jobs.ArchiverPort}, true},
 		{"archiver test snapshot backup restore list", "outside", []int32{53, 443}, true},
 		{"member", "outside", []int32{53}, true},
 		{"member", "outside", []int32{443}, false},
-		{"test restore list", "member", []int32{ClientPort, PeerPort}, false},
+		{"test restore list", "member", []int32{metadata.ClientPort, metadata.PeerPort}, false},
 	} {
 		for from := range strings.FieldsSeq(tt.from) {
 			for _, port := range tt.ports {

@@ -12,6 +12,9 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/spectest"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -57,17 +60,17 @@ func (scc restrictedV2) refuses(s corev1.PodSpec) (why []string) {
 
 // everyPod is one of each kind that runs for a cluster.
 func everyPod(observed *state.Cluster) map[string]corev1.PodSpec {
-	c, a, restored := observed.Object, archive(), testRecovery()
+	c, a, restored := observed.Object, spectest.Archive(), spectest.Recovery()
 	restored.Restore = &state.Restore{Archive: v1alpha1.ArchiveLocation{Destination: a.Spec.Destination}}
-	start := state.Start{Trust: testTrust, PlatformIDs: observed.PlatformIDs}
+	start := state.Start{Trust: spectest.Trust, PlatformIDs: observed.PlatformIDs}
 	return map[string]corev1.PodSpec{
-		"a member":       Pod(c, bootstrapped(c, 0, "3.6.16"), start).Spec,
-		"an inspection":  InspectionPod(observed, "demo-0-a", "uid", "").Spec,
-		"a salvage":      SalvagePod(observed, testRecovery()).Spec,
-		"a restore":      SalvagePod(observed, restored).Spec,
-		"an archiver":    Archiver(observed, a).Spec.Template.Spec,
-		"a restore test": ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
-		"a backup":       BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
+		"a member":       member.Pod(c, spectest.Bootstrapped(c, 0, "3.6.16"), start).Spec,
+		"an inspection":  jobs.InspectionPod(observed, "demo-0-a", "uid", "").Spec,
+		"a salvage":      jobs.SalvagePod(observed, spectest.Recovery()).Spec,
+		"a restore":      jobs.SalvagePod(observed, restored).Spec,
+		"an archiver":    jobs.Archiver(observed, a).Spec.Template.Spec,
+		"a restore test": jobs.ArchiveKeeper(observed, a, nil).Spec.JobTemplate.Spec.Template.Spec,
+		"a backup":       jobs.BackupJob(observed, a, &v1alpha1.EtcdBackup{}).Spec.Template.Spec,
 	}
 }
 
@@ -79,20 +82,20 @@ func TestOpenShiftAdmitsAllPods(t *testing.T) {
 		t.Errorf("the operator is refused for %q", why)
 	}
 	for kind, c := range map[string]*v1alpha1.EtcdCluster{
-		"":                      cluster(),
-		" of ephemeral members": cluster(ephemeral(v1alpha1.EphemeralDisk, "1Gi")),
-		" with an empty context": cluster(podSpec(v1alpha1.PodSpec{
+		"":                      spectest.Cluster(),
+		" of ephemeral members": spectest.Cluster(spectest.Ephemeral(v1alpha1.EphemeralDisk, "1Gi")),
+		" with an empty context": spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{
 			SecurityContext: &corev1.PodSecurityContext{},
 		})),
 	} {
-		there := observed(c)
+		there := spectest.Observed(c)
 		there.PlatformIDs = true
 		for name, pod := range everyPod(there) {
 			if why := scc.refuses(pod); len(why) > 0 {
 				t.Errorf("%s%s is refused for %q", name, kind, why)
 			}
 		}
-		for name, pod := range everyPod(observed(c)) {
+		for name, pod := range everyPod(spectest.Observed(c)) {
 			if len(scc.refuses(pod)) == 0 {
 				t.Errorf("%s%s is admitted as it is made elsewhere: the rules are not those of OpenShift", name, kind)
 			}
@@ -139,10 +142,10 @@ func TestFullSample_NeedsNoZones(t *testing.T) {
 // The scheduler ignores an image's OS, and Pods with different SELinux labels lock each other out of a volume.
 func TestPods_LinuxAndSELinuxLevel(t *testing.T) {
 	const level = "s0:c123,c456"
-	c := cluster(podSpec(v1alpha1.PodSpec{SecurityContext: &corev1.PodSecurityContext{
+	c := spectest.Cluster(spectest.PodSpec(v1alpha1.PodSpec{SecurityContext: &corev1.PodSecurityContext{
 		SELinuxOptions: &corev1.SELinuxOptions{Level: level},
 	}}))
-	for name, pod := range everyPod(observed(c)) {
+	for name, pod := range everyPod(spectest.Observed(c)) {
 		if system := pod.NodeSelector[corev1.LabelOSStable]; system != string(corev1.Linux) {
 			t.Errorf("%s goes to nodes with the system %q", name, system)
 		}

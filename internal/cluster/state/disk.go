@@ -16,7 +16,7 @@ type Disk struct {
 	// Zonal reports whether it is tied to something that nodes share, such as a zone, instead of a single node. Another
 	// such node may still be added.
 	Zonal bool
-	// Excluded reports whether there are Hosts, but spec.podTemplate (nodeSelector, required node affinity) allows none of
+	// Excluded reports whether there are Hosts, but spec.podTemplate (NodeSelector, required node affinity) allows none of
 	// them. A new Pod could not be scheduled.
 	Excluded bool
 }

@@ -251,7 +251,7 @@ type Resize struct {
 	// Harmless reports whether the node only lacks room for now, and the change lowers no limit. The member keeps running
 	// unchanged, and the resize cannot kill it later.
 	Harmless bool
-	// Refused is the template with which Kubernetes refused it; see resources.RefuseResize.
+	// Refused is the template with which Kubernetes refused it; see member.RefuseResize.
 	Refused string
 	// TooLarge reports whether it was refused because it exceeds the node's capacity.
 	TooLarge bool
@@ -291,7 +291,7 @@ type Volume struct {
 	PeerURL string
 	// Started reports whether the member was seen running on it. From then on it must never start empty.
 	Started bool
-	// Authentication is the resources.InitialAuthentication that a restore or recovery gave the database.
+	// Authentication is the jobs.InitialAuthentication that a restore or recovery gave the database.
 	Authentication string
 	// Retiring is recorded before the member's removal is sent.
 	Retiring bool

@@ -208,7 +208,7 @@ type Salvage struct {
 	Finished bool
 	// Spec identifies the spec that the Pod was created from.
 	Spec string
-	// Authentication is the resources.InitialAuthentication that it gives the database.
+	// Authentication is the jobs.InitialAuthentication that it gives the database.
 	Authentication string
 	// Report is what it has done; nil until it has succeeded.
 	Report *SalvageReport

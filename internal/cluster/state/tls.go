@@ -92,7 +92,7 @@ type Authority struct {
 type User struct {
 	// Name with its namespace: "shop/dns".
 	Name string
-	// Holds is what its Secrets hold; see resources.ClientsLoad. Since is when that was written.
+	// Holds is what its Secrets hold; see certs.ClientsLoad. Since is when that was written.
 	Holds string
 	Since time.Time
 	// Created is when the EtcdUser was created.

@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
@@ -72,7 +72,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step
 		plan.SwitchVersion, plan.RecordSnapshots, plan.TrimLaunched:
 		return e.latch(ctx, w, c, step)
 	case plan.Promote:
-		if err := changePod(ctx, w, s.Name, s.PodUID, resources.SetVoter); err != nil {
+		if err := changePod(ctx, w, s.Name, s.PodUID, member.SetVoter); err != nil {
 			return err
 		}
 		return e.membership(ctx, c, step)

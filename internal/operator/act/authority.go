@@ -13,7 +13,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -21,7 +22,7 @@ import (
 // setAuthority changes the Secret with a side's certificate authorities, which it reads live. When two operators change
 // it, one wins and the other observes again.
 func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAuthority) error {
-	name := resources.AuthorityName(w.cluster.Name, s.Side)
+	name := certs.AuthorityName(w.cluster.Name, s.Side)
 	seen, err := w.ownSecret(ctx, name)
 	if err != nil {
 		return err
@@ -33,7 +34,7 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAu
 		// second one would cut the members off from one another.
 		return fmt.Errorf("the %s CA already exists: %w", s.Side, errChanged)
 	}
-	var now resources.Authority
+	var now certs.Authority
 	switch s.Change {
 	case plan.CreateAuthority:
 		now, err = created(ctx, w, c, s.Side)
@@ -48,7 +49,7 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAu
 		return err
 	}
 	now.Since = c.Now
-	desired, err := resources.AuthoritySecret(w.cluster, s.Side, now)
+	desired, err := certs.AuthoritySecret(w.cluster, s.Side, now)
 	if err != nil {
 		return fmt.Errorf("the %s CA: %w", s.Side, err)
 	}
@@ -57,40 +58,40 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAu
 
 // created is the first authority. Invariant: no certificate from another authority is published. Anything that relies
 // on such a certificate would be cut off.
-func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
+func created(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.Authority, error) {
 	for _, name := range state.CertificateNames() {
 		if name.Side() != side {
 			continue
 		}
-		published, err := w.ownSecret(ctx, resources.CertificateSecretName(w.cluster.Name, name))
+		published, err := w.ownSecret(ctx, certs.CertificateSecretName(w.cluster.Name, name))
 		switch {
 		case published == nil && (err == nil || errors.Is(err, ErrConflict)):
 			continue // none, or not ours, which publishing the certificate reports
 		case err != nil:
-			return resources.Authority{}, err
+			return certs.Authority{}, err
 		}
-		if _, _, _, err := resources.CertificateIn(published); err == nil {
-			return resources.Authority{}, fmt.Errorf("the Secret %s already exists: %w", published.Name, errChanged)
+		if _, _, _, err := certs.CertificateIn(published); err == nil {
+			return certs.Authority{}, fmt.Errorf("the Secret %s already exists: %w", published.Name, errChanged)
 		}
 	}
 	signer, err := newAuthority(ctx, w, c, side)
-	return resources.Authority{Signer: signer, Rotation: resources.CARotation(w.cluster)}, err
+	return certs.Authority{Signer: signer, Rotation: certs.CARotation(w.cluster)}, err
 }
 
 // replaced returns an authority created from scratch. Invariant: a recovery is in progress, and its rule has verified
 // that no remaining Pod trusts the previous authority.
-func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
+func replaced(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.Authority, error) {
 	r := c.Underway()
 	if r == nil {
-		return resources.Authority{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
+		return certs.Authority{}, fmt.Errorf("no recovery is in progress: %w", errChanged)
 	}
 	signer, err := newAuthority(ctx, w, c, side)
-	return resources.Authority{Signer: signer, Rotation: resources.CARotation(w.cluster), Recovery: r.ID()}, err
+	return certs.Authority{Signer: signer, Rotation: certs.CARotation(w.cluster), Recovery: r.ID()}, err
 }
 
 // bundleOf is the hash of the CAs that the recorded authority trusts; empty when it cannot be read.
 func bundleOf(s *corev1.Secret) string {
-	a, err := resources.ParseAuthority(s)
+	a, err := certs.ParseAuthority(s)
 	if err != nil {
 		return ""
 	}
@@ -106,7 +107,7 @@ func (w *writer) ownSecret(ctx context.Context, name string) (*corev1.Secret, er
 		return nil, nil //nolint:nilnil // no Secret is an answer
 	case err != nil:
 		return nil, fmt.Errorf("read Secret %s: %w", name, err)
-	case seen.Labels[resources.LabelCluster] != w.cluster.Name, owner != nil && owner.UID != w.cluster.UID:
+	case seen.Labels[metadata.LabelCluster] != w.cluster.Name, owner != nil && owner.UID != w.cluster.UID:
 		return nil, belongsToOther("Secret " + name)
 	case seen.DeletionTimestamp != nil:
 		return nil, awaitEnd(&seen)
@@ -126,7 +127,7 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 	if seen.Type != desired.Type {
 		return w.remove(ctx, seen)
 	}
-	resources.Inherit(seen, w.cluster) // takes off what the spec no longer has
+	metadata.Inherit(seen, w.cluster) // takes off what the spec no longer has
 	desired.UID, desired.ResourceVersion = seen.UID, seen.ResourceVersion
 	desired.Labels = merged(seen.Labels, desired.Labels)
 	desired.Annotations = merged(seen.Annotations, desired.Annotations)
@@ -138,7 +139,7 @@ func (w *writer) putSecret(ctx context.Context, seen, desired *corev1.Secret) er
 func newAuthority(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (pki.Pair, error) {
 	if c.TLS.Managed {
 		name := w.cluster.Name + " " + string(side)
-		ca, err := pki.NewCA(name, c.Now, resources.CALifetime(w.cluster))
+		ca, err := pki.NewCA(name, c.Now, certs.CALifetime(w.cluster))
 		if err != nil {
 			return ca, fmt.Errorf("create a CA: %w", err)
 		}
@@ -154,11 +155,11 @@ func newAuthority(ctx context.Context, w *writer, c *state.Cluster, side state.S
 
 func readSource(ctx context.Context, w *writer, name state.CertificateName) (pki.Pair, pki.Bundle, error) {
 	var s corev1.Secret
-	source := resources.SourceSecretName(w.cluster, name)
+	source := certs.SourceSecretName(w.cluster, name)
 	if err := w.live.Get(ctx, clientKey(w.cluster.Namespace, source), &s); err != nil {
 		return pki.Pair{}, pki.Bundle{}, fmt.Errorf("read Secret %s: %w", source, err)
 	}
-	pair, _, bundle, err := resources.CertificateIn(&s)
+	pair, _, bundle, err := certs.CertificateIn(&s)
 	if err != nil {
 		return pair, bundle, fmt.Errorf("the Secret %s %w", source, err)
 	}
@@ -168,11 +169,11 @@ func readSource(ctx context.Context, w *writer, name state.CertificateName) (pki
 // rotated is the next step of a rotation, from the authority as it is recorded now.
 func rotated(
 	ctx context.Context, w *writer, c *state.Cluster, s plan.SetAuthority, seen *corev1.Secret,
-) (resources.Authority, error) {
+) (certs.Authority, error) {
 	if seen == nil {
-		return resources.Authority{}, fmt.Errorf("the %s CA no longer exists: %w", s.Side, errChanged)
+		return certs.Authority{}, fmt.Errorf("the %s CA no longer exists: %w", s.Side, errChanged)
 	}
-	now, err := resources.ReadAuthority(seen)
+	now, err := certs.ReadAuthority(seen)
 	if err != nil {
 		return now, fmt.Errorf("the %s CA: %s: %w", s.Side, err.Error(), errChanged)
 	}
@@ -182,7 +183,7 @@ func rotated(
 	switch s.Change {
 	case plan.BeginRotation:
 		now.Next, err = newAuthority(ctx, w, c, s.Side)
-		now.Rotation = resources.CARotation(w.cluster)
+		now.Rotation = certs.CARotation(w.cluster)
 		return now, err
 	case plan.SwitchAuthority:
 		former, err := pki.ParseBundle(now.Signer.Cert)
@@ -201,8 +202,8 @@ func rotated(
 
 // restored recreates the record of a lost authority from what the Pods trust and what is published. The previous CA
 // remains the signer, although its key is lost, and a new CA is next.
-func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (resources.Authority, error) {
-	var now resources.Authority
+func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side) (certs.Authority, error) {
+	var now certs.Authority
 	trusted, err := trustedNow(ctx, w, c, side)
 	if err != nil {
 		return now, err
@@ -213,7 +214,7 @@ func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 	}
 	signer := pki.NewBundle(trusted.Certificates()[0])
 	published := &corev1.Secret{}
-	err = w.live.Get(ctx, clientKey(w.cluster.Namespace, resources.CertificateSecretName(w.cluster.Name, name)), published)
+	err = w.live.Get(ctx, clientKey(w.cluster.Namespace, certs.CertificateSecretName(w.cluster.Name, name)), published)
 	if client.IgnoreNotFound(err) != nil {
 		return now, fmt.Errorf("read the %s certificate: %w", name, err)
 	}
@@ -230,7 +231,7 @@ func restored(ctx context.Context, w *writer, c *state.Cluster, side state.Side)
 		}
 	}
 	now.Signer.Cert = signer.PEM()
-	now.Rotation = resources.CARotation(w.cluster)
+	now.Rotation = certs.CARotation(w.cluster)
 	now.Next, err = newAuthority(ctx, w, c, side)
 	if bytes.Equal(now.Next.Cert, now.Signer.Cert) {
 		now.Next = pki.Pair{} // the source still has the one that signed
@@ -248,7 +249,7 @@ func trustedNow(ctx context.Context, w *writer, c *state.Cluster, side state.Sid
 		if err := w.Get(ctx, clientKey(w.cluster.Namespace, p.Trust), &cm); err != nil {
 			return trusted, fmt.Errorf("read ConfigMap %s: %w", p.Trust, err)
 		}
-		peer, clients, err := resources.ReadTrust(w.cluster.Name, &cm)
+		peer, clients, err := certs.ReadTrust(w.cluster.Name, &cm)
 		if err != nil {
 			return trusted, fmt.Errorf("ConfigMap %s: %s: %w", p.Trust, err.Error(), errChanged)
 		}
@@ -268,7 +269,7 @@ func trustedNow(ctx context.Context, w *writer, c *state.Cluster, side state.Sid
 		if err != nil || s == nil {
 			return trusted, fmt.Errorf("the %s certificate: %w", name, errors.Join(err, errChanged))
 		}
-		pair, _, bundle, err := resources.CertificateIn(s)
+		pair, _, bundle, err := certs.CertificateIn(s)
 		if err != nil {
 			return trusted, fmt.Errorf("the Secret of the %s certificate %s: %w", name, err.Error(), errChanged)
 		}

@@ -13,7 +13,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -35,7 +36,7 @@ func TestCreateCA_Managed(t *testing.T) {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSManaged, func(c *v1alpha1.EtcdCluster) {
 			c.Spec.TLS.CALifetime, c.Spec.TLS.CARotation = &metav1.Duration{Duration: time.Hour}, new("2026")
 		}), now)
-		name := resources.AuthorityName("demo", side)
+		name := certs.AuthorityName("demo", side)
 		w := newWorld(t, kept, kubetest.Without(peerCA, "demo-client-ca"), unpublished())
 		if err := w.do(w.observe(), change(side, plan.CreateAuthority)); err != nil {
 			t.Fatal(err)
@@ -50,7 +51,7 @@ func TestCreateCA_Managed(t *testing.T) {
 			t.Errorf("the %s CA is recorded as since %s, rotation %q", side, a.Since, a.Rotation)
 		}
 		s := w.secret(name)
-		if s.Labels[resources.LabelCluster] != "demo" || !metav1.IsControlledBy(s, kept.Cluster) {
+		if s.Labels[metadata.LabelCluster] != "demo" || !metav1.IsControlledBy(s, kept.Cluster) {
 			t.Errorf("its Secret has the labels %v and the owners %v", s.Labels, s.OwnerReferences)
 		}
 	}
@@ -60,7 +61,7 @@ func TestCreateCA_ExternalHasNoKey(t *testing.T) {
 	for _, mode := range []v1alpha1.TLSMode{v1alpha1.TLSCertManager, v1alpha1.TLSSecrets} {
 		for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(mode), now)
-			w := newWorld(t, kept, kubetest.Without(resources.AuthorityName("demo", side)), unpublished())
+			w := newWorld(t, kept, kubetest.Without(certs.AuthorityName("demo", side)), unpublished())
 			if err := w.do(w.observe(), change(side, plan.CreateAuthority)); err != nil {
 				t.Fatal(err)
 			}
@@ -88,7 +89,7 @@ func TestSetCA_KeepsExistingSecret(t *testing.T) {
 		"owned by another controller": {somebodyElses, conflict},
 		"unrelated to the operator":   {unlabelled, conflict},
 		"owned by another cluster": {
-			func(s *corev1.Secret) { s.Labels[resources.LabelCluster] = "other" }, conflict,
+			func(s *corev1.Secret) { s.Labels[metadata.LabelCluster] = "other" }, conflict,
 		},
 		"about to be deleted": {beingDeleted, waits},
 		"intact, created by another operator since the observation": {func(*corev1.Secret) {}, observeAgain},

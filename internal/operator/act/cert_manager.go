@@ -18,7 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -66,7 +67,7 @@ func (e *Executor) requestCertificates(ctx context.Context, w *writer, c *state.
 // requestCertificate reads the object live, because the operator does not watch kinds that may not be installed.
 func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName) error {
 	cert := c.TLS.Certificates[name]
-	desired := resources.CertManagerCertificate(w.cluster, name, cert.Wanted)
+	desired := certs.CertManagerCertificate(w.cluster, name, cert.Wanted)
 	seen := &unstructured.Unstructured{}
 	seen.SetGroupVersionKind(desired.GroupVersionKind())
 	err := w.live.Get(ctx, client.ObjectKeyFromObject(desired), seen)
@@ -84,12 +85,12 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 		return ownIssued(ctx, w, desired)
 	case err != nil:
 		return fmt.Errorf("read %s: %w", describe(desired), err)
-	case seen.GetLabels()[resources.LabelCluster] != w.cluster.Name,
+	case seen.GetLabels()[metadata.LabelCluster] != w.cluster.Name,
 		metav1.GetControllerOf(seen) != nil && !metav1.IsControlledBy(seen, w.cluster):
 		return belongsToOther(describe(desired))
 	}
-	cert.Wanted.Lifetime = resources.IssuedLifetime(cert, seen, c.Now)
-	if err := changeRequest(ctx, w, seen, resources.CertManagerCertificate(w.cluster, name, cert.Wanted)); err != nil {
+	cert.Wanted.Lifetime = certs.IssuedLifetime(cert, seen, c.Now)
+	if err := changeRequest(ctx, w, seen, certs.CertManagerCertificate(w.cluster, name, cert.Wanted)); err != nil {
 		return err
 	}
 	return ownIssued(ctx, w, seen)
@@ -97,7 +98,7 @@ func requestCertificate(ctx context.Context, w *writer, c *state.Cluster, name s
 
 // changeRequest writes only what differs: cert-manager fills in defaults.
 func changeRequest(ctx context.Context, w *writer, seen, desired *unstructured.Unstructured) error {
-	if metav1.IsControlledBy(seen, w.cluster) && sameNames(desired, seen) && resources.Inherits(seen, w.cluster) &&
+	if metav1.IsControlledBy(seen, w.cluster) && sameNames(desired, seen) && metadata.Inherits(seen, w.cluster) &&
 		equality.Semantic.DeepDerivative(desired.Object["spec"], seen.Object["spec"]) {
 		return nil
 	}
@@ -107,7 +108,7 @@ func changeRequest(ctx context.Context, w *writer, seen, desired *unstructured.U
 	before := seen.DeepCopy()
 	seen.Object["spec"] = desired.Object["spec"]
 	seen.SetOwnerReferences(desired.GetOwnerReferences())
-	resources.Inherit(seen, w.cluster)
+	metadata.Inherit(seen, w.cluster)
 	seen.SetLabels(merged(seen.GetLabels(), desired.GetLabels()))
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	if err := w.Patch(ctx, seen, patch); err != nil {

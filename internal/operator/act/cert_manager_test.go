@@ -19,7 +19,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -75,7 +75,7 @@ func TestRequestCertificates_Idempotent(t *testing.T) {
 		if !metav1.IsControlledBy(got, w.kept.Cluster) {
 			t.Errorf("the owners of %s are %v", got.GetName(), got.GetOwnerReferences())
 		}
-		want := resources.CertManagerCertificate(w.kept.Cluster, name, resources.CertificateRequest(w.kept.Cluster, name, nil, 0))
+		want := certs.CertManagerCertificate(w.kept.Cluster, name, certs.CertificateRequest(w.kept.Cluster, name, nil, 0))
 		if diff := cmp.Diff(want.Object["spec"], got.Object["spec"]); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", got.GetName(), diff)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -52,7 +52,7 @@ func TestCertManager_ReissuesBeforeIntermediateExpires(t *testing.T) {
 			t.Fatalf("day %d: the trust bundle is %q, was %q", days, seen.TLS.Trust, trust)
 		}
 		for _, name := range state.CertificateNames() {
-			s := w.secret(resources.CertificateSecretName("demo", name))
+			s := w.secret(certs.CertificateSecretName("demo", name))
 			bundle, err := pki.ParseBundle(s.Data["ca.crt"])
 			if err == nil {
 				err = bundle.Verify(s.Data[corev1.TLSCertKey], x509.ExtKeyUsageClientAuth, issuer.now.Add(day))
@@ -109,11 +109,11 @@ func (i *companyIssuer) work() {
 	for _, name := range state.CertificateNames() {
 		request := i.request("demo-" + string(name))
 		lifetime, _, _ := unstructured.NestedString(request.Object, "spec", "duration")
-		s := resources.SourceSecretName(i.kept.Cluster, name)
+		s := certs.SourceSecretName(i.kept.Cluster, name)
 		if i.asked[s] == lifetime && !i.due(s, request) {
 			continue
 		}
-		i.issue(s, request, resources.CertificateRequest(i.kept.Cluster, name, nil, 0))
+		i.issue(s, request, certs.CertificateRequest(i.kept.Cluster, name, nil, 0))
 		i.asked[s] = lifetime
 	}
 }

@@ -12,7 +12,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -27,7 +29,7 @@ func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s plan
 	if bundle.Hash() != c.TLS.Authority(s.Name.Side()).Bundle {
 		return fmt.Errorf("the %s CA: %w", s.Name.Side(), errChanged)
 	}
-	seen, err := w.ownSecret(ctx, resources.CertificateSecretName(w.cluster.Name, s.Name))
+	seen, err := w.ownSecret(ctx, certs.CertificateSecretName(w.cluster.Name, s.Name))
 	if err != nil {
 		return err
 	}
@@ -38,12 +40,12 @@ func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s plan
 	case seen == nil:
 		err = fmt.Errorf("the %s certificate no longer exists: %w", s.Name, errChanged)
 	default:
-		pair, _, _, err = resources.CertificateIn(seen)
+		pair, _, _, err = certs.CertificateIn(seen)
 	}
 	if err != nil {
 		return err
 	}
-	desired := resources.CertificateSecret(w.cluster, s.Name, pair, bundle, since(c, seen, pair, bundle))
+	desired := certs.CertificateSecret(w.cluster, s.Name, pair, bundle, since(c, seen, pair, bundle))
 	return w.putSecret(ctx, seen, desired)
 }
 
@@ -52,8 +54,8 @@ func since(c *state.Cluster, seen *corev1.Secret, pair pki.Pair, bundle pki.Bund
 	if seen == nil {
 		return c.Now
 	}
-	before, _, trusted, err := resources.CertificateIn(seen)
-	at, recorded := resources.PublishedSince(seen)
+	before, _, trusted, err := certs.CertificateIn(seen)
+	at, recorded := certs.PublishedSince(seen)
 	if err != nil || !recorded || trusted.Hash() != bundle.Hash() || !sameIssuer(bundle, before, pair) {
 		return c.Now
 	}
@@ -65,15 +67,15 @@ func sameIssuer(bundle pki.Bundle, a, b pki.Pair) bool {
 	return first != nil && second != nil && first.Equal(second)
 }
 
-func readAuthority(ctx context.Context, w *writer, side state.Side) (resources.Authority, pki.Bundle, error) {
-	s, err := w.ownSecret(ctx, resources.AuthorityName(w.cluster.Name, side))
+func readAuthority(ctx context.Context, w *writer, side state.Side) (certs.Authority, pki.Bundle, error) {
+	s, err := w.ownSecret(ctx, certs.AuthorityName(w.cluster.Name, side))
 	switch {
 	case err != nil:
-		return resources.Authority{}, pki.Bundle{}, err
+		return certs.Authority{}, pki.Bundle{}, err
 	case s == nil:
-		return resources.Authority{}, pki.Bundle{}, fmt.Errorf("the %s CA no longer exists: %w", side, errChanged)
+		return certs.Authority{}, pki.Bundle{}, fmt.Errorf("the %s CA no longer exists: %w", side, errChanged)
 	}
-	a, err := resources.ReadAuthority(s)
+	a, err := certs.ReadAuthority(s)
 	if err != nil {
 		return a, pki.Bundle{}, fmt.Errorf("the %s CA: %s: %w", side, err.Error(), errChanged)
 	}
@@ -83,7 +85,7 @@ func readAuthority(ctx context.Context, w *writer, side state.Side) (resources.A
 
 // renewed returns a new certificate. One from a source must be issued by the CA that all parties trust.
 func renewed(
-	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a resources.Authority,
+	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a certs.Authority,
 ) (pki.Pair, error) {
 	if c.TLS.Certificates[name].Source == nil {
 		if last, known := w.observer.LastPublished(c, name); known && len(a.Signer.Key) == 0 {
@@ -115,7 +117,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.Publi
 	if err != nil {
 		return err
 	}
-	cm := resources.Trust(w.cluster, peer, clients, c.TLS.AnyPeerName)
+	cm := certs.Trust(w.cluster, peer, clients, c.TLS.AnyPeerName)
 	if cm.Name != s.Name {
 		return fmt.Errorf("the members' trust bundle: %w", errChanged)
 	}
@@ -128,14 +130,14 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.Publi
 		return fmt.Errorf("read ConfigMap %s: %w", cm.Name, err)
 	}
 	owner := metav1.GetControllerOf(seen)
-	if seen.Labels[resources.LabelCluster] != w.cluster.Name || owner != nil && owner.UID != w.cluster.UID {
+	if seen.Labels[metadata.LabelCluster] != w.cluster.Name || owner != nil && owner.UID != w.cluster.UID {
 		return belongsToOther("ConfigMap " + cm.Name)
 	}
 	if seen.DeletionTimestamp != nil {
 		return awaitEnd(seen)
 	}
-	_, damage := resources.ParseTrust(w.cluster.Name, seen)
-	if damage == nil && seen.Labels[resources.ComponentLabel] == resources.ComponentTrust {
+	_, damage := certs.ParseTrust(w.cluster.Name, seen)
+	if damage == nil && seen.Labels[metadata.ComponentLabel] == metadata.ComponentTrust {
 		return err // another operator published it since it was observed
 	}
 	// Its content or label does not match its name. It is immutable, so it cannot be repaired in place.
@@ -147,11 +149,11 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.Publi
 func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.PruneTrust) error {
 	var pods corev1.PodList
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
-		client.MatchingLabels{resources.LabelCluster: w.cluster.Name}); err != nil {
+		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {
 		return fmt.Errorf("list the Pods: %w", err)
 	}
 	for _, name := range s.Names {
-		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return resources.MountedTrust(&p) == name }) {
+		if slices.ContainsFunc(pods.Items, func(p corev1.Pod) bool { return member.MountedTrust(&p) == name }) {
 			return fmt.Errorf("ConfigMap %s is mounted: %w", name, errChanged)
 		}
 		cm := &corev1.ConfigMap{}

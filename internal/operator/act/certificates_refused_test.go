@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -59,7 +59,7 @@ func TestPublishCertificate_Refused(t *testing.T) {
 			return w.api.Create(w.t.Context(), s)
 		}
 	}
-	authority := func(change func(*world, *resources.Authority)) func(*world) error {
+	authority := func(change func(*world, *certs.Authority)) func(*world) error {
 		return func(w *world) error {
 			a := w.kept.Authorities[state.ClientSide]
 			change(w, &a)
@@ -106,18 +106,18 @@ func TestPublishCertificate_Refused(t *testing.T) {
 			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA: key tls.crt: private key",
 		},
 		"a rotation began meanwhile": {
-			authority(func(w *world, a *resources.Authority) { a.Next = pkitest.CA(w.t, "next", now) }),
+			authority(func(w *world, a *certs.Authority) { a.Next = pkitest.CA(w.t, "next", now) }),
 			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA",
 		},
 		"the CA key was lost meanwhile, and the last certificate is not cached": {
-			authority(func(w *world, a *resources.Authority) {
+			authority(func(w *world, a *certs.Authority) {
 				a.Signer.Key = nil
 				w.operator.Observer.Forget("shop/demo")
 			}),
 			[]plan.PublishCertificate{renewal}, failed, "issue the server certificate: CA: private key",
 		},
 		"the CA has expired": {
-			authority(func(w *world, a *resources.Authority) {
+			authority(func(w *world, a *certs.Authority) {
 				expired, err := pki.NewCA("expired", now.Add(-2*time.Hour), time.Hour)
 				if err != nil {
 					w.t.Fatal(err)

@@ -13,7 +13,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -29,7 +30,7 @@ var (
 // publishedIn returns the contents of a Secret, which must be intact.
 func (w *world) publishedIn(name string) (pki.Pair, pki.Bundle) {
 	w.t.Helper()
-	pair, _, bundle, err := resources.CertificateIn(w.secret(name))
+	pair, _, bundle, err := certs.CertificateIn(w.secret(name))
 	if err != nil {
 		w.t.Fatalf("Secret %s: %v", name, err)
 	}
@@ -38,7 +39,7 @@ func (w *world) publishedIn(name string) (pki.Pair, pki.Bundle) {
 
 func TestPublishCertificate_Issues(t *testing.T) {
 	for _, name := range state.CertificateNames() {
-		secret := resources.CertificateSecretName("demo", name)
+		secret := certs.CertificateSecretName("demo", name)
 		for what, change := range map[string]func(client.Object) client.Object{
 			"when there is none":              kubetest.Without(secret),
 			"when it is damaged":              kubetest.Changing(secret, garbage("tls.key")),
@@ -98,7 +99,7 @@ func TestPublishCertificate_UpdatesOnlyCABundle(t *testing.T) {
 func TestPublishCertificate_NewCASignsAfterSwitch(t *testing.T) {
 	kept := managed(t)
 	former, signer := kept.CAs[state.ClientSide], pkitest.CA(t, "new", now)
-	kept.Authorities[state.ClientSide] = resources.Authority{
+	kept.Authorities[state.ClientSide] = certs.Authority{
 		Signer: signer, Previous: pkitest.Bundle(t, former), Since: now,
 	}
 	w := newWorld(t, kept)
@@ -140,7 +141,7 @@ func TestPublishCertificate_PublishedSince(t *testing.T) {
 	}
 	next := pkitest.CA(t, "next", now)
 	for name, tc := range map[string]struct {
-		rotating func(signer pki.Pair) resources.Authority
+		rotating func(signer pki.Pair) certs.Authority
 		change   func(*corev1.Secret)
 		step     plan.PublishCertificate
 		want     time.Time
@@ -154,14 +155,14 @@ func TestPublishCertificate_PublishedSince(t *testing.T) {
 			change: func(s *corev1.Secret) { recorded(s); garbage("tls.key")(s) }, step: renewal, want: now,
 		},
 		"the next CA is added": {
-			rotating: func(signer pki.Pair) resources.Authority {
-				return resources.Authority{Signer: signer, Next: next, Since: now}
+			rotating: func(signer pki.Pair) certs.Authority {
+				return certs.Authority{Signer: signer, Next: next, Since: now}
 			},
 			change: recorded, step: republication, want: now,
 		},
 		"the next CA signs": {
-			rotating: func(signer pki.Pair) resources.Authority {
-				return resources.Authority{Signer: next, Previous: pkitest.Bundle(t, signer), Since: now}
+			rotating: func(signer pki.Pair) certs.Authority {
+				return certs.Authority{Signer: next, Previous: pkitest.Bundle(t, signer), Since: now}
 			},
 			change: func(s *corev1.Secret) {
 				recorded(s)
@@ -183,7 +184,7 @@ func TestPublishCertificate_PublishedSince(t *testing.T) {
 			if err := w.do(w.observe(), tc.step); err != nil {
 				t.Fatal(err)
 			}
-			got, recorded := resources.PublishedSince(w.secret(serverTLS))
+			got, recorded := certs.PublishedSince(w.secret(serverTLS))
 			if !recorded || !got.Equal(tc.want) {
 				t.Errorf("PublishedSince returns %s, %t; want %s", got, recorded, tc.want)
 			}
@@ -201,7 +202,7 @@ func TestPublishCertificate_RepublishesLastWithoutCAKey(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	kept.Authorities[state.ClientSide] = resources.Authority{
+	kept.Authorities[state.ClientSide] = certs.Authority{
 		Signer: pki.Pair{Cert: kept.CAs[state.ClientSide].Cert}, Next: pkitest.CA(t, "next", now), Since: now,
 	}
 	w.create(kept.Authority(state.ClientSide))
@@ -232,13 +233,13 @@ func TestPublishCertificate_RecreatesSecretOfWrongType(t *testing.T) {
 func TestPublishCertificate_KeepsForeignMetadata(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Changing(serverTLS, func(s *corev1.Secret) {
 		s.Labels["team"], s.Annotations = "a", map[string]string{"note": "b"}
-		delete(s.Labels, resources.ComponentLabel)
+		delete(s.Labels, metadata.ComponentLabel)
 	}))
 	if err := w.do(w.observe(), renewal); err != nil {
 		t.Fatal(err)
 	}
 	s := w.secret(serverTLS)
-	if s.Labels["team"] != "a" || s.Annotations["note"] != "b" || s.Labels[resources.ComponentLabel] != resources.ComponentCertificate {
+	if s.Labels["team"] != "a" || s.Annotations["note"] != "b" || s.Labels[metadata.ComponentLabel] != metadata.ComponentCertificate {
 		t.Errorf("labels %v, annotations %v", s.Labels, s.Annotations)
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -21,7 +22,7 @@ import (
 func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
 	switch s := step.(type) {
 	case plan.ApplyPodMetadata:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.ChangeMetadata(p, w.cluster) })
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
 	case plan.PatchPod:
 		return patchPod(ctx, w, c, s)
 	case plan.RestartLearner:
@@ -36,11 +37,11 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.S
 // patchPod changes the image of exactly the Pod that was observed live, in the state in which it was observed. The new
 // version is recorded on the volume first, so a Pod that is created in between runs it as well.
 func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod) error {
-	if s.Image != resources.Image(c, s.Version) {
+	if s.Image != member.Image(c, s.Version) {
 		return fmt.Errorf("the image: %w", errChanged)
 	}
 	if s.Volume != "" {
-		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordVersion(v, s.Version) })
+		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
 		if err != nil {
 			return err
 		}
@@ -52,7 +53,7 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 	if pod.ResourceVersion != podVersion(c, s.PodUID) {
 		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
 	}
-	return changeImage(ctx, w, pod, func(p *corev1.Pod) { resources.ChangeImage(p, c, s.Version) })
+	return changeImage(ctx, w, pod, func(p *corev1.Pod) { member.ChangeImage(p, c, s.Version) })
 }
 
 // restartLearner only saves time, so it is no failure if admission denies or undoes the change in a dry run. The Pod
@@ -63,16 +64,16 @@ func restartLearner(ctx context.Context, w *writer, s plan.RestartLearner) error
 	if err != nil {
 		return err
 	}
-	if p, err := resources.ParsePod(w.cluster.Name, pod); err != nil || p.Voter || p.ImageAlias != s.Image {
+	if p, err := member.ParsePod(w.cluster.Name, pod); err != nil || p.Voter || p.ImageAlias != s.Image {
 		return fmt.Errorf("pod %s: %w", s.Member, errChanged)
 	}
-	restart, tried := func(p *corev1.Pod) { resources.RestartWithAlias(p, s.Image) }, pod.DeepCopy()
+	restart, tried := func(p *corev1.Pod) { member.RestartWithAlias(p, s.Image) }, pod.DeepCopy()
 	restart(tried)
 	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
-	if err == nil && resources.HasImage(tried, s.Image) {
+	if err == nil && member.HasImage(tried, s.Image) {
 		return changeImage(ctx, w, pod, restart)
 	}
-	refuse := func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) }
+	refuse := func(p *corev1.Pod) { member.RefuseImage(p, s.Image) }
 	return cmp.Or(changePod(ctx, w, s.Member, s.PodUID, refuse),
 		fmt.Errorf("admission does not accept the image %s: %w", s.Image, errChanged))
 }
@@ -85,11 +86,11 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 		return fmt.Errorf("change the image of Pod %s: %w", pod.Name, err)
 	}
 	w.expect.Wrote(w.key(), pod)
-	if !resources.KeepsImage(before, pod) {
+	if !member.KeepsImage(before, pod) {
 		return nil
 	}
 	before = pod.DeepCopy() // as the API server answered: the cache does not show it yet
-	resources.ForgetPatchedContainer(pod)
+	member.ForgetPatchedContainer(pod)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("change Pod %s, whose image a webhook left unchanged: %w", pod.Name, err)
 	}
@@ -105,19 +106,19 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePo
 	if err != nil {
 		return err
 	}
-	template := resources.Applied(w.cluster, pod.Annotations[resources.AnnotationVersion])
-	if resources.TemplateHash(template) != s.Template {
+	template := member.Applied(w.cluster, pod.Annotations[metadata.AnnotationVersion])
+	if member.TemplateHash(template) != s.Template {
 		return fmt.Errorf("the template of Pod %s: %w", s.Member, errChanged)
 	}
 	before := pod.DeepCopy()
-	resources.ChangeResources(pod, w.cluster)
+	member.ChangeResources(pod, w.cluster)
 	patch := client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})
 	err = w.SubResource("resize").Patch(ctx, pod, patch)
 	switch {
 	case refusedForGood(err), err != nil && refusesPod(err) && acceptsNewPod(ctx, w, c, s.Member, ""):
 		nodeTooSmall := apierrors.HasStatusCause(err, causeNodeCapacity) || apierrors.IsNotFound(err) && lacksRoom(c, s)
 		if err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
-			resources.RefuseResize(p, w.cluster, nodeTooSmall)
+			member.RefuseResize(p, w.cluster, nodeTooSmall)
 		}); err != nil {
 			return err
 		}
@@ -127,7 +128,7 @@ func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePo
 	}
 	w.expect.Wrote(w.key(), pod)
 	before = pod.DeepCopy()
-	resources.RecordResources(pod, w.cluster)
+	member.RecordResources(pod, w.cluster)
 	if err := w.Patch(ctx, pod, client.MergeFromWithOptions(before, client.MergeFromWithOptimisticLock{})); err != nil {
 		return fmt.Errorf("record the resources of Pod %s: %w", s.Member, err)
 	}
@@ -154,7 +155,7 @@ func refusedForGood(err error) bool {
 func lacksRoom(c *state.Cluster, s plan.ResizePod) bool {
 	return c.Nodes != nil && slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		p := m.Pod
-		return p != nil && p.UID == s.PodUID && !p.Resize.Room && resources.Edited(c.Object, p.Version, p.Applied).More
+		return p != nil && p.UID == s.PodUID && !p.Resize.Room && member.Edited(c.Object, p.Version, p.Applied).More
 	})
 }
 

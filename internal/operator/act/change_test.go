@@ -14,7 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -25,10 +27,10 @@ func memberWorld(t *testing.T) *world {
 	t.Helper()
 	kept := managed(t)
 	c := kept.Cluster
-	latch := resources.NewLatch(c, 1, "token-1", 3, statetest.Version)
-	latch.Launched = []uint64{resources.LatchMembers(c, latch)[0].MemberID}
-	pod, claim := podOf(c, 0, kept.Trust().Name), resources.Volume(c, resources.LatchMembers(c, latch)[0])
-	return newWorld(t, kept).create(pod, claim, resources.Latch(c, latch))
+	latch := records.NewLatch(c, 1, "token-1", 3, statetest.Version)
+	latch.Launched = []uint64{records.LatchMembers(c, latch)[0].MemberID}
+	pod, claim := podOf(c, 0, kept.Trust().Name), member.Volume(c, records.LatchMembers(c, latch)[0])
+	return newWorld(t, kept).create(pod, claim, records.Latch(c, latch))
 }
 
 func (w *world) pod() *corev1.Pod {
@@ -47,7 +49,7 @@ func (w *world) recordedVersion(c *state.Cluster) string {
 	if err := w.api.Get(w.t.Context(), key, &claim); err != nil {
 		w.t.Fatal(err)
 	}
-	return claim.Annotations[resources.AnnotationVersion]
+	return claim.Annotations[metadata.AnnotationVersion]
 }
 
 func (w *world) patch(c *state.Cluster, version string) error {
@@ -55,7 +57,7 @@ func (w *world) patch(c *state.Cluster, version string) error {
 	return patchPod(w.t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
 		plan.PatchPod{
 			Member: "demo-0", PodUID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: version,
-			Image: resources.Image(c, version),
+			Image: member.Image(c, version),
 		})
 }
 
@@ -70,8 +72,8 @@ func TestPatchPod_RecordsVersionOnVolumeFirst(t *testing.T) {
 		t.Errorf("the volume records %s", got)
 	}
 	pod := w.pod()
-	if image := pod.Spec.Containers[0].Image; image != resources.DefaultImageRepository+":v3.7.3" ||
-		pod.Annotations[resources.AnnotationVersion] != "3.7.3" {
+	if image := pod.Spec.Containers[0].Image; image != member.DefaultImageRepository+":v3.7.3" ||
+		pod.Annotations[metadata.AnnotationVersion] != "3.7.3" {
 		t.Errorf("the Pod has image %s and records %v", image, pod.Annotations)
 	}
 }
@@ -85,7 +87,7 @@ func TestPatchPod_PodChangedSinceObservation(t *testing.T) {
 		t.Fatal(err)
 	}
 	observeAgain.check(t, w.patch(c, "3.7.3"))
-	if image := w.pod().Spec.Containers[0].Image; image != resources.DefaultImageRepository+":v"+statetest.Version {
+	if image := w.pod().Spec.Containers[0].Image; image != member.DefaultImageRepository+":v"+statetest.Version {
 		t.Errorf("the image is %s", image)
 	}
 }
@@ -124,7 +126,7 @@ func resizing(c *state.Cluster) (*state.Cluster, plan.Step) {
 	}}}
 	return c, plan.ResizePod{
 		Member: "demo-0", PodUID: "uid-demo-0",
-		Template: resources.TemplateHash(resources.Applied(c.Object, statetest.Version)),
+		Template: member.TemplateHash(member.Applied(c.Object, statetest.Version)),
 	}
 }
 
@@ -139,8 +141,8 @@ func TestResizePod_ResizesThenRecords(t *testing.T) {
 	if got := pod.Spec.Containers[0].Resources.Requests.Cpu().String(); got != "2" {
 		t.Errorf("the cpu is %s", got)
 	}
-	if d := resources.Compare(pod.Annotations[resources.AnnotationApplied],
-		resources.Applied(c.Object, statetest.Version)); !d.None() {
+	if d := member.Compare(pod.Annotations[metadata.AnnotationApplied],
+		member.Applied(c.Object, statetest.Version)); !d.None() {
 		t.Errorf("the record still differs: %+v", d)
 	}
 }
@@ -177,9 +179,9 @@ func TestResizePod_RecordsPermanentRefusal(t *testing.T) {
 			tc.want.check(t, w.do(c, step))
 			want := ""
 			if tc.refused {
-				want = resources.TemplateHash(resources.Applied(c.Object, statetest.Version)) + tc.recorded
+				want = member.TemplateHash(member.Applied(c.Object, statetest.Version)) + tc.recorded
 			}
-			if got := w.pod().Annotations[resources.AnnotationResizeRefused]; got != want {
+			if got := w.pod().Annotations[metadata.AnnotationResizeRefused]; got != want {
 				t.Errorf("the Pod records %q, want %q", got, want)
 			}
 		})
@@ -200,7 +202,7 @@ func TestResizePod_TooLargeWithoutSubresource(t *testing.T) {
 			return nil
 		}
 		observeAgain.check(t, w.do(c, step))
-		got, err := resources.ParsePod(c.Object.Name, w.pod())
+		got, err := member.ParsePod(c.Object.Name, w.pod())
 		if err != nil || got.Resize.Refused == "" || got.Resize.TooLarge == room {
 			t.Errorf("a node has room: %t. The Pod records %+v (%v)", room, got.Resize, err)
 		}
@@ -276,10 +278,10 @@ func TestPatchPod_WebhookRevertsImage(t *testing.T) {
 		t.Fatal(err)
 	}
 	pod = w.pod()
-	if got := pod.Annotations[resources.AnnotationPatchedContainer]; got != "" {
+	if got := pod.Annotations[metadata.AnnotationPatchedContainer]; got != "" {
 		t.Errorf("the operator waits for %s to exit, but the kubelet will not restart it", got)
 	}
-	if applied := pod.Annotations[resources.AnnotationApplied]; !strings.Contains(applied, "mirror.example/etcd") {
+	if applied := pod.Annotations[metadata.AnnotationApplied]; !strings.Contains(applied, "mirror.example/etcd") {
 		t.Errorf("the Pod would be patched forever, because it records %s", applied)
 	}
 }

@@ -10,7 +10,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -21,13 +23,13 @@ func applyDisruptionBudget(
 ) error {
 	seen := &policyv1.PodDisruptionBudget{}
 	if s.MinAvailable == 0 {
-		return w.removeOwn(ctx, resources.DisruptionBudgetName(w.cluster.Name), seen)
+		return w.removeOwn(ctx, metadata.DisruptionBudgetName(w.cluster.Name), seen)
 	}
 	minAvailable, err := w.minAvailable(ctx, c, s.MinAvailable)
 	if err != nil {
 		return err
 	}
-	d := resources.DisruptionBudget(w.cluster, minAvailable)
+	d := network.DisruptionBudget(w.cluster, minAvailable)
 	return w.apply(ctx, kept{
 		desired: d, seen: seen,
 		same: func() bool { return equality.Semantic.DeepEqual(d.Spec, seen.Spec) },
@@ -39,7 +41,7 @@ func applyDisruptionBudget(
 // read live: an eviction also counts the Pod of a removed voter, which a cache that is behind may not show.
 func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int) (int, error) {
 	var seen policyv1.PodDisruptionBudget
-	err := w.Get(ctx, clientKey(w.cluster.Namespace, resources.DisruptionBudgetName(w.cluster.Name)), &seen)
+	err := w.Get(ctx, clientKey(w.cluster.Namespace, metadata.DisruptionBudgetName(w.cluster.Name)), &seen)
 	if client.IgnoreNotFound(err) != nil {
 		return 0, fmt.Errorf("read the PodDisruptionBudget: %w", err)
 	}
@@ -48,7 +50,7 @@ func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int
 	}
 	var pods corev1.PodList
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
-		client.MatchingLabels(resources.VoterSelector(w.cluster.Name))); err != nil {
+		client.MatchingLabels(metadata.VoterSelector(w.cluster.Name))); err != nil {
 		return 0, fmt.Errorf("list the Pods: %w", err)
 	}
 	evictable := 0
@@ -65,7 +67,7 @@ func (w *writer) minAvailable(ctx context.Context, c *state.Cluster, planned int
 // the disruption controller allows as many evictions as there are ready Pods above the minimum, and a learner is never
 // ready.
 func mayVote(c *state.Cluster, pod *corev1.Pod) bool {
-	p, err := resources.ParsePod(c.Object.Name, pod)
+	p, err := member.ParsePod(c.Object.Name, pod)
 	if err != nil || !c.Etcd.Listed {
 		return true
 	}

@@ -9,7 +9,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -18,7 +21,7 @@ import (
 func (w *world) minAvailable() int {
 	w.t.Helper()
 	var budget policyv1.PodDisruptionBudget
-	key := client.ObjectKey{Namespace: "shop", Name: resources.DisruptionBudgetName("demo")}
+	key := client.ObjectKey{Namespace: "shop", Name: metadata.DisruptionBudgetName("demo")}
 	if err := w.api.Get(w.t.Context(), key, &budget); err != nil {
 		w.t.Fatal(err)
 	}
@@ -44,7 +47,7 @@ func TestApplyPDB_CountsLivePods(t *testing.T) {
 			c, trust := w.kept.Cluster, w.kept.Trust().Name
 			w.create(podOf(c, 1, trust), podOf(c, 2, trust))
 			if tt.before > 0 {
-				w.create(resources.DisruptionBudget(c, tt.before))
+				w.create(network.DisruptionBudget(c, tt.before))
 			}
 			if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: tt.planned}); err != nil {
 				t.Fatal(err)
@@ -74,13 +77,13 @@ func TestApplyPDB_LearnerDownDuringPromotion(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w := newWorld(t, managed(t))
-			w.create(resources.DisruptionBudget(w.kept.Cluster, 3))
+			w.create(network.DisruptionBudget(w.kept.Cluster, 3))
 			c := w.observe()
 			c.Etcd.Listed, c.Members = true, nil
-			latch := resources.NewLatch(w.kept.Cluster, 1, "token-1", 5, statetest.Version)
-			for _, in := range resources.LatchMembers(w.kept.Cluster, latch)[:4] {
-				pod := resources.Pod(w.kept.Cluster, in, state.Start{Voter: true, InitialCluster: latch.InitialCluster})
-				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resources.EtcdContainer, State: tc.learner}}
+			latch := records.NewLatch(w.kept.Cluster, 1, "token-1", 5, statetest.Version)
+			for _, in := range records.LatchMembers(w.kept.Cluster, latch)[:4] {
+				pod := member.Pod(w.kept.Cluster, in, state.Start{Voter: true, InitialCluster: latch.InitialCluster})
+				pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: member.EtcdContainer, State: tc.learner}}
 				w.create(pod)
 				c.Members = append(c.Members, state.Member{ID: in.MemberID, Learner: in.Slot == 3 && !tc.promoted})
 			}

@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -65,7 +65,7 @@ func (e *RefusedError) Error() string {
 // triggers an event.
 func awaitEnd(obj client.Object) error {
 	return &RefusedError{Problems: reasons.Problems{
-		reasons.Wait(v1alpha1.ReasonWaiting, describe(obj)+" "+resources.BeingDeleted),
+		reasons.Wait(v1alpha1.ReasonWaiting, describe(obj)+" "+certs.BeingDeleted),
 	}}
 }
 

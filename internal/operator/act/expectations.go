@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // liveCheckAfter is how long the cache may lack a write before the API server itself is asked. The object may have been
@@ -142,7 +142,7 @@ func (e *Expectations) settled(ctx context.Context, key expectationKey, x expect
 
 // hidden reports whether the object has lost the label by which the cache selects, and so does not show there.
 func hidden(obj client.Object) bool {
-	_, labelled := obj.GetLabels()[resources.LabelCluster]
+	_, labelled := obj.GetLabels()[metadata.LabelCluster]
 	return !labelled
 }
 

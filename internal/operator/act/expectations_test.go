@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // view holds one Pod or none.
@@ -28,7 +28,7 @@ func (v *view) Get(_ context.Context, key client.ObjectKey, into client.Object, 
 func (v *view) List(context.Context, client.ObjectList, ...client.ListOption) error { return nil }
 
 func labelled(p *corev1.Pod) *corev1.Pod {
-	p.Labels = map[string]string{resources.LabelCluster: "demo"}
+	p.Labels = map[string]string{metadata.LabelCluster: "demo"}
 	return p
 }
 

@@ -13,22 +13,23 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 // applyServices keeps the desired Services, and deletes Services of members and aliases that are no longer desired.
 func applyServices(ctx context.Context, w *writer, s plan.ApplyServices) error {
-	desired := []*corev1.Service{resources.PeerService(w.cluster)}
+	desired := []*corev1.Service{network.PeerService(w.cluster)}
 	if s.Clients {
-		desired = append(desired, resources.ClientService(w.cluster))
+		desired = append(desired, network.ClientService(w.cluster))
 	}
 	for _, slot := range s.Slots {
-		desired = append(desired, resources.MemberService(w.cluster, slot))
+		desired = append(desired, network.MemberService(w.cluster, slot))
 	}
 	err := applyEach(ctx, w, desired)
 	for _, name := range s.Aliases {
-		alias := resources.AliasService(w.cluster, name)
+		alias := network.AliasService(w.cluster, name)
 		desired, err = append(desired, alias), errors.Join(err, applyAlias(ctx, w, alias))
 	}
 	if err != nil || !s.Prune {
@@ -46,7 +47,7 @@ func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 		return client.IgnoreAlreadyExists(w.create(ctx, alias))
 	case err != nil:
 		return fmt.Errorf("read %s: %w", describe(alias), err)
-	case !resources.IsAliasOf(w.cluster, &seen):
+	case !network.IsAliasOf(w.cluster, &seen):
 		return nil
 	default:
 		return w.apply(ctx, keptService(alias))
@@ -56,7 +57,7 @@ func applyAlias(ctx context.Context, w *writer, alias *corev1.Service) error {
 func pruneServices(ctx context.Context, w *writer, desired []*corev1.Service) error {
 	var list corev1.ServiceList
 	if err := w.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
-		client.MatchingLabels{resources.LabelCluster: w.cluster.Name}); err != nil {
+		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {
 		return fmt.Errorf("list the Services: %w", err)
 	}
 	for i := range list.Items {
@@ -65,8 +66,8 @@ func pruneServices(ctx context.Context, w *writer, desired []*corev1.Service) er
 		if wanted || !metav1.IsControlledBy(svc, w.cluster) || svc.DeletionTimestamp != nil {
 			continue
 		}
-		kind := svc.Labels[resources.ComponentLabel]
-		if kind != resources.ComponentMemberService && kind != resources.ComponentAliasService {
+		kind := svc.Labels[metadata.ComponentLabel]
+		if kind != metadata.ComponentMemberService && kind != metadata.ComponentAliasService {
 			continue
 		}
 		if err := w.remove(ctx, svc); err != nil {
@@ -124,13 +125,13 @@ func keptService(d *corev1.Service) kept {
 
 func applyNetworkPolicy(ctx context.Context, w *writer, s plan.ApplyNetworkPolicy) error {
 	if !s.Wanted {
-		return errors.Join(w.removeOwn(ctx, resources.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
-			w.removeOwn(ctx, resources.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))
+		return errors.Join(w.removeOwn(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
+			w.removeOwn(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))
 	}
-	if err := w.applyPolicy(ctx, resources.NetworkPolicy(w.cluster)); err != nil {
+	if err := w.applyPolicy(ctx, network.NetworkPolicy(w.cluster)); err != nil {
 		return err
 	}
-	return w.applyPolicy(ctx, resources.ArchiverPolicy(w.cluster))
+	return w.applyPolicy(ctx, network.ArchiverPolicy(w.cluster))
 }
 
 func (w *writer) applyPolicy(ctx context.Context, d *networkingv1.NetworkPolicy) error {

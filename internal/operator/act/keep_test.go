@@ -14,7 +14,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -32,14 +35,14 @@ func (c withoutBudgets) Get(ctx context.Context, key client.ObjectKey, into clie
 
 func TestApplyPDB_NotLoweredWhileMissingFromCache(t *testing.T) {
 	w := memberWorld(t)
-	w.create(resources.DisruptionBudget(w.kept.Cluster, 3))
+	w.create(network.DisruptionBudget(w.kept.Cluster, 3))
 	w.operator.Client = withoutBudgets{w.api}
 	w.unchanged(w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 2}), observeAgain)
 }
 
 func TestApplyPDB_RestoresLabel(t *testing.T) {
 	w := memberWorld(t)
-	budget := resources.DisruptionBudget(w.kept.Cluster, 3)
+	budget := network.DisruptionBudget(w.kept.Cluster, 3)
 	budget.Labels = nil
 	w.create(budget)
 	w.operator.Client = withoutBudgets{w.api}
@@ -50,7 +53,7 @@ func TestApplyPDB_RestoresLabel(t *testing.T) {
 	if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(budget), &got); err != nil {
 		t.Fatal(err)
 	}
-	if got.Labels[resources.LabelCluster] != "demo" || got.Spec.MinAvailable.IntValue() != 2 {
+	if got.Labels[metadata.LabelCluster] != "demo" || got.Spec.MinAvailable.IntValue() != 2 {
 		t.Errorf("the PDB has the labels %v and minAvailable %s", got.Labels, got.Spec.MinAvailable)
 	}
 }
@@ -66,7 +69,7 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 		}
 		return o
 	}
-	budget := resources.DisruptionBudget(managed(t).Cluster, 3)
+	budget := network.DisruptionBudget(managed(t).Cluster, 3)
 	budget.OwnerReferences = nil
 	for name, step := range map[string]plan.Step{
 		"a certificate": plan.PublishCertificate{Name: state.PeerCertificate, Renew: true},
@@ -76,7 +79,7 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			kept := managed(t)
 			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
-			latch := resources.Latch(kept.Cluster, resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
+			latch := records.Latch(kept.Cluster, records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
 			latch.OwnerReferences = nil
 			w := newWorld(t, kept, orphaned).create(budget.DeepCopy(), latch)
 			w.unchanged(w.do(w.observe(), step), observeAgain)
@@ -87,7 +90,7 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 func TestFormLatch_SetsNoOwner(t *testing.T) {
 	kept := managed(t)
 	kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
-	latch := resources.Latch(kept.Cluster, resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
+	latch := records.Latch(kept.Cluster, records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
 	latch.OwnerReferences = nil
 	w := newWorld(t, kept).create(latch)
 	if err := w.do(w.observe(), plan.FormLatch{}); err != nil {
@@ -124,8 +127,8 @@ func TestApplyOwners_ClusterDeletedMeanwhile(t *testing.T) {
 		t.Run(fmt.Sprintf("just before write %d", write), func(t *testing.T) {
 			kept := managed(t)
 			kept.Cluster.Spec.Storage.ReclaimPolicy = ptr.To(v1alpha1.ReclaimDelete)
-			l := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
-			claim, latch := resources.Volume(kept.Cluster, resources.LatchMembers(kept.Cluster, l)[0]), resources.Latch(kept.Cluster, l)
+			l := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+			claim, latch := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, l)[0]), records.Latch(kept.Cluster, l)
 			claim.OwnerReferences, latch.OwnerReferences = nil, nil
 			w := newWorld(t, kept).create(claim, latch)
 			w.operator.Client = asBefore{w.api, claim.DeepCopy(), latch.DeepCopy()}
@@ -168,9 +171,9 @@ func (c stale) Get(ctx context.Context, key client.ObjectKey, into client.Object
 
 func TestApplyPDB_StaleCacheDoesNotLowerIt(t *testing.T) {
 	w := memberWorld(t)
-	w.create(resources.DisruptionBudget(w.kept.Cluster, 2))
+	w.create(network.DisruptionBudget(w.kept.Cluster, 2))
 	var before policyv1.PodDisruptionBudget
-	key := client.ObjectKey{Namespace: "shop", Name: resources.DisruptionBudgetName("demo")}
+	key := client.ObjectKey{Namespace: "shop", Name: metadata.DisruptionBudgetName("demo")}
 	if err := w.api.Get(t.Context(), key, &before); err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +190,7 @@ func TestApplyPDB_StaleCacheDoesNotLowerIt(t *testing.T) {
 
 func TestApplyServices_TerminatingServiceHidesNoConflict(t *testing.T) {
 	w := memberWorld(t)
-	going, foreign := resources.ClientService(w.kept.Cluster), resources.PeerService(w.kept.Cluster)
+	going, foreign := network.ClientService(w.kept.Cluster), network.PeerService(w.kept.Cluster)
 	going.Finalizers, foreign.OwnerReferences, foreign.Labels = []string{"example.com/hold"}, nil, nil
 	w.create(going, foreign)
 	if err := w.api.Delete(t.Context(), going); err != nil {
@@ -203,7 +206,7 @@ func TestApplyServices_TerminatingServiceHidesNoConflict(t *testing.T) {
 // With Local, members see client addresses behind a load balancer, so a NetworkPolicy can match them.
 func TestApplyServices_KeepsUserTrafficPolicy(t *testing.T) {
 	w := memberWorld(t)
-	svc := resources.ClientService(w.kept.Cluster)
+	svc := network.ClientService(w.kept.Cluster)
 	svc.Spec.ExternalTrafficPolicy = corev1.ServiceExternalTrafficPolicyLocal
 	svc.Spec.Ports[0].Port++ // which is repaired
 	w.create(svc)
@@ -217,7 +220,7 @@ func TestApplyServices_KeepsUserTrafficPolicy(t *testing.T) {
 		t.Fatal(err)
 	}
 	policy, port := got.Spec.ExternalTrafficPolicy, got.Spec.Ports[0].Port
-	if policy != corev1.ServiceExternalTrafficPolicyLocal || port != resources.ClientPort {
+	if policy != corev1.ServiceExternalTrafficPolicyLocal || port != metadata.ClientPort {
 		t.Errorf("the Service has the policy %q and the port %d", policy, port)
 	}
 }

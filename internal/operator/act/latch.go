@@ -9,7 +9,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -19,7 +20,7 @@ import (
 func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
 	switch s := step.(type) {
 	case plan.CreateLatch:
-		l := resources.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
+		l := records.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
 		l.Since = c.Now
 		return createLatch(ctx, w, l)
 	case plan.RestoreLatch:
@@ -29,7 +30,7 @@ func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step 
 	case plan.RestartBootstrap:
 		return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
 			token := state.Token(state.Lineage(old.Token), s.Generation)
-			l := resources.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
+			l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
 			l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
 			return l
 		})
@@ -74,19 +75,19 @@ func logSince(l *state.Latch, minor string) {
 }
 
 func createLatch(ctx context.Context, w *writer, l state.Latch) error {
-	err := w.create(ctx, resources.Latch(w.cluster, l))
+	err := w.create(ctx, records.Latch(w.cluster, l))
 	if !apierrors.IsAlreadyExists(err) {
 		return err
 	}
 	var seen corev1.ConfigMap
-	key := clientKey(w.cluster.Namespace, resources.LatchName(w.cluster.Name))
+	key := clientKey(w.cluster.Namespace, metadata.LatchName(w.cluster.Name))
 	if liveErr := w.live.Get(ctx, key, &seen); liveErr != nil {
 		return fmt.Errorf("read the latch ConfigMap: %w", liveErr)
 	}
-	if seen.Labels[resources.LabelCluster] != w.cluster.Name {
+	if seen.Labels[metadata.LabelCluster] != w.cluster.Name {
 		return &reasons.AdvisedError{
 			Err: conflictError(fmt.Sprintf("ConfigMap %s is missing the label %s=%s: restore it, or an empty cluster may "+
-				"start next to the existing data", seen.Name, resources.LabelCluster, w.cluster.Name)),
+				"start next to the existing data", seen.Name, metadata.LabelCluster, w.cluster.Name)),
 			Advice: "Delete the ConfigMap only if it belongs to something else",
 		}
 	}
@@ -99,5 +100,5 @@ func changeLatch(ctx context.Context, w *writer, c *state.Cluster, change func(*
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
 	observed := *c.Latch
-	return w.update(ctx, resources.Latch(w.cluster, change(&observed)))
+	return w.update(ctx, records.Latch(w.cluster, change(&observed)))
 }

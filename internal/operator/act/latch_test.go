@@ -9,17 +9,18 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 func (w *world) launched() []uint64 {
 	w.t.Helper()
 	var cm corev1.ConfigMap
-	if err := w.api.Get(w.t.Context(), client.ObjectKey{Namespace: "shop", Name: resources.LatchName("demo")}, &cm); err != nil {
+	if err := w.api.Get(w.t.Context(), client.ObjectKey{Namespace: "shop", Name: metadata.LatchName("demo")}, &cm); err != nil {
 		w.t.Fatal(err)
 	}
-	latch, err := resources.ParseLatch(&cm)
+	latch, err := records.ParseLatch(&cm)
 	if err != nil {
 		w.t.Fatal(err)
 	}
@@ -44,7 +45,7 @@ func TestTrimLaunched_LatchChangedMeanwhile(t *testing.T) {
 	c := w.observe()
 	w.meanwhile(func(ctx context.Context, behind client.WithWatch) error {
 		var cm corev1.ConfigMap
-		if err := behind.Get(ctx, client.ObjectKey{Namespace: "shop", Name: resources.LatchName("demo")}, &cm); err != nil {
+		if err := behind.Get(ctx, client.ObjectKey{Namespace: "shop", Name: metadata.LatchName("demo")}, &cm); err != nil {
 			return err
 		}
 		cm.Data["launched"] += ",0000000000000abc"
@@ -72,7 +73,7 @@ func TestCreateLatch_AdvisesRestoringLabel(t *testing.T) {
 func (w *world) changeLatch(change func(*corev1.ConfigMap)) {
 	w.t.Helper()
 	var cm corev1.ConfigMap
-	if err := w.api.Get(w.t.Context(), client.ObjectKey{Namespace: "shop", Name: resources.LatchName("demo")}, &cm); err != nil {
+	if err := w.api.Get(w.t.Context(), client.ObjectKey{Namespace: "shop", Name: metadata.LatchName("demo")}, &cm); err != nil {
 		w.t.Fatal(err)
 	}
 	change(&cm)

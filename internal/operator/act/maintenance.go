@@ -7,7 +7,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -42,7 +42,7 @@ func recordCopy(ctx context.Context, w *writer, m *state.Member) error {
 	}
 	copies := m.Copies()
 	copies.Begun, copies.Container = m.Probe.DBSizeInUse, m.Pod.ContainerID
-	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) { resources.RecordCopies(v, copies) })
+	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, copies) })
 }
 
 func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s plan.Defragment) error {

@@ -14,7 +14,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -78,7 +80,7 @@ func recordLaunched(ctx context.Context, w *writer, c *state.Cluster, ids []uint
 		return !c.Remembered(id)
 	})
 	latch.Launched = append(latch.Launched, ids...)
-	cm := resources.Latch(w.cluster, latch)
+	cm := records.Latch(w.cluster, latch)
 	ctx, cancel := answered(ctx)
 	defer cancel()
 	if err := w.update(ctx, cm); err != nil {
@@ -97,7 +99,7 @@ func withdrawLaunched(ctx context.Context, w *writer, latch *state.Latch, ids []
 	ctx, cancel := answered(ctx)
 	defer cancel()
 	latch.Launched = without(latch.Launched, ids)
-	return w.update(ctx, resources.Latch(w.cluster, *latch))
+	return w.update(ctx, records.Latch(w.cluster, *latch))
 }
 
 // rejected reports whether the API server certainly created nothing: because of a quota, a policy, an invalid object, a
@@ -121,7 +123,7 @@ func startMember(ctx context.Context, w *writer, l plan.Launch) (created bool, e
 	switch {
 	case l.Volume == "":
 	case l.First:
-		if err := w.create(ctx, resources.Volume(w.cluster, l.Incarnation)); err != nil {
+		if err := w.create(ctx, member.Volume(w.cluster, l.Incarnation)); err != nil {
 			return false, ownedByOther(ctx, w, err, &corev1.PersistentVolumeClaim{}, l.Volume)
 		}
 		created = true
@@ -131,22 +133,22 @@ func startMember(ctx context.Context, w *writer, l plan.Launch) (created bool, e
 		}
 		claim := &corev1.PersistentVolumeClaim{}
 		claim.Namespace, claim.Name = w.cluster.Namespace, l.Volume
-		err := w.change(ctx, claim, l.VolumeUID, func() { resources.RecordVersion(claim, l.Incarnation.Version) })
+		err := w.change(ctx, claim, l.VolumeUID, func() { member.RecordVersion(claim, l.Incarnation.Version) })
 		if err != nil {
 			return true, err
 		}
 	}
 	if err := w.create(ctx, launchedPod(w.cluster, l)); err != nil {
-		return created, ownedByOther(ctx, w, err, &corev1.Pod{}, resources.MemberName(w.cluster.Name, l.Incarnation.Slot))
+		return created, ownedByOther(ctx, w, err, &corev1.Pod{}, metadata.MemberName(w.cluster.Name, l.Incarnation.Slot))
 	}
 	return true, nil
 }
 
 // launchedPod is the Pod that starts the member.
 func launchedPod(c *v1alpha1.EtcdCluster, l plan.Launch) *corev1.Pod {
-	pod := resources.Pod(c, l.Incarnation, l.Start)
+	pod := member.Pod(c, l.Incarnation, l.Start)
 	if l.First || l.Unused {
-		resources.MarkUnused(pod)
+		member.MarkUnused(pod)
 	}
 	return pod
 }
@@ -160,7 +162,7 @@ func usable(ctx context.Context, w *writer, l plan.Launch) error {
 	if err != nil {
 		return err
 	}
-	v, err := resources.ParseVolume(w.cluster.Name, claim)
+	v, err := member.ParseVolume(w.cluster.Name, claim)
 	if err != nil {
 		return fmt.Errorf("read the annotations of the PVC: %w", err)
 	}
@@ -184,7 +186,7 @@ func claimAndLatch(ctx context.Context, w *writer, volume string) (*corev1.Persi
 	var reads sync.WaitGroup
 	reads.Go(func() { claimErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, volume), &claim) })
 	reads.Go(func() {
-		latchErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, resources.LatchName(w.cluster.Name)), &cm)
+		latchErr = w.live.Get(ctx, clientKey(w.cluster.Namespace, metadata.LatchName(w.cluster.Name)), &cm)
 	})
 	reads.Wait()
 	if claimErr != nil {
@@ -193,7 +195,7 @@ func claimAndLatch(ctx context.Context, w *writer, volume string) (*corev1.Persi
 	if latchErr != nil {
 		return nil, state.Latch{}, fmt.Errorf("read the latch ConfigMap: %w", latchErr)
 	}
-	latch, err := resources.ParseLatch(&cm)
+	latch, err := records.ParseLatch(&cm)
 	if err != nil {
 		return nil, state.Latch{}, fmt.Errorf("parse the latch ConfigMap: %w", err)
 	}
@@ -208,9 +210,9 @@ func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object,
 	if liveErr := w.live.Get(ctx, clientKey(w.cluster.Namespace, name), seen); liveErr != nil {
 		return fmt.Errorf("read %s: %w", name, liveErr)
 	}
-	if seen.GetLabels()[resources.LabelCluster] != w.cluster.Name {
+	if seen.GetLabels()[metadata.LabelCluster] != w.cluster.Name {
 		return conflictError(fmt.Sprintf("%s %s is missing the label %s=%s: restore it if the object belongs to this "+
-			"cluster, otherwise delete or rename it", kindOf(seen), name, resources.LabelCluster, w.cluster.Name))
+			"cluster, otherwise delete or rename it", kindOf(seen), name, metadata.LabelCluster, w.cluster.Name))
 	}
 	return err
 }
@@ -221,7 +223,7 @@ func deletePod(ctx context.Context, w *writer, c *state.Cluster, s plan.DeletePo
 	pod.Namespace, pod.Name, pod.UID = c.Object.Namespace, s.Name, s.UID
 	pod.ResourceVersion = podVersion(c, s.UID)
 	if s.Volume != "" {
-		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordVersion(v, s.Version) })
+		err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
 		if err != nil {
 			return err
 		}

@@ -13,7 +13,9 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -22,8 +24,8 @@ import (
 func launchedWorld(t *testing.T) *world {
 	t.Helper()
 	kept := managed(t)
-	latch := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
-	return newWorld(t, kept).create(resources.PeerService(kept.Cluster), resources.Latch(kept.Cluster, latch))
+	latch := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+	return newWorld(t, kept).create(network.PeerService(kept.Cluster), records.Latch(kept.Cluster, latch))
 }
 
 // A rejected PVC does not block other members, and a member is recorded only once its PVC exists. Otherwise it would
@@ -76,7 +78,7 @@ func TestStartMembers_RejectsVolumeFromBeforeRecovery(t *testing.T) {
 	if err := usable(t.Context(), writer, launch); err != nil {
 		t.Errorf("the member's own volume is rejected: %v", err)
 	}
-	recovered := resources.Latch(c.Object, resources.NewLatch(c.Object, 2, "recovered-2", 3, statetest.Version))
+	recovered := records.Latch(c.Object, records.NewLatch(c.Object, 2, "recovered-2", 3, statetest.Version))
 	recovered.ResourceVersion = c.Latch.ResourceVersion
 	if err := w.api.Update(t.Context(), recovered); err != nil {
 		t.Fatal(err)
@@ -109,7 +111,7 @@ func TestStartMembers_ReportsUnlabeledPVC(t *testing.T) {
 	w := launchedWorld(t)
 	c := w.observe()
 	step := plan.Next(c).Step.(plan.StartMembers) //nolint:forcetypeassert // the test above requires it
-	claim := resources.Volume(c.Object, step.Members[0].Incarnation)
+	claim := member.Volume(c.Object, step.Members[0].Incarnation)
 	claim.Labels = nil
 	w.create(claim)
 	err := w.operator.Do(t.Context(), c, step)

@@ -9,7 +9,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
@@ -80,11 +81,11 @@ func (e *Executor) asked(c *state.Cluster, step plan.Step) (etcd.Client, error) 
 	s, removes := step.(plan.RemoveMember)
 	switch {
 	case moves && !runs:
-		return nil, notLeader(resources.FormatID(c.Etcd.Leader))
+		return nil, notLeader(metadata.FormatID(c.Etcd.Leader))
 	case !moves && (!runs || !leader.Probe.Answered), removes && s.ID == c.Etcd.Leader:
 		followers := healthyFollowers(c)
 		if len(followers) == 0 {
-			return nil, notLeader(resources.FormatID(c.Etcd.Leader))
+			return nil, notLeader(metadata.FormatID(c.Etcd.Leader))
 		}
 		return e.connect(c, followers[0])
 	default:
@@ -100,12 +101,12 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Cli
 		return asked.Promote(ctx, s.ID)
 	}
 	var secret corev1.Secret
-	name := resources.RootUserName(c.Object.Name)
+	name := jobs.RootUserName(c.Object.Name)
 	if err := e.Client.Get(ctx, clientKey(c.Object.Namespace, name), &secret); err != nil {
 		return fmt.Errorf("read Secret %s: %w", name, err)
 	}
 	follower := observe.Target(c.Object, *healthyFollowers(c)[0].Pod) // the one that asked has chosen
-	return e.PromoteAs(ctx, follower, rights.Root, resources.ReadRootUser(&secret).Password, s.ID)
+	return e.PromoteAs(ctx, follower, rights.Root, jobs.ReadRootUser(&secret).Password, s.ID)
 }
 
 // addLearner also asks the other voters if the first one refuses. Each judges by its own connections, and can consider

@@ -10,10 +10,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
-// applyMetadata updates spec.inheritedMetadata on volumes, Secrets and ConfigMaps. A failure does not block the others.
+// applyMetadata updates spec.InheritedMetadata on volumes, Secrets and ConfigMaps. A failure does not block the others.
 func applyMetadata(ctx context.Context, w *writer) error {
 	var errs []error
 	for _, list := range []client.ObjectList{
@@ -21,7 +21,7 @@ func applyMetadata(ctx context.Context, w *writer) error {
 	} {
 		// They are only looked at, and those with keys are large.
 		if err := w.List(ctx, list, client.InNamespace(w.cluster.Namespace), client.MatchingLabels{
-			resources.LabelCluster: w.cluster.Name, resources.ManagedByLabel: resources.ManagedBy,
+			metadata.LabelCluster: w.cluster.Name, metadata.ManagedByLabel: metadata.ManagedBy,
 		}, client.UnsafeDisableDeepCopy); err != nil {
 			return fmt.Errorf("list the objects that inherit metadata: %w", err)
 		}
@@ -41,14 +41,14 @@ func applyMetadata(ctx context.Context, w *writer) error {
 func (w *writer) lacksMetadata(obj client.Object) bool {
 	owner := metav1.GetControllerOf(obj)
 	return (owner == nil || owner.UID == w.cluster.UID) && obj.GetDeletionTimestamp() == nil &&
-		obj.GetLabels()[resources.ComponentLabel] != resources.ComponentSource && !resources.Inherits(obj, w.cluster)
+		obj.GetLabels()[metadata.ComponentLabel] != metadata.ComponentSource && !metadata.Inherits(obj, w.cluster)
 }
 
 func (w *writer) inherit(ctx context.Context, seen client.Object) error {
 	obj, _ := seen.DeepCopyObject().(client.Object)
 	if _, secret := obj.(*corev1.Secret); secret { // which the operator may update, and not patch
-		resources.Inherit(obj, w.cluster)
+		metadata.Inherit(obj, w.cluster)
 		return w.update(ctx, obj)
 	}
-	return w.change(ctx, obj, obj.GetUID(), func() { resources.Inherit(obj, w.cluster) })
+	return w.change(ctx, obj, obj.GetUID(), func() { metadata.Inherit(obj, w.cluster) })
 }

@@ -5,7 +5,9 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -13,9 +15,9 @@ import (
 
 func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 	kept := managed(t)
-	latch := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
-	claim := resources.Volume(kept.Cluster, resources.LatchMembers(kept.Cluster, latch)[0])
-	w := newWorld(t, kept).create(resources.Latch(kept.Cluster, latch), claim)
+	latch := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+	claim := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, latch)[0])
+	w := newWorld(t, kept).create(records.Latch(kept.Cluster, latch), claim)
 	rests := func() {
 		t.Helper()
 		w.api.Writes = nil
@@ -37,7 +39,7 @@ func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 				t.Errorf("%v: no %s among %v", labels, write, w.api.Writes)
 			}
 		}
-		s := w.secret(resources.ClientSecretName("demo"))
+		s := w.secret(certs.ClientSecretName("demo"))
 		if s.Labels["team"] != labels["team"] || s.Labels["cost-center"] != labels["cost-center"] || len(s.Data) == 0 {
 			t.Errorf("after %v the Secret has the labels %v", labels, s.Labels)
 		}
@@ -57,7 +59,7 @@ func TestPublishCertificate_UsesCurrentMetadata(t *testing.T) {
 	if err := w.do(w.observe(), plan.PublishCertificate{Name: state.ClientCertificate, Renew: true}); err != nil {
 		t.Fatal(err)
 	}
-	if s := w.secret(resources.ClientSecretName("demo")); s.Labels["team"] != "" {
+	if s := w.secret(certs.ClientSecretName("demo")); s.Labels["team"] != "" {
 		t.Errorf("the Secret has the labels %v", s.Labels)
 	}
 }

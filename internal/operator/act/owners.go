@@ -12,7 +12,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -88,7 +88,7 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 			return err
 		}
 		errs = append(errs, changeVolume(ctx, w, v.Name, func(claim *corev1.PersistentVolumeClaim) {
-			resources.SetDataOwner(claim, w.cluster, owned)
+			metadata.SetDataOwner(claim, w.cluster, owned)
 		}))
 	}
 	if c.Latch != nil {
@@ -96,8 +96,8 @@ func setOwners(ctx context.Context, w *writer, c *state.Cluster, owned bool) err
 			return err
 		}
 		cm := &corev1.ConfigMap{}
-		cm.Namespace, cm.Name = w.cluster.Namespace, resources.LatchName(w.cluster.Name)
-		errs = append(errs, w.change(ctx, cm, c.Latch.UID, func() { resources.SetDataOwner(cm, w.cluster, owned) }))
+		cm.Namespace, cm.Name = w.cluster.Namespace, metadata.LatchName(w.cluster.Name)
+		errs = append(errs, w.change(ctx, cm, c.Latch.UID, func() { metadata.SetDataOwner(cm, w.cluster, owned) }))
 	}
 	return errors.Join(errs...)
 }
@@ -109,7 +109,7 @@ func mayOwn(ctx context.Context, w *writer) error {
 	if err != nil {
 		return err
 	}
-	if !resources.OwnsData(live) {
+	if !metadata.OwnsData(live) {
 		return fmt.Errorf("the EtcdCluster no longer owns its data: %w", errChanged)
 	}
 	return nil

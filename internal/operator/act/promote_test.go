@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -35,7 +35,7 @@ func TestPromote_ThroughFollowerUsesPassword(t *testing.T) {
 		c.Object.Status.Authentication = test.auth
 		dialer := &remembered{cluster: c}
 		e := &Executor{
-			Etcd: dialer, Client: kubetest.New(t, resources.RootUserSecret(c.Object, resources.RootUser{Password: "secret"})),
+			Etcd: dialer, Client: kubetest.New(t, jobs.RootUserSecret(c.Object, jobs.RootUser{Password: "secret"})),
 			PromoteAs: func(_ context.Context, to etcd.Target, user, password string, _ uint64) error {
 				if to.PodUID != string(c.Members[1].Pod.UID) {
 					t.Errorf("%s: the request went to Pod %s, want demo-1", name, to.PodUID)

@@ -6,7 +6,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
@@ -17,33 +18,33 @@ func record(ctx context.Context, w *writer, step plan.Step) error {
 		return seal(ctx, w, s)
 	case plan.RecordPlacement:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-			resources.RecordPlacement(v, s.PersistentVolume, s.Node)
+			member.RecordPlacement(v, s.PersistentVolume, s.Node)
 		})
 	case plan.RecordVolumeVersion:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordVersion(v, s.Version) })
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
 	case plan.RecordPeerURL:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordPeerURL(v, s.PeerURL) })
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordPeerURL(v, s.PeerURL) })
 	case plan.RecordSizeInSpec:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordSizeInSpec(v, s.Size) })
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSizeInSpec(v, s.Size) })
 	case plan.RecordCopies:
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordCopies(v, s.Copies) })
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, s.Copies) })
 	case plan.Adopt:
 		return adopt(ctx, w, s)
 	case plan.MarkVoter:
-		return changePod(ctx, w, s.Member, s.PodUID, resources.SetVoter)
+		return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
 	case plan.RefreshCertificates:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.SetCertificates(p, s.Revision) })
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
 	case plan.UpdateStart:
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.SetStart(p, s.Start) })
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
 	case plan.Retire:
 		return setRetiring(ctx, w, s, true)
 	case plan.Resume:
 		return setRetiring(ctx, w, plan.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
 	case plan.RecordSurge:
 		if s.Volume == "" {
-			return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RecordSurge(p) })
+			return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordSurge(p) })
 		}
-		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { resources.RecordSurge(v) })
+		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSurge(v) })
 	case plan.RecordRetired:
 		return recordRetired(ctx, w, s.Volumes)
 	default:
@@ -53,7 +54,7 @@ func record(ctx context.Context, w *writer, step plan.Step) error {
 
 func recordRetired(ctx context.Context, w *writer, volumes []string) error {
 	for _, name := range volumes {
-		if err := changeVolume(ctx, w, name, resources.RecordRetired); err != nil {
+		if err := changeVolume(ctx, w, name, member.RecordRetired); err != nil {
 			return err
 		}
 	}
@@ -65,37 +66,37 @@ func recordRetired(ctx context.Context, w *writer, volumes []string) error {
 func seal(ctx context.Context, w *writer, s plan.Seal) error {
 	if s.Volume == "" {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
-			resources.RecordPodStarted(p)
-			resources.Seal(p, s.Incarnation, s.Restarts)
+			member.RecordPodStarted(p)
+			member.Seal(p, s.Incarnation, s.Restarts)
 		})
 	}
 	err := changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-		if v.Annotations[resources.AnnotationStarted] == "" {
-			resources.RecordStarted(v, s.Incarnation.ClusterID)
-			resources.RecordPlacement(v, v.Spec.VolumeName, "")
+		if v.Annotations[metadata.AnnotationStarted] == "" {
+			member.RecordStarted(v, s.Incarnation.ClusterID)
+			member.RecordPlacement(v, v.Spec.VolumeName, "")
 		}
 	})
 	if err != nil {
 		return err
 	}
-	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.Seal(p, s.Incarnation, s.Restarts) })
+	return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.Seal(p, s.Incarnation, s.Restarts) })
 }
 
 // adopt makes the EtcdCluster own the Pod, and with it the data of an ephemeral member.
 func adopt(ctx context.Context, w *writer, s plan.Adopt) error {
 	return own(ctx, w, ownerLives, func(ctx context.Context, w *writer, owned bool) error {
-		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.SetOwner(p, w.cluster, owned) })
+		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { metadata.SetOwner(p, w.cluster, owned) })
 	})
 }
 
 func setRetiring(ctx context.Context, w *writer, s plan.Retire, retiring bool) error {
 	if s.Volume != "" {
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-			resources.RecordRetiring(v, retiring)
-			resources.RecordEvidence(v, s.Evidence)
+			member.RecordRetiring(v, retiring)
+			member.RecordEvidence(v, s.Evidence)
 		})
 	}
-	return changePod(ctx, w, s.Name, s.PodUID, func(p *corev1.Pod) { resources.RecordPodRetiring(p, retiring) })
+	return changePod(ctx, w, s.Name, s.PodUID, func(p *corev1.Pod) { member.RecordPodRetiring(p, retiring) })
 }
 
 func changeVolume(ctx context.Context, w *writer, name string, mutate func(*corev1.PersistentVolumeClaim)) error {

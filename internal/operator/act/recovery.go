@@ -9,7 +9,11 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -19,11 +23,11 @@ import (
 func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
 	switch s := step.(type) {
 	case plan.InspectVolume:
-		pod := resources.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
-		resources.RecordConfirms(pod, s.Confirms)
+		pod := jobs.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
+		jobs.RecordConfirms(pod, s.Confirms)
 		err := w.create(ctx, pod)
 		if apierrors.IsForbidden(err) { // a LimitRange may demand that it asks for as much as a member does
-			resources.DemandLikeMember(pod, w.cluster)
+			jobs.DemandLikeMember(pod, w.cluster)
 			err = w.create(ctx, pod)
 		}
 		return err
@@ -37,9 +41,9 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 		return salvage(ctx, w, c, s)
 	case plan.RecordSalvaged:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
-			resources.RecordStarted(v, s.ClusterID)
-			resources.RecordAuthentication(v, s.Authentication)
-			resources.RecordPlacement(v, v.Spec.VolumeName, s.Node)
+			member.RecordStarted(v, s.ClusterID)
+			jobs.RecordAuthentication(v, s.Authentication)
+			member.RecordPlacement(v, v.Spec.VolumeName, s.Node)
 		})
 	case plan.SwitchCluster:
 		return switchCluster(ctx, w, c)
@@ -67,10 +71,10 @@ func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluste
 	}
 	// A later generation, as after any restarted bootstrap.
 	generation := c.Latch.Generation + 1
-	record, err := resources.RecoveryRecord(w.cluster, state.Recovery{
+	record, err := records.RecoveryRecord(w.cluster, state.Recovery{
 		Loss: s.Loss, Restore: s.Restore, Confirmed: s.Confirmed,
 		From: c.Latch.Token, To: state.Token(e.NewToken(), generation),
-		Generation: generation, Size: s.Size, Version: s.Version, PeerScheme: resources.PeerScheme(w.cluster),
+		Generation: generation, Size: s.Size, Version: s.Version, PeerScheme: records.PeerScheme(w.cluster),
 	})
 	if err != nil {
 		return err
@@ -85,14 +89,14 @@ func salvage(ctx context.Context, w *writer, c *state.Cluster, s plan.Salvage) e
 		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
 	}
 	if r.Volume == nil {
-		member := resources.RecoveredMember(w.cluster, *r)
-		member.VolumeSize, member.SizeInSpec = s.Size, s.SizeInSpec
-		volume := resources.Volume(w.cluster, member)
+		first := records.RecoveredMember(w.cluster, *r)
+		first.VolumeSize, first.SizeInSpec = s.Size, s.SizeInSpec
+		volume := member.Volume(w.cluster, first)
 		if err := w.create(ctx, volume); err != nil && !apierrors.IsAlreadyExists(err) {
 			return err
 		}
 	}
-	return w.create(ctx, resources.SalvagePod(c, *r))
+	return w.create(ctx, jobs.SalvagePod(c, *r))
 }
 
 // switchCluster replaces the lost cluster's latch with the new cluster's, at the resource version that was observed
@@ -108,7 +112,7 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 		}
 	}
 	return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
-		l := resources.RecoveredLatch(w.cluster, *r)
+		l := records.RecoveredLatch(w.cluster, *r)
 		l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
 		return l
 	})
@@ -120,7 +124,7 @@ func switchCluster(ctx context.Context, w *writer, c *state.Cluster) error {
 func closeClientServices(ctx context.Context, w *writer) error {
 	var list corev1.ServiceList
 	if err := w.live.List(ctx, &list, client.InNamespace(w.cluster.Namespace),
-		client.MatchingLabels{resources.LabelCluster: w.cluster.Name}); err != nil {
+		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {
 		return fmt.Errorf("list the Services: %w", err)
 	}
 	for i := range list.Items {
@@ -128,7 +132,7 @@ func closeClientServices(ctx context.Context, w *writer) error {
 		if !w.keepsForClients(svc) {
 			continue
 		}
-		err := w.uncached().change(ctx, svc, svc.UID, func() { svc.Spec.Selector = resources.NobodySelector(w.cluster.Name) })
+		err := w.uncached().change(ctx, svc, svc.UID, func() { svc.Spec.Selector = metadata.NobodySelector(w.cluster.Name) })
 		if client.IgnoreNotFound(err) != nil {
 			return err
 		}
@@ -140,13 +144,13 @@ func closeClientServices(ctx context.Context, w *writer) error {
 // and so opens it again. A user's own copy has another name.
 func (w *writer) keepsForClients(svc *corev1.Service) bool {
 	switch {
-	case svc.Name == resources.PeerServiceName(w.cluster.Name):
+	case svc.Name == metadata.PeerServiceName(w.cluster.Name):
 		return false
 	case metav1.GetControllerOf(svc) != nil:
 		return metav1.IsControlledBy(svc, w.cluster)
 	default:
-		return svc.Name == resources.ClientServiceName(w.cluster.Name) || svc.Name == svc.Labels[resources.LabelMember] ||
-			resources.IsAliasOf(w.cluster, svc)
+		return svc.Name == metadata.ClientServiceName(w.cluster.Name) || svc.Name == svc.Labels[metadata.LabelMember] ||
+			network.IsAliasOf(w.cluster, svc)
 	}
 }
 
@@ -155,5 +159,5 @@ func finishRecovery(ctx context.Context, w *writer, s plan.FinishRecovery) error
 	if err := w.Get(ctx, clientKey(w.cluster.Namespace, s.Record), &record); err != nil {
 		return fmt.Errorf("read the recovery ConfigMap: %w", err)
 	}
-	return w.change(ctx, &record, record.UID, func() { resources.RecordFinished(&record) })
+	return w.change(ctx, &record, record.UID, func() { records.RecordFinished(&record) })
 }

@@ -17,7 +17,10 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -39,25 +42,25 @@ func newLostWorld(t *testing.T, crash int) *lostWorld {
 	kept := managed(t)
 	w := &lostWorld{world: newWorld(t, kept), crash: crash}
 	w.operator.Observer.OperatorImage = statetest.OperatorImage
-	w.latch = resources.NewLatch(kept.Cluster, 1, "lineage-1", 3, statetest.Version)
+	w.latch = records.NewLatch(kept.Cluster, 1, "lineage-1", 3, statetest.Version)
 	w.latch.Formed = true
-	members := resources.LatchMembers(kept.Cluster, w.latch)
+	members := records.LatchMembers(kept.Cluster, w.latch)
 	for _, in := range members {
 		w.latch.Launched = append(w.latch.Launched, in.MemberID)
 	}
-	w.survivor = resources.Volume(kept.Cluster, members[0])
-	resources.RecordStarted(w.survivor, w.latch.ClusterID)
+	w.survivor = member.Volume(kept.Cluster, members[0])
+	member.RecordStarted(w.survivor, w.latch.ClusterID)
 	w.survivor.Spec.VolumeName = "pv-0"
 	w.survivor.Spec.Resources.Requests[corev1.ResourceStorage] = resource.MustParse("40Gi") // it has grown
-	pod := resources.Pod(kept.Cluster, members[0], state.Start{
+	pod := member.Pod(kept.Cluster, members[0], state.Start{
 		InitialCluster: w.latch.InitialCluster, Voter: true, Trust: kept.Trust().Name,
 	})
 	peers := &corev1.Service{ObjectMeta: metav1.ObjectMeta{
-		Namespace: kept.Cluster.Namespace, Name: resources.PeerServiceName(kept.Cluster.Name),
-		Labels: map[string]string{resources.LabelCluster: kept.Cluster.Name},
+		Namespace: kept.Cluster.Namespace, Name: metadata.PeerServiceName(kept.Cluster.Name),
+		Labels: map[string]string{metadata.LabelCluster: kept.Cluster.Name},
 	}}
-	w.create(resources.Latch(kept.Cluster, w.latch), w.survivor, pod, peers)
-	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: resources.EtcdContainer, State: corev1.ContainerState{
+	w.create(records.Latch(kept.Cluster, w.latch), w.survivor, pod, peers)
+	pod.Status.ContainerStatuses = []corev1.ContainerStatus{{Name: member.EtcdContainer, State: corev1.ContainerState{
 		Running: &corev1.ContainerStateRunning{StartedAt: metav1.Time{Time: now.Add(-time.Hour)}},
 	}}}
 	if err := w.api.Status().Update(t.Context(), pod); err != nil {
@@ -122,13 +125,13 @@ func (w *lostWorld) kubelet(lossID string) {
 	}
 	for i := range pods.Items {
 		var report any
-		switch p := &pods.Items[i]; p.Labels[resources.ComponentLabel] {
-		case resources.ComponentInspection:
+		switch p := &pods.Items[i]; p.Labels[metadata.ComponentLabel] {
+		case metadata.ComponentInspection:
 			report = state.DataReport{
 				ClusterID: w.latch.ClusterID, MemberID: w.latch.Launched[0], LastTerm: 3, LastIndex: 70,
 				Voters: w.latch.Launched,
 			}
-		case resources.ComponentSalvage:
+		case metadata.ComponentSalvage:
 			report = state.SalvageReport{QuorumLossID: lossID, Digest: state.DataDigest{Keys: 9}}
 		default:
 			continue
@@ -186,7 +189,7 @@ func (w *lostWorld) former() []string {
 	if err := w.api.Get(w.t.Context(), client.ObjectKeyFromObject(w.survivor), &claim); err != nil {
 		w.t.Fatalf("the survivor's volume: %v", err)
 	}
-	if claim.Annotations[resources.AnnotationRetired] == "true" {
+	if claim.Annotations[metadata.AnnotationRetired] == "true" {
 		return nil
 	}
 	return []string{claim.Name}
@@ -300,9 +303,9 @@ func (c closedInCache) Get(ctx context.Context, key client.ObjectKey, into clien
 func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 	w := memberWorld(t)
 	cluster := w.kept.Cluster
-	copied, orphaned := resources.ClientService(cluster), resources.MemberService(cluster, 0)
+	copied, orphaned := network.ClientService(cluster), network.MemberService(cluster, 0)
 	copied.Name, copied.OwnerReferences, orphaned.OwnerReferences = "balancer", nil, nil
-	w.create(resources.PeerService(cluster), resources.ClientService(cluster), orphaned, copied)
+	w.create(network.PeerService(cluster), network.ClientService(cluster), orphaned, copied)
 	c := w.observe()
 	c.Recoveries = []*state.Recovery{{
 		Loss: state.QuorumLoss{ID: "lost"}, From: c.Latch.Token, To: "token-2", Generation: 2, Size: 3, Version: statetest.Version,
@@ -320,7 +323,7 @@ func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 		return names
 	}
 	e := w.operator
-	cached := closedInCache{e.Client, resources.NobodySelector(cluster.Name)}
+	cached := closedInCache{e.Client, metadata.NobodySelector(cluster.Name)}
 	err := switchCluster(t.Context(), &writer{Client: cached, live: e.Live, expect: e.Expect, cluster: c.Object}, c)
 	if err != nil {
 		t.Fatal(err)

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
@@ -23,7 +23,7 @@ func TestRefreshCertificates_AnnotatesPod(t *testing.T) {
 	if err := w.api.Get(t.Context(), client.ObjectKey{Namespace: "shop", Name: "demo-0"}, &pod); err != nil {
 		t.Fatal(err)
 	}
-	if got := pod.Annotations[resources.AnnotationCertificates]; got != "revision-2" {
+	if got := pod.Annotations[metadata.AnnotationCertificates]; got != "revision-2" {
 		t.Errorf("the annotation is %q", got)
 	}
 	w.api.Writes = nil

@@ -11,7 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -105,7 +105,7 @@ func TestRemoveMember_RecordedBeforeConfirmation(t *testing.T) {
 	}
 	var claim corev1.PersistentVolumeClaim
 	key := client.ObjectKey{Namespace: statetest.Namespace, Name: c.Members[2].Volume.Name}
-	if err := api.Get(t.Context(), key, &claim); err != nil || claim.Annotations[resources.AnnotationRetiring] == "" {
+	if err := api.Get(t.Context(), key, &claim); err != nil || claim.Annotations[metadata.AnnotationRetiring] == "" {
 		t.Errorf("the PVC has the annotations %v (%v), want it marked as retiring", claim.Annotations, err)
 	}
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -20,7 +20,7 @@ import (
 func TestRestoreCA_FromTrustBundle(t *testing.T) {
 	old, next := pkitest.CA(t, "old", now.Add(-2*time.Hour)), pkitest.CA(t, "next", now)
 	for name, tc := range map[string]struct {
-		rotating func(*resources.Authority)
+		rotating func(*certs.Authority)
 		change   []func(client.Object) client.Object
 		noPods   bool
 		// signs is the signer of the published certificate; trusted is what the members trust.
@@ -38,13 +38,13 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
 		"while the next CA was being introduced": {
-			rotating: func(a *resources.Authority) { a.Next = next },
+			rotating: func(a *certs.Authority) { a.Next = next },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			signs:    func(s pki.Pair) pki.Pair { return s },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, next} },
 		},
 		"while the previous CA was still trusted": {
-			rotating: func(a *resources.Authority) { a.Previous = pkitest.Bundle(t, old) },
+			rotating: func(a *certs.Authority) { a.Previous = pkitest.Bundle(t, old) },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA)},
 			signs:    func(s pki.Pair) pki.Pair { return s },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, old} },
@@ -67,7 +67,7 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 			trusted: func(s pki.Pair) []pki.Pair { return []pki.Pair{s} },
 		},
 		"the certificate is lost too": {
-			rotating: func(a *resources.Authority) { a.Previous = pkitest.Bundle(t, old) },
+			rotating: func(a *certs.Authority) { a.Previous = pkitest.Bundle(t, old) },
 			change:   []func(client.Object) client.Object{kubetest.Without(peerCA, "demo-peer-tls")},
 			signs:    func(pki.Pair) pki.Pair { return old },
 			trusted:  func(s pki.Pair) []pki.Pair { return []pki.Pair{s, old} },
@@ -104,7 +104,7 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 func TestRestoreCA_ExternalNeedsNoRotation(t *testing.T) {
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
-		w := newWorld(t, kept, kubetest.Without(resources.AuthorityName("demo", side))).
+		w := newWorld(t, kept, kubetest.Without(certs.AuthorityName("demo", side))).
 			create(podOf(kept.Cluster, 0, kept.Trust().Name))
 		if err := w.do(w.observe(), change(side, plan.RestoreAuthority)); err != nil {
 			t.Fatal(err)

@@ -10,13 +10,13 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
-func trustedIn(t *testing.T, a resources.Authority) pki.Bundle {
+func trustedIn(t *testing.T, a certs.Authority) pki.Bundle {
 	t.Helper()
 	bundle, err := a.Bundle()
 	if err != nil {
@@ -163,7 +163,7 @@ func TestRotateCA_SwitchIsConfirmedLive(t *testing.T) {
 		"a member trusts only the old CA": {func(kept *kubetest.TLS) []client.Object {
 			old := managed(t)
 			old.CAs, old.Authorities[state.ClientSide] = kept.CAs, kept.Authorities[state.ClientSide]
-			old.Authorities[state.PeerSide] = resources.Authority{Signer: kept.CAs[state.PeerSide], Since: now}
+			old.Authorities[state.PeerSide] = certs.Authority{Signer: kept.CAs[state.PeerSide], Since: now}
 			return []client.Object{old.Trust(), podOf(kept.Cluster, 0, old.Trust().Name)}
 		}, true},
 		"what a member trusts is unknown": {func(kept *kubetest.TLS) []client.Object {

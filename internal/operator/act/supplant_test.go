@@ -5,7 +5,8 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -19,11 +20,11 @@ func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 	a := kept.Authorities[state.PeerSide]
 	a.Signer = pkitest.CA(t, "another", now)
 	kept.Authorities[state.PeerSide] = a
-	latch := resources.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
-	latch.Launched = []uint64{resources.LatchMembers(kept.Cluster, latch)[0].MemberID}
-	claim := resources.Volume(kept.Cluster, resources.LatchMembers(kept.Cluster, latch)[0])
+	latch := records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version)
+	latch.Launched = []uint64{records.LatchMembers(kept.Cluster, latch)[0].MemberID}
+	claim := member.Volume(kept.Cluster, records.LatchMembers(kept.Cluster, latch)[0])
 	trusting := func(trust string) *world {
-		return newWorld(t, kept).create(podOf(kept.Cluster, 0, trust), claim.DeepCopy(), resources.Latch(kept.Cluster, latch))
+		return newWorld(t, kept).create(podOf(kept.Cluster, 0, trust), claim.DeepCopy(), records.Latch(kept.Cluster, latch))
 	}
 	outdated := trusting(former.Name).create(former)
 	seen := outdated.observe()

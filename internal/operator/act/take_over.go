@@ -7,7 +7,7 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -25,7 +25,7 @@ func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, st
 	t := r.TakeOver
 	switch s := step.(type) {
 	case plan.BeginTakeOver:
-		t.Trial, t.Fence = &s.Trial, resources.FenceOf(c.Object, *r)
+		t.Trial, t.Fence = &s.Trial, records.FenceOf(c.Object, *r)
 	case plan.RecordFence:
 		t.FencedAt = s.At.UTC()
 	case plan.RecordFinalCopy:
@@ -92,7 +92,7 @@ func recordTakeOver(ctx context.Context, w *writer, r *state.Recovery, t state.T
 	current := false
 	err := w.uncached().change(ctx, record, r.UID, func() {
 		if current = record.ResourceVersion == r.ResourceVersion; current {
-			resources.RecordTakeOver(record, t)
+			records.RecordTakeOver(record, t)
 		}
 	})
 	if err == nil && !current {

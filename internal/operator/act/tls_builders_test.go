@@ -16,7 +16,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -94,9 +96,9 @@ func (w *world) secret(name string) *corev1.Secret {
 	return &s
 }
 
-func (w *world) authority(side state.Side) resources.Authority {
+func (w *world) authority(side state.Side) certs.Authority {
 	w.t.Helper()
-	a, err := resources.ReadAuthority(w.secret(resources.AuthorityName("demo", side)))
+	a, err := certs.ReadAuthority(w.secret(certs.AuthorityName("demo", side)))
 	if err != nil {
 		w.t.Fatalf("the %s CA that was written: %v", side, err)
 	}
@@ -162,8 +164,8 @@ func (f failure) check(t *testing.T, err error) {
 
 // podOf is a member's Pod that trusts the ConfigMap.
 func podOf(c *v1alpha1.EtcdCluster, slot int, trust string) *corev1.Pod {
-	i := resources.LatchMembers(c, resources.NewLatch(c, 1, "token-1", 3, statetest.Version))[slot]
-	pod := resources.Pod(c, i, state.Start{InitialCluster: i.BootstrapList, Voter: true, Trust: trust})
+	i := records.LatchMembers(c, records.NewLatch(c, 1, "token-1", 3, statetest.Version))[slot]
+	pod := member.Pod(c, i, state.Start{InitialCluster: i.BootstrapList, Voter: true, Trust: trust})
 	pod.UID = types.UID("uid-" + pod.Name)
 	return pod
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -29,11 +29,11 @@ func (e *Executor) tryImage(ctx context.Context, c *state.Cluster, step plan.Ste
 		return err
 	}
 	tried := pod.DeepCopy()
-	resources.ChangeImage(tried, c, s.Version)
+	member.ChangeImage(tried, c, s.Version)
 	err = w.Patch(ctx, tried, client.MergeFrom(pod), client.DryRunAll)
-	bypasses := err == nil && resources.BypassesAdmission(pod, tried, c, s.Image)
+	bypasses := err == nil && member.BypassesAdmission(pod, tried, c, s.Image)
 	if (bypasses || err != nil && refusesPod(err)) && acceptsNewPod(ctx, w, c, s.Member, s.Version) {
-		err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { resources.RefuseImage(p, s.Image) })
+		err := changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RefuseImage(p, s.Image) })
 		if err != nil {
 			return err
 		}

@@ -8,13 +8,14 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
 
 func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
-	const official = resources.DefaultImageRepository + ":v" + statetest.Version
+	const official = member.DefaultImageRepository + ":v" + statetest.Version
 	const mirrored = "mirror.example:5000/etcd:v" + statetest.Version
 	denied := forbidden("")
 	for name, row := range map[string]struct {
@@ -37,7 +38,7 @@ func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
 			pod := w.pod()
 			pod.Spec.Containers[0].Image = row.has
 			if row.original != "" {
-				pod.Annotations[resources.AnnotationOriginalImage] = row.original
+				pod.Annotations[metadata.AnnotationOriginalImage] = row.original
 			}
 			if err := w.api.Update(t.Context(), pod); err != nil {
 				t.Fatal(err)
@@ -49,14 +50,14 @@ func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
 			w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
 				return map[string]error{"try to patch": row.update, "try to create": row.create}[verb]
 			}
-			step := plan.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: resources.Image(c, "3.7.3")}
+			step := plan.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: member.Image(c, "3.7.3")}
 			err := w.operator.tryImage(t.Context(), c, step)
 			var refused *RefusedError
 			if errors.As(err, &refused) != row.refused || errors.Is(err, errChanged) != row.recorded {
 				t.Errorf("the dry run returned %v", err)
 			}
 			pod = w.pod()
-			if got := pod.Annotations[resources.AnnotationImageRefused]; (got == step.Image) != row.recorded || pod.Spec.Containers[0].Image != row.has {
+			if got := pod.Annotations[metadata.AnnotationImageRefused]; (got == step.Image) != row.recorded || pod.Spec.Containers[0].Image != row.has {
 				t.Errorf("the Pod has image %s and records %q", pod.Spec.Containers[0].Image, got)
 			}
 		})
@@ -74,30 +75,30 @@ func TestResizePod_DeniedByPolicy(t *testing.T) {
 		return nil
 	}
 	observeAgain.check(t, w.do(c, step))
-	if w.pod().Annotations[resources.AnnotationResizeRefused] == "" {
+	if w.pod().Annotations[metadata.AnnotationResizeRefused] == "" {
 		t.Error("the Pod does not record the refusal")
 	}
 }
 
 // Only a learner is restarted, and a denial by admission is not a failure.
 func TestRestartLearner(t *testing.T) {
-	const alias = resources.DefaultImageRepository + ":v" + statetest.Version + "@sha256:a"
+	const alias = member.DefaultImageRepository + ":v" + statetest.Version + "@sha256:a"
 	for name, row := range map[string]struct {
 		role              string
 		denial            error
 		restarts, records bool
 	}{
-		"a learner":        {role: resources.RoleLearner, restarts: true},
-		"admission denies": {role: resources.RoleLearner, denial: forbidden(""), records: true},
-		"promoted by now":  {role: resources.RoleVoter},
+		"a learner":        {role: metadata.RoleLearner, restarts: true},
+		"admission denies": {role: metadata.RoleLearner, denial: forbidden(""), records: true},
+		"promoted by now":  {role: metadata.RoleVoter},
 	} {
 		w := editedWorld(t)
 		pod := w.pod()
-		pod.Status.ContainerStatuses[0].ImageID = resources.DefaultImageRepository + "@sha256:a"
+		pod.Status.ContainerStatuses[0].ImageID = member.DefaultImageRepository + "@sha256:a"
 		if err := w.api.Status().Update(t.Context(), pod); err != nil {
 			t.Fatal(err)
 		}
-		pod.Labels[resources.LabelRole] = row.role
+		pod.Labels[metadata.LabelRole] = row.role
 		if err := w.api.Update(t.Context(), pod); err != nil {
 			t.Fatal(err)
 		}
@@ -107,8 +108,8 @@ func TestRestartLearner(t *testing.T) {
 		}
 		err := w.operator.Do(t.Context(), c, plan.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: alias})
 		pod = w.pod()
-		if errors.Is(err, errChanged) == row.restarts || resources.HasImage(pod, alias) != row.restarts ||
-			(pod.Annotations[resources.AnnotationImageRefused] == alias) != row.records {
+		if errors.Is(err, errChanged) == row.restarts || member.HasImage(pod, alias) != row.restarts ||
+			(pod.Annotations[metadata.AnnotationImageRefused] == alias) != row.records {
 			t.Errorf("%s: got error %v, image %s and annotations %v", name, err, pod.Spec.Containers[0].Image, pod.Annotations)
 		}
 	}

@@ -18,7 +18,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -30,7 +32,7 @@ import (
 // healthyPeer is the only member of its cluster, and healthy.
 type healthyPeer struct {
 	etcd.Client // unimplemented methods must not be called
-	member      state.Incarnation
+	in          state.Incarnation
 }
 
 // onlyPeer is a dialer for healthyPeer.
@@ -45,14 +47,14 @@ func (healthyPeer) MayChange(context.Context) error { return nil }
 
 func (p healthyPeer) Status(context.Context) (etcd.Status, error) {
 	return etcd.Status{
-		ClusterID: p.member.ClusterID, MemberID: p.member.MemberID, Version: statetest.Version, Leader: p.member.MemberID,
+		ClusterID: p.in.ClusterID, MemberID: p.in.MemberID, Version: statetest.Version, Leader: p.in.MemberID,
 		Term: 2, Committed: 9, Applied: 9, StorageVersion: "3.6.0",
 	}, nil
 }
 
 func (p healthyPeer) Members(context.Context) (etcd.MemberList, error) {
-	return etcd.MemberList{ClusterID: p.member.ClusterID, Members: []etcd.Member{{
-		ID: p.member.MemberID, Name: "demo-0", PeerURLs: []string{p.member.PeerURL}, ClientURLs: []string{"http://demo-0:2379"},
+	return etcd.MemberList{ClusterID: p.in.ClusterID, Members: []etcd.Member{{
+		ID: p.in.MemberID, Name: "demo-0", PeerURLs: []string{p.in.PeerURL}, ClientURLs: []string{"http://demo-0:2379"},
 	}}}, nil
 }
 
@@ -62,27 +64,27 @@ func editedWorld(t *testing.T) *world {
 	kept := &kubetest.TLS{Cluster: kubetest.Cluster(v1alpha1.TLSDisabled)}
 	c := kept.Cluster
 	c.Spec.Replicas = new(int32(1))
-	latch := resources.NewLatch(c, 1, "token-1", 1, statetest.Version)
-	member := resources.LatchMembers(c, latch)[0]
-	latch.Formed, latch.Launched = true, []uint64{member.MemberID}
-	claim, pod := resources.Volume(c, member), resources.Pod(c, member, state.Start{Voter: true})
+	latch := records.NewLatch(c, 1, "token-1", 1, statetest.Version)
+	in := records.LatchMembers(c, latch)[0]
+	latch.Formed, latch.Launched = true, []uint64{in.MemberID}
+	claim, pod := member.Volume(c, in), member.Pod(c, in, state.Start{Voter: true})
 	claim.UID, claim.Spec.VolumeName, claim.Status.Phase = "uid-claim", "pv-0", corev1.ClaimBound
-	resources.RecordStarted(claim, member.ClusterID)
-	resources.RecordPlacement(claim, "pv-0", "node-0")
-	resources.Seal(pod, member, 0)
+	member.RecordStarted(claim, in.ClusterID)
+	member.RecordPlacement(claim, "pv-0", "node-0")
+	member.Seal(pod, in, 0)
 	pod.UID, pod.Status = "uid-demo-0", corev1.PodStatus{
 		Phase: corev1.PodRunning, PodIP: "10.0.0.1",
 		Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}},
 		ContainerStatuses: []corev1.ContainerStatus{{
-			Name: resources.EtcdContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, Ready: true,
+			Name: member.EtcdContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}}, Ready: true,
 		}},
 	}
 	edit(c, corev1.TaintEffectNoSchedule)
-	w := &world{t: t, kept: kept, api: kubetest.New(t, c.DeepCopy(), claim, pod, resources.Latch(c, latch),
-		resources.PeerService(c), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}},
+	w := &world{t: t, kept: kept, api: kubetest.New(t, c.DeepCopy(), claim, pod, records.Latch(c, latch),
+		network.PeerService(c), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}},
 		&corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: "pv-0"}})}
 	clock := func() time.Time { return now }
-	peer := onlyPeer{healthyPeer{member: member}}
+	peer := onlyPeer{healthyPeer{in: in}}
 	observer := &observe.Observer{
 		Etcd: peer, Now: clock, DefaultVersion: statetest.Version, Live: w.api, Credentials: &etcd.Credentials{},
 	}
@@ -300,7 +302,7 @@ func TestPatchPod_RejectedVersionIsNotRecorded(t *testing.T) {
 	}
 	_, err := w.operator.permit(t.Context(), c, plan.PatchPod{
 		Member: "demo-0", PodUID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: "3.7.3",
-		Image: resources.Image(c, "3.7.3"),
+		Image: member.Image(c, "3.7.3"),
 	})
 	var refused *RefusedError
 	if !errors.As(err, &refused) || !strings.Contains(err.Error(), "etcd:v3.7.3") {

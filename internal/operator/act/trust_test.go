@@ -12,7 +12,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/test/kubetest"
@@ -113,7 +113,7 @@ func TestPublishTrust_ConfigMapExists(t *testing.T) {
 			func(cm *corev1.ConfigMap) { cm.Data["peer-ca.crt"] = cm.Data["client-ca.crt"] }, "",
 		},
 		"without the label by which it is found": {
-			func(cm *corev1.ConfigMap) { delete(cm.Labels, resources.ComponentLabel) }, "",
+			func(cm *corev1.ConfigMap) { delete(cm.Labels, metadata.ComponentLabel) }, "",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

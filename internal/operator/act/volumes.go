@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -36,14 +36,14 @@ func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluste
 	if last := e.refusals.Of(cluster); last.size == s.Size && now.Before(last.until) {
 		return last.err
 	}
-	size := resources.Bytes(w.cluster, s.Size)
+	size := member.Bytes(w.cluster, s.Size)
 	var errs, refused []error
 	for _, claim := range s.Claims {
 		pvc := &corev1.PersistentVolumeClaim{}
 		pvc.Namespace, pvc.Name = w.cluster.Namespace, claim.Name
 		err := w.change(ctx, pvc, claim.UID, func() {
-			resources.Grow(pvc, size, s.Full, lastExit(c, claim.Name, now))
-			resources.RecordSizeInSpec(pvc, s.SizeInSpec)
+			member.Grow(pvc, size, s.Full, lastExit(c, claim.Name, now))
+			member.RecordSizeInSpec(pvc, s.SizeInSpec)
 		})
 		if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
 			refused = append(refused, growthRefused(w.cluster, s, claim, err))
@@ -75,7 +75,7 @@ func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
 func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Claim, cause error) error {
 	was, wanted := resource.NewQuantity(claim.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
 	field := "storage.size"
-	if inSpec := resources.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
+	if inSpec := member.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {
 		field = "storage.maxSize" // the volumes grow by themselves
 	}
 	advice := fmt.Sprintf("Set allowVolumeExpansion: true in the StorageClass, or set %s back to %s", field, was)

@@ -17,7 +17,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -43,7 +44,7 @@ func (r *refusing) patch(
 
 func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 	cluster := statetest.Formed(1).Volumes("8Gi").Build()
-	claim := resources.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
+	claim := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
 	claim.UID = "uid"
 	server, now := &refusing{refuse: true}, statetest.Now
 	c := fake.NewClientBuilder().WithObjects(claim).WithInterceptorFuncs(interceptor.Funcs{Patch: server.patch}).Build()
@@ -79,7 +80,7 @@ func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 		t.Fatal(err)
 	}
 	if size := got.Spec.Resources.Requests[corev1.ResourceStorage]; size.Cmp(resource.MustParse("16Gi")) != 0 ||
-		got.Annotations[resources.AnnotationGrownFull] == "" {
+		got.Annotations[metadata.AnnotationGrownFull] == "" {
 		t.Errorf("the PVC requests %s with annotations %v, want 16Gi and the time when it was full", size.String(), got.Annotations)
 	}
 }
@@ -175,7 +176,7 @@ func TestResizeVolumes_KubeletClockAhead(t *testing.T) {
 	cluster := statetest.Formed(1).Volumes("8Gi").Crash(0).Build()
 	ahead := statetest.Now.Add(time.Hour) // by its kubelet's clock
 	cluster.Members[0].Pod.LastExit.At = ahead
-	claim := resources.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
+	claim := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
 	c := fake.NewClientBuilder().WithObjects(claim).Build()
 	e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, func() time.Time { return statetest.Now })}
 	step := plan.ResizeVolumes{Size: 12 << 30, Claims: []plan.Claim{{Name: claim.Name}}, Full: true}
@@ -185,7 +186,7 @@ func TestResizeVolumes_KubeletClockAhead(t *testing.T) {
 	if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), claim); err != nil {
 		t.Fatal(err)
 	}
-	if got := claim.Annotations[resources.AnnotationGrownFull]; got != ahead.Format(time.RFC3339) {
+	if got := claim.Annotations[metadata.AnnotationGrownFull]; got != ahead.Format(time.RFC3339) {
 		t.Errorf("the growth is recorded at %s, want %s: the same crash would cause another expansion", got, ahead)
 	}
 }
@@ -195,7 +196,7 @@ func TestRecordCopy(t *testing.T) {
 	cluster := statetest.Formed(3).Volumes("8Gi").Database("3Gi", "1Gi", 1).Build()
 	m := &cluster.Members[1]
 	m.Volume.Copies, m.Pod.ContainerID = state.Copies{Left: 1, Begun: 2, Container: "former"}, "now"
-	claim := resources.Volume(cluster.Object, state.Incarnation{Slot: 1, MemberID: m.ID})
+	claim := member.Volume(cluster.Object, state.Incarnation{Slot: 1, MemberID: m.ID})
 	clock := func() time.Time { return statetest.Now }
 	for version, want := range map[string]string{"3.6.16": "", "3.7.3": "3 1073741824 now"} {
 		c := fake.NewClientBuilder().WithObjects(claim.DeepCopy()).Build()
@@ -208,8 +209,8 @@ func TestRecordCopy(t *testing.T) {
 		if err := c.Get(t.Context(), client.ObjectKeyFromObject(claim), got); err != nil {
 			t.Fatal(err)
 		}
-		if got.Annotations[resources.AnnotationCopies] != want {
-			t.Errorf("etcd %s: the PVC records %q, want %q", version, got.Annotations[resources.AnnotationCopies], want)
+		if got.Annotations[metadata.AnnotationCopies] != want {
+			t.Errorf("etcd %s: the PVC records %q, want %q", version, got.Annotations[metadata.AnnotationCopies], want)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
 )
@@ -120,7 +120,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 	if err != nil {
 		return err
 	}
-	desired.SetAnnotations(merged(desired.GetAnnotations(), map[string]string{resources.AnnotationDesired: hash}))
+	desired.SetAnnotations(merged(desired.GetAnnotations(), map[string]string{metadata.AnnotationDesired: hash}))
 	key := client.ObjectKeyFromObject(desired)
 	err = w.Get(ctx, key, seen)
 	if apierrors.IsNotFound(err) {
@@ -135,7 +135,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 		return w.applyNow(ctx, desired)
 	case err != nil:
 		return fmt.Errorf("read %s: %w", describe(desired), err)
-	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[resources.LabelCluster] == w.cluster.Name:
+	case metav1.GetControllerOf(seen) == nil && seen.GetLabels()[metadata.LabelCluster] == w.cluster.Name:
 		// A predecessor was deleted with --cascade=orphan and left it. Applying makes it this cluster's.
 		if err := w.mayAdopt(ctx, seen); err != nil {
 			return err
@@ -144,7 +144,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 		return belongsToOther(describe(desired))
 	case seen.GetDeletionTimestamp() != nil:
 		return awaitEnd(desired)
-	case seen.GetAnnotations()[resources.AnnotationDesired] == hash:
+	case seen.GetAnnotations()[metadata.AnnotationDesired] == hash:
 		return w.mend(ctx, k)
 	}
 	// Another operator may have raised a budget that this one's cache does not show yet: that gives a conflict.
@@ -155,7 +155,7 @@ func (w *writer) apply(ctx context.Context, k kept) error {
 // cached reports whether an up-to-date cache would hold the object. If it was missing there, the plan relied on an
 // older view.
 func (w *writer) cached(o client.Object) bool {
-	return o.GetLabels()[resources.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
+	return o.GetLabels()[metadata.LabelCluster] == w.cluster.Name && metav1.IsControlledBy(o, w.cluster)
 }
 
 // mend reverts external changes with a patch.

@@ -8,7 +8,8 @@ import (
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -17,7 +18,7 @@ func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *sta
 	if !c.Formed() {
 		return nil
 	}
-	for _, name := range resources.Aliases(c.Object) {
+	for _, name := range certs.Aliases(c.Object) {
 		var svc corev1.Service
 		err := get(ctx, reader, c, name, &svc)
 		if apierrors.IsNotFound(err) {
@@ -29,7 +30,7 @@ func (o *Observer) readAliases(ctx context.Context, reader client.Reader, c *sta
 		case err != nil:
 			return fmt.Errorf("read the Service %s: %w", name, err)
 		default:
-			c.Aliases = append(c.Aliases, resources.ParseAlias(c.Object, &svc))
+			c.Aliases = append(c.Aliases, network.ParseAlias(c.Object, &svc))
 		}
 	}
 	return nil

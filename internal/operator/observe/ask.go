@@ -13,7 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -31,10 +31,10 @@ type answers struct {
 func Target(c *v1alpha1.EtcdCluster, p state.Pod) etcd.Target {
 	return etcd.Target{
 		Cluster:    c.Namespace + "/" + c.Name,
-		TLS:        resources.SpeaksTLS(c) && p.HasCertificates(),
+		TLS:        metadata.SpeaksTLS(c) && p.HasCertificates(),
 		PodUID:     string(p.UID),
-		Address:    net.JoinHostPort(p.IP, fmt.Sprint(resources.ClientPort)),
-		ServerName: resources.PeerHost(c.Namespace, c.Name, p.Slot),
+		Address:    net.JoinHostPort(p.IP, fmt.Sprint(metadata.ClientPort)),
+		ServerName: metadata.PeerHost(c.Namespace, c.Name, p.Slot),
 		Starting:   !p.Ready,
 	}
 }
@@ -293,5 +293,5 @@ func nameOf(members []etcd.Member, id uint64) string {
 	if id == 0 {
 		return "an unknown member"
 	}
-	return resources.FormatID(id)
+	return metadata.FormatID(id)
 }

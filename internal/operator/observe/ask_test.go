@@ -19,7 +19,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -314,18 +315,18 @@ func TestObserve_SkipsRemovedTerminatingMember(t *testing.T) {
 		"it was removed, and its Pod is not deleted yet": {retired: true, want: true},
 	} {
 		t.Run(name, func(t *testing.T) {
-			member := resources.LatchMembers(c, resources.NewLatch(c, 1, "token-1", 1, statetest.Version))[0]
-			claim, pod := resources.Volume(c, member), resources.Pod(c, member, state.Start{
-				InitialCluster: member.BootstrapList, Voter: true,
+			in := records.LatchMembers(c, records.NewLatch(c, 1, "token-1", 1, statetest.Version))[0]
+			claim, pod := member.Volume(c, in), member.Pod(c, in, state.Start{
+				InitialCluster: in.BootstrapList, Voter: true,
 			})
 			if tc.ephemeral {
-				resources.RecordPodRetiring(pod, tc.retired)
+				member.RecordPodRetiring(pod, tc.retired)
 			} else if tc.retired {
-				resources.RecordRetired(claim)
+				member.RecordRetired(claim)
 			}
 			pod.UID, pod.Status.PodIP, pod.Finalizers = "uid", "192.0.2.1", []string{"test/kept"}
 			pod.Status.ContainerStatuses = []corev1.ContainerStatus{{
-				Name: resources.EtcdContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
+				Name: member.EtcdContainer, State: corev1.ContainerState{Running: &corev1.ContainerStateRunning{}},
 			}}
 			if tc.ending {
 				pod.DeletionTimestamp = &metav1.Time{Time: statetest.Now}

@@ -12,7 +12,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
@@ -21,7 +23,7 @@ import (
 func TestCertificate_States(t *testing.T) {
 	const secret = "demo-server-tls"
 	reissued := func(t *testing.T, kept *kubetest.TLS, change func(*pki.Request)) func(client.Object) client.Object {
-		r := resources.CertificateRequest(kept.Cluster, state.ServerCertificate, nil, 0)
+		r := certs.CertificateRequest(kept.Cluster, state.ServerCertificate, nil, 0)
 		change(&r)
 		pair := pkitest.Issue(t, kept.CAs[state.ClientSide], r, statetest.Now)
 		return kubetest.Changing(secret, func(s *corev1.Secret) {
@@ -56,12 +58,12 @@ func TestCertificate_States(t *testing.T) {
 		"that belongs to something else": {
 			change: func(*testing.T, *kubetest.TLS) func(client.Object) client.Object {
 				return kubetest.Changing(secret, somebodyElses)
-			}, problem: resources.BelongsToOther,
+			}, problem: certs.BelongsToOther,
 		},
 		"that is about to be deleted": {
 			change: func(*testing.T, *kubetest.TLS) func(client.Object) client.Object {
 				return kubetest.Changing(secret, beingDeleted)
-			}, problem: resources.BeingDeleted,
+			}, problem: certs.BeingDeleted,
 		},
 		"left by a deleted predecessor": {
 			change: func(*testing.T, *kubetest.TLS) func(client.Object) client.Object {
@@ -135,7 +137,7 @@ func TestCertificate_ServerNames(t *testing.T) {
 	service := func(kind corev1.ServiceType) *corev1.Service {
 		return &corev1.Service{
 			ObjectMeta: metav1.ObjectMeta{
-				Namespace: "shop", Name: "demo-client", Labels: map[string]string{resources.LabelCluster: "demo"},
+				Namespace: "shop", Name: "demo-client", Labels: map[string]string{metadata.LabelCluster: "demo"},
 			},
 			Spec: corev1.ServiceSpec{Type: kind},
 			Status: corev1.ServiceStatus{LoadBalancer: corev1.LoadBalancerStatus{Ingress: []corev1.LoadBalancerIngress{
@@ -147,8 +149,8 @@ func TestCertificate_ServerNames(t *testing.T) {
 		return func(c *v1alpha1.EtcdCluster) { c.Spec.ClientService = &v1alpha1.ClientServiceSpec{Type: &kind} }
 	}
 	volume := func(c *v1alpha1.EtcdCluster) client.Object {
-		return resources.Volume(c, state.Incarnation{
-			Slot: 9, Generation: 1, Token: "t", Size: 1, MemberID: 1, PeerURL: resources.PeerURL(c, 9), Version: "3.6.16",
+		return member.Volume(c, state.Incarnation{
+			Slot: 9, Generation: 1, Token: "t", Size: 1, MemberID: 1, PeerURL: metadata.PeerURL(c, 9), Version: "3.6.16",
 		})
 	}
 	for name, tc := range map[string]struct {

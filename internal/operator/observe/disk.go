@@ -10,7 +10,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -164,13 +164,13 @@ func findHosts(pv *corev1.PersistentVolume, nodes []corev1.Node, into *state.Dis
 func readMemberServices(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var services corev1.ServiceList
 	err := reader.List(ctx, &services, client.InNamespace(c.Object.Namespace), client.MatchingLabels{
-		resources.LabelCluster: c.Object.Name, resources.ComponentLabel: resources.ComponentMemberService,
+		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentMemberService,
 	})
 	if err != nil {
 		return fmt.Errorf("list the Services: %w", err)
 	}
 	for i := range services.Items {
-		slot, ok := resources.ParseSlot(c.Object.Name, services.Items[i].Name)
+		slot, ok := metadata.ParseSlot(c.Object.Name, services.Items[i].Name)
 		if ok && services.Items[i].DeletionTimestamp == nil {
 			c.MemberServices = append(c.MemberServices, slot)
 		}

@@ -11,7 +11,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -142,10 +143,10 @@ func (n nodesUnreadable) Get(context.Context, client.ObjectKey, client.Object, .
 
 func TestReadMemberServices(t *testing.T) {
 	c := statetest.Formed(3).Build()
-	other := resources.MemberService(c.Object, 7)
-	other.Labels[resources.LabelCluster] = "other"
-	api := kubetest.New(t, resources.MemberService(c.Object, 4), resources.MemberService(c.Object, 0),
-		resources.ClientService(c.Object), resources.PeerService(c.Object), other)
+	other := network.MemberService(c.Object, 7)
+	other.Labels[metadata.LabelCluster] = "other"
+	api := kubetest.New(t, network.MemberService(c.Object, 4), network.MemberService(c.Object, 0),
+		network.ClientService(c.Object), network.PeerService(c.Object), other)
 	if err := readMemberServices(t.Context(), api, c); err != nil {
 		t.Fatal(err)
 	}

@@ -43,7 +43,7 @@ func repels(node *corev1.Node, tolerated []corev1.Toleration) bool {
 	return repelled
 }
 
-// excluded reports whether the spec admits none of these hosts, by the scheduler's rules for nodeSelector and required
+// excluded reports whether the spec admits none of these hosts, by the scheduler's rules for NodeSelector and required
 // node affinity. If the affinity cannot be parsed, it draws no conclusion.
 func excluded(c *v1alpha1.EtcdCluster, nodes []corev1.Node, hosts []string) bool {
 	if !limitsNodes(c) || len(hosts) == 0 {

@@ -10,14 +10,15 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // readIssuance asks cert-manager why a certificate is missing, unusable or not renewed. It reads live, because the
 // operator does not watch kinds that may not be installed. The answer only improves a message, so errors are ignored.
 func (o *Observer) readIssuance(ctx context.Context, c *state.Cluster) {
-	if c.TLS == nil || resources.TLSMode(c.Object) != v1alpha1.TLSCertManager {
+	if c.TLS == nil || metadata.TLSMode(c.Object) != v1alpha1.TLSCertManager {
 		return
 	}
 	for name, cert := range c.TLS.Certificates {
@@ -26,7 +27,7 @@ func (o *Observer) readIssuance(ctx context.Context, c *state.Cluster) {
 		if source == nil || source.Problem == "" && !due {
 			continue
 		}
-		source.NotIssued = o.whyNotIssued(ctx, c, resources.CertManagerCertificate(c.Object, name, cert.Wanted))
+		source.NotIssued = o.whyNotIssued(ctx, c, certs.CertManagerCertificate(c.Object, name, cert.Wanted))
 		if source.Problem != "" && source.NotIssued != "" {
 			source.Problem += " (" + source.NotIssued + ")"
 		}

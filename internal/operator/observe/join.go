@@ -5,7 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -65,8 +66,8 @@ func judgeAnswer(c *state.Cluster, m *state.Member) {
 
 // membersOfLatch takes the members that the bootstrap starts. The list, when there is one, shows which have started.
 func membersOfLatch(c *state.Cluster, list []etcd.Member) {
-	for _, in := range resources.LatchMembers(c.Object, *c.Latch) {
-		m := state.Member{Slot: in.Slot, Name: resources.MemberName(c.Object.Name, in.Slot), ID: in.MemberID}
+	for _, in := range records.LatchMembers(c.Object, *c.Latch) {
+		m := state.Member{Slot: in.Slot, Name: metadata.MemberName(c.Object.Name, in.Slot), ID: in.MemberID}
 		for _, l := range list {
 			if l.ID == m.ID {
 				m.Listed, m.Started, m.Learner = true, l.Started(), l.Learner
@@ -81,7 +82,7 @@ func membersOfList(c *state.Cluster, list []etcd.Member) {
 	for _, l := range list {
 		slot, ok := -1, false
 		if len(l.PeerURLs) == 1 {
-			slot, ok = resources.ParsePeerURL(c.Object, l.PeerURLs[0])
+			slot, ok = metadata.ParsePeerURL(c.Object, l.PeerURLs[0])
 		}
 		if !ok {
 			unmanaged := state.UnmanagedMember{ID: l.ID, PeerURLs: l.PeerURLs, Learner: l.Learner}
@@ -89,7 +90,7 @@ func membersOfList(c *state.Cluster, list []etcd.Member) {
 			continue
 		}
 		c.Members = append(c.Members, state.Member{
-			Slot: slot, Name: resources.MemberName(c.Object.Name, slot), ID: l.ID,
+			Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: l.ID,
 			Listed: true, PeerURL: l.PeerURLs[0], Learner: l.Learner, Started: l.Started(),
 		})
 	}
@@ -104,7 +105,7 @@ func membersOfData(c *state.Cluster, o objects, counts generations) {
 	add := func(slot int, id uint64, token string, generation int64) {
 		if !seen[id] && counts[state.Lineage(token)] == generation {
 			seen[id] = true
-			c.Members = append(c.Members, state.Member{Slot: slot, Name: resources.MemberName(c.Object.Name, slot), ID: id})
+			c.Members = append(c.Members, state.Member{Slot: slot, Name: metadata.MemberName(c.Object.Name, slot), ID: id})
 		}
 	}
 	for _, v := range o.volumes {
@@ -167,7 +168,7 @@ func ofLineage(c *state.Cluster, o objects) objects {
 // Problems with objects that came from a restore or a copy.
 var (
 	errOtherClaim = errors.New("it holds data from another cluster with this name, such as a restored one, and " +
-		"is left alone; remove its label " + resources.LabelCluster + " to set the data aside")
+		"is left alone; remove its label " + metadata.LabelCluster + " to set the data aside")
 	errOtherPod = errors.New("it belongs to another cluster with this name and is left alone; if you still need its " +
 		"data, back it up before you delete the Pod")
 )

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -169,7 +169,7 @@ func TestJoin(t *testing.T) {
 		"without a latch, the newest generation counts": {
 			cluster: statetest.Formed(2).LatchLost(),
 			change:  func(o *objects, _ *answers) { o.volumes[1].Generation, o.pods = 2, nil },
-			want:    "1:- volume, leftover volume demo-0-" + resources.VolumeName("", 0, statetest.Formed(2).ID(0))[len("-0-"):],
+			want:    "1:- volume, leftover volume demo-0-" + metadata.VolumeName("", 0, statetest.Formed(2).ID(0))[len("-0-"):],
 		},
 		"without a latch, the generation comes from volumes, not Pods": {
 			cluster: statetest.Formed(1).LatchLost(),

@@ -8,7 +8,7 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -25,7 +25,7 @@ func (o *Observer) AddLinks(ctx context.Context, c *state.Cluster) {
 			continue
 		}
 		wg.Go(func() {
-			links, err := o.ReadLinks(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(resources.MetricsPort)), m.ID)
+			links, err := o.ReadLinks(ctx, net.JoinHostPort(m.Pod.IP, strconv.Itoa(metadata.MetricsPort)), m.ID)
 			if err != nil {
 				log.FromContext(ctx).V(1).Info("Cannot read the peer connections", "member", m.Name, "cause", err.Error())
 				return

@@ -7,7 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -68,7 +69,7 @@ func suspect(c *state.Cluster, m state.Member) bool {
 }
 
 func (o *Observer) checkProcess(ctx context.Context, now time.Time, p *state.Pod) state.Process {
-	switch l := o.Liveness(ctx, net.JoinHostPort(p.IP, strconv.Itoa(resources.MetricsPort)), resources.LivenessPath); {
+	switch l := o.Liveness(ctx, net.JoinHostPort(p.IP, strconv.Itoa(metadata.MetricsPort)), member.LivenessPath); {
 	case l.Hung:
 		return state.Process{HungSince: now}
 	case l.Defragmenting:

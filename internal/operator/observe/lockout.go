@@ -7,7 +7,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -36,9 +37,9 @@ func (o *Observer) readAuthentication(ctx context.Context, c *state.Cluster) {
 // checked again. The same check shows whether spec.tls.plainClients leaves the keys open.
 func (o *Observer) readLockout(ctx context.Context, c *state.Cluster) {
 	// In the other TLS modes the operator has no more access than the clients, and reports AuthRequired.
-	mode := resources.TLSMode(c.Object)
+	mode := metadata.TLSMode(c.Object)
 	issues := mode == v1alpha1.TLSManaged || mode == v1alpha1.TLSCertManager
-	if o.ReadLockout == nil || !issues && !resources.OpenToPlainClients(c) ||
+	if o.ReadLockout == nil || !issues && !member.OpenToPlainClients(c) ||
 		rights.WantsAuthentication(c.Object) || rights.HasAuthentication(c.Object) {
 		o.lockouts.Forget(clusterKey(c))
 		return

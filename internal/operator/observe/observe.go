@@ -17,7 +17,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
@@ -160,7 +162,7 @@ func (o objects) removed(p state.Pod) bool {
 func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Cluster) (objects, error) {
 	var found objects
 	in := []client.ListOption{
-		client.InNamespace(c.Object.Namespace), client.MatchingLabels{resources.LabelCluster: c.Object.Name},
+		client.InNamespace(c.Object.Namespace), client.MatchingLabels{metadata.LabelCluster: c.Object.Name},
 	}
 	var pods corev1.PodList
 	if err := reader.List(ctx, &pods, in...); err != nil {
@@ -197,7 +199,7 @@ func (o *Observer) read(ctx context.Context, reader client.Reader, c *state.Clus
 }
 
 func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
-	p, err := resources.ParsePod(c.Object.Name, pod)
+	p, err := member.ParsePod(c.Object.Name, pod)
 	switch {
 	case err != nil:
 		foreign(c, "Pod", pod.Name, err)
@@ -207,13 +209,13 @@ func takePod(c *state.Cluster, pod *corev1.Pod, found *objects) {
 		if p.Running {
 			p.RunningFor = c.Now.Sub(p.RunningSince)
 		}
-		resources.ExpirePatch(pod, &p, c.Now)
+		member.ExpirePatch(pod, &p, c.Now)
 		found.pods = append(found.pods, p)
 	}
 }
 
 func takeVolume(c *state.Cluster, claim *corev1.PersistentVolumeClaim, found *objects) {
-	v, err := resources.ParseVolume(c.Object.Name, claim)
+	v, err := member.ParseVolume(c.Object.Name, claim)
 	switch {
 	case err != nil:
 		foreign(c, "PersistentVolumeClaim", claim.Name, err)
@@ -234,14 +236,14 @@ func foreign(c *state.Cluster, kind, name string, problem error) {
 
 func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var cm corev1.ConfigMap
-	name := resources.LatchName(c.Object.Name)
+	name := metadata.LatchName(c.Object.Name)
 	switch err := get(ctx, reader, c, name, &cm); {
 	case apierrors.IsNotFound(err):
 		return nil
 	case err != nil:
 		return fmt.Errorf("read the latch ConfigMap: %w", err)
 	}
-	latch, err := resources.ParseLatch(&cm)
+	latch, err := records.ParseLatch(&cm)
 	switch {
 	case err != nil:
 		foreign(c, "ConfigMap", name, err)
@@ -255,7 +257,7 @@ func readLatch(ctx context.Context, reader client.Reader, c *state.Cluster) erro
 
 func readPeerService(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var svc corev1.Service
-	err := get(ctx, reader, c, resources.PeerServiceName(c.Object.Name), &svc)
+	err := get(ctx, reader, c, metadata.PeerServiceName(c.Object.Name), &svc)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
@@ -269,14 +271,14 @@ func readPeerService(ctx context.Context, reader client.Reader, c *state.Cluster
 
 func readDisruptionBudget(ctx context.Context, reader client.Reader, c *state.Cluster) error {
 	var pdb policyv1.PodDisruptionBudget
-	err := get(ctx, reader, c, resources.DisruptionBudgetName(c.Object.Name), &pdb)
+	err := get(ctx, reader, c, metadata.DisruptionBudgetName(c.Object.Name), &pdb)
 	if apierrors.IsNotFound(err) {
 		return nil
 	}
 	if err != nil {
 		return fmt.Errorf("read the PodDisruptionBudget: %w", err)
 	}
-	if pdb.Labels[resources.LabelCluster] != c.Object.Name {
+	if pdb.Labels[metadata.LabelCluster] != c.Object.Name {
 		return nil // not ours; applying ours reports it
 	}
 	b := &state.DisruptionBudget{}
@@ -300,7 +302,7 @@ func (o *Observer) lookForHidden(ctx context.Context, c *state.Cluster) error {
 		if !m.Launched || c.Ephemeral() && m.Pod != nil || !c.Ephemeral() && m.Volume != nil {
 			continue
 		}
-		kind, name, into := "PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID),
+		kind, name, into := "PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID),
 			client.Object(&corev1.PersistentVolumeClaim{})
 		if c.Ephemeral() {
 			kind, name, into = "Pod", m.Name, &corev1.Pod{}
@@ -335,8 +337,8 @@ func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error 
 	}
 	for i := range claims.Items {
 		claim := &claims.Items[i]
-		named := func(id uint64) bool { return resources.IsVolumeOf(c.Object.Name, id, claim.Name) }
-		if slices.ContainsFunc(unknown, named) && claim.Labels[resources.LabelCluster] != c.Object.Name {
+		named := func(id uint64) bool { return metadata.IsVolumeOf(c.Object.Name, id, claim.Name) }
+		if slices.ContainsFunc(unknown, named) && claim.Labels[metadata.LabelCluster] != c.Object.Name {
 			foreign(c, "PersistentVolumeClaim", claim.Name, errLabelLost)
 		}
 	}
@@ -345,7 +347,7 @@ func (o *Observer) lookForUnlisted(ctx context.Context, c *state.Cluster) error 
 
 // hiddenBecause says why an existing object was not listed.
 func hiddenBecause(obj client.Object, cluster string) error {
-	if obj.GetLabels()[resources.LabelCluster] != cluster {
+	if obj.GetLabels()[metadata.LabelCluster] != cluster {
 		return errLabelLost
 	}
 	return errNotListed
@@ -353,7 +355,7 @@ func hiddenBecause(obj client.Object, cluster string) error {
 
 var errNotListed = errors.New("it exists but is not in the operator's cache yet")
 
-var errLabelLost = fmt.Errorf("its label %s with the cluster's name is missing; restore it", resources.LabelCluster)
+var errLabelLost = fmt.Errorf("its label %s with the cluster's name is missing; restore it", metadata.LabelCluster)
 
 func get(ctx context.Context, reader client.Reader, c *state.Cluster, name string, into client.Object) error {
 	return reader.Get(ctx, client.ObjectKey{Namespace: c.Object.Namespace, Name: name}, into)

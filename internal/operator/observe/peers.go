@@ -6,7 +6,8 @@ import (
 	"net"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -43,7 +44,7 @@ func (o *Observer) readPeers(ctx context.Context, c *state.Cluster) {
 		return
 	}
 	begun := o.Now()
-	r, err := o.ReadPeers(ctx, net.JoinHostPort(leader.Pod.IP, fmt.Sprint(resources.MetricsPort)), leader.ID)
+	r, err := o.ReadPeers(ctx, net.JoinHostPort(leader.Pod.IP, fmt.Sprint(metadata.MetricsPort)), leader.ID)
 	if err != nil {
 		c.Etcd.PeersErr = etcd.Reason(err)
 		return
@@ -98,9 +99,9 @@ func rests(c *state.Cluster, m state.Member) bool {
 // window is long enough for several heartbeats, by the interval in the spec and by those that the running members were
 // given.
 func window(c *state.Cluster) time.Duration {
-	heartbeat := resources.HeartbeatInterval(c.Object)
+	heartbeat := member.HeartbeatInterval(c.Object)
 	for _, p := range c.Pods() {
-		heartbeat = max(heartbeat, resources.GivenHeartbeat(p.Args))
+		heartbeat = max(heartbeat, member.GivenHeartbeat(p.Args))
 	}
 	return max(silenceWindow, 3*heartbeat)
 }

@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -29,12 +29,12 @@ func (o *Observer) remember(c *state.Cluster, secrets secretsByName) {
 			continue
 		}
 		last, known := o.LastPublished(c, name)
-		if !known || cert.Problem == resources.BelongsToOther {
+		if !known || cert.Problem == certs.BelongsToOther {
 			continue
 		}
 		parsed, err := pki.ParsePair(last)
-		authority := secrets.own(c, resources.AuthorityName(c.Object.Name, name.Side()))
-		issuer := resources.IssuerOfChain(authority, last.Cert)
+		authority := secrets.own(c, certs.AuthorityName(c.Object.Name, name.Side()))
+		issuer := certs.IssuerOfChain(authority, last.Cert)
 		cert.Remembered = err == nil && c.Now.Before(parsed.NotAfter) && issuer != "" &&
 			issuer == c.TLS.Authority(name.Side()).Signer.ID
 		c.TLS.Certificates[name] = cert

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
@@ -21,7 +21,7 @@ import (
 func restored(t *testing.T, kept *kubetest.TLS) client.Object {
 	t.Helper()
 	after := kubetest.NewTLS(t, kept.Cluster, statetest.Now)
-	after.Authorities[state.PeerSide] = resources.Authority{
+	after.Authorities[state.PeerSide] = certs.Authority{
 		Signer: pki.Pair{Cert: kept.CAs[state.PeerSide].Cert}, Next: pkitest.CA(t, "next", statetest.Now), Since: statetest.Now,
 	}
 	return after.Authority(state.PeerSide)

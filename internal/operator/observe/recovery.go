@@ -12,25 +12,27 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // takeHelper takes the Pod if it is a helper's, which reads or salvages the data that a lost quorum left. It reports
 // whether it is one.
 func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
-	component := pod.Labels[resources.ComponentLabel]
-	if component == resources.ComponentArchiveKeeper {
+	component := pod.Labels[metadata.ComponentLabel]
+	if component == jobs.ComponentArchiveKeeper {
 		return true // a restore test has the labels of a restore, but belongs to its EtcdArchive
 	}
-	if component != resources.ComponentInspection && component != resources.ComponentSalvage {
+	if component != metadata.ComponentInspection && component != metadata.ComponentSalvage {
 		return false
 	}
 	switch owner := controllerOf(pod); {
 	case owner != "" && owner != c.Object.UID: // an orphan was left by a predecessor, as the volumes were
 		foreign(c, "Pod", pod.Name, nil)
-	case component == resources.ComponentInspection:
-		i := resources.ParseInspection(pod)
+	case component == metadata.ComponentInspection:
+		i := jobs.ParseInspection(pod)
 		i.Orphaned = owner == ""
 		c.Inspections = append(c.Inspections, i)
 		slices.SortFunc(c.Inspections, func(a, b state.Inspection) int { return cmp.Compare(a.Pod, b.Pod) })
@@ -38,23 +40,23 @@ func takeHelper(c *state.Cluster, pod *corev1.Pod, found *objects) bool {
 		if found.salvages == nil {
 			found.salvages = map[string]state.Salvage{}
 		}
-		found.salvages[pod.Name] = resources.ParseSalvage(pod)
+		found.salvages[pod.Name] = jobs.ParseSalvage(pod)
 	}
 	return true
 }
 
 // readRecoveries reads the records of recoveries that an administrator approved.
 func readRecoveries(ctx context.Context, reader client.Reader, c *state.Cluster, in []client.ListOption) error {
-	var records corev1.ConfigMapList
+	var configMaps corev1.ConfigMapList
 	in = append(slices.Clone(in), client.MatchingLabels{
-		resources.LabelCluster: c.Object.Name, resources.ComponentLabel: resources.ComponentRecovery,
+		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentRecovery,
 	})
-	if err := reader.List(ctx, &records, in...); err != nil {
+	if err := reader.List(ctx, &configMaps, in...); err != nil {
 		return fmt.Errorf("list the recovery ConfigMaps: %w", err)
 	}
-	for i := range records.Items {
-		cm := &records.Items[i]
-		r, err := resources.ParseRecovery(c.Object.Name, cm)
+	for i := range configMaps.Items {
+		cm := &configMaps.Items[i]
+		r, err := records.ParseRecovery(c.Object.Name, cm)
 		owner := controllerOf(cm)
 		switch {
 		case err != nil:
@@ -76,7 +78,7 @@ func recovered(c *state.Cluster, o objects) objects {
 		return o // it is not known which of them is the cluster
 	}
 	for _, r := range c.Recoveries {
-		name := resources.SalvageName(c.Object.Name, r.ID())
+		name := jobs.SalvageName(c.Object.Name, r.ID())
 		if s, found := o.salvages[name]; found {
 			r.Salvage = &s
 			delete(o.salvages, name)

@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -103,7 +103,7 @@ func TestTakeHelper_InspectionPodOwner(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			object := &v1alpha1.EtcdCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "ns", Name: "demo", UID: "own"}}
-			pod := resources.InspectionPod(&state.Cluster{Object: object}, "demo-0-a", "uid", "")
+			pod := jobs.InspectionPod(&state.Cluster{Object: object}, "demo-0-a", "uid", "")
 			pod.OwnerReferences = nil
 			if test.owner != "" {
 				pod.OwnerReferences = []metav1.OwnerReference{{UID: test.owner, Controller: new(true)}}
@@ -121,7 +121,7 @@ func TestTakeHelper_InspectionPodOwner(t *testing.T) {
 }
 
 func TestJoin_SalvagePodWithoutRecoveryIsGivenUp(t *testing.T) {
-	name := resources.SalvageName("", "1")
+	name := jobs.SalvageName("", "1")
 	c := &state.Cluster{Object: &v1alpha1.EtcdCluster{}, Latch: &state.Latch{Token: "lost-1"}, Recoveries: []*state.Recovery{
 		{From: "lost-1", To: "new-2", Loss: state.QuorumLoss{ID: "1"}},
 	}}

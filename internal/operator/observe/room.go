@@ -8,7 +8,7 @@ import (
 	"k8s.io/component-helpers/scheduling/corev1/nodeaffinity"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -31,14 +31,14 @@ func (o *Observer) readRoom(ctx context.Context, reader client.Reader, c *state.
 		if err != nil {
 			return err
 		}
-		wanted := resources.Requests(c.Object)
+		wanted := member.Requests(c.Object)
 		m.Pod.Resize.Room = slices.ContainsFunc(admitted, func(n corev1.Node) bool { return has(n, wanted) })
 	}
 	return nil
 }
 
 func asksForMore(c *state.Cluster, p *state.Pod) bool {
-	return resources.Edited(c.Object, p.Version, p.Applied).More
+	return member.Edited(c.Object, p.Version, p.Applied).More
 }
 
 // admitting are the nodes that could run the member: they accept new Pods, the spec admits them, and the member's

@@ -10,7 +10,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -74,7 +74,7 @@ func (o *Observer) serves(ctx context.Context, ip string, peer, client *tls.Cert
 		}
 		return fingerprint
 	}
-	return state.Serves{Peer: ask(resources.PeerPort, peer), Server: ask(resources.ClientPort, client)}
+	return state.Serves{Peer: ask(metadata.PeerPort, peer), Server: ask(metadata.ClientPort, client)}
 }
 
 // Forget drops the in-memory state of a deleted cluster.

@@ -15,7 +15,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 )
@@ -128,7 +129,7 @@ func SourceAccess(
 		if !found {
 			return a, "Secret " + ref.Name + " has no key " + *key, nil
 		}
-		a.Secret[resources.SourcePasswordKey] = password
+		a.Secret[jobs.SourcePasswordKey] = password
 	}
 	return a, "", nil
 }
@@ -223,16 +224,16 @@ func (s *sourceReader) readConflicts(ctx context.Context) error {
 		case apierrors.IsNotFound(err):
 		case err != nil:
 			failed = errors.Join(failed, fmt.Errorf("check for %s %s: %w", kind, object, err))
-		case into.GetLabels()[resources.LabelCluster] != name:
+		case into.GetLabels()[metadata.LabelCluster] != name:
 			s.c.Source.Conflicts = append(s.c.Source.Conflicts, kind+" "+object)
 		}
 	}
 	for slot := range s.c.Replicas() {
-		check("Pod", resources.MemberName(name, slot), &corev1.Pod{})
-		check("Service", resources.MemberServiceName(name, slot), &corev1.Service{})
+		check("Pod", metadata.MemberName(name, slot), &corev1.Pod{})
+		check("Service", metadata.MemberServiceName(name, slot), &corev1.Service{})
 	}
-	check("Service", resources.ClientServiceName(name), &corev1.Service{})
-	check("Service", resources.PeerServiceName(name), &corev1.Service{})
-	check("PodDisruptionBudget", resources.DisruptionBudgetName(name), &policyv1.PodDisruptionBudget{})
+	check("Service", metadata.ClientServiceName(name), &corev1.Service{})
+	check("Service", metadata.PeerServiceName(name), &corev1.Service{})
+	check("PodDisruptionBudget", metadata.DisruptionBudgetName(name), &policyv1.PodDisruptionBudget{})
 	return failed
 }

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
@@ -21,7 +21,7 @@ import (
 
 func TestExternalSecret_ReadLiveWithoutLabel(t *testing.T) {
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), statetest.Now)
-	label := func(s *corev1.Secret) { s.Labels = map[string]string{resources.LabelCluster: "demo"} }
+	label := func(s *corev1.Secret) { s.Labels = map[string]string{metadata.LabelCluster: "demo"} }
 	sources := []string{"my-peer", "my-server", "my-client"}
 	for name, tc := range map[string]struct {
 		change  []func(client.Object) client.Object

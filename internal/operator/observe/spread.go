@@ -8,14 +8,14 @@ import (
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // readSpare looks for a node that could run a member and has none. It does so only while one node holds a majority of
 // the voters.
 func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state.Cluster) error {
-	if c.Crowded() == "" || resources.OwnAntiAffinity(c.Object) {
+	if c.Crowded() == "" || member.OwnAntiAffinity(c.Object) {
 		return nil // the scheduler would not keep a new member from the others, or not as we do
 	}
 	nodes, err := o.listNodes(ctx, reader, c)
@@ -29,7 +29,7 @@ func (o *Observer) readSpare(ctx context.Context, reader client.Reader, c *state
 	}
 	taken := nodesOf(c)
 	for _, n := range admitted {
-		if !slices.Contains(taken, n.Name) && has(n, resources.Requests(c.Object)) && (c.Spare == "" || n.Name < c.Spare) {
+		if !slices.Contains(taken, n.Name) && has(n, member.Requests(c.Object)) && (c.Spare == "" || n.Name < c.Spare) {
 			c.Spare = n.Name
 		}
 	}

@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
@@ -24,7 +24,7 @@ func TestReadSpare_VotersShareANode(t *testing.T) {
 	}
 	node := func(name string, ready corev1.ConditionStatus) *corev1.Node {
 		n := nodeIn(name, "a", ready)
-		n.Status.Allocatable = resources.Requests(&v1alpha1.EtcdCluster{})
+		n.Status.Allocatable = member.Requests(&v1alpha1.EtcdCluster{})
 		return n
 	}
 	cordoned := node("node-1", corev1.ConditionTrue)

@@ -11,14 +11,15 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // readTLS describes the certificates of the cluster, and gives the operator's own to its etcd clients. The observation
 // holds no private key.
 func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.Cluster, found objects) error {
-	if !resources.SpeaksTLS(c.Object) {
+	if !metadata.SpeaksTLS(c.Object) {
 		return nil
 	}
 	secrets, err := o.readSecrets(ctx, reader, c)
@@ -30,7 +31,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 		return err
 	}
 	t := &state.TLS{
-		Managed:      !resources.HasSource(c.Object),
+		Managed:      !certs.HasSource(c.Object),
 		Certificates: map[state.CertificateName]state.Certificate{},
 		Trusts:       map[string]state.Trust{},
 		Damaged:      map[string]string{},
@@ -41,7 +42,7 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 	}
 	for _, name := range state.CertificateNames() {
 		t.Certificates[name] = certificate(c, secrets, name,
-			resources.CertificateRequest(c.Object, name, addresses, highestSlot(found)))
+			certs.CertificateRequest(c.Object, name, addresses, highestSlot(found)))
 	}
 	if o.Users != nil && (t.Client.Next != nil || t.Client.Previous != nil) {
 		if t.Users, err = o.Users(ctx, c.Object); err != nil {
@@ -57,8 +58,8 @@ func (o *Observer) readTLS(ctx context.Context, reader client.Reader, c *state.C
 // setTrust decides what members must trust and require of each other, which depends on their current settings.
 func setTrust(c *state.Cluster) {
 	if t := c.TLS; t != nil {
-		t.AnyPeerName = resources.AcceptsAnyPeerName(c)
-		t.Trust = resources.WantedTrust(c.Object, t.Peer, t.Client, t.AnyPeerName)
+		t.AnyPeerName = certs.AcceptsAnyPeerName(c)
+		t.Trust = certs.WantedTrust(c.Object, t.Peer, t.Client, t.AnyPeerName)
 	}
 }
 
@@ -77,14 +78,14 @@ func (s secretsByName) own(c *state.Cluster, name string) *corev1.Secret {
 func (o *Observer) readSecrets(ctx context.Context, reader client.Reader, c *state.Cluster) (secretsByName, error) {
 	var list corev1.SecretList
 	if err := reader.List(ctx, &list, client.InNamespace(c.Object.Namespace),
-		client.MatchingLabels{resources.LabelCluster: c.Object.Name}); err != nil {
+		client.MatchingLabels{metadata.LabelCluster: c.Object.Name}); err != nil {
 		return nil, fmt.Errorf("list the Secrets: %w", err)
 	}
 	found := secretsByName{}
 	for i := range list.Items {
 		found[list.Items[i].Name] = &list.Items[i]
 	}
-	for _, name := range resources.SourceSecretNames(c.Object) {
+	for _, name := range certs.SourceSecretNames(c.Object) {
 		if found[name] != nil {
 			continue
 		}
@@ -107,22 +108,22 @@ func loadBalancerAddresses(ctx context.Context, reader client.Reader, c *state.C
 		return nil, nil
 	}
 	var svc corev1.Service
-	err := get(ctx, reader, c, resources.ClientServiceName(c.Object.Name), &svc)
+	err := get(ctx, reader, c, metadata.ClientServiceName(c.Object.Name), &svc)
 	if apierrors.IsNotFound(err) {
 		return nil, nil
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the client Service: %w", err)
 	}
-	return resources.LoadBalancerAddresses(&svc), nil
+	return certs.LoadBalancerAddresses(&svc), nil
 }
 
 func authority(c *state.Cluster, secrets secretsByName, side state.Side) state.Authority {
-	s := secrets[resources.AuthorityName(c.Object.Name, side)]
+	s := secrets[certs.AuthorityName(c.Object.Name, side)]
 	if s == nil {
 		return state.Authority{}
 	}
-	a, err := resources.ParseAuthority(s)
+	a, err := certs.ParseAuthority(s)
 	switch {
 	case unreliable(c, s) != "":
 		return state.Authority{Exists: true, Problem: unreliable(c, s)}
@@ -137,9 +138,9 @@ func authority(c *state.Cluster, secrets secretsByName, side state.Side) state.A
 func unreliable(c *state.Cluster, obj client.Object) string {
 	switch owner := metav1.GetControllerOf(obj); {
 	case owner != nil && owner.UID != c.Object.UID:
-		return resources.BelongsToOther
+		return certs.BelongsToOther
 	case obj.GetDeletionTimestamp() != nil:
-		return resources.BeingDeleted
+		return certs.BeingDeleted
 	default:
 		return ""
 	}
@@ -148,13 +149,13 @@ func unreliable(c *state.Cluster, obj client.Object) string {
 func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *state.TLS) error {
 	var list corev1.ConfigMapList
 	if err := reader.List(ctx, &list, client.InNamespace(c.Object.Namespace), client.MatchingLabels{
-		resources.LabelCluster: c.Object.Name, resources.ComponentLabel: resources.ComponentTrust,
+		metadata.LabelCluster: c.Object.Name, metadata.ComponentLabel: metadata.ComponentTrust,
 	}); err != nil {
 		return fmt.Errorf("list the ConfigMaps: %w", err)
 	}
 	for i := range list.Items {
 		cm := &list.Items[i]
-		trust, err := resources.ParseTrust(c.Object.Name, cm)
+		trust, err := certs.ParseTrust(c.Object.Name, cm)
 		switch {
 		case unreliable(c, cm) != "":
 		case err != nil:
@@ -170,16 +171,16 @@ func readTrusts(ctx context.Context, reader client.Reader, c *state.Cluster, t *
 func certificate(
 	c *state.Cluster, secrets secretsByName, name state.CertificateName, want pki.Request,
 ) state.Certificate {
-	out := state.Certificate{Secret: resources.CertificateSecretName(c.Object.Name, name), Wanted: want}
-	if source := resources.SourceSecretName(c.Object, name); source != "" {
-		s := resources.ParseSource(c.Object, name, secrets[source], want, c.Now)
+	out := state.Certificate{Secret: certs.CertificateSecretName(c.Object.Name, name), Wanted: want}
+	if source := certs.SourceSecretName(c.Object, name); source != "" {
+		s := certs.ParseSource(c.Object, name, secrets[source], want, c.Now)
 		out.Source = &s
 	}
 	s := secrets[out.Secret]
 	if s == nil {
 		return out
 	}
-	pair, cert, bundle, err := resources.CertificateIn(s)
+	pair, cert, bundle, err := certs.CertificateIn(s)
 	switch {
 	case unreliable(c, s) != "":
 		out.Problem = unreliable(c, s)
@@ -195,14 +196,14 @@ func certificate(
 		first = pki.FirstToEnd(way)
 	}
 	out.NotBefore, out.RenewAt, out.NotAfter = cert.NotBefore, pki.RenewAt(first), first.NotAfter
-	out.Since, _ = resources.PublishedSince(s)
+	out.Since, _ = certs.PublishedSince(s)
 	if out.Source == nil {
 		out.Issued, out.Differs = pki.IssuedAt(cert), pki.Differs(cert, want)
 		if out.Differs == "" && pki.Outlives(cert, want) {
 			out.Differs = "it is valid for longer than the configured lifetime"
 		}
 	}
-	out.Issuer = resources.IssuerID(secrets.own(c, resources.AuthorityName(c.Object.Name, name.Side())), s)
+	out.Issuer = certs.IssuerID(secrets.own(c, certs.AuthorityName(c.Object.Name, name.Side())), s)
 	return out
 }
 
@@ -222,11 +223,11 @@ func highestSlot(found objects) int {
 func (o *Observer) useCertificates(c *state.Cluster, secrets secretsByName) {
 	cluster := clusterKey(c)
 	read := func(name state.CertificateName) (tls.Certificate, pki.Bundle, bool) {
-		s := secrets.own(c, resources.CertificateSecretName(c.Object.Name, name))
+		s := secrets.own(c, certs.CertificateSecretName(c.Object.Name, name))
 		if s == nil {
 			return tls.Certificate{}, pki.Bundle{}, false
 		}
-		pair, _, bundle, err := resources.CertificateIn(s)
+		pair, _, bundle, err := certs.CertificateIn(s)
 		if err != nil {
 			return tls.Certificate{}, bundle, false
 		}

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
@@ -32,7 +32,7 @@ type labelled struct {
 
 func (r labelled) Get(ctx context.Context, key client.ObjectKey, into client.Object, opts ...client.GetOption) error {
 	err := r.Reader.Get(ctx, key, into, opts...)
-	if err == nil && into.GetLabels()[resources.LabelCluster] == "" {
+	if err == nil && into.GetLabels()[metadata.LabelCluster] == "" {
 		return apierrors.NewNotFound(schema.GroupResource{}, key.Name)
 	}
 	return err

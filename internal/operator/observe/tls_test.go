@@ -15,7 +15,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
@@ -56,9 +57,9 @@ func requireComplete(t *testing.T, got *state.TLS, kept *kubetest.TLS, name stat
 		Secret: "demo-" + string(name) + "-tls", Exists: true, Issuer: a.Signer.ID,
 		Fingerprint: pki.Fingerprint(cert), CommonName: cert.Subject.CommonName,
 		NotBefore: cert.NotBefore, RenewAt: pki.RenewAt(cert), NotAfter: cert.NotAfter, Bundle: a.Bundle, Since: statetest.Now,
-		Wanted: resources.CertificateRequest(kept.Cluster, name, nil, 0),
+		Wanted: certs.CertificateRequest(kept.Cluster, name, nil, 0),
 	}
-	if source := resources.SourceSecretName(kept.Cluster, name); source != "" {
+	if source := certs.SourceSecretName(kept.Cluster, name); source != "" {
 		want.Source = &state.CertificateSource{
 			Secret: source, Fingerprint: want.Fingerprint, CommonName: want.CommonName, CA: a.Signer,
 			NotBefore: want.NotBefore, IssuersEnd: a.Signer.NotAfter,
@@ -80,9 +81,9 @@ func TestTLS_CertificateExpiresWithItsChain(t *testing.T) {
 		ca := pkitest.Intermediate(t, root, "intermediate", statetest.Now, 90*day)
 		leaf := pkitest.Sign(t, ca, pkitest.Certificate(t, kept.Certificates[state.PeerCertificate]))
 		leaf.Cert = slices.Concat(leaf.Cert, ca.Cert)
-		source := resources.SourceSecretName(kept.Cluster, state.PeerCertificate)
+		source := certs.SourceSecretName(kept.Cluster, state.PeerCertificate)
 		kept.Certificates[state.PeerCertificate], kept.Sources[source] = leaf, kept.Source(source, leaf, root)
-		kept.Authorities[state.PeerSide] = resources.Authority{Signer: pki.Pair{Cert: root.Cert}, Since: statetest.Now}
+		kept.Authorities[state.PeerSide] = certs.Authority{Signer: pki.Pair{Cert: root.Cert}, Since: statetest.Now}
 
 		got := observedTLS(t, kept.Cluster, kept.Objects()).Certificates[state.PeerCertificate]
 		end := statetest.Now.Add(90 * day)
@@ -140,7 +141,7 @@ func TestTLS_NewCluster(t *testing.T) {
 	}
 	for _, name := range state.CertificateNames() {
 		want := state.Certificate{
-			Secret: "demo-" + string(name) + "-tls", Wanted: resources.CertificateRequest(c, name, nil, 0),
+			Secret: "demo-" + string(name) + "-tls", Wanted: certs.CertificateRequest(c, name, nil, 0),
 		}
 		if diff := cmp.Diff(want, got.Certificates[name]); diff != "" {
 			t.Errorf("the %s certificate (-want +got):\n%s", name, diff)
@@ -162,8 +163,8 @@ func TestTLS_CAStates(t *testing.T) {
 		"whose key is garbage":           {kubetest.Changing("demo-peer-ca", garbage("tls.key")), true, false, false, "key tls.crt: private key: no PEM block"},
 		"whose certificate is garbage":   {kubetest.Changing("demo-peer-ca", garbage("tls.crt")), true, false, false, "key tls.crt: no PEM block"},
 		"whose bundle does not match":    {kubetest.Changing("demo-peer-ca", garbage("ca.crt")), true, false, false, "key ca.crt does not match the other certificates in the Secret"},
-		"that belongs to something else": {kubetest.Changing("demo-peer-ca", somebodyElses), true, false, false, resources.BelongsToOther},
-		"that is about to be deleted":    {kubetest.Changing("demo-peer-ca", beingDeleted), true, false, false, resources.BeingDeleted},
+		"that belongs to something else": {kubetest.Changing("demo-peer-ca", somebodyElses), true, false, false, certs.BelongsToOther},
+		"that is about to be deleted":    {kubetest.Changing("demo-peer-ca", beingDeleted), true, false, false, certs.BeingDeleted},
 		"unchanged":                      {kubetest.Without(), true, true, true, ""},
 		"only the client CA is damaged":  {kubetest.Changing("demo-client-ca", garbage("ca.crt")), true, true, true, ""},
 	} {
@@ -192,7 +193,7 @@ func TestTLS_DuringRotation(t *testing.T) {
 	a.Next, a.Previous, a.Rotation = next, pkitest.Bundle(t, old), "2026"
 	kept.Authorities[state.PeerSide] = a
 	kept.Certificates[state.PeerCertificate] = pkitest.Issue(t, old, pki.Request{
-		CommonName: resources.PeerCommonName(kept.Cluster), DNSNames: []string{"a.example"}, Server: true, Client: true,
+		CommonName: certs.PeerCommonName(kept.Cluster), DNSNames: []string{"a.example"}, Server: true, Client: true,
 		Lifetime: time.Hour,
 	}, statetest.Now)
 	got := observedTLS(t, kept.Cluster, kept.Objects())
@@ -224,7 +225,7 @@ func TestTLS_UnusableTrustConfigMaps(t *testing.T) {
 		},
 		"its content is gone":             {func(cm *corev1.ConfigMap) { cm.Data = nil }, true},
 		"it is a copy under another name": {func(cm *corev1.ConfigMap) { cm.Name = "demo-trust-0000000000000000" }, true},
-		"its label is gone":               {func(cm *corev1.ConfigMap) { delete(cm.Labels, resources.LabelCluster) }, false},
+		"its label is gone":               {func(cm *corev1.ConfigMap) { delete(cm.Labels, metadata.LabelCluster) }, false},
 		"it belongs to something else":    {func(cm *corev1.ConfigMap) { cm.OwnerReferences[0].UID = "uid-x" }, false},
 	} {
 		objects := kept.Objects(func(obj client.Object) client.Object {

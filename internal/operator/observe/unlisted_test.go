@@ -6,7 +6,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/kubetest"
@@ -21,18 +21,18 @@ func TestLookForUnlisted_PVCWithoutLabel(t *testing.T) {
 			Namespace: three().Build().Object.Namespace, Name: name, Labels: labels,
 		}}
 	}
-	volume := resources.VolumeName(statetest.Name, 1, three().ID(1))
-	own := map[string]string{resources.LabelCluster: statetest.Name}
+	volume := metadata.VolumeName(statetest.Name, 1, three().ID(1))
+	own := map[string]string{metadata.LabelCluster: statetest.Name}
 	tests := map[string]struct {
 		claim  *corev1.PersistentVolumeClaim
 		listed bool
 		found  bool
 	}{
 		"it is found by its name":                             {claim: claimOf(volume, nil), found: true},
-		"also with the label of another cluster":              {claim: claimOf(volume, map[string]string{resources.LabelCluster: "x"}), found: true},
+		"also with the label of another cluster":              {claim: claimOf(volume, map[string]string{metadata.LabelCluster: "x"}), found: true},
 		"not if it has the label, and the cache is only late": {claim: claimOf(volume, own)},
 		"not a PVC whose name only has the same suffix":       {claim: claimOf("other-"+volume, nil)},
-		"not another member's PVC":                            {claim: claimOf(resources.VolumeName(statetest.Name, 1, 0xabc), nil)},
+		"not another member's PVC":                            {claim: claimOf(metadata.VolumeName(statetest.Name, 1, 0xabc), nil)},
 		"not needed if the member list is known":              {claim: claimOf(volume, nil), listed: true},
 	}
 	for name, test := range tests {

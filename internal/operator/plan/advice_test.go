@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -220,7 +220,7 @@ func TestAdvice_Actionable(t *testing.T) {
 		},
 		"with manual repair, a rebound volume is replaced by command": {
 			statetest.Formed(3).NoPod(1).Member(1, elsewhere).Spec(repairedManually),
-			[]string{"To replace it, run ", replace + resources.FormatID(statetest.Formed(3).ID(1))}, nil,
+			[]string{"To replace it, run ", replace + metadata.FormatID(statetest.Formed(3).ID(1))}, nil,
 		},
 		"no advice to replace an unhealthy single member": {
 			statetest.Formed(1).Replicas(1).NoPod(0).Member(0, elsewhere), nil, []string{replace},

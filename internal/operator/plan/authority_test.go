@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -70,12 +70,12 @@ func TestCA_Create(t *testing.T) {
 				"RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
 		"not while a Secret of that name has another owner": {
-			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BelongsToOther), absent: noChange,
+			cluster: bootstrap().DamageAuthority(state.PeerSide, certs.BelongsToOther), absent: noChange,
 			blocked: append([]string{"OwnershipConflict: demo-peer-ca"},
 				notYet...),
 		},
 		"not while its Secret is being deleted, which needs no user action": {
-			cluster: bootstrap().DamageAuthority(state.PeerSide, resources.BeingDeleted), absent: noChange,
+			cluster: bootstrap().DamageAuthority(state.PeerSide, certs.BeingDeleted), absent: noChange,
 			blocked: append([]string{"CertificateProblem: Secret demo-peer-ca is being deleted and will be recreated"},
 				notYet...),
 		},
@@ -165,7 +165,7 @@ func introduced(side state.Side) *statetest.Builder {
 // load is what clients must have loaded now.
 func load(b *statetest.Builder) string {
 	cert := b.Build().TLS.Certificates[state.ClientCertificate]
-	return resources.ClientsLoad(cert.Bundle, cert.Issuer)
+	return certs.ClientsLoad(cert.Bundle, cert.Issuer)
 }
 
 func loaded(value string) func(*state.Cluster) {

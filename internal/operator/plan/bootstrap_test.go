@@ -6,7 +6,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -15,9 +15,9 @@ import (
 // latchOf is the latch of a bootstrap of this size, restored from what its incarnations record.
 func latchOf(b *statetest.Builder, size int, formed bool) plan.Step {
 	c := b.Build()
-	latch := resources.NewLatch(c.Object, 1, statetest.Token, size, statetest.Version)
+	latch := records.NewLatch(c.Object, 1, statetest.Token, size, statetest.Version)
 	latch.Formed = formed
-	for _, in := range resources.LatchMembers(c.Object, latch) {
+	for _, in := range records.LatchMembers(c.Object, latch) {
 		latch.Launched = append(latch.Launched, in.MemberID)
 	}
 	latch.LogSince = ""

@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -363,7 +363,7 @@ func secured(l plan.Launch, b *statetest.Builder) plan.Launch {
 	c := b.Build()
 	m := c.Members[l.Incarnation.Slot]
 	l.Incarnation.MemberID, l.Incarnation.ClusterID = m.ID, c.Latch.ClusterID
-	l.Incarnation.PeerURL, l.Incarnation.BootstrapList = resources.PeerURL(c.Object, m.Slot), c.Latch.InitialCluster
+	l.Incarnation.PeerURL, l.Incarnation.BootstrapList = metadata.PeerURL(c.Object, m.Slot), c.Latch.InitialCluster
 	l.Volume, l.VolumeUID = m.Volume.Name, m.Volume.UID
 	l.Start.InitialCluster = b.List(m.Slot)
 	l.Start.Trust, l.Start.Certificates = c.TLS.Trust, c.TLS.Revision()
@@ -373,7 +373,7 @@ func secured(l plan.Launch, b *statetest.Builder) plan.Launch {
 func TestCertificates_RefreshMembers(t *testing.T) {
 	fresh := func() *statetest.Builder { return formed(3)().Issue(state.ServerCertificate) }
 	bring := func(slot int) plan.Step {
-		return plan.RefreshCertificates{Member: member(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
+		return plan.RefreshCertificates{Member: memberAt(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
 	}
 	told := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
 	const waiting = "CertificateRenewing: members are loading renewed certificates: "

@@ -4,7 +4,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -22,7 +23,7 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 			for i := range c.Inspections {
 				read := &c.Inspections[i]
 				read.Confirms = statetest.NewToken
-				read.Spec = resources.HelperSpec(resources.InspectionPod(c, read.Volume, read.VolumeUID, ""))
+				read.Spec = jobs.HelperSpec(jobs.InspectionPod(c, read.Volume, read.VolumeUID, ""))
 			}
 			change(&c.Inspections[1])
 		})
@@ -50,7 +51,7 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 		"a pending inspection is waited for": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
 			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
-			blocked: []string{reading + old[1].Volume + " (unschedulable). To cancel the recovery, remove spec.recovery and delete the ConfigMap " + resources.RecoveryName(statetest.Name, loss.ID)},
+			blocked: []string{reading + old[1].Volume + " (unschedulable). To cancel the recovery, remove spec.recovery and delete the ConfigMap " + records.RecoveryName(statetest.Name, loss.ID)},
 		},
 		"an evicted inspection is recreated": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Finished = nil, true }),
@@ -76,9 +77,9 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 			blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
 		},
 	}.run(t)
-	pod := resources.InspectionPod(lost().Build(), "demo-1-b", "u", "")
-	resources.RecordConfirms(pod, statetest.NewToken)
-	if got := resources.ParseInspection(pod).Confirms; got != statetest.NewToken {
+	pod := jobs.InspectionPod(lost().Build(), "demo-1-b", "u", "")
+	jobs.RecordConfirms(pod, statetest.NewToken)
+	if got := jobs.ParseInspection(pod).Confirms; got != statetest.NewToken {
 		t.Errorf("Confirms is parsed as %q", got)
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -42,7 +42,7 @@ func TestResize_OOMKilledEphemeralMember(t *testing.T) {
 		c := b.Build()
 		return plan.ResizePod{
 			Member: "demo-0", PodUID: c.Members[0].Pod.UID,
-			Template: resources.TemplateHash(resources.Applied(c.Object, statetest.Version)),
+			Template: member.TemplateHash(member.Applied(c.Object, statetest.Version)),
 		}
 	}
 	scenarios{
@@ -64,7 +64,7 @@ func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 	refused := statetest.Ephemeral(3).Budget(3).Spec(memoryLimit("2Gi")).Template(memoryLimit("512Mi"), 2).Crash(2).
 		Member(2, killed)
 	refused.Member(2, func(m *state.Member) {
-		m.Pod.Resize.Refused = resources.TemplateHash(resources.Applied(refused.Build().Object, statetest.Version))
+		m.Pod.Resize.Refused = member.TemplateHash(member.Applied(refused.Build().Object, statetest.Version))
 	})
 	scenarios{
 		"a voter is replaced only on request, and the user is shown how": {
@@ -104,7 +104,7 @@ func TestDigest_SingleMember(t *testing.T) {
 	stale := func(edited string) *statetest.Builder {
 		return statetest.Formed(1).Replicas(1).ClusterVersion("3.6").Member(0, func(m *state.Member) {
 			m.Pod.PatchedContainer, m.Pod.Version, m.Volume.Version = "containerd://former", edited, edited
-			m.Pod.Applied = resources.Applied(statetest.Fresh().Spec(pinned(edited, "16")).Build().Object, edited)
+			m.Pod.Applied = member.Applied(statetest.Fresh().Spec(pinned(edited, "16")).Build().Object, edited)
 		})
 	}
 	tests := map[string]struct {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -32,11 +32,11 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		})
 	}
 	waits := []string{starting}
-	told := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1))}, waits...)
+	told := append([]string{"MemberUnhealthy: demo-1 keeps crashing (last exit code 2). If kubectl -n default logs demo-1 --previous shows nothing that you can fix, replace it: kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1))}, waits...)
 	scenarios{
 		"is replaced in the end, and its volume is kept": {
 			cluster: crashed(crash).Budget(3),
-			step:    plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
+			step:    plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"is removed once that is recorded": {
@@ -80,8 +80,8 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 			cluster: crashed("go.etcd.io/bbolt.(*DB).freepages(0x1)\n\tbbolt/db.go:1299 +0x18b fp=0x144e sp=0x144d pc=0xa3"), blocked: told,
 		},
 		"is replaced on request whatever the error, and its volume is kept": {
-			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, resources.FormatID(three().ID(1)))),
-			step:    plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
+			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(three().ID(1)))),
+			step:    plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", "its replacement was requested"), starting},
 		},
 		"is not replaced for being killed": {
@@ -92,14 +92,14 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		},
 		"is replaced while the others wait for it to load a new CA": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()),
-			step:    plan.Retire{Name: member(1), Volume: volume(three().TLS(), 1), Evidence: true},
+			step:    plan.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is replaced even if it never ran: no certificate causes a data error": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
-			step:    plan.Retire{Name: member(1), Volume: volume(three().TLS(), 1), Evidence: true},
+			step:    plan.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is not replaced if it never ran and its peers may only be rejecting it": {
@@ -136,7 +136,7 @@ func TestDamagedData_RecognizedMessages(t *testing.T) {
 				m.Pod.Restarts, m.Pod.NotReadySince = 3, ago(5*time.Minute)
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: words}
 			}).Budget(3).Build()
-			if want := (plan.Retire{Name: member(1), Volume: volume(three, 1), Evidence: true}); begun(plan.Next(c).Step) != want {
+			if want := (plan.Retire{Name: memberAt(1), Volume: volume(three, 1), Evidence: true}); begun(plan.Next(c).Step) != want {
 				t.Errorf("the step is %v, want %v", plan.Next(c).Step, want)
 			}
 		})
@@ -156,7 +156,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 	hashed := func(zero, two state.Hash) *statetest.Builder {
 		return three().With(alarm(three().ID(1))).Member(0, hash(zero)).Member(1, hash(wrong)).Member(2, hash(two))
 	}
-	retire := plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true}
+	retire := plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true}
 	const why = "its data differs from the majority's"
 	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
@@ -249,7 +249,7 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 	ended := plan.DisarmAlarm{Type: "CORRUPT"}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
-			cluster: three(), step: plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
+			cluster: three(), step: plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{told, replaced("demo-1", why)},
 		},
 		"it is removed": {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -49,7 +49,7 @@ func TestHungMember_Restart(t *testing.T) {
 		"not if the Pod holds the data": {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
 	} {
 		step, deletes := plan.Next(row.cluster.Build()).Step.(plan.DeletePod)
-		if deletes != row.deleted || deletes && step.Name != member(1) {
+		if deletes != row.deleted || deletes && step.Name != memberAt(1) {
 			t.Errorf("%s: deletes %q, want a deletion: %t", name, step.Name, row.deleted)
 		}
 	}
@@ -99,10 +99,10 @@ func TestLearner_NoSnapshotReplacedOnRequest(t *testing.T) {
 	c := silenced(statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2), alive(""), 2).Member(2, waiting).Build()
 	c.Progressed = c.Now.Add(-reasons.NoProgressAfter)
 	problems := plan.Next(c).Problems.Warnings()
-	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action, "replace-member="+resources.FormatID(c.Learner().ID)) {
+	if len(problems) != 1 || !strings.HasSuffix(problems[0].Action, "replace-member="+metadata.FormatID(c.Learner().ID)) {
 		t.Fatalf("got %+v, want the advice to replace the learner", problems)
 	}
-	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Learner().ID)}
+	c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Learner().ID)}
 	if step := plan.Next(c).Step; step == nil || !strings.Contains(step.String(), "remove") {
 		t.Errorf("after the request the step is %v, want the learner's removal", step)
 	}
@@ -124,7 +124,7 @@ func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
 		for range row.failed {
 			c.Leftovers.Volumes = append(c.Leftovers.Volumes, state.Volume{Slot: 2, Retired: true})
 		}
-		if step, removes := plan.Next(c).Step.(plan.RemoveMember); removes != row.removed || removes && step.Name != member(2) {
+		if step, removes := plan.Next(c).Step.(plan.RemoveMember); removes != row.removed || removes && step.Name != memberAt(2) {
 			t.Errorf("%s: removes %q, want a removal: %t", name, step.Name, row.removed)
 		}
 	}

@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -45,11 +45,11 @@ func TestDigest_FollowsVersion(t *testing.T) {
 		},
 	}.run(t)
 	c := to("3.7.3", "b", "3.6").Build()
-	if got := resources.Image(c, statetest.Version); got != image+statetest.Version {
+	if got := member.Image(c, statetest.Version); got != image+statetest.Version {
 		t.Errorf("a member that is created again with etcd %s gets the image %s", statetest.Version, got)
 	}
 	c.Object.Spec.Version = nil
-	if got := resources.Image(c, statetest.Version); got != image+statetest.Version+"@"+digest("b") {
+	if got := member.Image(c, statetest.Version); got != image+statetest.Version+"@"+digest("b") {
 		t.Errorf("without spec.version the image is %s", got)
 	}
 }

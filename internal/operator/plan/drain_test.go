@@ -85,8 +85,8 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			got, _ := plan.Next(row.cluster.Build()).Step.(plan.MoveLeader)
-			if got.To != member(row.to) {
-				t.Errorf("the leadership goes to %q, want %s", got.To, member(row.to))
+			if got.To != memberAt(row.to) {
+				t.Errorf("the leadership goes to %q, want %s", got.To, memberAt(row.to))
 			}
 		})
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -38,7 +38,7 @@ func TestQuorumLoss_VotersComeFromLogs(t *testing.T) {
 	one := func() *statetest.Builder {
 		return statetest.Formed(3).Crash(0).Lose(1).With(func(c *state.Cluster) {
 			// A replacement request does not make a member lost while its volume exists.
-			c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Members[1].ID)}
+			c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
 		})
 	}
 	if s := ensureLike(plan.Next(one().Build()), plan.InspectVolume{}); s == nil {
@@ -79,7 +79,7 @@ func TestQuorumLoss_MissingMemberName(t *testing.T) {
 		i.Report.Names = map[uint64]string{gone: "demo-0"}
 	}).Build()
 	for _, m := range plan.QuorumLoss(c).Missing {
-		if m.MemberID == gone && m.Name != resources.FormatID(gone) {
+		if m.MemberID == gone && m.Name != metadata.FormatID(gone) {
 			t.Errorf("the former member is named %s, so giving it up would also give up the survivor", m.Name)
 		}
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -13,7 +13,7 @@ import (
 
 // imageRefused reports whether only a new Pod can get the image of this version.
 func imageRefused(c *state.Cluster, m state.Member, version string) bool {
-	return m.Pod.ImageRefused == resources.Image(c, version) && survivesNewPod(c, m, version)
+	return m.Pod.ImageRefused == member.Image(c, version) && survivesNewPod(c, m, version)
 }
 
 // survivesNewPod reports whether the member can reach the version through a new Pod. An ephemeral member is moved for

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -22,7 +22,7 @@ const (
 	saveIt    = "save it with etcdctl snapshot save" + howTo
 	howTo     = " (docs/operate/copy-data.md)"
 	// unlabel says how to hide a PVC from the operator without losing its data.
-	unlabel = "remove the label " + resources.LabelCluster + " from"
+	unlabel = "remove the label " + metadata.LabelCluster + " from"
 )
 
 // withoutTrust is the advice for when no certificate that the members accept can be restored. A new CA is created only
@@ -72,7 +72,7 @@ func whyCannotRestartAll(c *state.Cluster) string {
 		}
 	}
 	for _, m := range c.Members {
-		unusable := c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name,
+		unusable := c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name,
 			m.Slot, m.ID))
 		switch {
 		case unusable:
@@ -135,7 +135,7 @@ func wayOut(c *state.Cluster, m state.Member) string {
 // askCommand is the command that requests the replacement of the member.
 func askCommand(c *state.Cluster, m state.Member) string {
 	return fmt.Sprintf("kubectl -n %s annotate --overwrite etcdclusters.quorate.dev %s %s=%s",
-		c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationReplaceMember, resources.FormatID(m.ID))
+		c.Object.Namespace, c.Object.Name, v1alpha1.AnnotationReplaceMember, metadata.FormatID(m.ID))
 }
 
 // mountTime is how long a Pod may wait for a node, its volumes and its image before the status says where to look.
@@ -206,7 +206,7 @@ func saveThenDelete(c *state.Cluster, p state.Pod) string {
 // withoutClaims is the advice for when Pods or volumes exist, but neither the latch nor a usable PVC does.
 func withoutClaims(c *state.Cluster) string {
 	return fmt.Sprintf("If the PVCs lost the label %s=%s, restore it, or else %s, then delete and recreate the "+
-		"EtcdCluster", resources.LabelCluster, c.Object.Name, saveIt)
+		"EtcdCluster", metadata.LabelCluster, c.Object.Name, saveIt)
 }
 
 // withoutAnything is the advice for when nothing remains of a cluster that has run before.
@@ -219,7 +219,7 @@ func withoutAnything(c *state.Cluster) string {
 		outcome = "run spec.adopt again"
 	}
 	return fmt.Sprintf("Restore the members' PVCs or their label %s=%s, or delete and recreate the EtcdCluster to %s",
-		resources.LabelCluster, c.Object.Name, outcome)
+		metadata.LabelCluster, c.Object.Name, outcome)
 }
 
 // byBootstrap lists the members' volumes, or Pods, by the bootstrap from which they come.
@@ -239,7 +239,7 @@ func byBootstrap(c *state.Cluster) string {
 // anotherLatch says what happens if an unreadable latch is deleted: it is recreated from what the volumes or Pods
 // record. Without them, an empty cluster would start.
 func anotherLatch(c *state.Cluster) string {
-	name := resources.LatchName(c.Object.Name)
+	name := metadata.LatchName(c.Object.Name)
 	unreadable := func(o state.ForeignObject) bool { return o.Kind == "ConfigMap" && o.Name == name && o.Problem != "" }
 	unfinished := func(r *state.Recovery) bool { return !r.Finished }
 	if !slices.ContainsFunc(c.Leftovers.Foreign, unreadable) || len(c.Members) == 0 ||

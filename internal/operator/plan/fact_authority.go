@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -72,7 +72,7 @@ func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why stri
 		}
 		return "", false
 	}
-	switch wanted := resources.CARotation(c.Object); {
+	switch wanted := certs.CARotation(c.Object); {
 	case !a.Signer.Key:
 		return "its private key is missing", true
 	case !c.Now.Before(a.Signer.RenewAt):
@@ -122,7 +122,7 @@ func cutsOff(c *state.Cluster, published state.Certificate, commonName string) b
 		if m.Pod == nil {
 			return false
 		}
-		demanded := resources.DemandedBy(*m.Pod)
+		demanded := certs.DemandedBy(*m.Pod)
 		return demanded != "" && demanded != commonName
 	})
 }
@@ -150,7 +150,7 @@ func clientsDone(c *state.Cluster, a state.Authority) bool {
 // clientsLoad names what the client Secret holds.
 func clientsLoad(c *state.Cluster) string {
 	cert := c.TLS.Certificates[state.ClientCertificate]
-	return resources.ClientsLoad(cert.Bundle, cert.Issuer)
+	return certs.ClientsLoad(cert.Bundle, cert.Issuer)
 }
 
 // usersBehind names the EtcdUsers whose Secrets do not match the client Secret. If something is about to expire, the
@@ -194,7 +194,7 @@ func graceStart(c *state.Cluster, a state.Authority) (since time.Time, last stri
 // clientsUntil is when the clients' grace period ends. It is cut short if something would expire first.
 func clientsUntil(c *state.Cluster, a state.Authority) time.Time {
 	since, _ := graceStart(c, a)
-	until := since.Add(resources.ClientGrace(c.Object))
+	until := since.Add(certs.ClientGrace(c.Object))
 	if end := clientsEnd(c, a); !end.IsZero() && end.Before(until) {
 		return end
 	}

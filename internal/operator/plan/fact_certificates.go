@@ -4,7 +4,7 @@ import (
 	"strings"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -46,7 +46,7 @@ func disagreeing(t *state.TLS, side state.Side) string {
 // reissue says how to make cert-manager reissue the certificates that are still from the old CA. By itself it does so
 // only when they are due (cert-manager#2478).
 func reissue(c *state.Cluster, a state.Authority) string {
-	if resources.TLSMode(c.Object) != v1alpha1.TLSCertManager {
+	if metadata.TLSMode(c.Object) != v1alpha1.TLSCertManager {
 		return ""
 	}
 	var former []string

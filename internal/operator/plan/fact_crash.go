@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -34,7 +34,7 @@ func gaveUp(c *state.Cluster, m state.Member) bool {
 func sameRuns(c *state.Cluster, m state.Member) bool {
 	return slices.ContainsFunc(c.Voters(), func(other state.Member) bool {
 		return other.ID != m.ID && other.Health == state.Healthy && other.Pod != nil &&
-			resources.Compare(other.Pod.Applied, m.Pod.Applied).None() &&
+			member.Compare(other.Pod.Applied, m.Pod.Applied).None() &&
 			(other.Pod.Trust == m.Pod.Trust || m.RecordedStarted() || blamed(*m.Pod))
 	})
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -84,7 +85,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 	if startable(loss, voters) >= quorum.Majority(len(voters)) {
 		return // those that are left are a majority: they only have to run
 	}
-	loss.ID = resources.LossID(loss)
+	loss.ID = records.LossID(loss)
 	e.loss = &loss
 }
 
@@ -111,7 +112,7 @@ func uninspectedLoss(c *state.Cluster) state.QuorumLoss {
 		}
 	}
 	loss.Missing = missing(c, loss, voters, memberNames(c), nil)
-	loss.ID = resources.LossID(loss)
+	loss.ID = records.LossID(loss)
 	return loss
 }
 
@@ -174,7 +175,7 @@ func missing(
 			continue
 		}
 		entry := useless[id]
-		entry.MemberID, entry.Name = id, cmp.Or(names[id], resources.FormatID(id))
+		entry.MemberID, entry.Name = id, cmp.Or(names[id], metadata.FormatID(id))
 		if m := c.MemberByID(id); m != nil {
 			entry.Node = nodeOf(*m)
 			entry.Why = cmp.Or(entry.Why, goneForGood(c, *m))
@@ -188,7 +189,7 @@ func missing(
 		// The user confirms members by name, so a name must not also refer to another member, least of all a survivor.
 		if slices.ContainsFunc(list, func(m state.Missing) bool { return m.Name == entry.Name }) ||
 			slices.ContainsFunc(loss.Survivors, func(s state.Survivor) bool { return s.Name == entry.Name }) {
-			entry.Name = resources.FormatID(id)
+			entry.Name = metadata.FormatID(id)
 		}
 		list = append(list, entry)
 	}
@@ -209,8 +210,8 @@ func withoutTrace(c *state.Cluster) string {
 // memberNames are the names that are known without reading any volume.
 func memberNames(c *state.Cluster) map[uint64]string {
 	names := map[uint64]string{}
-	for _, in := range resources.LatchMembers(c.Object, *c.Latch) {
-		names[in.MemberID] = resources.MemberName(c.Object.Name, in.Slot)
+	for _, in := range records.LatchMembers(c.Object, *c.Latch) {
+		names[in.MemberID] = metadata.MemberName(c.Object.Name, in.Slot)
 	}
 	for _, m := range c.Members {
 		names[m.ID] = m.Name

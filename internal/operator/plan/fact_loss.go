@@ -8,7 +8,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -54,7 +55,7 @@ func (l loss) doubt(c *state.Cluster, m state.Member) string {
 // never lost unless its data is corrupt. Neither is one whose Pod can be recreated on its volume.
 func lossOf(c *state.Cluster, m state.Member) loss {
 	switch {
-	case c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot,
+	case c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot,
 		m.ID)):
 		return loss{}
 	case corrupt(c, m):
@@ -87,7 +88,7 @@ func crashing(c *state.Cluster, m state.Member) loss {
 	}
 	return loss{
 		why: fmt.Sprintf("it keeps crashing on corrupt data (last exit code %d)", m.Pod.LastExit.Code),
-		at:  m.Pod.NotReadySince.Add(resources.RepairAfter(c.Object)),
+		at:  m.Pod.NotReadySince.Add(member.RepairAfter(c.Object)),
 	}
 }
 
@@ -119,14 +120,14 @@ func onRequest(c *state.Cluster, m state.Member, found loss) loss {
 // requested reports whether the replacement of this exact incarnation was requested. The new member has a different ID,
 // so a request applies only once.
 func requested(c *state.Cluster, m state.Member) bool {
-	id, err := resources.ParseID(c.Object.Annotations[v1alpha1.AnnotationReplaceMember])
+	id, err := metadata.ParseID(c.Object.Annotations[v1alpha1.AnnotationReplaceMember])
 	return err == nil && id != 0 && id == m.ID
 }
 
 // replaceable reports whether a lost member may be replaced, automatically or on request. One that never served has
 // nothing to lose.
 func replaceable(c *state.Cluster, m state.Member) bool {
-	return resources.RepairsAutomatically(c.Object) || !m.Started || requested(c, m)
+	return member.RepairsAutomatically(c.Object) || !m.Started || requested(c, m)
 }
 
 // loadingGrace is how long a kubelet may take to stop a container that failed its startup probe.
@@ -137,7 +138,7 @@ const loadingGrace = 5 * time.Minute
 func loading(c *state.Cluster, m state.Member) bool {
 	p := m.Pod
 	if p == nil || !p.Loading || p.Terminating || p.Restarts >= enoughRestarts ||
-		p.RunningFor > resources.StartupTime+loadingGrace {
+		p.RunningFor > member.StartupTime+loadingGrace {
 		return false
 	}
 	n, exists := c.Nodes[p.Node]
@@ -157,7 +158,7 @@ func endangered(c *state.Cluster, m state.Member) string {
 	switch {
 	case m.Volume != nil:
 		return m.Volume.Endangered()
-	case c.Ephemeral() || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
+	case c.Ephemeral() || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return ""
 	default:
 		return "its PVC was deleted"
@@ -199,7 +200,7 @@ func keptByPod(c *state.Cluster, m state.Member, l loss) loss {
 	case p.Terminating || p.NotReadySince.IsZero():
 		return loss{}
 	default:
-		l.at = p.NotReadySince.Add(resources.RepairAfter(c.Object))
+		l.at = p.NotReadySince.Add(member.RepairAfter(c.Object))
 		return l
 	}
 }
@@ -215,7 +216,7 @@ func noNodeForVolume(c *state.Cluster, m state.Member) loss {
 	case p == nil || p.Node != "":
 		return loss{} // a new Pod is created first, once the old one is deleted
 	default:
-		return loss{why: m.Volume.Endangered(), at: awaitedSince(c, m).Add(resources.RepairAfter(c.Object))}
+		return loss{why: m.Volume.Endangered(), at: awaitedSince(c, m).Add(member.RepairAfter(c.Object))}
 	}
 }
 
@@ -239,7 +240,7 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 	if m.Pod != nil && m.Pod.Node == "" && !n.OutOfService && m.Pod.AwaitedSince().After(since) {
 		since = m.Pod.AwaitedSince() // time spent hibernated does not count
 	}
-	l := loss{at: since.Add(resources.RepairAfter(c.Object)), unseen: !n.OutOfService}
+	l := loss{at: since.Add(member.RepairAfter(c.Object)), unseen: !n.OutOfService}
 	switch {
 	case c.Ephemeral():
 		l.why = "its data is on node " + name + ", which is not ready"
@@ -256,7 +257,7 @@ func unreachable(c *state.Cluster, m state.Member) loss {
 // goneForGood says why the member's data cannot come back by itself. A PVC that is being deleted keeps its data while a
 // scheduled Pod uses it. This is stricter than repair, because a node that is not ready may come back.
 func goneForGood(c *state.Cluster, m state.Member) string {
-	if c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot,
+	if c.Unusable("Pod", m.Name) || c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot,
 		m.ID)) {
 		return ""
 	}
@@ -273,7 +274,7 @@ func goneForGood(c *state.Cluster, m state.Member) string {
 // autoscaler would take to add one.
 func noNodeForLong(c *state.Cluster, m state.Member) string {
 	p := m.Pod
-	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < resources.RepairAfter(c.Object) {
+	if p == nil || p.Node != "" || c.Now.Sub(p.Created) < member.RepairAfter(c.Object) {
 		return ""
 	}
 	return noNodeForVolume(c, m).why

@@ -8,7 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -119,7 +120,7 @@ func enablingTLSNeed(c *state.Cluster, m state.Member) need {
 		n.why = "its peer URL was changed to https"
 	case m.Pod.HasCertificates():
 		return need{}
-	case resources.AcceptsPlainClients(c.Object):
+	case metadata.AcceptsPlainClients(c.Object):
 		n.why = "it must load certificates to accept https"
 	default:
 		n.why = "it must load certificates to accept https instead of http (spec.tls.plainClients keeps both)"
@@ -139,7 +140,7 @@ func peerURLNeed(c *state.Cluster, m state.Member) need {
 }
 
 // templateNeed is the change that the spec requires of a member. The spec is compared with what was last applied to the
-// Pod, ignoring changes by others. Labels, CPU and memory are handled elsewhere; see podMetadata and resize.
+// Pod, ignoring changes by others. Labels, CPU and memory are handled elsewhere; see PodMetadata and resize.
 func templateNeed(c *state.Cluster, m state.Member) need {
 	if m.Pod == nil || m.Pod.Terminating {
 		return need{}
@@ -185,12 +186,12 @@ func imageTreatment(c *state.Cluster, m state.Member, version string) treatment 
 // new default in a later operator, restarts no member.
 func quotaNeed(c *state.Cluster, m state.Member) need {
 	wanted := wantedQuota(c)
-	heldBack := m.Pod != nil && !resources.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota != wanted
+	heldBack := m.Pod != nil && !member.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota != wanted
 	if heldBack && quotaToGive(c) == wanted {
 		return need{how: recreated, activity: v1alpha1.ReasonRollingOut, why: "it must load the quota from the spec"}
 	}
-	grown := m.Pod != nil && resources.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota < wantedQuota(c) &&
-		resources.RecordedVolumeSize(m.Pod.Applied) < quotaSize(c)
+	grown := m.Pod != nil && member.DerivesQuota(c.Object) && m.Pod.Quota > 0 && m.Pod.Quota < wantedQuota(c) &&
+		member.RecordedVolumeSize(m.Pod.Applied) < quotaSize(c)
 	if !grown {
 		return need{}
 	}
@@ -264,7 +265,7 @@ func strandedBySpec(c *state.Cluster, m state.Member) string {
 		return ""
 	}
 	version := c.Version() // also while it is not admitted, as when a member is added to move this one
-	switch changed := resources.Compare(m.Pod.Applied, desiredTemplate(c, m)).Recreate; {
+	switch changed := member.Compare(m.Pod.Applied, desiredTemplate(c, m)).Recreate; {
 	case len(changed) == 0 && (!difference(c, m, version).Image || runsWith(c, m, version)):
 		return ""
 	case slices.Equal(changed, []string{"storage.size"}) && wantedQuota(c) == m.Quota():

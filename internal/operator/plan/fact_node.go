@@ -4,7 +4,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -110,7 +110,7 @@ const firstNodeTime = 10 * time.Second
 func firstNode(c *state.Cluster, m state.Member) string {
 	r := c.Adoption()
 	if r == nil || !r.Switched(c.Latch) || r.Finished || m.Volume == nil || c.Now.Sub(c.Latch.Since) >= firstNodeTime ||
-		m.ID != resources.RecoveredMember(c.Object, *r).MemberID {
+		m.ID != records.RecoveredMember(c.Object, *r).MemberID {
 		return ""
 	}
 	if n, known := c.Nodes[m.Volume.Node]; c.Nodes != nil && (!known || !n.Ready || n.Unschedulable) {

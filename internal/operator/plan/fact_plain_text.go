@@ -4,7 +4,8 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -16,7 +17,7 @@ func peerURL(c *state.Cluster, m state.Member) string {
 	if i := slices.IndexFunc(known, state.SecureURL); i >= 0 {
 		return known[i]
 	}
-	return cmp.Or(cmp.Or(known...), resources.BootstrapPeerURL(c.Object, c.Latch, m.Slot))
+	return cmp.Or(cmp.Or(known...), records.BootstrapPeerURL(c.Object, c.Latch, m.Slot))
 }
 
 // recordedPeerURLs are the peer URLs that the member's volume and Pod record.
@@ -34,7 +35,7 @@ func recordedPeerURLs(m state.Member) []string {
 // joinerPeerURL is the peer URL of a new member. It uses https only if every member can dial that, because any of them
 // may become the leader and have to send it a snapshot.
 func joinerPeerURL(c *state.Cluster, slot int) string {
-	return resources.PeerURLWith(c.Object, slot, c.AllHaveCertificates())
+	return metadata.PeerURLWith(c.Object, slot, c.AllHaveCertificates())
 }
 
 // undialable reports whether etcd lists the member with https while its process still listens on http. It stays
@@ -51,7 +52,7 @@ func peerURLUnrecorded(m state.Member) bool {
 
 // usesTLS reports whether a record or a Pod shows that the cluster uses TLS, or has begun to.
 func usesTLS(c *state.Cluster) bool {
-	if c.Latch != nil && resources.RecordsTLS(c.Latch.InitialCluster) {
+	if c.Latch != nil && metadata.RecordsTLS(c.Latch.InitialCluster) {
 		return true
 	}
 	secure := func(v state.Volume) bool { return state.SecureURL(v.PeerURL) }
@@ -66,8 +67,8 @@ func usesTLS(c *state.Cluster) bool {
 // bootstrappedWithTLS reports whether the bootstrap used https, for a latch that was lost. The members' URLs may have
 // changed since then, but the cluster ID that was derived from them has not.
 func bootstrappedWithTLS(c *state.Cluster, o origin) bool {
-	plainID := resources.NewLatchWith(c.Object, o.generation, o.token, o.size, c.Version(), false).ClusterID
-	return resources.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+	plainID := records.NewLatchWith(c.Object, o.generation, o.token, o.size, c.Version(), false).ClusterID
+	return metadata.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return originOf(m) == o && (slices.ContainsFunc(recordedPeerURLs(m), state.PlainURL) ||
 			m.Volume != nil && m.Volume.ClusterID == plainID || m.Pod != nil && m.Pod.ClusterID == plainID)
 	})

@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -106,7 +107,7 @@ func (e *examination) leaderless(c *state.Cluster, left []state.Member) bool {
 		if m.Pod == nil || m.Pod.NotReadySince.IsZero() || !c.Answers(m) || m.Probe.Leader != 0 {
 			return false
 		}
-		wait = max(wait, resources.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))
+		wait = max(wait, member.RepairAfter(c.Object)-c.Now.Sub(m.Pod.NotReadySince))
 	}
 	e.wake = max(wait, e.wake)
 	return wait <= 0
@@ -148,7 +149,7 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		e.doubt("a tool may still be copying files to PVC %s (%s)", m.Volume.Name, state.Truncate(m.Pod.Waiting, maxHeard))
 		return state.DataReport{}, false
 	}
-	name := resources.InspectionName(m.Volume.Name)
+	name := jobs.InspectionName(m.Volume.Name)
 	at := slices.IndexFunc(c.Inspections, func(i state.Inspection) bool { return i.Pod == name })
 	if at >= 0 && c.Inspections[at].VolumeUID == m.Volume.UID && !outrun(m, c.Inspections[at]) &&
 		!staleSpec(c, m, c.Inspections[at]) && !e.failed(c, c.Inspections[at]) {
@@ -210,7 +211,7 @@ func mayServeIn(c *state.Cluster, p state.Pod) time.Duration {
 	onlyThere := c.Ephemeral() || holdsLostVolume(c, p)
 	switch {
 	case onlyThere && p.Restarts >= enoughRestarts && !p.NotReadySince.IsZero() &&
-		c.Now.Sub(p.NotReadySince) >= resources.RepairAfter(c.Object):
+		c.Now.Sub(p.NotReadySince) >= member.RepairAfter(c.Object):
 		return 0
 	case p.Running:
 		return startingGrace - p.RunningFor
@@ -232,8 +233,8 @@ func outrun(m state.Member, i state.Inspection) bool {
 
 // staleSpec reports whether an inspection without a report was created with an outdated image or node.
 func staleSpec(c *state.Cluster, m state.Member, i state.Inspection) bool {
-	wanted := resources.InspectionPod(c, m.Volume.Name, m.Volume.UID, inspectionNode(c, m))
-	return i.Report == nil && i.Spec != resources.HelperSpec(wanted)
+	wanted := jobs.InspectionPod(c, m.Volume.Name, m.Volume.UID, inspectionNode(c, m))
+	return i.Report == nil && i.Spec != jobs.HelperSpec(wanted)
 }
 
 // failed reports whether an inspection Pod terminated without a report, for example because it was evicted, and it is

@@ -3,7 +3,7 @@ package plan
 import (
 	"slices"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -14,13 +14,13 @@ func quotaReached(c *state.Cluster) bool {
 }
 
 // wantedQuota is the quota that the spec asks for, or that follows from the volumes.
-func wantedQuota(c *state.Cluster) int64 { return resources.QuotaBackendBytes(c.Object, quotaSize(c)) }
+func wantedQuota(c *state.Cluster) int64 { return member.QuotaBackendBytes(c.Object, quotaSize(c)) }
 
 // quotaToGive is the quota, in bytes, that a member starts with: the spec's, unless that is on hold. Then it is the
 // size of the volumes, or the quota that the others run with. A quota derived from the volumes is never on hold.
 func quotaToGive(c *state.Cluster) int64 {
 	quota := wantedQuota(c)
-	if resources.DerivesQuota(c.Object) && !c.Ephemeral() {
+	if member.DerivesQuota(c.Object) && !c.Ephemeral() {
 		return quota
 	}
 	if quotaAheadOfVolumes(c, quota) {
@@ -37,7 +37,7 @@ func quotaToGive(c *state.Cluster) int64 {
 
 // quotaAheadOfVolumes reports whether the volumes are too small for the quota that the spec names.
 func quotaAheadOfVolumes(c *state.Cluster, quota int64) bool {
-	return !c.Ephemeral() && !resources.DerivesQuota(c.Object) && quota > quotaSize(c)
+	return !c.Ephemeral() && !member.DerivesQuota(c.Object) && quota > quotaSize(c)
 }
 
 // crowding are the members whose database file uses too much of the quota, or that are running but do not report their

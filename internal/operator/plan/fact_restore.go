@@ -6,7 +6,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -26,7 +27,7 @@ func restorePending(c *state.Cluster) bool {
 
 // restoreHasConsent reports whether spec.restore.replaces names this cluster.
 func restoreHasConsent(c *state.Cluster) bool {
-	return ptr.Deref(c.Restore.Asked.Replaces, "") == resources.FormatID(c.Latch.ClusterID)
+	return ptr.Deref(c.Restore.Asked.Replaces, "") == metadata.FormatID(c.Latch.ClusterID)
 }
 
 // RestoreStopsMembers reports whether a restore has its data, and so is stopping the members or has stopped them.
@@ -43,7 +44,7 @@ func salvaged(r *state.Recovery) bool {
 
 // hasOutdatedAuthentication reports whether spec.access has changed since the data was put on the new volume.
 func hasOutdatedAuthentication(c *state.Cluster, r *state.Recovery) bool {
-	return salvaged(r) && r.Volume.Authentication != resources.InitialAuthentication(c)
+	return salvaged(r) && r.Volume.Authentication != jobs.InitialAuthentication(c)
 }
 
 // firstStartTime is how long the first member of a restore or move may take to start before the cluster counts as down.

@@ -1,7 +1,7 @@
 package plan
 
 import (
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -83,5 +83,5 @@ func bytesToSmallerVolume(c *state.Cluster, m state.Member) int64 {
 
 // shrunkLimit is what the database file may take on a volume of the size in the spec, in bytes.
 func shrunkLimit(c *state.Cluster) int64 {
-	return min(resources.QuotaBackendBytes(c.Object, specSize(c)), max(1, roomBesideLog(specSize(c))))
+	return min(member.QuotaBackendBytes(c.Object, specSize(c)), max(1, roomBesideLog(specSize(c))))
 }

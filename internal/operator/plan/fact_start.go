@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -57,7 +58,7 @@ func setSizes(c *state.Cluster, m state.Member, in *state.Incarnation) {
 // bootstrapped reports whether the member is one of those that the bootstrap started, not one that joined later.
 func bootstrapped(c *state.Cluster, m state.Member) bool {
 	return c.Latch.Token != "" &&
-		state.BootstrapMemberID(resources.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
+		state.BootstrapMemberID(records.BootstrapPeerURL(c.Object, c.Latch, m.Slot), c.Latch.Token) == m.ID
 }
 
 // comparedSize is the database size, in bytes, up to which a member compares its data with its peers' on startup. It is
@@ -113,7 +114,7 @@ func currentList(c *state.Cluster) string {
 func launch(c *state.Cluster, m state.Member) Launch {
 	l := Launch{Incarnation: incarnation(c, m), Start: start(c, m), First: dataMissing(c, m)}
 	if !c.Ephemeral() {
-		l.Volume = resources.VolumeName(c.Object.Name, m.Slot, m.ID)
+		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
 	}
 	if m.Volume != nil {
 		l.VolumeUID = m.Volume.UID
@@ -153,7 +154,7 @@ func whyCannotStart(c *state.Cluster, m state.Member) string {
 		return "its certificates are not ready yet"
 	case dataMissing(c, m) && (m.Launched || m.Started):
 		return "its data is lost, and it must not start empty"
-	case c.Unusable("Pod", m.Name), c.Unusable("PersistentVolumeClaim", resources.VolumeName(c.Object.Name, m.Slot, m.ID)):
+	case c.Unusable("Pod", m.Name), c.Unusable("PersistentVolumeClaim", metadata.VolumeName(c.Object.Name, m.Slot, m.ID)):
 		return "an object that it needs belongs to something else or cannot be read"
 	case v == nil:
 		return ""

@@ -10,7 +10,9 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -35,7 +37,7 @@ func consentsTo(c *state.Cluster, trial *state.Trial) bool {
 	if spec == nil || trial == nil {
 		return false
 	}
-	id, err := resources.ParseID(ptr.Deref(spec.TakeOver, ""))
+	id, err := metadata.ParseID(ptr.Deref(spec.TakeOver, ""))
 	return err == nil && id == trial.ClusterID
 }
 
@@ -44,7 +46,7 @@ func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
 	v := r.Volume
 	return !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
 		v != nil && (v.Request != specSize(c) && v.SizeInSpec != specSize(c) ||
-			v.MemberID != resources.RecoveredMember(c.Object, *r).MemberID ||
+			v.MemberID != records.RecoveredMember(c.Object, *r).MemberID ||
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
 }
 
@@ -63,7 +65,7 @@ func unfit(c *state.Cluster, source state.SourceReport) (why, do string) {
 		return "these members of the source do not respond at a client URL of their own, so the operator could not " +
 				"tell when they have stopped: " + abbreviate(hidden),
 			"Start or remove them, or add their URLs to spec.adopt.endpoints"
-	case source.Authentication && unset && resources.TLSMode(c.Object) != v1alpha1.TLSSecrets:
+	case source.Authentication && unset && metadata.TLSMode(c.Object) != v1alpha1.TLSSecrets:
 		return "the source has authentication enabled, but spec.access.authentication is not set",
 			"Set it to Enabled. The source's users, roles and passwords are kept"
 	case !source.Authentication && rights.WantsAuthentication(c.Object):
@@ -96,7 +98,7 @@ func notReadyToFence(c *state.Cluster, r *state.Recovery) (why, do string) {
 }
 
 func repeatTrial(c *state.Cluster, r *state.Recovery) string {
-	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, resources.SalvageName(c.Object.Name, r.ID()))
+	return fmt.Sprintf("kubectl -n %s delete pod %s", c.Object.Namespace, jobs.SalvageName(c.Object.Name, r.ID()))
 }
 
 // AdoptCommand is the command that consents to a move and stops its source.
@@ -146,7 +148,7 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 func specChanged(c *state.Cluster, r *state.Recovery) bool {
 	why, _ := unfit(c, r.TakeOver.Trial.SourceReport)
 	return why != "" || !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) ||
-		r.TakeOver.Fence != resources.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
+		r.TakeOver.Fence != records.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
 		hasOutdatedAuthentication(c, r)
 }
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -14,41 +14,41 @@ import (
 func desiredTemplate(c *state.Cluster, m state.Member) string {
 	size := quotaSize(c)
 	if m.Pod == nil {
-		return resources.AppliedOn(c.Object, versionFor(c, m), size)
+		return member.AppliedOn(c.Object, versionFor(c, m), size)
 	}
-	if resources.RecordedVolumeSize(m.Pod.Applied) == 0 &&
-		(m.Pod.Quota == 0 || m.Pod.Quota == resources.QuotaBackendBytes(c.Object, size)) {
+	if member.RecordedVolumeSize(m.Pod.Applied) == 0 &&
+		(m.Pod.Quota == 0 || m.Pod.Quota == member.QuotaBackendBytes(c.Object, size)) {
 		size = 0
 	}
-	return kept(c, m, resources.AppliedOn(c.Object, versionFor(c, m), size))
+	return kept(c, m, member.AppliedOn(c.Object, versionFor(c, m), size))
 }
 
 // kept is the desired template, with the values that the Pod effectively has already written as in its own record.
 func kept(c *state.Cluster, m state.Member, desired string) string {
-	desired = resources.KeepImage(c.Object, desired, m.Pod.Applied)
-	return resources.KeepSizes(c.Object, desired, *m.Pod, quotaSize(c))
+	desired = member.KeepImage(c.Object, desired, m.Pod.Applied)
+	return member.KeepSizes(c.Object, desired, *m.Pod, quotaSize(c))
 }
 
 // difference is what it takes to bring the member's Pod to this version and to the spec.
 func difference(c *state.Cluster, m state.Member, version string) state.Difference {
 	return cachedDifference(c, state.Comparison{Pod: m.Pod, Version: version}, func() state.Difference {
-		if resources.AsApplied(c.Object, version, m.Pod.Applied) {
+		if member.AsApplied(c.Object, version, m.Pod.Applied) {
 			return state.Difference{}
 		}
-		return resources.Compare(m.Pod.Applied, kept(c, m, resources.Applied(c.Object, version)))
+		return member.Compare(m.Pod.Applied, kept(c, m, member.Applied(c.Object, version)))
 	})
 }
 
 // edit is what it takes to bring the member's Pod to the spec, at the version that it has.
 func edit(c *state.Cluster, m state.Member) state.Difference {
 	return cachedDifference(c, state.Comparison{Pod: m.Pod, OnlyEdits: true}, func() state.Difference {
-		return resources.Edited(c.Object, m.Pod.Version, m.Pod.Applied)
+		return member.Edited(c.Object, m.Pod.Version, m.Pod.Applied)
 	})
 }
 
 // outdated reports whether the Pod was created from a different template than it would be now, ignoring labels.
 func outdated(c *state.Cluster, m state.Member) bool {
-	d := resources.Compare(m.Pod.Applied, desiredTemplate(c, m))
+	d := member.Compare(m.Pod.Applied, desiredTemplate(c, m))
 	d.Metadata = false
 	return !d.None()
 }
@@ -68,8 +68,8 @@ func templateChange(m state.Member, version string, d state.Difference) (activit
 		return versionActivity(m.Pod.Version, version), fmt.Sprintf("etcd %s replaces %s", version, m.Pod.Version)
 	case d.Image:
 		return versionActivity(m.Pod.Version, version), "its image changed"
-	case slices.Contains(d.Recreate, resources.Unreadable):
-		return v1alpha1.ReasonRollingOut, resources.Unreadable
+	case slices.Contains(d.Recreate, member.Unreadable):
+		return v1alpha1.ReasonRollingOut, member.Unreadable
 	default:
 		return v1alpha1.ReasonRollingOut, "spec." + abbreviate(d.Recreate) + " changed"
 	}
@@ -94,8 +94,8 @@ func runsWith(c *state.Cluster, m state.Member, version string) bool {
 	in.Version = version
 	return c.PeerService != nil && slices.ContainsFunc([]bool{false, true}, func(uncompared bool) bool {
 		at.Uncompared = uncompared
-		return resources.Given(*m.Pod, resources.Flags(c.Object, in, at)) ||
-			c.Ephemeral() && resources.Given(*m.Pod, resources.FormerFlags(c.Object, in, at))
+		return member.Given(*m.Pod, member.Flags(c.Object, in, at)) ||
+			c.Ephemeral() && member.Given(*m.Pod, member.FormerFlags(c.Object, in, at))
 	})
 }
 
@@ -104,7 +104,7 @@ func sameFlags(c *state.Cluster, m state.Member, version string) bool {
 	has, gets := incarnation(c, m), incarnation(c, m)
 	has.Version, gets.Version = m.Pod.Version, version
 	at := start(c, m)
-	return slices.Equal(resources.Flags(c.Object, has, at), resources.Flags(c.Object, gets, at))
+	return slices.Equal(member.Flags(c.Object, has, at), member.Flags(c.Object, gets, at))
 }
 
 // patchable reports whether a Pod that is not running can get a new image in place: one of the same minor version, or
@@ -116,7 +116,7 @@ func patchable(c *state.Cluster, m state.Member, d state.Difference, version str
 // unresizable reports whether Kubernetes has refused to change the Pod's CPU and memory in place.
 func unresizable(c *state.Cluster, m state.Member, d state.Difference) bool {
 	if d.Resources {
-		return m.Pod.Resize.Refused == resources.TemplateHash(resources.Applied(c.Object, m.Pod.Version))
+		return m.Pod.Resize.Refused == member.TemplateHash(member.Applied(c.Object, m.Pod.Version))
 	}
 	return m.Pod.Resize.Infeasible
 }

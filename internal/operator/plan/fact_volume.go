@@ -8,7 +8,7 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -41,7 +41,7 @@ func livingVolumes(c *state.Cluster) []state.Volume {
 	})
 }
 
-// quotaSize is the volume size in bytes that determines the default quota of all members: the actual size of the
+// QuotaSize is the volume size in bytes that determines the default quota of all members: the actual size of the
 // smallest volume. A quota that runs ahead of an expansion would let the database fill the volume.
 func quotaSize(c *state.Cluster) int64 {
 	smallest := int64(0)
@@ -59,7 +59,7 @@ func quotaSize(c *state.Cluster) int64 {
 	return smallest
 }
 
-func specSize(c *state.Cluster) int64 { return ptr.To(resources.StorageSize(c.Object)).Value() }
+func specSize(c *state.Cluster) int64 { return ptr.To(member.StorageSize(c.Object)).Value() }
 
 // maxSize is spec.storage.maxSize in bytes; 0 without automatic growth.
 func maxSize(c *state.Cluster) int64 {
@@ -108,13 +108,13 @@ type growth struct {
 // dueGrowth reports whether the volumes, all of which have or get the size, have to grow beyond it.
 func dueGrowth(c *state.Cluster, size int64) growth {
 	g, limit := growth{to: size}, maxSize(c)
-	quota := func(size int64) int64 { return resources.QuotaBackendBytes(c.Object, size) }
+	quota := func(size int64) int64 { return member.QuotaBackendBytes(c.Object, size) }
 	for _, m := range c.Members {
 		switch p := m.Probe; {
 		case m.Volume == nil:
 		case stoppedByFullVolume(m):
 			g.why, g.full, g.to = m.Name+" stopped because its volume is full", true, max(g.to, larger(size))
-		case p.Answered && resources.DerivesQuota(c.Object) && percent(p.DBSizeInUse, quota(size)) >= highPercent:
+		case p.Answered && member.DerivesQuota(c.Object) && percent(p.DBSizeInUse, quota(size)) >= highPercent:
 			g.why = fmt.Sprintf("the data fills more than %d%% of the quota", highPercent)
 			if quota(limit) > quota(size) {
 				enough := func(size int64) bool { return percent(p.DBSizeInUse, quota(size)) < highPercent }
@@ -169,13 +169,13 @@ func expanding(c *state.Cluster) bool {
 
 // roomBesideLog is what a database file may take of a volume, in bytes: the rest is for the write-ahead log, and as
 // much for what a defragmentation or a snapshot writes.
-func roomBesideLog(volumeSize int64) int64 { return volumeSize - 2*resources.LogRoom(volumeSize) }
+func roomBesideLog(volumeSize int64) int64 { return volumeSize - 2*member.LogRoom(volumeSize) }
 
 // spacious reports whether volumes of the size have room for a database file of the given size. The log counts for more
 // on small volumes, but not while members that an earlier release started are running, because an operator upgrade
 // would then restart them.
 func spacious(c *state.Cluster, file, volumeSize int64) bool {
-	if volumeSize < resources.SmallestVolume && slices.ContainsFunc(c.Members, logOutgrows(c)) {
+	if volumeSize < member.SmallestVolume && slices.ContainsFunc(c.Members, logOutgrows(c)) {
 		return file < volumeSize/5*3
 	}
 	return file < roomBesideLog(volumeSize)
@@ -184,7 +184,7 @@ func spacious(c *state.Cluster, file, volumeSize int64) bool {
 // logOutgrows reports whether a member's log may exceed its reserved space until it restarts, because an earlier
 // release started it.
 func logOutgrows(c *state.Cluster) func(state.Member) bool {
-	next := resources.LogLimit(c.Object, quotaSize(c))
+	next := member.LogLimit(c.Object, quotaSize(c))
 	return func(m state.Member) bool {
 		if m.Pod == nil || m.Pod.Terminating {
 			return false
@@ -193,13 +193,13 @@ func logOutgrows(c *state.Cluster) func(state.Member) bool {
 		if m.Volume != nil {
 			own = max(own, m.Volume.Usable())
 		}
-		limit := resources.LogLimitOf(m.Pod.Args)
-		return limit > next && limit > resources.LogRoom(resources.StorageBytes(c.Object, own))
+		limit := member.LogLimitOf(m.Pod.Args)
+		return limit > next && limit > member.LogRoom(member.StorageBytes(c.Object, own))
 	}
 }
 
 // storageBytes is the total space for each member's data.
-func storageBytes(c *state.Cluster) int64 { return resources.StorageBytes(c.Object, quotaSize(c)) }
+func storageBytes(c *state.Cluster) int64 { return member.StorageBytes(c.Object, quotaSize(c)) }
 
 func unretired(volumes []state.Volume) []state.Volume {
 	return slices.DeleteFunc(slices.Clone(volumes), func(v state.Volume) bool { return v.Retired })

@@ -11,7 +11,7 @@ import (
 
 func addLearner(slot int) plan.Step {
 	return plan.AddLearner{
-		Slot: slot, Name: member(slot), PeerURL: statetest.PeerURL(slot),
+		Slot: slot, Name: memberAt(slot), PeerURL: statetest.PeerURL(slot),
 	}
 }
 
@@ -57,7 +57,7 @@ func TestScaleUp(t *testing.T) {
 // sealOf is the seal of a member of a bootstrap of this size.
 func sealOf(b *statetest.Builder, size, slot int) plan.Step {
 	return plan.Seal{
-		Member: member(slot), Incarnation: launchOf(size, slot).Incarnation, PodUID: podUID(slot), Volume: volume(b, slot),
+		Member: memberAt(slot), Incarnation: launchOf(size, slot).Incarnation, PodUID: podUID(slot), Volume: volume(b, slot),
 	}
 }
 
@@ -65,7 +65,7 @@ func TestLearner(t *testing.T) {
 	learner := func() *statetest.Builder { return statetest.Formed(3).Replicas(5).Learner(3) }
 	inSync := func() *statetest.Builder { return learner().Launch(3).Run(3).Seal(3) }
 	labelled := func() *statetest.Builder { return inSync().Member(3, func(m *state.Member) { m.Pod.Voter = true }) }
-	promote := plan.Promote{Name: member(3), ID: inSync().ID(3), PodUID: podUID(3)}
+	promote := plan.Promote{Name: memberAt(3), ID: inSync().ID(3), PodUID: podUID(3)}
 	const about = "ScalingUp: learner demo-3 is in sync and is being promoted"
 	scenarios{
 		"is started with the list as it is now, itself included, on a volume of its own": {
@@ -89,7 +89,7 @@ func TestLearner(t *testing.T) {
 		},
 		"gets a new list when the members have changed before it started": {
 			cluster: learner().Launch(3).Member(3, func(m *state.Member) { m.Pod.InitialCluster = statetest.List(0, 1, 3) }),
-			step: plan.UpdateStart{Member: member(3), PodUID: podUID(3), Start: state.Start{
+			step: plan.UpdateStart{Member: memberAt(3), PodUID: podUID(3), Start: state.Start{
 				InitialCluster: statetest.List(0, 1, 2, 3), Existing: true,
 			}},
 			blocked: []string{"ScalingUp: learner demo-3"},
@@ -135,23 +135,23 @@ func TestLearner(t *testing.T) {
 			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ScalingUp: learner demo-3", "StartingMember: demo-1"},
 		},
 		"that is no longer wanted is retired": {
-			cluster: inSync().Replicas(3), step: plan.Retire{Name: member(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Replicas(3), step: plan.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
 			ensures: []plan.Step{budget(2)},
 		},
 		"is retired before a voter is started, whose Pod may be refused for long": {
-			cluster: inSync().Replicas(3).NoPod(1), step: plan.Retire{Name: member(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Replicas(3).NoPod(1), step: plan.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
 		},
 		"that is retired is removed": {
 			cluster: inSync().Replicas(3).Retire(3), step: plan.RemoveMember{
-				Name: member(3), ID: promote.ID, Why: "etcd has 3 voters already",
+				Name: memberAt(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
 		"that has neither Pod nor volume is removed at once": {
 			cluster: learner().Replicas(3), step: plan.RemoveMember{
-				Name: member(3), ID: promote.ID, Why: "etcd has 3 voters already",
+				Name: memberAt(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
@@ -163,17 +163,17 @@ func TestLearner(t *testing.T) {
 			},
 		},
 		"is kept when it is wanted again": {
-			cluster: inSync().Retire(3).Budget(3), step: plan.Resume{Name: member(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Retire(3).Budget(3), step: plan.Resume{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{about},
 		},
 		"that ran and lost its volume is removed, never started empty": {
 			cluster: inSync().NoPod(3).NoVolume(3),
-			step:    plan.RemoveMember{Name: member(3), ID: promote.ID, Why: "its PVC was deleted"},
+			step:    plan.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
 		},
 		"that may have run and lost its volume is removed as well": {
 			cluster: learner().Launch(3).NoPod(3).NoVolume(3),
-			step:    plan.RemoveMember{Name: member(3), ID: promote.ID, Why: "its PVC was deleted"},
+			step:    plan.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
 		},
 		"on a volume that another tool re-created is not started": {
@@ -196,5 +196,5 @@ func sealedLearner() plan.Launch {
 
 func sealLearner() plan.Step {
 	l := joining(3, 3, 0, 1, 2, 3)
-	return plan.Seal{Member: member(3), Incarnation: l.Incarnation, PodUID: podUID(3), Volume: l.Volume}
+	return plan.Seal{Member: memberAt(3), Incarnation: l.Incarnation, PodUID: podUID(3), Volume: l.Volume}
 }

@@ -109,7 +109,7 @@ func TestInvalidSpec(t *testing.T) {
 		},
 		"members whose containers terminated permanently get new Pods": {
 			cluster: statetest.Formed(3).Finish(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
-			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "its containers have terminated permanently"},
+			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "its containers have terminated permanently"},
 		},
 		"a member that the kubelet is about to restart keeps its Pod": {
 			cluster: statetest.Formed(3).Crash(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
@@ -122,7 +122,7 @@ func TestInvalidSpec(t *testing.T) {
 				s.Maintenance = &v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{Schedule: "61 3 * * *"}}
 				s.RestartedAt = ptr.To("now")
 			}),
-			step: plan.DeletePod{Name: member(2), UID: podUID(2), Why: "spec.restartedAt changed"},
+			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"InvalidSpec: spec.maintenance.window",
 				"RollingOut: demo-2 | spec.restartedAt | demo-0, demo-1"},
 		},

@@ -15,7 +15,7 @@ import (
 func hibernated(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = ptr.To(true) }
 
 func stop(slot int) plan.Step {
-	return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: "the cluster is hibernated"}
+	return plan.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "the cluster is hibernated"}
 }
 
 // stopped takes the members' Pods away, as hibernation does: etcd lists nobody once no majority is left.

@@ -54,7 +54,7 @@ func TestLog_BoundedByNextVersionEdit(t *testing.T) {
 	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
 	onVolumes := statetest.Formed(3).Volumes("8Gi").Budget(3).FormerLog(0, 1, 2).Spec(edit)
 	restart, ok := plan.Next(onVolumes.Build()).Step.(plan.DeletePod)
-	if !ok || restart.Name != member(2) {
+	if !ok || restart.Name != memberAt(2) {
 		t.Errorf("on volumes the step is %v, want that the Pod of demo-2 is created again", restart)
 	}
 	step := plan.Next(statetest.Ephemeral(3).Budget(3).FormerLog(0, 1, 2).Spec(edit).Build()).Step

@@ -29,7 +29,7 @@ func TestLostMember(t *testing.T) {
 		},
 		"a voter that was lost in bootstrap before it ever served is removed": {
 			cluster: gone().Member(1, func(m *state.Member) { m.Started = false }),
-			step:    plan.RemoveMember{Name: member(1), ID: gone().ID(1), Why: "its PVC was deleted"},
+			step:    plan.RemoveMember{Name: memberAt(1), ID: gone().ID(1), Why: "its PVC was deleted"},
 			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
 		},
 		"an unreadable PVC is not a lost volume": {
@@ -46,7 +46,7 @@ func TestLostMember(t *testing.T) {
 func TestLostEphemeralMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Ephemeral(3) }
 	id := three().ID(1)
-	removed := func(why string) plan.Step { return plan.RemoveMember{Name: member(1), ID: id, Why: why} }
+	removed := func(why string) plan.Step { return plan.RemoveMember{Name: memberAt(1), ID: id, Why: why} }
 	const gone, ended = "its Pod was deleted along with its data", "its Pod has terminated and its data is lost"
 	scenarios{
 		"is removed first": {

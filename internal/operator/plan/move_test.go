@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -21,9 +21,9 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 	without := func(b *statetest.Builder, slot int) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:slot:slot], c.Members[slot+1:]...) })
 	}
-	record := func(slot int) plan.Step { return plan.Retire{Name: member(slot), PodUID: podUID(slot)} }
+	record := func(slot int) plan.Step { return plan.Retire{Name: memberAt(slot), PodUID: podUID(slot)} }
 	removed := func(b *statetest.Builder, slot int, why string) plan.Step {
-		return plan.RemoveMember{Name: member(slot), ID: b.ID(slot), Why: why}
+		return plan.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 	}
 	// settled is four when all have loaded what is trusted now.
 	settled := func() *statetest.Builder { return statetest.Ephemeral(4).Replicas(3).TLS().Member(3, surge).Budget(4) }
@@ -47,7 +47,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 				"RotatingCA: demo-2 will be replaced by a new member because " + toLoad + ". A member will be added once all voters are healthy: demo-1"},
 		},
 		"a removal that was recorded too early is withdrawn": {
-			cluster: three().Retire(2), step: plan.Resume{Name: member(2), PodUID: podUID(2)}, blocked: []string{all},
+			cluster: three().Retire(2), step: plan.Resume{Name: memberAt(2), PodUID: podUID(2)}, blocked: []string{all},
 			pending: trust("demo-0, demo-1, demo-2"),
 		},
 		"the addition continues while the relocation is wanted": {
@@ -76,7 +76,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 		},
 		"the leader comes last, and transfers leadership to a member that stays": {
 			cluster: four().Load(1, 2).Leader(0), blocked: []string{moves("demo-0")}, pending: trust("demo-0"),
-			step: plan.MoveLeader{From: member(0), To: member(1), FromID: leading(0), ToID: leading(1)},
+			step: plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: leading(0), ToID: leading(1)},
 		},
 		"at last the member in the surge slot makes room for one in the slot that is left": {
 			cluster: without(settled(), 0).Leader(1).Budget(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
@@ -116,16 +116,16 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 			}
 		})
 	}
-	id := resources.FormatID(statetest.Formed(4).ID(2))
+	id := metadata.FormatID(statetest.Formed(4).ID(2))
 	moving := func() *statetest.Builder {
 		return voters(3, 0, 1, 2, 3).With(annotated(v1alpha1.AnnotationReplaceMember, id))
 	}
 	marked := func(m *state.Member) { m.Volume.Surge = true }
 	record := func(slot int) plan.Step {
-		return plan.RecordSurge{Member: member(slot), Volume: volume(statetest.Formed(4), slot)}
+		return plan.RecordSurge{Member: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
 	retire := func(slot int) plan.Step {
-		return plan.Retire{Name: member(slot), Volume: volume(statetest.Formed(4), slot)}
+		return plan.Retire{Name: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
 	const asked = "MovingMember: demo-2 will be replaced by a new member because its replacement was requested"
 	scenarios{
@@ -155,7 +155,7 @@ func surgeLaunch(slot int) plan.Launch {
 	return plan.Launch{
 		Incarnation: state.Incarnation{
 			Slot: slot, Generation: c.Latch.Generation, Token: c.Latch.Token, Size: 3, ClusterID: c.Latch.ClusterID,
-			MemberID: b.ID(slot), PeerURL: resources.PeerURL(c.Object, slot), Version: statetest.Version, Surge: true,
+			MemberID: b.ID(slot), PeerURL: metadata.PeerURL(c.Object, slot), Version: statetest.Version, Surge: true,
 		},
 		Start: state.Start{
 			InitialCluster: b.List(0, 1, 2, slot), Existing: true, Trust: c.TLS.Trust, Certificates: c.TLS.Revision(),

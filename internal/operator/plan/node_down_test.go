@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
@@ -136,7 +136,7 @@ func TestNodeDown_Member(t *testing.T) {
 		},
 		"is only reported with manual repair": {
 			cluster: dead(three()).With(node(since(long))).Spec(manual),
-			blocked: []string{"MemberLost: demo-1 is lost: " + stays + ". To replace it, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + resources.FormatID(three().ID(1)), starting},
+			blocked: []string{"MemberLost: demo-1 is lost: " + stays + ". To replace it, run kubectl -n default annotate --overwrite etcdclusters.quorate.dev demo quorate.dev/replace-member=" + metadata.FormatID(three().ID(1)), starting},
 		},
 		"gets a pending Pod if its node was deleted and repair is manual": {
 			cluster: nodeless(three().NoPod(1), 1).Spec(manual), step: start(resumed(3, 1)),

@@ -23,11 +23,11 @@ func history(compacted bool) func(*state.Cluster) {
 }
 
 func defragment(b *statetest.Builder, slot int) plan.Step {
-	return plan.Defragment{Member: member(slot), ID: b.ID(slot), PodUID: podUID(slot)}
+	return plan.Defragment{Member: memberAt(slot), ID: b.ID(slot), PodUID: podUID(slot)}
 }
 
 func handOver(b *statetest.Builder, from, to int) plan.Step {
-	return plan.MoveLeader{From: member(from), To: member(to), FromID: b.ID(from), ToID: b.ID(to)}
+	return plan.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
 // endedAgo is an operation that ended before the observation, with an error unless that is empty.
@@ -67,7 +67,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"a lost member is replaced when the rest waits for it": {
 			cluster: larger(filled()).NoPod(2).NoVolume(2),
-			step:    plan.RemoveMember{Name: member(2), ID: three().ID(2), Why: "its PVC was deleted"},
+			step:    plan.RemoveMember{Name: memberAt(2), ID: three().ID(2), Why: "its PVC was deleted"},
 			blocked: []string{
 				"Alarm: demo-2 must be healthy and ready first", accepts, "ReplacingMember: demo-2", "VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
@@ -82,7 +82,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		"a learner is promoted once the others are below the quota": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").
 				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
-			step: plan.Promote{Name: member(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
+			step: plan.Promote{Name: memberAt(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
 			blocked: []string{
 				accepts + "Learner demo-3 will be defragmented once it is promoted", "ScalingUp: learner demo-3 is in sync and is being promoted",
 			},

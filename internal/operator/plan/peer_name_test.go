@@ -7,7 +7,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -32,7 +32,7 @@ func manageTooEarly(w *world) {
 	w.Member(2, func(m *state.Member) {
 		m.Pod.Args, m.Pod.Trust = w.Args(m.Slot, m.ID, m.Pod.Version), "demo-trust-too-early"
 		w.c.TLS.Trusts[m.Pod.Trust] = w.processes[m.Pod.UID].trust
-		w.processes[m.Pod.UID].demanded = resources.DemandedBy(*m.Pod)
+		w.processes[m.Pod.UID].demanded = certs.DemandedBy(*m.Pod)
 		for uid, p := range w.processes {
 			if uid == m.Pod.UID {
 				p.peers = map[types.UID]bool{}
@@ -84,7 +84,7 @@ func TestPeerName_Demanded(t *testing.T) {
 		return func(c *state.Cluster) {
 			for i := range c.Members {
 				if m := &c.Members[i]; slices.Contains(slots, m.Slot) {
-					m.Pod.Args = slices.DeleteFunc(m.Pod.Args, func(string) bool { return resources.DemandedBy(*m.Pod) != "" })
+					m.Pod.Args = slices.DeleteFunc(m.Pod.Args, func(string) bool { return certs.DemandedBy(*m.Pod) != "" })
 				}
 			}
 		}
@@ -127,7 +127,7 @@ func TestPeerName_Demanded(t *testing.T) {
 		"no member runs yet":                                           {statetest.Fresh().TLS(), false},
 		"no member runs, and the certificate has another name":         {formed(3)().NoPod(0, 1, 2).With(named("x")), true},
 	} {
-		if got := resources.AcceptsAnyPeerName(row.cluster.Build()); got != row.any {
+		if got := certs.AcceptsAnyPeerName(row.cluster.Build()); got != row.any {
 			t.Errorf("%s: any name is accepted: %t, want %t", name, got, row.any)
 		}
 	}
@@ -181,7 +181,7 @@ func TestPeerName_SwappedCertificate(t *testing.T) {
 	})
 	scenarios{
 		"in mode CertManager": {
-			cluster: b.AnyPeerName(resources.AcceptsAnyPeerName(b.Build())),
+			cluster: b.AnyPeerName(certs.AcceptsAnyPeerName(b.Build())),
 			ensures: []plan.Step{publish(state.PeerCertificate, "its source demo-peer-issued has a new certificate")},
 			absent:  []plan.Step{plan.DeletePod{}, plan.PublishTrust{}},
 			pending: []string{"CertificateRenewing: demo-0, demo-1, demo-2"},

@@ -7,7 +7,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -23,7 +24,7 @@ const (
 )
 
 func urlOf(slot int, tls bool) string {
-	return resources.PeerURLWith(statetest.Fresh().Build().Object, slot, tls)
+	return metadata.PeerURLWith(statetest.Fresh().Build().Object, slot, tls)
 }
 
 // changing is a cluster that was created in plain text, and whose certificates are published. The leader is in slot 0, and
@@ -145,7 +146,7 @@ func TestEnableTLS_PeerListener(t *testing.T) {
 				t.Fatalf("the step is %v", d.Step)
 			}
 			scheme, _, _ := strings.Cut(urlOf(2, row.tls), ":")
-			flags := resources.Flags(c.Object, s.Members[0].Incarnation, s.Members[0].Start)
+			flags := member.Flags(c.Object, s.Members[0].Incarnation, s.Members[0].Start)
 			if !slices.Contains(flags, "--listen-peer-urls="+scheme+"://0.0.0.0:2380") || s.Members[0].Start.Trust == "" {
 				t.Errorf("it starts with %q, want certificates and a peer listener on %s", flags, scheme)
 			}
@@ -186,7 +187,7 @@ func TestPlainClients_AliasesBlockNothing(t *testing.T) {
 	b := statetest.Formed(3).TLSFor(v1alpha1.TLSSpec{PlainClients: new(true)})
 	c := b.Build()
 	for _, m := range c.Members {
-		m.Pod.Applied = resources.Applied(c.Object, statetest.Version)
+		m.Pod.Applied = member.Applied(c.Object, statetest.Version)
 	}
 	c.Etcd.AuthenticationOff = true
 	c.Aliases = []state.Alias{{Name: "free"}, {Name: "switched", Foreign: true}, {Name: "helm", Foreign: true, Switch: "this"}}

@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -133,12 +134,12 @@ func ensureLike(d plan.Decision, kind plan.Step) plan.Step {
 
 // launchOf is the launch of a member of a bootstrap of this size that never ran: with its list, and a new volume.
 func launchOf(size, slot int) plan.Launch {
-	latch := resources.NewLatch(statetest.Fresh().Build().Object, 1, statetest.Token, size, statetest.Version)
-	in := resources.LatchMembers(statetest.Fresh().Build().Object, latch)[slot]
+	latch := records.NewLatch(statetest.Fresh().Build().Object, 1, statetest.Token, size, statetest.Version)
+	in := records.LatchMembers(statetest.Fresh().Build().Object, latch)[slot]
 	return plan.Launch{
 		Incarnation: in,
 		Start:       state.Start{InitialCluster: latch.InitialCluster, Voter: true},
-		Volume:      resources.VolumeName(statetest.Name, slot, in.MemberID),
+		Volume:      metadata.VolumeName(statetest.Name, slot, in.MemberID),
 		First:       true,
 	}
 }
@@ -159,7 +160,7 @@ func uncompared(l plan.Launch) plan.Launch {
 // again is a launch of an incarnation that was launched before, on the volume that it has.
 func again(l plan.Launch) plan.Launch {
 	l.First = false
-	l.VolumeUID = types.UID("uid-volume-" + resources.FormatID(l.Incarnation.MemberID))
+	l.VolumeUID = types.UID("uid-volume-" + metadata.FormatID(l.Incarnation.MemberID))
 	return l
 }
 
@@ -170,7 +171,7 @@ func joining(size, slot int, slots ...int) plan.Launch {
 	l.Incarnation.Slot, l.Incarnation.MemberID, l.Incarnation.BootstrapList = slot, id, ""
 	l.Incarnation.PeerURL = statetest.PeerURL(slot)
 	l.Start = state.Start{InitialCluster: statetest.List(slots...), Existing: true}
-	l.Volume = resources.VolumeName(statetest.Name, slot, id)
+	l.Volume = metadata.VolumeName(statetest.Name, slot, id)
 	return l
 }
 
@@ -180,12 +181,12 @@ func budget(minAvailable int) plan.Step {
 	return plan.ApplyDisruptionBudget{MinAvailable: minAvailable}
 }
 
-func member(slot int) string { return resources.MemberName(statetest.Name, slot) }
+func memberAt(slot int) string { return metadata.MemberName(statetest.Name, slot) }
 
-func podUID(slot int) types.UID { return types.UID("uid-" + member(slot)) }
+func podUID(slot int) types.UID { return types.UID("uid-" + memberAt(slot)) }
 
 func volume(b *statetest.Builder, slot int) string {
-	return resources.VolumeName(statetest.Name, slot, b.ID(slot))
+	return metadata.VolumeName(statetest.Name, slot, b.ID(slot))
 }
 
 func TestNext_AtRest(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -256,7 +256,7 @@ func podFaults(c *state.Cluster, s plan.DeletePod) []string {
 
 // ofOldTemplate reports whether the Pod is of another template.
 func ofOldTemplate(c *state.Cluster, m state.Member) bool {
-	return m.Pod.Applied != resources.Applied(c.Object, c.Version())
+	return m.Pod.Applied != member.Applied(c.Object, c.Version())
 }
 
 // withData counts the members of the bootstrap whose data is there, or that never had any.

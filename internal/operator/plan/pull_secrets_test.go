@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
@@ -21,7 +21,7 @@ func TestPullSecrets_PrivateOperatorImage(t *testing.T) {
 		"a cluster with one is not": {cluster: private().With(func(c *state.Cluster) {
 			c.Object.Spec.Image = &v1alpha1.ImageSpec{PullSecrets: []v1alpha1.PullSecret{{Name: "registry"}}}
 			for _, m := range c.Members {
-				m.Pod.Applied = resources.Applied(c.Object, m.Pod.Version)
+				m.Pod.Applied = member.Applied(c.Object, m.Pod.Version)
 			}
 		})},
 	}.run(t)

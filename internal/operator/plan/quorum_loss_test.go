@@ -5,7 +5,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -296,7 +296,7 @@ func TestQuorumLoss_Evidence(t *testing.T) {
 		loss.Missing[0].Why != "its data cannot be read: crc mismatch" {
 		t.Errorf("the loss is %+v, want the member whose data cannot be read among the missing, to be confirmed", loss)
 	}
-	if loss.ID != resources.LossID(loss) || loss.ID == lossOf(t, five).ID {
+	if loss.ID != records.LossID(loss) || loss.ID == lossOf(t, five).ID {
 		t.Errorf("the ID %s does not depend on the evidence", loss.ID)
 	}
 }

@@ -9,7 +9,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
@@ -176,7 +177,7 @@ func (d *dice) template(p *state.Pod) {
 	if p.Volume == "" {
 		c = statetest.Ephemeral(1)
 	}
-	p.Applied = resources.Applied(c.Spec(differs).Build().Object, p.Version)
+	p.Applied = member.Applied(c.Spec(differs).Build().Object, p.Version)
 }
 
 // surroundings are what is known of the member's volume, its peers and its past.
@@ -236,7 +237,7 @@ func (d *dice) world(b *statetest.Builder) {
 	b.With(func(c *state.Cluster) {
 		d.nodes(c)
 		if d.one(10) && len(c.Members) > 0 {
-			asked := resources.FormatID(c.Members[d.n(len(c.Members))].ID)
+			asked := metadata.FormatID(c.Members[d.n(len(c.Members))].ID)
 			metav1.SetMetaDataAnnotation(&c.Object.ObjectMeta, v1alpha1.AnnotationReplaceMember, asked)
 		}
 		if d.one(10) {

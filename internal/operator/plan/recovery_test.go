@@ -6,7 +6,8 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -20,8 +21,8 @@ func TestRecovery(t *testing.T) {
 		return begun().NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
 	}
 	volume := fenced().Salvaged().Build().Recoveries[0].Volume.Name
-	pod := resources.SalvageName(statetest.Name, loss.ID)
-	spec := resources.HelperSpec(resources.SalvagePod(begun().Build(), *begun().Build().Recoveries[0]))
+	pod := jobs.SalvageName(statetest.Name, loss.ID)
+	spec := jobs.HelperSpec(jobs.SalvagePod(begun().Build(), *begun().Build().Recoveries[0]))
 	salvage := func(report *state.SalvageReport) func(*state.Recovery) {
 		return func(r *state.Recovery) {
 			r.Volume.Started, r.Salvage = false, &state.Salvage{Pod: pod, UID: "uid-salvage", Report: report, Spec: spec, Waiting: "it pulls"}
@@ -29,7 +30,7 @@ func TestRecovery(t *testing.T) {
 	}
 	done := &state.SalvageReport{QuorumLossID: loss.ID, Digest: state.DataDigest{Keys: 5}}
 	waiting := "Recovering: the old cluster is stopping: demo-0,"
-	inspection := resources.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
+	inspection := jobs.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
 		"first the Pods of the lost cluster are deleted": {
 			cluster: begun(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
@@ -67,7 +68,7 @@ func TestRecovery(t *testing.T) {
 		},
 		"the salvage is recorded, so that the member never starts empty": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)),
-			step: plan.RecordSalvaged{Volume: volume, ClusterID: resources.RecoveredMember(
+			step: plan.RecordSalvaged{Volume: volume, ClusterID: records.RecoveredMember(
 				begun().Build().Object, *begun().Build().Recoveries[0]).ClusterID},
 		},
 		"a new volume that was lost is recreated": {
@@ -153,7 +154,7 @@ func TestRecovery_Finish(t *testing.T) {
 	reading := func(volume types.UID) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Inspections = []state.Inspection{{Pod: "p", UID: "u", VolumeUID: volume}} }
 	}
-	finish := plan.FinishRecovery{Record: resources.RecoveryName(statetest.Name, loss.ID)}
+	finish := plan.FinishRecovery{Record: records.RecoveryName(statetest.Name, loss.ID)}
 	scenarios{
 		"by marking what is kept": {
 			cluster: recovered(func(r *state.Recovery) { r.Former = []state.Volume{{Name: "demo-0-1"}, {Name: "demo-1-2"}} }),

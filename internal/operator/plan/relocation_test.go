@@ -6,7 +6,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -135,7 +135,7 @@ func TestRelocation_NoAllowedNode(t *testing.T) {
 		},
 		"not if a webhook adds the flags, as it would to each new Pod": {
 			cluster: inPods().Member(2, func(m *state.Member) {
-				m.Pod.Flags = resources.FlagsHash(inPods().Args(2, m.ID, m.Pod.Version))
+				m.Pod.Flags = member.FlagsHash(inPods().Args(2, m.ID, m.Pod.Version))
 			}), step: patched(inPods(), 2, "3.7.3"), blocked: []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"},
 		},
 		"the member added for an ephemeral one is kept too": {

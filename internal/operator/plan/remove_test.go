@@ -12,15 +12,15 @@ import (
 )
 
 func retire(b *statetest.Builder, slot int) plan.Step {
-	return plan.Retire{Name: member(slot), Volume: volume(b, slot)}
+	return plan.Retire{Name: memberAt(slot), Volume: volume(b, slot)}
 }
 
 func remove(b *statetest.Builder, slot int, why string) plan.Step {
-	return plan.RemoveMember{Name: member(slot), ID: b.ID(slot), Why: why}
+	return plan.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 }
 
 func moveLeader(b *statetest.Builder, from, to int) plan.Step {
-	return plan.MoveLeader{From: member(from), To: member(to), FromID: b.ID(from), ToID: b.ID(to)}
+	return plan.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
 // announced is what the next removal from three members waits for, while the previous Pod terminates.
@@ -47,8 +47,8 @@ func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 // A removal records itself, or is recorded separately while it waits.
 func TestRemove_Recording(t *testing.T) {
 	five := statetest.Formed(5).Replicas(3).Budget(5).Crash(4)
-	record := plan.Retire{Name: member(4), Volume: volume(five, 4)}
-	removal := plan.RemoveMember{Name: member(4), ID: five.ID(4), Why: threeOfFive, Record: record}
+	record := plan.Retire{Name: memberAt(4), Volume: volume(five, 4)}
+	removal := plan.RemoveMember{Name: memberAt(4), ID: five.ID(4), Why: threeOfFive, Record: record}
 	if got := plan.Next(five.Build()).Step; got != removal {
 		t.Errorf("the step is %#v, want %#v", got, removal)
 	}
@@ -205,7 +205,7 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).Budget(5) }
 	ephemeral := func() *statetest.Builder { return statetest.Ephemeral(5).Replicas(3).Budget(5) }
 	resume := func(b *statetest.Builder, slot int) plan.Step {
-		return plan.Resume{Name: member(slot), Volume: volume(b, slot)}
+		return plan.Resume{Name: memberAt(slot), Volume: volume(b, slot)}
 	}
 	scenarios{
 		"a healthy voter is not removed when the others are no majority": {
@@ -226,7 +226,7 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 			cluster: five().Replicas(5).Retire(4), step: resume(five(), 4), ensures: []plan.Step{budget(3)},
 		},
 		"the removal of an ephemeral member is withdrawn too": {
-			cluster: ephemeral().Replicas(5).Retire(4), step: plan.Resume{Name: member(4), PodUID: podUID(4)},
+			cluster: ephemeral().Replicas(5).Retire(4), step: plan.Resume{Name: memberAt(4), PodUID: podUID(4)},
 		},
 		"a removal is withdrawn when another voter has become the one to go": {
 			cluster: five().Retire(4).Crash(1), step: resume(five(), 4),
@@ -239,10 +239,10 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 			cluster: five().Replicas(5).Retire(4).NoPod(1), step: start(resumed(5, 1)),
 		},
 		"an ephemeral voter's removal is recorded on its Pod": {
-			cluster: ephemeral(), step: plan.Retire{Name: member(4), PodUID: podUID(4)},
+			cluster: ephemeral(), step: plan.Retire{Name: memberAt(4), PodUID: podUID(4)},
 		},
 		"a learner goes before a voter": {
-			cluster: five().Learner(5).Launch(5), step: plan.Retire{Name: member(5), Volume: volume(five().Learner(5), 5)},
+			cluster: five().Learner(5).Launch(5), step: plan.Retire{Name: memberAt(5), Volume: volume(five().Learner(5), 5)},
 			blocked: []string{"ScalingDown: learner demo-5 is being removed because etcd has 5 voters already"},
 		},
 		"a voter whose volume is lost can be scaled away": {

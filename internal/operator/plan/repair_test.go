@@ -34,7 +34,7 @@ func ago(d time.Duration) time.Time { return statetest.Now.Add(-d) }
 
 // gone is the removal of a member that needs no announcement, or had it.
 func gone(b *statetest.Builder, slot int, why string) plan.Step {
-	return plan.RemoveMember{Name: member(slot), ID: b.ID(slot), Why: why}
+	return plan.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 }
 
 func replaced(slot, why string) string {
@@ -87,7 +87,7 @@ func TestRepair_LostData(t *testing.T) {
 				replaced("demo-1", wiped), starting},
 		},
 		"then recorded": {
-			cluster: three().Wipe(1).Budget(3), step: plan.Retire{Name: member(1), Volume: volume(three(), 1)},
+			cluster: three().Wipe(1).Budget(3), step: plan.Retire{Name: memberAt(1), Volume: volume(three(), 1)},
 			blocked: []string{replaced("demo-1", wiped), starting},
 		},
 		"then removed": {

@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -13,7 +13,7 @@ import (
 
 func TestReplaceMember_Request(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3) }
-	id := resources.FormatID(three().ID(1))
+	id := metadata.FormatID(three().ID(1))
 	ask := func(b *statetest.Builder, value string) *statetest.Builder {
 		return b.With(annotated(v1alpha1.AnnotationReplaceMember, value))
 	}
@@ -21,7 +21,7 @@ func TestReplaceMember_Request(t *testing.T) {
 	down := func(b *statetest.Builder, since time.Duration) *statetest.Builder {
 		return b.Crash(1).Member(1, func(m *state.Member) { m.Pod.NotReadySince = ago(since) })
 	}
-	ids := resources.FormatID(three().ID(0)) + " (demo-0), " + id + " (demo-1)"
+	ids := metadata.FormatID(three().ID(0)) + " (demo-0), " + id + " (demo-1)"
 	scenarios{
 		"a lost member is replaced with manual repair": {
 			cluster: ask(three().NoPod(1).NoVolume(1), id).Spec(manual), step: gone(three(), 1, "its PVC was deleted"),
@@ -65,7 +65,7 @@ func TestReplaceMember_Request(t *testing.T) {
 				m.Pod.Restarts, m.Pod.Running = 3, true
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
 			}).Budget(3), id),
-			step:    plan.Retire{Name: member(1), Volume: volume(three(), 1), Evidence: true},
+			step:    plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"a healthy member gets its successor first": {
@@ -73,7 +73,7 @@ func TestReplaceMember_Request(t *testing.T) {
 			blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", "its replacement was requested", "demo-1")},
 		},
 		"the only member is replaced if it is healthy": {
-			cluster: ask(statetest.Formed(1).Replicas(1), resources.FormatID(statetest.Formed(1).ID(0))), step: addLearner(1),
+			cluster: ask(statetest.Formed(1).Replicas(1), metadata.FormatID(statetest.Formed(1).ID(0))), step: addLearner(1),
 			blocked: []string{"MovingMember: demo-0 will be replaced by a new member because its replacement was requested"},
 		},
 		"a member that only the operator cannot reach is waited for": {
@@ -106,7 +106,7 @@ func TestPreferredLeader(t *testing.T) {
 	scenarios{
 		"leadership is transferred to it": {
 			cluster: prefer(three(), "demo-2"),
-			step:    plan.MoveLeader{From: member(0), To: member(2), FromID: three().ID(0), ToID: three().ID(2)},
+			step:    plan.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: three().ID(0), ToID: three().ID(2)},
 		},
 		"it already leads":       {cluster: prefer(three(), "demo-0")},
 		"no voter has that name": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: names "demo-7", but no voter has this name. Set it to one of demo-0, demo-1, demo-2`}},

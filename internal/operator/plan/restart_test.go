@@ -3,7 +3,7 @@ package plan_test
 import (
 	"testing"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -16,7 +16,7 @@ const (
 )
 
 func restarted(slot int) plan.Step {
-	return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: toLoad}
+	return plan.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: toLoad}
 }
 
 // outdated is a cluster in which the next peer CA is published, and no member has loaded it.
@@ -66,12 +66,12 @@ func TestRestart_OneAtATime(t *testing.T) {
 		"then the next one restarts": {cluster: ready().Load(2), step: restarted(1), blocked: []string{some}, pending: two},
 		"the leader comes last, and transfers leadership first": {
 			cluster: ready().Load(1, 2), blocked: []string{left("demo-0")}, pending: one,
-			step: plan.MoveLeader{From: member(0), To: member(1), FromID: id(0), ToID: id(1)},
+			step: plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 		},
 		"the transfer goes to a ready member, without waiting for the previous one to be ready": {
 			cluster: ready().Load(1, 2).Member(1, func(m *state.Member) { m.Pod.Ready = false }), pending: one,
 			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 must be healthy and ready first"), left("demo-0")},
-			step:    plan.MoveLeader{From: member(0), To: member(2), FromID: id(0), ToID: id(2)},
+			step:    plan.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: id(0), ToID: id(2)},
 		},
 		"the transfer waits until the previous member serves": {
 			cluster: ready().Load(1, 2).Crash(1), pending: one,
@@ -87,7 +87,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 			cluster: ready().Terminate(0), pending: pending, blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"},
 		},
 		"a Pod that does not run is recreated at once": {
-			cluster: ready().Crash(1), pending: pending, step: plan.DeletePod{Name: member(1), UID: podUID(1),
+			cluster: ready().Crash(1), pending: pending, step: plan.DeletePod{Name: memberAt(1), UID: podUID(1),
 				Why: "it must load the new CA bundle"},
 			blocked: []string{"StartingMember: demo-1", first1},
 		},
@@ -131,7 +131,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 		},
 		"a learner in flight comes first": {
 			cluster: outdated(statetest.Formed(3).Replicas(5).Learner(3).Launch(3).TLS()).Budget(3),
-			step: plan.DeletePod{Name: member(3), UID: podUID(3),
+			step: plan.DeletePod{Name: memberAt(3), UID: podUID(3),
 				Why: "it must load the new CA bundle"},
 			blocked: []string{"ScalingUp: learner demo-3", all}, pending: []string{"RotatingCA: demo-3"},
 		},
@@ -146,7 +146,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 }
 
 func secureLearner(slot int) plan.Step {
-	return plan.AddLearner{Slot: slot, Name: member(slot), PeerURL: resources.PeerURL(formed(1)().Build().Object, slot)}
+	return plan.AddLearner{Slot: slot, Name: memberAt(slot), PeerURL: metadata.PeerURL(formed(1)().Build().Object, slot)}
 }
 
 func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
@@ -155,7 +155,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 			PublishTrust().Issue(state.PeerCertificate).Serve(0)
 	}
 	cutOff := func(slot int) plan.Step {
-		return plan.DeletePod{Name: member(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
+		return plan.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
 	unready := func(m *state.Member) { m.Pod.Ready = false }
 	const lost, starting = "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"
@@ -205,7 +205,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 			blocked: []string{lost, starting}, pending: []string{"RotatingCA: demo-0"},
 		},
 		"that only the operator cannot reach restart one at a time": {
-			cluster: client(), step: plan.DeletePod{Name: member(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
+			cluster: client(), step: plan.DeletePod{Name: memberAt(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
 			blocked: []string{sick, "StartingMember: demo-0", restarting}, pending: waiting,
 		},
 		"not one whose trust bundle is unknown, while a majority serves": {

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -85,7 +85,7 @@ func TestRestore_RefusalRequiresAction(t *testing.T) {
 	r := c.Recoveries[0]
 	r.Volume.Started = false
 	r.Salvage = &state.Salvage{
-		Pod: "restore", Spec: resources.HelperSpec(resources.SalvagePod(c, *r)), Failure: refusal, Refused: true,
+		Pod: "restore", Spec: jobs.HelperSpec(jobs.SalvagePod(c, *r)), Failure: refusal, Refused: true,
 	}
 	got := actionRequired(c, 0)
 	if got.Status != metav1.ConditionTrue || got.Reason != v1alpha1.ReasonRestoreRefused ||

@@ -7,7 +7,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -17,7 +18,7 @@ const storeDown = "list shop/demo: dial tcp 10.0.0.1:443: connect: connection re
 
 // restoreRequested has consent to a restore that has not begun yet.
 func restoreRequested(b *statetest.Builder) *statetest.Builder {
-	return asks(b, new(resources.FormatID(b.Build().Latch.ClusterID)))
+	return asks(b, new(metadata.FormatID(b.Build().Latch.ClusterID)))
 }
 
 // restoreBegun has the record of a restore, and nothing else of it yet.
@@ -31,7 +32,7 @@ func restoreFailing(b *statetest.Builder) *statetest.Builder {
 	b = restoreBegun(b).Salvaged()
 	return b.Recovery(func(r *state.Recovery) {
 		r.Volume.Started = false
-		r.Salvage = &state.Salvage{Pod: "p", Failure: storeDown, Spec: resources.HelperSpec(resources.SalvagePod(b.Build(), *r))}
+		r.Salvage = &state.Salvage{Pod: "p", Failure: storeDown, Spec: jobs.HelperSpec(jobs.SalvagePod(b.Build(), *r))}
 	})
 }
 

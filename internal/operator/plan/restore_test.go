@@ -6,7 +6,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -25,12 +26,12 @@ func begins(b *statetest.Builder) plan.BeginRecovery {
 	c := b.Build()
 	restore := *c.Restore
 	restore.ClusterID = c.Latch.ClusterID
-	restore.ID = resources.RestoreID(restore)
+	restore.ID = records.RestoreID(restore)
 	return plan.BeginRecovery{Restore: &restore, Size: 1, Version: c.Version()}
 }
 
 func TestRestore(t *testing.T) {
-	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
+	id := new(metadata.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	consented, fresh := asks(statetest.Formed(3), id), asks(statetest.Bootstrap(3), nil)
 	again := func(b *statetest.Builder) *statetest.Builder {
 		return b.Restoring(begins(b).Restore).Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true })
@@ -77,7 +78,7 @@ func TestRestore_StepDescription(t *testing.T) {
 
 // TestRestore_NothingStopsBeforeDataIsReady follows a restore that replaces a cluster.
 func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
-	id := new(resources.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
+	id := new(metadata.FormatID(statetest.Formed(3).Build().Latch.ClusterID))
 	begun := func() *statetest.Builder {
 		b := asks(statetest.Formed(3), id)
 		return b.Restoring(begins(b).Restore)

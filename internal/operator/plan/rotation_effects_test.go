@@ -6,7 +6,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -106,7 +107,7 @@ func (w *world) setAuthority(s plan.SetAuthority, seen *state.Cluster) {
 		return
 	}
 	anew := state.Authority{
-		Exists: true, Recorded: true, Signer: w.newCA(s.Side), Since: w.c.Now, Rotation: resources.CARotation(w.c.Object),
+		Exists: true, Recorded: true, Signer: w.newCA(s.Side), Since: w.c.Now, Rotation: certs.CARotation(w.c.Object),
 	}
 	switch s.Change {
 	case plan.CreateAuthority:
@@ -163,7 +164,7 @@ func (w *world) trustedByPods(side state.Side) (state.CA, *state.CA) {
 	}
 	ca := statetest.CAs(signer)
 	ca.NotAfter = w.expires[signer]
-	ca.RenewAt = ca.NotAfter.Add(-resources.CALifetime(w.c.Object) / 3)
+	ca.RenewAt = ca.NotAfter.Add(-certs.CALifetime(w.c.Object) / 3)
 	others := slices.DeleteFunc(trusted, func(fingerprint string) bool { return fingerprint == signer })
 	if len(others) == 0 {
 		return ca, nil
@@ -195,7 +196,7 @@ func (w *world) start(l plan.Launch) {
 	uid := types.UID(fmt.Sprintf("uid-%d", w.made))
 	w.Launch(l.Incarnation.Slot).Member(l.Incarnation.Slot, func(m *state.Member) {
 		m.Pod.UID, m.Pod.Trust, m.Pod.Certificates = uid, l.Start.Trust, l.Start.Certificates
-		m.Pod.Args = resources.Flags(w.c.Object, l.Incarnation, l.Start)
+		m.Pod.Args = member.Flags(w.c.Object, l.Incarnation, l.Start)
 		m.Pod.Voter, m.Pod.Sealed, m.Pod.InitialCluster = l.Start.Voter, l.Start.Sealed, l.Start.InitialCluster
 	})
 }

@@ -6,7 +6,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -104,7 +104,7 @@ func manage(w *world) {
 	w.TLSSpec(func(s *v1alpha1.TLSSpec) { *s = v1alpha1.TLSSpec{} })
 	w.c.TLS.Managed = true
 	for name, cert := range w.c.TLS.Certificates {
-		cert.Source, cert.Wanted = nil, resources.CertificateRequest(w.c.Object, name, nil, 0)
+		cert.Source, cert.Wanted = nil, certs.CertificateRequest(w.c.Object, name, nil, 0)
 		w.c.TLS.Certificates[name] = cert
 	}
 }

@@ -9,7 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -102,7 +102,7 @@ func (w *world) load(d plan.Decision) {
 		return
 	}
 	cert := w.c.TLS.Certificates[state.ClientCertificate]
-	if resources.ClientsLoad(cert.Bundle, cert.Issuer) != d.ClientsMustLoad {
+	if certs.ClientsLoad(cert.Bundle, cert.Issuer) != d.ClientsMustLoad {
 		return
 	}
 	loaded := w.published(state.ClientCertificate)
@@ -149,7 +149,7 @@ func (w *world) rests(c *state.Cluster, d plan.Decision, former map[state.Side][
 		return false
 	}
 	for _, m := range c.Members {
-		if m.Pod == nil || resources.DemandedBy(*m.Pod) != resources.DemandedCommonName(c.Object) {
+		if m.Pod == nil || certs.DemandedBy(*m.Pod) != certs.DemandedCommonName(c.Object) {
 			return false
 		}
 	}

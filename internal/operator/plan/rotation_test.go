@@ -8,7 +8,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/test/scope"
@@ -62,7 +62,7 @@ func from(mode v1alpha1.TLSMode) func() *statetest.Builder {
 // old is a cluster whose CAs are due for rotation, and whose certificates are new.
 func old() *statetest.Builder {
 	b := formed(3)()
-	age := resources.CALifetime(b.Build().Object) / 4 * 3
+	age := certs.CALifetime(b.Build().Object) / 4 * 3
 	return b.Later(age).Issue(state.CertificateNames()...).Serve(0, 1, 2)
 }
 
@@ -236,7 +236,7 @@ func TestCARotation_EndsOutage(t *testing.T) {
 func renew(side state.Side) func(*world) {
 	return func(w *world) {
 		w.Record(side, func(a *state.Authority) {
-			a.Signer.NotAfter = w.c.Now.Add(resources.CALifetime(w.c.Object))
+			a.Signer.NotAfter = w.c.Now.Add(certs.CALifetime(w.c.Object))
 			a.Signer.RenewAt = a.Signer.NotAfter
 		})
 		for _, name := range state.CertificateNames() {

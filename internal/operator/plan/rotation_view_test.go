@@ -4,7 +4,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 )
@@ -47,7 +47,7 @@ func (w *world) observe() *state.Cluster {
 		}
 	}
 	c.Assess()
-	w.AnyPeerName(resources.AcceptsAnyPeerName(&c))
+	w.AnyPeerName(certs.AcceptsAnyPeerName(&c))
 	tls.AnyPeerName, tls.Trust = w.c.TLS.AnyPeerName, w.c.TLS.Trust
 	return &c
 }

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -117,7 +117,7 @@ func (w *world) run(m state.Member) {
 		w.mounted[m.Pod.UID] = t.Trusts[m.Pod.Trust]
 	}
 	w.processes[m.Pod.UID] = &process{
-		trust: w.mounted[m.Pod.UID], demanded: resources.DemandedBy(*m.Pod), peers: map[types.UID]bool{},
+		trust: w.mounted[m.Pod.UID], demanded: certs.DemandedBy(*m.Pod), peers: map[types.UID]bool{},
 		certs: state.Serves{
 			Peer:   t.Certificates[state.PeerCertificate].Fingerprint,
 			Server: t.Certificates[state.ServerCertificate].Fingerprint,

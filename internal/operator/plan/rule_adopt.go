@@ -3,7 +3,8 @@ package plan
 import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -15,7 +16,7 @@ func adopt(w *walk) {
 	case c.Object.Spec.Adopt == nil || c.Latch == nil:
 	case c.IsNew():
 		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: adoptionOf(c.Object.Spec.Adopt)}
-		begun.ID = resources.RestoreID(begun)
+		begun.ID = records.RestoreID(begun)
 		w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonTrialCopy,
 			state.TrialWords.Asked)
 		w.end()
@@ -24,7 +25,7 @@ func adopt(w *walk) {
 			Do("Remove spec.adopt. To take over the source, create an EtcdCluster with another name"))
 		w.spoke()
 	case sourceOf(c).Returned:
-		w.report(reasons.SourceRunning.About(resources.FormatID(c.Adoption().TakeOver.Copy.ClusterID)))
+		w.report(reasons.SourceRunning.About(metadata.FormatID(c.Adoption().TakeOver.Copy.ClusterID)))
 		w.spoke()
 	}
 }

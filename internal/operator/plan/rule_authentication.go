@@ -5,7 +5,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
@@ -38,7 +39,7 @@ func authenticationProblem(c *state.Cluster) reasons.Problem {
 		return a.Problem
 	case c.Etcd.ClientsLockedOut:
 		return lockout(c)
-	case a.Enabled && a.ClusterID != resources.FormatID(c.Etcd.ClusterID):
+	case a.Enabled && a.ClusterID != metadata.FormatID(c.Etcd.ClusterID):
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "the users are being created in the new cluster")
 	case wanted && !a.Enabled:
 		return reasons.Wait(v1alpha1.ReasonAuthChanging, "authentication is being enabled")
@@ -51,11 +52,11 @@ func authenticationProblem(c *state.Cluster) reasons.Problem {
 
 // lockout reports authentication that was enabled by hand, and the ways to let clients in again.
 func lockout(c *state.Cluster) reasons.Problem {
-	name, pod := c.Object.Name, resources.MemberName(c.Object.Name, 0)
+	name, pod := c.Object.Name, metadata.MemberName(c.Object.Name, 0)
 	if len(c.Members) > 0 {
 		pod = c.Members[0].Name
 	}
-	return reasons.AuthEnabledManually.About(resources.CertificateSecretName(name, state.ClientCertificate)).
+	return reasons.AuthEnabledManually.About(certs.CertificateSecretName(name, state.ClientCertificate)).
 		Do(fmt.Sprintf("Set spec.access.authentication to Enabled to let the operator manage users, create the user "+
 			"client yourself, or run kubectl -n %s exec %s -- etcdctl --user=root:PASSWORD auth disable", c.Object.Namespace,
 			pod))

@@ -11,7 +11,9 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -30,7 +32,7 @@ func bootstrap(w *walk) {
 		// Invariant: an EtcdCluster that has ever served starts empty only if an administrator decides so. A recreated
 		// EtcdCluster has no status.
 		w.report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
-			resources.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(everything))
+			metadata.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(everything))
 	case c.Latch == nil:
 		w.propose(creation, CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new")
@@ -46,27 +48,27 @@ func bootstrap(w *walk) {
 // bootstrapped over. Any member that ran, or joined later, proves that the cluster had formed.
 func restoreLatch(w *walk) {
 	c := w.c
-	records := map[origin]bool{}
+	origins := map[origin]bool{}
 	// Etcd's cluster version was never raised above the lowest.
 	formed, version := false, cmp.Or(runningVersion(c), c.Version())
 	for _, m := range c.Members {
 		o := originOf(m)
-		records[o] = true
+		origins[o] = true
 		latch := latchOf(c, o, version)
 		formed = formed || m.RecordedStarted() || !slices.ContainsFunc(
-			resources.LatchMembers(c.Object, latch),
+			records.LatchMembers(c.Object, latch),
 			func(in state.Incarnation) bool { return in.MemberID == m.ID })
 	}
-	if len(records) > 1 {
+	if len(origins) > 1 {
 		w.report(reasons.Wait(v1alpha1.ReasonWrongClusterID, "found data from several clusters: "+byBootstrap(c)).
-			Do("Restore the ConfigMap " + resources.LatchName(c.Object.Name) + ", or choose one cluster and " + unlabel +
+			Do("Restore the ConfigMap " + metadata.LatchName(c.Object.Name) + ", or choose one cluster and " + unlabel +
 				" the other PVCs, which keeps their data").Blocking(everything))
 		return
 	}
-	for o := range records {
+	for o := range origins {
 		latch := latchOf(c, o, version)
 		latch.Formed, latch.LogSince = formed, "" // nothing records with which version it began
-		for _, in := range resources.LatchMembers(c.Object, latch) {
+		for _, in := range records.LatchMembers(c.Object, latch) {
 			latch.Launched = append(latch.Launched, in.MemberID)
 		}
 		for _, m := range c.Members {
@@ -80,7 +82,7 @@ func restoreLatch(w *walk) {
 }
 
 func latchOf(c *state.Cluster, o origin, version string) state.Latch {
-	return resources.NewLatchWith(c.Object, o.generation, o.token, o.size, version, bootstrappedWithTLS(c, o))
+	return records.NewLatchWith(c.Object, o.generation, o.token, o.size, version, bootstrappedWithTLS(c, o))
 }
 
 // form starts the members of the latch and watches them become quorate.
@@ -226,7 +228,7 @@ func (w *walk) recordBootstrapVersion() {
 // reportDeferredVersion says why the desired version is not applied to the members yet.
 func (w *walk) reportDeferredVersion() {
 	wanted, has := w.c.Version(), bootstrapVersion(w.c)
-	if wanted == has || len(resources.Validate(w.c.Object, wanted)) > 0 {
+	if wanted == has || len(member.Validate(w.c.Object, wanted)) > 0 {
 		return // the same, or refused anyway
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonBootstrapping,

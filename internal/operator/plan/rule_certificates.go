@@ -8,7 +8,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -17,7 +17,7 @@ func certificates(w *walk) {
 	if w.c.TLS == nil {
 		return
 	}
-	if resources.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
+	if metadata.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
 		w.ensure(RequestCertificates{})
 	}
 	w.authority(state.PeerSide)
@@ -159,7 +159,7 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 		return
 	}
 	advice := "Put a new certificate in its source, Secret " + cert.Source.Secret
-	if resources.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
+	if metadata.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
 		advice = fmt.Sprintf("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager is "+
 			"not renewing it",
 			w.c.Object.Name, name)

@@ -4,7 +4,8 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // aliasPoll is how often an alias that belongs to someone else is checked. No event reports its deletion, and clients
@@ -26,11 +27,11 @@ func foreignAliases(w *walk) {
 
 // plainClients warns while clients need neither a certificate nor a password. It blocks nothing.
 func plainClients(w *walk) {
-	if !w.c.Etcd.AuthenticationOff || !resources.OpenToPlainClients(w.c) {
+	if !w.c.Etcd.AuthenticationOff || !member.OpenToPlainClients(w.c) {
 		return
 	}
 	do := ""
-	if !resources.AcceptsPlainClients(w.c.Object) {
+	if !metadata.AcceptsPlainClients(w.c.Object) {
 		do = "Let the rolling restart that closes http finish. If it is waiting, the Progressing condition says why"
 	}
 	w.report(reasons.PlainTextOpen.Problem().Do(do))

@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -27,7 +27,7 @@ func alarms(w *walk) {
 
 // fenced handles the alarm with which another cluster takes over this one. Members that are down are still restarted.
 func (w *walk) fenced(a state.Alarm) {
-	w.report(reasons.Fenced.About(resources.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
+	w.report(reasons.Fenced.About(metadata.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
 		Blocking(membership | cleanup).Brief())
 }
 

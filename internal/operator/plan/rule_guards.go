@@ -11,7 +11,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -61,7 +62,7 @@ func strayVolumes(w *walk) {
 	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec,
 		"PVCs from an earlier cluster with this name exist: "+abbreviate(names)).
 		Do("Recreate it without storage.ephemeral to use their data, or " + unlabel + " them, which keeps their data, " +
-			"and delete the ConfigMap " + resources.LatchName(c.Object.Name)).Blocking(everything))
+			"and delete the ConfigMap " + metadata.LatchName(c.Object.Name)).Blocking(everything))
 	w.end()
 }
 
@@ -96,11 +97,11 @@ func ownership(w *walk) {
 // invalidSpec rejects what the schema cannot check. Running members keep running, and those that lose their Pods get
 // new ones. Nothing else is done to members while the error affects what they are created from.
 func invalidSpec(w *walk) {
-	faults, forbidden := resources.Validate(w.c.Object, w.c.Version()), class(0)
+	faults, forbidden := member.Validate(w.c.Object, w.c.Version()), class(0)
 	if len(faults) > 0 {
 		forbidden = membership | creation
 	}
-	faults = append(faults, resources.ValidateBeside(w.c.Object)...)
+	faults = append(faults, member.ValidateBeside(w.c.Object)...)
 	if len(faults) == 0 {
 		return
 	}
@@ -113,7 +114,7 @@ func invalidSpec(w *walk) {
 
 // tlsModeChanged refuses to go back to plain text. The API server rejects that edit, but not a recreated EtcdCluster.
 func tlsModeChanged(w *walk) {
-	if resources.SpeaksTLS(w.c.Object) || !usesTLS(w.c) {
+	if metadata.SpeaksTLS(w.c.Object) || !usesTLS(w.c) {
 		return
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec,

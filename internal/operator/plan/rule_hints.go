@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -38,7 +38,7 @@ func spread(w *walk) {
 		" and ")+" share "+place+", so its failure would break quorum").Then(do))
 }
 
-// pullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
+// PullSecrets warns if the operator's image probably cannot be pulled in the cluster's namespace. Without a backup, the
 // first Pod that needs it there is the one that inspects a volume after the quorum is lost.
 func pullSecrets(w *walk) {
 	c := w.c
@@ -59,10 +59,10 @@ func logRoom(w *walk) {
 		return
 	}
 	if c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil {
-		if limit := resources.MemoryOfData(c.Object); limit > 0 {
+		if limit := member.MemoryOfData(c.Object); limit > 0 {
 			w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 				"heavy writes can fill the memory limit of "+size(limit)+" with data and get all members OOM-killed").
-				Then("Set storage.ephemeral.sizeLimit to " + size(resources.SmallestVolume) + " or more, and " +
+				Then("Set storage.ephemeral.sizeLimit to " + size(member.SmallestVolume) + " or more, and " +
 					"resources.limits.memory above it"))
 		}
 		return
@@ -76,12 +76,12 @@ func logRoom(w *walk) {
 			"the write-ahead log of "+abbreviate(names(outgrown))+" can fill their "+place+" until they are restarted").
 			Then("To restart them one at a time, change spec.restartedAt"))
 	}
-	switch limit := resources.LogLimit(c.Object, quotaSize(c)); {
-	case storageBytes(c) < resources.SmallestVolume:
+	switch limit := member.LogLimit(c.Object, quotaSize(c)); {
+	case storageBytes(c) < member.SmallestVolume:
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"heavy writes can fill "+place+" with the write-ahead log, which crashes members").
-			Then("Raise " + field + " to " + size(resources.SmallestVolume) + " or more"))
-	case limit > resources.LogRoom(storageBytes(c)):
+			Then("Raise " + field + " to " + size(member.SmallestVolume) + " or more"))
+	case limit > member.LogRoom(storageBytes(c)):
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"large requests can fill "+place+" with the write-ahead log, which crashes members").
 			Then("Lower or remove etcd.snapshotCount, which lets the log grow to " + size(limit)))

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// podMetadata updates the labels and annotations of running Pods, which causes no disruption.
+// PodMetadata updates the labels and annotations of running Pods, which causes no disruption.
 func podMetadata(w *walk) {
 	for _, m := range w.c.Members {
 		if m.Pod == nil || m.Pod.Terminating {

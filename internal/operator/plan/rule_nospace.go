@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -198,9 +198,9 @@ func largerQuota(c *state.Cluster) []string {
 	switch {
 	case c.Ephemeral():
 		return nil
-	case !resources.DerivesQuota(c.Object):
+	case !member.DerivesQuota(c.Object):
 		return []string{"raise etcd.quotaBackendBytes, within storage.size"}
-	case resources.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
+	case member.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
 		return []string{"set etcd.quotaBackendBytes to more than " + size(wantedQuota(c)) + ", within storage.size"}
 	case maxSize(c) > 0:
 		return []string{"raise storage.maxSize"}

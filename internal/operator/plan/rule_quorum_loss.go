@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -140,7 +140,7 @@ func orRestore(c *state.Cluster, loss state.QuorumLoss) string {
 		return ""
 	}
 	return "restore the latest backup by replacing spec.restore.ifEmpty with replaces: \"" +
-		resources.FormatID(c.Latch.ClusterID) + "\", "
+		metadata.FormatID(c.Latch.ClusterID) + "\", "
 }
 
 // unconfirmed are the missing members that may still be running somewhere, and that the user has not confirmed.

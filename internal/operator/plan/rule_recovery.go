@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -116,7 +116,7 @@ func (w *walk) latchLostInRecovery() {
 			way = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
-			"ConfigMap "+resources.LatchName(w.c.Object.Name)+" was deleted during a "+r.Words().Name).Do(way).
+			"ConfigMap "+metadata.LatchName(w.c.Object.Name)+" was deleted during a "+r.Words().Name).Do(way).
 			Blocking(everything))
 		w.end()
 		return

@@ -9,7 +9,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -126,7 +126,7 @@ func reportCrashLoops(w *walk) {
 	for _, m := range w.c.Voters() {
 		// A full volume is reported elsewhere, with its own advice.
 		if stoppedByFullVolume(m) || !m.Listed || !crashLoop(w.c, m) || lossOf(w.c, m).why != "" ||
-			w.c.Now.Before(m.Pod.NotReadySince.Add(resources.RepairAfter(w.c.Object))) {
+			w.c.Now.Before(m.Pod.NotReadySince.Add(member.RepairAfter(w.c.Object))) {
 			continue
 		}
 		unless := fmt.Sprintf("If kubectl -n %s logs %s --previous shows nothing that you can fix", w.c.Object.Namespace,

@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -17,7 +17,7 @@ func unmetRequests(w *walk) {
 	if asked == "" || !c.Etcd.Listed {
 		return
 	}
-	id, err := resources.ParseID(asked)
+	id, err := metadata.ParseID(asked)
 	switch m := c.MemberByID(id); {
 	case err != nil:
 		w.report(reasons.Wait(v1alpha1.ReasonInvalidSpec, fmt.Sprintf("the annotation %s is invalid: %q is not a member ID",
@@ -46,7 +46,7 @@ func unmetRequests(w *walk) {
 func memberIDs(c *state.Cluster) string {
 	var list []string
 	for _, m := range c.Members {
-		list = append(list, fmt.Sprintf("%s (%s)", resources.FormatID(m.ID), m.Name))
+		list = append(list, fmt.Sprintf("%s (%s)", metadata.FormatID(m.ID), m.Name))
 	}
 	return strings.Join(list, ", ")
 }

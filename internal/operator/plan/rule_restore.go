@@ -5,7 +5,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -30,14 +31,14 @@ func restore(w *walk) {
 		w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 			"the restore cannot start because the cluster has data"+otherCluster(c)).
 			Do("To replace its data and keep the volumes, set spec.restore.replaces to " +
-				resources.FormatID(c.Latch.ClusterID) + ", or else remove spec.restore"))
+				metadata.FormatID(c.Latch.ClusterID) + ", or else remove spec.restore"))
 	case want.Asked.Replaces != nil && !restoreHasConsent(c):
 		w.refuseStaleRestore()
 		w.end()
 	default:
 		begun := *want
 		begun.ClusterID = c.Latch.ClusterID
-		begun.ID = resources.RestoreID(begun)
+		begun.ID = records.RestoreID(begun)
 		w.replaceCluster(func(w *walk) {
 			w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
 				state.KindRestore.Traits().Words.Asked)
@@ -61,7 +62,7 @@ func (w *walk) refuseStaleRestore() {
 	w.report(reasons.Wait(v1alpha1.ReasonRestoreRefused,
 		"no member starts: this cluster is new"+otherCluster(c)+", so the data could be outdated").
 		Do(fmt.Sprintf(`Remove "replaces" and "to" for the latest state, set "replaces" to %s to repeat that restore, or `+
-			"else remove spec.restore to start empty", resources.FormatID(c.Latch.ClusterID))).Blocking(everything))
+			"else remove spec.restore to start empty", metadata.FormatID(c.Latch.ClusterID))).Blocking(everything))
 }
 
 // otherCluster continues a sentence if spec.restore.replaces is set. The caller knows that it does not match.

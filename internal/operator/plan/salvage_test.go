@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -21,7 +21,7 @@ func TestSalvage_VolumeSize(t *testing.T) {
 	r := fenced().Salvaged().Build().Recoveries[0]
 	small := func(r *state.Recovery) {
 		r.Volume.Started, r.Volume.Request, r.Volume.Capacity = false, 8*gib, 8*gib
-		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: resources.HelperSpec(resources.SalvagePod(grown().Build(), *r)), Waiting: "no space left on device"}
+		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(grown().Build(), *r)), Waiting: "no space left on device"}
 	}
 	scenarios{
 		"the new volume is as large as the survivor's has grown": {
@@ -55,7 +55,7 @@ func TestSalvage_VolumeNeverProvisioned(t *testing.T) {
 	loss := lossOf(t, b)
 	b.Recover(loss).NoPod(0).Salvaged().With(func(c *state.Cluster) { c.Inspections = nil }).Recovery(func(r *state.Recovery) {
 		r.Volume.Started, r.Volume.ActualStorageClass = false, "gone"
-		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: resources.HelperSpec(resources.SalvagePod(lostQuorum().Build(), *r))}
+		r.Salvage = &state.Salvage{Pod: "p", UID: "u", Spec: jobs.HelperSpec(jobs.SalvagePod(lostQuorum().Build(), *r))}
 	})
 	name := b.Build().Recoveries[0].Volume.Name
 	scenarios{"with the storage class that it waits for": {
@@ -98,7 +98,7 @@ func TestHelperPod_RecreatedAfterFailure(t *testing.T) {
 			r.Volume.Started = false
 			r.Salvage = &state.Salvage{
 				Pod: "p", UID: "u", Finished: true, Waiting: "Evicted", Created: statetest.Now.Add(-ago),
-				Spec: resources.HelperSpec(resources.SalvagePod(b.Build(), *r)),
+				Spec: jobs.HelperSpec(jobs.SalvagePod(b.Build(), *r)),
 			}
 		})
 	}

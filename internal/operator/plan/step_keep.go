@@ -21,7 +21,7 @@ type (
 	ApplyDisruptionBudget struct{ MinAvailable int }
 	// ApplyNetworkPolicy reconciles the NetworkPolicy, or removes it if the spec asks for none.
 	ApplyNetworkPolicy struct{ Wanted bool }
-	// ApplyMetadata applies spec.inheritedMetadata to PVCs, Secrets and ConfigMaps. Other steps apply it to the objects
+	// ApplyMetadata applies spec.InheritedMetadata to PVCs, Secrets and ConfigMaps. Other steps apply it to the objects
 	// that they reconcile as a whole.
 	ApplyMetadata struct{}
 	// ApplyOwners makes the EtcdCluster the owner of its PVCs and latch (reclaimPolicy Delete), or removes the owner

@@ -9,7 +9,10 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -44,7 +47,7 @@ func adoption() *state.Restore {
 	r := &state.Restore{
 		ClusterID: statetest.Bootstrap(3).Build().Latch.ClusterID, Adopt: &state.Adoption{Endpoints: []string{oldService}},
 	}
-	r.ID = resources.RestoreID(*r)
+	r.ID = records.RestoreID(*r)
 	return r
 }
 
@@ -58,8 +61,8 @@ func sourceReport(fenced bool) *state.SourceReport {
 // running has a restore Pod that was created from the current spec.
 func (m move) running() move {
 	return m.and(func(c *state.Cluster, r *state.Recovery) {
-		pod := resources.SalvagePod(c, *r)
-		r.Salvage = &state.Salvage{Pod: pod.Name, UID: "uid-pod", Spec: resources.HelperSpec(pod), Created: c.Now, Node: "node-7"}
+		pod := jobs.SalvagePod(c, *r)
+		r.Salvage = &state.Salvage{Pod: pod.Name, UID: "uid-pod", Spec: jobs.HelperSpec(pod), Created: c.Now, Node: "node-7"}
 	})
 }
 
@@ -92,7 +95,7 @@ func (m move) unwitnessed() move {
 
 func trying(b *statetest.Builder) move {
 	return move{adopting(b).Restoring(adoption()).Salvaged()}.and(func(c *state.Cluster, r *state.Recovery) {
-		r.Volume.Started, r.Volume.Request = false, new(resources.StorageSize(c.Object)).Value()
+		r.Volume.Started, r.Volume.Request = false, new(member.StorageSize(c.Object)).Value()
 		c.Source = &state.Source{Answering: []string{oldService, oldMember}, Answer: &state.SourceAnswer{}}
 	})
 }
@@ -101,7 +104,7 @@ func tried() move { return trying(statetest.Bootstrap(3)).reports(sourceReport(f
 
 func consented() move {
 	return tried().consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
-		r.TakeOver.Trial, r.TakeOver.Fence = r.Trial(), resources.FenceOf(c.Object, *r)
+		r.TakeOver.Trial, r.TakeOver.Fence = r.Trial(), records.FenceOf(c.Object, *r)
 	})
 }
 
@@ -133,7 +136,7 @@ func lifted() move {
 
 func switchedOver() move {
 	return copied().silent().and(func(c *state.Cluster, r *state.Recovery) {
-		latch, member := resources.RecoveredLatch(c.Object, *r), resources.RecoveredMember(c.Object, *r)
+		latch, member := records.RecoveredLatch(c.Object, *r), records.RecoveredMember(c.Object, *r)
 		latch.Since, r.Volume.Node, r.Volume.Version = c.Now, "node-7", statetest.Version
 		c.Latch, c.Nodes["node-7"] = &latch, state.Node{Ready: true}
 		c.Members = []state.Member{{Name: "demo-0", ID: member.MemberID, Volume: r.Volume, Launched: true}}
@@ -213,7 +216,7 @@ func TestTakeover_RefusalLeavesSourceAlone(t *testing.T) {
 
 func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
 	fences := func(m move) bool {
-		return slices.Contains(resources.SalvagePod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
+		return slices.Contains(jobs.SalvagePod(m.Build(), *m.record()).Spec.Containers[0].Command, "--take-over=abc")
 	}
 	if fences(tried().consent(new("abc"))) || !fences(consented()) {
 		t.Error("--take-over does not follow the record")
@@ -222,7 +225,7 @@ func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
 
 func TestTakeover_FenceCopySwitch(t *testing.T) {
 	r := copied().record()
-	member, switchTo := resources.RecoveredMember(copied().Build().Object, *r), plan.SwitchCluster{LossID: r.ID()}
+	member, switchTo := records.RecoveredMember(copied().Build().Object, *r), plan.SwitchCluster{LossID: r.ID()}
 	scenarios{
 		"the trial is never taken for the data": {
 			cluster: consented().Builder, ensures: []plan.Step{plan.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
@@ -402,7 +405,7 @@ func TestTakeover_NeverChangesClusterWithData(t *testing.T) {
 func TestTakeover_SourceKeepsItsFence(t *testing.T) {
 	alarmed := func(id uint64) *statetest.Builder {
 		return statetest.Formed(3).With(func(c *state.Cluster) {
-			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: id, Member: resources.FormatID(id)}}
+			c.Etcd.Alarms = []state.Alarm{{Type: "CORRUPT", ID: id, Member: metadata.FormatID(id)}}
 			for i := range c.Members {
 				c.Members[i].Hash = &state.Hash{}
 			}

@@ -8,7 +8,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -35,7 +35,7 @@ func cpu(request string) func(*v1alpha1.EtcdClusterSpec) {
 }
 
 func patched(b *statetest.Builder, slot int, v string) plan.Step {
-	p := plan.PatchPod{Member: member(slot), PodUID: podUID(slot), Version: v, Image: image + v}
+	p := plan.PatchPod{Member: memberAt(slot), PodUID: podUID(slot), Version: v, Image: image + v}
 	if !b.Build().Ephemeral() {
 		p.Volume = volume(b, slot)
 	}
@@ -46,7 +46,7 @@ func patched(b *statetest.Builder, slot int, v string) plan.Step {
 func patchedIn(container, v string) func(*state.Member) {
 	return func(m *state.Member) {
 		m.Pod.PatchedContainer, m.Pod.Version, m.Volume.Version = container, v, v
-		m.Pod.Applied = resources.Applied(statetest.Fresh().Spec(version(v)).Build().Object, v)
+		m.Pod.Applied = member.Applied(statetest.Fresh().Spec(version(v)).Build().Object, v)
 	}
 }
 
@@ -180,9 +180,9 @@ func labelled(s *v1alpha1.EtcdClusterSpec) {
 
 func TestResize_InPlace(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Template(cpu("200m"), 0, 1, 2) }
-	hash := resources.TemplateHash(resources.Applied(statetest.Formed(3).Build().Object, statetest.Version))
+	hash := member.TemplateHash(member.Applied(statetest.Formed(3).Build().Object, statetest.Version))
 	resized := func(slot int) plan.Step {
-		return plan.ResizePod{Member: member(slot), PodUID: podUID(slot), Template: hash}
+		return plan.ResizePod{Member: memberAt(slot), PodUID: podUID(slot), Template: hash}
 	}
 	pending := func(why string, infeasible bool) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: why, Infeasible: infeasible} }

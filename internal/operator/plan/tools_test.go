@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -36,7 +36,7 @@ func TestRollout_FallsBackToNewPod(t *testing.T) {
 		return b.Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = new(release) }).Budget(3)
 	}
 	refused := func(image string) func(*state.Member) { return func(m *state.Member) { m.Pod.ImageRefused = image } }
-	wanted := resources.DefaultImageRepository + ":v" + release
+	wanted := member.DefaultImageRepository + ":v" + release
 	down := func(b *statetest.Builder, patched, waiting string) *statetest.Builder {
 		return b.Crash(2).Member(2, func(m *state.Member) { m.Pod.PatchedContainer, m.Pod.Waiting = patched, waiting })
 	}

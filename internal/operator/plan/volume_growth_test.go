@@ -8,7 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -28,7 +29,7 @@ func sizeOf(size string) func(*v1alpha1.EtcdClusterSpec) {
 
 // resize is the resize of the volumes of these slots.
 func resize(b *statetest.Builder, to int64, why string, slots ...int) plan.Step {
-	s := plan.ResizeVolumes{Size: to, SizeInSpec: ptr.To(resources.StorageSize(b.Build().Object)).Value(), Why: why}
+	s := plan.ResizeVolumes{Size: to, SizeInSpec: ptr.To(member.StorageSize(b.Build().Object)).Value(), Why: why}
 	for _, m := range b.Build().Members {
 		if m.Volume != nil {
 			s.SizeInSpec = max(s.SizeInSpec, m.Volume.SizeInSpec)
@@ -196,9 +197,9 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 		},
 		"a member can still be replaced to get a larger volume": {
 			cluster: inUse(three()).With(func(c *state.Cluster) {
-				c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: resources.FormatID(c.Members[1].ID)}
+				c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
 			}),
-			step: plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: resources.PeerURL(three().Build().Object, 3)},
+			step: plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: metadata.PeerURL(three().Build().Object, 3)},
 			blocked: []string{
 				"VolumeGrowthRefused: spec.hibernated", "MovingMember: its replacement was requested",
 			},
@@ -261,7 +262,7 @@ func TestVolumeGrowth_ReplaceAfterFailedExpansion(t *testing.T) {
 		for slot := range 3 {
 			b = b.Member(slot, func(m *state.Member) { m.Volume.Growth.Failed = true })
 		}
-		return b.With(annotated(v1alpha1.AnnotationReplaceMember, resources.FormatID(b.ID(1))))
+		return b.With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(b.ID(1))))
 	}
 	step := plan.Next(failed().Build()).Step
 	if _, adds := step.(plan.AddLearner); !adds {
@@ -273,7 +274,7 @@ func TestVolumeGrowth_ReplaceAfterFailedExpansion(t *testing.T) {
 	if !starts {
 		t.Fatalf("the step is %v, want the learner to start", step)
 	}
-	if got := resources.VolumeRequest(c.Object, started.Members[0].Incarnation); got.String() != "10Gi" {
+	if got := member.VolumeRequest(c.Object, started.Members[0].Incarnation); got.String() != "10Gi" {
 		t.Errorf("its volume requests %s, want 10Gi", &got)
 	}
 }

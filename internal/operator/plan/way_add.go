@@ -5,7 +5,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -34,7 +34,7 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		return
 	}
 	w.propose(membership, AddLearner{
-		Slot: slot, Name: resources.MemberName(c.Object.Name, slot),
+		Slot: slot, Name: metadata.MemberName(c.Object.Name, slot),
 		PeerURL: joinerPeerURL(c, slot),
 	}, activity, want)
 	if w.d.Step == nil && !w.waitsFor(activity) {

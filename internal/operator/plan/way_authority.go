@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -38,13 +38,13 @@ func (w *walk) authority(side state.Side) {
 // is rebuilt from those without its key, and a rotation follows. A second, unrelated CA would cut the members off from
 // each other and from their clients.
 func (w *walk) establish(side state.Side, a state.Authority) {
-	t, name := w.c.TLS, resources.AuthorityName(w.c.Object.Name, side)
+	t, name := w.c.TLS, certs.AuthorityName(w.c.Object.Name, side)
 	switch a.Problem {
-	case resources.BelongsToOther:
+	case certs.BelongsToOther:
 		w.report(reasons.Wait(v1alpha1.ReasonOwnershipConflict, "Secret "+name+" "+a.Problem).Do("Delete or rename it").
 			Blocking(creation | revival))
 		return
-	case resources.BeingDeleted:
+	case certs.BeingDeleted:
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem).Blocking(creation | revival))
 		return
 	}

@@ -4,7 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/window"
 )
@@ -38,7 +38,7 @@ func room(m state.Member) int64 {
 	if left > 0 {
 		database = max(database, m.Quota())
 	}
-	return m.Volume.Capacity - database - left - m.Probe.DBSizeInUse - resources.LogRoom(m.Volume.Capacity)
+	return m.Volume.Capacity - database - left - m.Probe.DBSizeInUse - member.LogRoom(m.Volume.Capacity)
 }
 
 // windowOpens is when the maintenance window is next open: now, unless the spec sets one. An invalid window is reported

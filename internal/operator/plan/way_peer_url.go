@@ -2,7 +2,7 @@ package plan
 
 import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -15,7 +15,7 @@ func (w *walk) updatePeerURL(m state.Member, activity, why string) {
 		return
 	}
 	if w.mayInterrupt(m, activity, why) {
-		step := UpdatePeerURL{Name: m.Name, ID: m.ID, PeerURL: resources.PeerURL(w.c.Object, m.Slot)}
+		step := UpdatePeerURL{Name: m.Name, ID: m.ID, PeerURL: metadata.PeerURL(w.c.Object, m.Slot)}
 		w.propose(membership, step, activity, why)
 	}
 }

@@ -6,15 +6,17 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
 // salvage copies the chosen survivor's data to the new cluster's volume.
 func (w *walk) salvage(r *state.Recovery) {
 	c := w.c
-	in := resources.RecoveredMember(c.Object, *r)
-	volume, words := resources.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
+	in := records.RecoveredMember(c.Object, *r)
+	volume, words := metadata.VolumeName(c.Object.Name, in.Slot, in.MemberID), r.Words()
 	switch s := r.Salvage; {
 	case c.OperatorImage == "":
 		w.report(reasons.Wait(words.Activity, "the operator does not know its own image").
@@ -46,7 +48,7 @@ func (w *walk) salvage(r *state.Recovery) {
 			Blocking(everything))
 	case s.Finished:
 		w.salvageAgain(r, failedSalvage(r))
-	case s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
+	case s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
 		w.salvageAgain(r, "the spec has changed")
 	default:
 		w.reportSalvage(r)

@@ -4,7 +4,7 @@ import (
 	"fmt"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -107,12 +107,12 @@ func (w *walk) patchStoppedPod(m state.Member, activity string) bool {
 func patchStep(c *state.Cluster, m state.Member, version string) PatchPod {
 	return PatchPod{
 		Member: m.Name, PodUID: m.Pod.UID, Volume: volumeName(m), Version: version,
-		Image: resources.Image(c, version),
+		Image: member.Image(c, version),
 	}
 }
 
 func resizeStep(c *state.Cluster, m state.Member) ResizePod {
 	return ResizePod{
-		Member: m.Name, PodUID: m.Pod.UID, Template: resources.TemplateHash(resources.Applied(c.Object, m.Pod.Version)),
+		Member: m.Name, PodUID: m.Pod.UID, Template: member.TemplateHash(member.Applied(c.Object, m.Pod.Version)),
 	}
 }

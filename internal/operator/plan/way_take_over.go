@@ -7,7 +7,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -58,7 +59,7 @@ func (w *walk) tryCopy(r *state.Recovery) {
 		w.refuse(reasons.SourceUnreachable, source.Problem, "Correct that, or spec.adopt.clientSecret")
 	case s == nil || s.Report == nil || !r.HasVolume():
 		w.salvage(r)
-	case r.Trial() == nil || s.Spec != resources.HelperSpec(resources.SalvagePod(c, *r)):
+	case r.Trial() == nil || s.Spec != jobs.HelperSpec(jobs.SalvagePod(c, *r)):
 		w.salvageAgain(r, "the spec has changed")
 	default:
 		w.awaitConsent(r, r.Trial())
@@ -67,7 +68,7 @@ func (w *walk) tryCopy(r *state.Recovery) {
 
 // awaitConsent begins the move once everything that can be checked without a fence is in order.
 func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
-	c, id := w.c, resources.FormatID(trial.ClusterID)
+	c, id := w.c, metadata.FormatID(trial.ClusterID)
 	if why, do := unfit(c, trial.SourceReport); why != "" {
 		w.refuse(reasons.TakeOverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
 		return
@@ -174,7 +175,7 @@ func (w *walk) askToStop(deadline time.Time, otherwise string) {
 	w.report(p.Then(otherwise).
 		Do(fmt.Sprintf("Run %s. Or stop the source yourself (delete its Pods with --grace-period=1 just before you scale "+
 			"it to 0, which saves 7 s), and set the selector of its Service to %s", AdoptCommand(w.c),
-			resources.VoterSelector(w.c.Object.Name))).Blocking(everything).Brief())
+			metadata.VoterSelector(w.c.Object.Name))).Blocking(everything).Brief())
 }
 
 // holdFirstMember keeps the first member from starting if the source has come back since the switch.

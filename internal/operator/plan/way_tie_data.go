@@ -40,7 +40,7 @@ func ownersDiffer(c *state.Cluster) bool {
 		slices.ContainsFunc(allVolumes(c), func(v state.Volume) bool { return v.Owner != want })
 }
 
-// prunable reports whether another tool may delete the latch or a volume; see resources.InstanceLabel.
+// prunable reports whether another tool may delete the latch or a volume; see metadata.InstanceLabel.
 func prunable(c *state.Cluster) bool {
 	return c.Latch != nil && c.Latch.Prunable ||
 		slices.ContainsFunc(allVolumes(c), func(v state.Volume) bool { return v.Prunable })

@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -43,7 +43,7 @@ func TestStatus_Authentication(t *testing.T) {
 	} {
 		c := statetest.Formed(3).TLS().Build()
 		c.Object.Spec.Access = &v1alpha1.AccessSpec{Authentication: new(v1alpha1.AuthenticationEnabled)}
-		c.Authentication = state.Authentication{Enabled: true, ClusterID: resources.FormatID(c.Etcd.ClusterID)}
+		c.Authentication = state.Authentication{Enabled: true, ClusterID: metadata.FormatID(c.Etcd.ClusterID)}
 		tt.change(c)
 		s := Of(c, plan.Next(c), nil).Status
 		ready := meta.FindStatusCondition(s.Conditions, v1alpha1.ConditionReady)

@@ -12,7 +12,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -64,7 +64,7 @@ func available(c *state.Cluster) metav1.Condition {
 		cond.Message = "the cluster has quorum" + withoutClients(c)
 	case c.Latch == nil && ptr.Deref(c.Object.Status.ClusterID, "") != "":
 		cond.Status, cond.Reason = metav1.ConditionUnknown, v1alpha1.ReasonObservationFailed
-		cond.Message = "ConfigMap " + resources.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
+		cond.Message = "ConfigMap " + metadata.LatchName(c.Object.Name) + ", which records the cluster's identity, is " +
 			"missing or cannot be read, so the operator cannot tell whether the cluster has quorum"
 	case !c.Formed():
 		cond.Reason, cond.Message = beforeQuorum(c)

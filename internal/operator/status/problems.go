@@ -9,7 +9,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -104,7 +105,7 @@ func reloadProblem(c *state.Cluster, d plan.Decision) *reasons.Problem {
 	if d.ClientsMustLoad == "" {
 		return nil
 	}
-	p := reasons.ClientsMustReload.About(resources.ClientSecretName(c.Object.Name)).Do(fmt.Sprintf(
+	p := reasons.ClientsMustReload.About(certs.ClientSecretName(c.Object.Name)).Do(fmt.Sprintf(
 		"%s, then run kubectl annotate --overwrite etcdclusters.quorate.dev %s -n %s %s=%s",
 		reasons.ClientsMustReload.Action, c.Object.Name, c.Object.Namespace, v1alpha1.AnnotationClientsLoaded,
 		d.ClientsMustLoad))
@@ -156,7 +157,7 @@ func otherHistories(c *state.Cluster) reasons.Problems {
 	}
 	var all reasons.Problems
 	for _, w := range c.OtherHistories {
-		if reasons.MayBeAbout(w, resources.FormatID(c.Latch.ClusterID)) {
+		if reasons.MayBeAbout(w, metadata.FormatID(c.Latch.ClusterID)) {
 			all = append(all, reasons.OfWait(w))
 		}
 	}

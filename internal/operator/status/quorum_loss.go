@@ -4,7 +4,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -35,14 +35,14 @@ func quorumLossStatus(c *state.Cluster) *v1alpha1.QuorumLossStatus {
 			s.Chosen = ptr.To(survivor.Name)
 		}
 		s.Survivors = append(s.Survivors, v1alpha1.SurvivorStatus{
-			Name: survivor.Name, MemberID: resources.FormatID(survivor.MemberID), Volume: survivor.Volume,
+			Name: survivor.Name, MemberID: metadata.FormatID(survivor.MemberID), Volume: survivor.Volume,
 			Term: indexNumber(survivor.LastTerm), Index: indexNumber(survivor.LastIndex),
 			Committed: indexNumber(survivor.Commit),
 		})
 	}
 	for _, missing := range loss.Missing {
 		s.Missing = append(s.Missing, v1alpha1.MissingStatus{
-			Name: missing.Name, MemberID: resources.FormatID(missing.MemberID), Node: nilWhenEmpty(missing.Node),
+			Name: missing.Name, MemberID: metadata.FormatID(missing.MemberID), Node: nilWhenEmpty(missing.Node),
 			Fenced: ptr.To(missing.Fenced), Reason: state.Truncate(missing.Why, maxLossText),
 		})
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -61,10 +61,10 @@ func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 
 // setCluster sets the identity, the version, the members and the quorum.
 func setCluster(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
-	s.Selector = ptr.To(resources.Selector(c.Object.Name).String())
+	s.Selector = ptr.To(metadata.Selector(c.Object.Name).String())
 	s.Version = ptr.To(version(c))
 	if c.Latch != nil {
-		s.ClusterID = ptr.To(resources.FormatID(c.Latch.ClusterID))
+		s.ClusterID = ptr.To(metadata.FormatID(c.Latch.ClusterID))
 	}
 	served := len(c.Object.Status.Endpoints) > 0
 	if c.Latch == nil && len(c.Members) == 0 && !served || c.Latch != nil && (c.Etcd.Listed || !c.Formed()) {
@@ -92,7 +92,7 @@ func setMembership(s *v1alpha1.EtcdClusterStatus, c *state.Cluster) {
 			listed++
 		}
 		if c.Formed() {
-			s.Endpoints = append(s.Endpoints, resources.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
+			s.Endpoints = append(s.Endpoints, metadata.ClientURLWith(c.Object, m.Slot, servesTLS(c)))
 		}
 	}
 	s.Replicas = &listed
@@ -147,7 +147,7 @@ func members(c *state.Cluster) []v1alpha1.MemberStatus {
 	var list []v1alpha1.MemberStatus
 	for _, m := range c.Members {
 		st := v1alpha1.MemberStatus{
-			Name: m.Name, ID: ptr.To(resources.FormatID(m.ID)), Role: role(c, m),
+			Name: m.Name, ID: ptr.To(metadata.FormatID(m.ID)), Role: role(c, m),
 			Health: v1alpha1.MemberHealth(m.Health.String()), Message: nilWhenEmpty(state.Truncate(m.Reason, 1000)),
 		}
 		if m.Volume != nil {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -23,7 +23,7 @@ func takeOverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeO
 	}
 	s, t := trialStatus(r.Trial()), r.TakeOver
 	if t.Trial != nil {
-		s.FenceID, s.FenceTime = new(resources.FormatID(t.Fence)), inSeconds(t.FencedAt)
+		s.FenceID, s.FenceTime = new(metadata.FormatID(t.Fence)), inSeconds(t.FencedAt)
 	}
 	if t.Copy != nil && showsCopy(c, r) {
 		s.CopiedRevision = &t.Copy.Revision
@@ -50,7 +50,7 @@ func showsCopy(c *state.Cluster, r *state.Recovery) bool {
 
 func trialStatus(t *state.Trial) *v1alpha1.TakeOverStatus {
 	s := &v1alpha1.TakeOverStatus{
-		SourceID: resources.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
+		SourceID: metadata.FormatID(t.ClusterID), SourceVersion: nilWhenEmpty(t.Version), Size: new(t.Size),
 		Keys: new(int64(t.Keys)), TrialTime: inSeconds(t.At),
 		ExpectedPause: &metav1.Duration{Duration: plan.ExpectedPause(t)},
 	}

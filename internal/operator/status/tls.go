@@ -13,7 +13,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 )
@@ -26,7 +27,7 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 		return
 	}
 	s.TLS = &v1alpha1.TLSStatus{
-		ClientSecret:    ptr.To(resources.ClientSecretName(c.Object.Name)),
+		ClientSecret:    ptr.To(certs.ClientSecretName(c.Object.Name)),
 		ClientsMustLoad: nilWhenEmpty(d.ClientsMustLoad),
 	}
 	if at := firstExpiry(c.TLS); !at.IsZero() {
@@ -40,7 +41,7 @@ func setTLS(s *v1alpha1.EtcdClusterStatus, c *state.Cluster, d plan.Decision) {
 // servesTLS reports whether the endpoints use https. A client uses one scheme for all of them, so they stay http as
 // long as a member serves without certificates.
 func servesTLS(c *state.Cluster) bool {
-	return resources.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
+	return metadata.SpeaksTLS(c.Object) && !slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		return m.Pod != nil && !m.Pod.Terminating && !m.Pod.HasCertificates()
 	})
 }

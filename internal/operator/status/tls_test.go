@@ -13,7 +13,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
@@ -47,7 +47,7 @@ func TestCertificatesValid(t *testing.T) {
 			"False CertificateProblem", []string{"Secret demo-server-tls lacks the key tls.key"},
 		},
 		"a certificate that belongs to something else": {
-			statetest.Formed(3).TLS().DamageCertificate(state.PeerCertificate, resources.BelongsToOther), nil,
+			statetest.Formed(3).TLS().DamageCertificate(state.PeerCertificate, certs.BelongsToOther), nil,
 			"False CertificateProblem", []string{"Secret demo-peer-tls belongs to something else"},
 		},
 		"an unusable external Secret is reported with its key, although the previous certificate is valid": {
@@ -126,7 +126,7 @@ func TestTLSStatus(t *testing.T) {
 		t.Fatalf("status.tls is %+v", got)
 	}
 	client := c.TLS.Certificates[state.ClientCertificate]
-	if want := resources.ClientsLoad(client.Bundle, client.Issuer); ptr.Deref(got.ClientsMustLoad, "") != want {
+	if want := certs.ClientsLoad(client.Bundle, client.Issuer); ptr.Deref(got.ClientsMustLoad, "") != want {
 		t.Errorf("clients must load %q, want %q", ptr.Deref(got.ClientsMustLoad, ""), want)
 	}
 	if cond := meta.FindStatusCondition(Of(c, d, nil).Status.Conditions, v1alpha1.ConditionProgressing); cond.Status != metav1.ConditionTrue ||

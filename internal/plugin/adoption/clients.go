@@ -13,7 +13,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // governing returns the headless Service that gives the Pods their DNS names, if it exists.
@@ -56,12 +57,12 @@ func (t *translation) aliases() {
 		}
 		names = append(names, svc.Name)
 		switch port := t.exposed(&svc); {
-		case headless(&svc) && t.ClientPort().Number != resources.ClientPort:
-			t.warn("Clients of the headless Service %s must change to port %d.", svc.Name, resources.ClientPort)
-		case port != 0 && port != resources.ClientPort, svc.Spec.Type == corev1.ServiceTypeLoadBalancer,
+		case headless(&svc) && t.ClientPort().Number != metadata.ClientPort:
+			t.warn("Clients of the headless Service %s must change to port %d.", svc.Name, metadata.ClientPort)
+		case port != 0 && port != metadata.ClientPort, svc.Spec.Type == corev1.ServiceTypeLoadBalancer,
 			svc.Spec.Type == corev1.ServiceTypeNodePort:
 			t.skip("The type and port of Service %s: it keeps them in the move, but if you delete it, the operator "+
-				"replaces it with a ClusterIP Service on port %d.", svc.Name, resources.ClientPort)
+				"replaces it with a ClusterIP Service on port %d.", svc.Name, metadata.ClientPort)
 		}
 	}
 	if len(names) > 0 {
@@ -138,7 +139,7 @@ func (t *translation) security() error {
 		}
 		t.warn("The source uses TLS without client certificates, which has no counterpart: over https, Quorate always "+
 			"requires one. After the move, these clients fail until they use the files in Secret %s, or http with "+
-			"tls.plainClients.", resources.ClientSecretName(t.cluster.Name))
+			"tls.plainClients.", certs.ClientSecretName(t.cluster.Name))
 	}
 	t.credentials(l.tls, mutual)
 	_, hasPassword := t.password()
@@ -170,7 +171,7 @@ func (t *translation) mutualTLS(l listener) {
 		"source's client CA, the client's with the common name root. The server's must cover the names that clients "+
 		"use, %[1]s.%[2]s.svc, %[3]s-N.%[2]s.svc for each member, *.%[4]s.%[2]s.svc, localhost and 127.0.0.1. If "+
 		"cert-manager has that CA, use tls.mode CertManager instead.",
-		resources.ClientServiceName(name), namespace, name, resources.PeerServiceName(name))
+		metadata.ClientServiceName(name), namespace, name, metadata.PeerServiceName(name))
 }
 
 // password returns where Bitnami's scripts get the root password. The reference is empty if that is not a key.

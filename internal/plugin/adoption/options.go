@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 )
 
 // ofScripts are variables that configure Bitnami's scripts, not etcd.
@@ -162,7 +162,7 @@ func (t *translation) extraArg(flag, value string) (problem string) {
 	if flag == "log-level" && value == "info" || flag == gatewayFlag && value == "false" {
 		return "" // the defaults
 	}
-	if !resources.IsExtraArg(flag) {
+	if !member.IsExtraArg(flag) {
 		return "Quorate has no such setting"
 	}
 	arg := v1alpha1.ExtraArg{Name: flag, Value: value}
@@ -170,7 +170,7 @@ func (t *translation) extraArg(flag, value string) (problem string) {
 	alone.Spec.Etcd = &v1alpha1.EtcdOptions{ExtraArgs: []v1alpha1.ExtraArg{arg}}
 	// The API takes numbers of up to nine digits.
 	_, notNumber := strconv.ParseUint(value, 10, 64)
-	if len(resources.Validate(alone, *t.cluster.Spec.Version)) > 0 || notNumber == nil && len(value) > 9 {
+	if len(member.Validate(alone, *t.cluster.Spec.Version)) > 0 || notNumber == nil && len(value) > 9 {
 		return outOfRange + " for this version of etcd"
 	}
 	t.cluster.Spec.Etcd.ExtraArgs = append(t.cluster.Spec.Etcd.ExtraArgs, arg)

@@ -13,7 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // size is the size of the new volumes.
@@ -145,7 +145,7 @@ func (t *translation) affinity(a *corev1.Affinity) *corev1.Affinity {
 		retarget := func(term *corev1.PodAffinityTerm) {
 			own := t.selectsSource(term.LabelSelector)
 			if own {
-				term.LabelSelector = &metav1.LabelSelector{MatchLabels: resources.Selector(t.cluster.Name)}
+				term.LabelSelector = &metav1.LabelSelector{MatchLabels: metadata.Selector(t.cluster.Name)}
 			}
 			isDefault = isDefault && own &&
 				(term.TopologyKey == corev1.LabelHostname || term.TopologyKey == corev1.LabelTopologyZone)
@@ -166,7 +166,7 @@ func (t *translation) affinity(a *corev1.Affinity) *corev1.Affinity {
 	return a
 }
 
-// podMetadata copies the labels and annotations that do not identify the source.
+// PodMetadata copies the labels and annotations that do not identify the source.
 func (t *translation) podMetadata() *v1alpha1.PodMetadata {
 	from := t.StatefulSet.Spec.Template
 	m := v1alpha1.PodMetadata{Labels: maps.Clone(from.Labels), Annotations: maps.Clone(from.Annotations)}

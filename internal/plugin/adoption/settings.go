@@ -13,7 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/yaml"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // setting is the value of one of etcd's flags, however it was given.
@@ -264,7 +264,7 @@ type listener struct {
 var urlParts = regexp.MustCompile(`^(https?)://(.*):(\d+)/?$`)
 
 func (c settings) listener() listener {
-	l := listener{port: resources.ClientPort}
+	l := listener{port: metadata.ClientPort}
 	found, plain := false, map[int32]bool{}
 	for url := range strings.SplitSeq(c.text("listen-client-urls"), ",") {
 		parts := urlParts.FindStringSubmatch(strings.TrimSpace(url))

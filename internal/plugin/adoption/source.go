@@ -17,7 +17,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Source is a StatefulSet and the objects around it.
@@ -85,7 +85,7 @@ func etcdSigns(c corev1.Container) int {
 		strings.Contains(path.Base(c.Image), "etcd"),
 		strings.Contains(strings.Join(slices.Concat(c.Command, c.Args), " "), "listen-client-urls"),
 		slices.ContainsFunc(c.Env, func(e corev1.EnvVar) bool { return e.Name == "ETCD_LISTEN_CLIENT_URLS" }),
-		slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == resources.ClientPort }),
+		slices.ContainsFunc(c.Ports, func(p corev1.ContainerPort) bool { return p.ContainerPort == metadata.ClientPort }),
 	} {
 		if sign {
 			n++
@@ -194,7 +194,7 @@ func (s Source) KeepsData() bool {
 		func(v corev1.Volume) bool { return v.Name == name && v.EmptyDir == nil && v.Ephemeral == nil })
 }
 
-// dataVolume returns the name of the volume that holds etcd's data directory, if any.
+// DataVolume returns the name of the volume that holds etcd's data directory, if any.
 func (s Source) dataVolume() string {
 	if dir := s.read().text("data-dir"); path.IsAbs(dir) {
 		mount, _ := mountOf(container(s.StatefulSet), dir)

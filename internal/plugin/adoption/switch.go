@@ -11,7 +11,8 @@ import (
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/network"
 )
 
 // AnnotationBeforeMove records what a StatefulSet or Service was before the plugin changed it. It is written together
@@ -78,7 +79,7 @@ func Restarted(s *appsv1.StatefulSet) *appsv1.StatefulSet {
 func Switched(svc *corev1.Service, port Port, cluster string) *corev1.Service {
 	out := Original(svc)
 	was := before{Cluster: cluster, Selector: out.Spec.Selector, TargetPorts: map[int32]intstr.IntOrString{}}
-	selector, target := resources.AliasTarget(cluster)
+	selector, target := network.AliasTarget(cluster)
 	out.Spec.Selector = selector
 	for i, p := range out.Spec.Ports {
 		if port.targetOf(p) && p.TargetPort != target {
@@ -98,11 +99,11 @@ func Original(svc *corev1.Service) *corev1.Service {
 	if was.Cluster == "" {
 		return out
 	}
-	if svc.Spec.Selector[resources.LabelCluster] == was.Cluster { // also if Helm has merged its own labels into it
+	if svc.Spec.Selector[metadata.LabelCluster] == was.Cluster { // also if Helm has merged its own labels into it
 		out.Spec.Selector = was.Selector
 	}
 	out.Spec.PublishNotReadyAddresses = out.Spec.PublishNotReadyAddresses || was.NotReady
-	_, target := resources.AliasTarget(was.Cluster)
+	_, target := network.AliasTarget(was.Cluster)
 	for i, p := range out.Spec.Ports {
 		if former, changed := was.TargetPorts[p.Port]; changed && p.TargetPort == target {
 			out.Spec.Ports[i].TargetPort = former
@@ -113,7 +114,7 @@ func Original(svc *corev1.Service) *corev1.Service {
 
 // LeadsTo reports whether the Service selects the cluster's members.
 func LeadsTo(svc *corev1.Service, cluster string) bool {
-	selector, _ := resources.AliasTarget(cluster)
+	selector, _ := network.AliasTarget(cluster)
 	return maps.Equal(svc.Spec.Selector, selector)
 }
 
@@ -122,11 +123,11 @@ func LeadsTo(svc *corev1.Service, cluster string) bool {
 func GuessPort(svc *corev1.Service) Port {
 	ports := Original(svc).Spec.Ports
 	i := slices.IndexFunc(ports, func(p corev1.ServicePort) bool {
-		return len(ports) == 1 || p.Port == resources.ClientPort || p.Name == resources.ClientPortName
+		return len(ports) == 1 || p.Port == metadata.ClientPort || p.Name == metadata.ClientPortName
 	})
 	switch {
 	case i < 0:
-		return Port{Number: resources.ClientPort}
+		return Port{Number: metadata.ClientPort}
 	case ports[i].TargetPort == intstr.IntOrString{}:
 		return Port{Number: ports[i].Port}
 	default:

@@ -11,7 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -105,9 +105,9 @@ func (t *translation) name() error {
 // collision returns an existing name that a cluster of this name needs for itself, if there is one.
 func (t *translation) collision(name string) string {
 	needed := func(other string) bool {
-		_, isMember := resources.ParseSlot(name, other)
+		_, isMember := metadata.ParseSlot(name, other)
 		return isMember || slices.Contains([]string{
-			resources.ClientServiceName(name), resources.PeerServiceName(name), resources.LatchName(name),
+			metadata.ClientServiceName(name), metadata.PeerServiceName(name), metadata.LatchName(name),
 			name + "-client-tls", name + "-server-tls", name + "-peer-tls", name + "-client-ca", name + "-peer-ca",
 		}, other)
 	}

@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -64,7 +64,7 @@ func translated(t *testing.T, s Source, name string) (*v1alpha1.EtcdCluster, str
 	if err := yaml.UnmarshalStrict([]byte(result.Manifest), &c); err != nil {
 		t.Fatalf("%v:\n%s", err, result.Manifest)
 	}
-	if problems := append(resources.Validate(&c, *c.Spec.Version), resources.ValidateBeside(&c)...); len(problems) > 0 {
+	if problems := append(member.Validate(&c, *c.Spec.Version), member.ValidateBeside(&c)...); len(problems) > 0 {
 		t.Errorf("the operator would refuse it: %v", problems)
 	}
 	if strings.Contains(result.Manifest, "hunter2") {

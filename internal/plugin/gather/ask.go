@@ -13,7 +13,8 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
@@ -40,7 +41,7 @@ func (s *Source) Ask(ctx context.Context, pods []corev1.Pod) ([]view.Answer, err
 	places := make(chan struct{}, atOnce)
 	for i := range pods {
 		pod := &pods[i]
-		if pod.Labels[resources.ComponentLabel] != resources.ComponentMember || !running(pod) {
+		if pod.Labels[metadata.ComponentLabel] != metadata.ComponentMember || !running(pod) {
 			continue
 		}
 		all.Go(func() {
@@ -70,7 +71,7 @@ func first(err error) error {
 
 func running(pod *corev1.Pod) bool {
 	return slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.Name == resources.EtcdContainer && c.State.Running != nil
+		return c.Name == member.EtcdContainer && c.State.Running != nil
 	})
 }
 
@@ -112,7 +113,7 @@ func (s *Source) member(ctx context.Context, pod *corev1.Pod) (*Forward, error) 
 	// The connection outlives the question, but has to come about in its time.
 	kept, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, cancel)
-	forward, err := s.Forward(kept, pod, resources.MetricsPort, resources.ClientPort)
+	forward, err := s.Forward(kept, pod, metadata.MetricsPort, metadata.ClientPort)
 	if !stop() || err != nil {
 		cancel()
 		return nil, errors.Join(err, ctx.Err())

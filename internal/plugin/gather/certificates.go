@@ -15,7 +15,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -38,7 +39,7 @@ type Credentials struct {
 // Credentials reads the cluster's client Secret.
 func (s *Source) Credentials(ctx context.Context, cluster types.NamespacedName) (Credentials, error) {
 	var secret corev1.Secret
-	key := types.NamespacedName{Namespace: cluster.Namespace, Name: resources.ClientSecretName(cluster.Name)}
+	key := types.NamespacedName{Namespace: cluster.Namespace, Name: certs.ClientSecretName(cluster.Name)}
 	if err := s.Client.Get(ctx, key, &secret); err != nil {
 		return Credentials{}, fmt.Errorf("read the client certificate: %w", err)
 	}
@@ -50,7 +51,7 @@ func (s *Source) Credentials(ctx context.Context, cluster types.NamespacedName) 
 // CredentialsOf reads an EtcdUser's credentials from its Secrets, whatever keys they use.
 func (s *Source) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Credentials, error) {
 	var c Credentials
-	for _, wanted := range resources.UserSecrets(u) {
+	for _, wanted := range certs.UserSecrets(u) {
 		var secret corev1.Secret
 		if err := s.Client.Get(ctx, types.NamespacedName{Namespace: u.Namespace, Name: wanted.Name}, &secret); err != nil {
 			return c, fmt.Errorf("read the Secret of EtcdUser %s: %w", u.Name, err)
@@ -97,11 +98,11 @@ func (s *Source) certificateEnds(ctx context.Context, pod *corev1.Pod) time.Time
 	if forward == nil || time.Since(known.seen) < believed {
 		return known.ends
 	}
-	cluster := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[resources.LabelCluster]}
+	cluster := types.NamespacedName{Namespace: pod.Namespace, Name: pod.Labels[metadata.LabelCluster]}
 	known = endOfCertificate{seen: time.Now()}
 	credentials, err := s.Credentials(ctx, cluster)
 	if known.err = client.IgnoreNotFound(err); err == nil { // without TLS there is none
-		known.ends = served(ctx, forward.Address(resources.ClientPort), credentials)
+		known.ends = served(ctx, forward.Address(metadata.ClientPort), credentials)
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()

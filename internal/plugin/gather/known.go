@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -118,9 +118,9 @@ func Why(err error) string {
 func (r *reading) of() []client.ListOption {
 	options := []client.ListOption{client.InNamespace(r.scope.Namespace)}
 	if r.scope.Name != "" {
-		return append(options, client.MatchingLabels{resources.LabelCluster: r.scope.Name})
+		return append(options, client.MatchingLabels{metadata.LabelCluster: r.scope.Name})
 	}
-	return append(options, client.HasLabels{resources.LabelCluster})
+	return append(options, client.HasLabels{metadata.LabelCluster})
 }
 
 func (r *reading) pods(ctx context.Context) {
@@ -160,10 +160,10 @@ func (r *reading) operator(ctx context.Context) {
 // Operator finds the operator's Lease. It returns nil if the Lease may be in a namespace that the user cannot read.
 func (s *Source) Operator(ctx context.Context) (*view.Operator, error) {
 	var list coordinationv1.LeaseList
-	err := s.Client.List(ctx, &list, client.MatchingFields{"metadata.name": resources.OperatorLease})
+	err := s.Client.List(ctx, &list, client.MatchingFields{"metadata.name": metadata.OperatorLease})
 	if apierrors.IsForbidden(err) {
 		var one coordinationv1.Lease
-		key := types.NamespacedName{Namespace: operatorNamespace, Name: resources.OperatorLease}
+		key := types.NamespacedName{Namespace: operatorNamespace, Name: metadata.OperatorLease}
 		if err = s.Client.Get(ctx, key, &one); err == nil {
 			list.Items = append(list.Items, one)
 		}

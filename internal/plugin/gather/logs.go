@@ -8,7 +8,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/client-go/kubernetes/scheme"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd/metrics"
 )
 
@@ -51,5 +51,5 @@ func (s *Source) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error
 }
 
 func openMetrics(ctx context.Context, member *Forward) (io.ReadCloser, error) {
-	return metrics.Open(ctx, direct, "http://"+member.Address(resources.MetricsPort)+"/metrics")
+	return metrics.Open(ctx, direct, "http://"+member.Address(metadata.MetricsPort)+"/metrics")
 }

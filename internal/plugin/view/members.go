@@ -12,7 +12,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Role is a member's role as displayed.
@@ -129,7 +130,7 @@ func members(k Known, obj *v1alpha1.EtcdCluster) []Member {
 // leaves reports whether the operator has recorded that the member is being removed.
 func leaves(k Known, obj *v1alpha1.EtcdCluster, claim string, pod *corev1.Pod) bool {
 	recorded := func(annotations map[string]string) bool {
-		return annotations[resources.AnnotationRetiring] != "" || annotations[resources.AnnotationRetired] != ""
+		return annotations[metadata.AnnotationRetiring] != "" || annotations[metadata.AnnotationRetired] != ""
 	}
 	if pod != nil && recorded(pod.Annotations) {
 		return true
@@ -167,8 +168,8 @@ func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 		}
 	}
 	for slot := range mostEndpoints {
-		if slices.Contains(obj.Status.Endpoints, resources.ClientURLWith(obj, slot, resources.ServesTLS(obj))) {
-			add(Member{Name: resources.MemberName(obj.Name, slot), Message: "its Pod and volume are both gone"})
+		if slices.Contains(obj.Status.Endpoints, metadata.ClientURLWith(obj, slot, metadata.ServesTLS(obj))) {
+			add(Member{Name: metadata.MemberName(obj.Name, slot), Message: "its Pod and volume are both gone"})
 		}
 	}
 	return list
@@ -176,7 +177,7 @@ func lost(obj *v1alpha1.EtcdCluster, known []Member) []Member {
 
 func podsOf(k Known, obj *v1alpha1.EtcdCluster) map[string]*corev1.Pod {
 	pods := map[string]*corev1.Pod{}
-	selector := resources.Selector(obj.Name).AsSelector()
+	selector := metadata.Selector(obj.Name).AsSelector()
 	for i, pod := range k.Pods {
 		if pod.Namespace == obj.Namespace && selector.Matches(labels.Set(pod.Labels)) {
 			pods[pod.Name] = &k.Pods[i]
@@ -211,7 +212,7 @@ func (m Member) with(k Known, obj *v1alpha1.EtcdCluster, pod *corev1.Pod) Member
 		m.Node = cmp.Or(pod.Spec.NodeName, m.Node)
 		m.Zone = pod.Labels[corev1.LabelTopologyZone]
 		for _, st := range pod.Status.ContainerStatuses {
-			if running := st.State.Running; running != nil && st.Name == resources.EtcdContainer {
+			if running := st.State.Running; running != nil && st.Name == member.EtcdContainer {
 				m.Started = ptr.To(running.StartedAt.Time)
 			}
 			m.Restarts += st.RestartCount

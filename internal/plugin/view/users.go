@@ -14,7 +14,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/rights"
 )
 
@@ -65,7 +65,7 @@ func (u User) Standing() string {
 func usersOf(k Known, c *v1alpha1.EtcdCluster) []User {
 	byName := map[string]User{}
 	for i := range k.Users {
-		if of := resources.ClusterOfUser(&k.Users[i]); of.Namespace == c.Namespace && of.Name == c.Name {
+		if of := certs.ClusterOfUser(&k.Users[i]); of.Namespace == c.Namespace && of.Name == c.Name {
 			u := userOf(c, &k.Users[i])
 			byName[u.Name] = u
 		}

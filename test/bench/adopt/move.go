@@ -12,14 +12,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 )
 
 const (
 	clusterName = "demo"
-	sourceImage = resources.DefaultImageRepository + ":v3.6.17"
+	sourceImage = member.DefaultImageRepository + ":v3.6.17"
 )
 
 // result is one move.

@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/framework"
 	"github.com/quorate/quorate/test/framework/source"
 )
@@ -25,7 +25,7 @@ type part struct {
 }
 
 func parts() []part {
-	first := resources.MemberName(clusterName, 0)
+	first := metadata.MemberName(clusterName, 0)
 	pod := func(is func(*corev1.Pod) bool) func(runtime.Object) bool {
 		return func(obj runtime.Object) bool { p, ok := obj.(*corev1.Pod); return ok && is(p) }
 	}

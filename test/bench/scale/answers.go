@@ -40,7 +40,7 @@ func newAPI() http.Handler {
 func ask[T any](
 	ctx context.Context, question func(context.Context, etcd.Client) (T, error),
 ) (answer T, header *pb.ResponseHeader, err error) {
-	m, ok := ctx.Value(memberKey{}).(*member)
+	m, ok := ctx.Value(memberKey{}).(*fakeMember)
 	if !ok {
 		return answer, nil, status.Error(codes.Internal, "the request reached no member")
 	}

@@ -18,7 +18,8 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
@@ -33,7 +34,7 @@ type container struct {
 	ip string
 
 	mu       sync.Mutex
-	member   *member // nil while it does not run
+	member   *fakeMember // nil while it does not run
 	since    metav1.Time
 	restarts int32
 }
@@ -70,8 +71,8 @@ func (k kubelets) schedule(ctx context.Context, pod *corev1.Pod) error {
 	if err := k.provision(ctx, pod); err != nil {
 		return err
 	}
-	cluster := pod.Labels[resources.LabelCluster]
-	slot, _ := resources.ParseSlot(cluster, pod.Name)
+	cluster := pod.Labels[metadata.LabelCluster]
+	slot, _ := metadata.ParseSlot(cluster, pod.Name)
 	node := nodeName((numberOf(cluster) + slot) % k.nodes)
 	binding := &corev1.Binding{Target: corev1.ObjectReference{Kind: "Node", Name: node}}
 	if err := k.client.SubResource("binding").Create(ctx, pod, binding); err != nil {
@@ -133,7 +134,7 @@ func (k kubelets) run(ctx context.Context, pod *corev1.Pod) (ready bool, err err
 	defer c.mu.Unlock()
 	if c.member == nil {
 		config := k.process(pod, c.ip)
-		e := k.ensemble(pod.Namespace + "/" + pod.Labels[resources.LabelCluster])
+		e := k.ensemble(pod.Namespace + "/" + pod.Labels[metadata.LabelCluster])
 		if c.member, err = startMember(e, config, c.ip, k.api, k.certificates(pod)); err != nil {
 			return false, err
 		}
@@ -185,17 +186,17 @@ func (k kubelets) process(pod *corev1.Pod, ip string) etcdmodel.ProcessConfig {
 		k.disks[pvcOf(pod)] = disk
 	}
 	return etcdmodel.ProcessConfig{
-		PodUID: string(pod.UID), Name: pod.Name, Address: net.JoinHostPort(ip, strconv.Itoa(resources.ClientPort)),
-		PeerURL: pod.Annotations[resources.AnnotationPeerURL], ClientURL: argument("advertise-client-urls"),
-		InitialCluster: pod.Annotations[resources.AnnotationInitialCluster],
-		Existing:       pod.Annotations[resources.AnnotationInitialClusterState] == "existing",
+		PodUID: string(pod.UID), Name: pod.Name, Address: net.JoinHostPort(ip, strconv.Itoa(metadata.ClientPort)),
+		PeerURL: pod.Annotations[metadata.AnnotationPeerURL], ClientURL: argument("advertise-client-urls"),
+		InitialCluster: pod.Annotations[metadata.AnnotationInitialCluster],
+		Existing:       pod.Annotations[metadata.AnnotationInitialClusterState] == "existing",
 		Token:          argument("initial-cluster-token"), Version: version, DataDir: disk, Quota: quota,
 	}
 }
 
 func report(pod *corev1.Pod, c *container, running, ready bool) {
 	status := corev1.ContainerStatus{
-		Name: resources.EtcdContainer, RestartCount: c.restarts, Image: pod.Spec.Containers[0].Image, Ready: ready,
+		Name: member.EtcdContainer, RestartCount: c.restarts, Image: pod.Spec.Containers[0].Image, Ready: ready,
 		Started: &running, ContainerID: fmt.Sprintf("simulated://%s/%d", pod.UID, c.restarts),
 	}
 	if running {

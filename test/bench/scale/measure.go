@@ -20,7 +20,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/envtest"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/integration"
 )
 
@@ -260,7 +260,7 @@ func (m measurement) killOne(ctx context.Context, cluster client.ObjectKey) (tim
 	defer cancel()
 	slot := rand.N(3) //nolint:gosec // any will do
 	var pod corev1.Pod
-	name := resources.MemberName(cluster.Name, slot)
+	name := metadata.MemberName(cluster.Name, slot)
 	if err := m.world.client.Get(ctx, client.ObjectKey{Namespace: cluster.Namespace, Name: name}, &pod); err != nil {
 		return 0, fmt.Errorf("choose a member: %w", err)
 	}

@@ -12,13 +12,13 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// member is one etcd process: the answers of the model, behind listeners at an address of its own.
-type member struct {
+// fakeMember is one etcd process: the answers of the model, behind listeners at an address of its own.
+type fakeMember struct {
 	ensemble *ensemble
 	config   etcdmodel.ProcessConfig
 	servers  []*http.Server
@@ -33,21 +33,21 @@ type certificates func(side state.Side) (*tls.Certificate, error)
 // startMember starts a process and listens for it. Its ports are etcd's own, as in a Pod.
 func startMember(
 	e *ensemble, config etcdmodel.ProcessConfig, ip string, api http.Handler, certs certificates,
-) (*member, error) {
-	m := &member{ensemble: e, config: config}
+) (*fakeMember, error) {
+	m := &fakeMember{ensemble: e, config: config}
 	e.change(func(model *etcdmodel.Model) { model.Start(config) })
 	listeners := []struct {
 		port    int
 		handler http.Handler
 		side    state.Side
 	}{
-		{resources.ClientPort, api, state.ClientSide},
-		{resources.MetricsPort, http.HandlerFunc(m.serveMetrics), ""},
+		{metadata.ClientPort, api, state.ClientSide},
+		{metadata.MetricsPort, http.HandlerFunc(m.serveMetrics), ""},
 	}
 	if certs != nil {
 		// Peers speak within the model: others only look which certificate is served.
 		listeners = append(listeners, listeners[0])
-		listeners[2].port, listeners[2].handler = resources.PeerPort, http.NotFoundHandler()
+		listeners[2].port, listeners[2].handler = metadata.PeerPort, http.NotFoundHandler()
 		listeners[2].side = state.PeerSide
 	}
 	for _, l := range listeners {
@@ -63,7 +63,7 @@ func startMember(
 	return m, nil
 }
 
-func (m *member) listen(address string, handler http.Handler, side state.Side, certs certificates) error {
+func (m *fakeMember) listen(address string, handler http.Handler, side state.Side, certs certificates) error {
 	listener, err := net.Listen("tcp", address)
 	if err != nil {
 		return fmt.Errorf("listen for %s: %w", m.config.Name, err)
@@ -97,7 +97,7 @@ func (m *member) listen(address string, handler http.Handler, side state.Side, c
 }
 
 // kill ends the process and all its connections at once.
-func (m *member) kill() {
+func (m *fakeMember) kill() {
 	for _, s := range m.servers {
 		_ = s.Close() // what it closes may be closed by the other side already
 	}
@@ -105,7 +105,7 @@ func (m *member) kill() {
 }
 
 // serveMetrics serves the part of a member's metrics that the operator reads: its peers.
-func (m *member) serveMetrics(w http.ResponseWriter, r *http.Request) {
+func (m *fakeMember) serveMetrics(w http.ResponseWriter, r *http.Request) {
 	if m.ensemble.hangs.Load() {
 		<-r.Context().Done()
 		return

@@ -8,22 +8,22 @@ import (
 	"testing"
 	"time"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
 // startThree starts a cluster on addresses that the benchmark does not use. Linux has all of 127.0.0.0/8.
-func startThree(t *testing.T) (*ensemble, []*member) {
+func startThree(t *testing.T) (*ensemble, []*fakeMember) {
 	t.Helper()
 	e, api := newEnsemble("ns/demo"), newAPI()
 	var list []string
 	for slot := range 3 {
 		list = append(list, fmt.Sprintf("demo-%d=http://demo-%d:2380", slot, slot))
 	}
-	var members []*member
+	var members []*fakeMember
 	for slot := range 3 {
-		name, ip := resources.MemberName("demo", slot), fmt.Sprintf("127.99.0.%d", slot+1)
+		name, ip := metadata.MemberName("demo", slot), fmt.Sprintf("127.99.0.%d", slot+1)
 		m, err := startMember(e, etcdmodel.ProcessConfig{
 			PodUID: name, Name: name, Address: ip + ":2379", PeerURL: "http://" + name + ":2380",
 			ClientURL: "http://" + name + ":2379", InitialCluster: strings.Join(list, ","), Token: "token", Version: "3.6.17",
@@ -80,7 +80,7 @@ func TestMembers_AnswerOperatorClient(t *testing.T) {
 		t.Errorf("%s answers after it was killed", ended)
 	}
 	ip, _, _ := strings.Cut(leader.config.Address, ":")
-	peers, err := etcd.ReadPeers(t.Context(), fmt.Sprintf("%s:%d", ip, resources.MetricsPort), s.Leader)
+	peers, err := etcd.ReadPeers(t.Context(), fmt.Sprintf("%s:%d", ip, metadata.MetricsPort), s.Leader)
 	if err != nil || len(peers.Active) != 1 {
 		t.Errorf("the leader hears from %+v, %v; want one peer", peers, err)
 	}

@@ -19,7 +19,8 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/pki"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/bench/gate"
 )
 
@@ -119,7 +120,7 @@ func (m measurement) renewAll(ctx context.Context) (time.Duration, error) {
 	if err := m.world.client.Patch(ctx, c, client.RawPatch(types.MergePatchType, patch)); err != nil {
 		return 0, fmt.Errorf("request a renewal: %w", err)
 	}
-	err := m.awaitIssued(ctx, began.Add(resources.CertificateLifetime(c)-time.Second))
+	err := m.awaitIssued(ctx, began.Add(certs.CertificateLifetime(c)-time.Second))
 	return time.Since(began), err
 }
 
@@ -195,7 +196,7 @@ func stuffedUser() ([]client.Object, error) {
 		s := &corev1.Secret{Data: data, Immutable: new(true)}
 		s.Namespace, s.Name = broken, "stuffed-"+strconv.Itoa(n)
 		s.Labels = map[string]string{
-			resources.ManagedByLabel: resources.ManagedBy, resources.ComponentLabel: resources.ComponentUser,
+			metadata.ManagedByLabel: metadata.ManagedBy, metadata.ComponentLabel: metadata.ComponentUser,
 		}
 		objects, u.Spec.Secrets = append(objects, s), append(u.Spec.Secrets, v1alpha1.UserSecret{Name: s.Name})
 	}

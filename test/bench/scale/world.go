@@ -25,7 +25,9 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/source"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/test/etcdmodel"
 )
@@ -103,7 +105,7 @@ func (w *world) end() {
 
 // join sets up the controllers.
 func (w *world) join(ctx context.Context, mgr ctrl.Manager) error {
-	clusterOf := func(obj client.Object) []string { return []string{obj.GetLabels()[resources.LabelCluster]} }
+	clusterOf := func(obj client.Object) []string { return []string{obj.GetLabels()[metadata.LabelCluster]} }
 	if err := mgr.GetFieldIndexer().IndexField(ctx, &corev1.Pod{}, byCluster, clusterOf); err != nil {
 		return fmt.Errorf("index the Pods: %w", err)
 	}
@@ -116,7 +118,7 @@ func (w *world) join(ctx context.Context, mgr ctrl.Manager) error {
 	pods := ctrl.NewControllerManagedBy(mgr).Named("kubelets").For(&corev1.Pod{}).WithOptions(options).
 		WatchesRawSource(source.Channel(w.changed, &handler.EnqueueRequestForObject{}))
 	pdbOf := func(_ context.Context, pod client.Object) []ctrl.Request {
-		name := pod.GetLabels()[resources.LabelCluster]
+		name := pod.GetLabels()[metadata.LabelCluster]
 		return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: pod.GetNamespace(), Name: name}}}
 	}
 	pdbs := ctrl.NewControllerManagedBy(mgr).Named("disruption").For(&policyv1.PodDisruptionBudget{}).
@@ -183,7 +185,7 @@ func (w *world) addNodes(ctx context.Context) error {
 
 // certificates are those that the kubelets bring to a member; nil when its cluster speaks plain text.
 func (w *world) certificates(pod *corev1.Pod) certificates {
-	if resources.MountedTrust(pod) == "" {
+	if member.MountedTrust(pod) == "" {
 		return nil
 	}
 	return func(side state.Side) (*tls.Certificate, error) {
@@ -193,7 +195,7 @@ func (w *world) certificates(pod *corev1.Pod) certificates {
 		}
 		var s corev1.Secret
 		key := client.ObjectKey{
-			Namespace: pod.Namespace, Name: resources.CertificateSecretName(pod.Labels[resources.LabelCluster], name),
+			Namespace: pod.Namespace, Name: certs.CertificateSecretName(pod.Labels[metadata.LabelCluster], name),
 		}
 		if err := w.client.Get(context.Background(), key, &s); err != nil {
 			return nil, fmt.Errorf("read the certificate: %w", err)

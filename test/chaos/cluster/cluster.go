@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/history"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -82,10 +82,10 @@ func (c *Cluster) readObjects(ctx context.Context) {
 	err := errors.Join(
 		client.IgnoreNotFound(c.Client.Get(ctx, c.Key(Name), &o.Cluster)),
 		c.Client.List(ctx, &o.Source, here, client.MatchingLabels{"app": Source}),
-		c.Client.List(ctx, &o.Pods, here, client.MatchingLabels(resources.Selector(Name))),
+		c.Client.List(ctx, &o.Pods, here, client.MatchingLabels(metadata.Selector(Name))),
 		c.Client.List(ctx, &o.secrets, here),
 		client.IgnoreNotFound(c.Client.Get(ctx,
-			client.ObjectKey{Namespace: framework.OperatorNamespace, Name: resources.OperatorLease}, &o.lease)),
+			client.ObjectKey{Namespace: framework.OperatorNamespace, Name: metadata.OperatorLease}, &o.lease)),
 	)
 	if err == nil {
 		c.objects.Store(o)

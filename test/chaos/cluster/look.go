@@ -10,7 +10,7 @@ import (
 	clientv3 "go.etcd.io/etcd/client/v3"
 	"k8s.io/utils/ptr"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/history"
 )
 
@@ -81,8 +81,8 @@ func (c *Cluster) listed(o *Objects, answers []answer) []history.Member {
 	}
 	var members []history.Member
 	for _, m := range answers[0].list.Members {
-		slot, _ := resources.ParsePeerURL(&o.Cluster, m.PeerURLs[0]) // a member has no name before its first start
-		members = append(members, history.Member{Name: resources.MemberName(Name, slot), ID: m.ID, Learner: m.IsLearner})
+		slot, _ := metadata.ParsePeerURL(&o.Cluster, m.PeerURLs[0]) // a member has no name before its first start
+		members = append(members, history.Member{Name: metadata.MemberName(Name, slot), ID: m.ID, Learner: m.IsLearner})
 	}
 	slices.SortFunc(members, func(a, b history.Member) int { return cmp.Compare(a.Name, b.Name) })
 	return members

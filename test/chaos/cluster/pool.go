@@ -16,7 +16,8 @@ import (
 	"google.golang.org/grpc/backoff"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // redial is eager, so that a gap measures the cluster and not the patience of gRPC.
@@ -41,7 +42,7 @@ type connection struct {
 
 // NewPool connects with the client Secret of the cluster. Close it.
 func (c *Cluster) NewPool() *Pool {
-	return &Pool{cluster: c, secret: resources.ClientSecretName(Name), open: map[string]connection{}}
+	return &Pool{cluster: c, secret: certs.ClientSecretName(Name), open: map[string]connection{}}
 }
 
 // Use takes the certificate from another Secret from now on.
@@ -89,10 +90,10 @@ func connect(pod *corev1.Pod, secret *corev1.Secret) (*clientv3.Client, error) {
 	}
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM(secret.Data["ca.crt"])
-	slot, _ := resources.ParseSlot(Name, pod.Name)
-	host := resources.PeerHost(pod.Namespace, Name, slot)
+	slot, _ := metadata.ParseSlot(Name, pod.Name)
+	host := metadata.PeerHost(pod.Namespace, Name, slot)
 	return clientv3.New(clientv3.Config{
-		Endpoints:   []string{net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(resources.ClientPort))},
+		Endpoints:   []string{net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(metadata.ClientPort))},
 		TLS:         &tls.Config{Certificates: []tls.Certificate{certificate}, RootCAs: roots, ServerName: host},
 		DialOptions: []grpc.DialOption{grpc.WithConnectParams(redial), grpc.WithAuthority(host)},
 		Logger:      zap.NewNop(), DialKeepAliveTime: 10 * time.Second, DialKeepAliveTimeout: 10 * time.Second,

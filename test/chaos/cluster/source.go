@@ -12,7 +12,7 @@ import (
 	"google.golang.org/grpc"
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Source is the name and the "app" label of the StatefulSet that a scenario takes over.
@@ -38,7 +38,7 @@ func (o *Objects) SourceMembers() []string {
 // connectToSource uses plain text, as the source's clients do.
 func connectToSource(pod *corev1.Pod) (*clientv3.Client, error) {
 	return clientv3.New(clientv3.Config{
-		Endpoints:   []string{net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(resources.ClientPort))},
+		Endpoints:   []string{net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(metadata.ClientPort))},
 		DialOptions: []grpc.DialOption{grpc.WithConnectParams(redial)},
 		Logger:      zap.NewNop(),
 	})

@@ -12,7 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -38,7 +38,7 @@ func (s *scene) cutOperator(ctx context.Context) error {
 		return err
 	}
 	return s.drop(ctx, pod.Spec.NodeName,
-		fmt.Sprintf("ip saddr %s tcp dport %d-%d", pod.Status.PodIP, resources.ClientPort, resources.MetricsPort))
+		fmt.Sprintf("ip saddr %s tcp dport %d-%d", pod.Status.PodIP, metadata.ClientPort, metadata.MetricsPort))
 }
 
 // addOperator runs a second operator that ignores the Lease, like one that has not noticed that it lost the Lease.
@@ -97,6 +97,6 @@ func (s *scene) killOperatorAfter(ctx context.Context, acts int) error {
 	if err := process.Kill(); err != nil {
 		return err
 	}
-	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: resources.OperatorLease}}
+	lease := &coordinationv1.Lease{ObjectMeta: metav1.ObjectMeta{Namespace: pod.Namespace, Name: metadata.OperatorLease}}
 	return errors.Join(s.KillOperator(ctx), client.IgnoreNotFound(s.Client.Delete(ctx, lease)))
 }

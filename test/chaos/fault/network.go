@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 const (
@@ -25,7 +25,7 @@ func (s *scene) partitionNode(ctx context.Context) error {
 // cutFromPeers leaves the members of a node with their clients, and without any peer.
 func (s *scene) cutFromPeers(ctx context.Context) error {
 	return s.drop(ctx, s.hitNode(),
-		fmt.Sprint("tcp dport ", resources.PeerPort), fmt.Sprint("tcp sport ", resources.PeerPort))
+		fmt.Sprint("tcp dport ", metadata.PeerPort), fmt.Sprint("tcp sport ", metadata.PeerPort))
 }
 
 // cutPair cuts the target from one other member. Both still reach the rest.

@@ -13,7 +13,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/framework"
 )
@@ -39,7 +39,7 @@ func TakeoverKinds() []Kind { return []Kind{TrialKilled, CopyKilled, CopyDeleted
 func (s *scene) copyPod(ctx context.Context) (*corev1.Pod, error) {
 	var pods corev1.PodList
 	if err := s.Client.List(ctx, &pods, client.InNamespace(s.Namespace),
-		client.MatchingLabels{resources.ComponentLabel: resources.ComponentSalvage}); err != nil {
+		client.MatchingLabels{metadata.ComponentLabel: metadata.ComponentSalvage}); err != nil {
 		return nil, err
 	}
 	for _, pod := range pods.Items {

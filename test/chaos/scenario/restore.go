@@ -13,7 +13,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/chaos/history"
 	"github.com/quorate/quorate/test/framework"
@@ -61,7 +61,7 @@ func (s *scenario) workingArchiver(ctx context.Context) (*corev1.Pod, *os.Proces
 	var archive v1alpha1.EtcdArchive
 	var pods corev1.PodList
 	err := errors.Join(s.Client.Get(ctx, s.Key(cluster.Name), &archive),
-		s.Client.List(ctx, &pods, client.InNamespace(s.Namespace), client.HasLabels{resources.LabelArchive}))
+		s.Client.List(ctx, &pods, client.InNamespace(s.Namespace), client.HasLabels{jobs.LabelArchive}))
 	if err != nil {
 		return nil, nil, err
 	}

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/chaos/history"
 )
@@ -116,7 +116,7 @@ func (s *scenario) rotated(ctx context.Context) error {
 
 func (s *scenario) replace(ctx context.Context) error {
 	return s.patch(ctx, fmt.Sprintf(`{"metadata": {"annotations": {%q: %q}}}`,
-		v1alpha1.AnnotationReplaceMember, resources.FormatID(s.before.Members[0].ID)))
+		v1alpha1.AnnotationReplaceMember, metadata.FormatID(s.before.Members[0].ID)))
 }
 
 func (s *scenario) replaced(context.Context) error {

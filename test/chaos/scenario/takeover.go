@@ -17,7 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/test/chaos/cluster"
 	"github.com/quorate/quorate/test/chaos/fault"
 	"github.com/quorate/quorate/test/framework"
@@ -59,7 +59,7 @@ func (s Step) fenced() Step {
 }
 
 func (s *scenario) createSource(ctx context.Context) error {
-	manifest := strings.Replace(sourceManifest, "IMAGE", resources.DefaultImageRepository+":v"+etcd35, 1)
+	manifest := strings.Replace(sourceManifest, "IMAGE", member.DefaultImageRepository+":v"+etcd35, 1)
 	for document := range strings.SplitSeq(manifest, "\n---\n") {
 		obj := &unstructured.Unstructured{}
 		if err := yaml.Unmarshal([]byte(document), &obj.Object); err != nil {

@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 )
 
 // Keys of the client Secret.
@@ -94,7 +94,7 @@ func (d *Datastore) ServiceEndpoint() string {
 		scheme = "https"
 	}
 	return fmt.Sprintf("%s://%s.%s.svc:%d",
-		scheme, resources.ClientServiceName(d.name.Name), d.name.Namespace, resources.ClientPort)
+		scheme, metadata.ClientServiceName(d.name.Name), d.name.Namespace, metadata.ClientPort)
 }
 
 // File is the path of one of the Secret's keys.

@@ -14,7 +14,9 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/quorum"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -58,12 +60,12 @@ func Fresh() *Builder {
 // Bootstrap is a cluster whose latch was just created: none of its members has a volume or a Pod yet.
 func Bootstrap(size int) *Builder {
 	b := Fresh().Replicas(size)
-	latch := resources.NewLatch(b.c.Object, 1, Token, size, Version)
+	latch := records.NewLatch(b.c.Object, 1, Token, size, Version)
 	latch.UID, latch.ResourceVersion = "uid-latch", "1"
 	b.c.Latch = &latch
 	b.c.PeerService = &state.PeerService{}
 	b.c.Etcd = state.Etcd{ClusterID: latch.ClusterID, Err: "no voter answers"}
-	for _, in := range resources.LatchMembers(b.c.Object, latch) {
+	for _, in := range records.LatchMembers(b.c.Object, latch) {
 		b.add(state.Member{Slot: in.Slot, ID: in.MemberID})
 	}
 	return b
@@ -100,7 +102,7 @@ func (b *Builder) MakeEphemeral() *Builder {
 		m := &b.c.Members[i]
 		if m.Pod != nil {
 			m.Pod.Started = m.RecordedStarted()
-			m.Pod.Volume, m.Pod.Applied = "", resources.Applied(b.c.Object, Version)
+			m.Pod.Volume, m.Pod.Applied = "", member.Applied(b.c.Object, Version)
 			m.Pod.Args = b.Args(m.Slot, m.ID, Version)
 		}
 		m.Volume = nil
@@ -195,7 +197,7 @@ func (b *Builder) Leftover(slot int, retired bool) *Builder {
 
 // LeftoverPod adds the Pod of a former voter.
 func (b *Builder) LeftoverPod(slot int) *Builder {
-	m := state.Member{Slot: slot, Name: resources.MemberName(Name, slot), ID: formerID(slot)}
+	m := state.Member{Slot: slot, Name: metadata.MemberName(Name, slot), ID: formerID(slot)}
 	p := b.pod(m)
 	p.UID = types.UID("uid-former-" + p.Name)
 	p.Running = true
@@ -205,7 +207,7 @@ func (b *Builder) LeftoverPod(slot int) *Builder {
 
 // LeftoverVolume adds the volume of a former voter.
 func (b *Builder) LeftoverVolume(slot int, retired bool) *Builder {
-	v := b.volume(state.Member{Slot: slot, Name: resources.MemberName(Name, slot), ID: formerID(slot)})
+	v := b.volume(state.Member{Slot: slot, Name: metadata.MemberName(Name, slot), ID: formerID(slot)})
 	v.Started, v.Retiring, v.Retired = true, !retired, retired
 	b.c.Leftovers.Volumes = append(b.c.Leftovers.Volumes, *v)
 	return b

@@ -8,7 +8,8 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -132,13 +133,13 @@ func (b *Builder) Outdate(slots ...int) *Builder {
 func (b *Builder) Template(differs func(*v1alpha1.EtcdClusterSpec), slots ...int) *Builder {
 	c := b.c.Object.DeepCopy()
 	differs(&c.Spec)
-	return b.each(slots, func(m *state.Member) { m.Pod.Applied = resources.Applied(c, m.Pod.Version) })
+	return b.each(slots, func(m *state.Member) { m.Pod.Applied = member.Applied(c, m.Pod.Version) })
 }
 
 // RunVersion makes the members run another version: their volumes and Pods record it, and they report it.
 func (b *Builder) RunVersion(version string, slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
-		m.Pod.Version, m.Pod.Applied = version, resources.Applied(b.c.Object, version)
+		m.Pod.Version, m.Pod.Applied = version, member.Applied(b.c.Object, version)
 		m.Pod.Args = b.Args(m.Slot, m.ID, version)
 		if m.Volume != nil {
 			m.Volume.Version = version
@@ -166,7 +167,7 @@ func (b *Builder) Member(slot int, change func(*state.Member)) *Builder {
 }
 
 // PeerURL returns the peer URL of a slot in a built cluster without TLS.
-func PeerURL(slot int) string { return resources.PeerURL(Fresh().c.Object, slot) }
+func PeerURL(slot int) string { return metadata.PeerURL(Fresh().c.Object, slot) }
 
 // List returns etcd's --initial-cluster for these slots in a built cluster without TLS.
 func List(slots ...int) string { return Fresh().List(slots...) }
@@ -176,14 +177,14 @@ func (b *Builder) List(slots ...int) string {
 	var list []state.InitialMember
 	for _, slot := range slots {
 		list = append(list, state.InitialMember{
-			Name: resources.MemberName(Name, slot), PeerURL: resources.PeerURL(b.c.Object, slot),
+			Name: metadata.MemberName(Name, slot), PeerURL: metadata.PeerURL(b.c.Object, slot),
 		})
 	}
 	return state.InitialCluster(list)
 }
 
 func (b *Builder) add(m state.Member) *Builder {
-	m.Name = resources.MemberName(Name, m.Slot)
+	m.Name = metadata.MemberName(Name, m.Slot)
 	b.c.Members = append(b.c.Members, m)
 	return b
 }
@@ -206,10 +207,10 @@ func (b *Builder) member(slot int) *state.Member {
 
 func (b *Builder) volume(m state.Member) *state.Volume {
 	v := &state.Volume{
-		Name: resources.VolumeName(Name, m.Slot, m.ID), UID: types.UID("uid-volume-" + resources.FormatID(m.ID)),
+		Name: metadata.VolumeName(Name, m.Slot, m.ID), UID: types.UID("uid-volume-" + metadata.FormatID(m.ID)),
 		ResourceVersion: "1", Slot: m.Slot, Generation: 1, Token: Token, Size: b.size(), MemberID: m.ID,
-		ClusterID: b.c.Etcd.ClusterID, Version: Version, PeerURL: resources.PeerURL(b.c.Object, m.Slot),
-		PersistentVolume: "pv-" + resources.FormatID(m.ID), SizeInSpec: ptr.To(resources.StorageSize(b.c.Object)).Value(),
+		ClusterID: b.c.Etcd.ClusterID, Version: Version, PeerURL: metadata.PeerURL(b.c.Object, m.Slot),
+		PersistentVolume: "pv-" + metadata.FormatID(m.ID), SizeInSpec: ptr.To(member.StorageSize(b.c.Object)).Value(),
 	}
 	if b.c.Latch != nil {
 		v.Generation = b.c.Latch.Generation
@@ -221,13 +222,13 @@ func (b *Builder) pod(m state.Member) *state.Pod {
 	p := &state.Pod{
 		Name: m.Name, UID: types.UID("uid-" + m.Name), ResourceVersion: "1", Owner: UID, Slot: m.Slot, Generation: 1,
 		MemberID: m.ID, Token: Token, Size: b.size(), InitialCluster: b.list(m), Voter: !m.Learner,
-		Applied: resources.Applied(b.c.Object, Version), Version: Version, Created: Now, Waiting: "ContainerCreating",
+		Applied: member.Applied(b.c.Object, Version), Version: Version, Created: Now, Waiting: "ContainerCreating",
 	}
 	if b.c.Latch != nil {
 		p.Generation = b.c.Latch.Generation
 	}
 	if !b.c.Ephemeral() {
-		p.Volume = resources.VolumeName(Name, m.Slot, m.ID)
+		p.Volume = metadata.VolumeName(Name, m.Slot, m.ID)
 	}
 	p.Args = b.Args(m.Slot, m.ID, Version)
 	if t := b.c.TLS; t != nil {
@@ -238,14 +239,14 @@ func (b *Builder) pod(m state.Member) *state.Pod {
 
 // Args are the flags of a member of the version.
 func (b *Builder) Args(slot int, id uint64, version string) []string {
-	return b.args(resources.Flags, slot, id, version)
+	return b.args(member.Flags, slot, id, version)
 }
 
 func (b *Builder) args(
 	flags func(*v1alpha1.EtcdCluster, state.Incarnation, state.Start) []string, slot int, id uint64, version string,
 ) []string {
 	return flags(b.c.Object, state.Incarnation{
-		Slot: slot, Generation: 1, Token: Token, MemberID: id, PeerURL: resources.PeerURL(b.c.Object, slot), Version: version,
+		Slot: slot, Generation: 1, Token: Token, MemberID: id, PeerURL: metadata.PeerURL(b.c.Object, slot), Version: version,
 	}, state.Start{AnyPeerName: b.c.TLS != nil && b.c.TLS.AnyPeerName})
 }
 

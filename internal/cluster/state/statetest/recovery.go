@@ -6,7 +6,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/jobs"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -36,17 +38,17 @@ func (b *Builder) Inspect(slot int, term, index uint64) *Builder {
 	r := state.DataReport{
 		ClusterID: b.c.Latch.ClusterID, MemberID: m.ID, Term: term, Commit: index - 1, LastTerm: term, LastIndex: index,
 	}
-	for _, in := range resources.LatchMembers(b.c.Object, *b.c.Latch) {
+	for _, in := range records.LatchMembers(b.c.Object, *b.c.Latch) {
 		r.Voters = append(r.Voters, in.MemberID)
 	}
-	pod := resources.InspectionName(m.Volume.Name)
+	pod := jobs.InspectionName(m.Volume.Name)
 	node := ""
 	if m.Pod != nil {
 		node = m.Pod.Node
 	}
 	b.c.Inspections = append(b.c.Inspections, state.Inspection{
 		Pod: pod, UID: types.UID("uid-" + pod), Volume: m.Volume.Name, VolumeUID: m.Volume.UID, At: Now, Report: &r,
-		Spec: resources.HelperSpec(resources.InspectionPod(b.c, m.Volume.Name, m.Volume.UID, node)),
+		Spec: jobs.HelperSpec(jobs.InspectionPod(b.c, m.Volume.Name, m.Volume.UID, node)),
 	})
 	return b
 }
@@ -70,7 +72,7 @@ func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 		size = int(*b.c.Object.Spec.Replicas)
 	}
 	b.c.Recoveries = append(b.c.Recoveries, &state.Recovery{
-		UID: "uid-recovery", ResourceVersion: "1", Object: resources.RecoveryName(Name, loss.ID), Loss: loss,
+		UID: "uid-recovery", ResourceVersion: "1", Object: records.RecoveryName(Name, loss.ID), Loss: loss,
 		Confirmed: confirmed, From: b.c.Latch.Token, To: NewToken, Generation: b.c.Latch.Generation + 1, Size: size,
 		Version: Version,
 	})
@@ -80,7 +82,7 @@ func (b *Builder) Recover(loss state.QuorumLoss, confirmed ...string) *Builder {
 // Restoring records a restore that has begun.
 func (b *Builder) Restoring(restore *state.Restore) *Builder {
 	return b.Recover(state.QuorumLoss{}).Recovery(func(r *state.Recovery) {
-		r.Object, r.Restore, r.Size = resources.RecoveryName(Name, restore.ID), restore, 1
+		r.Object, r.Restore, r.Size = records.RecoveryName(Name, restore.ID), restore, 1
 	})
 }
 
@@ -93,9 +95,9 @@ func (b *Builder) Recovery(change func(*state.Recovery)) *Builder {
 // Salvaged records that the lost cluster's data was copied to the new cluster's volume.
 func (b *Builder) Salvaged() *Builder {
 	return b.Recovery(func(r *state.Recovery) {
-		in := resources.RecoveredMember(b.c.Object, *r)
+		in := records.RecoveredMember(b.c.Object, *r)
 		r.Volume = &state.Volume{
-			Name: resources.VolumeName(Name, in.Slot, in.MemberID), UID: "uid-new-volume", Slot: in.Slot, Token: in.Token,
+			Name: metadata.VolumeName(Name, in.Slot, in.MemberID), UID: "uid-new-volume", Slot: in.Slot, Token: in.Token,
 			Generation: in.Generation, MemberID: in.MemberID, Started: true,
 		}
 	})

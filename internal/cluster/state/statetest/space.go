@@ -3,7 +3,7 @@ package statetest
 import (
 	"k8s.io/apimachinery/pkg/api/resource"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -17,8 +17,8 @@ func (b *Builder) Volumes(size string) *Builder {
 			m.Volume.Request, m.Volume.Capacity, m.Volume.SizeInSpec = q.Value(), q.Value(), q.Value()
 		}
 		if m.Pod != nil {
-			m.Pod.Quota = resources.QuotaBackendBytes(b.c.Object, q.Value())
-			m.Pod.Applied = resources.AppliedOn(b.c.Object, Version, q.Value())
+			m.Pod.Quota = member.QuotaBackendBytes(b.c.Object, q.Value())
+			m.Pod.Applied = member.AppliedOn(b.c.Object, Version, q.Value())
 			m.Pod.Args = b.Args(m.Slot, m.ID, m.Pod.Version)
 		}
 	}
@@ -28,7 +28,7 @@ func (b *Builder) Volumes(size string) *Builder {
 // FormerLog gives the members' Pods the flags of a release that did not bound the write-ahead log.
 func (b *Builder) FormerLog(slots ...int) *Builder {
 	return b.each(slots, func(m *state.Member) {
-		m.Pod.Args = b.args(resources.FormerFlags, m.Slot, m.ID, m.Pod.Version)
+		m.Pod.Args = b.args(member.FormerFlags, m.Slot, m.ID, m.Pod.Version)
 	})
 }
 

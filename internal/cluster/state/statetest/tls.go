@@ -10,7 +10,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -54,7 +54,7 @@ func (b *Builder) askForTLS(spec v1alpha1.TLSSpec) {
 	}
 	for _, name := range state.CertificateNames() {
 		c.TLS.Certificates[name] = state.Certificate{
-			Secret: resources.CertificateSecretName(Name, name), Wanted: resources.CertificateRequest(c.Object, name, nil, 0),
+			Secret: certs.CertificateSecretName(Name, name), Wanted: certs.CertificateRequest(c.Object, name, nil, 0),
 		}
 	}
 }
@@ -75,7 +75,7 @@ func Sides() []state.Side { return []state.Side{state.PeerSide, state.ClientSide
 func (b *Builder) CA(name string) state.CA {
 	ca := CAs(fingerprint("CA", name))
 	ca.Key = true
-	ca.NotBefore, ca.NotAfter = b.c.Now, b.c.Now.Add(resources.CALifetime(b.c.Object))
+	ca.NotBefore, ca.NotAfter = b.c.Now, b.c.Now.Add(certs.CALifetime(b.c.Object))
 	ca.RenewAt = twoThirds(ca.NotBefore, ca.NotAfter)
 	return ca
 }
@@ -114,7 +114,7 @@ func (b *Builder) Record(side state.Side, change func(*state.Authority)) *Builde
 func (b *Builder) want() {
 	t, demanded := b.c.TLS, ""
 	if !t.AnyPeerName {
-		demanded = resources.DemandedCommonName(b.c.Object)
+		demanded = certs.DemandedCommonName(b.c.Object)
 	}
 	t.Trust = ""
 	if t.Peer.Recorded && t.Client.Recorded {
@@ -144,7 +144,7 @@ func Trusted(a state.Authority) []string {
 // BeginRotation records the CA that will replace the signer.
 func (b *Builder) BeginRotation(side state.Side, next state.CA) *Builder {
 	return b.Record(side, func(a *state.Authority) {
-		a.Next, a.Since, a.Rotation = &next, b.c.Now, resources.CARotation(b.c.Object)
+		a.Next, a.Since, a.Rotation = &next, b.c.Now, certs.CARotation(b.c.Object)
 	})
 }
 
@@ -195,7 +195,7 @@ func (b *Builder) put(name state.CertificateName, hash, commonName string, ca st
 	cert.Exists, cert.Remembered, cert.Problem, cert.Differs, cert.Fingerprint = true, false, "", "", hash
 	cert.CommonName = commonName
 	cert.Issuer = issuer(b.c.TLS.Authority(name.Side()), b.issued[hash])
-	cert.NotBefore, cert.NotAfter = b.c.Now, b.c.Now.Add(resources.CertificateLifetime(b.c.Object))
+	cert.NotBefore, cert.NotAfter = b.c.Now, b.c.Now.Add(certs.CertificateLifetime(b.c.Object))
 	if cert.NotAfter.After(ca.NotAfter) && !ca.NotAfter.IsZero() {
 		cert.NotAfter = ca.NotAfter
 	}

@@ -7,7 +7,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -115,9 +115,9 @@ func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 		}
 	})
 	b.certificates(state.CertificateNames(), func(name state.CertificateName, cert *state.Certificate) {
-		cert.Wanted = resources.CertificateRequest(b.c.Object, name, nil, 0)
+		cert.Wanted = certs.CertificateRequest(b.c.Object, name, nil, 0)
 		cert.Source = &state.CertificateSource{
-			Secret: resources.SourceSecretName(b.c.Object, name), Fingerprint: cert.Fingerprint,
+			Secret: certs.SourceSecretName(b.c.Object, name), Fingerprint: cert.Fingerprint,
 			CommonName: cert.Wanted.CommonName, CA: b.c.TLS.Authority(name.Side()).Signer,
 		}
 		if name == state.PeerCertificate && mode == v1alpha1.TLSSecrets {

@@ -5,7 +5,8 @@ import (
 
 	"k8s.io/apimachinery/pkg/types"
 
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
@@ -14,8 +15,8 @@ func (b *Builder) secure() {
 	c := b.c
 	ids := map[uint64]uint64{}
 	if l := c.Latch; l != nil {
-		anew := resources.NewLatch(c.Object, l.Generation, l.Token, l.Size, l.Version)
-		for slot, in := range resources.LatchMembers(c.Object, anew) {
+		anew := records.NewLatch(c.Object, l.Generation, l.Token, l.Size, l.Version)
+		for slot, in := range records.LatchMembers(c.Object, anew) {
 			ids[state.BootstrapMemberID(PeerURL(slot), l.Token)] = in.MemberID
 		}
 		l.InitialCluster, l.ClusterID, c.Etcd.ClusterID = anew.InitialCluster, anew.ClusterID, anew.ClusterID
@@ -48,18 +49,18 @@ func (b *Builder) secure() {
 func (b *Builder) securePod(p *state.Pod, id uint64) {
 	p.MemberID, p.InitialCluster = id, https(p.InitialCluster)
 	if p.Volume != "" {
-		p.Volume = resources.VolumeName(Name, p.Slot, id)
+		p.Volume = metadata.VolumeName(Name, p.Slot, id)
 	}
 	p.Args = b.Args(p.Slot, id, p.Version)
 }
 
 func (b *Builder) secureVolume(v *state.Volume, id uint64) {
-	v.Name, v.UID = resources.VolumeName(Name, v.Slot, id), types.UID("uid-volume-"+resources.FormatID(id))
+	v.Name, v.UID = metadata.VolumeName(Name, v.Slot, id), types.UID("uid-volume-"+metadata.FormatID(id))
 	v.MemberID, v.ClusterID, v.PeerURL = id, b.c.Etcd.ClusterID, https(v.PeerURL)
 	if v.RecordedPersistentVolume == v.PersistentVolume {
-		v.RecordedPersistentVolume = "pv-" + resources.FormatID(id)
+		v.RecordedPersistentVolume = "pv-" + metadata.FormatID(id)
 	}
-	v.PersistentVolume = "pv-" + resources.FormatID(id)
+	v.PersistentVolume = "pv-" + metadata.FormatID(id)
 }
 
 func https(recorded string) string { return strings.ReplaceAll(recorded, "http://", "https://") }

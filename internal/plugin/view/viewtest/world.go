@@ -12,7 +12,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/cluster/resources"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -73,7 +73,7 @@ func healthy(name string) v1alpha1.EtcdCluster {
 }
 
 func pod(name, node string) corev1.Pod {
-	labels := resources.Selector("demo")
+	labels := metadata.Selector("demo")
 	labels[corev1.LabelTopologyZone] = node[5:]
 	return corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: labels},

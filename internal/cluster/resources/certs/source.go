@@ -1,0 +1,87 @@
+package certs
+
+import (
+	"crypto/x509"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/pki"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// HasSource reports whether certificates are issued externally instead of by the operator.
+func HasSource(c *v1alpha1.EtcdCluster) bool { return len(SourceSecretNames(c)) > 0 }
+
+// SourceSecretNames returns the names of the Secrets that provide certificates.
+func SourceSecretNames(c *v1alpha1.EtcdCluster) []string {
+	var names []string
+	for _, name := range state.CertificateNames() {
+		if s := SourceSecretName(c, name); s != "" {
+			names = append(names, s)
+		}
+	}
+	return names
+}
+
+// ParseSource describes a Secret that provides a certificate, including why it is unusable, if it is.
+func ParseSource(
+	c *v1alpha1.EtcdCluster, certificate state.CertificateName, s *corev1.Secret, want pki.Request, now time.Time,
+) state.CertificateSource {
+	name := SourceSecretName(c, certificate)
+	out := state.CertificateSource{Secret: name}
+	if keepsSecret(c.Name, name) {
+		out.Problem = "Secret " + name + " is managed by the operator: provide the certificate in a different Secret"
+		return out
+	}
+	if s == nil {
+		out.Problem = "Secret " + name + " does not exist"
+		return out
+	}
+	pair, cert, bundle, err := CertificateIn(s)
+	if err != nil {
+		out.Problem = "Secret " + name + " " + err.Error()
+		return out
+	}
+	out.Fingerprint, out.CommonName, out.CA = pki.Fingerprint(cert), cert.Subject.CommonName, CAOf(bundle)
+	out.NotBefore = cert.NotBefore
+	if way := bundle.Way(pair.Cert); len(way) > 1 {
+		out.IssuersEnd = pki.FirstToEnd(way[1:]).NotAfter
+	}
+	if certificate != state.PeerCertificate {
+		want.CommonName = "" // only peers require one
+	}
+	if lacks := pki.Lacks(cert, want); lacks != "" {
+		out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": the certificate " + lacks
+		return out
+	}
+	for _, usage := range usages(want) {
+		if err := bundle.Verify(pair.Cert, usage, now); err != nil {
+			out.Problem = "Secret " + name + ": key " + corev1.TLSCertKey + ": " + err.Error()
+			return out
+		}
+	}
+	return out
+}
+
+func usages(want pki.Request) []x509.ExtKeyUsage {
+	var list []x509.ExtKeyUsage
+	if want.Server {
+		list = append(list, x509.ExtKeyUsageServerAuth)
+	}
+	if want.Client {
+		list = append(list, x509.ExtKeyUsageClientAuth)
+	}
+	return list
+}
+
+// keepsSecret reports whether the operator writes the Secret of this name.
+func keepsSecret(cluster, name string) bool {
+	for _, certificate := range state.CertificateNames() {
+		if name == CertificateSecretName(cluster, certificate) || name == AuthorityName(cluster, certificate.Side()) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,283 @@
+// Package jobs builds the Pods that are not members: for backups, restores, recoveries and the relay for users.
+package jobs
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// ArchiveProgram is the backup binary in the operator's image.
+	ArchiveProgram = "/quorate-archive"
+	// ArchiverPort is the port on which an archiver reports its status.
+	ArchiverPort = 8080
+
+	// LabelArchive holds the EtcdArchive's name on its Pods, and on a Pod that restores from it.
+	LabelArchive = "quorate.dev/archive"
+	// LabelArchived holds the name of the backed-up cluster on those Pods.
+	LabelArchived = "quorate.dev/archived-cluster"
+	// LabelBackupStorage is "true" on every Pod that connects to the backup storage, for NetworkPolicies.
+	LabelBackupStorage = "quorate.dev/backup-storage"
+	// ComponentArchiver writes the archive.
+	ComponentArchiver = "archiver"
+	// ComponentArchiveKeeper runs the restore tests.
+	ComponentArchiveKeeper = "archive-keeper"
+	// ComponentArchiveSnapshot takes scheduled snapshots and verifies them.
+	ComponentArchiveSnapshot = "archive-snapshot"
+	// ComponentBackup takes the backup for an EtcdBackup.
+	ComponentBackup = "backup"
+
+	certificatesVolume = "certificates"
+	certificatesPath   = "/etc/quorate/certificates"
+)
+
+// ArchiverName returns the name of the archiver Deployment.
+func ArchiverName(archive string) string { return archive + "-archiver" }
+
+// MaxCronJobName leaves room for the time that Kubernetes adds to the names of a CronJob's Jobs
+// (pkg/apis/batch/validation, ValidateCronJobCreate).
+const MaxCronJobName = 52
+
+// ArchiveKeeperName returns the name of the CronJob that runs restore tests and deletes expired backups. An archive
+// with a long name gets a shorter suffix, which cannot collide with another archive's CronJob.
+func ArchiveKeeperName(archive string) string {
+	if name := archive + "-archive-keeper"; len(name) <= MaxCronJobName {
+		return name
+	}
+	return archive + "-keep"
+}
+
+// ArchiverPods selects the Pods that write an archive.
+func ArchiverPods(archive string) map[string]string {
+	return map[string]string{LabelArchive: archive, metadata.ComponentLabel: ComponentArchiver}
+}
+
+func archiveLabels(a *v1alpha1.EtcdArchive, component string) map[string]string {
+	return map[string]string{
+		metadata.NameLabel: "etcd", metadata.ManagedByLabel: metadata.ManagedBy, metadata.ComponentLabel: component,
+		LabelArchive: a.Name, LabelArchived: a.Spec.ClusterName,
+	}
+}
+
+func archiveMetadata(a *v1alpha1.EtcdArchive, name, component string) metav1.ObjectMeta {
+	return metav1.ObjectMeta{
+		Namespace: a.Namespace, Name: name, Labels: archiveLabels(a, component),
+		OwnerReferences: []metav1.OwnerReference{
+			*metav1.NewControllerRef(a, v1alpha1.GroupVersion.WithKind("EtcdArchive")),
+		},
+	}
+}
+
+// Archiver returns the Deployment that continuously backs up a cluster. It never runs more than one Pod at a time.
+func Archiver(observed *state.Cluster, a *v1alpha1.EtcdArchive) *appsv1.Deployment {
+	c := observed.Object
+	var metrics []string
+	for slot := range c.Status.Endpoints {
+		metrics = append(metrics, fmt.Sprintf("http://%s:%d/metrics", metadata.PeerHost(c.Namespace, c.Name, slot),
+			metadata.MetricsPort))
+	}
+	flags, volumes, mounts := reachMembers(c)
+	command := append([]string{ArchiveProgram, "run"}, archivePlace(a.Spec.Destination, a.Namespace+"/"+a.Name)...)
+	command = append(command, "--work="+workPath, "--interval="+ArchiveInterval(a).String(),
+		"--metrics="+strings.Join(metrics, ","), fmt.Sprintf("--listen=:%d", ArchiverPort))
+	command = slices.Concat(command, flags, supersedesFlags(a))
+	pod := archivePod(observed, a, ComponentArchiver, observed.OperatorImage, command, volumes, mounts)
+	placeArchiver(&pod.Spec, c, a)
+	// It can resume on another node. The settings that protect the members' nodes are not meant for it, and the
+	// cluster-autoscaler would otherwise keep its node forever because of its local storage.
+	pod.Spec.Tolerations = leavingDeadNodes(pod.Spec.Tolerations)
+	delete(pod.Annotations, member.AnnotationDoNotDisrupt)
+	pod.Annotations = metadata.Merge(pod.Annotations, map[string]string{member.AnnotationSafeToEvict: "true"})
+	pod.Spec.Containers[0].Ports = []corev1.ContainerPort{
+		{Name: "report", ContainerPort: ArchiverPort, Protocol: corev1.ProtocolTCP},
+	}
+	deployment := &appsv1.Deployment{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
+		ObjectMeta: archiveMetadata(a, ArchiverName(a.Name), ComponentArchiver),
+		Spec: appsv1.DeploymentSpec{
+			Replicas: new(int32(1)),
+			Strategy: appsv1.DeploymentStrategy{Type: appsv1.RecreateDeploymentStrategyType},
+			Selector: &metav1.LabelSelector{MatchLabels: ArchiverPods(a.Name)},
+			Template: pod,
+		},
+	}
+	metadata.Inherit(deployment, c)
+	return deployment
+}
+
+// deadNodeSeconds is how long an archiver stays on a node that does not answer, as the operator does
+// (config/manager/deployment.yaml). Kubernetes' own 300 s are more than the history that a kube-apiserver leaves.
+const deadNodeSeconds = 30
+
+// leavingDeadNodes adds tolerations for nodes that are not ready or unreachable, unless the user's cover them.
+func leavingDeadNodes(user []corev1.Toleration) []corev1.Toleration {
+	all := slices.Clone(user)
+	for _, taint := range []string{corev1.TaintNodeNotReady, corev1.TaintNodeUnreachable} {
+		if !slices.ContainsFunc(user, func(t corev1.Toleration) bool {
+			return (t.Key == taint || t.Key == "") && (t.Effect == corev1.TaintEffectNoExecute || t.Effect == "")
+		}) {
+			all = append(all, corev1.Toleration{
+				Key: taint, Operator: corev1.TolerationOpExists, Effect: corev1.TaintEffectNoExecute,
+				TolerationSeconds: new(int64(deadNodeSeconds)),
+			})
+		}
+	}
+	return all
+}
+
+// rehearsalSchedule spreads the archives over the hours: minute and hour follow from the UID.
+func rehearsalSchedule(a *v1alpha1.EtcdArchive) string {
+	every := max(1, int(RehearsalInterval(a).Hours()))
+	var sum int
+	for _, b := range []byte(a.UID) {
+		sum = (sum*31 + int(b)) % (60 * every)
+	}
+	return fmt.Sprintf("%d %d-23/%d * * *", sum%60, sum/60, every)
+}
+
+// RehearsalInterval returns how often a restore test runs.
+func RehearsalInterval(a *v1alpha1.EtcdArchive) time.Duration {
+	if r := a.Spec.Rehearsal; r != nil && r.Every != nil {
+		return r.Every.Duration
+	}
+	return 24 * time.Hour
+}
+
+// ArchiveInterval returns how often new writes are uploaded.
+func ArchiveInterval(a *v1alpha1.EtcdArchive) time.Duration {
+	if a.Spec.Interval == nil {
+		return 10 * time.Second
+	}
+	return a.Spec.Interval.Duration
+}
+
+func archiveWindow(a *v1alpha1.EtcdArchive) time.Duration {
+	if a.Spec.Retention == nil || a.Spec.Retention.Window == nil {
+		return 30 * 24 * time.Hour
+	}
+	return a.Spec.Retention.Window.Duration
+}
+
+// reachMembers is what a program needs to be a client of the cluster. The certificate is the operator's: when etcd's
+// authentication is on, only the role root may have a snapshot (etcd server/etcdserver/api/v3rpc/maintenance.go).
+func reachMembers(c *v1alpha1.EtcdCluster) (flags []string, volumes []corev1.Volume, mounts []corev1.VolumeMount) {
+	flags = []string{"--endpoints=" + strings.Join(c.Status.Endpoints, ",")}
+	if !metadata.ServesTLS(c) {
+		return flags, nil, nil
+	}
+	return append(flags, "--certificates="+certificatesPath),
+		[]corev1.Volume{secretVolume(certificatesVolume, certs.CertificateSecretName(c.Name, state.OperatorCertificate))},
+		[]corev1.VolumeMount{{Name: certificatesVolume, MountPath: certificatesPath, ReadOnly: true}}
+}
+
+// archivePod is a Pod like other helpers of the cluster, with the store's credentials, and its volume where it is one.
+func archivePod(
+	observed *state.Cluster, a *v1alpha1.EtcdArchive, component, image string, command []string,
+	volumes []corev1.Volume, mounts []corev1.VolumeMount,
+) corev1.PodTemplateSpec {
+	c := observed.Object
+	pod := helperPod(observed, "", component, "")
+	pod.Spec.RestartPolicy = corev1.RestartPolicyAlways
+	volumes = append(volumes, corev1.Volume{Name: workVolume, VolumeSource: corev1.VolumeSource{
+		EmptyDir: &corev1.EmptyDirVolumeSource{},
+	}})
+	mounts = append(mounts, corev1.VolumeMount{Name: workVolume, MountPath: workPath})
+	container := helper(c, helperContainer, image, command, mounts...)
+	container.Resources = archiveResources(c)
+	pod.Spec.Containers, pod.Spec.Volumes = []corev1.Container{container}, volumes
+	labels := metadata.Merge(member.UserMetadata(c).Labels, archiveLabels(a, component))
+	reachStore(labels, &pod.Spec, v1alpha1.ArchiveLocation{
+		Destination: a.Spec.Destination, ServiceAccountName: a.Spec.ServiceAccountName, Encryption: a.Spec.Encryption,
+	})
+	if a.Spec.Destination.Volume != nil {
+		pod.Spec.Affinity = besideArchive(a)
+	}
+	return corev1.PodTemplateSpec{
+		ObjectMeta: metav1.ObjectMeta{Labels: labels, Annotations: pod.Annotations}, Spec: pod.Spec,
+	}
+}
+
+// archiveResources are the resources of other helpers with smaller requests, because an archiver runs all the time. Its
+// Pods may use as much of the node's disk as members, because they keep copies of the database there.
+func archiveResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
+	r := helperResources(c)
+	for name, enough := range map[corev1.ResourceName]resource.Quantity{
+		corev1.ResourceCPU: resource.MustParse("20m"), corev1.ResourceMemory: resource.MustParse("64Mi"),
+	} {
+		if request := r.Requests[name]; request.Cmp(enough) > 0 {
+			r.Requests[name] = enough
+		}
+	}
+	members := member.ContainerResources(member.PodTemplateSpec(c).Resources)
+	r.Requests = member.MergedQuantities(r.Requests, diskOf(members.Requests))
+	r.Limits = member.MergedQuantities(r.Limits, diskOf(members.Limits))
+	return r
+}
+
+func diskOf(list corev1.ResourceList) corev1.ResourceList {
+	if disk, given := list[corev1.ResourceEphemeralStorage]; given {
+		return corev1.ResourceList{corev1.ResourceEphemeralStorage: disk}
+	}
+	return nil
+}
+
+// besideArchive schedules the Pods of an archive on the same node if possible, because most volumes can be attached to
+// only one node.
+func besideArchive(a *v1alpha1.EtcdArchive) *corev1.Affinity {
+	return &corev1.Affinity{PodAffinity: &corev1.PodAffinity{
+		PreferredDuringSchedulingIgnoredDuringExecution: []corev1.WeightedPodAffinityTerm{{
+			Weight: 100,
+			PodAffinityTerm: corev1.PodAffinityTerm{
+				TopologyKey:   corev1.LabelHostname,
+				LabelSelector: &metav1.LabelSelector{MatchLabels: map[string]string{LabelArchive: a.Name}},
+			},
+		}},
+	}}
+}
+
+// SetDesired records a hash of the desired state on an object, so that it is not reapplied on every reconcile.
+func SetDesired(obj metav1.Object, content string) {
+	metadata.SetAnnotation(obj, metadata.AnnotationDesired, metadata.ShortHash(content))
+}
+
+// SameDesired reports whether both objects record the same desired state.
+func SameDesired(a, b metav1.Object) bool {
+	return a.GetAnnotations()[metadata.AnnotationDesired] == b.GetAnnotations()[metadata.AnnotationDesired]
+}
+
+// slowStart is how long a node may take to provide a Pod's volumes and images before the status says what to check.
+const slowStart = time.Minute
+
+// PodWaiting returns why an archive's Pod is not running, or "" if no reason is known.
+func PodWaiting(pod *corev1.Pod, now time.Time) string {
+	for _, s := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
+		if w := s.State.Waiting; w != nil &&
+			!slices.Contains([]string{"", member.ReasonPodInitializing, member.ReasonContainerCreating}, w.Reason) {
+			if exit := member.LastExit(&s); exit != nil && exit.Message != "" {
+				return exit.Message
+			}
+			return member.ReasonAndMessage(w.Reason, w.Message)
+		}
+	}
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Status == corev1.ConditionTrue && pod.Status.Phase == corev1.PodPending &&
+			now.Sub(c.LastTransitionTime.Time) > slowStart {
+			return fmt.Sprintf("its containers are not created yet. The Pod's events show the reason, such as a missing "+
+				"Secret: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)
+		}
+	}
+	return member.PodWaiting(pod)
+}

@@ -1,0 +1,143 @@
+package jobs
+
+import (
+	"strings"
+	"time"
+
+	batchv1 "k8s.io/api/batch/v1"
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// keeperTime is the deadline for an archive Job that hangs. The Job's list of named points is then at most that old,
+	// and retention spares new ones for longer.
+	keeperTime = 12 * time.Hour
+	// firstSnapshotKept is how long the Job of the first snapshot stays. If that has failed, another one follows.
+	firstSnapshotKept = time.Hour
+	// backupAttempts are made within half an hour. A later backup would no longer capture the intended point in time.
+	backupAttempts = 7
+
+	// LabelBackup holds the EtcdBackup's UID on its Pods.
+	LabelBackup = "quorate.dev/backup"
+)
+
+// FirstSnapshotName is the name of the Job that does not wait for the schedule.
+func FirstSnapshotName(archive string) string { return archive + "-first-snapshot" }
+
+// BackupJobName returns the name of the Job that takes a named backup.
+func BackupJobName(backup string) string { return backup + "-etcd-backup" }
+
+// ArchiveKeeper returns the CronJob that creates and verifies an archive's next full backup, either from the last one
+// plus the log or from a member's snapshot. It restores the data into an etcd of the cluster's version, with the
+// operator's binary alongside. Kept lists the UIDs of the archive's EtcdBackups, or is nil if they are unknown.
+func ArchiveKeeper(observed *state.Cluster, a *v1alpha1.EtcdArchive, kept []string) *batchv1.CronJob {
+	c := observed.Object
+	flags := []string{"--window=" + archiveWindow(a).String()}
+	if kept != nil {
+		flags = append(flags, "--owner="+string(a.UID), "--kept="+strings.Join(kept, ","))
+	}
+	component, schedule, zone := ComponentArchiveKeeper, rehearsalSchedule(a), (*string)(nil)
+	command := "keep"
+	if s := a.Spec.Snapshots; s != nil {
+		component, schedule, zone = ComponentArchiveSnapshot, s.Schedule, new(ptr.Deref(s.TimeZone, "UTC"))
+		command, flags = "snapshot", append(append(flags, "--schedule"), supersedesFlags(a)...)
+	}
+	job := &batchv1.CronJob{
+		TypeMeta:   metav1.TypeMeta{APIVersion: "batch/v1", Kind: "CronJob"},
+		ObjectMeta: archiveMetadata(a, ArchiveKeeperName(a.Name), component),
+		Spec: batchv1.CronJobSpec{
+			Schedule:                   schedule,
+			TimeZone:                   zone,
+			Suspend:                    new(a.Spec.Snapshots != nil && ptr.Deref(c.Spec.Hibernated, false)),
+			ConcurrencyPolicy:          batchv1.ForbidConcurrent,
+			SuccessfulJobsHistoryLimit: new(int32(1)),
+			FailedJobsHistoryLimit:     new(int32(1)),
+			JobTemplate: batchv1.JobTemplateSpec{
+				ObjectMeta: metav1.ObjectMeta{
+					Labels:      metadata.Merge(metadata.InheritedMetadata(c).Labels, archiveLabels(a, component)),
+					Annotations: metadata.InheritedMetadata(c).Annotations,
+				},
+				Spec: batchv1.JobSpec{
+					BackoffLimit: new(int32(1)), ActiveDeadlineSeconds: new(int64(keeperTime.Seconds())),
+					Template: rehearsingPod(observed, a, component, command, flags...),
+				},
+			},
+		},
+	}
+	metadata.Inherit(job, c)
+	return job
+}
+
+// FirstSnapshot returns a Job like the keeper's that runs immediately.
+func FirstSnapshot(a *v1alpha1.EtcdArchive, keeper *batchv1.CronJob) *batchv1.Job {
+	job := &batchv1.Job{
+		ObjectMeta: archiveMetadata(a, FirstSnapshotName(a.Name), ComponentArchiveSnapshot),
+		Spec:       *keeper.Spec.JobTemplate.Spec.DeepCopy(),
+	}
+	job.Labels, job.Annotations = keeper.Labels, keeper.Annotations
+	job.Spec.BackoffLimit = new(int32(backupAttempts))
+	job.Spec.TTLSecondsAfterFinished = new(int32(firstSnapshotKept.Seconds()))
+	return job
+}
+
+// BackupJob returns the Job that takes the backup for an EtcdBackup.
+func BackupJob(observed *state.Cluster, a *v1alpha1.EtcdArchive, b *v1alpha1.EtcdBackup) *batchv1.Job {
+	flags := []string{"--name=" + b.Name, "--id=" + string(b.UID), "--owner=" + string(a.UID)}
+	if a.Spec.Snapshots != nil {
+		flags = append(flags, "--schedule")
+	}
+	pod := rehearsingPod(observed, a, ComponentBackup, "snapshot", flags...)
+	pod.Labels[LabelBackup] = string(b.UID)
+	job := &batchv1.Job{
+		ObjectMeta: archiveMetadata(a, BackupJobName(b.Name), ComponentBackup),
+		Spec:       batchv1.JobSpec{BackoffLimit: new(int32(backupAttempts)), Template: pod},
+	}
+	job.OwnerReferences = []metav1.OwnerReference{
+		*metav1.NewControllerRef(b, v1alpha1.GroupVersion.WithKind("EtcdBackup")),
+	}
+	metadata.Inherit(job, observed.Object)
+	return job
+}
+
+// rehearsingPod runs the archive's program in an image of etcd, so that it can start one on the data.
+func rehearsingPod(
+	observed *state.Cluster, a *v1alpha1.EtcdArchive, component, subcommand string, flags ...string,
+) corev1.PodTemplateSpec {
+	c := observed.Object
+	program := toolsPath + ArchiveProgram
+	command := append([]string{program, subcommand}, archivePlace(a.Spec.Destination, a.Namespace+"/"+a.Name)...)
+	command = append(append(command, "--work="+workPath), flags...)
+	tools := corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath}
+	volumes := []corev1.Volume{{Name: toolsVolume, VolumeSource: corev1.VolumeSource{
+		EmptyDir: &corev1.EmptyDirVolumeSource{},
+	}}}
+	mounts := []corev1.VolumeMount{tools}
+	if component != ComponentArchiveKeeper {
+		more, certificates, mounted := reachMembers(c)
+		command, volumes, mounts = append(command, more...), append(volumes, certificates...), append(mounts, mounted...)
+	}
+	pod := archivePod(observed, a, component, member.Image(observed, ptr.Deref(c.Status.Version, "")), command, volumes,
+		mounts)
+	install := helper(c, "install", observed.OperatorImage,
+		[]string{OperatorProgram, "install", program, ArchiveProgram}, tools)
+	install.Resources = pod.Spec.Containers[0].Resources
+	pod.Spec.InitContainers = []corev1.Container{install}
+	pod.Spec.Containers[0].ImagePullPolicy = member.PullPolicy(c.Spec.Image)
+	pod.Spec.RestartPolicy = corev1.RestartPolicyNever
+	placeLikeMember(&pod.Spec, c)
+	// What would block a restore must block its test too. Pods that take backups are spared that.
+	switch {
+	case component != ComponentArchiveKeeper:
+		placeArchiver(&pod.Spec, c, a)
+	case !repelsPods(c): // otherwise the members might keep a Pod with their label off every node
+		pod.Labels[metadata.LabelCluster] = c.Name
+	}
+	return pod
+}

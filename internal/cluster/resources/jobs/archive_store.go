@@ -1,0 +1,93 @@
+package jobs
+
+import (
+	"encoding/json"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+)
+
+const (
+	storePath    = "/archive"
+	storeCAPath  = "/ca"
+	storeKeyPath = "/credentials"
+	identityPath = "/identity"
+
+	credentialsVolume = "store-credentials"
+
+	// googleKey names the file with the credentials for Google, and is the key of a Secret that has its content.
+	googleKey = "GOOGLE_APPLICATION_CREDENTIALS"
+	// azureIdentity has Azure give a Pod the identity of its service account.
+	azureIdentity = "azure.workload.identity/use"
+)
+
+// archivePlace returns the flags that specify the location of the archive.
+func archivePlace(d v1alpha1.ArchiveDestination, folder string) []string {
+	destination, err := json.Marshal(d)
+	if err != nil {
+		panic(err) // it came as JSON
+	}
+	return []string{"--destination=" + string(destination), "--folder=" + folder}
+}
+
+// reachStore gives the Pod's container what it needs to use a store.
+func reachStore(labels map[string]string, pod *corev1.PodSpec, at v1alpha1.ArchiveLocation) {
+	labels[LabelBackupStorage] = "true"
+	container, d := &pod.Containers[0], at.Destination
+	mount := func(volume corev1.Volume, path string, readOnly bool) {
+		pod.Volumes = append(pod.Volumes, volume)
+		container.VolumeMounts = append(container.VolumeMounts, corev1.VolumeMount{
+			Name: volume.Name, MountPath: path, ReadOnly: readOnly,
+		})
+	}
+	if at.ServiceAccountName != nil {
+		pod.ServiceAccountName = *at.ServiceAccountName
+		pod.AutomountServiceAccountToken = nil // as the account says
+	}
+	// The program reads the files whenever it uses the store, so that a corrected Secret counts without another Pod. What
+	// else a Secret has, such as the address of a proxy, is in the environment.
+	readAgain := func(secret *v1alpha1.SecretName) {
+		container.EnvFrom = append(container.EnvFrom, allKeys(secret))
+		files := secretVolume(credentialsVolume, secret.Name)
+		files.Secret.Optional = new(true) // the environment demands the Secret, and names it when it is missing
+		mount(files, storeKeyPath, true)
+		container.Command = append(container.Command, "--credentials="+storeKeyPath)
+	}
+	if d.S3 != nil && d.S3.CredentialsSecret != nil {
+		readAgain(d.S3.CredentialsSecret)
+	}
+	if d.GCS != nil && d.GCS.CredentialsSecret != nil {
+		mount(secretVolume(credentialsVolume, d.GCS.CredentialsSecret.Name), storeKeyPath, true)
+		container.Env = append(container.Env, corev1.EnvVar{Name: googleKey, Value: storeKeyPath + "/" + googleKey})
+	}
+	if d.Azure != nil && d.Azure.CredentialsSecret != nil {
+		readAgain(d.Azure.CredentialsSecret)
+	} else if d.Azure != nil {
+		labels[azureIdentity] = "true"
+	}
+	if d.S3 != nil && d.S3.CASecret != nil {
+		mount(secretVolume("store-ca", d.S3.CASecret.Name), storeCAPath, true)
+	}
+	if d.Volume != nil {
+		mount(claimVolume("store", d.Volume.ClaimName), storePath, false)
+	}
+	if at.Encryption != nil {
+		mount(secretVolume("identity", at.Encryption.IdentitySecret.Name), identityPath, true)
+		container.Command = append(container.Command, "--identity="+identityPath+"/identity")
+	}
+}
+
+// allKeys are the keys of a Secret as environment.
+func allKeys(secret *v1alpha1.SecretName) corev1.EnvFromSource {
+	return corev1.EnvFromSource{SecretRef: &corev1.SecretEnvSource{
+		LocalObjectReference: corev1.LocalObjectReference{Name: secret.Name},
+	}}
+}
+
+func secretVolume(name, secret string) corev1.Volume {
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{
+		SecretName: secret, DefaultMode: new(member.ReadableByGroup),
+	}}}
+}

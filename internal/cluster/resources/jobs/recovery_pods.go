@@ -1,0 +1,317 @@
+package jobs
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	// OperatorProgram is the operator's binary in its image.
+	OperatorProgram = "/quorate"
+
+	helperContainer = "quorate"
+	sourceVolume    = "source"
+	toolsVolume     = "tools"
+	workVolume      = "work"
+	sourcePath      = "/source"
+	toolsPath       = "/tools"
+	workPath        = "/work"
+
+	// annotationVolumeUID on an inspection is the UID of the PVC that it reads.
+	annotationVolumeUID = "quorate.dev/volume-uid"
+	// annotationConfirms on an inspection is the token of the cluster that replaces the lost one.
+	annotationConfirms = "quorate.dev/confirms"
+)
+
+// InspectionName is the name of the Pod that reads a volume.
+func InspectionName(volume string) string { return volume + "-inspect" }
+
+// SalvageName returns the name of the Pod that copies a lost cluster's data to the new cluster's volume.
+func SalvageName(cluster, lossID string) string {
+	return records.RecoveryName(cluster, lossID) + "-salvage"
+}
+
+// InspectionPod reads the data on a volume and reports on it in its termination message. The volume is mounted
+// read-only. The Pod runs on node, where the member's Pod is, or on any node if that is empty.
+func InspectionPod(c *state.Cluster, volume string, uid types.UID, node string) *corev1.Pod {
+	pod := helperPod(c, InspectionName(volume), metadata.ComponentInspection, node)
+	metadata.SetAnnotation(pod, annotationVolumeUID, string(uid))
+	// It only reads, so there is no need to wait for it to terminate if its node is down.
+	pod.Spec.TerminationGracePeriodSeconds = new(int64(0))
+	pod.Spec.Volumes = []corev1.Volume{claimVolume(sourceVolume, volume)}
+	pod.Spec.Containers = []corev1.Container{helper(c.Object, helperContainer, c.OperatorImage,
+		[]string{OperatorProgram, "inspect-data", "--data-dir=" + sourcePath + "/data"},
+		corev1.VolumeMount{Name: sourceVolume, MountPath: sourcePath, ReadOnly: true})}
+	recordSpec(pod)
+	return pod
+}
+
+// RecordConfirms records on an inspection Pod that no Pod of the lost cluster remains, so that its findings are what
+// the cluster with this token starts from. An empty token records nothing.
+func RecordConfirms(pod *corev1.Pod, token string) {
+	if token != "" {
+		metadata.SetAnnotation(pod, annotationConfirms, token)
+	}
+}
+
+// ParseInspection decodes a Pod that reads a volume.
+func ParseInspection(pod *corev1.Pod) state.Inspection {
+	i := state.Inspection{
+		Pod: pod.Name, UID: pod.UID, VolumeUID: types.UID(pod.Annotations[annotationVolumeUID]),
+		Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod), Spec: HelperSpec(pod),
+		Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod), Confirms: pod.Annotations[annotationConfirms],
+		Problem: reasons.OfPod(pod),
+	}
+	for _, v := range pod.Spec.Volumes {
+		if v.Name == sourceVolume && v.PersistentVolumeClaim != nil {
+			i.Volume = v.PersistentVolumeClaim.ClaimName
+		}
+	}
+	var report state.DataReport
+	at, waiting := result(pod, &report)
+	if at != nil {
+		i.At, i.Report = at.Time, &report
+	} else if waiting.text != "" {
+		i.Waiting = waiting.text
+	}
+	return i
+}
+
+// SalvagePod copies the chosen survivor's data to the volume of the new cluster's first member. An isolated etcd, of
+// the version that wrote the data, starts alone on a copy of it, and etcdutl restores the result under the new
+// identity. The operator's binary, copied alongside them, runs both. The old volume is mounted read-only.
+func SalvagePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
+	c := observed.Object
+	if r.FetchesData() {
+		return restorePod(observed, r)
+	}
+	chosen, first := *r.Loss.ChosenSurvivor(), records.RecoveredMember(c, r)
+	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
+	program := toolsPath + OperatorProgram
+	pod.Spec.Volumes = []corev1.Volume{
+		claimVolume(sourceVolume, chosen.Volume),
+		claimVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
+		{Name: toolsVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+		{Name: workVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+	}
+	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
+		[]string{OperatorProgram, "install", program}, corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
+	salvage := helper(c, helperContainer, member.Image(observed, first.Version), []string{
+		program, "salvage-data",
+		"--quorum-loss-id=" + r.ID(),
+		"--source=" + sourcePath + "/data",
+		"--work=" + workPath,
+		"--target=" + member.DataDir,
+		"--cluster-id=" + metadata.FormatID(r.Loss.ClusterID),
+		"--member-id=" + metadata.FormatID(chosen.MemberID),
+		"--last-term=" + strconv.FormatUint(chosen.LastTerm, 10),
+		"--last-index=" + strconv.FormatUint(chosen.LastIndex, 10),
+		"--new-name=" + metadata.MemberName(c.Name, first.Slot),
+		"--new-peer-url=" + first.PeerURL,
+		"--new-token=" + first.Token,
+		"--new-member-id=" + metadata.FormatID(first.MemberID),
+	},
+		corev1.VolumeMount{Name: sourceVolume, MountPath: sourcePath, ReadOnly: true},
+		corev1.VolumeMount{Name: member.DataVolume, MountPath: member.MountPath},
+		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath, ReadOnly: true},
+		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
+	salvage.Command = append(salvage.Command, authenticationFlags(c)...)
+	salvage.ImagePullPolicy = member.PullPolicy(c.Spec.Image)
+	pod.Spec.Containers = []corev1.Container{salvage}
+	placeLikeMember(&pod.Spec, c)
+	DemandLikeMember(pod, c) // no member runs alongside it
+	recordSpec(pod)
+	return pod
+}
+
+// ParseSalvage decodes the Pod that salvages data.
+func ParseSalvage(pod *corev1.Pod) state.Salvage {
+	s := state.Salvage{
+		Pod: pod.Name, UID: pod.UID, Terminating: pod.DeletionTimestamp != nil, Waiting: member.PodWaiting(pod),
+		Spec: HelperSpec(pod), Created: pod.CreationTimestamp.Time, Finished: member.IsFinished(pod),
+		Problem: reasons.OfPod(pod),
+		Node:    pod.Spec.NodeName,
+	}
+	for _, container := range pod.Spec.Containers {
+		s.Authentication = cmp.Or(s.Authentication, authenticationIn(container.Command))
+	}
+	var report state.SalvageReport
+	at, waiting := result(pod, &report)
+	if at != nil {
+		s.Report, s.Ended = &report, at.Time
+	} else if waiting.text != "" {
+		s.Waiting, s.Uncreated = waiting.text, waiting.uncreated
+	}
+	if waiting.exit != nil {
+		s.Failure = state.Lasting(strings.Join(strings.Fields(waiting.exit.Message), " "))
+		s.Refused = slices.ContainsFunc(pod.Status.ContainerStatuses, func(status corev1.ContainerStatus) bool {
+			exit := member.LastExit(&status)
+			return exit != nil && exit.Code == state.ExitRefused
+		})
+	}
+	if s.Failure != "" && s.Problem != nil && s.Problem.Cause.Reason == reasons.CrashLoop.Reason {
+		s.Problem = nil // the error says more, and does not depend on the container's current state
+	}
+	return s
+}
+
+// helperWait is why a helper Pod has no result.
+type helperWait struct {
+	text string
+	// exit is set if its program failed.
+	exit *state.Exit
+	// uncreated means that its containers are not created yet.
+	uncreated bool
+}
+
+// killed is the exit code after SIGKILL, which the kernel sends to a process that exceeds its memory limit.
+const killed = 137
+
+// result returns the message and exit time of a helper Pod's container if it succeeded, or else why it failed or has
+// not finished.
+func result(pod *corev1.Pod, into any) (at *metav1.Time, waiting helperWait) {
+	for i, status := range append(pod.Status.InitContainerStatuses, pod.Status.ContainerStatuses...) {
+		switch w := status.State.Waiting; {
+		case w == nil, w.Reason == "":
+		case w.Reason != member.ReasonPodInitializing && w.Reason != member.ReasonContainerCreating:
+			waiting = helperWait{text: "container " + member.DescribeContainer(status)}
+		case i == 0: // a Secret that it mounts may not exist, which no status says
+			waiting = helperWait{uncreated: true, text: fmt.Sprintf("its containers are not created yet. If this persists, "+
+				"check its events: kubectl -n %s describe pod %s", pod.Namespace, pod.Name)}
+		}
+		exit := member.LastExit(&status)
+		switch {
+		case exit == nil:
+		case exit.Code == killed:
+			waiting = helperWait{text: "it was killed, probably because it ran out of memory " +
+				"(podTemplate.spec.resources.limits.memory)"}
+		case strings.Contains(exit.Message, "exec format error"):
+			waiting = helperWait{text: "its image does not match the node's CPU architecture: deploy the operator with a " +
+				"multi-arch " +
+				"image (README, Install)"}
+		case exit.Code != 0:
+			waiting = helperWait{text: "it failed: " + exit.Message, exit: exit}
+		case status.Name == helperContainer:
+			if err := json.Unmarshal([]byte(exit.Message), into); err != nil {
+				return nil, helperWait{text: "its termination message cannot be parsed: " + err.Error()}
+			}
+			return &metav1.Time{Time: exit.At}, helperWait{}
+		}
+	}
+	return nil, waiting
+}
+
+// recordSpec records what the Pod was built from, once the Pod is otherwise complete. The API server fills in defaults,
+// so the spec itself cannot be compared.
+func recordSpec(pod *corev1.Pod) {
+	made, err := json.Marshal([]any{pod.Spec, pod.Labels, pod.Annotations})
+	if err != nil {
+		panic(err) // a Pod's spec can always be encoded
+	}
+	metadata.SetAnnotation(pod, metadata.AnnotationApplied, metadata.ShortHash(string(made)))
+}
+
+// HelperSpec identifies the spec that an inspection or salvage Pod was created from. If it differs from the current
+// one, the image or the placement may have been fixed since.
+func HelperSpec(pod *corev1.Pod) string { return pod.Annotations[metadata.AnnotationApplied] }
+
+// helperPod is an auxiliary Pod. No Service of the operator selects it. It has the members' security settings and the
+// user's labels and annotations, which policies and injectors in the namespace may depend on.
+func helperPod(observed *state.Cluster, name, component, node string) *corev1.Pod {
+	c := observed.Object
+	template, user := member.PodTemplateSpec(c), member.UserMetadata(c)
+	annotations := maps.Clone(user.Annotations)
+	maps.DeleteFunc(annotations, func(key, _ string) bool { // they name a container that this Pod does not have
+		return strings.HasPrefix(key, corev1.DeprecatedAppArmorBetaContainerAnnotationKeyPrefix)
+	})
+	pod := &corev1.Pod{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Pod"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Namespace, Name: name, Labels: metadata.Merge(user.Labels, metadata.ObjectLabels(c.Name, component)),
+			Annotations: annotations,
+		},
+		Spec: corev1.PodSpec{
+			RestartPolicy:                corev1.RestartPolicyOnFailure,
+			EnableServiceLinks:           new(false),
+			AutomountServiceAccountToken: new(false),
+			SecurityContext:              member.PodSecurityContext(template.SecurityContext, observed.PlatformIDs),
+			ImagePullSecrets:             member.PullSecrets(c.Spec.Image),
+			Tolerations:                  template.Tolerations,
+			RuntimeClassName:             template.RuntimeClassName,
+		},
+	}
+	if node == "" {
+		pod.Spec.NodeSelector = member.NodeSelector(template)
+	}
+	// This bypasses the scheduler, which has only one possible node for the Pod and rejects it if members repel other
+	// Pods. The members' current node constraints do not matter either.
+	pod.Spec.NodeName = node
+	metadata.SetOwner(pod, c, true)
+	return pod
+}
+
+func helper(
+	c *v1alpha1.EtcdCluster, name, image string, command []string, mounts ...corev1.VolumeMount,
+) corev1.Container {
+	return corev1.Container{
+		Name: name, Image: image, ImagePullPolicy: corev1.PullIfNotPresent, Command: command, VolumeMounts: mounts,
+		Resources:                helperResources(c),
+		TerminationMessagePolicy: corev1.TerminationMessageFallbackToLogsOnError,
+		SecurityContext:          member.ContainerSecurityContext(),
+	}
+}
+
+// DemandLikeMember gives the containers of a helper Pod the resources of members.
+func DemandLikeMember(pod *corev1.Pod, c *v1alpha1.EtcdCluster) {
+	for _, containers := range [][]corev1.Container{pod.Spec.InitContainers, pod.Spec.Containers} {
+		for i := range containers {
+			containers[i].Resources = member.ContainerResources(member.PodTemplateSpec(c).Resources)
+		}
+	}
+}
+
+// helperResources have the members' limits, which a namespace quota may require and an administrator can raise, but
+// small requests, because a helper runs alongside a member.
+func helperResources(c *v1alpha1.EtcdCluster) corev1.ResourceRequirements {
+	r := member.ContainerResources(nil)
+	members := member.PodTemplateSpec(c).Resources
+	if members == nil {
+		return r
+	}
+	for _, name := range []corev1.ResourceName{corev1.ResourceCPU, corev1.ResourceMemory} {
+		limit, limited := members.Limits[name]
+		if !limited {
+			continue
+		}
+		if r.Limits == nil {
+			r.Limits = corev1.ResourceList{}
+		}
+		r.Limits[name] = limit
+		if request := r.Requests[name]; request.Cmp(limit) > 0 {
+			r.Requests[name] = limit
+		}
+	}
+	return r
+}
+
+func claimVolume(name, claim string) corev1.Volume {
+	return corev1.Volume{Name: name, VolumeSource: corev1.VolumeSource{
+		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: claim},
+	}}
+}

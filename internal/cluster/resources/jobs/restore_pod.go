@@ -1,0 +1,123 @@
+package jobs
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/validation"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// restorePod brings a backup, or the data of a running etcd, onto the volume of the new cluster's first member, as
+// SalvagePod does with the data of a survivor.
+func restorePod(observed *state.Cluster, r state.Recovery) *corev1.Pod {
+	c := observed.Object
+	restore, first := r.Restore, records.RecoveredMember(c, r)
+	pod := helperPod(observed, SalvageName(c.Name, r.ID()), metadata.ComponentSalvage, "")
+	program := toolsPath + ArchiveProgram
+	pod.Spec.Volumes = []corev1.Volume{
+		claimVolume(member.DataVolume, metadata.VolumeName(c.Name, first.Slot, first.MemberID)),
+		{Name: toolsVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+		{Name: workVolume, VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+	}
+	pod.Spec.InitContainers = []corev1.Container{helper(c, "install", observed.OperatorImage,
+		[]string{OperatorProgram, "install", program, ArchiveProgram},
+		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath})}
+	command := append([]string{program, "restore-member"}, originFlags(c, r, pod.Name)...)
+	command = append(command,
+		"--id="+r.ID(),
+		"--work="+workPath,
+		"--target="+member.DataDir,
+		"--etcd-version="+first.Version,
+		"--quota="+strconv.FormatInt(member.QuotaBackendBytes(c, member.QuotaSize(c, first)), 10),
+		"--new-name="+metadata.MemberName(c.Name, first.Slot),
+		"--new-peer-url="+first.PeerURL,
+		"--new-token="+first.Token,
+		"--new-member-id="+metadata.FormatID(first.MemberID),
+	)
+	command = append(command, restorePolicy(c, restore.Asked)...)
+	container := helper(c, helperContainer, member.Image(observed, first.Version), command,
+		corev1.VolumeMount{Name: member.DataVolume, MountPath: member.MountPath},
+		corev1.VolumeMount{Name: toolsVolume, MountPath: toolsPath, ReadOnly: true},
+		corev1.VolumeMount{Name: workVolume, MountPath: workPath})
+	container.ImagePullPolicy = member.PullPolicy(c.Spec.Image)
+	pod.Spec.Containers = []corev1.Container{container}
+	if r.Kind() == state.KindTakeover {
+		reachSource(&pod.Spec, restore.Adopt)
+	} else {
+		reachStore(pod.Labels, &pod.Spec, restore.Archive)
+		joinArchive(pod, c, restore.Archive)
+	}
+	placeLikeMember(&pod.Spec, c)
+	DemandLikeMember(pod, c) // no member runs alongside it
+	recordSpec(pod)
+	return pod
+}
+
+// originFlags returns the flags that say where the data comes from.
+func originFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
+	if r.Kind() == state.KindTakeover {
+		return sourceFlags(c, r, pod)
+	}
+	flags := archivePlace(r.Restore.Archive.Destination, r.Restore.Archive.Folder)
+	if s := r.Restore.Asked.From.Snapshot; s != nil {
+		flags = append(flags, "--snapshot="+s.Path)
+	}
+	return append(flags, restoreTarget(*r.Restore)...)
+}
+
+// restorePolicy returns the flags that say what to do with an empty archive, and with the data's authentication.
+func restorePolicy(c *v1alpha1.EtcdCluster, asked v1alpha1.RestoreSpec) []string {
+	flags := authenticationFlags(c)
+	if len(flags) == 0 && (c.Spec.Access == nil || ptr.Deref(c.Spec.Access.Authentication, "") == "") {
+		flags = append(flags, "--authentication-unset")
+	}
+	if asked.StartsIfEmpty() {
+		flags = append(flags, "--start-if-empty")
+	}
+	return flags
+}
+
+// joinArchive gives a restore Pod the labels of the archive's own Pods, so that the NetworkPolicies that let a restore
+// test reach the storage apply to it too, and their preference for the node that has the archive's volume.
+func joinArchive(pod *corev1.Pod, c *v1alpha1.EtcdCluster, at v1alpha1.ArchiveLocation) {
+	pod.Labels[LabelArchived] = c.Name
+	_, name, _ := strings.Cut(at.Folder, "/")
+	if name == "" || len(validation.IsValidLabelValue(name)) > 0 {
+		return // a snapshot file, or a folder that no EtcdArchive can have written
+	}
+	pod.Labels[LabelArchive] = name
+	if at.Destination.Volume != nil {
+		pod.Spec.Affinity = besideArchive(&v1alpha1.EtcdArchive{ObjectMeta: metav1.ObjectMeta{Name: name}})
+	}
+}
+
+func restoreTarget(restore state.Restore) []string {
+	var flags []string
+	t := ptr.Deref(restore.Asked.To, v1alpha1.RestoreTarget{})
+	if t.Time != nil {
+		flags = append(flags, "--time="+*t.Time)
+	}
+	if t.Revision != nil {
+		flags = append(flags, "--revision="+strconv.FormatInt(*t.Revision, 10))
+	}
+	if t.BackupName != nil {
+		flags = append(flags, "--backup="+*t.BackupName)
+	}
+	if lineage := cmp.Or(ptr.Deref(t.Lineage, ""), restore.Lineage); lineage != "" {
+		flags = append(flags, "--lineage="+lineage)
+	}
+	if replaces := ptr.Deref(restore.Asked.Replaces, ""); replaces != "" {
+		flags = append(flags, "--replaces="+replaces)
+	}
+	return append(flags, "--cluster-id="+metadata.FormatID(restore.ClusterID))
+}

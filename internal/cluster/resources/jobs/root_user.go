@@ -1,0 +1,135 @@
+package jobs
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/certs"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/rights"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Keys of the Secret NAME-root-user, next to username and password.
+const (
+	keySeed       = "seed"
+	keyManaged    = "managed"
+	keyTenantCAs  = "tenant-cas"
+	keyFullAccess = "full-access"
+	keyWithdrawn  = "withdrawn"
+)
+
+// RootUser is the content of the Secret NAME-root-user: the root password and the operator's persistent authentication
+// state.
+type RootUser struct {
+	Password string
+	// Seed is the key from which the passwords of EtcdUsers are derived.
+	Seed string
+	// Managed is set from before the operator creates its first etcd user until its last one is deleted.
+	Managed bool
+	// TenantCAs are the fingerprints of the CAs that may have signed for a user with limited permissions, oldest first.
+	TenantCAs []string
+	// FullAccess are the EtcdUsers, as NAMESPACE/NAME, that may have a certificate and are permitted everything.
+	FullAccess []string
+	// Withdrawn are the EtcdUsers that have left that list while members still trust their CAs, oldest first.
+	Withdrawn []Withdrawal
+}
+
+// Withdrawal is an EtcdUser that has lost full access, with the fingerprints of the CAs that may have signed for it.
+type Withdrawal struct {
+	Name string
+	CAs  []string
+}
+
+// RootUserName returns the name of the Secret with the root password.
+func RootUserName(cluster string) string { return cluster + "-root-user" }
+
+// RootUserSecret returns the Secret with the root password. It is kept as long as the volumes, which hold the users.
+func RootUserSecret(c *v1alpha1.EtcdCluster, r RootUser) *corev1.Secret {
+	s := certs.NewSecret(c, RootUserName(c.Name), metadata.ComponentRootUser, corev1.SecretTypeOpaque)
+	metadata.SetOwner(s, c, metadata.OwnsData(c))
+	var withdrawn []string
+	for _, w := range r.Withdrawn {
+		withdrawn = append(withdrawn, w.Name+" "+strings.Join(w.CAs, " "))
+	}
+	s.Data = map[string][]byte{
+		corev1.BasicAuthUsernameKey: []byte(rights.Root), corev1.BasicAuthPasswordKey: []byte(r.Password),
+		keySeed: []byte(r.Seed), keyManaged: []byte(strconv.FormatBool(r.Managed)),
+		keyTenantCAs: []byte(strings.Join(r.TenantCAs, "\n")), keyFullAccess: []byte(strings.Join(r.FullAccess, "\n")),
+		keyWithdrawn: []byte(strings.Join(withdrawn, "\n")),
+	}
+	return s
+}
+
+// ReadRootUser decodes the Secret with the root password. Missing values are empty.
+func ReadRootUser(s *corev1.Secret) RootUser {
+	managed, _ := strconv.ParseBool(string(s.Data[keyManaged]))
+	r := RootUser{
+		Password: string(s.Data[corev1.BasicAuthPasswordKey]), Seed: string(s.Data[keySeed]),
+		Managed: managed, TenantCAs: strings.Fields(string(s.Data[keyTenantCAs])),
+		FullAccess: strings.Fields(string(s.Data[keyFullAccess])),
+	}
+	for line := range strings.Lines(string(s.Data[keyWithdrawn])) {
+		if fields := strings.Fields(line); len(fields) > 1 {
+			r.Withdrawn = append(r.Withdrawn, Withdrawal{Name: fields[0], CAs: fields[1:]})
+		}
+	}
+	return r
+}
+
+// HasGateway reports whether the spec enables the JSON gateway.
+func HasGateway(c *v1alpha1.EtcdCluster) bool {
+	return c.Spec.Etcd != nil && slices.ContainsFunc(c.Spec.Etcd.ExtraArgs, func(arg v1alpha1.ExtraArg) bool {
+		on, _ := strconv.ParseBool(arg.Value)
+		return arg.Name == member.FlagGateway && on
+	})
+}
+
+// Flags of the programs that restore or salvage a database.
+const (
+	flagAuthentication     = "--authentication"
+	flagClientHasAllRights = "--client-has-all-rights="
+)
+
+// authenticationFlags set the initial authentication of the new cluster for a restore or a salvage. Authentication that
+// could not be disabled yet stays enabled.
+func authenticationFlags(c *v1alpha1.EtcdCluster) []string {
+	return authenticationFlagsIf(c, rights.HasAuthentication(c))
+}
+
+func authenticationFlagsIf(c *v1alpha1.EtcdCluster, enabled bool) []string {
+	if !rights.WantsAuthentication(c) && !enabled {
+		return nil
+	}
+	return []string{flagAuthentication, flagClientHasAllRights + strconv.FormatBool(rights.ClientHasAllRights(c))}
+}
+
+// InitialAuthentication identifies the authentication that a restored database must start with. It is empty for none.
+// It does not rely on the status, which may be behind: no one would disable an authentication that is left over.
+func InitialAuthentication(c *state.Cluster) string {
+	return authenticationIn(authenticationFlagsIf(c.Object, c.Authentication.Enabled))
+}
+
+// authenticationIn identifies the authentication that a command asks for, by the access of the user client.
+func authenticationIn(command []string) string {
+	switch {
+	case !slices.Contains(command, flagAuthentication):
+		return ""
+	case slices.Contains(command, flagClientHasAllRights+"true"):
+		return string(v1alpha1.ClientSecretAllRights)
+	default:
+		return string(v1alpha1.ClientSecretNoRights)
+	}
+}
+
+// RecordAuthentication records the InitialAuthentication of the database on a new volume.
+func RecordAuthentication(pvc *corev1.PersistentVolumeClaim, authentication string) {
+	if authentication != "" {
+		metadata.SetAnnotation(pvc, metadata.AnnotationAuthentication, authentication)
+	}
+}

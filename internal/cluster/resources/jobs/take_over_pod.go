@@ -1,0 +1,63 @@
+package jobs
+
+import (
+	"fmt"
+
+	corev1 "k8s.io/api/core/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/member"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	sourceSecretVolume = "source-credentials"
+	sourceSecretPath   = "/source-credentials"
+
+	// SourcePasswordKey is the default key of the password in the source's Secret, and the file that the Pod reads.
+	SourcePasswordKey = "password"
+)
+
+// sourceFlags make a restore Pod copy a running etcd.
+// Invariant: the Pod can set the fence only once the consent is on record, and only at the cluster of the trial copy.
+func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string {
+	urls := r.Restore.Adopt.Endpoints
+	flags := []string{
+		"--pod=" + c.Namespace + "/" + pod, "--owner-uid=" + string(c.UID),
+		fmt.Sprint("--volume-size=", new(member.StorageSize(c)).Value()),
+	}
+	if trial := r.TakeOver.Trial; trial != nil {
+		urls, flags = r.SourceURLs(), append(flags, "--take-over="+metadata.FormatID(trial.ClusterID), "--tried")
+	}
+	for _, url := range urls {
+		flags = append(flags, "--source="+url)
+	}
+	if r.Restore.Adopt.ClientSecret != nil {
+		flags = append(flags, "--source-secret="+sourceSecretPath)
+	}
+	if !metadata.SpeaksTLS(c) {
+		flags = append(flags, "--without-tls")
+	}
+	return flags
+}
+
+// reachSource gives a restore Pod the source's credentials.
+func reachSource(pod *corev1.PodSpec, a *state.Adoption) {
+	pod.TerminationGracePeriodSeconds = new(int64(1)) // the fence of a canceled move stays until the Pod is gone
+	if a.ClientSecret == nil {
+		return
+	}
+	secret := corev1.LocalObjectReference{Name: a.ClientSecret.Name}
+	sources := []corev1.VolumeProjection{{Secret: &corev1.SecretProjection{LocalObjectReference: secret}}}
+	if key := a.ClientSecret.PasswordKey; key != nil {
+		sources = append(sources, corev1.VolumeProjection{Secret: &corev1.SecretProjection{
+			LocalObjectReference: secret, Items: []corev1.KeyToPath{{Key: *key, Path: SourcePasswordKey}},
+		}})
+	}
+	pod.Volumes = append(pod.Volumes, corev1.Volume{Name: sourceSecretVolume, VolumeSource: corev1.VolumeSource{
+		Projected: &corev1.ProjectedVolumeSource{Sources: sources},
+	}})
+	pod.Containers[0].VolumeMounts = append(pod.Containers[0].VolumeMounts,
+		corev1.VolumeMount{Name: sourceSecretVolume, MountPath: sourceSecretPath, ReadOnly: true})
+}

@@ -1,0 +1,195 @@
+package member
+
+import (
+	"cmp"
+	"fmt"
+	"net"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const (
+	flagQuota         = "quota-backend-bytes"
+	flagSnapshotCount = "snapshot-count"
+	flagMaxWALs       = "max-wals"
+	flagMaxRequest    = "max-request-bytes"
+	// FlagGateway turns on etcd's JSON gateway.
+	FlagGateway = "enable-grpc-gateway"
+)
+
+// minor is an etcd minor that the flag table knows, in ascending order.
+type minor int
+
+const (
+	etcd35 minor = iota
+	etcd36
+	etcd37
+	minors
+)
+
+func (m minor) String() string { return [...]string{"3.5", "3.6", "3.7"}[m] }
+
+// minorOf is the minor of a full version number; false for one that the flag table does not know.
+func minorOf(version string) (minor, bool) {
+	for m := range minors {
+		if strings.HasPrefix(version, m.String()+".") {
+			return m, true
+		}
+	}
+	return 0, false
+}
+
+// names holds a flag's name in each minor version; empty if the version lacks it. All were checked against the servers
+// of 3.5.35 (etcdmain/config.go), 3.6.16 and 3.7.3 (embed/config.go, AddFlags; etcdmain/config.go), because an unknown
+// flag makes etcd exit with code 2.
+type names [minors]string
+
+func always(name string) names  { return names{name, name, name} }
+func since36(name string) names { return names{"", name, name} }
+func only35(name string) names  { return names{name, "", ""} }
+
+// graduated is a flag that 3.5 knows with the prefix experimental- only. (3.6 knows both names, 3.7 the new one.)
+func graduated(name string) names { return names{"experimental-" + name, name, name} }
+
+// rendering is what the values of flags are made from.
+type rendering struct {
+	cluster     *v1alpha1.EtcdCluster
+	incarnation state.Incarnation
+	wildcard    string
+	start       state.Start
+	// formerLog leaves the log as releases up to November 2026 did; see FormerFlags.
+	formerLog bool
+}
+
+func (r rendering) etcd() v1alpha1.EtcdOptions {
+	if r.cluster.Spec.Etcd != nil {
+		return *r.cluster.Spec.Etcd
+	}
+	return v1alpha1.EtcdOptions{}
+}
+
+// memberFlag is a line of the table; an empty value leaves the flag out.
+type memberFlag struct {
+	names names
+	value func(rendering) string
+}
+
+// flagTable is every flag that the operator sets, for all minors.
+func flagTable() []memberFlag {
+	return slices.Concat(identityFlags(), tlsFlags(), protocolFlags(), serverFlags())
+}
+
+func identityFlags() []memberFlag {
+	return []memberFlag{
+		{always("name"), func(r rendering) string { return metadata.MemberName(r.cluster.Name, r.incarnation.Slot) }},
+		{always("data-dir"), fixed(DataDir)},
+		{always("listen-peer-urls"), rendering.peerListener},
+		{always("listen-client-urls"), rendering.clientListeners},
+		{always("listen-metrics-urls"),
+			func(r rendering) string { return url(metadata.PlainScheme, r.wildcard, metadata.MetricsPort) }},
+		{always("initial-advertise-peer-urls"), func(r rendering) string { return r.incarnation.PeerURL }},
+		{always("advertise-client-urls"), func(r rendering) string {
+			return metadata.ClientURL(r.cluster, r.incarnation.Slot)
+		}},
+		{always("initial-cluster-token"), func(r rendering) string { return r.incarnation.Token }},
+		{always("initial-cluster"), fixed("$(" + envInitialCluster + ")")},
+		{always("initial-cluster-state"), fixed("$(" + envInitialClusterState + ")")},
+	}
+}
+
+// peerListener follows the member's own peer URL, which is still http for a while after TLS was enabled.
+func (r rendering) peerListener() string {
+	return url(metadata.SchemeWith(metadata.SpeaksTLS(r.cluster) && !state.PlainURL(r.incarnation.PeerURL)), r.wildcard,
+		metadata.PeerPort)
+}
+
+// clientListeners has two URLs for plainClients. etcd serves both on one port, and tells them apart by the first bytes
+// of a connection (server/embed/etcd.go, configureClientListeners).
+func (r rendering) clientListeners() string {
+	own := url(metadata.Scheme(r.cluster), r.wildcard, metadata.ClientPort)
+	if metadata.AcceptsPlainClients(r.cluster) {
+		return url(metadata.PlainScheme, r.wildcard, metadata.ClientPort) + "," + own
+	}
+	return own
+}
+
+func serverFlags() []memberFlag {
+	return []memberFlag{
+		{always(flagQuota), func(r rendering) string {
+			quota := cmp.Or(r.incarnation.Quota, QuotaBackendBytes(r.cluster, QuotaSize(r.cluster, r.incarnation)))
+			return strconv.FormatInt(quota, 10)
+		}},
+		{always(flagSnapshotCount), func(r rendering) string { return strconv.FormatInt(r.logBounds().count, 10) }},
+		{always(flagMaxWALs), func(r rendering) string {
+			if r.formerLog {
+				return ""
+			}
+			return strconv.FormatInt(r.logBounds().files, 10)
+		}},
+		{always("heartbeat-interval"), func(r rendering) string { return milliseconds(r.etcd().HeartbeatInterval) }},
+		{always("election-timeout"), func(r rendering) string { return milliseconds(r.etcd().ElectionTimeout) }},
+		{always("auto-compaction-mode"), func(r rendering) string { return strings.ToLower(string(r.compaction().Mode)) }},
+		{always("auto-compaction-retention"), func(r rendering) string { return r.compaction().Retention }},
+		// Every member checks it when it applies a change, so it must always be the same on all members.
+		{since36("max-learners"), fixed("1")},
+		{only35("experimental-initial-corrupt-check"), func(r rendering) string {
+			if r.start.Uncompared {
+				return ""
+			}
+			return "true"
+		}},
+		{only35("experimental-compact-hash-check-enabled"), fixed("true")},
+		{since36("feature-gates"), func(r rendering) string {
+			return fmt.Sprintf("InitialCorruptCheck=%t,CompactHashCheck=true", !r.start.Uncompared)
+		}},
+		// What kube-apiserver's watch cache wants; the default of 10 min lets it lag.
+		{graduated("watch-progress-notify-interval"), fixed("5s")},
+		// etcd's own default is true. The gateway keeps a connection from each member to itself, which few clients need:
+		// those that speak HTTP and JSON.
+		{always(FlagGateway), fixed("false")},
+		{always("log-outputs"), fixed("stderr")},
+	}
+}
+
+func fixed(value string) func(rendering) string {
+	return func(rendering) string { return value }
+}
+
+// args renders etcd's command line for the incarnation, started as start says. A version of an unknown minor gets the
+// newest minor's flags; Validate has refused it before.
+func args(c *v1alpha1.EtcdCluster, i state.Incarnation, start state.Start) []string {
+	return rendering{cluster: c, incarnation: i, start: start}.args()
+}
+
+func (r rendering) args() []string {
+	m, known := minorOf(r.incarnation.Version)
+	if !known {
+		m = minors - 1
+	}
+	r.wildcard = "0.0.0.0"
+	if r.start.IPv6 {
+		r.wildcard = "::"
+	}
+	extra := extraArgs(r.etcd(), m)
+	var out []string
+	for _, f := range flagTable() {
+		name, value := f.names[m], f.value(r)
+		if _, overridden := extra.values[name]; name == "" || value == "" || overridden {
+			continue
+		}
+		out = append(out, "--"+name+"="+value)
+	}
+	for _, name := range extra.order {
+		out = append(out, "--"+name+"="+extra.values[name])
+	}
+	return out
+}
+
+func url(scheme, host string, port int) string {
+	return scheme + net.JoinHostPort(host, strconv.Itoa(port))
+}

@@ -1,0 +1,188 @@
+package member
+
+import (
+	"fmt"
+	"strconv"
+
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/resource"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+const defaultStorageSize = 8 << 30
+
+// StorageSize is the size of each member's volume that the spec asks for, or its default.
+func StorageSize(c *v1alpha1.EtcdCluster) resource.Quantity {
+	if s := c.Spec.Storage.Size; s != nil {
+		return *s
+	}
+	return *resource.NewQuantity(defaultStorageSize, resource.BinarySI)
+}
+
+// Volume returns the PVC of an incarnation, with its records.
+func Volume(c *v1alpha1.EtcdCluster, i state.Incarnation) *corev1.PersistentVolumeClaim {
+	member := map[string]string{metadata.LabelMember: metadata.MemberName(c.Name, i.Slot)}
+	pvc := &corev1.PersistentVolumeClaim{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "PersistentVolumeClaim"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:   c.Namespace,
+			Name:        metadata.VolumeName(c.Name, i.Slot, i.MemberID),
+			Labels:      metadata.Merge(metadata.ObjectLabels(c.Name, metadata.ComponentVolume), member),
+			Annotations: volumeRecords(c, i),
+		},
+		Spec: corev1.PersistentVolumeClaimSpec{
+			AccessModes:      []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
+			StorageClassName: c.Spec.Storage.StorageClassName,
+			Resources: corev1.VolumeResourceRequirements{
+				Requests: corev1.ResourceList{corev1.ResourceStorage: VolumeRequest(c, i)},
+			},
+		},
+	}
+	metadata.Inherit(pvc, c)
+	metadata.SetOwner(pvc, c, metadata.OwnsData(c))
+	return pvc
+}
+
+func volumeRecords(c *v1alpha1.EtcdCluster, i state.Incarnation) map[string]string {
+	records := map[string]string{
+		metadata.AnnotationGeneration:  strconv.FormatInt(i.Generation, 10),
+		metadata.AnnotationToken:       i.Token,
+		metadata.AnnotationSize:        strconv.Itoa(i.Size),
+		metadata.AnnotationMemberID:    metadata.FormatID(i.MemberID),
+		metadata.AnnotationVersion:     i.Version,
+		metadata.AnnotationPeerURL:     i.PeerURL,
+		metadata.AnnotationStorageSize: strconv.FormatInt(sizeInSpec(c, i), 10),
+	}
+	if i.BootstrapList != "" {
+		records[metadata.AnnotationInitialCluster] = i.BootstrapList
+	}
+	if i.ClusterID != 0 {
+		records[metadata.AnnotationClusterID] = metadata.FormatID(i.ClusterID)
+	}
+	if i.Surge {
+		records[metadata.AnnotationSurge] = metadata.True
+	}
+	// The class as asked for: admission writes the default class into spec.storageClassName.
+	if class := c.Spec.Storage.StorageClassName; class != nil {
+		records[metadata.AnnotationStorageClass] = *class
+	}
+	return records
+}
+
+// ParseVolume decodes a PVC of the cluster and what it records.
+func ParseVolume(cluster string, pvc *corev1.PersistentVolumeClaim) (state.Volume, error) {
+	r := metadata.Decoder{Values: pvc.Annotations}
+	v := state.Volume{
+		Name:                     pvc.Name,
+		UID:                      pvc.UID,
+		ResourceVersion:          pvc.ResourceVersion,
+		Owner:                    metadata.OwnerOf(pvc),
+		Prunable:                 metadata.IsPrunable(pvc),
+		Generation:               r.Positive(metadata.AnnotationGeneration),
+		Token:                    r.Text(metadata.AnnotationToken),
+		Size:                     int(r.Positive(metadata.AnnotationSize)),
+		InitialCluster:           r.Values[metadata.AnnotationInitialCluster],
+		MemberID:                 r.ID(metadata.AnnotationMemberID),
+		Version:                  r.Text(metadata.AnnotationVersion),
+		PeerURL:                  r.Text(metadata.AnnotationPeerURL),
+		Started:                  r.Flag(metadata.AnnotationStarted),
+		Authentication:           r.Values[metadata.AnnotationAuthentication],
+		Retiring:                 r.Flag(metadata.AnnotationRetiring),
+		Retired:                  r.Flag(metadata.AnnotationRetired),
+		Surge:                    r.Flag(metadata.AnnotationSurge),
+		PersistentVolume:         pvc.Spec.VolumeName,
+		RecordedPersistentVolume: r.Values[metadata.AnnotationVolumeName],
+		Node:                     r.Values[metadata.AnnotationNode],
+		Terminating:              pvc.DeletionTimestamp != nil,
+		DiskGone:                 pvc.Status.Phase == corev1.ClaimLost,
+		Evidence:                 r.Flag(metadata.AnnotationEvidence),
+		StorageClass:             r.Values[metadata.AnnotationStorageClass],
+		ActualStorageClass:       ptr.Deref(pvc.Spec.StorageClassName, ""),
+	}
+	if r.Values[metadata.AnnotationStorageSize] != "" {
+		v.SizeInSpec = r.Positive(metadata.AnnotationStorageSize)
+	}
+	if v.Terminating {
+		v.Deleted = pvc.DeletionTimestamp.Time
+	}
+	readSize(pvc, &v)
+	v.Growth.At, v.Copies = r.Time(metadata.AnnotationGrownFull), copies(pvc)
+	if r.Values[metadata.AnnotationClusterID] != "" {
+		v.ClusterID = r.ID(metadata.AnnotationClusterID)
+	}
+	if r.Err == nil {
+		v.Slot, r.Err = volumeSlot(cluster, pvc, v)
+	}
+	if r.Err != nil {
+		return state.Volume{}, fmt.Errorf("PVC %s/%s: %w", pvc.Namespace, pvc.Name, r.Err)
+	}
+	return v, nil
+}
+
+// volumeSlot returns the slot of a PVC, whose name, label and records must agree on it.
+func volumeSlot(cluster string, pvc *corev1.PersistentVolumeClaim, v state.Volume) (int, error) {
+	member := pvc.Labels[metadata.LabelMember]
+	slot, ok := metadata.ParseSlot(cluster, member)
+	if !ok || pvc.Name != metadata.VolumeName(cluster, slot, v.MemberID) {
+		return 0, fmt.Errorf("label %s is %q and %s is %s, which do not match the name; restore them",
+			metadata.LabelMember, member, metadata.AnnotationMemberID, metadata.FormatID(v.MemberID))
+	}
+	if !metadata.IsPeerURL(v.PeerURL, pvc.Namespace, cluster, slot) {
+		return 0, fmt.Errorf("%s is %q, which does not point to %s: restore it. If the PVC was copied from "+
+			"another namespace, its data can be used only there: remove the label %s",
+			metadata.AnnotationPeerURL, v.PeerURL, metadata.PeerHost(pvc.Namespace, cluster, slot), metadata.LabelCluster)
+	}
+	return slot, nil
+}
+
+// RecordStarted records that the member was seen started on the volume: from then on it must never start empty.
+func RecordStarted(pvc *corev1.PersistentVolumeClaim, clusterID uint64) {
+	metadata.SetFlag(pvc, metadata.AnnotationStarted, true)
+	metadata.SetAnnotation(pvc, metadata.AnnotationClusterID, metadata.FormatID(clusterID))
+}
+
+// RecordPlacement records the PersistentVolume that the PVC is bound to and the node of its Pod. An empty value leaves
+// the record unchanged. The PersistentVolume is recorded only once: a later one holds different data, and the mismatch
+// is how that is detected.
+func RecordPlacement(pvc *corev1.PersistentVolumeClaim, pvName, node string) {
+	if pvName != "" && pvc.Annotations[metadata.AnnotationVolumeName] == "" {
+		metadata.SetAnnotation(pvc, metadata.AnnotationVolumeName, pvName)
+	}
+	if node != "" {
+		metadata.SetAnnotation(pvc, metadata.AnnotationNode, node)
+	}
+}
+
+// RecordVersion records the etcd version that is about to run on the volume.
+func RecordVersion(pvc *corev1.PersistentVolumeClaim, version string) {
+	metadata.SetAnnotation(pvc, metadata.AnnotationVersion, version)
+}
+
+// RecordPeerURL records the peer URL that etcd lists for the volume's member.
+func RecordPeerURL(pvc *corev1.PersistentVolumeClaim, url string) {
+	metadata.SetAnnotation(pvc, metadata.AnnotationPeerURL, url)
+}
+
+// RecordRetiring sets or clears the record that the member is about to be removed.
+func RecordRetiring(pvc *corev1.PersistentVolumeClaim, retiring bool) {
+	metadata.SetFlag(pvc, metadata.AnnotationRetiring, retiring)
+}
+
+// RecordSurge records on a volume, or on the Pod of an ephemeral member, that it stands in for one in a lower slot.
+func RecordSurge(o metav1.Object) { metadata.SetFlag(o, metadata.AnnotationSurge, true) }
+
+// RecordEvidence sets or clears the record that the volume holds corrupt data and is kept after its member is removed.
+func RecordEvidence(pvc *corev1.PersistentVolumeClaim, evidence bool) {
+	metadata.SetFlag(pvc, metadata.AnnotationEvidence, evidence)
+}
+
+// RecordRetired records that the member is removed: the volume must never be started again.
+func RecordRetired(pvc *corev1.PersistentVolumeClaim) {
+	metadata.SetFlag(pvc, metadata.AnnotationRetired, true)
+	metadata.SetFlag(pvc, metadata.AnnotationRetiring, false)
+}

@@ -1,0 +1,217 @@
+package metadata
+
+import (
+	"crypto/sha256"
+	"encoding/hex"
+	"maps"
+	"slices"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
+	"k8s.io/apimachinery/pkg/types"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Labels of the objects.
+const (
+	// LabelCluster holds the name of the EtcdCluster on all of its objects.
+	LabelCluster = "quorate.dev/cluster"
+	// LabelMember holds the member's name on its Pod, its PVCs and its Service.
+	LabelMember = "quorate.dev/member"
+	// LabelRole holds RoleVoter or RoleLearner, on Pods only. The PodDisruptionBudget counts RoleVoter.
+	LabelRole   = "quorate.dev/role"
+	RoleVoter   = "voter"
+	RoleLearner = "learner"
+
+	NameLabel = "app.kubernetes.io/name"
+	// InstanceLabel is never set on objects that hold data or keys. When Argo CD tracks by this label, it treats an
+	// ownerless object with the label as part of the application of that name, and prunes it if it is not in Git
+	// (gitops-engine, GetManagedLiveObjs). An object can lose its owner through an orphaning deletion or in a backup.
+	InstanceLabel  = "app.kubernetes.io/instance"
+	ComponentLabel = "app.kubernetes.io/component"
+	ManagedByLabel = "app.kubernetes.io/managed-by"
+	// ManagedBy is the value of ManagedByLabel on every object that the operator creates.
+	ManagedBy = "quorate"
+)
+
+// Values of ComponentLabel.
+const (
+	ComponentMember           = "member"
+	ComponentVolume           = "volume"
+	ComponentLatch            = "latch"
+	ComponentPeerService      = "peer-service"
+	ComponentClientService    = "client-service"
+	ComponentAliasService     = "alias-service"
+	ComponentMemberService    = "member-service"
+	ComponentDisruptionBudget = "disruption-budget"
+	ComponentAuthority        = "certificate-authority"
+	ComponentCertificate      = "certificate"
+	ComponentTrust            = "trust"
+	ComponentNetworkPolicy    = "network-policy"
+	// ComponentInspection and ComponentSalvage mark Pods that read the members' volumes after a quorum loss, and
+	// ComponentRecovery marks the recovery ConfigMaps.
+	ComponentInspection = "inspection"
+	ComponentSalvage    = "salvage"
+	ComponentRecovery   = "recovery"
+	// ComponentSource marks Secrets that provide certificates.
+	ComponentSource = "certificate-source"
+	// ComponentRootUser marks the Secret with the root password.
+	ComponentRootUser = "root-user"
+	// ComponentUser marks the Secrets of EtcdUsers, which belong to no cluster.
+	ComponentUser = "etcd-user"
+)
+
+// Annotations on Pods and PVCs that record their incarnation.
+const (
+	AnnotationGeneration = "quorate.dev/generation"
+	AnnotationToken      = "quorate.dev/token"
+	AnnotationSize       = "quorate.dev/size"
+	// AnnotationInitialCluster is the bootstrap member list on a PVC, and the list that etcd starts with on a Pod.
+	AnnotationInitialCluster      = "quorate.dev/initial-cluster"
+	AnnotationInitialClusterState = "quorate.dev/initial-cluster-state"
+	AnnotationClusterID           = "quorate.dev/cluster-id"
+	AnnotationMemberID            = "quorate.dev/member-id"
+	AnnotationVersion             = "quorate.dev/version"
+	AnnotationPeerURL             = "quorate.dev/peer-url"
+	AnnotationStorageClass        = "quorate.dev/storage-class"
+	AnnotationStorageSize         = "quorate.dev/storage-size"
+	AnnotationVolumeName          = "quorate.dev/volume-name"
+	AnnotationNode                = "quorate.dev/node"
+	AnnotationStarted             = "quorate.dev/started"
+	AnnotationAuthentication      = "quorate.dev/authentication"
+	AnnotationSealedAfter         = "quorate.dev/sealed-after"
+	AnnotationRetiring            = "quorate.dev/retiring"
+	// AnnotationUnused on a Pod means that etcd had never run on its volume when the Pod was created.
+	AnnotationUnused = "quorate.dev/unused"
+	// AnnotationSurge marks an extra member that was added to stand in for members that are being moved.
+	AnnotationSurge   = "quorate.dev/surge"
+	AnnotationRetired = "quorate.dev/retired"
+	// AnnotationEvidence marks a PVC whose data is corrupt or crashed etcd. The PVC is kept for investigation.
+	AnnotationEvidence = "quorate.dev/evidence"
+	// AnnotationGrownFull is when the operator last expanded the PVC because it was full.
+	AnnotationGrownFull = "quorate.dev/grown-full"
+	// AnnotationCopies on a PVC records what defragmentations may have left on the volume; see state.Copies.
+	AnnotationCopies = "quorate.dev/defragmentation-copies"
+	// AnnotationCertificates on a Pod is the certificate revision that its kubelet was prompted to sync.
+	AnnotationCertificates = "quorate.dev/certificates"
+	// AnnotationApplied is the part of the spec that a Pod was last rendered from; see Applied.
+	AnnotationApplied = "quorate.dev/applied"
+	// AnnotationFlags is a hash of the flags that etcd was given when its Pod was rendered: a webhook may have added some.
+	AnnotationFlags = "quorate.dev/flags"
+	// AnnotationPatchedContainer is the container that ran when a Pod's image was changed in place, and its image.
+	AnnotationPatchedContainer = "quorate.dev/patched-container"
+	// AnnotationPatchedAgain is when the image was last changed while that container still ran; see ExpirePatch.
+	AnnotationPatchedAgain = "quorate.dev/patched-again"
+	// AnnotationOriginalImage is the name of a Pod's image before it was given another one to restart a learner.
+	AnnotationOriginalImage = "quorate.dev/original-image"
+	// AnnotationStoppedLearner is the container that this restart stopped.
+	AnnotationStoppedLearner = "quorate.dev/stopped-learner"
+	// AnnotationResizeRefused is the template for which Kubernetes rejected an in-place resize of CPU and memory.
+	AnnotationResizeRefused = "quorate.dev/resize-refused"
+	// AnnotationImageRefused is the image that a Pod cannot get in place because of admission, but a new Pod can.
+	AnnotationImageRefused = "quorate.dev/image-refused"
+	// AnnotationInherited lists the keys that an object inherited from spec.InheritedMetadata; see Inherit.
+	AnnotationInherited = "quorate.dev/inherited"
+	// AnnotationDesired is a hash of what the operator last applied to a Service or PodDisruptionBudget.
+	AnnotationDesired = "quorate.dev/desired"
+)
+
+// Labels of the operator's own Pods; see config/manager.
+const (
+	OperatorName      = "quorate"
+	OperatorComponent = "controller-manager"
+)
+
+const clusterKind = "EtcdCluster"
+
+// Selector selects the member Pods of a cluster.
+func Selector(cluster string) labels.Set {
+	return labels.Set{LabelCluster: cluster, ComponentLabel: ComponentMember}
+}
+
+// VoterSelector selects the member Pods of a cluster that count as voters.
+func VoterSelector(cluster string) labels.Set {
+	return labels.Set{LabelCluster: cluster, ComponentLabel: ComponentMember, LabelRole: RoleVoter}
+}
+
+// NobodySelector selects no Pod. A Service without any selector would keep its last endpoints.
+func NobodySelector(cluster string) labels.Set {
+	return labels.Set{LabelCluster: cluster, ComponentLabel: ComponentClientService}
+}
+
+// ObjectLabels are the labels of a cluster's object.
+func ObjectLabels(cluster, component string) map[string]string {
+	return map[string]string{
+		NameLabel:      "etcd",
+		ManagedByLabel: ManagedBy,
+		ComponentLabel: component,
+		LabelCluster:   cluster,
+	}
+}
+
+// ReplaceableLabels are for objects that the operator can recreate at any time.
+func ReplaceableLabels(cluster, component string) map[string]string {
+	return Merge(ObjectLabels(cluster, component), map[string]string{InstanceLabel: cluster})
+}
+
+// Merge is over laid over base; both stay as they are.
+func Merge(base, over map[string]string) map[string]string {
+	out := maps.Clone(base)
+	if out == nil {
+		out = make(map[string]string, len(over))
+	}
+	maps.Copy(out, over)
+	return out
+}
+
+// ShortHash names a content: 16 hexadecimal digits.
+func ShortHash(s string) string {
+	sum := sha256.Sum256([]byte(s))
+	return hex.EncodeToString(sum[:8])
+}
+
+// OwnsData reports whether the PVCs and the latch are deleted with the EtcdCluster. With reclaimPolicy Retain they have
+// no owner, so that garbage collection leaves them alone.
+func OwnsData(c *v1alpha1.EtcdCluster) bool {
+	return (&state.Cluster{Object: c}).ReclaimPolicy() == v1alpha1.ReclaimDelete
+}
+
+// SetOwner adds or removes the EtcdCluster as the object's controlling owner. Other owner references are kept, so that
+// the API server rejects a second controller and reveals the conflict.
+func SetOwner(obj metav1.Object, c *v1alpha1.EtcdCluster, owned bool) {
+	refs := slices.DeleteFunc(slices.Clone(obj.GetOwnerReferences()), func(r metav1.OwnerReference) bool {
+		return r.UID == c.UID
+	})
+	if owned {
+		refs = append(refs, OwnerReference(c))
+	}
+	if len(refs) == 0 {
+		refs = nil
+	}
+	obj.SetOwnerReferences(refs)
+}
+
+// SetDataOwner is SetOwner for a PVC or the latch. It also removes a label that earlier releases set.
+func SetDataOwner(obj metav1.Object, c *v1alpha1.EtcdCluster, owned bool) {
+	SetOwner(obj, c, owned)
+	delete(obj.GetLabels(), InstanceLabel)
+}
+
+// IsPrunable reports whether another tool may take the object for its own; see InstanceLabel.
+func IsPrunable(obj metav1.Object) bool { return obj.GetLabels()[InstanceLabel] != "" }
+
+// OwnerReference makes the EtcdCluster the controller of an object.
+func OwnerReference(c *v1alpha1.EtcdCluster) metav1.OwnerReference {
+	return *metav1.NewControllerRef(c, v1alpha1.GroupVersion.WithKind(clusterKind))
+}
+
+// OwnerOf is the UID of the EtcdCluster that controls the object; empty when none does.
+func OwnerOf(obj metav1.Object) types.UID {
+	ref := metav1.GetControllerOf(obj)
+	if ref == nil {
+		return ""
+	}
+	return ref.UID
+}

@@ -1,0 +1,85 @@
+// Package network builds a cluster's Services, NetworkPolicy and PodDisruptionBudget.
+package network
+
+import (
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/util/intstr"
+	"k8s.io/utils/ptr"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+)
+
+// None of the Services sets ipFamilyPolicy: Kubernetes then gives each the cluster's first IP family, and the members
+// listen on that family's wildcard. PreferDualStack would publish addresses of a second family at which an IPv4
+// listener does not answer.
+
+// PeerService returns the headless Service of all members. It publishes unready addresses, because members must find
+// each other to become ready. It also exposes the metrics port, so that Prometheus finds unhealthy members, but not the
+// client port: clients must use the Services that are gated on readiness.
+func PeerService(c *v1alpha1.EtcdCluster) *corev1.Service {
+	svc := service(c, metadata.PeerServiceName(c.Name), metadata.ComponentPeerService)
+	svc.Spec = corev1.ServiceSpec{
+		Type:                     corev1.ServiceTypeClusterIP,
+		ClusterIP:                corev1.ClusterIPNone,
+		PublishNotReadyAddresses: true,
+		Selector:                 metadata.Selector(c.Name),
+		Ports: []corev1.ServicePort{
+			servicePort(metadata.PeerPortName, metadata.PeerPort),
+			servicePort(metadata.MetricsPortName, metadata.MetricsPort),
+		},
+	}
+	return svc
+}
+
+// ClientService routes to all ready voters. Learners are excluded twice, by role and by readiness (/readyz fails on a
+// learner), because a watch that lands on a learner is canceled.
+func ClientService(c *v1alpha1.EtcdCluster) *corev1.Service {
+	var spec v1alpha1.ClientServiceSpec
+	if c.Spec.ClientService != nil {
+		spec = *c.Spec.ClientService
+	}
+	svc := service(c, metadata.ClientServiceName(c.Name), metadata.ComponentClientService)
+	own := metadata.ReplaceableLabels(c.Name, metadata.ComponentClientService)
+	svc.Labels = metadata.Merge(metadata.Merge(svc.Labels, spec.Labels), own)
+	if len(spec.Annotations) > 0 {
+		svc.Annotations = metadata.Merge(svc.Annotations, spec.Annotations)
+	}
+	svc.Spec = corev1.ServiceSpec{
+		Type:              ptr.Deref(spec.Type, corev1.ServiceTypeClusterIP),
+		LoadBalancerClass: spec.LoadBalancerClass,
+		Selector:          metadata.VoterSelector(c.Name),
+		Ports:             []corev1.ServicePort{servicePort(metadata.ClientPortName, metadata.ClientPort)},
+	}
+	return svc
+}
+
+// MemberService routes to one member while it is ready. Its name survives a replacement of the member, so it can be
+// used in static lists, such as kube-apiserver's --etcd-servers.
+func MemberService(c *v1alpha1.EtcdCluster, slot int) *corev1.Service {
+	svc := service(c, metadata.MemberServiceName(c.Name, slot), metadata.ComponentMemberService)
+	member := map[string]string{metadata.LabelMember: metadata.MemberName(c.Name, slot)}
+	svc.Labels = metadata.Merge(svc.Labels, member)
+	svc.Spec = corev1.ServiceSpec{
+		Type:     corev1.ServiceTypeClusterIP,
+		Selector: metadata.Merge(metadata.VoterSelector(c.Name), member),
+		Ports:    []corev1.ServicePort{servicePort(metadata.ClientPortName, metadata.ClientPort)},
+	}
+	return svc
+}
+
+func service(c *v1alpha1.EtcdCluster, name, component string) *corev1.Service {
+	svc := &corev1.Service{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "Service"},
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name,
+			Labels: metadata.ReplaceableLabels(c.Name, component)},
+	}
+	metadata.Inherit(svc, c)
+	metadata.SetOwner(svc, c, true)
+	return svc
+}
+
+func servicePort(name string, port int32) corev1.ServicePort {
+	return corev1.ServicePort{Name: name, Port: port, Protocol: corev1.ProtocolTCP, TargetPort: intstr.FromString(name)}
+}

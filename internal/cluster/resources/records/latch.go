@@ -1,0 +1,188 @@
+// Package records encodes and decodes the ConfigMaps that record a bootstrap (the latch) and a recovery.
+package records
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Keys of the latch's data.
+const (
+	latchGeneration     = "generation"
+	latchToken          = "token"
+	latchSize           = "size"
+	latchVersion        = "version"
+	latchInitialCluster = "initial-cluster"
+	latchClusterID      = "cluster-id"
+	latchLaunched       = "launched"
+	latchSince          = "since"
+	latchFormed         = "formed"
+	latchLogSince       = "log-since"
+	latchSnapshots      = "snapshots"
+	latchSaving         = "saving-snapshots"
+)
+
+// NewLatch is the record of a bootstrap that is about to start. The token must be unique to this generation: etcd
+// derives the member and cluster IDs from it.
+func NewLatch(c *v1alpha1.EtcdCluster, generation int64, token string, size int, version string) state.Latch {
+	return NewLatchWith(c, generation, token, size, version, metadata.SpeaksTLS(c))
+}
+
+// NewLatchWith is NewLatch with or without TLS in the peer URLs, regardless of the spec.
+func NewLatchWith(
+	c *v1alpha1.EtcdCluster, generation int64, token string, size int, version string, tls bool,
+) state.Latch {
+	l := state.Latch{Generation: generation, Token: token, Size: size, Version: version, LogSince: state.Minor(version)}
+	if metadata.OwnsData(c) {
+		l.Owner = c.UID
+	}
+	members := make([]state.InitialMember, 0, size)
+	ids := make([]uint64, 0, size)
+	for slot := range size {
+		url := metadata.PeerURLWith(c, slot, tls)
+		members = append(members, state.InitialMember{Name: metadata.MemberName(c.Name, slot), PeerURL: url})
+		ids = append(ids, state.BootstrapMemberID(url, token))
+	}
+	l.InitialCluster = state.InitialCluster(members)
+	l.ClusterID = state.BootstrapClusterID(ids)
+	return l
+}
+
+// BootstrapPeerURL is the peer URL that the slot has in the latch's bootstrap, or would have in a new one if l is nil.
+// The latch keeps http after TLS was enabled, because the cluster ID is derived from its URLs.
+func BootstrapPeerURL(c *v1alpha1.EtcdCluster, l *state.Latch, slot int) string {
+	if l == nil {
+		return metadata.PeerURL(c, slot)
+	}
+	return metadata.PeerURLWith(c, slot, metadata.RecordsTLS(l.InitialCluster))
+}
+
+// LatchMembers are the incarnations that the bootstrap starts, in the order of their slots.
+func LatchMembers(c *v1alpha1.EtcdCluster, l state.Latch) []state.Incarnation {
+	members := make([]state.Incarnation, 0, l.Size)
+	for slot := range l.Size {
+		url := BootstrapPeerURL(c, &l, slot)
+		members = append(members, state.Incarnation{
+			Slot:          slot,
+			Generation:    l.Generation,
+			Token:         l.Token,
+			Size:          l.Size,
+			BootstrapList: l.InitialCluster,
+			ClusterID:     l.ClusterID,
+			MemberID:      state.BootstrapMemberID(url, l.Token),
+			PeerURL:       url,
+			Version:       l.Version,
+		})
+	}
+	return members
+}
+
+// Latch returns the ConfigMap that holds the latch. It keeps the latch's UID and resource version, so that an update
+// fails if the object changed in the meantime, and it keeps the existing owner.
+func Latch(c *v1alpha1.EtcdCluster, l state.Latch) *corev1.ConfigMap {
+	cm := &corev1.ConfigMap{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace:       c.Namespace,
+			Name:            metadata.LatchName(c.Name),
+			UID:             l.UID,
+			ResourceVersion: l.ResourceVersion,
+			Labels:          metadata.ObjectLabels(c.Name, metadata.ComponentLatch),
+		},
+		Data: map[string]string{
+			latchGeneration:     strconv.FormatInt(l.Generation, 10),
+			latchToken:          l.Token,
+			latchSize:           strconv.Itoa(l.Size),
+			latchVersion:        l.Version,
+			latchInitialCluster: l.InitialCluster,
+			latchClusterID:      metadata.FormatID(l.ClusterID),
+			latchLaunched:       metadata.FormatIDs(l.Launched),
+			latchFormed:         strconv.FormatBool(l.Formed),
+			latchSince:          l.Since.UTC().Format(time.RFC3339),
+		},
+	}
+	if l.LogSince != "" {
+		cm.Data[latchLogSince] = l.LogSince
+	}
+	if len(l.Snapshots) > 0 {
+		cm.Data[latchSnapshots] = metadata.FormatIDs(l.Snapshots)
+	}
+	if l.Saving {
+		cm.Data[latchSaving] = strconv.FormatBool(true)
+	}
+	metadata.Inherit(cm, c)
+	metadata.SetOwner(cm, c, l.Owner != "")
+	return cm
+}
+
+// ParseLatch decodes the latch. It rejects one that is inconsistent or was created for another namespace or cluster,
+// because bootstrapping from it could form a second cluster next to the existing data.
+func ParseLatch(cm *corev1.ConfigMap) (state.Latch, error) {
+	r := metadata.Decoder{Values: cm.Data}
+	l := state.Latch{
+		UID:             cm.UID,
+		ResourceVersion: cm.ResourceVersion,
+		Owner:           metadata.OwnerOf(cm),
+		Prunable:        metadata.IsPrunable(cm),
+		Terminating:     cm.DeletionTimestamp != nil,
+		Generation:      r.Positive(latchGeneration),
+		Token:           r.Text(latchToken),
+		Size:            int(r.Positive(latchSize)),
+		Version:         r.Text(latchVersion),
+		InitialCluster:  r.Text(latchInitialCluster),
+		ClusterID:       r.ID(latchClusterID),
+		Launched:        r.IDs(latchLaunched),
+		Formed:          r.Flag(latchFormed),
+		Since:           r.Time(latchSince),
+		LogSince:        cm.Data[latchLogSince],
+		Saving:          cm.Data[latchSaving] == strconv.FormatBool(true),
+	}
+	if cm.Data[latchSnapshots] != "" {
+		l.Snapshots = r.IDs(latchSnapshots)
+	}
+	if r.Err == nil {
+		r.Err = checkLatch(cm, l)
+	}
+	if r.Err != nil {
+		return state.Latch{}, fmt.Errorf("latch ConfigMap %s/%s: %w", cm.Namespace, cm.Name, r.Err)
+	}
+	return l, nil
+}
+
+func checkLatch(cm *corev1.ConfigMap, l state.Latch) error {
+	cluster := cm.Labels[metadata.LabelCluster]
+	if cm.Name != metadata.LatchName(cluster) {
+		return fmt.Errorf("label %s is %q, which does not match the name; restore it", metadata.LabelCluster, cluster)
+	}
+	entries := strings.Split(l.InitialCluster, ",")
+	if len(entries) != l.Size {
+		return fmt.Errorf("%s has %d members, but %s is %d; restore them",
+			latchInitialCluster, len(entries), latchSize, l.Size)
+	}
+	latchScheme := metadata.SchemeWith(metadata.RecordsTLS(l.InitialCluster))
+	ids := make([]uint64, 0, l.Size)
+	for slot, entry := range entries {
+		name, url, _ := strings.Cut(entry, "=")
+		wantName, wantURL := metadata.MemberName(cluster, slot),
+			metadata.FormatPeerURL(latchScheme, cm.Namespace, cluster, slot)
+		if name != wantName || url != wantURL {
+			return fmt.Errorf("%s has %q instead of %s=%s; restore it. If it was copied from another "+
+				"cluster or namespace, its data can be used only there", latchInitialCluster, entry, wantName, wantURL)
+		}
+		ids = append(ids, state.BootstrapMemberID(url, l.Token))
+	}
+	if id := state.BootstrapClusterID(ids); id != l.ClusterID {
+		return fmt.Errorf("%s is %s, but etcd derives %s from the members and the token; restore them",
+			latchClusterID, metadata.FormatID(l.ClusterID), metadata.FormatID(id))
+	}
+	return nil
+}

@@ -1,0 +1,174 @@
+package records
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"strconv"
+	"strings"
+
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/metadata"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// Data keys of a recovery ConfigMap.
+const (
+	KeyLoss            = "loss"
+	recoveryConfirmed  = "confirmed"
+	recoveryFrom       = "from"
+	KeyTo              = "to"
+	recoveryGeneration = "generation"
+	recoverySize       = "size"
+	recoveryVersion    = "version"
+	recoveryPeerScheme = "peer-scheme"
+)
+
+// AnnotationFinished on a recovery ConfigMap means that the new cluster is serving.
+const AnnotationFinished = "quorate.dev/finished"
+
+// RecoveryName is the name of the ConfigMap that records the recovery from a loss.
+func RecoveryName(cluster, lossID string) string { return cluster + "-recovery-" + lossID }
+
+// LossID identifies a loss by the cluster and the evidence: which data survives, how recent it is, and what is missing.
+func LossID(l state.QuorumLoss) string {
+	evidence := metadata.FormatID(l.ClusterID)
+	for _, s := range l.Survivors {
+		if l.Rebound() {
+			// Restored members may still run and append, so the consent is to the newest log on these volumes.
+			evidence += fmt.Sprintf("\nvolume %x %s", s.MemberID, s.VolumeUID)
+			continue
+		}
+		evidence += fmt.Sprintf("\nsurvivor %x %s %d %d", s.MemberID, s.VolumeUID, s.LastTerm, s.LastIndex)
+	}
+	for _, m := range l.Missing {
+		evidence += fmt.Sprintf("\nmissing %x", m.MemberID)
+	}
+	return metadata.ShortHash(evidence)
+}
+
+// RestoreID identifies a restore by the cluster that it replaces and the backup that it selects.
+func RestoreID(r state.Restore) string {
+	selected, err := json.Marshal(r)
+	if err != nil {
+		panic(err) // it was decoded from JSON
+	}
+	return metadata.ShortHash(metadata.FormatID(r.ClusterID) + "\nrestore " + string(selected))
+}
+
+// storedCause is the stored format of the key "loss". A restore is stored as a loss without survivors or missing
+// members, with the additional field "restore".
+type storedCause struct {
+	state.QuorumLoss
+	Restore *state.Restore `json:"restore,omitempty"`
+}
+
+func causeOf(r state.Recovery) storedCause {
+	if r.Restore == nil {
+		return storedCause{QuorumLoss: r.Loss}
+	}
+	return storedCause{state.QuorumLoss{ID: r.Restore.ID, ClusterID: r.Restore.ClusterID}, r.Restore}
+}
+
+// decode sets either r.Loss or r.Restore, and reports whether the stored ID matches the content.
+func (s storedCause) decode(r *state.Recovery) bool {
+	if s.Restore == nil {
+		r.Loss = s.QuorumLoss
+		return s.ID == LossID(r.Loss)
+	}
+	r.Restore = s.Restore
+	r.Restore.ID, r.Restore.ClusterID = s.ID, s.ClusterID
+	return s.ID == RestoreID(*r.Restore)
+}
+
+// RecoveryRecord returns the immutable ConfigMap that records a recovery or a restore.
+func RecoveryRecord(c *v1alpha1.EtcdCluster, r state.Recovery) (*corev1.ConfigMap, error) {
+	loss, err := json.MarshalIndent(causeOf(r), "", "  ")
+	if err != nil {
+		return nil, fmt.Errorf("encode the evidence: %w", err)
+	}
+	confirmed, err := json.Marshal(r.Confirmed)
+	if err != nil {
+		return nil, fmt.Errorf("encode the confirmation: %w", err)
+	}
+	cm := &corev1.ConfigMap{
+		TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ConfigMap"},
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: c.Namespace, Name: RecoveryName(c.Name, r.ID()),
+			Labels: metadata.ObjectLabels(c.Name, metadata.ComponentRecovery),
+		},
+		Immutable: new(true),
+		Data: map[string]string{
+			KeyLoss:            string(loss),
+			recoveryConfirmed:  string(confirmed),
+			recoveryFrom:       r.From,
+			KeyTo:              r.To,
+			recoveryGeneration: strconv.FormatInt(r.Generation, 10),
+			recoverySize:       strconv.Itoa(r.Size),
+			recoveryVersion:    r.Version,
+		},
+	}
+	if r.PeerScheme != "" {
+		cm.Data[recoveryPeerScheme] = r.PeerScheme
+	}
+	metadata.Inherit(cm, c)
+	metadata.SetOwner(cm, c, metadata.OwnsData(c))
+	return cm, nil
+}
+
+// ParseRecovery decodes the record of a recovery.
+func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error) {
+	r := metadata.Decoder{Values: cm.Data}
+	out := &state.Recovery{
+		UID: cm.UID, ResourceVersion: cm.ResourceVersion, Object: cm.Name,
+		From: r.Text(recoveryFrom), To: r.Text(KeyTo), Generation: r.Positive(recoveryGeneration),
+		Size: int(r.Positive(recoverySize)), Version: r.Text(recoveryVersion), PeerScheme: cm.Data[recoveryPeerScheme],
+		Finished: cm.Annotations[AnnotationFinished] == metadata.True,
+	}
+	var cause storedCause
+	for key, into := range map[string]any{KeyLoss: &cause, recoveryConfirmed: &out.Confirmed} {
+		if err := json.Unmarshal([]byte(cm.Data[key]), into); err != nil {
+			r.Fail(key, "cannot be parsed")
+		}
+	}
+	if r.Err == nil && (!cause.decode(out) || cm.Name != RecoveryName(cluster, out.ID())) {
+		r.Fail(KeyLoss, "does not match the name")
+	}
+	if r.Err != nil {
+		return nil, fmt.Errorf("recovery ConfigMap %s/%s: %w", cm.Namespace, cm.Name, r.Err)
+	}
+	var err error
+	if out.TakeOver, err = ParseTakeOver(cm); err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// RecordFinished records that the new cluster serves.
+func RecordFinished(cm *corev1.ConfigMap) { metadata.SetFlag(cm, AnnotationFinished, true) }
+
+// PeerScheme is the Recovery.PeerScheme of a recovery that begins now.
+func PeerScheme(c *v1alpha1.EtcdCluster) string { return strings.TrimSuffix(metadata.Scheme(c), "://") }
+
+// RecoveredLatch returns the bootstrap record of the cluster that replaces the lost one. If it has data, it counts as
+// formed: its members must never start empty.
+func RecoveredLatch(c *v1alpha1.EtcdCluster, r state.Recovery) state.Latch {
+	tls := cmp.Or(r.PeerScheme, PeerScheme(c))+"://" == metadata.TLSScheme
+	l := NewLatchWith(c, r.Generation, r.To, r.Size, r.Version, tls)
+	if r.Empty() {
+		return l
+	}
+	l.Formed = true
+	for _, in := range LatchMembers(c, l) {
+		l.Launched = append(l.Launched, in.MemberID)
+	}
+	return l
+}
+
+// RecoveredMember is the member whose volume the data is salvaged onto.
+func RecoveredMember(c *v1alpha1.EtcdCluster, r state.Recovery) state.Incarnation {
+	return LatchMembers(c, RecoveredLatch(c, r))[0]
+}

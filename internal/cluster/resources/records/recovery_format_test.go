@@ -1,0 +1,66 @@
+package records_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/api/v1alpha1"
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/resources/spectest"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+// releasedRecord reads a ConfigMap that RecoveryRecord wrote at commit 5fff3e9.
+func releasedRecord(t *testing.T, kind string) *corev1.ConfigMap {
+	t.Helper()
+	text, err := os.ReadFile("testdata/record-of-" + kind + "-5fff3e9.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cm corev1.ConfigMap
+	if err := yaml.UnmarshalStrict(text, &cm); err != nil {
+		t.Fatal(err)
+	}
+	return &cm
+}
+
+func TestRecoveryRecord_ReleasedFormat(t *testing.T) {
+	for _, kind := range []string{"recovery", "restore"} {
+		released := releasedRecord(t, kind)
+		r, err := records.ParseRecovery("demo", released)
+		if err != nil {
+			t.Fatal(err)
+		}
+		written, err := records.RecoveryRecord(spectest.Cluster(), *r)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if diff := cmp.Diff(released.Data, written.Data); diff != "" || written.Name != released.Name {
+			t.Errorf("the %s record %s is written as %s (-released +written):\n%s", kind, released.Name, written.Name, diff)
+		}
+	}
+}
+
+func TestParseRecovery_ReleasedRestoreRecord(t *testing.T) {
+	released := releasedRecord(t, "restore")
+	r, err := records.ParseRecovery("demo", released)
+	if err != nil {
+		t.Fatal(err)
+	}
+	spec := &v1alpha1.RestoreSpec{
+		From: v1alpha1.RestoreSource{ArchiveName: new("demo")}, To: &v1alpha1.RestoreTarget{BackupName: new("before-upgrade")},
+		Replaces: new("cdf818194e3a8c32"),
+	}
+	if !r.RequestedBy(spec) || r.Empty() || !cmp.Equal(r.Loss, state.QuorumLoss{}) {
+		t.Errorf("the record is read as %+v with the restore %+v", r, r.Restore)
+	}
+	released.Data[records.KeyLoss] = strings.Replace(released.Data[records.KeyLoss], "before-upgrade", "other", 1)
+	if _, err := records.ParseRecovery("demo", released); err == nil {
+		t.Error("a record whose target was edited is accepted")
+	}
+}

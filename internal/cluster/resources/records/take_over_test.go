@@ -1,0 +1,57 @@
+package records_test
+
+import (
+	"os"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/yaml"
+
+	"github.com/quorate/quorate/internal/cluster/resources/records"
+	"github.com/quorate/quorate/internal/cluster/resources/spectest"
+	"github.com/quorate/quorate/internal/cluster/state"
+)
+
+func storedTakeOver(t *testing.T) *corev1.ConfigMap {
+	t.Helper()
+	text, err := os.ReadFile("testdata/record-of-take-over.yaml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	var cm corev1.ConfigMap
+	if err := yaml.UnmarshalStrict(text, &cm); err != nil {
+		t.Fatal(err)
+	}
+	return &cm
+}
+
+func TestTakeoverRecord_RoundTrip(t *testing.T) {
+	stored := storedTakeOver(t)
+	r, err := records.ParseRecovery("demo", stored)
+	if err != nil {
+		t.Fatal(err)
+	}
+	written, err := records.RecoveryRecord(spectest.Cluster(), *r)
+	if err != nil {
+		t.Fatal(err)
+	}
+	records.RecordTakeOver(written, r.TakeOver)
+	if diff := cmp.Diff(stored.Data, written.Data) + cmp.Diff(stored.Annotations, written.Annotations); diff != "" {
+		t.Errorf("the record (-stored +written):\n%s", diff)
+	}
+	if r.Kind() != state.KindTakeover || r.Empty() || r.TakeOver.Copy.Revision != 40 {
+		t.Errorf("the record is read as %+v", r)
+	}
+}
+
+// Such a record would look like one whose source has never been fenced.
+func TestTakeoverRecord_DamagedIsRefused(t *testing.T) {
+	for _, damaged := range []string{"", "{}", `{"trial":`} {
+		cm := storedTakeOver(t)
+		cm.Annotations[records.AnnotationTakeOver] = damaged
+		if _, err := records.ParseRecovery("demo", cm); err == nil {
+			t.Errorf("%q is accepted", damaged)
+		}
+	}
+}
