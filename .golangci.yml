@@ -43,6 +43,7 @@ linters:
           list-mode: lax
           files:
             - "**/internal/operator/plan/**"
+            - "**/internal/operator/steps/**"
             - "**/internal/operator/status/**"
             - "**/internal/cluster/quorum/**"
             - "**/internal/cluster/state/**"

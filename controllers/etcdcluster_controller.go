@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/pages"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -141,7 +142,7 @@ type outcome struct {
 	// done is true when the decision's step was executed.
 	done bool
 	// news are the completed ensures that deserve an event.
-	news []plan.Step
+	news []steps.Step
 	// settles is true when the live check rejected something, possibly only for a moment.
 	settles bool
 	// later is the delay before retrying what was not possible yet; zero if there is nothing to retry.
@@ -165,10 +166,10 @@ func (r *EtcdClusterReconciler) act(ctx context.Context, c *state.Cluster, d pla
 		if done && newsworthy(c, s) {
 			o.news = append(o.news, s)
 		}
-		policy, is := s.(plan.ApplyNetworkPolicy)
+		policy, is := s.(steps.ApplyNetworkPolicy)
 		open = open || is && policy.Wanted && !done && !c.Formed()
 	}
-	if _, starts := d.Step.(plan.StartMembers); d.Step != nil && (!starts || !open) {
+	if _, starts := d.Step.(steps.StartMembers); d.Step != nil && (!starts || !open) {
 		o.done = r.do(ctx, c, d.Step, &o)
 	}
 	return o
@@ -184,7 +185,7 @@ func shareOf(ctx context.Context) (context.Context, context.CancelFunc) {
 	return context.WithTimeout(ctx, max(ensureTime, (time.Until(deadline)-stepTime)/2))
 }
 
-func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s plan.Step, o *outcome) bool {
+func (r *EtcdClusterReconciler) do(ctx context.Context, c *state.Cluster, s steps.Step, o *outcome) bool {
 	err := r.Executor.Do(ctx, c, s)
 	after, later := act.Later(err)
 	r.Metrics.step(s, err, later)

@@ -9,8 +9,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/memory"
-	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/status"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Metrics holds the metrics of the clusters and of the operator's steps. A cluster's values are replaced atomically, so
@@ -49,7 +49,7 @@ func (m *Metrics) Collect(out chan<- prometheus.Metric) {
 	}
 }
 
-func (m *Metrics) step(s plan.Step, err error, later bool) {
+func (m *Metrics) step(s steps.Step, err error, later bool) {
 	result := "done"
 	switch {
 	case later:

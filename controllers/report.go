@@ -20,6 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
 	"github.com/quorate/quorate/internal/operator/status"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // reportInTime reports even after the reconcile has timed out, because users need to know what took so long.
@@ -129,34 +130,34 @@ func (r *EtcdClusterReconciler) writeStatus(
 }
 
 // newsworthy reports whether an ensure deserves an event. Issuing the first certificates of a cluster does not.
-func newsworthy(c *state.Cluster, s plan.Step) bool {
+func newsworthy(c *state.Cluster, s steps.Step) bool {
 	if c.Latch == nil {
 		return false
 	}
 	switch s := s.(type) {
-	case plan.ResizeVolumes:
+	case steps.ResizeVolumes:
 		return true
-	case plan.PublishCertificate:
+	case steps.PublishCertificate:
 		return s.Renew
-	case plan.SetAuthority:
+	case steps.SetAuthority:
 		return true
 	default:
 		return false
 	}
 }
 
-func reasonOf(s plan.Step) string {
+func reasonOf(s steps.Step) string {
 	switch s.(type) {
-	case plan.SetAuthority:
+	case steps.SetAuthority:
 		return v1alpha1.ReasonRotatingCA
-	case plan.ResizeVolumes:
+	case steps.ResizeVolumes:
 		return v1alpha1.ReasonVolumeGrowing
 	default:
 		return v1alpha1.ReasonCertificateRenewing
 	}
 }
 
-func newsNote(s plan.Step) string { return state.Truncate(s.String(), status.MaxNote) }
+func newsNote(s steps.Step) string { return state.Truncate(s.String(), status.MaxNote) }
 
 // tellTransition emits an event if a condition changed in a way that deserves one.
 func (r *EtcdClusterReconciler) tellTransition(
@@ -209,11 +210,11 @@ func (r *EtcdClusterReconciler) transitionNote(is metav1.Condition, waits []v1al
 
 // actionOf returns the action of an event: the step's name, plus its object if several such steps can come at once.
 // Kubernetes merges events that differ only in their note (client-go tools/events, getKey).
-func actionOf(s plan.Step) string {
+func actionOf(s steps.Step) string {
 	switch named := s.(type) {
-	case plan.PublishCertificate:
+	case steps.PublishCertificate:
 		return stepName(s) + "/" + string(named.Name)
-	case plan.SetAuthority:
+	case steps.SetAuthority:
 		return stepName(s) + "/" + string(named.Side)
 	default:
 		return stepName(s)
@@ -221,4 +222,4 @@ func actionOf(s plan.Step) string {
 }
 
 // stepName is the name of the step's type.
-func stepName(s plan.Step) string { return reflect.TypeOf(s).Name() }
+func stepName(s steps.Step) string { return reflect.TypeOf(s).Name() }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // outsideChanges returns warnings about damage that the operator has just started to repair. The repair may be over
@@ -17,7 +18,8 @@ import (
 func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time) []v1alpha1.Happening {
 	var list []v1alpha1.Happening
 	for _, s := range o.news {
-		if s, is := s.(plan.SetAuthority); is && (s.Change == plan.RestoreAuthority || s.Change == plan.SupplantAuthority) {
+		if s, is := s.(steps.SetAuthority); is &&
+			(s.Change == steps.RestoreAuthority || s.Change == steps.SupplantAuthority) {
 			list = append(list, happening(now, v1alpha1.ReasonCertificateProblem, "Secret "+
 				certs.AuthorityName(c.Object.Name, s.Side)+" was deleted, damaged or overwritten. The operator is "+
 				"recreating it, which may rotate the CA; find out what changed the Secret"))
@@ -34,19 +36,19 @@ func outsideChanges(c *state.Cluster, d plan.Decision, o outcome, now time.Time)
 }
 
 // removedByOthers names the members that the step cleans up after, although the operator never recorded their removal.
-func removedByOthers(c *state.Cluster, step plan.Step) []string {
+func removedByOthers(c *state.Cluster, step steps.Step) []string {
 	if c.Latch == nil || c.Underway() != nil {
 		return nil
 	}
 	var names []string
 	switch step := step.(type) {
-	case plan.RecordRetired:
+	case steps.RecordRetired:
 		for _, v := range c.Leftovers.Volumes {
 			if slices.Contains(step.Volumes, v.Name) && v.Started && !v.Retiring && v.Generation == c.Latch.Generation {
 				names = append(names, metadata.MemberName(c.Object.Name, v.Slot))
 			}
 		}
-	case plan.DeletePod:
+	case steps.DeletePod:
 		for _, p := range c.Leftovers.Pods {
 			if p.UID == step.UID && p.Volume == "" && p.Started && !p.Retiring && !p.Terminating {
 				names = append(names, p.Name)

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // eventKeys counts events by type, action and reason. The recorder merges an object's events that share these.
@@ -33,17 +33,17 @@ func TestEvents_OfOneReconcileHaveDistinctKeys(t *testing.T) {
 			Type: condition, Status: is, Reason: v1alpha1.ReasonActionFailed,
 		})
 	}
-	var steps []plan.Step
+	var list []steps.Step
 	for _, name := range state.CertificateNames() {
-		steps = append(steps, plan.PublishCertificate{Name: name, Renew: true})
+		list = append(list, steps.PublishCertificate{Name: name, Renew: true})
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
-		steps = append(steps, plan.SetAuthority{Side: side, Change: plan.BeginRotation})
+		list = append(list, steps.SetAuthority{Side: side, Change: steps.BeginRotation})
 	}
-	for _, s := range steps {
+	for _, s := range list {
 		keys.Eventf(c.Object, nil, "Normal", reasonOf(s), actionOf(s), "")
 	}
-	if want := 3 + len(steps); len(keys) != want {
+	if want := 3 + len(list); len(keys) != want {
 		t.Errorf("%d different events, want %d:\n%v", len(keys), want, keys)
 	}
 }

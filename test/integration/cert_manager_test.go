@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/act"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // This API server does not have cert-manager's CRDs.
@@ -24,7 +24,7 @@ func TestRequestCertificates_CertManagerMissing(t *testing.T) {
 	executor := &act.Executor{
 		Client: server.Client, Live: server.Client, Expect: act.NewExpectations(server.Client, server.Client, time.Now),
 	}
-	err := executor.Do(t.Context(), &state.Cluster{Object: cluster, TLS: &state.TLS{}}, plan.RequestCertificates{})
+	err := executor.Do(t.Context(), &state.Cluster{Object: cluster, TLS: &state.TLS{}}, steps.RequestCertificates{})
 	if !errors.Is(err, act.ErrConflict) || !strings.Contains(err.Error(), "cert-manager is not installed: install it, or choose another tls.mode") {
 		t.Errorf("got error %v, want advice to install cert-manager", err)
 	}

@@ -89,7 +89,7 @@ func mutants() []mutant {
 			breaks: "what cannot be undone is done only if the live state still asks for it",
 			focus:  "thinks better",
 			edits: []mutation{{
-				"internal/operator/act/act.go", "if plan.NeedsLiveConfirmation(step) {", "if plan.NeedsLiveConfirmation(step) && !MUTANT {",
+				"internal/operator/act/act.go", "if steps.NeedsLiveConfirmation(step) {", "if steps.NeedsLiveConfirmation(step) && !MUTANT {",
 			}},
 		},
 		{
@@ -150,11 +150,11 @@ func mutants() []mutant {
 			breaks: "no listed member's volume is deleted",
 			focus:  "scales|reconciles several",
 			edits: []mutation{
-				{"internal/operator/plan/way_remove.go", "	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
+				{"internal/operator/plan/way_remove.go", "\tw.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
 					`	if MUTANT && m.Volume != nil && !m.Volume.Terminating {
 		w.propose(membership, DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)
 	}
-	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)`},
+	w.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)`},
 				{"internal/operator/act/members.go", "	for _, v := range candidates {\n\t\tif v.UID == s.UID {",
 					`	for _, m := range c.Members {
 		if MUTANT && m.Volume != nil {

@@ -17,7 +17,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Executor executes steps.
@@ -49,12 +49,12 @@ type Executor struct {
 }
 
 // Do executes one step on the cluster as it was observed. Some errors only mean "not yet"; see Later.
-func (e *Executor) Do(ctx context.Context, c *state.Cluster, step plan.Step) error {
+func (e *Executor) Do(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	step, err := e.recordRemoval(ctx, c, step)
 	if err != nil {
 		return err
 	}
-	if plan.NeedsLiveConfirmation(step) {
+	if steps.NeedsLiveConfirmation(step) {
 		live, err := e.permit(ctx, c, step)
 		if err != nil {
 			return err
@@ -65,51 +65,52 @@ func (e *Executor) Do(ctx context.Context, c *state.Cluster, step plan.Step) err
 }
 
 // execute does a step that is permitted.
-func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step) error {
+func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	w := e.writer(c)
 	switch s := step.(type) {
-	case plan.CreateLatch, plan.RestoreLatch, plan.RestartBootstrap, plan.FormLatch, plan.RecordVersion,
-		plan.SwitchVersion, plan.RecordSnapshots, plan.TrimLaunched:
+	case steps.CreateLatch, steps.RestoreLatch, steps.RestartBootstrap, steps.FormLatch, steps.RecordVersion,
+		steps.SwitchVersion, steps.RecordSnapshots, steps.TrimLaunched:
 		return e.latch(ctx, w, c, step)
-	case plan.Promote:
+	case steps.Promote:
 		if err := changePod(ctx, w, s.Name, s.PodUID, member.SetVoter); err != nil {
 			return err
 		}
 		return e.membership(ctx, c, step)
-	case plan.RemoveMember:
+	case steps.RemoveMember:
 		if err := e.membership(ctx, c, step); err != nil {
 			return err
 		}
 		clearAway(ctx, w, c, s.ID)
 		return nil
-	case plan.AddLearner, plan.UpdatePeerURL, plan.MoveLeader, plan.EnableDowngrade, plan.CancelDowngrade:
+	case steps.AddLearner, steps.UpdatePeerURL, steps.MoveLeader, steps.EnableDowngrade, steps.CancelDowngrade:
 		return e.membership(ctx, c, step)
-	case plan.DisarmAlarm:
+	case steps.DisarmAlarm:
 		return e.disarm(ctx, c, s)
-	case plan.ResizeVolumes:
+	case steps.ResizeVolumes:
 		return e.resizeVolumes(ctx, w, c, s)
-	case plan.Defragment:
+	case steps.Defragment:
 		if err := recordCopy(ctx, w, c.MemberByID(s.ID)); err != nil {
 			return err
 		}
 		return e.maintain(ctx, c, step)
-	case plan.Compact:
+	case steps.Compact:
 		return e.maintain(ctx, c, step)
-	case plan.RequestCertificates:
+	case steps.RequestCertificates:
 		return e.requestCertificates(ctx, w, c)
-	case plan.InspectVolume, plan.DeleteHelper, plan.BeginRecovery, plan.Salvage, plan.RecordSalvaged, plan.SwitchCluster,
-		plan.KeepFormerVolumes, plan.GiveUpRestore, plan.FinishRecovery:
+	case steps.InspectVolume, steps.DeleteHelper, steps.BeginRecovery, steps.Salvage, steps.RecordSalvaged,
+		steps.SwitchCluster,
+		steps.KeepFormerVolumes, steps.GiveUpRestore, steps.FinishRecovery:
 		return e.recovery(ctx, w, c, step)
-	case plan.BeginTakeOver, plan.RecordFence, plan.RecordFinalCopy, plan.RecordLaterWrites, plan.CancelTakeOver,
-		plan.LiftFence:
+	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites, steps.CancelTakeOver,
+		steps.LiftFence:
 		return e.takeOver(ctx, w, c, step)
-	case plan.StartMembers:
+	case steps.StartMembers:
 		return startMembers(ctx, w, c, s)
-	case plan.ApplyPodMetadata, plan.PatchPod, plan.RestartLearner, plan.ResizePod:
+	case steps.ApplyPodMetadata, steps.PatchPod, steps.RestartLearner, steps.ResizePod:
 		return changeInPlace(ctx, w, c, step)
-	case plan.DeletePod:
+	case steps.DeletePod:
 		return deletePod(ctx, w, c, s)
-	case plan.DeleteVolume:
+	case steps.DeleteVolume:
 		return deleteVolume(ctx, w, c, s)
 	default:
 		return keepObjects(ctx, w, c, step)
@@ -117,25 +118,25 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step plan.Step
 }
 
 // keepObjects does the steps that keep Kubernetes objects as desired, and those that only record something.
-func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	switch s := step.(type) {
-	case plan.ApplyServices:
+	case steps.ApplyServices:
 		return applyServices(ctx, w, s)
-	case plan.ApplyDisruptionBudget:
+	case steps.ApplyDisruptionBudget:
 		return applyDisruptionBudget(ctx, w, c, s)
-	case plan.ApplyNetworkPolicy:
+	case steps.ApplyNetworkPolicy:
 		return applyNetworkPolicy(ctx, w, s)
-	case plan.ApplyMetadata:
+	case steps.ApplyMetadata:
 		return applyMetadata(ctx, w)
-	case plan.ApplyOwners:
+	case steps.ApplyOwners:
 		return applyOwners(ctx, w, c, s)
-	case plan.SetAuthority:
+	case steps.SetAuthority:
 		return setAuthority(ctx, w, c, s)
-	case plan.PublishCertificate:
+	case steps.PublishCertificate:
 		return publishCertificate(ctx, w, c, s)
-	case plan.PublishTrust:
+	case steps.PublishTrust:
 		return publishTrust(ctx, w, c, s)
-	case plan.PruneTrust:
+	case steps.PruneTrust:
 		return pruneTrust(ctx, w, c, s)
 	default:
 		return record(ctx, w, step)
@@ -144,7 +145,7 @@ func keepObjects(ctx context.Context, w *writer, c *state.Cluster, step plan.Ste
 
 // permit has Kubernetes try, without a write, the Pod that the step will need. Then it confirms the step on the live
 // state and returns that. The confirmation comes last, right before the step.
-func (e *Executor) permit(ctx context.Context, c *state.Cluster, step plan.Step) (*state.Cluster, error) {
+func (e *Executor) permit(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
 	tried := successor(c, step)
 	if err := e.try(ctx, tried, step); err != nil {
 		return nil, err
@@ -163,7 +164,7 @@ func (e *Executor) permit(ctx context.Context, c *state.Cluster, step plan.Step)
 }
 
 // confirm observes live, plans again, and returns the live observation if the very same step results.
-func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step plan.Step) (*state.Cluster, error) {
+func (e *Executor) confirm(ctx context.Context, c *state.Cluster, step steps.Step) (*state.Cluster, error) {
 	key := client.ObjectKeyFromObject(c.Object)
 	reader := e.Anticipation.reader(ctx, key.String(), e.Live)
 	defer func() { e.Anticipation.learn(key.String(), reader) }()

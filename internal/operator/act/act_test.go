@@ -17,30 +17,30 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
 // everyStep has a value of each type of step.
-func everyStep() []plan.Step {
-	return []plan.Step{
-		plan.AddLearner{}, plan.Adopt{}, plan.ApplyDisruptionBudget{}, plan.ApplyMetadata{}, plan.ApplyNetworkPolicy{},
-		plan.ApplyOwners{},
-		plan.ApplyPodMetadata{}, plan.ApplyServices{}, plan.BeginRecovery{}, plan.BeginTakeOver{},
-		plan.CancelDowngrade{}, plan.CancelTakeOver{}, plan.Compact{},
-		plan.CreateLatch{}, plan.Defragment{}, plan.DeleteHelper{}, plan.DeletePod{}, plan.DeleteVolume{},
-		plan.DisarmAlarm{}, plan.EnableDowngrade{}, plan.FinishRecovery{}, plan.FormLatch{}, plan.GiveUpRestore{},
-		plan.InspectVolume{},
-		plan.KeepFormerVolumes{}, plan.LiftFence{},
-		plan.MarkVoter{}, plan.MoveLeader{}, plan.PatchPod{}, plan.Promote{}, plan.PruneTrust{},
-		plan.PublishCertificate{}, plan.PublishTrust{}, plan.RecordCopies{}, plan.RecordFence{}, plan.RecordFinalCopy{}, plan.RecordLaterWrites{},
-		plan.RecordPeerURL{},
-		plan.RecordPlacement{}, plan.RecordRetired{}, plan.RecordSalvaged{},
-		plan.RecordSizeInSpec{}, plan.RecordSnapshots{}, plan.RecordSurge{}, plan.RecordVersion{}, plan.RecordVolumeVersion{},
-		plan.RefreshCertificates{}, plan.RemoveMember{}, plan.RequestCertificates{}, plan.ResizePod{}, plan.ResizeVolumes{},
-		plan.RestartBootstrap{}, plan.RestartLearner{}, plan.RestoreLatch{}, plan.Resume{}, plan.Retire{}, plan.Salvage{}, plan.Seal{},
-		plan.SetAuthority{Change: plan.BeginRotation}, plan.StartMembers{}, plan.SwitchCluster{}, plan.SwitchVersion{},
-		plan.TrimLaunched{}, plan.UpdatePeerURL{}, plan.UpdateStart{},
+func everyStep() []steps.Step {
+	return []steps.Step{
+		steps.AddLearner{}, steps.Adopt{}, steps.ApplyDisruptionBudget{}, steps.ApplyMetadata{}, steps.ApplyNetworkPolicy{},
+		steps.ApplyOwners{},
+		steps.ApplyPodMetadata{}, steps.ApplyServices{}, steps.BeginRecovery{}, steps.BeginTakeOver{},
+		steps.CancelDowngrade{}, steps.CancelTakeOver{}, steps.Compact{},
+		steps.CreateLatch{}, steps.Defragment{}, steps.DeleteHelper{}, steps.DeletePod{}, steps.DeleteVolume{},
+		steps.DisarmAlarm{}, steps.EnableDowngrade{}, steps.FinishRecovery{}, steps.FormLatch{}, steps.GiveUpRestore{},
+		steps.InspectVolume{},
+		steps.KeepFormerVolumes{}, steps.LiftFence{},
+		steps.MarkVoter{}, steps.MoveLeader{}, steps.PatchPod{}, steps.Promote{}, steps.PruneTrust{},
+		steps.PublishCertificate{}, steps.PublishTrust{}, steps.RecordCopies{}, steps.RecordFence{}, steps.RecordFinalCopy{}, steps.RecordLaterWrites{},
+		steps.RecordPeerURL{},
+		steps.RecordPlacement{}, steps.RecordRetired{}, steps.RecordSalvaged{},
+		steps.RecordSizeInSpec{}, steps.RecordSnapshots{}, steps.RecordSurge{}, steps.RecordVersion{}, steps.RecordVolumeVersion{},
+		steps.RefreshCertificates{}, steps.RemoveMember{}, steps.RequestCertificates{}, steps.ResizePod{}, steps.ResizeVolumes{},
+		steps.RestartBootstrap{}, steps.RestartLearner{}, steps.RestoreLatch{}, steps.Resume{}, steps.Retire{}, steps.Salvage{}, steps.Seal{},
+		steps.SetAuthority{Change: steps.BeginRotation}, steps.StartMembers{}, steps.SwitchCluster{}, steps.SwitchVersion{},
+		steps.TrimLaunched{}, steps.UpdatePeerURL{}, steps.UpdateStart{},
 	}
 }
 
@@ -107,9 +107,9 @@ func TestEveryStepHasAnExecutor(t *testing.T) {
 
 // Otherwise a step missing from a switch would count as done, and be planned again in an endless loop.
 func TestExecute_UnknownStepFails(t *testing.T) {
-	type forgotten struct{ plan.Step }
+	type forgotten struct{ steps.Step }
 	e, b := idle(t)
-	ctx, c, w, step := t.Context(), b.Build(), &writer{}, forgotten{plan.FormLatch{}}
+	ctx, c, w, step := t.Context(), b.Build(), &writer{}, forgotten{steps.FormLatch{}}
 	for where, err := range map[string]error{
 		"all": e.execute(ctx, c, step), "the latch": e.latch(ctx, w, c, step), "membership": e.membership(ctx, c, step),
 		"recovery": e.recovery(ctx, w, c, step), "changes of Pods": changeInPlace(ctx, w, c, step),

@@ -6,11 +6,11 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // disarm clears an alarm.
-func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s plan.DisarmAlarm) error {
+func (e *Executor) disarm(ctx context.Context, c *state.Cluster, s steps.DisarmAlarm) error {
 	asked, err := e.asked(c, s)
 	if err != nil {
 		return err

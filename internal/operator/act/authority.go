@@ -16,19 +16,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // setAuthority changes the Secret with a side's certificate authorities, which it reads live. When two operators change
 // it, one wins and the other observes again.
-func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAuthority) error {
+func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority) error {
 	name := certs.AuthorityName(w.cluster.Name, s.Side)
 	seen, err := w.ownSecret(ctx, name)
 	if err != nil {
 		return err
 	}
-	made := slices.Contains([]plan.AuthorityChange{plan.CreateAuthority, plan.RestoreAuthority, plan.SupplantAuthority,
-		plan.ReplaceAuthority}, s.Change)
+	made := slices.Contains([]steps.AuthorityChange{steps.CreateAuthority, steps.RestoreAuthority, steps.SupplantAuthority,
+		steps.ReplaceAuthority}, s.Change)
 	if made && seen != nil && bundleOf(seen) != c.TLS.Authority(s.Side).Bundle {
 		// Invariant: a readable CA is never replaced unseen. Another operator has made this one since the observation, and a
 		// second one would cut the members off from one another.
@@ -36,11 +36,11 @@ func setAuthority(ctx context.Context, w *writer, c *state.Cluster, s plan.SetAu
 	}
 	var now certs.Authority
 	switch s.Change {
-	case plan.CreateAuthority:
+	case steps.CreateAuthority:
 		now, err = created(ctx, w, c, s.Side)
-	case plan.ReplaceAuthority:
+	case steps.ReplaceAuthority:
 		now, err = replaced(ctx, w, c, s.Side)
-	case plan.RestoreAuthority, plan.SupplantAuthority:
+	case steps.RestoreAuthority, steps.SupplantAuthority:
 		now, err = restored(ctx, w, c, s.Side)
 	default:
 		now, err = rotated(ctx, w, c, s, seen)
@@ -168,7 +168,7 @@ func readSource(ctx context.Context, w *writer, name state.CertificateName) (pki
 
 // rotated is the next step of a rotation, from the authority as it is recorded now.
 func rotated(
-	ctx context.Context, w *writer, c *state.Cluster, s plan.SetAuthority, seen *corev1.Secret,
+	ctx context.Context, w *writer, c *state.Cluster, s steps.SetAuthority, seen *corev1.Secret,
 ) (certs.Authority, error) {
 	if seen == nil {
 		return certs.Authority{}, fmt.Errorf("the %s CA no longer exists: %w", s.Side, errChanged)
@@ -181,18 +181,18 @@ func rotated(
 		return now, fmt.Errorf("the %s CA: %w", s.Side, errChanged)
 	}
 	switch s.Change {
-	case plan.BeginRotation:
+	case steps.BeginRotation:
 		now.Next, err = newAuthority(ctx, w, c, s.Side)
 		now.Rotation = certs.CARotation(w.cluster)
 		return now, err
-	case plan.SwitchAuthority:
+	case steps.SwitchAuthority:
 		former, err := pki.ParseBundle(now.Signer.Cert)
 		if err != nil || len(now.Next.Cert) == 0 {
 			return now, fmt.Errorf("the %s CA: %w", s.Side, errors.Join(err, errChanged))
 		}
 		now.Previous = now.Previous.With(former)
 		now.Signer, now.Next = now.Next, pki.Pair{}
-	case plan.FinishRotation:
+	case steps.FinishRotation:
 		now.Previous = pki.Bundle{}
 	default:
 		return now, fmt.Errorf("%w (%q)", noExecutor(s), s.Change)

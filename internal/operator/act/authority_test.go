@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -27,8 +27,8 @@ func unpublished() func(client.Object) client.Object {
 	return kubetest.Without("demo-peer-tls", "demo-server-tls", "demo-client-tls", "demo-operator-tls")
 }
 
-func change(side state.Side, what plan.AuthorityChange) plan.SetAuthority {
-	return plan.SetAuthority{Side: side, Change: what, Why: "the test wants it"}
+func change(side state.Side, what steps.AuthorityChange) steps.SetAuthority {
+	return steps.SetAuthority{Side: side, Change: what, Why: "the test wants it"}
 }
 
 func TestCreateCA_Managed(t *testing.T) {
@@ -38,7 +38,7 @@ func TestCreateCA_Managed(t *testing.T) {
 		}), now)
 		name := certs.AuthorityName("demo", side)
 		w := newWorld(t, kept, kubetest.Without(peerCA, "demo-client-ca"), unpublished())
-		if err := w.do(w.observe(), change(side, plan.CreateAuthority)); err != nil {
+		if err := w.do(w.observe(), change(side, steps.CreateAuthority)); err != nil {
 			t.Fatal(err)
 		}
 		requireWrites(t, w.api, "create Secret "+name)
@@ -62,7 +62,7 @@ func TestCreateCA_ExternalHasNoKey(t *testing.T) {
 		for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 			kept := kubetest.NewTLS(t, kubetest.Cluster(mode), now)
 			w := newWorld(t, kept, kubetest.Without(certs.AuthorityName("demo", side)), unpublished())
-			if err := w.do(w.observe(), change(side, plan.CreateAuthority)); err != nil {
+			if err := w.do(w.observe(), change(side, steps.CreateAuthority)); err != nil {
 				t.Fatal(err)
 			}
 			a := w.authority(side)
@@ -73,7 +73,7 @@ func TestCreateCA_ExternalHasNoKey(t *testing.T) {
 	}
 	kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 	w := newWorld(t, kept, kubetest.Without(peerCA), kubetest.Changing("my-peer", garbage("ca.crt")), unpublished())
-	err := w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority))
+	err := w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority))
 	w.unchanged(err, failed)
 	if !strings.Contains(err.Error(), "Secret my-peer") || !strings.Contains(err.Error(), "ca.crt") {
 		t.Errorf("the error does not name Secret and key: %v", err)
@@ -94,7 +94,7 @@ func TestSetCA_KeepsExistingSecret(t *testing.T) {
 		"about to be deleted": {beingDeleted, waits},
 		"intact, created by another operator since the observation": {func(*corev1.Secret) {}, observeAgain},
 	} {
-		for _, what := range []plan.AuthorityChange{plan.CreateAuthority, plan.RestoreAuthority} {
+		for _, what := range []steps.AuthorityChange{steps.CreateAuthority, steps.RestoreAuthority} {
 			t.Run(name+", "+string(what), func(t *testing.T) {
 				kept := managed(t)
 				empty := newWorld(t, kept, kubetest.Without(peerCA)).create(podOf(kept.Cluster, 0, kept.Trust().Name))
@@ -113,7 +113,7 @@ func TestSetCA_KeepsExistingSecret(t *testing.T) {
 func TestCreateCA_ReplacesDamagedCAWithoutMembers(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Changing(peerCA, garbage("tls.crt")), unpublished())
-	if err := w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority)); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "update Secret "+peerCA)
@@ -126,14 +126,14 @@ func TestCreateCA_ReplacesDamagedCAWithoutMembers(t *testing.T) {
 func TestCreateCA_RefusedWhileCertificatesExist(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept, kubetest.Without(peerCA))
-	w.unchanged(w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority)), observeAgain)
-	w.unchanged(w.do(w.observe(), change(state.ClientSide, plan.CreateAuthority)), observeAgain)
+	w.unchanged(w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority)), observeAgain)
+	w.unchanged(w.do(w.observe(), change(state.ClientSide, steps.CreateAuthority)), observeAgain)
 }
 
 // For example, a Secret of a deleted EtcdCluster of the same name that awaits garbage collection.
 func TestCreateCA_IgnoresForeignCertificate(t *testing.T) {
 	w := newWorld(t, managed(t), kubetest.Without(peerCA), kubetest.Changing("demo-peer-tls", somebodyElses))
-	if err := w.do(w.observe(), change(state.PeerSide, plan.CreateAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.CreateAuthority)); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "create Secret "+peerCA)
@@ -146,6 +146,6 @@ func TestCreateCA_RaceBetweenOperators(t *testing.T) {
 	w.meanwhile(func(ctx context.Context, behind client.WithWatch) error {
 		return behind.Create(ctx, kept.Authority(state.PeerSide))
 	})
-	w.unchanged(w.do(c, change(state.PeerSide, plan.CreateAuthority)), observeAgain)
+	w.unchanged(w.do(c, change(state.PeerSide, steps.CreateAuthority)), observeAgain)
 	requireBundle(t, "what is trusted", trustedIn(t, w.authority(state.PeerSide)), kept.CAs[state.PeerSide])
 }

@@ -21,7 +21,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -58,7 +58,7 @@ func setField(t *testing.T, value any, path ...string) func(*unstructured.Unstru
 func asked(t *testing.T) *world {
 	t.Helper()
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now))
-	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "create Certificate demo-peer", "create Certificate demo-server",
@@ -80,7 +80,7 @@ func TestRequestCertificates_Idempotent(t *testing.T) {
 			t.Errorf("%s (-want +got):\n%s", got.GetName(), diff)
 		}
 	}
-	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api)
@@ -118,7 +118,7 @@ func TestRequestCertificates_RepairsDrift(t *testing.T) {
 			w := asked(t)
 			want := w.request(server).Object["spec"]
 			w.updateRequest(server, tc.changed(t))
-			if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+			if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 				t.Fatal(err)
 			}
 			if !tc.mended {
@@ -136,7 +136,7 @@ func TestRequestCertificates_RepairsDrift(t *testing.T) {
 func TestRequestCertificates_ClientHasNoDNSNames(t *testing.T) {
 	w := asked(t)
 	w.updateRequest("demo-client", setField(t, []any{"demo-0.shop.svc"}, "spec", "dnsNames"))
-	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "patch Certificate demo-client")
@@ -149,7 +149,7 @@ func TestRequestCertificates_FollowsSpec(t *testing.T) {
 	w := asked(t)
 	w.kept.Cluster.Spec.TLS.ExtraSANs = []string{"etcd.example.com"}
 	w.kept.Cluster.Spec.TLS.CertManager.PeerIssuer.Name = "others"
-	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "patch Certificate demo-peer", "patch Certificate demo-server")
@@ -171,7 +171,7 @@ func TestRequestCertificates_KeepsForeignCertificate(t *testing.T) {
 			w := asked(t)
 			w.updateRequest("demo-peer", theirs)
 			w.updateRequest("demo-peer", setField(t, "theirs", "spec", "commonName"))
-			err := w.do(w.observe(), plan.RequestCertificates{})
+			err := w.do(w.observe(), steps.RequestCertificates{})
 			w.unchanged(err, conflict)
 			if err != nil && !strings.Contains(err.Error(), "Certificate demo-peer belongs to something else: delete or rename it") {
 				t.Errorf("the error does not name the Certificate: %v", err)
@@ -183,7 +183,7 @@ func TestRequestCertificates_KeepsForeignCertificate(t *testing.T) {
 func TestRequestCertificates_AdoptsOrphan(t *testing.T) {
 	w := asked(t)
 	w.updateRequest("demo-peer", func(u *unstructured.Unstructured) { u.SetOwnerReferences(nil) })
-	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	if got := w.request("demo-peer"); !metav1.IsControlledBy(got, w.kept.Cluster) {
@@ -203,7 +203,7 @@ func TestRequestCertificates_ConcurrentChangeWins(t *testing.T) {
 		u.SetAnnotations(map[string]string{"touched": "yes"})
 		return behind.Update(ctx, u)
 	})
-	w.unchanged(w.do(w.observe(), plan.RequestCertificates{}), observeAgain)
+	w.unchanged(w.do(w.observe(), steps.RequestCertificates{}), observeAgain)
 }
 
 // withoutCertManager is an API server that does not know the kinds of cert-manager.
@@ -221,7 +221,7 @@ func TestRequestCertificates_CertManagerMissing(t *testing.T) {
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now))
 	c, e := w.observe(), w.operator
 	e.Live = withoutCertManager{w.api}
-	err := e.Do(t.Context(), c, plan.RequestCertificates{})
+	err := e.Do(t.Context(), c, steps.RequestCertificates{})
 	w.unchanged(err, conflict)
 	if err != nil && !strings.Contains(err.Error(), "cert-manager is not installed: install it, or choose another tls.mode") {
 		t.Errorf("the error does not say what to do: %v", err)
@@ -238,7 +238,7 @@ func TestRequestCertificates_CertManagerUninstalled(t *testing.T) {
 		return apierrors.NewGenericServerResponse(http.StatusNotFound, verb,
 			schema.GroupResource{Group: "cert-manager.io", Resource: "certificates"}, obj.GetName(), "404 page not found", 0, true)
 	}
-	conflict.check(t, w.do(w.observe(), plan.RequestCertificates{}))
+	conflict.check(t, w.do(w.observe(), steps.RequestCertificates{}))
 }
 
 // cert-manager does not delete what it has issued, private keys included.
@@ -249,7 +249,7 @@ func TestRequestCertificates_CertificateOwnsIssuedSecret(t *testing.T) {
 	}
 	w := newWorld(t, kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSCertManager), now), kubetest.Changing("demo-peer-issued", issued))
 	for range 3 { // the first round creates the Certificates, and the last has nothing to do
-		if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+		if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -273,12 +273,12 @@ func TestRequestCertificates_ThrottlesReads(t *testing.T) {
 	mends := func() bool {
 		w.updateRequest("demo-server", setField(t, "theirs", "spec", "issuerRef", "name"))
 		w.api.Writes = nil
-		if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+		if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 			t.Fatal(err)
 		}
 		return len(w.api.Writes) > 0
 	}
-	if err := w.do(w.observe(), plan.RequestCertificates{}); err != nil {
+	if err := w.do(w.observe(), steps.RequestCertificates{}); err != nil {
 		t.Fatal(err)
 	}
 	clock = clock.Add(requestsHold - time.Second)

@@ -19,6 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -76,7 +77,7 @@ func (w *world) keepCertificates() *state.Cluster {
 	d := plan.Next(c)
 	for _, s := range d.Ensures {
 		switch s.(type) {
-		case plan.RequestCertificates, plan.SetAuthority, plan.PublishTrust, plan.PruneTrust, plan.PublishCertificate:
+		case steps.RequestCertificates, steps.SetAuthority, steps.PublishTrust, steps.PruneTrust, steps.PublishCertificate:
 			if err := w.do(c, s); err != nil {
 				w.t.Fatalf("%s: %v", s, err)
 			}

@@ -16,12 +16,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // publishCertificate writes the Secret of a certificate, with the CAs that its side trusts now. A renewal also brings a
 // new certificate, from the CA that signs now or from the source.
-func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s plan.PublishCertificate) error {
+func publishCertificate(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishCertificate) error {
 	authority, bundle, err := readAuthority(ctx, w, s.Name.Side())
 	if err != nil {
 		return err
@@ -108,7 +108,7 @@ func renewed(
 }
 
 // publishTrust creates the ConfigMap with what members trust. It is named for its content and never changes.
-func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.PublishTrust) error {
+func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PublishTrust) error {
 	_, peer, err := readAuthority(ctx, w, state.PeerSide)
 	if err != nil {
 		return err
@@ -146,7 +146,7 @@ func publishTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.Publi
 
 // pruneTrust deletes ConfigMaps that no Pod mounts. The Pods are read live, because the cache may not show a new one
 // yet.
-func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s plan.PruneTrust) error {
+func pruneTrust(ctx context.Context, w *writer, c *state.Cluster, s steps.PruneTrust) error {
 	var pods corev1.PodList
 	if err := w.live.List(ctx, &pods, client.InNamespace(w.cluster.Namespace),
 		client.MatchingLabels{metadata.LabelCluster: w.cluster.Name}); err != nil {

@@ -16,7 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -69,16 +69,16 @@ func TestPublishCertificate_Refused(t *testing.T) {
 	}
 	for name, tc := range map[string]struct {
 		since   func(*world) error
-		steps   []plan.PublishCertificate
+		steps   []steps.PublishCertificate
 		failure failure
 		tells   string
 	}{
 		"its Secret belongs to another controller": {
-			secretExists(somebodyElses), []plan.PublishCertificate{renewal, republication}, conflict,
+			secretExists(somebodyElses), []steps.PublishCertificate{renewal, republication}, conflict,
 			"Secret demo-server-tls belongs to something else: delete or rename it",
 		},
 		"its Secret is unrelated to the operator": {
-			secretExists(unlabelled), []plan.PublishCertificate{renewal, republication}, conflict,
+			secretExists(unlabelled), []steps.PublishCertificate{renewal, republication}, conflict,
 			"Secret demo-server-tls belongs to something else",
 		},
 		"its Secret is being deleted": {
@@ -86,16 +86,16 @@ func TestPublishCertificate_Refused(t *testing.T) {
 				s := w.secret(serverTLS)
 				s.Finalizers = []string{"example.com/hold"}
 				return errors.Join(w.api.Update(w.t.Context(), s), w.api.Delete(w.t.Context(), s))
-			}, []plan.PublishCertificate{renewal, republication}, waits,
+			}, []steps.PublishCertificate{renewal, republication}, waits,
 			"Secret demo-server-tls is being deleted and will be recreated",
 		},
 		"its Secret is gone, and only the CAs were to be changed": {
 			func(w *world) error { return w.api.Delete(w.t.Context(), w.secret(serverTLS)) },
-			[]plan.PublishCertificate{republication}, observeAgain, "the server certificate no longer exists",
+			[]steps.PublishCertificate{republication}, observeAgain, "the server certificate no longer exists",
 		},
 		"the CA is gone": {
 			func(w *world) error { return w.api.Delete(w.t.Context(), w.secret("demo-client-ca")) },
-			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA no longer exists",
+			[]steps.PublishCertificate{renewal, republication}, observeAgain, "the client CA no longer exists",
 		},
 		"the CA is damaged": {
 			func(w *world) error {
@@ -103,18 +103,18 @@ func TestPublishCertificate_Refused(t *testing.T) {
 				garbage("tls.key")(s)
 				return w.api.Update(w.t.Context(), s)
 			},
-			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA: key tls.crt: private key",
+			[]steps.PublishCertificate{renewal, republication}, observeAgain, "the client CA: key tls.crt: private key",
 		},
 		"a rotation began meanwhile": {
 			authority(func(w *world, a *certs.Authority) { a.Next = pkitest.CA(w.t, "next", now) }),
-			[]plan.PublishCertificate{renewal, republication}, observeAgain, "the client CA",
+			[]steps.PublishCertificate{renewal, republication}, observeAgain, "the client CA",
 		},
 		"the CA key was lost meanwhile, and the last certificate is not cached": {
 			authority(func(w *world, a *certs.Authority) {
 				a.Signer.Key = nil
 				w.operator.Observer.Forget("shop/demo")
 			}),
-			[]plan.PublishCertificate{renewal}, failed, "issue the server certificate: CA: private key",
+			[]steps.PublishCertificate{renewal}, failed, "issue the server certificate: CA: private key",
 		},
 		"the CA has expired": {
 			authority(func(w *world, a *certs.Authority) {
@@ -123,7 +123,7 @@ func TestPublishCertificate_Refused(t *testing.T) {
 					w.t.Fatal(err)
 				}
 				a.Signer = expired
-			}), []plan.PublishCertificate{renewal}, observeAgain, "the client CA",
+			}), []steps.PublishCertificate{renewal}, observeAgain, "the client CA",
 		},
 	} {
 		for _, step := range tc.steps {
@@ -145,7 +145,7 @@ func TestPublishCertificate_Refused(t *testing.T) {
 }
 
 func TestPublishCertificate_ConcurrentChangeWins(t *testing.T) {
-	for _, step := range []plan.PublishCertificate{renewal, republication} {
+	for _, step := range []steps.PublishCertificate{renewal, republication} {
 		kept := managed(t)
 		w := newWorld(t, kept)
 		c := w.observe()

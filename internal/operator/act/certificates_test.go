@@ -16,15 +16,15 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
 const serverTLS = "demo-server-tls"
 
 var (
-	renewal       = plan.PublishCertificate{Name: state.ServerCertificate, Renew: true, Why: "the test wants it"}
-	republication = plan.PublishCertificate{Name: state.ServerCertificate, Why: "the test wants it"}
+	renewal       = steps.PublishCertificate{Name: state.ServerCertificate, Renew: true, Why: "the test wants it"}
+	republication = steps.PublishCertificate{Name: state.ServerCertificate, Why: "the test wants it"}
 )
 
 // publishedIn returns the contents of a Secret, which must be intact.
@@ -50,7 +50,7 @@ func TestPublishCertificate_Issues(t *testing.T) {
 				kept := managed(t)
 				w := newWorld(t, kept, change)
 				c := w.observe()
-				if err := w.do(c, plan.PublishCertificate{Name: name, Renew: true}); err != nil {
+				if err := w.do(c, steps.PublishCertificate{Name: name, Renew: true}); err != nil {
 					t.Fatal(err)
 				}
 				pair, bundle := w.publishedIn(secret)
@@ -143,7 +143,7 @@ func TestPublishCertificate_PublishedSince(t *testing.T) {
 	for name, tc := range map[string]struct {
 		rotating func(signer pki.Pair) certs.Authority
 		change   func(*corev1.Secret)
-		step     plan.PublishCertificate
+		step     steps.PublishCertificate
 		want     time.Time
 	}{
 		"a renewal":        {change: recorded, step: renewal, want: hourAgo},
@@ -250,7 +250,7 @@ func TestExpectations_WaitForWrittenSecret(t *testing.T) {
 	e := w.operator
 	stale := kubetest.New(t) // the cache before the write
 	e.Expect = NewExpectations(stale, w.api, func() time.Time { return now })
-	if err := e.Do(t.Context(), w.observe(), change(state.PeerSide, plan.CreateAuthority)); err != nil {
+	if err := e.Do(t.Context(), w.observe(), change(state.PeerSide, steps.CreateAuthority)); err != nil {
 		t.Fatal(err)
 	}
 	unsettled, err := e.Expect.Unsettled(t.Context(), client.ObjectKeyFromObject(w.kept.Cluster))

@@ -15,19 +15,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // changeInPlace changes a running Pod.
-func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	switch s := step.(type) {
-	case plan.ApplyPodMetadata:
+	case steps.ApplyPodMetadata:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.ChangeMetadata(p, w.cluster) })
-	case plan.PatchPod:
+	case steps.PatchPod:
 		return patchPod(ctx, w, c, s)
-	case plan.RestartLearner:
+	case steps.RestartLearner:
 		return restartLearner(ctx, w, s)
-	case plan.ResizePod:
+	case steps.ResizePod:
 		return resizePod(ctx, w, c, s)
 	default:
 		return noExecutor(step)
@@ -36,7 +36,7 @@ func changeInPlace(ctx context.Context, w *writer, c *state.Cluster, step plan.S
 
 // patchPod changes the image of exactly the Pod that was observed live, in the state in which it was observed. The new
 // version is recorded on the volume first, so a Pod that is created in between runs it as well.
-func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod) error {
+func patchPod(ctx context.Context, w *writer, c *state.Cluster, s steps.PatchPod) error {
 	if s.Image != member.Image(c, s.Version) {
 		return fmt.Errorf("the image: %w", errChanged)
 	}
@@ -59,7 +59,7 @@ func patchPod(ctx context.Context, w *writer, c *state.Cluster, s plan.PatchPod)
 // restartLearner only saves time, so it is no failure if admission denies or undoes the change in a dry run. The Pod
 // records that, and the learner waits. Invariant: a promotion labels the Pod as a voter's first, and the change is
 // conditional on the Pod that was read here.
-func restartLearner(ctx context.Context, w *writer, s plan.RestartLearner) error {
+func restartLearner(ctx context.Context, w *writer, s steps.RestartLearner) error {
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
@@ -101,7 +101,7 @@ func changeImage(ctx context.Context, w *writer, pod *corev1.Pod, change func(*c
 // resizePod changes cpu and memory, and then records that. After a crash in between, the same change is sent again and
 // does nothing. A refusal of Kubernetes is recorded too, so that the Pod is created again instead, unless Kubernetes
 // would refuse the new Pod as well.
-func resizePod(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizePod) error {
+func resizePod(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizePod) error {
 	pod, err := livePod(ctx, w, s.Member, s.PodUID)
 	if err != nil {
 		return err
@@ -152,7 +152,7 @@ func refusedForGood(err error) bool {
 
 // lacksRoom reports whether the member needs more CPU or memory than any known node has. Before Kubernetes 1.33, which
 // has no resize subresource, nothing else would notice that until the new Pod is unschedulable.
-func lacksRoom(c *state.Cluster, s plan.ResizePod) bool {
+func lacksRoom(c *state.Cluster, s steps.ResizePod) bool {
 	return c.Nodes != nil && slices.ContainsFunc(c.Members, func(m state.Member) bool {
 		p := m.Pod
 		return p != nil && p.UID == s.PodUID && !p.Resize.Room && member.Edited(c.Object, p.Version, p.Applied).More

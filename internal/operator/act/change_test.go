@@ -19,7 +19,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // memberWorld holds the Pod and the volume of demo-0, and the latch that it was bootstrapped from.
@@ -55,7 +55,7 @@ func (w *world) recordedVersion(c *state.Cluster) string {
 func (w *world) patch(c *state.Cluster, version string) error {
 	e := w.operator
 	return patchPod(w.t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
-		plan.PatchPod{
+		steps.PatchPod{
 			Member: "demo-0", PodUID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: version,
 			Image: member.Image(c, version),
 		})
@@ -98,7 +98,7 @@ func TestPatchPod_ImageNoLongerInSpec(t *testing.T) {
 	c.Object.Spec.Image = &v1alpha1.ImageSpec{Repository: new("other")}
 	e := w.operator
 	w.unchanged(patchPod(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
-		plan.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: "former:v3.7.3"}), observeAgain)
+		steps.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: "former:v3.7.3"}), observeAgain)
 }
 
 // The Pod is later recreated with the version that is recorded on the volume.
@@ -107,7 +107,7 @@ func TestDeletePod_RecordsNewVersion(t *testing.T) {
 	c := w.observe()
 	e := w.operator
 	err := deletePod(t.Context(), &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}, c,
-		plan.DeletePod{Name: "demo-0", UID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: "3.7.3"})
+		steps.DeletePod{Name: "demo-0", UID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: "3.7.3"})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -118,13 +118,13 @@ func TestDeletePod_RecordsNewVersion(t *testing.T) {
 }
 
 // resizing returns a cluster that requests more CPU, and the step that resizes demo-0.
-func resizing(c *state.Cluster) (*state.Cluster, plan.Step) {
+func resizing(c *state.Cluster) (*state.Cluster, steps.Step) {
 	c.Object.Spec.PodTemplate = &v1alpha1.PodTemplate{Spec: &v1alpha1.PodSpec{Resources: &corev1.ResourceRequirements{
 		Requests: corev1.ResourceList{
 			corev1.ResourceCPU: resource.MustParse("2"), corev1.ResourceMemory: resource.MustParse("100Mi"),
 		},
 	}}}
-	return c, plan.ResizePod{
+	return c, steps.ResizePod{
 		Member: "demo-0", PodUID: "uid-demo-0",
 		Template: member.TemplateHash(member.Applied(c.Object, statetest.Version)),
 	}
@@ -222,7 +222,7 @@ func TestApplyPodMetadata_Idempotent(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	c.Object.Spec.PodTemplate = &v1alpha1.PodTemplate{Metadata: &v1alpha1.PodMetadata{Labels: map[string]string{"team": "a"}}}
-	step := plan.ApplyPodMetadata{Member: "demo-0", PodUID: "uid-demo-0"}
+	step := steps.ApplyPodMetadata{Member: "demo-0", PodUID: "uid-demo-0"}
 	for range 2 {
 		if err := w.do(c, step); err != nil {
 			t.Fatal(err)

@@ -15,11 +15,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // applyDisruptionBudget keeps the budget, or deletes it.
 func applyDisruptionBudget(
-	ctx context.Context, w *writer, c *state.Cluster, s plan.ApplyDisruptionBudget,
+	ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyDisruptionBudget,
 ) error {
 	seen := &policyv1.PodDisruptionBudget{}
 	if s.MinAvailable == 0 {

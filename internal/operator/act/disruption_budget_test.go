@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func (w *world) minAvailable() int {
@@ -49,7 +49,7 @@ func TestApplyPDB_CountsLivePods(t *testing.T) {
 			if tt.before > 0 {
 				w.create(network.DisruptionBudget(c, tt.before))
 			}
-			if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: tt.planned}); err != nil {
+			if err := w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: tt.planned}); err != nil {
 				t.Fatal(err)
 			}
 			if n := w.minAvailable(); n != tt.want {
@@ -87,7 +87,7 @@ func TestApplyPDB_LearnerDownDuringPromotion(t *testing.T) {
 				w.create(pod)
 				c.Members = append(c.Members, state.Member{ID: in.MemberID, Learner: in.Slot == 3 && !tc.promoted})
 			}
-			if err := w.do(c, plan.ApplyDisruptionBudget{MinAvailable: 2}); err != nil {
+			if err := w.do(c, steps.ApplyDisruptionBudget{MinAvailable: 2}); err != nil {
 				t.Fatal(err)
 			}
 			if n := w.minAvailable(); n != tc.want {

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // ErrConflict means that an object whose name the cluster needs belongs to something else.
@@ -37,14 +37,14 @@ var errChanged = errors.New("changed since it was observed")
 // errNoExecutor means that a step has no implementation. Such a step must not count as done.
 var errNoExecutor = errors.New("no executor for the step")
 
-func noExecutor(s plan.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s) }
+func noExecutor(s steps.Step) error { return fmt.Errorf("%w %T", errNoExecutor, s) }
 
 var errNamespaceGone = errors.New("the namespace is being deleted")
 
 // RefusedError means that a step cannot be executed yet: the live state forbids it although the cache did not, or
 // Kubernetes or etcd rejects it. Problems are what it is waiting for. Step is nil if they are self-explanatory.
 type RefusedError struct {
-	Step     plan.Step
+	Step     steps.Step
 	Problems reasons.Problems
 	// Live is true if the live state forbids the step. That may soon change, or soon show up in the cache.
 	Live bool

@@ -15,11 +15,11 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/network"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // applyServices keeps the desired Services, and deletes Services of members and aliases that are no longer desired.
-func applyServices(ctx context.Context, w *writer, s plan.ApplyServices) error {
+func applyServices(ctx context.Context, w *writer, s steps.ApplyServices) error {
 	desired := []*corev1.Service{network.PeerService(w.cluster)}
 	if s.Clients {
 		desired = append(desired, network.ClientService(w.cluster))
@@ -123,7 +123,7 @@ func keptService(d *corev1.Service) kept {
 	}
 }
 
-func applyNetworkPolicy(ctx context.Context, w *writer, s plan.ApplyNetworkPolicy) error {
+func applyNetworkPolicy(ctx context.Context, w *writer, s steps.ApplyNetworkPolicy) error {
 	if !s.Wanted {
 		return errors.Join(w.removeOwn(ctx, network.NetworkPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}),
 			w.removeOwn(ctx, network.ArchiverPolicyName(w.cluster.Name), &networkingv1.NetworkPolicy{}))

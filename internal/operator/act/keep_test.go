@@ -20,7 +20,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // withoutBudgets is a stale cache that has not seen any PDB.
@@ -37,7 +37,7 @@ func TestApplyPDB_NotLoweredWhileMissingFromCache(t *testing.T) {
 	w := memberWorld(t)
 	w.create(network.DisruptionBudget(w.kept.Cluster, 3))
 	w.operator.Client = withoutBudgets{w.api}
-	w.unchanged(w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 2}), observeAgain)
+	w.unchanged(w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: 2}), observeAgain)
 }
 
 func TestApplyPDB_RestoresLabel(t *testing.T) {
@@ -46,7 +46,7 @@ func TestApplyPDB_RestoresLabel(t *testing.T) {
 	budget.Labels = nil
 	w.create(budget)
 	w.operator.Client = withoutBudgets{w.api}
-	if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 2}); err != nil {
+	if err := w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: 2}); err != nil {
 		t.Fatal(err)
 	}
 	var got policyv1.PodDisruptionBudget
@@ -71,10 +71,10 @@ func TestOwners_OrphansNotAdoptedByDeletedCluster(t *testing.T) {
 	}
 	budget := network.DisruptionBudget(managed(t).Cluster, 3)
 	budget.OwnerReferences = nil
-	for name, step := range map[string]plan.Step{
-		"a certificate": plan.PublishCertificate{Name: state.PeerCertificate, Renew: true},
-		"a CA":          plan.SetAuthority{Side: state.PeerSide, Change: plan.BeginRotation},
-		"a PDB":         plan.ApplyDisruptionBudget{MinAvailable: 3},
+	for name, step := range map[string]steps.Step{
+		"a certificate": steps.PublishCertificate{Name: state.PeerCertificate, Renew: true},
+		"a CA":          steps.SetAuthority{Side: state.PeerSide, Change: steps.BeginRotation},
+		"a PDB":         steps.ApplyDisruptionBudget{MinAvailable: 3},
 	} {
 		t.Run(name, func(t *testing.T) {
 			kept := managed(t)
@@ -93,7 +93,7 @@ func TestFormLatch_SetsNoOwner(t *testing.T) {
 	latch := records.Latch(kept.Cluster, records.NewLatch(kept.Cluster, 1, "token-1", 3, statetest.Version))
 	latch.OwnerReferences = nil
 	w := newWorld(t, kept).create(latch)
-	if err := w.do(w.observe(), plan.FormLatch{}); err != nil {
+	if err := w.do(w.observe(), steps.FormLatch{}); err != nil {
 		t.Fatal(err)
 	}
 	if c := w.observe(); !c.Latch.Formed || c.Latch.Owner != "" {
@@ -142,7 +142,7 @@ func TestApplyOwners_ClusterDeletedMeanwhile(t *testing.T) {
 				}
 				return nil
 			}
-			observeAgain.check(t, w.do(c, plan.ApplyOwners{Owned: true}))
+			observeAgain.check(t, w.do(c, steps.ApplyOwners{Owned: true}))
 			for _, o := range []client.Object{claim, latch} {
 				if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(o), o); err != nil {
 					t.Fatal(err)
@@ -177,11 +177,11 @@ func TestApplyPDB_StaleCacheDoesNotLowerIt(t *testing.T) {
 	if err := w.api.Get(t.Context(), key, &before); err != nil {
 		t.Fatal(err)
 	}
-	if err := w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 4}); err != nil {
+	if err := w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: 4}); err != nil {
 		t.Fatal(err)
 	}
 	w.operator.Client = stale{w.api, &before}
-	observeAgain.check(t, w.do(w.observe(), plan.ApplyDisruptionBudget{MinAvailable: 3}))
+	observeAgain.check(t, w.do(w.observe(), steps.ApplyDisruptionBudget{MinAvailable: 3}))
 	var after policyv1.PodDisruptionBudget
 	if err := w.api.Get(t.Context(), key, &after); err != nil || after.Spec.MinAvailable.IntValue() != 4 {
 		t.Errorf("minAvailable is %v (%v), want the raised value", after.Spec.MinAvailable, err)
@@ -196,7 +196,7 @@ func TestApplyServices_TerminatingServiceHidesNoConflict(t *testing.T) {
 	if err := w.api.Delete(t.Context(), going); err != nil {
 		t.Fatal(err)
 	}
-	err, waits := w.do(w.observe(), plan.ApplyServices{Clients: true}), (*RefusedError)(nil)
+	err, waits := w.do(w.observe(), steps.ApplyServices{Clients: true}), (*RefusedError)(nil)
 	conflict.check(t, err)
 	if errors.As(err, &waits) {
 		t.Errorf("only this is reported: %v", waits)
@@ -211,7 +211,7 @@ func TestApplyServices_KeepsUserTrafficPolicy(t *testing.T) {
 	svc.Spec.Ports[0].Port++ // which is repaired
 	w.create(svc)
 	for range 2 { // the first round adds the wanted port, and the second removes the other
-		if err := w.do(w.observe(), plan.ApplyServices{Clients: true}); err != nil {
+		if err := w.do(w.observe(), steps.ApplyServices{Clients: true}); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -244,7 +244,7 @@ func TestAdopt_ClusterDeletedMeanwhile(t *testing.T) {
 		deleted = true
 		return behind.Delete(ctx, w.kept.Cluster.DeepCopy())
 	}
-	observeAgain.check(t, w.do(c, plan.Adopt{Member: "demo-0", PodUID: pod.UID}))
+	observeAgain.check(t, w.do(c, steps.Adopt{Member: "demo-0", PodUID: pod.UID}))
 	if err := w.api.Get(t.Context(), client.ObjectKeyFromObject(pod), pod); err != nil {
 		t.Fatal(err)
 	}

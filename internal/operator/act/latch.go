@@ -12,40 +12,40 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // latch creates the latch exclusively, or changes it at the resource version that was observed. So when two operators
 // try, one wins and the other observes again.
-func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+func (e *Executor) latch(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	switch s := step.(type) {
-	case plan.CreateLatch:
+	case steps.CreateLatch:
 		l := records.NewLatch(c.Object, 1, state.Token(e.NewToken(), 1), s.Size, s.Version)
 		l.Since = c.Now
 		return createLatch(ctx, w, l)
-	case plan.RestoreLatch:
+	case steps.RestoreLatch:
 		l := s.Latch
 		l.Since = c.Now
 		return createLatch(ctx, w, l)
-	case plan.RestartBootstrap:
+	case steps.RestartBootstrap:
 		return changeLatch(ctx, w, c, func(old *state.Latch) state.Latch {
 			token := state.Token(state.Lineage(old.Token), s.Generation)
 			l := records.NewLatch(c.Object, s.Generation, token, s.Size, s.Version)
 			l.UID, l.ResourceVersion, l.Since = old.UID, old.ResourceVersion, c.Now
 			return l
 		})
-	case plan.FormLatch:
+	case steps.FormLatch:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch { l.Formed = true; return *l })
-	case plan.RecordVersion:
+	case steps.RecordVersion:
 		return recordVersion(ctx, w, c, s.Version)
-	case plan.SwitchVersion:
+	case steps.SwitchVersion:
 		return recordVersion(ctx, w, c, s.Version)
-	case plan.TrimLaunched:
+	case steps.TrimLaunched:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
 			l.Launched = without(l.Launched, s.Removed)
 			return *l
 		})
-	case plan.RecordSnapshots:
+	case steps.RecordSnapshots:
 		return changeLatch(ctx, w, c, func(l *state.Latch) state.Latch {
 			l.Snapshots, l.Saving = s.Members, false
 			return *l

@@ -11,7 +11,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func (w *world) launched() []uint64 {
@@ -31,7 +31,7 @@ func TestTrimLaunched_DropsRemovedMember(t *testing.T) {
 	w := memberWorld(t)
 	c := w.observe()
 	removed := c.Latch.Launched[0]
-	if err := w.do(c, plan.TrimLaunched{Removed: []uint64{removed}}); err != nil {
+	if err := w.do(c, steps.TrimLaunched{Removed: []uint64{removed}}); err != nil {
 		t.Fatal(err)
 	}
 	if left := w.launched(); len(left) > 0 {
@@ -51,7 +51,7 @@ func TestTrimLaunched_LatchChangedMeanwhile(t *testing.T) {
 		cm.Data["launched"] += ",0000000000000abc"
 		return behind.Update(ctx, &cm)
 	})
-	observeAgain.check(t, w.do(c, plan.TrimLaunched{Removed: c.Latch.Launched}))
+	observeAgain.check(t, w.do(c, steps.TrimLaunched{Removed: c.Latch.Launched}))
 	if left := w.launched(); len(left) != 2 {
 		t.Errorf("these members are recorded as launched: %x", left)
 	}

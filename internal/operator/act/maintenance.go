@@ -10,16 +10,16 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // maintain defragments a member or compacts the history of all members. That takes minutes, so it runs in the
 // background, where it blocks no other cluster. Its completion wakes the reconciler.
-func (e *Executor) maintain(ctx context.Context, c *state.Cluster, step plan.Step) error {
+func (e *Executor) maintain(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	switch s := step.(type) {
-	case plan.Defragment:
+	case steps.Defragment:
 		return e.defragment(ctx, c, s)
-	case plan.Compact:
+	case steps.Compact:
 		asked, err := e.asked(c, s)
 		if err != nil {
 			return err
@@ -45,7 +45,7 @@ func recordCopy(ctx context.Context, w *writer, m *state.Member) error {
 	return changeVolume(ctx, w, m.Volume.Name, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, copies) })
 }
 
-func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s plan.Defragment) error {
+func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s steps.Defragment) error {
 	m := c.MemberByID(s.ID)
 	if m == nil || m.Pod == nil || m.Pod.UID != s.PodUID {
 		return fmt.Errorf("member %s: %w", s.Member, errChanged)
@@ -61,7 +61,7 @@ func (e *Executor) defragment(ctx context.Context, c *state.Cluster, s plan.Defr
 
 // inBackground starts a call unless it is already running, and logs its result.
 func (e *Executor) inBackground(
-	ctx context.Context, c *state.Cluster, key string, step plan.Step, call func(context.Context) error,
+	ctx context.Context, c *state.Cluster, key string, step steps.Step, call func(context.Context) error,
 ) {
 	logger := log.FromContext(ctx)
 	e.Operations.Start(c.Object.Namespace+"/"+c.Object.Name, key, func(ctx context.Context) error {

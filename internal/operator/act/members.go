@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func clientKey(namespace, name string) client.ObjectKey {
@@ -27,7 +27,7 @@ func clientKey(namespace, name string) client.ObjectKey {
 
 // startMembers creates volumes and Pods. A member that never had a volume (or Pod, when ephemeral) is recorded in the
 // latch first: from then on a missing volume means lost data.
-func startMembers(ctx context.Context, w *writer, c *state.Cluster, s plan.StartMembers) error {
+func startMembers(ctx context.Context, w *writer, c *state.Cluster, s steps.StartMembers) error {
 	latch, err := recordLaunched(ctx, w, c, firsts(s.Members))
 	if err != nil {
 		return err
@@ -37,7 +37,7 @@ func startMembers(ctx context.Context, w *writer, c *state.Cluster, s plan.Start
 }
 
 // firsts are the IDs of members that never had a volume (or Pod, when ephemeral).
-func firsts(launches []plan.Launch) []uint64 {
+func firsts(launches []steps.Launch) []uint64 {
 	var ids []uint64
 	for _, l := range launches {
 		if l.First {
@@ -49,7 +49,7 @@ func firsts(launches []plan.Launch) []uint64 {
 
 // startEach starts the members in sequence. It returns the first-time launches for which certainly nothing was created.
 // A failure does not block the others, unless it was slow: they would wait for the same unresponsive webhook.
-func startEach(ctx context.Context, w *writer, launches []plan.Launch) (nothing []uint64, err error) {
+func startEach(ctx context.Context, w *writer, launches []steps.Launch) (nothing []uint64, err error) {
 	var errs []error
 	silent := false
 	for i, l := range launches {
@@ -117,7 +117,7 @@ func webhookDown(err error) bool {
 // startMember creates the volume if the incarnation never had one, records the version that is about to run on it, and
 // creates the Pod. The names contain the incarnation, so nothing is ever created twice. It reports whether something
 // that holds data was, or may have been, created. Once begun, it is not cut short.
-func startMember(ctx context.Context, w *writer, l plan.Launch) (created bool, err error) {
+func startMember(ctx context.Context, w *writer, l steps.Launch) (created bool, err error) {
 	ctx, cancel := answered(ctx)
 	defer cancel()
 	switch {
@@ -145,7 +145,7 @@ func startMember(ctx context.Context, w *writer, l plan.Launch) (created bool, e
 }
 
 // launchedPod is the Pod that starts the member.
-func launchedPod(c *v1alpha1.EtcdCluster, l plan.Launch) *corev1.Pod {
+func launchedPod(c *v1alpha1.EtcdCluster, l steps.Launch) *corev1.Pod {
 	pod := member.Pod(c, l.Incarnation, l.Start)
 	if l.First || l.Unused {
 		member.MarkUnused(pod)
@@ -157,7 +157,7 @@ func launchedPod(c *v1alpha1.EtcdCluster, l plan.Launch) *corev1.Pod {
 // removal of its member, and a retired volume is never started. (If it is retired right after this, raft still rejects
 // the member.) The PVC must also belong to the cluster of the latch: after a recovery, members of the lost cluster must
 // not start alongside the new one, and their PVCs are retired only a moment later.
-func usable(ctx context.Context, w *writer, l plan.Launch) error {
+func usable(ctx context.Context, w *writer, l steps.Launch) error {
 	claim, latch, err := claimAndLatch(ctx, w, l.Volume)
 	if err != nil {
 		return err
@@ -218,7 +218,7 @@ func ownedByOther(ctx context.Context, w *writer, err error, seen client.Object,
 }
 
 // deletePod deletes exactly the Pod that was observed live, in the state in which it was observed.
-func deletePod(ctx context.Context, w *writer, c *state.Cluster, s plan.DeletePod) error {
+func deletePod(ctx context.Context, w *writer, c *state.Cluster, s steps.DeletePod) error {
 	pod := &corev1.Pod{}
 	pod.Namespace, pod.Name, pod.UID = c.Object.Namespace, s.Name, s.UID
 	pod.ResourceVersion = podVersion(c, s.UID)
@@ -249,7 +249,7 @@ func podVersion(c *state.Cluster, uid types.UID) string {
 }
 
 // deleteVolume deletes exactly the retired volume that was observed live, in the state in which it was observed.
-func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s plan.DeleteVolume) error {
+func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.DeleteVolume) error {
 	candidates := slices.Clone(c.Leftovers.Volumes)
 	if r := c.Underway(); r != nil && r.Volume != nil && (r.FetchesData() || !r.HasVolume()) {
 		candidates = append(candidates, *r.Volume) // its restore was canceled, or its PersistentVolume is gone

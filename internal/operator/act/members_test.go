@@ -18,6 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // launchedWorld is about to start its three members for the first time.
@@ -58,7 +59,7 @@ func TestStartMembers_PVCRejectedOrSlow(t *testing.T) {
 				return errors.Join(call.Err(), tc.answer)
 			}
 			c := w.observe()
-			step, starts := plan.Next(c).Step.(plan.StartMembers)
+			step, starts := plan.Next(c).Step.(steps.StartMembers)
 			if !starts || len(step.Members) != 3 {
 				t.Fatalf("the plan is %v, want the start of three members", plan.Next(c).Step)
 			}
@@ -74,7 +75,7 @@ func TestStartMembers_RejectsVolumeFromBeforeRecovery(t *testing.T) {
 	w := memberWorld(t)
 	c, e := w.observe(), w.operator
 	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, cluster: c.Object}
-	launch := plan.Launch{Volume: c.Members[0].Volume.Name, VolumeUID: c.Members[0].Volume.UID}
+	launch := steps.Launch{Volume: c.Members[0].Volume.Name, VolumeUID: c.Members[0].Volume.UID}
 	if err := usable(t.Context(), writer, launch); err != nil {
 		t.Errorf("the member's own volume is rejected: %v", err)
 	}
@@ -110,7 +111,7 @@ func (w *world) requireStarted(want []string) {
 func TestStartMembers_ReportsUnlabeledPVC(t *testing.T) {
 	w := launchedWorld(t)
 	c := w.observe()
-	step := plan.Next(c).Step.(plan.StartMembers) //nolint:forcetypeassert // the test above requires it
+	step := plan.Next(c).Step.(steps.StartMembers) //nolint:forcetypeassert // the test above requires it
 	claim := member.Volume(c.Object, step.Members[0].Incarnation)
 	claim.Labels = nil
 	w.create(claim)

@@ -15,12 +15,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // membership changes etcd's membership. Nothing is sent twice: when the outcome is unknown, the next observation lists
 // the members and sees it.
-func (e *Executor) membership(ctx context.Context, c *state.Cluster, step plan.Step) error {
+func (e *Executor) membership(ctx context.Context, c *state.Cluster, step steps.Step) error {
 	asked, err := e.asked(c, step)
 	if err != nil {
 		return err
@@ -29,19 +29,19 @@ func (e *Executor) membership(ctx context.Context, c *state.Cluster, step plan.S
 		return err
 	}
 	switch s := step.(type) {
-	case plan.AddLearner:
+	case steps.AddLearner:
 		err = e.addLearner(ctx, c, asked, s)
-	case plan.Promote:
+	case steps.Promote:
 		err = e.promote(ctx, c, asked, s)
-	case plan.UpdatePeerURL:
+	case steps.UpdatePeerURL:
 		err = asked.UpdatePeerURL(ctx, s.ID, s.PeerURL)
-	case plan.MoveLeader:
+	case steps.MoveLeader:
 		err = asked.MoveLeader(ctx, s.ToID)
-	case plan.RemoveMember:
+	case steps.RemoveMember:
 		err = asked.Remove(ctx, s.ID)
-	case plan.EnableDowngrade:
+	case steps.EnableDowngrade:
 		err = e.enableDowngrade(ctx, c, asked, s)
-	case plan.CancelDowngrade:
+	case steps.CancelDowngrade:
 		err = asked.CancelDowngrade(ctx)
 	default:
 		err = noExecutor(step)
@@ -55,7 +55,7 @@ func (e *Executor) membership(ctx context.Context, c *state.Cluster, step plan.S
 // enableDowngrade enables etcd's downgrade. Before, it records whether members of the lower minor are going to write to
 // the logs.
 func (e *Executor) enableDowngrade(
-	ctx context.Context, c *state.Cluster, leader etcd.Client, s plan.EnableDowngrade,
+	ctx context.Context, c *state.Cluster, leader etcd.Client, s steps.EnableDowngrade,
 ) error {
 	w := e.writer(c)
 	if state.Older(s.Target, c.Latch.LogSince) || len(c.Latch.Snapshots) > 0 || c.Latch.Saving != s.Save {
@@ -74,11 +74,11 @@ func (e *Executor) enableDowngrade(
 // asked is the member that is asked for a change: the leader, whose view of who is connected counts. When the leader
 // itself is to be removed, or does not answer the operator, it is another voter, which forwards the change
 // (server/etcdserver/server.go, configure and PromoteMember). Only the leader can hand over the leadership.
-func (e *Executor) asked(c *state.Cluster, step plan.Step) (etcd.Client, error) {
+func (e *Executor) asked(c *state.Cluster, step steps.Step) (etcd.Client, error) {
 	leader := c.MemberByID(c.Etcd.Leader)
 	runs := leader != nil && leader.Pod != nil && leader.Pod.IP != ""
-	_, moves := step.(plan.MoveLeader)
-	s, removes := step.(plan.RemoveMember)
+	_, moves := step.(steps.MoveLeader)
+	s, removes := step.(steps.RemoveMember)
 	switch {
 	case moves && !runs:
 		return nil, notLeader(metadata.FormatID(c.Etcd.Leader))
@@ -95,7 +95,7 @@ func (e *Executor) asked(c *state.Cluster, step plan.Step) (etcd.Client, error) 
 
 // promote promotes a learner. If that has to go through a follower while authentication is enabled, the operator signs
 // in with root's password, because the leader does not learn whose certificate the follower saw.
-func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Client, s plan.Promote) error {
+func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.Promote) error {
 	leader := c.MemberByID(c.Etcd.Leader)
 	if leader != nil && leader.Probe.Answered || !rights.HasAuthentication(c.Object) {
 		return asked.Promote(ctx, s.ID)
@@ -116,7 +116,7 @@ func (e *Executor) promote(ctx context.Context, c *state.Cluster, asked etcd.Cli
 //
 // Invariant: a learner does not vote, so it costs no majority regardless of which member admits it. A removal could, so
 // the leader's refusal of a removal is final.
-func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, asked etcd.Client, s plan.AddLearner) error {
+func (e *Executor) addLearner(ctx context.Context, c *state.Cluster, asked etcd.Client, s steps.AddLearner) error {
 	_, err := asked.AddLearner(ctx, s.PeerURL)
 	for _, m := range healthyFollowers(c) {
 		if !errors.Is(err, etcd.ErrLater) {

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
@@ -21,14 +21,14 @@ func TestApplyMetadata_UpdatesSecretsLatchAndPVCs(t *testing.T) {
 	rests := func() {
 		t.Helper()
 		w.api.Writes = nil
-		if err := w.do(w.observe(), plan.ApplyMetadata{}); err != nil || len(w.api.Writes) > 0 {
+		if err := w.do(w.observe(), steps.ApplyMetadata{}); err != nil || len(w.api.Writes) > 0 {
 			t.Errorf("at rest it writes %v: %v", w.api.Writes, err)
 		}
 	}
 	rests()
 	for _, labels := range []map[string]string{{"team": "a"}, {"cost-center": "1"}, nil} {
 		kept.Cluster.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: labels}
-		if err := w.do(w.observe(), plan.ApplyMetadata{}); err != nil {
+		if err := w.do(w.observe(), steps.ApplyMetadata{}); err != nil {
 			t.Fatal(err)
 		}
 		for _, write := range []string{
@@ -52,11 +52,11 @@ func TestPublishCertificate_UsesCurrentMetadata(t *testing.T) {
 	kept := managed(t)
 	kept.Cluster.Spec.InheritedMetadata = &v1alpha1.InheritedMetadata{Labels: map[string]string{"team": "a"}}
 	w := newWorld(t, kept)
-	if err := w.do(w.observe(), plan.ApplyMetadata{}); err != nil {
+	if err := w.do(w.observe(), steps.ApplyMetadata{}); err != nil {
 		t.Fatal(err)
 	}
 	kept.Cluster.Spec.InheritedMetadata = nil
-	if err := w.do(w.observe(), plan.PublishCertificate{Name: state.ClientCertificate, Renew: true}); err != nil {
+	if err := w.do(w.observe(), steps.PublishCertificate{Name: state.ClientCertificate, Renew: true}); err != nil {
 		t.Fatal(err)
 	}
 	if s := w.secret(certs.ClientSecretName("demo")); s.Labels["team"] != "" {

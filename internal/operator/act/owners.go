@@ -14,11 +14,11 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // applyOwners makes the EtcdCluster the owner of its volumes and latch, or takes the owner away, as reclaimPolicy says.
-func applyOwners(ctx context.Context, w *writer, c *state.Cluster, s plan.ApplyOwners) error {
+func applyOwners(ctx context.Context, w *writer, c *state.Cluster, s steps.ApplyOwners) error {
 	set := func(ctx context.Context, w *writer, owned bool) error { return setOwners(ctx, w, c, owned) }
 	if !s.Owned {
 		return set(ctx, w, false)

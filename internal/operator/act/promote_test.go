@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -44,7 +44,7 @@ func TestPromote_ThroughFollowerUsesPassword(t *testing.T) {
 				return nil
 			},
 		}
-		if err := e.membership(t.Context(), c, plan.Promote{ID: b.ID(3)}); err != nil || !slices.Equal(dialer.asked, []string{test.want}) {
+		if err := e.membership(t.Context(), c, steps.Promote{ID: b.ID(3)}); err != nil || !slices.Equal(dialer.asked, []string{test.want}) {
 			t.Errorf("%s: promoted with %v (%v), want %s", name, dialer.asked, err, test.want)
 		}
 	}

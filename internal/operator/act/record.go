@@ -8,44 +8,44 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // record writes what a step records on volumes and Pods.
-func record(ctx context.Context, w *writer, step plan.Step) error {
+func record(ctx context.Context, w *writer, step steps.Step) error {
 	switch s := step.(type) {
-	case plan.Seal:
+	case steps.Seal:
 		return seal(ctx, w, s)
-	case plan.RecordPlacement:
+	case steps.RecordPlacement:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			member.RecordPlacement(v, s.PersistentVolume, s.Node)
 		})
-	case plan.RecordVolumeVersion:
+	case steps.RecordVolumeVersion:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordVersion(v, s.Version) })
-	case plan.RecordPeerURL:
+	case steps.RecordPeerURL:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordPeerURL(v, s.PeerURL) })
-	case plan.RecordSizeInSpec:
+	case steps.RecordSizeInSpec:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSizeInSpec(v, s.Size) })
-	case plan.RecordCopies:
+	case steps.RecordCopies:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordCopies(v, s.Copies) })
-	case plan.Adopt:
+	case steps.Adopt:
 		return adopt(ctx, w, s)
-	case plan.MarkVoter:
+	case steps.MarkVoter:
 		return changePod(ctx, w, s.Member, s.PodUID, member.SetVoter)
-	case plan.RefreshCertificates:
+	case steps.RefreshCertificates:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetCertificates(p, s.Revision) })
-	case plan.UpdateStart:
+	case steps.UpdateStart:
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.SetStart(p, s.Start) })
-	case plan.Retire:
+	case steps.Retire:
 		return setRetiring(ctx, w, s, true)
-	case plan.Resume:
-		return setRetiring(ctx, w, plan.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
-	case plan.RecordSurge:
+	case steps.Resume:
+		return setRetiring(ctx, w, steps.Retire{Name: s.Name, Volume: s.Volume, PodUID: s.PodUID}, false)
+	case steps.RecordSurge:
 		if s.Volume == "" {
 			return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { member.RecordSurge(p) })
 		}
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) { member.RecordSurge(v) })
-	case plan.RecordRetired:
+	case steps.RecordRetired:
 		return recordRetired(ctx, w, s.Volumes)
 	default:
 		return noExecutor(step)
@@ -63,7 +63,7 @@ func recordRetired(ctx context.Context, w *writer, volumes []string) error {
 
 // seal records that the member ran, on its volume first. Every Pod that is created for it from then on is sealed from
 // the start.
-func seal(ctx context.Context, w *writer, s plan.Seal) error {
+func seal(ctx context.Context, w *writer, s steps.Seal) error {
 	if s.Volume == "" {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) {
 			member.RecordPodStarted(p)
@@ -83,13 +83,13 @@ func seal(ctx context.Context, w *writer, s plan.Seal) error {
 }
 
 // adopt makes the EtcdCluster own the Pod, and with it the data of an ephemeral member.
-func adopt(ctx context.Context, w *writer, s plan.Adopt) error {
+func adopt(ctx context.Context, w *writer, s steps.Adopt) error {
 	return own(ctx, w, ownerLives, func(ctx context.Context, w *writer, owned bool) error {
 		return changePod(ctx, w, s.Member, s.PodUID, func(p *corev1.Pod) { metadata.SetOwner(p, w.cluster, owned) })
 	})
 }
 
-func setRetiring(ctx context.Context, w *writer, s plan.Retire, retiring bool) error {
+func setRetiring(ctx context.Context, w *writer, s steps.Retire, retiring bool) error {
 	if s.Volume != "" {
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			member.RecordRetiring(v, retiring)

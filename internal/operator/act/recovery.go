@@ -15,14 +15,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/network"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // recovery does the steps of a recovery from a lost quorum. None of them deletes or changes a volume of the lost
 // cluster, apart from marking it as kept aside.
-func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	switch s := step.(type) {
-	case plan.InspectVolume:
+	case steps.InspectVolume:
 		pod := jobs.InspectionPod(c, s.Volume, s.VolumeUID, s.Node)
 		jobs.RecordConfirms(pod, s.Confirms)
 		err := w.create(ctx, pod)
@@ -31,32 +31,32 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 			err = w.create(ctx, pod)
 		}
 		return err
-	case plan.DeleteHelper:
+	case steps.DeleteHelper:
 		pod := &corev1.Pod{}
 		pod.Namespace, pod.Name, pod.UID = w.cluster.Namespace, s.Name, s.UID
 		return w.remove(ctx, pod)
-	case plan.BeginRecovery:
+	case steps.BeginRecovery:
 		return e.beginRecovery(ctx, w, c, s)
-	case plan.Salvage:
+	case steps.Salvage:
 		return salvage(ctx, w, c, s)
-	case plan.RecordSalvaged:
+	case steps.RecordSalvaged:
 		return changeVolume(ctx, w, s.Volume, func(v *corev1.PersistentVolumeClaim) {
 			member.RecordStarted(v, s.ClusterID)
 			jobs.RecordAuthentication(v, s.Authentication)
 			member.RecordPlacement(v, v.Spec.VolumeName, s.Node)
 		})
-	case plan.SwitchCluster:
+	case steps.SwitchCluster:
 		return switchCluster(ctx, w, c)
-	case plan.KeepFormerVolumes:
+	case steps.KeepFormerVolumes:
 		return recordRetired(ctx, w, s.Volumes)
-	case plan.GiveUpRestore:
+	case steps.GiveUpRestore:
 		record := &corev1.ConfigMap{}
 		record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
 		if r := c.Adoption(); r != nil && r.UID == s.UID {
 			record.ResourceVersion = r.ResourceVersion // the consent may have been recorded since
 		}
 		return w.remove(ctx, record)
-	case plan.FinishRecovery:
+	case steps.FinishRecovery:
 		return finishRecovery(ctx, w, s)
 	default:
 		return noExecutor(step)
@@ -65,7 +65,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 
 // beginRecovery records consent, plan and evidence in an object that it creates exclusively: when two operators try,
 // one wins.
-func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluster, s plan.BeginRecovery) error {
+func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluster, s steps.BeginRecovery) error {
 	if c.Latch == nil {
 		return fmt.Errorf("the latch ConfigMap no longer exists: %w", errChanged)
 	}
@@ -83,7 +83,7 @@ func (e *Executor) beginRecovery(ctx context.Context, w *writer, c *state.Cluste
 }
 
 // salvage creates the volume of the new cluster, unless a former attempt did, and the Pod that fills it.
-func salvage(ctx context.Context, w *writer, c *state.Cluster, s plan.Salvage) error {
+func salvage(ctx context.Context, w *writer, c *state.Cluster, s steps.Salvage) error {
 	r := c.Underway()
 	if r == nil {
 		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
@@ -154,7 +154,7 @@ func (w *writer) keepsForClients(svc *corev1.Service) bool {
 	}
 }
 
-func finishRecovery(ctx context.Context, w *writer, s plan.FinishRecovery) error {
+func finishRecovery(ctx context.Context, w *writer, s steps.FinishRecovery) error {
 	var record corev1.ConfigMap
 	if err := w.Get(ctx, clientKey(w.cluster.Namespace, s.Record), &record); err != nil {
 		return fmt.Errorf("read the recovery ConfigMap: %w", err)

@@ -24,6 +24,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // lostWorld is an API server with what is left of a cluster of three: one volume, and the Pod of its member.
@@ -86,13 +87,13 @@ func (w *lostWorld) reconcile() plan.Decision {
 		w.t.Fatal(err)
 	}
 	d := plan.Next(c)
-	steps := slices.Clone(d.Ensures)
+	list := slices.Clone(d.Ensures)
 	if d.Step != nil {
-		steps = append(steps, d.Step)
+		list = append(list, d.Step)
 	}
-	for _, s := range steps {
+	for _, s := range list {
 		switch s.(type) {
-		case plan.ApplyServices, plan.ApplyDisruptionBudget, plan.ApplyNetworkPolicy:
+		case steps.ApplyServices, steps.ApplyDisruptionBudget, steps.ApplyNetworkPolicy:
 			continue // irrelevant here, and slow with the fake client
 		}
 		err := w.operator.Do(w.t.Context(), c, s)
@@ -158,7 +159,7 @@ func (w *lostWorld) recover() state.QuorumLoss {
 	var loss *state.QuorumLoss
 	for range 60 {
 		d := w.reconcile()
-		if start, ok := d.Step.(plan.StartMembers); ok && start.Members[0].Incarnation.Token != w.latch.Token &&
+		if start, ok := d.Step.(steps.StartMembers); ok && start.Members[0].Incarnation.Token != w.latch.Token &&
 			len(w.former()) == 0 {
 			return *loss
 		}
@@ -262,7 +263,7 @@ func TestInspectVolume_RetriesWithMemberResources(t *testing.T) {
 			Requests: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")},
 		}}}
 	}).Build()
-	if err := w.operator.Do(t.Context(), c, plan.InspectVolume{Volume: "demo-0-a"}); err != nil || asked != 2 {
+	if err := w.operator.Do(t.Context(), c, steps.InspectVolume{Volume: "demo-0-a"}); err != nil || asked != 2 {
 		t.Errorf("after %d requests: %v, want the second to succeed", asked, err)
 	}
 }
@@ -331,7 +332,7 @@ func TestSwitchCluster_ClosesServicesUntilFormed(t *testing.T) {
 	if got, want := reached(), []string{"balancer", "demo-peers"}; !slices.Equal(got, want) {
 		t.Errorf("its members are reached through the Services %q, want %q", got, want)
 	}
-	if err := w.do(w.observe(), plan.ApplyServices{Clients: true, Slots: []int{0}}); err != nil {
+	if err := w.do(w.observe(), steps.ApplyServices{Clients: true, Slots: []int{0}}); err != nil {
 		t.Fatal(err)
 	}
 	if got := reached(); len(got) != 4 {

@@ -7,14 +7,14 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // The change makes the kubelet update the mounted certificates.
 func TestRefreshCertificates_AnnotatesPod(t *testing.T) {
 	kept := managed(t)
 	w := newWorld(t, kept).create(podOf(kept.Cluster, 0, kept.Trust().Name))
-	step := plan.RefreshCertificates{Member: "demo-0", PodUID: "uid-demo-0", Revision: "revision-2"}
+	step := steps.RefreshCertificates{Member: "demo-0", PodUID: "uid-demo-0", Revision: "revision-2"}
 	if err := w.do(w.observe(), step); err != nil {
 		t.Fatal(err)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/memory"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // toldAfter is how long etcd must keep rejecting a change before that is reported. A few seconds are normal, until
@@ -49,7 +49,7 @@ func refusedForNow(err error) bool {
 }
 
 // tellRefusal converts the error to one that shows in the status, if etcd has rejected the step for a long time.
-func (e *Executor) tellRefusal(c *state.Cluster, step plan.Step, err error) error {
+func (e *Executor) tellRefusal(c *state.Cluster, step steps.Step, err error) error {
 	cluster := client.ObjectKeyFromObject(c.Object).String()
 	if !refusedForNow(err) || !e.refusedChanges.lasts(cluster, step.String(), c.Now) {
 		return err

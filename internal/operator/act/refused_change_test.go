@@ -10,7 +10,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // behind is an etcd whose learners are never in sync.
@@ -38,7 +38,7 @@ func promoteAt(t *testing.T, seconds []int, forget bool) (err error) {
 			e.Forget("default/demo")
 		}
 		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
-		err = e.membership(t.Context(), c, plan.Promote{Name: "demo-3", ID: b.ID(3)})
+		err = e.membership(t.Context(), c, steps.Promote{Name: "demo-3", ID: b.ID(3)})
 	}
 	return err
 }
@@ -109,7 +109,7 @@ func TestRemoveMember_RefusalIsRetriedOnLeaderOnly(t *testing.T) {
 	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
 	for at := range 20 {
 		c.Now = statetest.Now.Add(time.Duration(at) * time.Second)
-		_ = e.membership(t.Context(), c, plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
+		_ = e.membership(t.Context(), c, steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}) // it is refused each time
 	}
 	if len(d.asked) != 20 || slices.ContainsFunc(d.asked, func(pod string) bool { return pod != leader }) {
 		t.Errorf("the requests went to %v, want the leader 20 times", d.asked)
@@ -121,7 +121,7 @@ func TestAddLearner_RefusalIsRetriedOnFollower(t *testing.T) {
 	leader := string(c.MemberByID(c.Etcd.Leader).Pod.UID)
 	d := &forgetful{remembered: remembered{cluster: c}, wrong: leader}
 	e := &Executor{Etcd: d, Operations: &etcd.Operations{}}
-	add := plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: "https://demo-3:2380"}
+	add := steps.AddLearner{Slot: 3, Name: "demo-3", PeerURL: "https://demo-3:2380"}
 	if err := e.Do(t.Context(), c, add); err != nil {
 		t.Errorf("the learner was not added: %v", err)
 	}

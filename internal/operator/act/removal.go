@@ -6,17 +6,17 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/log"
 
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // recordRemoval makes the record of a removal, and returns what is left to do: the live state must ask for just that.
-func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step plan.Step) (plan.Step, error) {
-	s, removes := step.(plan.RemoveMember)
-	if !removes || s.Record == (plan.Retire{}) {
+func (e *Executor) recordRemoval(ctx context.Context, c *state.Cluster, step steps.Step) (steps.Step, error) {
+	s, removes := step.(steps.RemoveMember)
+	if !removes || s.Record == (steps.Retire{}) {
 		return step, nil
 	}
 	err := setRetiring(ctx, e.writer(c), s.Record, true)
-	s.Record = plan.Retire{}
+	s.Record = steps.Retire{}
 	return s, err
 }
 
@@ -30,7 +30,7 @@ func clearAway(ctx context.Context, w *writer, c *state.Cluster, removed uint64)
 		err = recordRetired(ctx, w, []string{m.Volume.Name})
 	}
 	if err == nil && m.Pod != nil && !m.Pod.Terminating {
-		err = deletePod(ctx, w, c, plan.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID})
+		err = deletePod(ctx, w, c, steps.DeletePod{Name: m.Pod.Name, UID: m.Pod.UID})
 	}
 	if err != nil {
 		log.FromContext(ctx).V(1).Info("Postponed the cleanup of a removed member", "member", m.Name, "cause", err.Error())

@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -49,12 +49,12 @@ func (c *answeringClient) change() error {
 // etcd has confirmed that its member is removed.
 func TestMembership_OrderOfKubernetesWrites(t *testing.T) {
 	b := statetest.Formed(3)
-	remove := plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}
-	promote := plan.Promote{Name: "demo-2", ID: b.ID(2), PodUID: "uid-demo-2"}
+	remove := steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}
+	promote := steps.Promote{Name: "demo-2", ID: b.ID(2), PodUID: "uid-demo-2"}
 	claim := b.Build().Members[2].Volume.Name
 	refused := errors.New("unhealthy cluster")
 	for name, row := range map[string]struct {
-		step          plan.Step
+		step          steps.Step
 		rebound       bool
 		answer        error
 		before, inAll []string
@@ -96,9 +96,9 @@ func TestRemoveMember_RecordedBeforeConfirmation(t *testing.T) {
 	c := b.Build()
 	api := withMember(t, c.Members[2])
 	e := &Executor{Client: api, Live: api, Expect: NewExpectations(api, api, func() time.Time { return statetest.Now })}
-	removal := plan.RemoveMember{Name: "demo-2", ID: b.ID(2)}
+	removal := steps.RemoveMember{Name: "demo-2", ID: b.ID(2)}
 	recorded := removal
-	recorded.Record = plan.Retire{Name: "demo-2", Volume: c.Members[2].Volume.Name}
+	recorded.Record = steps.Retire{Name: "demo-2", Volume: c.Members[2].Volume.Name}
 	left, err := e.recordRemoval(t.Context(), c, recorded)
 	if err != nil || left != removal {
 		t.Errorf("the remaining step is %#v (%v), want %#v", left, err, removal)

@@ -13,7 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -85,7 +85,7 @@ func TestRestoreCA_FromTrustBundle(t *testing.T) {
 			if !tc.noPods {
 				w.create(podOf(kept.Cluster, 0, kept.Trust().Name))
 			}
-			if err := w.do(w.observe(), change(state.PeerSide, plan.RestoreAuthority)); err != nil {
+			if err := w.do(w.observe(), change(state.PeerSide, steps.RestoreAuthority)); err != nil {
 				t.Fatal(err)
 			}
 			a := w.authority(state.PeerSide)
@@ -106,7 +106,7 @@ func TestRestoreCA_ExternalNeedsNoRotation(t *testing.T) {
 		kept := kubetest.NewTLS(t, kubetest.Cluster(v1alpha1.TLSSecrets), now)
 		w := newWorld(t, kept, kubetest.Without(certs.AuthorityName("demo", side))).
 			create(podOf(kept.Cluster, 0, kept.Trust().Name))
-		if err := w.do(w.observe(), change(side, plan.RestoreAuthority)); err != nil {
+		if err := w.do(w.observe(), change(side, steps.RestoreAuthority)); err != nil {
 			t.Fatal(err)
 		}
 		a := w.authority(side)
@@ -125,7 +125,7 @@ func TestRestoreCA_MergesTrustOfAllMembers(t *testing.T) {
 	second := kept.Trust()
 	w := newWorld(t, kept, kubetest.Without(peerCA)).
 		create(first, podOf(kept.Cluster, 0, first.Name), podOf(kept.Cluster, 1, second.Name), podOf(kept.Cluster, 2, "demo-trust-gone"))
-	if err := w.do(w.observe(), change(state.PeerSide, plan.RestoreAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.RestoreAuthority)); err != nil {
 		t.Fatal(err)
 	}
 	restored := w.authority(state.PeerSide)
@@ -141,7 +141,7 @@ func TestRestoreCA_NothingLeft(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			w.t = t
-			w.unchanged(w.do(w.observe(), change(state.PeerSide, plan.RestoreAuthority)), observeAgain)
+			w.unchanged(w.do(w.observe(), change(state.PeerSide, steps.RestoreAuthority)), observeAgain)
 		})
 	}
 }

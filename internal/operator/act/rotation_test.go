@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -33,7 +34,7 @@ func TestRotateCA_StepByStep(t *testing.T) {
 	kept.Cluster.Spec.TLS.CARotation = new("2026")
 	old := kept.CAs[state.PeerSide]
 
-	if err := w.do(w.observe(), change(state.PeerSide, plan.BeginRotation)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.BeginRotation)); err != nil {
 		t.Fatal(err)
 	}
 	begun := w.authority(state.PeerSide)
@@ -46,7 +47,7 @@ func TestRotateCA_StepByStep(t *testing.T) {
 	}
 	requireBundle(t, "trusted after the beginning", trustedIn(t, begun), old, next)
 
-	if err := w.do(w.observe(), change(state.PeerSide, plan.SwitchAuthority)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.SwitchAuthority)); err != nil {
 		t.Fatal(err)
 	}
 	switched := w.authority(state.PeerSide)
@@ -61,7 +62,7 @@ func TestRotateCA_StepByStep(t *testing.T) {
 		}
 	}
 
-	if err := w.do(w.observe(), change(state.PeerSide, plan.FinishRotation)); err != nil {
+	if err := w.do(w.observe(), change(state.PeerSide, steps.FinishRotation)); err != nil {
 		t.Fatal(err)
 	}
 	finished := w.authority(state.PeerSide)
@@ -81,7 +82,7 @@ func TestRotateCA_TakesNewExternalCA(t *testing.T) {
 		if err := w.api.Update(t.Context(), replaced); err != nil {
 			t.Fatal(err)
 		}
-		if err := w.do(w.observe(), change(state.PeerSide, plan.BeginRotation)); err != nil {
+		if err := w.do(w.observe(), change(state.PeerSide, steps.BeginRotation)); err != nil {
 			t.Fatal(err)
 		}
 		a := w.authority(state.PeerSide)
@@ -93,30 +94,30 @@ func TestRotateCA_TakesNewExternalCA(t *testing.T) {
 }
 
 func TestRotateCA_StaleStepChangesNothing(t *testing.T) {
-	steps := []plan.AuthorityChange{plan.BeginRotation, plan.SwitchAuthority, plan.FinishRotation}
+	list := []steps.AuthorityChange{steps.BeginRotation, steps.SwitchAuthority, steps.FinishRotation}
 	for name, tc := range map[string]struct {
 		since func(*world) error
-		steps []plan.AuthorityChange
+		steps []steps.AuthorityChange
 	}{
-		"the Secret is gone": {func(w *world) error { return w.api.Delete(w.t.Context(), w.secret(peerCA)) }, steps},
+		"the Secret is gone": {func(w *world) error { return w.api.Delete(w.t.Context(), w.secret(peerCA)) }, list},
 		"the Secret was damaged": {func(w *world) error {
 			s := w.secret(peerCA)
 			s.Data["tls.key"] = []byte("garbage")
 			return w.api.Update(w.t.Context(), s)
-		}, steps},
+		}, list},
 		"another operator advanced the rotation": {func(w *world) error {
 			a := w.kept.Authorities[state.PeerSide]
 			a.Next = pkitest.CA(w.t, "another", now)
 			w.kept.Authorities[state.PeerSide] = a
 			return w.api.Update(w.t.Context(), w.kept.Authority(state.PeerSide))
-		}, steps},
+		}, list},
 		"another operator switched": {func(w *world) error {
 			a := w.kept.Authorities[state.PeerSide]
 			a.Previous = a.Previous.With(pkitest.Bundle(w.t, a.Signer))
 			a.Signer, a.Next = a.Next, pki.Pair{}
 			w.kept.Authorities[state.PeerSide] = a
 			return w.api.Update(w.t.Context(), w.kept.Authority(state.PeerSide))
-		}, []plan.AuthorityChange{plan.SwitchAuthority}},
+		}, []steps.AuthorityChange{steps.SwitchAuthority}},
 	} {
 		for _, step := range tc.steps {
 			t.Run(name+", "+string(step), func(t *testing.T) {
@@ -137,7 +138,7 @@ func TestRotateCA_StaleStepChangesNothing(t *testing.T) {
 }
 
 func TestRotateCA_ConcurrentChangeWins(t *testing.T) {
-	for _, step := range []plan.AuthorityChange{plan.BeginRotation, plan.SwitchAuthority, plan.FinishRotation} {
+	for _, step := range []steps.AuthorityChange{steps.BeginRotation, steps.SwitchAuthority, steps.FinishRotation} {
 		kept := managed(t)
 		a := kept.Authorities[state.PeerSide]
 		a.Next, a.Previous = pkitest.CA(t, "next", now), pkitest.Bundle(t, pkitest.CA(t, "old", now))
@@ -177,8 +178,8 @@ func TestRotateCA_SwitchIsConfirmedLive(t *testing.T) {
 			kept.Authorities[state.PeerSide] = a
 			w := newWorld(t, kept)
 			c := w.observe()
-			step, ok := plan.Next(c).Step.(plan.SetAuthority)
-			if !ok || step.Change != plan.SwitchAuthority {
+			step, ok := plan.Next(c).Step.(steps.SetAuthority)
+			if !ok || step.Change != steps.SwitchAuthority {
 				t.Fatalf("the plan is %v, the test needs a switch", plan.Next(c).Step)
 			}
 			w.create(tc.live(kept)...)

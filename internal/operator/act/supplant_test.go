@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // The CA Secret may have been replaced with a CA that no member trusts. With a stale cache a rotation looks the same,
@@ -28,8 +29,8 @@ func TestSupplantCA_OnlyIfNoPodTrustsIt(t *testing.T) {
 	}
 	outdated := trusting(former.Name).create(former)
 	seen := outdated.observe()
-	supplant := plan.SetAuthority{
-		Side: state.PeerSide, Change: plan.SupplantAuthority, Why: "no member trusts the recorded CA",
+	supplant := steps.SetAuthority{
+		Side: state.PeerSide, Change: steps.SupplantAuthority, Why: "no member trusts the recorded CA",
 	}
 	if d := plan.Next(seen); !d.Proposes(supplant) {
 		t.Fatalf("the plan is %v, want %v", d.Ensures, supplant)

@@ -10,37 +10,37 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // liftTimeout bounds the call that lifts a fence.
 const liftTimeout = 10 * time.Second
 
 // takeOver does the steps of a move. Only LiftFence changes the source.
-func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, step plan.Step) error {
+func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
 	r := c.Adoption()
 	if r == nil {
 		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
 	}
 	t := r.TakeOver
 	switch s := step.(type) {
-	case plan.BeginTakeOver:
+	case steps.BeginTakeOver:
 		t.Trial, t.Fence = &s.Trial, records.FenceOf(c.Object, *r)
-	case plan.RecordFence:
+	case steps.RecordFence:
 		t.FencedAt = s.At.UTC()
-	case plan.RecordFinalCopy:
+	case steps.RecordFinalCopy:
 		t.Copy, t.FencedAt = &s.Copy, pauseStart(c, r, s.Copy)
-	case plan.RecordLaterWrites:
+	case steps.RecordLaterWrites:
 		t.LaterWrites = true
-	case plan.CancelTakeOver:
+	case steps.CancelTakeOver:
 		t.Canceled = s.Why
 		if err := recordTakeOver(ctx, w, r, t); err != nil {
 			return err
 		}
-		return e.latch(ctx, w, c, plan.RestartBootstrap{
+		return e.latch(ctx, w, c, steps.RestartBootstrap{
 			Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version(),
 		})
-	case plan.LiftFence:
+	case steps.LiftFence:
 		if s.Intact && !t.Intact {
 			t.Intact = true // lifting the fence destroys the proof, so that waits for the next reconcile
 			break

@@ -23,7 +23,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -77,11 +77,11 @@ func (w *world) observe() *state.Cluster {
 }
 
 // do executes a step on the observed cluster, without the live confirmation of a CA change.
-func (w *world) do(c *state.Cluster, step plan.Step) error {
+func (w *world) do(c *state.Cluster, step steps.Step) error {
 	w.t.Helper()
 	e := w.operator
 	writer := &writer{Client: e.Client, live: e.Live, expect: e.Expect, observer: e.Observer, cluster: c.Object}
-	if s, ok := step.(plan.SetAuthority); ok {
+	if s, ok := step.(steps.SetAuthority); ok {
 		return setAuthority(w.t.Context(), writer, c, s)
 	}
 	return e.Do(w.t.Context(), c, step)

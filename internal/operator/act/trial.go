@@ -16,11 +16,12 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // successor is the Pod that will replace the one that the step deletes; nil when the step restarts no member.
-func successor(c *state.Cluster, step plan.Step) *corev1.Pod {
-	s, deletes := step.(plan.DeletePod)
+func successor(c *state.Cluster, step steps.Step) *corev1.Pod {
+	s, deletes := step.(steps.DeletePod)
 	if !deletes {
 		return nil
 	}
@@ -36,7 +37,7 @@ func successor(c *state.Cluster, step plan.Step) *corev1.Pod {
 // comes after defaulting, admission and validation (k8s.io/apiserver pkg/registry/generic/registry, Store.create and
 // DryRunnableStorage.Create). An error that is not about the Pod, such as from a webhook that does not support dry
 // runs, blocks nothing. If there is no response, the step fails, because the Pod may have been rejected a moment ago.
-func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step plan.Step) error {
+func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step steps.Step) error {
 	if pod == nil {
 		return nil
 	}
@@ -44,7 +45,7 @@ func (e *Executor) try(ctx context.Context, pod *corev1.Pod, step plan.Step) err
 }
 
 // judge turns the answer to a dry run into an error, if the step must not be done.
-func judge(err error, pod *corev1.Pod, step plan.Step) error {
+func judge(err error, pod *corev1.Pod, step steps.Step) error {
 	var answer apierrors.APIStatus
 	switch {
 	case err == nil, apierrors.IsAlreadyExists(err):

@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
@@ -50,7 +50,7 @@ func TestTryImage_RecordsWhenNewPodIsNeeded(t *testing.T) {
 			w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
 				return map[string]error{"try to patch": row.update, "try to create": row.create}[verb]
 			}
-			step := plan.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: member.Image(c, "3.7.3")}
+			step := steps.PatchPod{Member: "demo-0", PodUID: "uid-demo-0", Version: "3.7.3", Image: member.Image(c, "3.7.3")}
 			err := w.operator.tryImage(t.Context(), c, step)
 			var refused *RefusedError
 			if errors.As(err, &refused) != row.refused || errors.Is(err, errChanged) != row.recorded {
@@ -106,7 +106,7 @@ func TestRestartLearner(t *testing.T) {
 		w.api.Before = func(_ context.Context, _ client.WithWatch, verb string, _ client.Object) error {
 			return map[string]error{"try to patch": row.denial}[verb]
 		}
-		err := w.operator.Do(t.Context(), c, plan.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: alias})
+		err := w.operator.Do(t.Context(), c, steps.RestartLearner{Member: "demo-0", PodUID: "uid-demo-0", Image: alias})
 		pod = w.pod()
 		if errors.Is(err, errChanged) == row.restarts || member.HasImage(pod, alias) != row.restarts ||
 			(pod.Annotations[metadata.AnnotationImageRefused] == alias) != row.records {

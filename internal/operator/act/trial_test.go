@@ -26,6 +26,7 @@ import (
 	"github.com/quorate/quorate/internal/etcd"
 	"github.com/quorate/quorate/internal/operator/observe"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -101,11 +102,11 @@ func edit(c *v1alpha1.EtcdCluster, effect corev1.TaintEffect) {
 }
 
 // restart is the step that is planned, which must be the restart of demo-0.
-func (w *world) restart() (*state.Cluster, plan.Step) {
+func (w *world) restart() (*state.Cluster, steps.Step) {
 	w.t.Helper()
 	c := w.observe()
 	d := plan.Next(c)
-	if s, ok := d.Step.(plan.DeletePod); !ok || s.UID != "uid-demo-0" {
+	if s, ok := d.Step.(steps.DeletePod); !ok || s.UID != "uid-demo-0" {
 		w.t.Fatalf("the plan is %v, want a restart of demo-0; blocked by %v", d.Step, d.Problems.Blockers())
 	}
 	return c, d.Step
@@ -234,7 +235,7 @@ func TestDeletePod_DryRunMatchesCreatedPod(t *testing.T) {
 	}
 	c := w.observe()
 	d := plan.Next(c)
-	if _, starts := d.Step.(plan.StartMembers); !starts {
+	if _, starts := d.Step.(steps.StartMembers); !starts {
 		t.Fatalf("the plan is %v, want the start of demo-0; blocked by %v", d.Step, d.Problems.Blockers())
 	}
 	if err := w.do(c, d.Step); err != nil {
@@ -300,7 +301,7 @@ func TestPatchPod_RejectedVersionIsNotRecorded(t *testing.T) {
 		}
 		return nil
 	}
-	_, err := w.operator.permit(t.Context(), c, plan.PatchPod{
+	_, err := w.operator.permit(t.Context(), c, steps.PatchPod{
 		Member: "demo-0", PodUID: "uid-demo-0", Volume: c.Members[0].Volume.Name, Version: "3.7.3",
 		Image: member.Image(c, "3.7.3"),
 	})

@@ -14,7 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki/pkitest"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -36,7 +36,7 @@ func TestPublishTrust(t *testing.T) {
 	kept := managed(t)
 	want := kept.Trust()
 	w := newWorld(t, kept, kubetest.Without(want.Name))
-	if err := w.do(w.observe(), plan.PublishTrust{Name: want.Name}); err != nil {
+	if err := w.do(w.observe(), steps.PublishTrust{Name: want.Name}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "create ConfigMap "+want.Name)
@@ -63,7 +63,7 @@ func TestPublishTrust_NoCommonNameDuringModeChange(t *testing.T) {
 	if !c.TLS.AnyPeerName || c.TLS.Trust != before.Name {
 		t.Fatalf("AnyPeerName is %t and the trust bundle is %s, want %s as before", c.TLS.AnyPeerName, c.TLS.Trust, before.Name)
 	}
-	if err := w.do(c, plan.PublishTrust{Name: before.Name}); err != nil {
+	if err := w.do(c, steps.PublishTrust{Name: before.Name}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "create ConfigMap "+before.Name)
@@ -93,7 +93,7 @@ func TestPublishTrust_StalePlan(t *testing.T) {
 				t.Fatal(err)
 			}
 			w.api.Writes = nil
-			w.unchanged(w.do(c, plan.PublishTrust{Name: wanted}), observeAgain)
+			w.unchanged(w.do(c, steps.PublishTrust{Name: wanted}), observeAgain)
 		})
 	}
 }
@@ -123,7 +123,7 @@ func TestPublishTrust_ConfigMapExists(t *testing.T) {
 			exists := kept.Trust()
 			tc.change(exists)
 			w := newWorld(t, kept, kubetest.Without(wanted.Name)).create(exists)
-			err := w.do(c, plan.PublishTrust{Name: wanted.Name})
+			err := w.do(c, steps.PublishTrust{Name: wanted.Name})
 			if tc.failure != "" {
 				w.unchanged(err, tc.failure)
 				return
@@ -131,7 +131,7 @@ func TestPublishTrust_ConfigMapExists(t *testing.T) {
 			if err != nil {
 				t.Fatalf("the ConfigMap was not deleted: %v", err)
 			}
-			if err := w.do(c, plan.PublishTrust{Name: wanted.Name}); err != nil {
+			if err := w.do(c, steps.PublishTrust{Name: wanted.Name}); err != nil {
 				t.Fatal(err)
 			}
 			requireWrites(t, w.api, "delete ConfigMap "+wanted.Name, "create ConfigMap "+wanted.Name)
@@ -153,7 +153,7 @@ func TestPublishTrust_WaitsForDeletion(t *testing.T) {
 		}
 		return obj
 	})
-	w.unchanged(w.do(c, plan.PublishTrust{Name: wanted.Name}), waits)
+	w.unchanged(w.do(c, steps.PublishTrust{Name: wanted.Name}), waits)
 }
 
 func TestPruneTrust_DeletesUnused(t *testing.T) {
@@ -161,7 +161,7 @@ func TestPruneTrust_DeletesUnused(t *testing.T) {
 	other := managed(t)
 	unused := other.Trust()
 	w := newWorld(t, kept).create(unused)
-	if err := w.do(w.observe(), plan.PruneTrust{Names: []string{unused.Name}}); err != nil {
+	if err := w.do(w.observe(), steps.PruneTrust{Names: []string{unused.Name}}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "delete ConfigMap "+unused.Name)
@@ -175,7 +175,7 @@ func TestPruneTrust_DeletesDamaged(t *testing.T) {
 	damaged := managed(t).Trust()
 	damaged.Data = nil
 	w := newWorld(t, managed(t)).create(damaged)
-	if err := w.do(w.observe(), plan.PruneTrust{Names: []string{damaged.Name}}); err != nil {
+	if err := w.do(w.observe(), steps.PruneTrust{Names: []string{damaged.Name}}); err != nil {
 		t.Fatal(err)
 	}
 	requireWrites(t, w.api, "delete ConfigMap "+damaged.Name)
@@ -215,7 +215,7 @@ func TestPruneTrust_ChangedSinceObservation(t *testing.T) {
 				t.Fatal(err)
 			}
 			w.api.Writes = nil
-			w.unchanged(w.do(c, plan.PruneTrust{Names: []string{unused.Name}}), observeAgain)
+			w.unchanged(w.do(c, steps.PruneTrust{Names: []string{unused.Name}}), observeAgain)
 			if stays := w.trustMap(unused.Name) != nil; stays != tc.stays {
 				t.Errorf("the ConfigMap exists: %t", stays)
 			}

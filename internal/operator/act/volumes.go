@@ -15,7 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // refusedRetry is the delay before a rejected size is requested again. The operator has no permission to see
@@ -31,7 +31,7 @@ type refusal struct {
 }
 
 // resizeVolumes changes the requested size of the PVCs. One rejection does not block the others.
-func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluster, s plan.ResizeVolumes) error {
+func (e *Executor) resizeVolumes(ctx context.Context, w *writer, c *state.Cluster, s steps.ResizeVolumes) error {
 	cluster, now := w.key().String(), e.Expect.now()
 	if last := e.refusals.Of(cluster); last.size == s.Size && now.Before(last.until) {
 		return last.err
@@ -72,7 +72,7 @@ func lastExit(c *state.Cluster, claim string, now time.Time) time.Time {
 }
 
 // growthRefused says what Kubernetes rejected, and what an administrator can do.
-func growthRefused(c *v1alpha1.EtcdCluster, s plan.ResizeVolumes, claim plan.Claim, cause error) error {
+func growthRefused(c *v1alpha1.EtcdCluster, s steps.ResizeVolumes, claim steps.Claim, cause error) error {
 	was, wanted := resource.NewQuantity(claim.Request, resource.BinarySI), resource.NewQuantity(s.Size, resource.BinarySI)
 	field := "storage.size"
 	if inSpec := member.StorageSize(c); c.Spec.Storage.MaxSize != nil && s.Size != inSpec.Value() {

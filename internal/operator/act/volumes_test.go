@@ -22,7 +22,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // refusing is an API server whose StorageClass permits no expansion.
@@ -51,8 +51,8 @@ func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 	clock := func() time.Time { return now }
 	e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, clock)}
 	grow := func(to int64) error {
-		return e.Do(t.Context(), cluster, plan.ResizeVolumes{
-			Size: to, Claims: []plan.Claim{{Name: claim.Name, UID: "uid", Request: 8 << 30}}, Full: true,
+		return e.Do(t.Context(), cluster, steps.ResizeVolumes{
+			Size: to, Claims: []steps.Claim{{Name: claim.Name, UID: "uid", Request: 8 << 30}}, Full: true,
 		})
 	}
 	for range 3 {
@@ -86,7 +86,7 @@ func TestResizeVolumes_BacksOffAfterRefusal(t *testing.T) {
 }
 
 func TestGrowthRefused_Advice(t *testing.T) {
-	step := plan.ResizeVolumes{Size: 16 << 30}
+	step := steps.ResizeVolumes{Size: 16 << 30}
 	for name, tc := range map[string]struct {
 		maxSize *resource.Quantity
 		request int64
@@ -105,7 +105,7 @@ func TestGrowthRefused_Advice(t *testing.T) {
 	} {
 		c := &v1alpha1.EtcdCluster{Spec: v1alpha1.EtcdClusterSpec{Storage: v1alpha1.StorageSpec{MaxSize: tc.maxSize}}}
 		cause := &apierrors.StatusError{ErrStatus: metav1.Status{Code: http.StatusForbidden, Message: tc.cause}}
-		err := growthRefused(c, step, plan.Claim{Name: "data", Request: tc.request}, cause)
+		err := growthRefused(c, step, steps.Claim{Name: "data", Request: tc.request}, cause)
 		var refused *RefusedError
 		if !errors.As(err, &refused) || !strings.Contains(refused.Problems[0].Text(), tc.cause+". "+tc.want) &&
 			!strings.Contains(refused.Problems[0].Text(), tc.want) {
@@ -142,7 +142,7 @@ func TestDefragment_RunsInBackground(t *testing.T) {
 		Now: func() time.Time { return statetest.Now }, Go: func(f func()) { go f() }, Ended: func(c string) { woken <- c },
 	}
 	e := &Executor{Etcd: dialer{member}, Operations: ops}
-	step := plan.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}
+	step := steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}
 	for range 2 {
 		if err := e.maintain(t.Context(), cluster, step); err != nil {
 			t.Fatal(err)
@@ -179,7 +179,7 @@ func TestResizeVolumes_KubeletClockAhead(t *testing.T) {
 	claim := member.Volume(cluster.Object, state.Incarnation{MemberID: cluster.Members[0].ID})
 	c := fake.NewClientBuilder().WithObjects(claim).Build()
 	e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, func() time.Time { return statetest.Now })}
-	step := plan.ResizeVolumes{Size: 12 << 30, Claims: []plan.Claim{{Name: claim.Name}}, Full: true}
+	step := steps.ResizeVolumes{Size: 12 << 30, Claims: []steps.Claim{{Name: claim.Name}}, Full: true}
 	if err := e.Do(t.Context(), cluster, step); err != nil {
 		t.Fatal(err)
 	}
@@ -234,7 +234,7 @@ func TestDeleteVolume_RestoreVolumeOnlyBeforeSwitch(t *testing.T) {
 				cluster.Latch.Token = r.To
 			}
 			e := &Executor{Client: c, Live: c, Expect: NewExpectations(c, c, func() time.Time { return statetest.Now })}
-			err := e.execute(t.Context(), cluster, plan.DeleteVolume{Name: claim.Name, UID: claim.UID})
+			err := e.execute(t.Context(), cluster, steps.DeleteVolume{Name: claim.Name, UID: claim.UID})
 			gone := apierrors.IsNotFound(c.Get(t.Context(), client.ObjectKeyFromObject(claim), claim))
 			if gone == switched || errors.Is(err, errChanged) != switched {
 				t.Errorf("the volume is gone: %t, with the error %v", gone, err)

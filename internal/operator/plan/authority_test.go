@@ -11,21 +11,21 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func set(side state.Side, change plan.AuthorityChange, why string) plan.Step {
-	return plan.SetAuthority{Side: side, Change: change, Why: why}
+func set(side state.Side, change steps.AuthorityChange, why string) steps.Step {
+	return steps.SetAuthority{Side: side, Change: change, Why: why}
 }
 
 // noChange are the ensures that change a CA.
-var noChange = []plan.Step{plan.SetAuthority{}}
+var noChange = []steps.Step{steps.SetAuthority{}}
 
 func TestCA_Create(t *testing.T) {
 	bootstrap := func() *statetest.Builder { return statetest.Bootstrap(3).TLS() }
 	trusting := func() *statetest.Builder { return formed(3)() }
-	create := func(side state.Side, why string) plan.Step { return set(side, plan.CreateAuthority, why) }
-	restore := func(side state.Side, why string) plan.Step { return set(side, plan.RestoreAuthority, why) }
+	create := func(side state.Side, why string) steps.Step { return set(side, steps.CreateAuthority, why) }
+	restore := func(side state.Side, why string) steps.Step { return set(side, steps.RestoreAuthority, why) }
 	const none = "it does not exist yet"
 	const missing = "Bootstrapping: demo-0 cannot start: its certificates are not ready yet"
 	notYet := []string{missing, "Bootstrapping: demo-1", "Bootstrapping: demo-2", "Bootstrapping: the members are starting for the first time: demo-0"}
@@ -38,34 +38,34 @@ func TestCA_Create(t *testing.T) {
 	}
 	scenarios{
 		"for each side of a new cluster, along with the latch": {
-			cluster: statetest.Fresh().TLS(), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
-			ensures: []plan.Step{create(state.PeerSide, none), create(state.ClientSide, none)},
-			absent:  []plan.Step{plan.PublishCertificate{}, plan.PublishTrust{}},
+			cluster: statetest.Fresh().TLS(), step: steps.CreateLatch{Size: 3, Version: statetest.Version},
+			ensures: []steps.Step{create(state.PeerSide, none), create(state.ClientSide, none)},
+			absent:  []steps.Step{steps.PublishCertificate{}, steps.PublishTrust{}},
 		},
 		"no member starts before its certificates exist": {
 			cluster: bootstrap().LoseAuthority(statetest.Sides()...).LoseCertificates(state.CertificateNames()...).LoseTrusts(),
-			ensures: []plan.Step{create(state.PeerSide, none), create(state.ClientSide, none)}, blocked: notYet,
+			ensures: []steps.Step{create(state.PeerSide, none), create(state.ClientSide, none)}, blocked: notYet,
 		},
 		"replaces a damaged CA that was never trusted": {
 			cluster: bootstrap().DamageAuthority(state.PeerSide, "key tls.crt is missing").LoseCertificates(state.PeerCertificate),
-			ensures: []plan.Step{create(state.PeerSide, "its Secret is damaged: key tls.crt is missing")}, blocked: notYet,
+			ensures: []steps.Step{create(state.PeerSide, "its Secret is damaged: key tls.crt is missing")}, blocked: notYet,
 		},
 		"restored from what Pods trust if its Secret is lost: a new CA would partition them": {
-			cluster: trusting().LoseAuthority(state.PeerSide), ensures: []plan.Step{restore(state.PeerSide, none)},
-			absent: []plan.Step{plan.PublishTrust{}, plan.PruneTrust{}},
+			cluster: trusting().LoseAuthority(state.PeerSide), ensures: []steps.Step{restore(state.PeerSide, none)},
+			absent: []steps.Step{steps.PublishTrust{}, steps.PruneTrust{}},
 		},
 		"restored from the published bundle if no Pod is left": {
-			cluster: bootstrap().LoseAuthority(state.ClientSide), ensures: []plan.Step{restore(state.ClientSide, none)},
+			cluster: bootstrap().LoseAuthority(state.ClientSide), ensures: []steps.Step{restore(state.ClientSide, none)},
 			blocked: notYet,
 		},
 		"restored from what Pods trust if its Secret is damaged": {
 			cluster: trusting().DamageAuthority(state.ClientSide, "key tls.key: no PEM"),
-			ensures: []plan.Step{restore(state.ClientSide, "its Secret is damaged: key tls.key: no PEM")},
+			ensures: []steps.Step{restore(state.ClientSide, "its Secret is damaged: key tls.key: no PEM")},
 		},
 		"replaced if it was overwritten with a CA that no Pod trusts": {
 			cluster: trusting().Record(state.PeerSide, func(a *state.Authority) { a.Signer = statetest.Fresh().CA("other") }),
-			ensures: []plan.Step{set(state.PeerSide, plan.SupplantAuthority, "no member trusts the recorded CA")},
-			absent:  []plan.Step{plan.PublishTrust{}, plan.PruneTrust{}, plan.PublishCertificate{}},
+			ensures: []steps.Step{set(state.PeerSide, steps.SupplantAuthority, "no member trusts the recorded CA")},
+			absent:  []steps.Step{steps.PublishTrust{}, steps.PruneTrust{}, steps.PublishCertificate{}},
 			blocked: []string{"CertificateProblem: no member trusts the CA in Secret demo-peer-ca, which was overwritten. The Secret",
 				"RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
@@ -93,7 +93,7 @@ func TestCA_Create(t *testing.T) {
 		},
 		"from the source, once it can be used": {
 			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseAuthority(state.PeerSide).LoseCertificates(state.PeerCertificate),
-			ensures: []plan.Step{create(state.PeerSide, none)}, blocked: notYet,
+			ensures: []steps.Step{create(state.PeerSide, none)}, blocked: notYet,
 		},
 		"not from a source that cannot be used": {
 			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseAuthority(state.PeerSide).
@@ -104,7 +104,9 @@ func TestCA_Create(t *testing.T) {
 }
 
 func TestCARotation_Begin(t *testing.T) {
-	begin := func(side state.Side, why string) []plan.Step { return []plan.Step{set(side, plan.BeginRotation, why)} }
+	begin := func(side state.Side, why string) []steps.Step {
+		return []steps.Step{set(side, steps.BeginRotation, why)}
+	}
 	rotated := func(side, why string) []string {
 		return []string{"RotatingCA: the " + side + " CA is being rotated: " + why}
 	}
@@ -181,8 +183,8 @@ func grace(d time.Duration) func(*v1alpha1.TLSSpec) {
 // The next CA starts signing once all members and clients trust it.
 func TestCARotation_Switch(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
-	take := func(side state.Side) plan.Step {
-		return set(side, plan.SwitchAuthority, "all members and clients trust the new CA")
+	take := func(side state.Side) steps.Step {
+		return set(side, steps.SwitchAuthority, "all members and clients trust the new CA")
 	}
 	waits := func(side, who string) []string {
 		return []string{"RotatingCA: the " + side + " CA is being rotated: these Pods do not trust the new CA yet: " + who}
@@ -259,28 +261,28 @@ func TestCARotation_Switch(t *testing.T) {
 				c.TLS.Certificates[state.ClientCertificate] = cert
 			}),
 			pending: []string{"RotatingCA: the client CA is being rotated: Secret demo-client-tls has not been updated yet"},
-			ensures: []plan.Step{plan.PublishCertificate{Name: state.ClientCertificate, Why: "the CA bundle has changed"}},
+			ensures: []steps.Step{steps.PublishCertificate{Name: state.ClientCertificate, Why: "the CA bundle has changed"}},
 		},
 		"no wait for a client Secret that is lost and cannot be reissued yet": {
 			cluster: introduced(client).LoseKey(client).LoseCertificates(state.ClientCertificate), step: take(client),
 		},
 		"no wait if the old CA has expired": {
 			cluster: introduced(peer).Member(1, before(1)).Record(peer, signer(expired)),
-			step: set(peer, plan.SwitchAuthority,
+			step: set(peer, steps.SwitchAuthority,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"the next CA is replaced if its key is lost": {
 			cluster: introduced(peer).Record(peer, next(func(ca *state.CA) { ca.Key = false })),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the private key of the new CA is missing")},
+			ensures: []steps.Step{set(peer, steps.BeginRotation, "the private key of the new CA is missing")},
 		},
 		"the next CA is replaced if it has expired": {
 			cluster: introduced(peer).Record(peer, next(expired)),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the new CA has expired")},
+			ensures: []steps.Step{set(peer, steps.BeginRotation, "the new CA has expired")},
 		},
 		"the next CA is replaced if its source changes again": {
 			cluster: introduced(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, statetest.Fresh().CA("another")),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the CA of the certificate source changed again")},
+			ensures: []steps.Step{set(peer, steps.BeginRotation, "the CA of the certificate source changed again")},
 		},
 	}.run(t)
 }

@@ -9,11 +9,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // latchOf is the latch of a bootstrap of this size, restored from what its incarnations record.
-func latchOf(b *statetest.Builder, size int, formed bool) plan.Step {
+func latchOf(b *statetest.Builder, size int, formed bool) steps.Step {
 	c := b.Build()
 	latch := records.NewLatch(c.Object, 1, statetest.Token, size, statetest.Version)
 	latch.Formed = formed
@@ -21,7 +21,7 @@ func latchOf(b *statetest.Builder, size int, formed bool) plan.Step {
 		latch.Launched = append(latch.Launched, in.MemberID)
 	}
 	latch.LogSince = ""
-	return plan.RestoreLatch{Latch: latch}
+	return steps.RestoreLatch{Latch: latch}
 }
 
 func TestLatch(t *testing.T) {
@@ -29,14 +29,14 @@ func TestLatch(t *testing.T) {
 	const resumedHint = "Resuming: the bootstrap ConfigMap is missing"
 	scenarios{
 		"a new cluster gets its latch before anything else": {
-			cluster: statetest.Fresh(), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
-			ensures: []plan.Step{plan.ApplyServices{}}, absent: []plan.Step{plan.ApplyDisruptionBudget{}},
+			cluster: statetest.Fresh(), step: steps.CreateLatch{Size: 3, Version: statetest.Version},
+			ensures: []steps.Step{steps.ApplyServices{}}, absent: []steps.Step{steps.ApplyDisruptionBudget{}},
 		},
 		"with the size and version of its spec": {
-			cluster: statetest.Fresh().Replicas(5).Spec(version), step: plan.CreateLatch{Size: 5, Version: "3.5.35"},
+			cluster: statetest.Fresh().Replicas(5).Spec(version), step: steps.CreateLatch{Size: 5, Version: "3.5.35"},
 		},
 		"retired volumes of a former cluster do not block it": {
-			cluster: statetest.Fresh().LeftoverVolume(0, true), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
+			cluster: statetest.Fresh().LeftoverVolume(0, true), step: steps.CreateLatch{Size: 3, Version: statetest.Version},
 		},
 		"a lost latch is restored from volumes that never ran, not formed": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).LatchLost(), step: latchOf(statetest.Fresh(), 3, false),
@@ -57,7 +57,7 @@ func TestLatch(t *testing.T) {
 		},
 		"no Service is deleted while the latch is lost": {
 			cluster: statetest.Formed(3).LatchLost(), step: latchOf(statetest.Fresh(), 3, true),
-			absent: []plan.Step{plan.ApplyServices{}, plan.ApplyDisruptionBudget{}},
+			absent: []steps.Step{steps.ApplyServices{}, steps.ApplyDisruptionBudget{}},
 		},
 		"the operator does not choose between data of two bootstraps": {
 			cluster: statetest.Formed(3).LatchLost().Member(1, func(m *state.Member) { m.Volume.Token = "token-2" }),
@@ -75,54 +75,54 @@ func TestLatch(t *testing.T) {
 func TestBootstrap(t *testing.T) {
 	const waiting = "Bootstrapping: the members are starting for the first time: "
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
-	again3 := func(slot int) plan.Launch { return again(launchOf(3, slot)) }
+	again3 := func(slot int) steps.Launch { return again(launchOf(3, slot)) }
 	scenarios{
 		"starts all members at once, each with the whole list": {
 			cluster: statetest.Bootstrap(3), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
 			blocked: []string{waiting + "demo-0 has no Pod (demo-1, demo-2 too)"},
-			ensures: []plan.Step{budget(2)},
+			ensures: []steps.Step{budget(2)},
 		},
 		"starts a single member, without a PDB": {
-			cluster: statetest.Bootstrap(1), step: start(launchOf(1, 0)), ensures: []plan.Step{budget(0)},
+			cluster: statetest.Bootstrap(1), step: start(launchOf(1, 0)), ensures: []steps.Step{budget(0)},
 			blocked: []string{"Bootstrapping: the members are starting for the first time: demo-0 has no Pod"},
 		},
 		"keeps the size of the latch, whatever spec.replicas says by now": {
 			cluster: statetest.Bootstrap(3).Replicas(5), step: start(launchOf(3, 0), launchOf(3, 1), launchOf(3, 2)),
-			blocked: []string{waiting}, ensures: []plan.Step{budget(2)},
+			blocked: []string{waiting}, ensures: []steps.Step{budget(2)},
 		},
 		"waits for the Service that the members find one another by": {
 			cluster: statetest.Bootstrap(3).With(func(c *state.Cluster) { c.PeerService = nil }),
 			blocked: []string{"Bootstrapping: the peer Service does not exist yet"},
-			ensures: []plan.Step{plan.ApplyServices{}},
+			ensures: []steps.Step{steps.ApplyServices{}},
 		},
 		"listens on IPv6 where that is the Service's first family": {
 			cluster: started().NoPod(1).With(func(c *state.Cluster) { c.PeerService.IPv6 = true }),
 			step:    start(onIPv6(again3(1))), blocked: []string{waiting},
 		},
 		"creates no client Services yet": {
-			cluster: started().Run(0, 1, 2).Serving(), ensures: []plan.Step{plan.ApplyServices{}}, blocked: []string{waiting},
+			cluster: started().Run(0, 1, 2).Serving(), ensures: []steps.Step{steps.ApplyServices{}}, blocked: []string{waiting},
 		},
 		"seals each member that is listed as started": {
-			cluster: started().Run(0, 1).Serving(), blocked: []string{waiting}, absent: []plan.Step{plan.FormLatch{}},
-			ensures: []plan.Step{sealOf(started(), 3, 0), sealOf(started(), 3, 1)},
+			cluster: started().Run(0, 1).Serving(), blocked: []string{waiting}, absent: []steps.Step{steps.FormLatch{}},
+			ensures: []steps.Step{sealOf(started(), 3, 0), sealOf(started(), 3, 1)},
 		},
 		"does not seal a member that runs but is not listed as started": {
-			cluster: started().Run(0, 1, 2), blocked: []string{waiting}, absent: []plan.Step{plan.Seal{}, plan.FormLatch{}},
+			cluster: started().Run(0, 1, 2), blocked: []string{waiting}, absent: []steps.Step{steps.Seal{}, steps.FormLatch{}},
 		},
 		"is not formed by members that are not sealed": {
-			cluster: started().Run(0, 1, 2).Serving().Seal(0), blocked: []string{waiting}, absent: []plan.Step{plan.FormLatch{}},
+			cluster: started().Run(0, 1, 2).Serving().Seal(0), blocked: []string{waiting}, absent: []steps.Step{steps.FormLatch{}},
 		},
 		"is not formed by sealed members that do not serve": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1, 2).NotServing(), blocked: []string{waiting},
-			absent: []plan.Step{plan.FormLatch{}},
+			absent: []steps.Step{steps.FormLatch{}},
 		},
 		"is formed by a sealed majority that serves": {
-			cluster: started().Run(0, 1).Serving().Seal(0, 1), ensures: []plan.Step{plan.FormLatch{}},
+			cluster: started().Run(0, 1).Serving().Seal(0, 1), ensures: []steps.Step{steps.FormLatch{}},
 			blocked: []string{waiting + "demo-2"},
 		},
 		"records the version when the spec changes it": {
 			cluster: started().Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.14") }).Run(0, 1, 2),
-			ensures: []plan.Step{plan.RecordVersion{Version: "3.6.14"}}, blocked: []string{waiting},
+			ensures: []steps.Step{steps.RecordVersion{Version: "3.6.14"}}, blocked: []string{waiting},
 		},
 		"a member whose Pod is gone is started again with the list, because it never ran": {
 			cluster: started().NoPod(1), step: start(again3(1)), blocked: []string{waiting},
@@ -131,14 +131,14 @@ func TestBootstrap(t *testing.T) {
 			cluster: started().Run(0, 1, 2).Serving().Seal(1).NoPod(1), step: start(resumed(3, 1)), blocked: []string{waiting},
 		},
 		"a Pod that cannot start is recreated from a newer spec": {
-			cluster: started().Crash(0, 1, 2).Outdate(0, 1, 2), blocked: []string{waiting}, step: plan.DeletePod{
+			cluster: started().Crash(0, 1, 2).Outdate(0, 1, 2), blocked: []string{waiting}, step: steps.DeletePod{
 				Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 			},
 		},
 	}.run(t)
 }
 
-func onIPv6(l plan.Launch) plan.Launch {
+func onIPv6(l steps.Launch) steps.Launch {
 	l.Start.IPv6 = true
 	return l
 }
@@ -157,7 +157,7 @@ func waitsFor(class string) func(*state.Member) {
 
 func TestFailedBootstrap(t *testing.T) {
 	const waiting = "Bootstrapping: the members are starting for the first time: "
-	restart := plan.RestartBootstrap{Generation: 2, Size: 3, Version: statetest.Version}
+	restart := steps.RestartBootstrap{Generation: 2, Size: 3, Version: statetest.Version}
 	started := func() *statetest.Builder { return statetest.Bootstrap(3).Launch(0, 1, 2) }
 	next := func(b *statetest.Builder) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Latch.Generation = 2 })
@@ -193,16 +193,16 @@ func TestFailedBootstrap(t *testing.T) {
 		},
 		"continues if a majority is left, and reports the problems of the others": {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1).NotServing().Wipe(1),
-			ensures: []plan.Step{sealOf(started(), 3, 2)},
+			ensures: []steps.Step{sealOf(started(), 3, 2)},
 			blocked: []string{waiting + "demo-1 refuses to start because its volume was wiped; demo-2 has just started"},
 		},
 		"starts again with the current spec.replicas": {
-			cluster: started().NoPod(0, 1).NoVolume(0, 1).Replicas(5), step: plan.RestartBootstrap{
+			cluster: started().NoPod(0, 1).NoVolume(0, 1).Replicas(5), step: steps.RestartBootstrap{
 				Generation: 2, Size: 5, Version: statetest.Version,
 			},
 		},
 		"starts again if a single member lost its volume": {
-			cluster: statetest.Bootstrap(1).Launch(0).NoPod(0).NoVolume(0), step: plan.RestartBootstrap{
+			cluster: statetest.Bootstrap(1).Launch(0).NoPod(0).NoVolume(0), step: steps.RestartBootstrap{
 				Generation: 2, Size: 1, Version: statetest.Version,
 			},
 		},
@@ -217,11 +217,11 @@ func TestFailedBootstrap(t *testing.T) {
 			cluster: started().Run(0, 1, 2).Serving().Seal(0, 1, 2).
 				Member(0, func(m *state.Member) { m.Volume.Terminating = true }).
 				NoPod(2).NoVolume(2),
-			ensures: []plan.Step{plan.FormLatch{}},
+			ensures: []steps.Step{steps.FormLatch{}},
 			blocked: []string{"Bootstrapping: demo-2 cannot start: its data is lost", waiting},
 		},
 		"deletes the Pods of the generation that failed": {
-			cluster: next(statetest.Bootstrap(3).LeftoverPod(0)), step: plan.DeletePod{
+			cluster: next(statetest.Bootstrap(3).LeftoverPod(0)), step: steps.DeletePod{
 				Name: "demo-0", UID: "uid-former-demo-0", Why: "it belongs to a failed bootstrap",
 			},
 			blocked: []string{waiting},
@@ -232,7 +232,7 @@ func TestFailedBootstrap(t *testing.T) {
 		},
 		"deletes the failed generation's volumes before new members start": {
 			cluster: next(statetest.Bootstrap(3).LeftoverVolume(0, false)), blocked: []string{waiting},
-			step: plan.DeleteVolume{Name: "demo-0-00000000000000f0", UID: "uid-volume-f0"},
+			step: steps.DeleteVolume{Name: "demo-0-00000000000000f0", UID: "uid-volume-f0"},
 		},
 		"deletes nothing of the present generation": {
 			cluster: started().Leftover(1, false), blocked: []string{waiting},
@@ -240,12 +240,12 @@ func TestFailedBootstrap(t *testing.T) {
 	}.run(t)
 }
 
-func ephemeral(l plan.Launch) plan.Launch {
+func ephemeral(l steps.Launch) steps.Launch {
 	l.Volume = ""
 	return l
 }
 
-func second(l plan.Launch) plan.Launch {
+func second(l steps.Launch) steps.Launch {
 	l.Incarnation.Generation = 2
 	return l
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Members of 3.6 are launched, and another version is wanted by now.
@@ -27,20 +27,20 @@ func TestVersionEditsDuringABootstrap(t *testing.T) {
 		}
 		return b
 	}
-	at := func(l plan.Launch, version string) plan.Launch {
+	at := func(l steps.Launch, version string) steps.Launch {
 		l.Incarnation.Version = version
 		return l
 	}
-	reused := func(slot int) plan.Launch { return again(launchOf(3, slot)) }
-	remake := plan.DeletePod{
+	reused := func(slot int) steps.Launch { return again(launchOf(3, slot)) }
+	remake := steps.DeletePod{
 		Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 	}
 	const (
 		waiting = "Bootstrapping: the members are starting for the first time: "
 		held    = "Bootstrapping: etcd "
 	)
-	turn := func(version string) plan.Step { return plan.SwitchVersion{Version: version} }
-	unrecorded := []plan.Step{plan.RecordVersion{}, plan.SwitchVersion{}}
+	turn := func(version string) steps.Step { return steps.SwitchVersion{Version: version} }
+	unrecorded := []steps.Step{steps.RecordVersion{}, steps.SwitchVersion{}}
 	scenarios{
 		"another minor is adopted at once if no member was launched": {
 			cluster: statetest.Bootstrap(3).Spec(wanting("3.7.3")), step: turn("3.7.3"), blocked: []string{waiting},
@@ -95,11 +95,11 @@ func TestVersionEditsDuringABootstrap(t *testing.T) {
 			cluster: launched("3.7.3").Run(0, 1, 2), blocked: []string{held + "3.7.3", waiting}, absent: unrecorded,
 		},
 		"another release of the minor reaches members that do not run": {
-			cluster: launched("3.6.15").Run(0, 2).NoPod(1), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.15"}}, step: start(at(reused(1), "3.6.15")),
+			cluster: launched("3.6.15").Run(0, 2).NoPod(1), ensures: []steps.Step{steps.RecordVersion{Version: "3.6.15"}}, step: start(at(reused(1), "3.6.15")),
 			blocked: []string{waiting},
 		},
 		"a quorum is recorded first, with the version that it runs": {
-			cluster: launched("3.5.35").Run(0, 1, 2).Serving().Seal(0, 1), ensures: []plan.Step{plan.FormLatch{}},
+			cluster: launched("3.5.35").Run(0, 1, 2).Serving().Seal(0, 1), ensures: []steps.Step{steps.FormLatch{}},
 			absent: unrecorded, blocked: []string{held + "3.5.35", waiting + "demo-2"},
 		},
 	}.run(t)
@@ -110,7 +110,7 @@ func latched(version string) func(*state.Cluster) {
 }
 
 // untouched is the launch of an incarnation on a volume on which no etcd ever ran.
-func untouched(l plan.Launch) plan.Launch {
+func untouched(l steps.Launch) steps.Launch {
 	l.Unused = true
 	return l
 }

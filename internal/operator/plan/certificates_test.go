@@ -13,10 +13,11 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // noCertificates are the ensures of a cluster whose certificates need nothing.
-var noCertificates = append([]plan.Step{plan.SetAuthority{}}, certificateEnsures...)
+var noCertificates = append([]steps.Step{steps.SetAuthority{}}, certificateEnsures...)
 
 func TestCertificates_AtRest(t *testing.T) {
 	for _, voters := range []int{1, 3, 5} {
@@ -40,8 +41,8 @@ func TestCertificates_AtRest(t *testing.T) {
 	}
 }
 
-func publish(name state.CertificateName, why string) plan.Step {
-	return plan.PublishCertificate{Name: name, Renew: true, Why: why}
+func publish(name state.CertificateName, why string) steps.Step {
+	return steps.PublishCertificate{Name: name, Renew: true, Why: why}
 }
 
 func TestCertificate(t *testing.T) {
@@ -61,19 +62,19 @@ func TestCertificate(t *testing.T) {
 	scenarios{
 		"that is missing is issued": {
 			cluster: formed(3)().LoseCertificates(state.ServerCertificate),
-			ensures: []plan.Step{publish(state.ServerCertificate, "it does not exist yet")},
+			ensures: []steps.Step{publish(state.ServerCertificate, "it does not exist yet")},
 		},
 		"that is damaged is reissued": {
 			cluster: formed(3)().DamageCertificate(state.OperatorCertificate, "lacks the key tls.key"),
-			ensures: []plan.Step{publish(state.OperatorCertificate, "its Secret lacks the key tls.key")},
+			ensures: []steps.Step{publish(state.OperatorCertificate, "its Secret lacks the key tls.key")},
 		},
 		"that lacks a wanted name is reissued": {
 			cluster: formed(3)().Differ(state.ServerCertificate, "lacks the DNS name etcd.example.com"),
-			ensures: []plan.Step{publish(state.ServerCertificate, "lacks the DNS name etcd.example.com")},
+			ensures: []steps.Step{publish(state.ServerCertificate, "lacks the DNS name etcd.example.com")},
 		},
 		"is renewed after two thirds of its lifetime, and not before": {
 			cluster: formed(3)().With(longer).Later(2 * third),
-			ensures: []plan.Step{publish(state.ClientCertificate, "two thirds of its lifetime have passed")},
+			ensures: []steps.Step{publish(state.ClientCertificate, "two thirds of its lifetime have passed")},
 		},
 		"that is not valid yet because the issuing clock was ahead is renewed": {
 			cluster: formed(3)().With(func(c *state.Cluster) {
@@ -81,7 +82,7 @@ func TestCertificate(t *testing.T) {
 				cert.NotBefore = c.Now.Add(time.Hour)
 				c.TLS.Certificates[state.ServerCertificate] = cert
 			}),
-			ensures: []plan.Step{publish(state.ServerCertificate, "it is not valid yet: the clock was ahead when it was issued")},
+			ensures: []steps.Step{publish(state.ServerCertificate, "it is not valid yet: the clock was ahead when it was issued")},
 		},
 		"is kept if the operator's clock is behind: a new one would expire sooner": {
 			cluster: formed(3)().With(func(c *state.Cluster) {
@@ -94,7 +95,7 @@ func TestCertificate(t *testing.T) {
 		},
 		"is renewed on request": {
 			cluster: formed(3)().Later(time.Hour).With(askedAt(time.Hour)),
-			ensures: []plan.Step{
+			ensures: []steps.Step{
 				publish(state.PeerCertificate, asked), publish(state.ServerCertificate, asked),
 				publish(state.ClientCertificate, asked), publish(state.OperatorCertificate, asked),
 			},
@@ -117,28 +118,28 @@ func TestCertificate(t *testing.T) {
 		},
 		"is republished unchanged with the current CA bundle": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")),
-			ensures: []plan.Step{plan.PublishCertificate{Name: state.PeerCertificate, Why: bundle}},
+			ensures: []steps.Step{steps.PublishCertificate{Name: state.PeerCertificate, Why: bundle}},
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
 		},
 		"that cannot be reissued stays in use until the next CA signs": {
 			cluster: introduced(state.PeerSide).LoseKey(state.PeerSide).Differ(state.PeerCertificate, "lacks the DNS name x"),
-			step:    set(state.PeerSide, plan.SwitchAuthority, "all members and clients trust the new CA"),
-			absent:  []plan.Step{plan.PublishCertificate{}},
+			step:    set(state.PeerSide, steps.SwitchAuthority, "all members and clients trust the new CA"),
+			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"is not issued by an expired CA": {
 			cluster: formed(3)().Differ(state.PeerCertificate, "lacks the DNS name x").Record(state.PeerSide, func(a *state.Authority) {
 				a.Signer.RenewAt = statetest.Now
 				expired(a)
 			}),
-			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "two thirds of its lifetime have passed")},
-			absent:  []plan.Step{plan.PublishCertificate{}},
+			ensures: []steps.Step{set(state.PeerSide, steps.BeginRotation, "two thirds of its lifetime have passed")},
+			absent:  []steps.Step{steps.PublishCertificate{}},
 			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
 		},
 		"that cannot be reissued is republished from the operator's memory": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().With(remembered),
-			ensures: []plan.Step{publish(state.PeerCertificate,
+			ensures: []steps.Step{publish(state.PeerCertificate,
 				"it was lost along with the key of its CA")},
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. It would not start again: its", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
@@ -159,13 +160,13 @@ func TestCertificate(t *testing.T) {
 		"that is lost and cannot be reissued makes the next CA sign if there is no quorum": {
 			cluster: formed(3)().LoseKey(state.PeerSide).LoseCertificates(state.PeerCertificate).Unlisted().
 				BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust(),
-			step: set(state.PeerSide, plan.SwitchAuthority,
+			step: set(state.PeerSide, steps.SwitchAuthority,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"from a foreign CA counts as lost: the remembered one is republished": {
 			cluster: rotatingWithoutKey().With(foreign).With(remembered),
-			ensures: []plan.Step{publish(state.PeerCertificate,
+			ensures: []steps.Step{publish(state.PeerCertificate,
 				"it was lost along with the key of its CA")},
 			blocked: []string{"RotatingCA: demo-2 will be restarted because it must load the new CA bundle. demo-0 would not accept it,", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 			pending: []string{"RotatingCA: the peer CA is being rotated: these Pods do not trust the new CA yet: demo-0, demo-1, demo-2"},
@@ -177,7 +178,7 @@ func TestCertificate(t *testing.T) {
 		},
 		"from a foreign CA counts as lost: the next CA signs if there is no quorum": {
 			cluster: rotatingWithoutKey().With(foreign).Unlisted(),
-			step: set(state.PeerSide, plan.SwitchAuthority,
+			step: set(state.PeerSide, steps.SwitchAuthority,
 				"the old CA has expired, or its certificates are lost"),
 			blocked: []string{lost, "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
@@ -224,29 +225,29 @@ func TestCertificate_External(t *testing.T) {
 	scenarios{
 		"is taken when it is new": {
 			cluster: renewed(sourced(), state.ServerCertificate),
-			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
+			ensures: []steps.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
 		},
-		"is requested from cert-manager each time": {cluster: managed(), ensures: []plan.Step{plan.RequestCertificates{}}},
+		"is requested from cert-manager each time": {cluster: managed(), ensures: []steps.Step{steps.RequestCertificates{}}},
 		"is taken from what cert-manager issued": {
-			cluster: renewed(managed(), state.ClientCertificate), ensures: []plan.Step{plan.RequestCertificates{},
+			cluster: renewed(managed(), state.ClientCertificate), ensures: []steps.Step{steps.RequestCertificates{},
 				publish(state.ClientCertificate, "its source demo-client-issued has a new certificate")},
 		},
 		"is copied again if the published one is lost": {
 			cluster: sourced().LoseCertificates(state.PeerCertificate),
-			ensures: []plan.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")},
+			ensures: []steps.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")},
 		},
 		"from another CA is not taken before all members trust that CA": {
-			cluster: sourced().SourceCA(state.PeerSide, another), absent: []plan.Step{plan.PublishCertificate{}},
-			ensures: []plan.Step{set(state.PeerSide, plan.BeginRotation, "the certificate source has a new CA")},
+			cluster: sourced().SourceCA(state.PeerSide, another), absent: []steps.Step{steps.PublishCertificate{}},
+			ensures: []steps.Step{set(state.PeerSide, steps.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
 		"for peers is not taken while a member may still demand another common name": {
-			cluster: renewed(sourced(), state.PeerCertificate).Member(1, demanding), absent: []plan.Step{plan.PublishCertificate{}},
+			cluster: renewed(sourced(), state.PeerCertificate).Member(1, demanding), absent: []steps.Step{steps.PublishCertificate{}},
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"for clients does not wait for members to restart": {
 			cluster: renewed(sourced(), state.ServerCertificate).Member(1, outdated),
-			ensures: []plan.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
+			ensures: []steps.Step{publish(state.ServerCertificate, "its source my-server has a new certificate")},
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"that is unusable is reported, with the expiry of the one still in use": {
@@ -296,7 +297,7 @@ func TestCertificate_External(t *testing.T) {
 			},
 		},
 		"from cert-manager keeps the former CA until the user has it reissued": {
-			cluster: managed().Renew(state.ServerCertificate, another), absent: []plan.Step{plan.PublishCertificate{}},
+			cluster: managed().Renew(state.ServerCertificate, another), absent: []steps.Step{steps.PublishCertificate{}},
 			blocked: []string{"CertificateProblem: demo-client-issued | ca.crt | demo-client-issued, demo-operator-issued"},
 		},
 	}.run(t)
@@ -324,32 +325,32 @@ func TestTrust(t *testing.T) {
 	fresh := introduced(state.PeerSide).LoseTrusts()
 	scenarios{
 		"is published first": {
-			cluster: fresh, ensures: []plan.Step{plan.PublishTrust{Name: name(introduced(state.PeerSide))}},
-			absent: []plan.Step{plan.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			cluster: fresh, ensures: []steps.Step{steps.PublishTrust{Name: name(introduced(state.PeerSide))}},
+			absent: []steps.Step{steps.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 		},
 		"is not published again": {cluster: formed(3)(), absent: noCertificates},
 		"that no Pod mounts is deleted": {
-			cluster: stale(), ensures: []plan.Step{plan.PruneTrust{Names: []string{"demo-trust-a", "demo-trust-b"}}},
+			cluster: stale(), ensures: []steps.Step{steps.PruneTrust{Names: []string{"demo-trust-a", "demo-trust-b"}}},
 		},
 		"that a member's Pod mounts is kept: it could not start again without": {
 			cluster: formed(3)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).PublishTrust().
 				Bundle(state.CertificateNames()...),
-			absent: []plan.Step{plan.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			absent: []steps.Step{steps.PruneTrust{}}, pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{"RotatingCA: demo-2 | minAvailable 3", "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0, demo-1"},
 		},
 		"that the Pod of a removed member mounts is kept": {
 			cluster: stale().LeftoverPod(4).With(func(c *state.Cluster) {
 				c.Leftovers.Pods[0].Trust, c.Leftovers.Pods[0].Terminating = "demo-trust-a", true
 			}),
-			ensures: []plan.Step{plan.PruneTrust{Names: []string{"demo-trust-b"}}}, blocked: []string{"ScalingDown: demo-4"},
+			ensures: []steps.Step{steps.PruneTrust{Names: []string{"demo-trust-b"}}}, blocked: []string{"ScalingDown: demo-4"},
 		},
 		"is kept while a Pod cannot be read, which may mount it": {
-			cluster: stale().NoPod(1).With(unreadablePod), absent: []plan.Step{plan.PruneTrust{}},
+			cluster: stale().NoPod(1).With(unreadablePod), absent: []steps.Step{steps.PruneTrust{}},
 			blocked: []string{"OwnershipConflict: Pod demo-1", "StartingMember: demo-1"},
 		},
 		"that is wanted is kept also when no Pod mounts it yet": {
 			cluster: formed(3)().NoPod(0, 1, 2).Unlisted().With(func(c *state.Cluster) { delete(c.TLS.Trusts, "none") }),
-			absent:  []plan.Step{plan.PruneTrust{}}, blocked: []string{"QuorumLost: the cluster has no quorum"},
+			absent:  []steps.Step{steps.PruneTrust{}}, blocked: []string{"QuorumLost: the cluster has no quorum"},
 			step: start(secured(resumed(3, 0), formed(3)()), secured(resumed(3, 1), formed(3)()), secured(resumed(3, 2), formed(3)())),
 		},
 	}.run(t)
@@ -359,7 +360,7 @@ func TestTrust(t *testing.T) {
 }
 
 // secured is the launch of a bootstrapped member in this cluster, which speaks TLS.
-func secured(l plan.Launch, b *statetest.Builder) plan.Launch {
+func secured(l steps.Launch, b *statetest.Builder) steps.Launch {
 	c := b.Build()
 	m := c.Members[l.Incarnation.Slot]
 	l.Incarnation.MemberID, l.Incarnation.ClusterID = m.ID, c.Latch.ClusterID
@@ -372,32 +373,32 @@ func secured(l plan.Launch, b *statetest.Builder) plan.Launch {
 
 func TestCertificates_RefreshMembers(t *testing.T) {
 	fresh := func() *statetest.Builder { return formed(3)().Issue(state.ServerCertificate) }
-	bring := func(slot int) plan.Step {
-		return plan.RefreshCertificates{Member: memberAt(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
+	bring := func(slot int) steps.Step {
+		return steps.RefreshCertificates{Member: memberAt(slot), PodUID: podUID(slot), Revision: fresh().Build().TLS.Revision()}
 	}
 	told := func(m *state.Member) { m.Pod.Certificates = fresh().Build().TLS.Revision() }
 	const waiting = "CertificateRenewing: members are loading renewed certificates: "
 	scenarios{
 		"each Pod is refreshed, and each member is watched": {
-			cluster: fresh(), ensures: []plan.Step{bring(0), bring(1), bring(2)}, pending: []string{waiting + "demo-0, demo-1, demo-2"},
+			cluster: fresh(), ensures: []steps.Step{bring(0), bring(1), bring(2)}, pending: []string{waiting + "demo-0, demo-1, demo-2"},
 			wake: time.Second,
 		},
 		"a Pod is refreshed once": {
-			cluster: fresh().Member(0, told).Member(1, told).Member(2, told), absent: []plan.Step{plan.RefreshCertificates{}},
+			cluster: fresh().Member(0, told).Member(1, told).Member(2, told), absent: []steps.Step{steps.RefreshCertificates{}},
 			pending: []string{waiting + "demo-0, demo-1, demo-2"}, wake: time.Second,
 		},
-		"a member is watched until it serves the new certificates": {cluster: fresh().Serve(0, 1), ensures: []plan.Step{bring(2)},
+		"a member is watched until it serves the new certificates": {cluster: fresh().Serve(0, 1), ensures: []steps.Step{bring(2)},
 			pending: []string{waiting + "demo-2"}, wake: time.Second},
 		"a member that does not run is refreshed, but not watched": {
-			cluster: fresh().Serve(0, 2).Crash(1), ensures: []plan.Step{bring(1)}, blocked: []string{"StartingMember: demo-1"},
+			cluster: fresh().Serve(0, 2).Crash(1), ensures: []steps.Step{bring(1)}, blocked: []string{"StartingMember: demo-1"},
 		},
 		"a Pod that is being deleted is left alone": {
-			cluster: fresh().Serve(0, 2).Terminate(1), absent: []plan.Step{plan.RefreshCertificates{}},
+			cluster: fresh().Serve(0, 2).Terminate(1), absent: []steps.Step{steps.RefreshCertificates{}},
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"nothing is left to do when all serve them": {cluster: fresh().Serve(0, 1, 2), absent: noCertificates},
 		"not while a certificate is missing": {
-			cluster: formed(3)().LoseCertificates(state.PeerCertificate), absent: []plan.Step{plan.RefreshCertificates{}},
+			cluster: formed(3)().LoseCertificates(state.PeerCertificate), absent: []steps.Step{steps.RefreshCertificates{}},
 		},
 	}.run(t)
 }

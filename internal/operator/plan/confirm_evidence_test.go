@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Three of five are lost; the logs of the others were read long ago.
@@ -28,7 +28,7 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 			change(&c.Inspections[1])
 		})
 	}
-	again := func(slot int) plan.InspectVolume {
+	again := func(slot int) steps.InspectVolume {
 		s := inspect(lost(), slot, "")
 		s.Confirms = statetest.NewToken
 		return s
@@ -39,23 +39,23 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 	scenarios{
 		"inspections made while etcd ran are discarded": {
 			cluster: begun().NoPod(0, 1),
-			ensures: []plan.Step{
-				plan.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}, plan.DeleteHelper{Name: old[1].Pod, UID: old[1].UID},
+			ensures: []steps.Step{
+				steps.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}, steps.DeleteHelper{Name: old[1].Pod, UID: old[1].UID},
 			},
-			absent: []plan.Step{plan.InspectVolume{}}, blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
+			absent: []steps.Step{steps.InspectVolume{}}, blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
 		},
 		"volumes are inspected again once no Pod is left": {
 			cluster: begun().NoPod(0, 1).With(func(c *state.Cluster) { c.Inspections = nil }),
-			ensures: []plan.Step{again(0), again(1)}, blocked: []string{reading + old[0].Volume},
+			ensures: []steps.Step{again(0), again(1)}, blocked: []string{reading + old[0].Volume},
 		},
 		"a pending inspection is waited for": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
-			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
+			absent:  []steps.Step{steps.InspectVolume{}, steps.DeleteHelper{}},
 			blocked: []string{reading + old[1].Volume + " (unschedulable). To cancel the recovery, remove spec.recovery and delete the ConfigMap " + records.RecoveryName(statetest.Name, loss.ID)},
 		},
 		"an evicted inspection is recreated": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report, i.Finished = nil, true }),
-			ensures: []plan.Step{plan.DeleteHelper{Name: old[1].Pod, UID: old[1].UID}}, blocked: []string{reading},
+			ensures: []steps.Step{steps.DeleteHelper{Name: old[1].Pod, UID: old[1].UID}}, blocked: []string{reading},
 		},
 		"a log that has grown stops the recovery": {
 			cluster: confirmed(func(i *state.Inspection) { i.Report.LastTerm, i.Report.LastIndex = 5, 300 }),
@@ -66,14 +66,14 @@ func TestRecovery_ConfirmsNewestLog(t *testing.T) {
 			blocked: []string{"QuorumLost: the recovery has stopped without losing any data: the data of demo-1 can no longer be read"},
 		},
 		"unchanged logs let the salvage start": {
-			cluster: confirmed(func(*state.Inspection) {}), step: plan.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: confirmed(func(*state.Inspection) {}), step: steps.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"the salvage also starts if the volume of an older log is gone": {
-			cluster: confirmed(func(*state.Inspection) {}).NoVolume(1), step: plan.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: confirmed(func(*state.Inspection) {}).NoVolume(1), step: steps.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"inspections that confirmed an earlier consent do not count: a member may have run since": {
 			cluster: confirmed(func(*state.Inspection) {}).Recovery(func(r *state.Recovery) { r.To = "other-3" }),
-			ensures: []plan.Step{plan.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: old[0].Pod, UID: old[0].UID}},
 			blocked: []string{"Recovering: the old cluster is stopping: demo-0-459d40b101f9d5c9-inspect,"},
 		},
 	}.run(t)

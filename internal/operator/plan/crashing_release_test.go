@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestVersion_RevertsCrashingRelease(t *testing.T) {
@@ -15,7 +15,7 @@ func TestVersion_RevertsCrashingRelease(t *testing.T) {
 		return statetest.Formed(1).Replicas(1).RunVersion(release, 0).With(established(settled)).Crash(0).Unlisted().
 			Member(0, func(m *state.Member) { m.Pod.Restarts = 3 })
 	}
-	remade := plan.DeletePod{
+	remade := steps.DeletePod{
 		Name: "demo-0", UID: podUID(0), Why: "it is not running, and the spec has changed",
 	}
 	lost := []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"}

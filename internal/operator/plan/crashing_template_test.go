@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func memoryLimit(limit string) func(*v1alpha1.EtcdClusterSpec) {
@@ -38,9 +39,9 @@ func TestResize_OOMKilledEphemeralMember(t *testing.T) {
 		}
 		return b.Unlisted()
 	}
-	resized := func(b *statetest.Builder) plan.ResizePod {
+	resized := func(b *statetest.Builder) steps.ResizePod {
 		c := b.Build()
-		return plan.ResizePod{
+		return steps.ResizePod{
 			Member: "demo-0", PodUID: c.Members[0].Pod.UID,
 			Template: member.TemplateHash(member.Applied(c.Object, statetest.Version)),
 		}
@@ -77,7 +78,7 @@ func TestCrashingEphemeralMember_NeedsNewPod(t *testing.T) {
 				"Resizing: demo-1 | demo-2", "RollingOut: demo-2", "RollingOut: demo-2 | CrashLoopBackOff"},
 		},
 		"a learner, which has no vote yet, is replaced at once": {
-			cluster: learner, step: plan.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{
+			cluster: learner, step: steps.Retire{Name: "demo-3", PodUID: podUID(3)}, blocked: []string{
 				"ScalingDown: learner demo-3 is being removed because it is not running, and the spec has changed",
 				"RollingOut: demo-2 will be replaced by a new member because spec.podTemplate.spec.resources changed;"},
 		},
@@ -119,7 +120,7 @@ func TestDigest_SingleMember(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(stale(test.edited).Spec(test.spec).Build())
-			if p, patches := d.Step.(plan.PatchPod); !patches || p.Version != test.gets {
+			if p, patches := d.Step.(steps.PatchPod); !patches || p.Version != test.gets {
 				t.Errorf("the step is %v, want the Pod to get etcd %s; blocked: %+v", d.Step, test.gets, d.Problems.Blockers())
 			}
 		})

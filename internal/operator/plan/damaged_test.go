@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestDamagedData_CrashingMember(t *testing.T) {
@@ -36,7 +37,7 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 	scenarios{
 		"is replaced in the end, and its volume is kept": {
 			cluster: crashed(crash).Budget(3),
-			step:    plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
+			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"is removed once that is recorded": {
@@ -81,7 +82,7 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		},
 		"is replaced on request whatever the error, and its volume is kept": {
 			cluster: crashed("panic: what?").Budget(3).With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(three().ID(1)))),
-			step:    plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
+			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", "its replacement was requested"), starting},
 		},
 		"is not replaced for being killed": {
@@ -92,14 +93,14 @@ func TestDamagedData_CrashingMember(t *testing.T) {
 		},
 		"is replaced while the others wait for it to load a new CA": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()),
-			step:    plan.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
+			step:    steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is replaced even if it never ran: no certificate causes a data error": {
 			cluster: othersBehind(crashed(crash).Budget(3).TLS()).With(func(c *state.Cluster) {
 				c.Members[1].Volume.Started, c.Members[1].Pod.Sealed = false, false
 			}),
-			step:    plan.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
+			step:    steps.Retire{Name: memberAt(1), Volume: volume(three().TLS(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting, "RotatingCA: demo-2 will be restarted because it must load the new CA bundle; then demo-0"},
 		},
 		"is not replaced if it never ran and its peers may only be rejecting it": {
@@ -136,7 +137,7 @@ func TestDamagedData_RecognizedMessages(t *testing.T) {
 				m.Pod.Restarts, m.Pod.NotReadySince = 3, ago(5*time.Minute)
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: words}
 			}).Budget(3).Build()
-			if want := (plan.Retire{Name: memberAt(1), Volume: volume(three, 1), Evidence: true}); begun(plan.Next(c).Step) != want {
+			if want := (steps.Retire{Name: memberAt(1), Volume: volume(three, 1), Evidence: true}); begun(plan.Next(c).Step) != want {
 				t.Errorf("the step is %v, want %v", plan.Next(c).Step, want)
 			}
 		})
@@ -156,7 +157,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 	hashed := func(zero, two state.Hash) *statetest.Builder {
 		return three().With(alarm(three().ID(1))).Member(0, hash(zero)).Member(1, hash(wrong)).Member(2, hash(two))
 	}
-	retire := plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true}
+	retire := steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true}
 	const why = "its data differs from the majority's"
 	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
@@ -175,7 +176,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 			step:    gone(three(), 1, why), blocked: []string{told, replaced("demo-1", why)},
 		},
 		"then the alarm is disarmed, so that etcd accepts writes": {
-			cluster: without(hashed(right, right)), step: plan.DisarmAlarm{Type: "CORRUPT", Member: three().ID(1)},
+			cluster: without(hashed(right, right)), step: steps.DisarmAlarm{Type: "CORRUPT", Member: three().ID(1)},
 			blocked: []string{"Alarm: etcd reports CORRUPT and is rejecting writes until the alarm is disarmed"},
 		},
 		"the user must decide if a recovery copied all data from that member": {
@@ -196,7 +197,7 @@ func TestCorruptAlarm_NamedMember(t *testing.T) {
 			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), blocked: []string{stop + "1 of 3"},
 		},
 		"the PDB allows no eviction until it is known whose data is right": {
-			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), ensures: []plan.Step{budget(3)},
+			cluster: hashed(right, state.Hash{Value: 3, Revision: 9}), ensures: []steps.Step{budget(3)},
 			blocked: []string{stop + "1 of 3"},
 		},
 		"nothing is done while the members are still hashing": {
@@ -246,10 +247,10 @@ func TestCorruptAlarm_UnnamedMember(t *testing.T) {
 	const why = "its data differs from the majority's"
 	const told = "Alarm: etcd reports CORRUPT: the data of demo-1 differs from the majority's. etcd rejects"
 	const stop = "Alarm: The hashes of "
-	ended := plan.DisarmAlarm{Type: "CORRUPT"}
+	ended := steps.DisarmAlarm{Type: "CORRUPT"}
 	scenarios{
 		"it is recorded, with its volume as evidence": {
-			cluster: three(), step: plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
+			cluster: three(), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{told, replaced("demo-1", why)},
 		},
 		"it is removed": {

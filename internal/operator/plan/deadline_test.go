@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // silenced makes members run without answering the kubelet or the operator.
@@ -48,7 +49,7 @@ func TestHungMember_Restart(t *testing.T) {
 		"not while it is alive":         {silenced(statetest.Formed(3), alive(""), 1), false},
 		"not if the Pod holds the data": {silenced(statetest.Ephemeral(3), hungFor(time.Hour), 1), false},
 	} {
-		step, deletes := plan.Next(row.cluster.Build()).Step.(plan.DeletePod)
+		step, deletes := plan.Next(row.cluster.Build()).Step.(steps.DeletePod)
 		if deletes != row.deleted || deletes && step.Name != memberAt(1) {
 			t.Errorf("%s: deletes %q, want a deletion: %t", name, step.Name, row.deleted)
 		}
@@ -124,7 +125,7 @@ func TestLearner_NoSnapshotAddedAgain(t *testing.T) {
 		for range row.failed {
 			c.Leftovers.Volumes = append(c.Leftovers.Volumes, state.Volume{Slot: 2, Retired: true})
 		}
-		if step, removes := plan.Next(c).Step.(plan.RemoveMember); removes != row.removed || removes && step.Name != memberAt(2) {
+		if step, removes := plan.Next(c).Step.(steps.RemoveMember); removes != row.removed || removes && step.Name != memberAt(2) {
 			t.Errorf("%s: removes %q, want a removal: %t", name, step.Name, row.removed)
 		}
 	}

@@ -6,14 +6,15 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Decision is what to do now, and what the operator is waiting for.
 type Decision struct {
 	// Ensures are harmless and done in order before Step.
-	Ensures []Step
+	Ensures []steps.Step
 	// Step is the one action that affects membership or availability; nil if there is none.
-	Step Step
+	Step steps.Step
 	// Activity is the reason (a constant of the API) under which Step or the first blocker is reported.
 	Activity string
 	// Reason is one sentence that says why Step is done; empty without a step.
@@ -41,7 +42,7 @@ type Decision struct {
 }
 
 // Proposes reports whether the decision contains exactly this step.
-func (d Decision) Proposes(step Step) bool {
-	same := func(s Step) bool { return reflect.DeepEqual(s, step) }
+func (d Decision) Proposes(step steps.Step) bool {
+	same := func(s steps.Step) bool { return reflect.DeepEqual(s, step) }
 	return same(d.Step) || slices.ContainsFunc(d.Ensures, same)
 }

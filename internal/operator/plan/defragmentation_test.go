@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func maintain(m v1alpha1.MaintenanceSpec) func(*v1alpha1.EtcdClusterSpec) {
@@ -91,7 +91,7 @@ func TestDefragmentation(t *testing.T) {
 		},
 		"not before anything else that is to be done": {
 			cluster: fragmented(1).LeftoverVolume(3, true),
-			step:    plan.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
+			step:    steps.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
 		},
 		"not a single member: nothing would serve": {
 			cluster: single(), pending: []string{"Defragmenting: demo-0 | maintenance.defragmentation.singleMember"},
@@ -129,28 +129,28 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 			m.Pod.ContainerID, m.Volume.Copies = container, recorded
 		})
 	}
-	record := func(left int64) plan.Step {
-		return plan.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.Copies{Left: left}}
+	record := func(left int64) steps.Step {
+		return steps.RecordCopies{Volume: volume(statetest.Formed(3), 1), Copies: state.Copies{Left: left}}
 	}
 	resting := func(m *state.Member) { m.Defragmentation = endedAgo(time.Minute, "") }
 	const told = "Defragmenting: up to 300Mi of the volume of demo-1 is used by files left over from a defragmentation"
 	scenarios{
 		"none if it finished in the same container": {
-			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []plan.Step{record(0)},
+			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, resting), ensures: []steps.Step{record(0)},
 		},
 		"unknown while it is running": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) { m.Defragmentation.Running = true }),
-			absent:  []plan.Step{plan.RecordCopies{}}, blocked: []string{"Defragmenting: demo-1 is being defragmented"},
+			absent:  []steps.Step{steps.RecordCopies{}}, blocked: []string{"Defragmenting: demo-1 is being defragmented"},
 		},
 		"unknown if it failed, perhaps because the container just exited": {
 			cluster: three("3.7.3", state.Copies{Begun: 300 * mib, Container: container}).Member(1, func(m *state.Member) {
 				m.Defragmentation = endedAgo(time.Minute, "connection lost")
 			}),
-			absent: []plan.Step{plan.RecordCopies{}}, wake: 9 * time.Minute, pending: []string{"Defragmenting: the defragmentation of demo-1 failed"},
+			absent: []steps.Step{steps.RecordCopies{}}, wake: 9 * time.Minute, pending: []string{"Defragmenting: the defragmentation of demo-1 failed"},
 		},
 		"a copy, when the container was another one": {
 			cluster: three("3.7.3", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
-			ensures: []plan.Step{record(300 * mib)}, pending: []string{told},
+			ensures: []steps.Step{record(300 * mib)}, pending: []string{told},
 		},
 		"it is tried again while there is room": {
 			cluster: three("3.7.3", state.Copies{Left: 300 * mib}), step: defragment(statetest.Formed(3), 1), pending: []string{told},
@@ -161,7 +161,7 @@ func TestDefragmentation_LeftoverFiles(t *testing.T) {
 		},
 		"none if etcd deletes them at startup": {
 			cluster: three("3.6.16", state.Copies{Left: 100 * mib, Begun: 200 * mib, Container: "former"}).Member(1, resting),
-			ensures: []plan.Step{record(0)},
+			ensures: []steps.Step{record(0)},
 		},
 	}.run(t)
 }

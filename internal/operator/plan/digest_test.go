@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Users who pin images edit version and digest together.
@@ -23,8 +23,8 @@ func TestDigest_FollowsVersion(t *testing.T) {
 		return statetest.Formed(3).ClusterVersion(clusterVersion).Budget(3).Spec(pinned(v, d)).
 			Template(pinned(statetest.Version, "a"), 0, 1, 2)
 	}
-	step := func(b *statetest.Builder, v, d string) plan.Step {
-		p := patched(b, 2, v).(plan.PatchPod)
+	step := func(b *statetest.Builder, v, d string) steps.Step {
+		p := patched(b, 2, v).(steps.PatchPod)
 		p.Image += "@" + digest(d)
 		return p
 	}

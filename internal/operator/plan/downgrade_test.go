@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // told makes all members report a downgrade to the target minor, and this storage version.
@@ -30,7 +31,7 @@ func TestDowngrade(t *testing.T) {
 			ClusterVersion("3.7").With(told("", "3.7"))
 	}
 	enabled := func() *statetest.Builder { return at37().ClusterVersion("3.6").With(told("3.6", "3.6")) }
-	enable, cancel := plan.EnableDowngrade{Target: "3.6"}, plan.CancelDowngrade{Target: "3.6"}
+	enable, cancel := steps.EnableDowngrade{Target: "3.6"}, steps.CancelDowngrade{Target: "3.6"}
 	waits := func(what string) string { return "Downgrading: the downgrade to 3.6.16 is waiting " + what }
 	left := func(who string) string {
 		return "Downgrading: " + oneByOne("will be restarted", "etcd 3.6.16 replaces 3.7.3", who)
@@ -52,7 +53,7 @@ func TestDowngrade(t *testing.T) {
 		},
 		"the leader last": {
 			cluster: enabled().RunVersion("3.6.16", 1, 2), blocked: []string{left("demo-0")},
-			step: plan.MoveLeader{From: "demo-0", To: "demo-1", FromID: at37().ID(0), ToID: at37().ID(1)},
+			step: steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: at37().ID(0), ToID: at37().ID(1)},
 		},
 		"is over when all have it": {cluster: enabled().RunVersion("3.6.16", 0, 1, 2).With(established("3.6.16"))},
 		"is not enabled while a member is unhealthy": {
@@ -107,7 +108,7 @@ func TestDowngrade(t *testing.T) {
 	}.run(t)
 }
 
-func with(l plan.Launch, v string) plan.Launch {
+func with(l steps.Launch, v string) steps.Launch {
 	l.Incarnation.Version = v
 	return l
 }
@@ -134,39 +135,39 @@ func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 	all := []string{"Upgrading: demo-2 will be restarted because etcd 3.7.3 replaces 3.6.16; then demo-0, demo-1"}
 	scenarios{
 		"a downgrade is enabled to force snapshots": {
-			cluster: old(), step: plan.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{waits + "demo-0 to save a snapshot"},
+			cluster: old(), step: steps.EnableDowngrade{Target: "3.5", Save: true}, blocked: []string{waits + "demo-0 to save a snapshot"},
 		},
 		"also if the origin of the logs is unknown": {
-			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "" }), step: plan.EnableDowngrade{Target: "3.5", Save: true},
+			cluster: old().With(func(c *state.Cluster) { c.Latch.LogSince = "" }), step: steps.EnableDowngrade{Target: "3.5", Save: true},
 			blocked: []string{waits + "demo-0 to save a snapshot"},
 		},
 		"waits until all have converted their data": {
 			cluster: old().With(begun).With(told("3.5", "3.5")).Member(1, func(m *state.Member) { m.Probe.StorageVersion = "3.6.0" }),
-			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"}, absent: []plan.Step{plan.RecordSnapshots{}},
+			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"}, absent: []steps.Step{steps.RecordSnapshots{}},
 		},
 		"the snapshots are recorded": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")),
-			ensures: []plan.Step{plan.RecordSnapshots{Members: ids(0, 1, 2)}},
+			ensures: []steps.Step{steps.RecordSnapshots{Members: ids(0, 1, 2)}},
 			blocked: []string{saving, waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
 		"a real downgrade to 3.5 does not count: members may have run it": {
-			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")), absent: []plan.Step{plan.RecordSnapshots{}},
-			step: plan.CancelDowngrade{Target: "3.5"}, blocked: []string{
+			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")), absent: []steps.Step{steps.RecordSnapshots{}},
+			step: steps.CancelDowngrade{Target: "3.5"}, blocked: []string{
 				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
 		"the record is cleared before a member runs 3.5 after all": {
 			cluster: old().ClusterVersion("3.5").With(begun).With(told("3.5", "3.5")).Spec(version("3.5.35")),
-			ensures: []plan.Step{plan.RecordSnapshots{}},
+			ensures: []steps.Step{steps.RecordSnapshots{}},
 			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
 		},
 		"the record is cleared even if all had saved snapshots": {
 			cluster: old().ClusterVersion("3.5").With(saved(0, 1, 2)).With(told("3.5", "3.5")).Spec(version("3.5.35")),
-			ensures: []plan.Step{plan.RecordSnapshots{}},
+			ensures: []steps.Step{steps.RecordSnapshots{}},
 			blocked: []string{"Downgrading: the downgrade to 3.5.35 is waiting for the record of saved snapshots to be cleared"},
 		},
 		"the downgrade is canceled once the snapshots are recorded": {
 			cluster: old().ClusterVersion("3.5").With(told("3.5", "3.5")).With(saved(0, 1, 2)),
-			step:    plan.CancelDowngrade{Target: "3.5"}, blocked: []string{
+			step:    steps.CancelDowngrade{Target: "3.5"}, blocked: []string{
 				"Downgrading: etcd's downgrade to 3.5 is being canceled because it is no longer requested", waits + "etcd's downgrade to 3.5 to be canceled"},
 		},
 		"waits until the cluster version has risen again": {
@@ -177,7 +178,7 @@ func TestUpgradeTo37_SnapshotsLogsOf35(t *testing.T) {
 			cluster: old().With(saved(0, 1, 2)), step: patched(old(), 2, "3.7.3"), blocked: all,
 		},
 		"a member that joined later needs one of its own": {
-			cluster: old().With(saved(0, 2)), step: plan.EnableDowngrade{Target: "3.5", Save: true},
+			cluster: old().With(saved(0, 2)), step: steps.EnableDowngrade{Target: "3.5", Save: true},
 			blocked: []string{waits + "demo-1 to save a snapshot"},
 		},
 		"upgraded members are reverted first if a later member needs a snapshot": {

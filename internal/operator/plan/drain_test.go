@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // onNodes makes the nodes of the slots known, of which some are cordoned.
@@ -84,7 +85,7 @@ func TestDrain_TransfersLeadership(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			got, _ := plan.Next(row.cluster.Build()).Step.(plan.MoveLeader)
+			got, _ := plan.Next(row.cluster.Build()).Step.(steps.MoveLeader)
 			if got.To != memberAt(row.to) {
 				t.Errorf("the leadership goes to %q, want %s", got.To, memberAt(row.to))
 			}
@@ -194,7 +195,7 @@ func TestDrain_PDB(t *testing.T) {
 	for name, row := range tests {
 		t.Run(name, func(t *testing.T) {
 			d := plan.Next(row.cluster.Build())
-			if got := ensureLike(d, plan.ApplyDisruptionBudget{}); got != budget(row.want) {
+			if got := ensureLike(d, steps.ApplyDisruptionBudget{}); got != budget(row.want) {
 				t.Errorf("the PDB is %#v, want %d; the step is %v", got, row.want, d.Step)
 			}
 		})

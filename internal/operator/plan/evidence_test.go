@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestQuorumLoss_LearnerDoesNotHideIt(t *testing.T) {
@@ -41,7 +42,7 @@ func TestQuorumLoss_VotersComeFromLogs(t *testing.T) {
 			c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
 		})
 	}
-	if s := ensureLike(plan.Next(one().Build()), plan.InspectVolume{}); s == nil {
+	if s := ensureLike(plan.Next(one().Build()), steps.InspectVolume{}); s == nil {
 		t.Error("with one volume of three gone, the others are not read")
 	}
 	if loss := plan.QuorumLoss(one().Inspect(0, 4, 120).Inspect(2, 4, 120).Build()); loss != nil {
@@ -158,7 +159,7 @@ func TestQuorumLoss_DamagedDataDoesNotCount(t *testing.T) {
 	ending := func(m *state.Member) { again(m); m.Pod.Terminating = true }
 	lossOf(t, statetest.Formed(3).Crash(0).Lose(1, 2).Inspect(0, 4, 120).Member(0, ending)) // as on a node that is gone
 	elects := statetest.Formed(3).Crash(0).Unlisted().Member(0, crash).With(func(c *state.Cluster) { c.OperatorImage = "image" })
-	if s := ensureLike(plan.Next(elects.Build()), plan.InspectVolume{}); s != nil {
+	if s := ensureLike(plan.Next(elects.Build()), steps.InspectVolume{}); s != nil {
 		t.Errorf("while the others are ready, and merely without a leader: %s", s)
 	}
 }

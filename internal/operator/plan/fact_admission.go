@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // Admission often treats the update of a Pod differently from its creation: it may rewrite images or add pull Secrets
@@ -24,7 +25,7 @@ func survivesNewPod(c *state.Cluster, m state.Member, version string) bool {
 
 // Recreated is how the member would start in a new Pod with this version, or with its own if that is empty. It is false
 // if a new Pod is no alternative to a change in place.
-func Recreated(c *state.Cluster, member, version string) (Launch, bool) {
+func Recreated(c *state.Cluster, member, version string) (steps.Launch, bool) {
 	for _, m := range c.Members {
 		if m.Name != member || m.Pod == nil || m.Health != state.Healthy {
 			continue
@@ -35,7 +36,7 @@ func Recreated(c *state.Cluster, member, version string) (Launch, bool) {
 		}
 		return l, survivesNewPod(c, m, l.Incarnation.Version)
 	}
-	return Launch{}, false
+	return steps.Launch{}, false
 }
 
 // cannotCreate are the kubelet's reasons for a container that it cannot create from its image (kubelet

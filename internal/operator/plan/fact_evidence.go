@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // examination is what is known about a quorum that may be permanently lost.
@@ -21,7 +22,7 @@ type examination struct {
 	// unknown says what has to be known before it can be.
 	unknown reasons.Problems
 	// inspect are the volumes to inspect, and stale are the inspection Pods whose reports are outdated.
-	inspect []InspectVolume
+	inspect []steps.InspectVolume
 	stale   []string
 	wake    time.Duration
 }

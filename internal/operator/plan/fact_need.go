@@ -287,7 +287,7 @@ func shrinkNeed(c *state.Cluster, m state.Member) need {
 	}
 	return need{
 		how: moved, activity: v1alpha1.ReasonMovingMember, why: fmt.Sprintf("its volume is %s and storage.size asks for %s",
-			size(m.Volume.Usable()), size(specSize(c))),
+			state.FormatBytes(m.Volume.Usable()), state.FormatBytes(specSize(c))),
 	}
 }
 

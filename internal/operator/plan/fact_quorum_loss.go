@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // startingGrace is how long a member's etcd may run without serving before its volume is inspected. A cluster that is
@@ -174,7 +175,7 @@ func (e *examination) reportOf(c *state.Cluster, m state.Member) (state.DataRepo
 		e.doubt("the Pod of %s is being deleted", m.Name)
 	case p != nil && e.mayServeSoon(c, *p):
 	default:
-		e.inspect = append(e.inspect, InspectVolume{
+		e.inspect = append(e.inspect, steps.InspectVolume{
 			Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: inspectionNode(c, m),
 		})
 		e.doubt("PVC %s will be inspected", m.Volume.Name)

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // returnTime is how long a member that was stopped gracefully may take to serve again.
@@ -48,7 +49,7 @@ func inGoodOrder(e state.Exit) bool {
 
 // starts reports whether the member gets its Pod now.
 func (d Decision) starts(m state.Member) bool {
-	s, is := d.Step.(StartMembers)
+	s, is := d.Step.(steps.StartMembers)
 	if !is {
 		return false
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // incarnation describes the member as its volume and Pod record it.
@@ -111,8 +112,8 @@ func currentList(c *state.Cluster) string {
 }
 
 // launch prepares the start of a member that has no Pod.
-func launch(c *state.Cluster, m state.Member) Launch {
-	l := Launch{Incarnation: incarnation(c, m), Start: start(c, m), First: dataMissing(c, m)}
+func launch(c *state.Cluster, m state.Member) steps.Launch {
+	l := steps.Launch{Incarnation: incarnation(c, m), Start: start(c, m), First: dataMissing(c, m)}
 	if !c.Ephemeral() {
 		l.Volume = metadata.VolumeName(c.Object.Name, m.Slot, m.ID)
 	}
@@ -126,9 +127,9 @@ func launch(c *state.Cluster, m state.Member) Launch {
 // Restarted returns how the member whose Pod the step deletes will be started again. It is false if the step stops
 // nothing that should come back: a Pod that is not running, or whose member was removed, is hibernating or belongs to a
 // lost cluster.
-func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
+func Restarted(c *state.Cluster, s steps.DeletePod) (steps.Launch, bool) {
 	if c.Ephemeral() || c.Hibernated() || c.Underway() != nil && !restorePending(c) {
-		return Launch{}, false
+		return steps.Launch{}, false
 	}
 	for _, m := range c.Members {
 		if p := m.Pod; p == nil || p.UID != s.UID || p.Terminating || !p.Running && !m.Probe.Answered {
@@ -142,7 +143,7 @@ func Restarted(c *state.Cluster, s DeletePod) (Launch, bool) {
 		}
 		return launch(c, m), true
 	}
-	return Launch{}, false
+	return steps.Launch{}, false
 }
 
 // whyCannotStart says why the member's Pod cannot be created on its volume now; empty when it can.

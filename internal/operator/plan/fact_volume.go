@@ -88,7 +88,7 @@ func presentSize(c *state.Cluster) int64 {
 func largerVolumes(c *state.Cluster) string {
 	advice := "raise storage.size"
 	if present := presentSize(c); present > specSize(c) {
-		advice += " to more than " + size(present)
+		advice += " to more than " + state.FormatBytes(present)
 	}
 	if limit := maxSize(c); limit > 0 && limit <= presentSize(c) {
 		advice = "raise storage.maxSize and " + strings.TrimPrefix(advice, "raise ")

@@ -51,7 +51,7 @@ func abbreviate(names []string) string {
 
 // otherSize says how many voters are wanted, and how many there are.
 func otherSize(c *state.Cluster) string {
-	return fmt.Sprintf("the spec asks for %s, and etcd has %d", count(c.Replicas(), "voter"), len(c.Voters()))
+	return fmt.Sprintf("the spec asks for %s, and etcd has %d", state.Count(c.Replicas(), "voter"), len(c.Voters()))
 }
 
 func volumeName(m state.Member) string {

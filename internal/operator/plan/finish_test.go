@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // switched is a cluster in which the side's next CA signs, and all members serve its certificates.
@@ -25,8 +25,8 @@ func switched(side state.Side) *statetest.Builder {
 // The former CA is dropped once nothing uses it.
 func TestCARotation_Finish(t *testing.T) {
 	peer, client := state.PeerSide, state.ClientSide
-	drop := func(side state.Side) plan.Step {
-		return set(side, plan.FinishRotation, "the old CA is no longer in use")
+	drop := func(side state.Side) steps.Step {
+		return set(side, steps.FinishRotation, "the old CA is no longer in use")
 	}
 	serves := func(side, who string) string {
 		return "RotatingCA: the " + side + " CA is being rotated: these still have certificates from the old CA: " + who
@@ -66,7 +66,7 @@ func TestCARotation_Finish(t *testing.T) {
 		"the peer CA does not wait for clients": {cluster: switched(peer), step: drop(peer)},
 		"not before certificates of the new one are published": {
 			cluster: introduced(peer).SwitchAuthority(peer), pending: []string{serves("peer", "Secret demo-peer-tls")},
-			ensures: []plan.Step{plan.PublishCertificate{
+			ensures: []steps.Step{steps.PublishCertificate{
 				Name: state.PeerCertificate, Renew: true, Why: "it was issued by a different CA",
 			}},
 		},
@@ -121,18 +121,18 @@ func TestCARotation_Finish(t *testing.T) {
 		},
 		"a lost signing key starts another rotation at once": {
 			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, keyless),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "its private key is missing")},
+			ensures: []steps.Step{set(peer, steps.BeginRotation, "its private key is missing")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: its private key is missing"},
-			absent:  []plan.Step{plan.PublishCertificate{}},
+			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"a new CA in the source starts another rotation at once": {
 			cluster: introduced(peer).SwitchAuthority(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, another),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "the certificate source has a new CA")},
+			ensures: []steps.Step{set(peer, steps.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
 		"an aging new CA starts another rotation at once": {
 			cluster: introduced(peer).SwitchAuthority(peer).Record(peer, signsFor(time.Hour)).Later(90 * time.Minute),
-			ensures: []plan.Step{set(peer, plan.BeginRotation, "two thirds of its lifetime have passed")},
+			ensures: []steps.Step{set(peer, steps.BeginRotation, "two thirds of its lifetime have passed")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: two thirds of its lifetime have passed"},
 		},
 	}.run(t)

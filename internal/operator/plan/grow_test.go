@@ -6,11 +6,11 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func addLearner(slot int) plan.Step {
-	return plan.AddLearner{
+func addLearner(slot int) steps.Step {
+	return steps.AddLearner{
 		Slot: slot, Name: memberAt(slot), PeerURL: statetest.PeerURL(slot),
 	}
 }
@@ -32,7 +32,7 @@ func TestScaleUp(t *testing.T) {
 			cluster: up(3, 5).LeftoverVolume(3, true), step: addLearner(3),
 		},
 		"retires the volume of the slot's former member first": {
-			cluster: up(3, 5).LeftoverVolume(3, false), step: plan.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
+			cluster: up(3, 5).LeftoverVolume(3, false), step: steps.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
 		},
 		"waits until all voters are healthy": {
 			cluster: up(3, 5).Crash(2),
@@ -45,7 +45,7 @@ func TestScaleUp(t *testing.T) {
 		"waits until an unsealed voter is sealed": {
 			cluster: up(3, 5).Member(1, func(m *state.Member) { m.Volume.Started = false }),
 			blocked: []string{"StartingMember: demo-1", "ScalingUp: the spec asks for 5 voters, and etcd has 3. A member will be added once all voters are"},
-			ensures: []plan.Step{sealOf(statetest.Formed(3), 3, 1)},
+			ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)},
 		},
 		"does not add a second learner": {
 			cluster: up(3, 7).Learner(3).Launch(3),
@@ -55,8 +55,8 @@ func TestScaleUp(t *testing.T) {
 }
 
 // sealOf is the seal of a member of a bootstrap of this size.
-func sealOf(b *statetest.Builder, size, slot int) plan.Step {
-	return plan.Seal{
+func sealOf(b *statetest.Builder, size, slot int) steps.Step {
+	return steps.Seal{
 		Member: memberAt(slot), Incarnation: launchOf(size, slot).Incarnation, PodUID: podUID(slot), Volume: volume(b, slot),
 	}
 }
@@ -65,7 +65,7 @@ func TestLearner(t *testing.T) {
 	learner := func() *statetest.Builder { return statetest.Formed(3).Replicas(5).Learner(3) }
 	inSync := func() *statetest.Builder { return learner().Launch(3).Run(3).Seal(3) }
 	labelled := func() *statetest.Builder { return inSync().Member(3, func(m *state.Member) { m.Pod.Voter = true }) }
-	promote := plan.Promote{Name: memberAt(3), ID: inSync().ID(3), PodUID: podUID(3)}
+	promote := steps.Promote{Name: memberAt(3), ID: inSync().ID(3), PodUID: podUID(3)}
 	const about = "ScalingUp: learner demo-3 is in sync and is being promoted"
 	scenarios{
 		"is started with the list as it is now, itself included, on a volume of its own": {
@@ -89,7 +89,7 @@ func TestLearner(t *testing.T) {
 		},
 		"gets a new list when the members have changed before it started": {
 			cluster: learner().Launch(3).Member(3, func(m *state.Member) { m.Pod.InitialCluster = statetest.List(0, 1, 3) }),
-			step: plan.UpdateStart{Member: memberAt(3), PodUID: podUID(3), Start: state.Start{
+			step: steps.UpdateStart{Member: memberAt(3), PodUID: podUID(3), Start: state.Start{
 				InitialCluster: statetest.List(0, 1, 2, 3), Existing: true,
 			}},
 			blocked: []string{"ScalingUp: learner demo-3"},
@@ -98,7 +98,7 @@ func TestLearner(t *testing.T) {
 			cluster: learner().Launch(3).Run(3).Member(3,
 				func(m *state.Member) { m.Pod.InitialCluster = statetest.List(0, 1, 3) }),
 			blocked: []string{"ScalingUp: learner demo-3 has just started"},
-			ensures: []plan.Step{sealLearner()},
+			ensures: []steps.Step{sealLearner()},
 		},
 		"is not promoted before it has caught up": {
 			cluster: inSync().Member(0, func(m *state.Member) { m.Probe.Committed, m.Probe.Applied = 5000, 5000 }).
@@ -107,50 +107,50 @@ func TestLearner(t *testing.T) {
 			blocked: []string{"ScalingUp: learner demo-3 is lagging behind the other members"},
 		},
 		"in sync has the PDB raised": {
-			cluster: inSync(), ensures: []plan.Step{budget(3)},
+			cluster: inSync(), ensures: []steps.Step{budget(3)},
 			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
 		},
 		"then the disruption controller must have seen the PDB": {
 			cluster: inSync().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
-			ensures: []plan.Step{budget(3)},
+			ensures: []steps.Step{budget(3)},
 			blocked: []string{"ScalingUp: demo-3 | minAvailable 3", about},
 		},
 		"then it is promoted": {
-			cluster: inSync().Budget(3), step: promote, ensures: []plan.Step{budget(3)}, blocked: []string{about},
+			cluster: inSync().Budget(3), step: promote, ensures: []steps.Step{budget(3)}, blocked: []string{about},
 		},
 		"keeps the PDB raised if it is labeled and just stopped: a promotion may have been sent": {
 			cluster: labelled().Crash(3).Member(3, func(m *state.Member) { m.Pod.LastExit.At = statetest.Now.Add(-time.Second) }),
-			ensures: []plan.Step{budget(3)},
+			ensures: []steps.Step{budget(3)},
 			blocked: []string{"ScalingUp: demo-3 | CrashLoopBackOff"},
 		},
 		"that stays down holds up no drain": {
-			cluster: labelled().Crash(3), ensures: []plan.Step{budget(2)},
+			cluster: labelled().Crash(3), ensures: []steps.Step{budget(2)},
 			blocked: []string{"ScalingUp: demo-3 | CrashLoopBackOff"},
 		},
 		"is promoted before a voter is started, whose Pod may be refused for long": {
 			cluster: labelled().NoPod(1).Budget(3), step: promote, blocked: []string{about},
 		},
 		"is not promoted while that would leave no healthy majority": {
-			cluster: labelled().Budget(3).Crash(2, 1).NotServing(), ensures: []plan.Step{budget(3)},
+			cluster: labelled().Budget(3).Crash(2, 1).NotServing(), ensures: []steps.Step{budget(3)},
 			blocked: []string{"QuorumLost: the cluster has no quorum: demo-1", "ScalingUp: learner demo-3", "StartingMember: demo-1"},
 		},
 		"that is no longer wanted is retired": {
-			cluster: inSync().Replicas(3), step: plan.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Replicas(3), step: steps.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
-			ensures: []plan.Step{budget(2)},
+			ensures: []steps.Step{budget(2)},
 		},
 		"is retired before a voter is started, whose Pod may be refused for long": {
-			cluster: inSync().Replicas(3).NoPod(1), step: plan.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Replicas(3).NoPod(1), step: steps.Retire{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because etcd has 3 voters already"},
 		},
 		"that is retired is removed": {
-			cluster: inSync().Replicas(3).Retire(3), step: plan.RemoveMember{
+			cluster: inSync().Replicas(3).Retire(3), step: steps.RemoveMember{
 				Name: memberAt(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
 		},
 		"that has neither Pod nor volume is removed at once": {
-			cluster: learner().Replicas(3), step: plan.RemoveMember{
+			cluster: learner().Replicas(3), step: steps.RemoveMember{
 				Name: memberAt(3), ID: promote.ID, Why: "etcd has 3 voters already",
 			},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed"},
@@ -163,22 +163,22 @@ func TestLearner(t *testing.T) {
 			},
 		},
 		"is kept when it is wanted again": {
-			cluster: inSync().Retire(3).Budget(3), step: plan.Resume{Name: memberAt(3), Volume: volume(inSync(), 3)},
+			cluster: inSync().Retire(3).Budget(3), step: steps.Resume{Name: memberAt(3), Volume: volume(inSync(), 3)},
 			blocked: []string{about},
 		},
 		"that ran and lost its volume is removed, never started empty": {
 			cluster: inSync().NoPod(3).NoVolume(3),
-			step:    plan.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
+			step:    steps.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
 		},
 		"that may have run and lost its volume is removed as well": {
 			cluster: learner().Launch(3).NoPod(3).NoVolume(3),
-			step:    plan.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
+			step:    steps.RemoveMember{Name: memberAt(3), ID: promote.ID, Why: "its PVC was deleted"},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because its PVC was deleted"},
 		},
 		"on a volume that another tool re-created is not started": {
 			cluster: inSync().NoPod(3).Member(3, func(m *state.Member) { m.Volume.PersistentVolume = "pv-velero" }),
-			step:    plan.Retire{Name: "demo-3", Volume: inSync().Build().Members[3].Volume.Name},
+			step:    steps.Retire{Name: "demo-3", Volume: inSync().Build().Members[3].Volume.Name},
 			blocked: []string{"ScalingDown: learner demo-3 is being removed because its data was restored to a different PersistentVolume"},
 		},
 		"waits without hindering a missing voter's Pod": {
@@ -188,13 +188,13 @@ func TestLearner(t *testing.T) {
 	}.run(t)
 }
 
-func sealedLearner() plan.Launch {
+func sealedLearner() steps.Launch {
 	l := again(joining(3, 3, 0, 1, 2, 3))
 	l.Start = state.Start{InitialCluster: statetest.List(3), Existing: true, Sealed: true}
 	return l
 }
 
-func sealLearner() plan.Step {
+func sealLearner() steps.Step {
 	l := joining(3, 3, 0, 1, 2, 3)
-	return plan.Seal{Member: memberAt(3), Incarnation: l.Incarnation, PodUID: podUID(3), Volume: l.Volume}
+	return steps.Seal{Member: memberAt(3), Incarnation: l.Incarnation, PodUID: podUID(3), Volume: l.Volume}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func deleting(c *state.Cluster) { c.Object.DeletionTimestamp = &metav1.Time{Time: statetest.Now} }
@@ -19,9 +19,9 @@ func namespaceDeleting(c *state.Cluster) { c.NamespaceDeleting = true }
 func pausing(s *v1alpha1.EtcdClusterSpec) { s.Paused = ptr.To(true) }
 
 // everyEnsure has the kinds of ensures that a cluster which is left alone must not get.
-var everyEnsure = []plan.Step{
-	plan.ApplyServices{}, plan.ApplyDisruptionBudget{}, plan.ApplyOwners{}, plan.Seal{}, plan.RecordPlacement{},
-	plan.MarkVoter{}, plan.ApplyMetadata{},
+var everyEnsure = []steps.Step{
+	steps.ApplyServices{}, steps.ApplyDisruptionBudget{}, steps.ApplyOwners{}, steps.Seal{}, steps.RecordPlacement{},
+	steps.MarkVoter{}, steps.ApplyMetadata{},
 }
 
 func TestGuards_DeletingAndPaused(t *testing.T) {
@@ -98,7 +98,7 @@ func TestInvalidSpec(t *testing.T) {
 	scenarios{
 		"a new cluster is not bootstrapped with it": {
 			cluster: statetest.Fresh().Spec(unknown), blocked: []string{refused},
-			absent: []plan.Step{plan.ApplyServices{}},
+			absent: []steps.Step{steps.ApplyServices{}},
 		},
 		"running members keep running, and none is created from it": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1).Spec(unknown),
@@ -109,7 +109,7 @@ func TestInvalidSpec(t *testing.T) {
 		},
 		"members whose containers terminated permanently get new Pods": {
 			cluster: statetest.Formed(3).Finish(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
-			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "its containers have terminated permanently"},
+			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "its containers have terminated permanently"},
 		},
 		"a member that the kubelet is about to restart keeps its Pod": {
 			cluster: statetest.Formed(3).Crash(2).Spec(refusedFlag), blocked: []string{flag, "StartingMember: demo-2", left("demo-0, demo-1")},
@@ -122,7 +122,7 @@ func TestInvalidSpec(t *testing.T) {
 				s.Maintenance = &v1alpha1.MaintenanceSpec{Window: &v1alpha1.MaintenanceWindow{Schedule: "61 3 * * *"}}
 				s.RestartedAt = ptr.To("now")
 			}),
-			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.restartedAt changed"},
+			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"InvalidSpec: spec.maintenance.window",
 				"RollingOut: demo-2 | spec.restartedAt | demo-0, demo-1"},
 		},
@@ -135,7 +135,7 @@ func TestWrongClusterID(t *testing.T) {
 	scenarios{
 		"stops a missing Pod, a scale-down and the clean-up": {
 			cluster: statetest.Formed(3).Replicas(1).NoPod(1).Leftover(4, true).With(wrong), blocked: []string{stop},
-			absent: []plan.Step{plan.ApplyDisruptionBudget{}},
+			absent: []steps.Step{steps.ApplyDisruptionBudget{}},
 		},
 		"stops the retirement of a volume": {
 			cluster: statetest.Formed(3).LeftoverVolume(3, false).With(wrong), blocked: []string{stop},
@@ -144,7 +144,7 @@ func TestWrongClusterID(t *testing.T) {
 			cluster: statetest.Formed(3).With(wrong).Member(2, func(m *state.Member) {
 				m.Probe.ClusterID, m.Pod.Sealed = 0xbad, false
 			}),
-			blocked: []string{stop}, absent: []plan.Step{plan.Seal{}},
+			blocked: []string{stop}, absent: []steps.Step{steps.Seal{}},
 		},
 	}.run(t)
 }
@@ -162,7 +162,7 @@ func TestAlarms(t *testing.T) {
 			blocked: []string{full, "ScalingUp: the spec asks for 5 voters, and etcd has 3. This is the next step"},
 		},
 		"NOSPACE stops a scale-down, and the PDB is not raised for it": {
-			cluster: statetest.Formed(3).Replicas(1).With(alarm("NOSPACE")), ensures: []plan.Step{budget(2)},
+			cluster: statetest.Formed(3).Replicas(1).With(alarm("NOSPACE")), ensures: []steps.Step{budget(2)},
 			blocked: []string{full, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"NOSPACE lets a missing Pod be created": {
@@ -178,7 +178,7 @@ func TestAlarms(t *testing.T) {
 			cluster: statetest.Formed(3).NoPod(1).With(alarm("NEW")), step: start(resumed(3, 1)), blocked: []string{unknown},
 		},
 		"an unknown alarm stops a scale-down": {
-			cluster: statetest.Formed(3).Replicas(1).With(alarm("NEW")), ensures: []plan.Step{budget(2)},
+			cluster: statetest.Formed(3).Replicas(1).With(alarm("NEW")), ensures: []steps.Step{budget(2)},
 			blocked: []string{unknown, "ScalingDown: the spec asks for 1 voter, and etcd has 3. This is the next step"},
 		},
 		"an unknown alarm stops a restart that the spec asks for": {

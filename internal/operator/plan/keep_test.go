@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func reclaim(p v1alpha1.ReclaimPolicy) func(*v1alpha1.EtcdClusterSpec) {
@@ -20,24 +20,24 @@ func TestServices(t *testing.T) {
 	scenarios{
 		"only the peer Service before the first quorum: an empty restart would lose client writes": {
 			cluster: statetest.Bootstrap(3).Launch(0, 1, 2).Run(0, 1, 2).Serving(), blocked: []string{waiting},
-			ensures: []plan.Step{plan.ApplyServices{}, plan.ApplyMetadata{}},
+			ensures: []steps.Step{steps.ApplyServices{}, steps.ApplyMetadata{}},
 		},
 		"then one for all and one for each voter": {
-			cluster: statetest.Formed(3), ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 1, 2},
+			cluster: statetest.Formed(3), ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2},
 				Prune: true}},
 		},
 		"a learner gets none": {
 			cluster: statetest.Formed(3).Replicas(5).Learner(3).Launch(3), blocked: []string{"ScalingUp: learner demo-3"},
-			ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 1, 2}}},
+			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2}}},
 		},
 		"the member that is being removed keeps its own until etcd no longer lists it": {
 			cluster: statetest.Formed(3).Replicas(1).Retire(2).Budget(3).Leader(2), step: moveLeader(statetest.Formed(3), 2, 0),
-			ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 1, 2}, Prune: true}},
+			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 2}, Prune: true}},
 		},
 		"none is taken away while etcd's list is not known": {
 			cluster: statetest.Ephemeral(3).NoPod(1).Crash(2).Unlisted(),
 			blocked: []string{"QuorumLost: CrashLoopBackOff", "StartingMember: demo-0"},
-			ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 2}}},
+			ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 2}}},
 		},
 	}.run(t)
 }
@@ -46,21 +46,21 @@ func TestOwners(t *testing.T) {
 	scenarios{
 		"the data has no owner with reclaimPolicy Retain": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Owner = statetest.UID }),
-			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
+			ensures: []steps.Step{steps.ApplyOwners{Owned: false}},
 			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
 		},
 		"the latch has no owner with Retain": {
 			cluster: statetest.Formed(3).With(func(c *state.Cluster) { c.Latch.Owner = statetest.UID }),
-			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
+			ensures: []steps.Step{steps.ApplyOwners{Owned: false}},
 			blocked: []string{v1alpha1.ReasonWaiting + ": reclaimPolicy Retain is not in effect yet"},
 		},
 		"retained volumes are protected from pruning by other tools": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Volume.Prunable = true }),
-			ensures: []plan.Step{plan.ApplyOwners{Owned: false}},
+			ensures: []steps.Step{steps.ApplyOwners{Owned: false}},
 		},
 		"the cluster owns them with Delete": {
 			cluster: statetest.Formed(3).Spec(reclaim(v1alpha1.ReclaimDelete)),
-			ensures: []plan.Step{plan.ApplyOwners{Owned: true}},
+			ensures: []steps.Step{steps.ApplyOwners{Owned: true}},
 		},
 		"retired volumes as well": {
 			cluster: statetest.Formed(3).Spec(reclaim(v1alpha1.ReclaimDelete)).LeftoverVolume(3, true).
@@ -70,39 +70,39 @@ func TestOwners(t *testing.T) {
 						m.Volume.Owner = statetest.UID
 					}
 				}),
-			ensures: []plan.Step{plan.ApplyOwners{Owned: true}},
-			step:    plan.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
+			ensures: []steps.Step{steps.ApplyOwners{Owned: true}},
+			step:    steps.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
 		},
 	}.run(t)
 }
 
 func TestPlacement(t *testing.T) {
-	place := func(pv, node string) plan.Step {
-		return plan.RecordPlacement{Volume: volume(statetest.Formed(3), 1), PersistentVolume: pv, Node: node}
+	place := func(pv, node string) steps.Step {
+		return steps.RecordPlacement{Volume: volume(statetest.Formed(3), 1), PersistentVolume: pv, Node: node}
 	}
 	pv := statetest.Formed(3).Build().Members[1].Volume.PersistentVolume
 	scenarios{
 		"is recorded when the volume is bound and the Pod has a node": {
 			cluster: statetest.Formed(3).Member(1,
 				func(m *state.Member) { m.Volume.RecordedPersistentVolume, m.Volume.Node = "", "" }),
-			ensures: []plan.Step{place(pv, "node-1")},
+			ensures: []steps.Step{place(pv, "node-1")},
 		},
 		"follows the Pod to another node": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Node = "node-9" }),
-			ensures: []plan.Step{place(pv, "node-9")},
+			ensures: []steps.Step{place(pv, "node-9")},
 		},
 		"is not recorded before the PVC is bound": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.RecordedPersistentVolume, m.Volume.PersistentVolume, m.Volume.Node = "", "", ""
 			}),
-			absent: []plan.Step{plan.RecordPlacement{}},
+			absent: []steps.Step{steps.RecordPlacement{}},
 		},
 		"is not recorded for data that is not the member's": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) {
 				m.Volume.PersistentVolume, m.Volume.Node = "pv-velero", ""
 			}).Spec(repairedManually),
 			blocked: []string{"VolumeRebound: demo-1", "StartingMember: demo-1"},
-			absent:  []plan.Step{plan.RecordPlacement{}},
+			absent:  []steps.Step{steps.RecordPlacement{}},
 		},
 	}.run(t)
 }
@@ -116,25 +116,25 @@ func TestSeal(t *testing.T) {
 	}
 	scenarios{
 		"a member that is listed as started and answers is sealed": {
-			cluster: unsealed(), ensures: []plan.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: starting("has just started"),
+			cluster: unsealed(), ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: starting("has just started"),
 		},
 		"and again when only its volume records it": {
 			cluster: statetest.Formed(3).Member(1, func(m *state.Member) { m.Pod.Sealed = false }),
-			ensures: []plan.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: starting("has just started"),
+			ensures: []steps.Step{sealOf(statetest.Formed(3), 3, 1)}, blocked: starting("has just started"),
 		},
 		"not before etcd lists its client URLs: a sealed member that never ran would never start": {
-			cluster: unsealed().Member(1, func(m *state.Member) { m.Started = false }), absent: []plan.Step{plan.Seal{}},
+			cluster: unsealed().Member(1, func(m *state.Member) { m.Started = false }), absent: []steps.Step{steps.Seal{}},
 			blocked: starting("has just started"),
 		},
 		"not when it does not answer: what runs there is unknown": {
-			cluster: unsealed().Crash(1), absent: []plan.Step{plan.Seal{}}, blocked: starting("is not running"),
+			cluster: unsealed().Crash(1), absent: []steps.Step{steps.Seal{}}, blocked: starting("is not running"),
 		},
 		"not when it answers as another member": {
-			cluster: unsealed().Member(1, func(m *state.Member) { m.Probe.MemberID = 0xbad }), absent: []plan.Step{plan.Seal{}},
+			cluster: unsealed().Member(1, func(m *state.Member) { m.Probe.MemberID = 0xbad }), absent: []steps.Step{steps.Seal{}},
 			blocked: starting("reports a different member ID (bad)"),
 		},
 		"not when its Pod is being deleted": {
-			cluster: unsealed().Terminate(1), absent: []plan.Step{plan.Seal{}},
+			cluster: unsealed().Terminate(1), absent: []steps.Step{steps.Seal{}},
 			blocked: []string{"StartingMember: demo-1 is stopping"},
 		},
 	}.run(t)

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // plan.Restarted must predict what the plan starts once the Pod is gone.
@@ -28,7 +29,7 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster().Build()
-			step, stops := plan.Next(c).Step.(plan.DeletePod)
+			step, stops := plan.Next(c).Step.(steps.DeletePod)
 			if !stops {
 				t.Fatalf("the step is %v, want a restart", plan.Next(c).Step)
 			}
@@ -46,7 +47,7 @@ func TestRestarted_MatchesNextLaunch(t *testing.T) {
 				after.Etcd.Serving, after.Etcd.Listed = false, false
 			}
 			d := plan.Next(after)
-			if diff := cmp.Diff(plan.Step(plan.StartMembers{Members: []plan.Launch{told}}), d.Step); diff != "" {
+			if diff := cmp.Diff(steps.Step(steps.StartMembers{Members: []steps.Launch{told}}), d.Step); diff != "" {
 				t.Errorf("another launch is planned (-predicted +planned), blocked by %v:\n%s", d.Problems.Blockers(), diff)
 			}
 		})
@@ -67,7 +68,7 @@ func TestRestarted_NoLaunch(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := cluster.Build()
-			step, deletes := plan.Next(c).Step.(plan.DeletePod)
+			step, deletes := plan.Next(c).Step.(steps.DeletePod)
 			if !deletes {
 				t.Fatalf("the step is %v, want the deletion of a Pod", plan.Next(c).Step)
 			}
@@ -92,7 +93,7 @@ func TestLaunch_InitialDataComparison(t *testing.T) {
 		"a new one has no data":                   {cluster: statetest.Ephemeral(3).Replicas(5).Database("8Gi", "4Gi", 0, 1, 2).Learner(3)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			step, starts := plan.Next(row.cluster.Build()).Step.(plan.StartMembers)
+			step, starts := plan.Next(row.cluster.Build()).Step.(steps.StartMembers)
 			if !starts || step.Members[0].Start.Uncompared != row.uncompared {
 				t.Errorf("it starts as %+v, want uncompared %t", step, row.uncompared)
 			}

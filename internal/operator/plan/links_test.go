@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // report is what a follower says about the other one.
@@ -36,7 +37,7 @@ func linked(b *statetest.Builder, first, second report, age time.Duration) *stat
 func TestLinks_LeaderWaitsForFollowers(t *testing.T) {
 	restart := func() *statetest.Builder { return statetest.Formed(3).Leader(0).Outdate(0).Budget(3) }
 	b := restart()
-	move := plan.MoveLeader{From: "demo-0", To: "demo-1", FromID: b.ID(0), ToID: b.ID(1)}
+	move := steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: b.ID(0), ToID: b.ID(1)}
 	const rollout, young = "RollingOut: demo-0 will be restarted", 10 * time.Second
 	preferring := statetest.Formed(3).Leader(0).With(func(c *state.Cluster) {
 		c.Object.Annotations = map[string]string{v1alpha1.AnnotationPreferredLeader: "demo-1"}

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestLog_CanFillVolume(t *testing.T) {
@@ -53,12 +54,12 @@ func inMemory(s *v1alpha1.EtcdClusterSpec) {
 func TestLog_BoundedByNextVersionEdit(t *testing.T) {
 	edit := func(s *v1alpha1.EtcdClusterSpec) { s.Version = ptr.To("3.6.17") }
 	onVolumes := statetest.Formed(3).Volumes("8Gi").Budget(3).FormerLog(0, 1, 2).Spec(edit)
-	restart, ok := plan.Next(onVolumes.Build()).Step.(plan.DeletePod)
+	restart, ok := plan.Next(onVolumes.Build()).Step.(steps.DeletePod)
 	if !ok || restart.Name != memberAt(2) {
 		t.Errorf("on volumes the step is %v, want that the Pod of demo-2 is created again", restart)
 	}
 	step := plan.Next(statetest.Ephemeral(3).Budget(3).FormerLog(0, 1, 2).Spec(edit).Build()).Step
-	if _, patches := step.(plan.PatchPod); !patches {
+	if _, patches := step.(steps.PatchPod); !patches {
 		t.Errorf("with ephemeral storage the step is %v, want that a Pod is patched", step)
 	}
 }
@@ -68,9 +69,9 @@ func TestLog_GrowsSmallVolumes(t *testing.T) {
 		return statetest.Formed(3).Volumes("512Mi").MaxSize("10Gi").Database("30Mi", "20Mi", 0, 1, 2)
 	}
 	grows := small()
-	scenarioEnsures(t, plan.Next(grows.Build()), []plan.Step{resize(grows, 2*gib, crowded, 0, 1, 2)}, nil)
+	scenarioEnsures(t, plan.Next(grows.Build()), []steps.Step{resize(grows, 2*gib, crowded, 0, 1, 2)}, nil)
 	// Larger volumes bring a larger quota, and that a restart, which no upgrade of the operator may cause.
-	scenarioEnsures(t, plan.Next(small().FormerLog(1).Build()), nil, []plan.Step{plan.ResizeVolumes{}})
+	scenarioEnsures(t, plan.Next(small().FormerLog(1).Build()), nil, []steps.Step{steps.ResizeVolumes{}})
 }
 
 func TestLog_DefragmentationLeavesRoom(t *testing.T) {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestLostMember(t *testing.T) {
@@ -29,7 +29,7 @@ func TestLostMember(t *testing.T) {
 		},
 		"a voter that was lost in bootstrap before it ever served is removed": {
 			cluster: gone().Member(1, func(m *state.Member) { m.Started = false }),
-			step:    plan.RemoveMember{Name: memberAt(1), ID: gone().ID(1), Why: "its PVC was deleted"},
+			step:    steps.RemoveMember{Name: memberAt(1), ID: gone().ID(1), Why: "its PVC was deleted"},
 			blocked: []string{"ReplacingMember: demo-1 is being replaced: its PVC was deleted"},
 		},
 		"an unreadable PVC is not a lost volume": {
@@ -46,7 +46,7 @@ func TestLostMember(t *testing.T) {
 func TestLostEphemeralMember(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Ephemeral(3) }
 	id := three().ID(1)
-	removed := func(why string) plan.Step { return plan.RemoveMember{Name: memberAt(1), ID: id, Why: why} }
+	removed := func(why string) steps.Step { return steps.RemoveMember{Name: memberAt(1), ID: id, Why: why} }
 	const gone, ended = "its Pod was deleted along with its data", "its Pod has terminated and its data is lost"
 	scenarios{
 		"is removed first": {
@@ -58,11 +58,11 @@ func TestLostEphemeralMember(t *testing.T) {
 			step:    addLearner(1),
 		},
 		"with a terminated Pod is announced, recorded and removed": {
-			cluster: three().Finish(1).Retire(1).Budget(3), step: removed(ended), ensures: []plan.Step{budget(3)},
+			cluster: three().Finish(1).Retire(1).Budget(3), step: removed(ended), ensures: []steps.Step{budget(3)},
 			blocked: []string{"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1 is not running: Evicted"},
 		},
 		"with a terminated Pod keeps it until the removal, because it holds the record": {
-			cluster: three().Finish(1), ensures: []plan.Step{budget(3)},
+			cluster: three().Finish(1), ensures: []steps.Step{budget(3)},
 			blocked: []string{
 				"ReplacingMember: demo-1 | minAvailable 3",
 				"ReplacingMember: demo-1 is being replaced", "StartingMember: demo-1",
@@ -124,7 +124,7 @@ func TestMissingPod(t *testing.T) {
 	node := func(slot int, n state.Node) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Nodes[[]string{"node-0", "node-1", "node-2"}[slot]] = n }
 	}
-	pinned := func(slot int, n string) plan.Launch {
+	pinned := func(slot int, n string) steps.Launch {
 		l := resumed(3, slot)
 		l.Start.Node = n
 		return l
@@ -183,7 +183,7 @@ func TestMissingPod(t *testing.T) {
 		},
 		"that has terminated is deleted first": {
 			cluster: statetest.Formed(3).Finish(1),
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
+			step:    steps.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
 			blocked: []string{"StartingMember: demo-1"},
 		},
 		"that its node refuses to run is not created again several times a second": {
@@ -196,17 +196,17 @@ func TestMissingPod(t *testing.T) {
 		"that its node refused to run is created again after a pause": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(30*time.Second)),
 			blocked: []string{"StartingMember: demo-1"},
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
+			step:    steps.DeletePod{Name: "demo-1", UID: podUID(1), Why: "its containers have terminated permanently"},
 		},
 		"that its node refuses to run is recreated from a newer spec at once": {
 			cluster: statetest.Formed(3).Finish(1).Member(1, refusedAgo(time.Second)).Outdate(1),
 			blocked: []string{"StartingMember: demo-1"},
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "it is not running, and the spec has changed",
 			},
 		},
 		"that does not run is recreated from a newer spec": {
-			cluster: statetest.Formed(3).Crash(1).Outdate(1), step: plan.DeletePod{
+			cluster: statetest.Formed(3).Crash(1).Outdate(1), step: steps.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-1"},

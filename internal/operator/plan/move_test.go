@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // An ephemeral member that has to load other CAs cannot restart on its data: another takes its place first.
@@ -21,9 +21,9 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 	without := func(b *statetest.Builder, slot int) *statetest.Builder {
 		return b.With(func(c *state.Cluster) { c.Members = append(c.Members[:slot:slot], c.Members[slot+1:]...) })
 	}
-	record := func(slot int) plan.Step { return plan.Retire{Name: memberAt(slot), PodUID: podUID(slot)} }
-	removed := func(b *statetest.Builder, slot int, why string) plan.Step {
-		return plan.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
+	record := func(slot int) steps.Step { return steps.Retire{Name: memberAt(slot), PodUID: podUID(slot)} }
+	removed := func(b *statetest.Builder, slot int, why string) steps.Step {
+		return steps.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 	}
 	// settled is four when all have loaded what is trusted now.
 	settled := func() *statetest.Builder { return statetest.Ephemeral(4).Replicas(3).TLS().Member(3, surge).Budget(4) }
@@ -39,7 +39,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 	scenarios{
 		"first one more is added, in the lowest free slot": {
 			cluster: three(), step: secureLearner(3), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
-			ensures: []plan.Step{budget(2)},
+			ensures: []steps.Step{budget(2)},
 		},
 		"not while another member is unhealthy, and none is removed for that": {
 			cluster: three().Load(1).Crash(1), pending: trust("demo-0, demo-2"),
@@ -47,7 +47,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 				"RotatingCA: demo-2 will be replaced by a new member because " + toLoad + ". A member will be added once all voters are healthy: demo-1"},
 		},
 		"a removal that was recorded too early is withdrawn": {
-			cluster: three().Retire(2), step: plan.Resume{Name: memberAt(2), PodUID: podUID(2)}, blocked: []string{all},
+			cluster: three().Retire(2), step: steps.Resume{Name: memberAt(2), PodUID: podUID(2)}, blocked: []string{all},
 			pending: trust("demo-0, demo-1, demo-2"),
 		},
 		"the addition continues while the relocation is wanted": {
@@ -61,7 +61,7 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 		},
 		"then the removal of the member with the highest slot is recorded": {
 			cluster: four(), step: record(2), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
-			ensures: []plan.Step{budget(4)},
+			ensures: []steps.Step{budget(4)},
 		},
 		"and it is removed": {
 			cluster: four().Retire(2), step: removed(four(), 2, toLoad), blocked: []string{all}, pending: trust("demo-0, demo-1, demo-2"),
@@ -72,11 +72,11 @@ func TestRelocation_SurgeSlot(t *testing.T) {
 		},
 		"then its slot is filled for the next one": {
 			cluster: without(four(), 2).Budget(2), step: secureLearner(2), blocked: []string{moves("demo-0, demo-1") + ", demo-3"},
-			pending: trust("demo-0, demo-1"), ensures: []plan.Step{plan.ApplyServices{Clients: true, Slots: []int{0, 1, 3}}},
+			pending: trust("demo-0, demo-1"), ensures: []steps.Step{steps.ApplyServices{Clients: true, Slots: []int{0, 1, 3}}},
 		},
 		"the leader comes last, and transfers leadership to a member that stays": {
 			cluster: four().Load(1, 2).Leader(0), blocked: []string{moves("demo-0")}, pending: trust("demo-0"),
-			step: plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: leading(0), ToID: leading(1)},
+			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: leading(0), ToID: leading(1)},
 		},
 		"at last the member in the surge slot makes room for one in the slot that is left": {
 			cluster: without(settled(), 0).Leader(1).Budget(2), step: secureLearner(0), blocked: []string{"MovingMember: " + oneByOne("will be replaced by a new member", back, "demo-3")},
@@ -121,11 +121,11 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 		return voters(3, 0, 1, 2, 3).With(annotated(v1alpha1.AnnotationReplaceMember, id))
 	}
 	marked := func(m *state.Member) { m.Volume.Surge = true }
-	record := func(slot int) plan.Step {
-		return plan.RecordSurge{Member: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
+	record := func(slot int) steps.Step {
+		return steps.RecordSurge{Member: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
-	retire := func(slot int) plan.Step {
-		return plan.Retire{Name: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
+	retire := func(slot int) steps.Step {
+		return steps.Retire{Name: memberAt(slot), Volume: volume(statetest.Formed(4), slot)}
 	}
 	const asked = "MovingMember: demo-2 will be replaced by a new member because its replacement was requested"
 	scenarios{
@@ -149,10 +149,10 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 func surge(m *state.Member) { m.Pod.Surge = true }
 
 // surgeLaunch is the launch of the learner in the surge slot beside three members.
-func surgeLaunch(slot int) plan.Launch {
+func surgeLaunch(slot int) steps.Launch {
 	b := outdated(statetest.Ephemeral(3).Learner(slot).TLS())
 	c := b.Build()
-	return plan.Launch{
+	return steps.Launch{
 		Incarnation: state.Incarnation{
 			Slot: slot, Generation: c.Latch.Generation, Token: c.Latch.Token, Size: 3, ClusterID: c.Latch.ClusterID,
 			MemberID: b.ID(slot), PeerURL: metadata.PeerURL(c.Object, slot), Version: statetest.Version, Surge: true,

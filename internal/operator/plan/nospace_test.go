@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func compactable(s *v1alpha1.EtcdClusterSpec) {
@@ -22,12 +22,12 @@ func history(compacted bool) func(*state.Cluster) {
 	}
 }
 
-func defragment(b *statetest.Builder, slot int) plan.Step {
-	return plan.Defragment{Member: memberAt(slot), ID: b.ID(slot), PodUID: podUID(slot)}
+func defragment(b *statetest.Builder, slot int) steps.Step {
+	return steps.Defragment{Member: memberAt(slot), ID: b.ID(slot), PodUID: podUID(slot)}
 }
 
-func handOver(b *statetest.Builder, from, to int) plan.Step {
-	return plan.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
+func handOver(b *statetest.Builder, from, to int) steps.Step {
+	return steps.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
 // endedAgo is an operation that ended before the observation, with an error unless that is empty.
@@ -41,7 +41,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		return statetest.Formed(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0, 1, 2).NoSpace(1)
 	}
 	filled := func() *statetest.Builder { return three().Database("3276Mi", "3Gi", 1) }
-	disarm := plan.DisarmAlarm{Type: "NOSPACE", Member: three().ID(1)}
+	disarm := steps.DisarmAlarm{Type: "NOSPACE", Member: three().ID(1)}
 	const accepts = "Alarm: demo-1 has reached its quota, so etcd is rejecting writes. "
 	larger := func(b *statetest.Builder) *statetest.Builder {
 		return b.Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).Budget(3)
@@ -67,7 +67,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"a lost member is replaced when the rest waits for it": {
 			cluster: larger(filled()).NoPod(2).NoVolume(2),
-			step:    plan.RemoveMember{Name: memberAt(2), ID: three().ID(2), Why: "its PVC was deleted"},
+			step:    steps.RemoveMember{Name: memberAt(2), ID: three().ID(2), Why: "its PVC was deleted"},
 			blocked: []string{
 				"Alarm: demo-2 must be healthy and ready first", accepts, "ReplacingMember: demo-2", "VolumeGrowing: demo-1 will be restarted because its volume was expanded, which raises its quota; then demo-0",
 			},
@@ -82,7 +82,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		"a learner is promoted once the others are below the quota": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Replicas(5).Learner(3).Launch(3).Run(3).Seal(3).Volumes("8Gi").
 				Database("3276Mi", "1Gi", 3).Member(3, func(m *state.Member) { m.Pod.Voter = true }).Budget(3),
-			step: plan.Promote{Name: memberAt(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
+			step: steps.Promote{Name: memberAt(3), ID: statetest.Formed(3).Learner(3).ID(3), PodUID: podUID(3)},
 			blocked: []string{
 				accepts + "Learner demo-3 will be defragmented once it is promoted", "ScalingUp: learner demo-3 is in sync and is being promoted",
 			},
@@ -156,7 +156,7 @@ func TestNoSpace_Repair(t *testing.T) {
 			blocked: []string{accepts + "Set etcd.autoCompaction, which drops old revisions, or delete data, compact and defragment, or set maintenance.compactOnNoSpace, or raise storage.size, or set storage.maxSize"},
 		},
 		"history is dropped when the spec permits it": {
-			cluster: filled().Spec(compactable).With(history(false)), step: plan.Compact{Keep: 500},
+			cluster: filled().Spec(compactable).With(history(false)), step: steps.Compact{Keep: 500},
 			blocked: []string{accepts + "Its history is being compacted, keeping the latest 500 revisions"},
 		},
 		"not before the revision is known": {
@@ -213,7 +213,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"a larger quota is loaded by restarts, a follower first": {
 			cluster: larger(filled()),
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
+			step:    steps.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
 			blocked: []string{
 				accepts + "Members are restarting one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
 				"VolumeGrowing: will be restarted because its volume was expanded",
@@ -228,7 +228,7 @@ func TestNoSpace_Repair(t *testing.T) {
 		},
 		"restarts come before a scale-up, which the alarm blocks": {
 			cluster: larger(filled()).Replicas(5),
-			step:    plan.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
+			step:    steps.DeletePod{Name: "demo-1", UID: podUID(1), Why: "it must load a larger quota"},
 			blocked: []string{
 				accepts + "Members are restarting one at a time with a quota of 6553Mi: demo-0, demo-1, demo-2",
 				"VolumeGrowing: will be restarted because its volume was expanded",

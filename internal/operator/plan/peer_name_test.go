@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // take changes the mode; the sources have other certificates of the CAs that there are.
@@ -146,7 +146,7 @@ func TestPeerName_ExternalCertificate(t *testing.T) {
 		return b.Renew(state.PeerCertificate, b.CA("another")).Renew(state.PeerCertificate, signer)
 	}
 	blocked := []string{"RotatingCA: demo-1 | minAvailable 3", "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"}
-	taken := []plan.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")}
+	taken := []steps.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")}
 	hidden := func(c *state.Cluster) {
 		c.Leftovers.Foreign = []state.ForeignObject{{Kind: "Pod", Name: "demo-7", Problem: "damaged"}}
 	}
@@ -182,8 +182,8 @@ func TestPeerName_SwappedCertificate(t *testing.T) {
 	scenarios{
 		"in mode CertManager": {
 			cluster: b.AnyPeerName(certs.AcceptsAnyPeerName(b.Build())),
-			ensures: []plan.Step{publish(state.PeerCertificate, "its source demo-peer-issued has a new certificate")},
-			absent:  []plan.Step{plan.DeletePod{}, plan.PublishTrust{}},
+			ensures: []steps.Step{publish(state.PeerCertificate, "its source demo-peer-issued has a new certificate")},
+			absent:  []steps.Step{steps.DeletePod{}, steps.PublishTrust{}},
 			pending: []string{"CertificateRenewing: demo-0, demo-1, demo-2"},
 		},
 	}.run(t)

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // How far a member is in the change to TLS.
@@ -106,7 +107,7 @@ func TestEnableTLS_WaitsForLearner(t *testing.T) {
 	c := changing(statetest.Formed(4).Replicas(5), withCertificates, withCertificates, withCertificates, finished)
 	c.Members[3].Learner = true
 	d := plan.Next(c)
-	if _, updates := d.Step.(plan.UpdatePeerURL); updates || !strings.Contains(strings.Join(heard(d.Problems.Blockers()), " "),
+	if _, updates := d.Step.(steps.UpdatePeerURL); updates || !strings.Contains(strings.Join(heard(d.Problems.Blockers()), " "),
 		"First, learner demo-3 must be promoted or removed") {
 		t.Errorf("the step is %v, and it waits for %q", d.Step, heard(d.Problems.Blockers()))
 	}
@@ -116,7 +117,7 @@ func TestEnableTLS_WaitsForLearner(t *testing.T) {
 func TestEnableTLS_NewMemberURL(t *testing.T) {
 	for stage, tls := range map[int]bool{plainText: false, withCertificates: true} {
 		c := changing(statetest.Formed(3).Replicas(5), withCertificates, stage, withCertificates)
-		if add, _ := plan.Next(c).Step.(plan.AddLearner); add.PeerURL != urlOf(3, tls) {
+		if add, _ := plan.Next(c).Step.(steps.AddLearner); add.PeerURL != urlOf(3, tls) {
 			t.Errorf("next to a member in stage %d, the learner gets %q, want %s", stage, add.PeerURL, urlOf(3, tls))
 		}
 	}
@@ -141,7 +142,7 @@ func TestEnableTLS_PeerListener(t *testing.T) {
 				c.Etcd.Listed, m.Listed, m.PeerURL = false, false, ""
 			}
 			d := plan.Next(c)
-			s, starts := d.Step.(plan.StartMembers)
+			s, starts := d.Step.(steps.StartMembers)
 			if !starts {
 				t.Fatalf("the step is %v", d.Step)
 			}
@@ -150,7 +151,7 @@ func TestEnableTLS_PeerListener(t *testing.T) {
 			if !slices.Contains(flags, "--listen-peer-urls="+scheme+"://0.0.0.0:2380") || s.Members[0].Start.Trust == "" {
 				t.Errorf("it starts with %q, want certificates and a peer listener on %s", flags, scheme)
 			}
-			record := plan.RecordPeerURL{Volume: m.Volume.Name, PeerURL: urlOf(2, true)}
+			record := steps.RecordPeerURL{Volume: m.Volume.Name, PeerURL: urlOf(2, true)}
 			if got := d.Proposes(record); got != (row.stage == urlChanged) {
 				t.Errorf("the URL is recorded: %t", got)
 			}
@@ -168,7 +169,7 @@ func TestEnableTLS_LostLatchKeepsClusterID(t *testing.T) {
 				m.Pod.ClusterID = want
 			}
 		}
-		if s, _ := plan.Next(c).Step.(plan.RestoreLatch); s.Latch.ClusterID != want {
+		if s, _ := plan.Next(c).Step.(steps.RestoreLatch); s.Latch.ClusterID != want {
 			t.Errorf("from the %s, the latch gets the cluster ID %x, want %x", name, s.Latch.ClusterID, want)
 		}
 	}
@@ -199,7 +200,7 @@ func TestPlainClients_AliasesBlockNothing(t *testing.T) {
 	if d.Step != nil || len(d.Problems.Blockers()) > 0 || !slices.Equal(problems, []string{"AliasNotSwitched helm", "PlainTextOpen "}) {
 		t.Errorf("the step is %v, it waits for %q, and reports %q", d.Step, heard(d.Problems.Blockers()), problems)
 	}
-	if s, _ := ensureLike(d, plan.ApplyServices{}).(plan.ApplyServices); !slices.Equal(s.Aliases, []string{"free"}) {
+	if s, _ := ensureLike(d, steps.ApplyServices{}).(steps.ApplyServices); !slices.Equal(s.Aliases, []string{"free"}) {
 		t.Errorf("it keeps Services for %q, want only the name that is free", s.Aliases)
 	}
 }

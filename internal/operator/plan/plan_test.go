@@ -16,13 +16,14 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // scenario is a row of the rule tables: a cluster, and the whole decision expected for it.
 type scenario struct {
 	cluster *statetest.Builder
 	// step that is done now; nil when none may be.
-	step plan.Step
+	step steps.Step
 	// blocked are the blockers in order, each as "Reason" or "Reason: part | part". The parts are what the message must
 	// contain, in order: names, figures, fields and commands. Use wording only if nothing else tells two apart.
 	blocked []string
@@ -33,9 +34,9 @@ type scenario struct {
 	// wake is the latest time of the next reconcile; not checked when zero.
 	wake time.Duration
 	// ensures that must be among the decision's.
-	ensures []plan.Step
+	ensures []steps.Step
 	// absent are ensures whose kind must not be among the decision's.
-	absent []plan.Step
+	absent []steps.Step
 }
 
 // never is the wake of a decision that sets no timer.
@@ -64,7 +65,7 @@ func (s scenarios) run(t *testing.T) {
 				t.Errorf("wakes after %s, want %s", d.Wake, row.wake)
 			}
 			for _, e := range row.ensures {
-				if !slices.ContainsFunc(d.Ensures, func(got plan.Step) bool { return cmp.Equal(e, got) }) {
+				if !slices.ContainsFunc(d.Ensures, func(got steps.Step) bool { return cmp.Equal(e, got) }) {
 					t.Errorf("ensure is missing: %#v\ngot %#v", e, d.Ensures)
 				}
 			}
@@ -84,8 +85,8 @@ func (s scenarios) run(t *testing.T) {
 }
 
 // begun is the record with which a removal begins, and any other step itself.
-func begun(s plan.Step) plan.Step {
-	if r, removes := s.(plan.RemoveMember); removes && r.Record != (plan.Retire{}) {
+func begun(s steps.Step) steps.Step {
+	if r, removes := s.(steps.RemoveMember); removes && r.Record != (steps.Retire{}) {
 		return r.Record
 	}
 	return s
@@ -123,7 +124,7 @@ func containsInOrder(text string, parts []string) bool {
 }
 
 // ensureLike finds the decision's ensure of the same kind.
-func ensureLike(d plan.Decision, kind plan.Step) plan.Step {
+func ensureLike(d plan.Decision, kind steps.Step) steps.Step {
 	for _, e := range d.Ensures {
 		if fmt.Sprintf("%T", e) == fmt.Sprintf("%T", kind) {
 			return e
@@ -133,10 +134,10 @@ func ensureLike(d plan.Decision, kind plan.Step) plan.Step {
 }
 
 // launchOf is the launch of a member of a bootstrap of this size that never ran: with its list, and a new volume.
-func launchOf(size, slot int) plan.Launch {
+func launchOf(size, slot int) steps.Launch {
 	latch := records.NewLatch(statetest.Fresh().Build().Object, 1, statetest.Token, size, statetest.Version)
 	in := records.LatchMembers(statetest.Fresh().Build().Object, latch)[slot]
-	return plan.Launch{
+	return steps.Launch{
 		Incarnation: in,
 		Start:       state.Start{InitialCluster: latch.InitialCluster, Voter: true},
 		Volume:      metadata.VolumeName(statetest.Name, slot, in.MemberID),
@@ -145,27 +146,27 @@ func launchOf(size, slot int) plan.Launch {
 }
 
 // resumed is the launch of a bootstrapped member that ran: sealed, on the volume that it has.
-func resumed(size, slot int) plan.Launch {
+func resumed(size, slot int) steps.Launch {
 	l := launchOf(size, slot)
 	l.Start = state.Start{InitialCluster: statetest.List(slot), Existing: true, Sealed: true, Voter: true}
 	return again(l)
 }
 
 // uncompared is a launch beside peers with much data.
-func uncompared(l plan.Launch) plan.Launch {
+func uncompared(l steps.Launch) steps.Launch {
 	l.Start.Uncompared = true
 	return l
 }
 
 // again is a launch of an incarnation that was launched before, on the volume that it has.
-func again(l plan.Launch) plan.Launch {
+func again(l steps.Launch) steps.Launch {
 	l.First = false
 	l.VolumeUID = types.UID("uid-volume-" + metadata.FormatID(l.Incarnation.MemberID))
 	return l
 }
 
 // joining is the launch of a learner beside the bootstrapped members of these slots.
-func joining(size, slot int, slots ...int) plan.Launch {
+func joining(size, slot int, slots ...int) steps.Launch {
 	l := launchOf(size, 0)
 	id := statetest.Formed(size).Learner(slot).ID(slot)
 	l.Incarnation.Slot, l.Incarnation.MemberID, l.Incarnation.BootstrapList = slot, id, ""
@@ -175,10 +176,10 @@ func joining(size, slot int, slots ...int) plan.Launch {
 	return l
 }
 
-func start(launches ...plan.Launch) plan.Step { return plan.StartMembers{Members: launches} }
+func start(launches ...steps.Launch) steps.Step { return steps.StartMembers{Members: launches} }
 
-func budget(minAvailable int) plan.Step {
-	return plan.ApplyDisruptionBudget{MinAvailable: minAvailable}
+func budget(minAvailable int) steps.Step {
+	return steps.ApplyDisruptionBudget{MinAvailable: minAvailable}
 }
 
 func memberAt(slot int) string { return metadata.MemberName(statetest.Name, slot) }
@@ -198,21 +199,21 @@ func TestNext_AtRest(t *testing.T) {
 		}
 		rows[fmt.Sprintf("a healthy cluster of %d", voters)] = scenario{
 			cluster: statetest.Formed(voters).Replicas(voters),
-			ensures: []plan.Step{budget(spared)},
-			absent: []plan.Step{
-				plan.Seal{}, plan.RecordPlacement{}, plan.ApplyOwners{}, plan.FormLatch{}, plan.RecordVersion{}, plan.MarkVoter{},
+			ensures: []steps.Step{budget(spared)},
+			absent: []steps.Step{
+				steps.Seal{}, steps.RecordPlacement{}, steps.ApplyOwners{}, steps.FormLatch{}, steps.RecordVersion{}, steps.MarkVoter{},
 			},
 		}
 		rows[fmt.Sprintf("a healthy ephemeral cluster of %d", voters)] = scenario{
 			cluster: statetest.Ephemeral(voters).Replicas(voters),
-			ensures: []plan.Step{budget(spared)},
-			absent:  []plan.Step{plan.Seal{}, plan.ApplyOwners{}},
+			ensures: []steps.Step{budget(spared)},
+			absent:  []steps.Step{steps.Seal{}, steps.ApplyOwners{}},
 		}
 	}
 	rows.run(t)
 }
 
-func diffOf(want, got plan.Step) string { return cmp.Diff(want, got) }
+func diffOf(want, got steps.Step) string { return cmp.Diff(want, got) }
 
 // oneByOne is the message that lists what these members still have to undergo; the highest slot is next.
 func oneByOne(fate, why, who string) string {

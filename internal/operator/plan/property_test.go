@@ -14,6 +14,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // This plans for random clusters and checks what must hold for each decision, whatever led to it.
@@ -44,7 +45,7 @@ func TestNext_RandomClustersAreSafe(t *testing.T) {
 			return
 		}
 	}
-	for _, s := range slices.Concat(steps, ensures[:3], certificateEnsures, changes, restarts) {
+	for _, s := range slices.Concat(allSteps, ensures[:3], certificateEnsures, changes, restarts) {
 		if kinds[kindOf(s)] == 0 {
 			t.Errorf("no cluster led to %s: the random clusters prove nothing about it (%v)", kindOf(s), kinds)
 		}
@@ -52,26 +53,26 @@ func TestNext_RandomClustersAreSafe(t *testing.T) {
 }
 
 var (
-	steps = []plan.Step{
-		plan.CreateLatch{}, plan.RestartBootstrap{}, plan.RestoreLatch{}, plan.SwitchVersion{}, plan.StartMembers{}, plan.UpdateStart{},
-		plan.DeletePod{},
-		plan.AddLearner{}, plan.Promote{}, plan.MoveLeader{}, plan.Resume{}, plan.RemoveMember{},
-		plan.RecordRetired{}, plan.DeleteVolume{}, plan.PatchPod{}, plan.ResizePod{},
-		plan.EnableDowngrade{}, plan.CancelDowngrade{},
+	allSteps = []steps.Step{
+		steps.CreateLatch{}, steps.RestartBootstrap{}, steps.RestoreLatch{}, steps.SwitchVersion{}, steps.StartMembers{}, steps.UpdateStart{},
+		steps.DeletePod{},
+		steps.AddLearner{}, steps.Promote{}, steps.MoveLeader{}, steps.Resume{}, steps.RemoveMember{},
+		steps.RecordRetired{}, steps.DeleteVolume{}, steps.PatchPod{}, steps.ResizePod{},
+		steps.EnableDowngrade{}, steps.CancelDowngrade{},
 	}
 	// moves are steps that no random cluster reaches: it would have to be one voter short of a relocation or scale-down, or
 	// its leader wait for a hung machine. The tables and the simulation cover them.
-	moves   = []plan.Step{plan.RecordSurge{}, plan.Retire{}}
-	ensures = []plan.Step{
-		plan.ApplyServices{}, plan.ApplyDisruptionBudget{}, plan.ApplyOwners{}, plan.Seal{}, plan.RecordPlacement{},
-		plan.FormLatch{}, plan.RecordVersion{}, plan.TrimLaunched{}, plan.RecordSizeInSpec{}, plan.MarkVoter{}, plan.ApplyNetworkPolicy{},
-		plan.ApplyMetadata{},
-		plan.ApplyPodMetadata{}, plan.RecordVolumeVersion{}, plan.RecordSnapshots{},
+	moves   = []steps.Step{steps.RecordSurge{}, steps.Retire{}}
+	ensures = []steps.Step{
+		steps.ApplyServices{}, steps.ApplyDisruptionBudget{}, steps.ApplyOwners{}, steps.Seal{}, steps.RecordPlacement{},
+		steps.FormLatch{}, steps.RecordVersion{}, steps.TrimLaunched{}, steps.RecordSizeInSpec{}, steps.MarkVoter{}, steps.ApplyNetworkPolicy{},
+		steps.ApplyMetadata{},
+		steps.ApplyPodMetadata{}, steps.RecordVolumeVersion{}, steps.RecordSnapshots{},
 	}
 )
 
-func isKind(s plan.Step, kinds []plan.Step) bool {
-	return slices.ContainsFunc(kinds, func(k plan.Step) bool { return kindOf(k) == kindOf(s) })
+func isKind(s steps.Step, kinds []steps.Step) bool {
+	return slices.ContainsFunc(kinds, func(k steps.Step) bool { return kindOf(k) == kindOf(s) })
 }
 
 // faults are what is wrong with the decision.
@@ -84,62 +85,62 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 	}
 	left := c.Object.DeletionTimestamp != nil || c.Object.Spec.Paused != nil && *c.Object.Spec.Paused
 	fault(left && (d.Step != nil || len(d.Ensures) > 0), "a paused or deleted cluster is changed")
-	fault(d.Step != nil && !isKind(d.Step, slices.Concat(steps, changes[4:], restarts, moves)), "an ensure is the step")
+	fault(d.Step != nil && !isKind(d.Step, slices.Concat(allSteps, changes[4:], restarts, moves)), "an ensure is the step")
 	for _, e := range d.Ensures {
 		fault(!isKind(e, slices.Concat(ensures, certificateEnsures, changes[:4])), fmt.Sprintf("a second step hides among the ensures: %v", e))
-		if s, ok := e.(plan.Seal); ok {
+		if s, ok := e.(steps.Seal); ok {
 			m := byName(c, s.Member)
 			fault(!m.Listed || !m.Started || m.Probe.MemberID != m.ID, "a member that is not proven to have run is sealed")
 		}
-		if s, ok := e.(plan.ApplyDisruptionBudget); ok {
+		if s, ok := e.(steps.ApplyDisruptionBudget); ok {
 			fault(c.Formed() && len(c.Voters()) > 1 && s.MinAvailable < quorum.Majority(len(c.Voters())),
 				"the PDB allows the loss of the majority")
 		}
 	}
 	list = append(list, certificateFaults(c, d)...)
 	switch s := d.Step.(type) {
-	case plan.CreateLatch:
+	case steps.CreateLatch:
 		fault(c.Latch != nil || len(c.Members) > 0 || len(c.Leftovers.Pods) > 0, "a bootstrap beside what exists")
 		fault(slices.ContainsFunc(c.Leftovers.Volumes, func(v state.Volume) bool { return !v.Retired }),
 			"a bootstrap over a volume")
-	case plan.RestartBootstrap:
+	case steps.RestartBootstrap:
 		fault(c.Formed() || withData(c) >= quorum.Majority(c.Latch.Size), "a bootstrap is given up that may have formed")
-	case plan.StartMembers:
+	case steps.StartMembers:
 		for _, l := range s.Members {
 			list = append(list, launchFaults(c, l)...)
 		}
-	case plan.AddLearner:
+	case steps.AddLearner:
 		fault(c.Learner() != nil || !c.AllVotersHealthy() || c.SlotOccupied(s.Slot),
 			"a learner is added beside another, too early, or in an occupied slot")
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.AddLearner})...)
-	case plan.MoveLeader:
+	case steps.MoveLeader:
 		// An unhealthy member comes first, even if it is the leader; a surge member comes last of all.
 		fault(d.Activity == "RotatingCA" && c.MemberByID(s.FromID).Health == state.Healthy && slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 			return m.ID != s.FromID && m.Health == state.Healthy && c.TLS.Outdated(*m.Pod) &&
 				(!m.Surge() || m.Slot < c.Replicas())
 		}), "the leader does not come last")
-	case plan.Promote:
+	case steps.Promote:
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.Promote, Member: s.ID})...)
-	case plan.RemoveMember:
+	case steps.RemoveMember:
 		list = append(list, changeFaults(c, quorum.Change{Kind: quorum.Remove, Member: s.ID})...)
 		list = append(list, removalFaults(c, *c.MemberByID(s.ID), s.Record)...)
-	case plan.DeletePod:
+	case steps.DeletePod:
 		list = append(list, podFaults(c, s)...)
-	case plan.EnableDowngrade:
+	case steps.EnableDowngrade:
 		fault(c.Learner() != nil || !c.AllVotersHealthy() || len(c.Voters()) != c.Replicas() || c.Etcd.ClusterVersion != "3.6" ||
 			s.Target != "3.5", "a downgrade at the wrong time, or to the wrong minor")
-	case plan.PatchPod:
+	case steps.PatchPod:
 		m := byName(c, s.Member)
 		if m.Pod.Running || m.Probe.Answered {
 			list = append(list, restartFaults(c, m, true)...)
 		}
 		fault(s.Volume != "" && (m.Volume == nil || s.Volume != m.Volume.Name), "the version is recorded elsewhere")
-	case plan.DeleteVolume:
+	case steps.DeleteVolume:
 		i := slices.IndexFunc(c.Leftovers.Volumes, func(v state.Volume) bool { return v.UID == s.UID })
 		fault(i < 0, "a member's volume is deleted")
 		fault(i >= 0 && c.Formed() && !c.Leftovers.Volumes[i].Retired, "an unretired volume is deleted")
 		fault(i >= 0 && moved(c, c.Leftovers.Volumes[i].MemberID), "the volume of a listed member is deleted")
-	case plan.RecordRetired:
+	case steps.RecordRetired:
 		fault(!c.Etcd.Listed || len(c.Etcd.Unmanaged) > 0, "a volume is retired without proof")
 	}
 	return list
@@ -190,7 +191,7 @@ func announcedToAll(c *state.Cluster) bool {
 	return c.Disruption != nil && c.Disruption.Observed && c.Disruption.MinAvailable == all
 }
 
-func removalFaults(c *state.Cluster, m state.Member, record plan.Retire) []string {
+func removalFaults(c *state.Cluster, m state.Member, record steps.Retire) []string {
 	var list []string
 	surplus := len(c.Voters()) > c.Replicas()
 	if m.Health == state.Unknown && !m.Learner && !surplus {
@@ -214,7 +215,7 @@ func removalFaults(c *state.Cluster, m state.Member, record plan.Retire) []strin
 	return list
 }
 
-func launchFaults(c *state.Cluster, l plan.Launch) []string {
+func launchFaults(c *state.Cluster, l steps.Launch) []string {
 	var list []string
 	m := c.MemberByID(l.Incarnation.MemberID)
 	switch v := m.Volume; {
@@ -239,7 +240,7 @@ func launchFaults(c *state.Cluster, l plan.Launch) []string {
 	return list
 }
 
-func podFaults(c *state.Cluster, s plan.DeletePod) []string {
+func podFaults(c *state.Cluster, s steps.DeletePod) []string {
 	for _, m := range c.Members {
 		switch {
 		case m.Pod == nil || m.Pod.UID != s.UID:

@@ -8,15 +8,16 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // kindOf returns the type of a step and, for some, its purpose.
-func kindOf(s plan.Step) string {
+func kindOf(s steps.Step) string {
 	switch s := s.(type) {
-	case plan.SetAuthority:
+	case steps.SetAuthority:
 		return fmt.Sprintf("%T %s", s, s.Change)
-	case plan.DeletePod:
-		if slices.Contains(restarts, plan.Step(plan.DeletePod{Why: s.Why})) {
+	case steps.DeletePod:
+		if slices.Contains(restarts, steps.Step(steps.DeletePod{Why: s.Why})) {
 			return fmt.Sprintf("%T %s", s, s.Why)
 		}
 	}
@@ -24,21 +25,21 @@ func kindOf(s plan.Step) string {
 }
 
 var (
-	certificateEnsures = []plan.Step{
-		plan.RequestCertificates{}, plan.PublishTrust{}, plan.PruneTrust{}, plan.PublishCertificate{}, plan.RefreshCertificates{},
+	certificateEnsures = []steps.Step{
+		steps.RequestCertificates{}, steps.PublishTrust{}, steps.PruneTrust{}, steps.PublishCertificate{}, steps.RefreshCertificates{},
 	}
 	// changes of a CA; the last two are steps.
-	changes = []plan.Step{
-		plan.SetAuthority{Change: plan.CreateAuthority}, plan.SetAuthority{Change: plan.RestoreAuthority},
-		plan.SetAuthority{Change: plan.SupplantAuthority},
-		plan.SetAuthority{Change: plan.BeginRotation}, plan.SetAuthority{Change: plan.SwitchAuthority},
-		plan.SetAuthority{Change: plan.FinishRotation},
+	changes = []steps.Step{
+		steps.SetAuthority{Change: steps.CreateAuthority}, steps.SetAuthority{Change: steps.RestoreAuthority},
+		steps.SetAuthority{Change: steps.SupplantAuthority},
+		steps.SetAuthority{Change: steps.BeginRotation}, steps.SetAuthority{Change: steps.SwitchAuthority},
+		steps.SetAuthority{Change: steps.FinishRotation},
 	}
 	// restarts of Pods that trust something else than what is wanted.
-	restarts = []plan.Step{
-		plan.DeletePod{Why: "it must load the new CA bundle"},
-		plan.DeletePod{Why: "it must load the new CA bundle"},
-		plan.DeletePod{Why: "it trusts none of the current certificates"},
+	restarts = []steps.Step{
+		steps.DeletePod{Why: "it must load the new CA bundle"},
+		steps.DeletePod{Why: "it must load the new CA bundle"},
+		steps.DeletePod{Why: "it trusts none of the current certificates"},
 	}
 )
 
@@ -47,9 +48,9 @@ func certificateFaults(c *state.Cluster, d plan.Decision) []string {
 	var list []string
 	for _, s := range append(slices.Clone(d.Ensures), d.Step) {
 		switch s := s.(type) {
-		case plan.SetAuthority:
+		case steps.SetAuthority:
 			list = append(list, authorityFaults(c, s)...)
-		case plan.PruneTrust:
+		case steps.PruneTrust:
 			for _, p := range c.Pods() {
 				if slices.Contains(s.Names, p.Trust) {
 					list = append(list, "a ConfigMap is deleted that Pod "+p.Name+" mounts")
@@ -58,7 +59,7 @@ func certificateFaults(c *state.Cluster, d plan.Decision) []string {
 			if slices.Contains(s.Names, c.TLS.Trust) {
 				list = append(list, "the ConfigMap is deleted that is wanted")
 			}
-		case plan.PublishCertificate:
+		case steps.PublishCertificate:
 			a, cert := c.TLS.Authority(s.Name.Side()), c.TLS.Certificates[s.Name]
 			if !a.Recorded || s.Renew && cert.Source == nil && !a.Signer.Key && !cert.Remembered {
 				list = append(list, "a certificate is published that no CA can sign")
@@ -88,7 +89,7 @@ func stranger(c *state.Cluster, side state.Side) bool {
 	return known > 0 && trusting == 0
 }
 
-func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
+func authorityFaults(c *state.Cluster, s steps.SetAuthority) []string {
 	var list []string
 	a := c.TLS.Authority(s.Side)
 	fault := func(wrong bool, what string) {
@@ -98,16 +99,16 @@ func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
 	}
 	pods := c.Pods()
 	switch s.Change {
-	case plan.CreateAuthority:
+	case steps.CreateAuthority:
 		fault(slices.ContainsFunc(pods, func(p state.Pod) bool { return p.Trust != "" }), "while a Pod trusts another")
 		fault(a.Recorded, "although there is one")
-	case plan.RestoreAuthority:
+	case steps.RestoreAuthority:
 		fault(a.Recorded, "although there is one")
-	case plan.SupplantAuthority:
+	case steps.SupplantAuthority:
 		fault(!a.Recorded || !stranger(c, s.Side), "although members trust it")
-	case plan.BeginRotation:
+	case steps.BeginRotation:
 		fault(!a.Recorded, "without a CA")
-	case plan.SwitchAuthority:
+	case steps.SwitchAuthority:
 		fault(a.Next == nil, "to nothing")
 		if a.Next == nil || oldCAUnusable(c, s.Side) {
 			break
@@ -117,7 +118,7 @@ func authorityFaults(c *state.Cluster, s plan.SetAuthority) []string {
 		for _, p := range pods {
 			fault(!c.TLS.PodTrusts(p, s.Side, *a.Next), "while Pod "+p.Name+" does not trust it")
 		}
-	case plan.FinishRotation:
+	case steps.FinishRotation:
 		for _, name := range state.CertificateNames() {
 			fault(name.Side() == s.Side && c.TLS.Certificates[name].Issuer != a.Signer.ID,
 				"while a certificate of another CA is published")

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // A learner that has its data is restarted only if that saves time.
@@ -42,7 +43,7 @@ func TestLearner_RestartOnlyIfFaster(t *testing.T) {
 		m.Started, m.Pod.ImageAlias, m.Pod.RunningFor = true, "alias", time.Second
 		row.change(c, m)
 		d := plan.Next(c)
-		if _, restarts := d.Step.(plan.RestartLearner); restarts != row.restarts {
+		if _, restarts := d.Step.(steps.RestartLearner); restarts != row.restarts {
 			t.Errorf("%s: the step is %v, want a restart: %t", name, d.Step, row.restarts)
 		}
 	}

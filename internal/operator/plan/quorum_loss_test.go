@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // lostQuorum has lost two of three members, and the volume of the third was inspected.
@@ -23,9 +24,9 @@ func lossOf(t *testing.T, b *statetest.Builder) state.QuorumLoss {
 	return *loss
 }
 
-func inspect(b *statetest.Builder, slot int, node string) plan.InspectVolume {
+func inspect(b *statetest.Builder, slot int, node string) steps.InspectVolume {
 	m := b.Build().MemberByID(b.ID(slot))
-	return plan.InspectVolume{Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: node}
+	return steps.InspectVolume{Volume: m.Volume.Name, VolumeUID: m.Volume.UID, Node: node}
 }
 
 const (
@@ -73,7 +74,7 @@ func TestQuorumLoss_NoFalsePositives(t *testing.T) {
 				t.Errorf("a loss is found: %+v", loss)
 			}
 			d := plan.Next(b.Build())
-			if s := ensureLike(d, plan.InspectVolume{}); s != nil {
+			if s := ensureLike(d, steps.InspectVolume{}); s != nil {
 				t.Errorf("a volume is read: %v", s)
 			}
 			if told := everythingTold(d); strings.Contains(told, "delete the Pod") {
@@ -105,41 +106,41 @@ func TestQuorumLoss_InspectsVolumesFirst(t *testing.T) {
 	}
 	scenarios{
 		"on the node of the member's Pod": {
-			cluster: lost().Member(0, onNode), ensures: []plan.Step{inspect(lost().Member(0, onNode), 0, "node-0")},
+			cluster: lost().Member(0, onNode), ensures: []steps.Step{inspect(lost().Member(0, onNode), 0, "node-0")},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"not before a started member could have served": {
 			cluster: lost().Member(0, func(m *state.Member) { m.Pod.RunningFor = 10 * time.Second }),
-			absent:  []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
+			absent:  []steps.Step{steps.InspectVolume{}}, wake: 20 * time.Second,
 			blocked: []string{unproven + "demo-0 may start serving soon", noQuorum, waiting0},
 		},
 		"not before a new Pod could have started": {
 			cluster: lost().Member(0, func(m *state.Member) {
 				m.Pod.Running, m.Pod.LastExit, m.Pod.Created = false, nil, statetest.Now.Add(-10*time.Second)
 			}),
-			absent: []plan.Step{plan.InspectVolume{}}, wake: 20 * time.Second,
+			absent: []steps.Step{steps.InspectVolume{}}, wake: 20 * time.Second,
 			blocked: []string{unproven + "demo-0 may start serving soon", noQuorum, waiting0},
 		},
 		"not before the member was started": {
-			cluster: statetest.Formed(3).NoPod(0).Lose(1, 2), absent: []plan.Step{plan.InspectVolume{}},
+			cluster: statetest.Formed(3).NoPod(0).Lose(1, 2), absent: []steps.Step{steps.InspectVolume{}},
 			step:    start(resumed(3, 0)),
 			blocked: []string{unproven + "demo-0 will be started first", noQuorum},
 		},
 		"a pending inspection is waited for": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.At, i.Waiting = nil, time.Time{}, "unschedulable" }),
-			absent:  []plan.Step{plan.InspectVolume{}, plan.DeleteHelper{}},
+			absent:  []steps.Step{steps.InspectVolume{}, steps.DeleteHelper{}},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"also if a recreated latch knows only one member, which finds no leader": {
-			cluster: leaderless(time.Hour), ensures: []plan.Step{inspect(leaderless(time.Hour), 0, "node-0")},
+			cluster: leaderless(time.Hour), ensures: []steps.Step{inspect(leaderless(time.Hour), 0, "node-0")},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"not while that member may just be in an election": {
-			cluster: leaderless(time.Minute), absent: []plan.Step{plan.InspectVolume{}}, wake: 4 * time.Minute,
+			cluster: leaderless(time.Minute), absent: []steps.Step{steps.InspectVolume{}}, wake: 4 * time.Minute,
 			blocked: []string{noQuorum, waiting0},
 		},
 		"not without the operator's image": {
-			cluster: lost().With(func(c *state.Cluster) { c.OperatorImage = "" }), absent: []plan.Step{plan.InspectVolume{}},
+			cluster: lost().With(func(c *state.Cluster) { c.OperatorImage = "" }), absent: []steps.Step{steps.InspectVolume{}},
 			blocked: []string{"QuorumLost: --image", noQuorum, waiting0},
 		},
 		"a report about another member's data is ignored": {
@@ -163,7 +164,7 @@ func TestQuorumLoss_InspectsVolumesFirst(t *testing.T) {
 
 func TestInspection_DeletedWhenUseless(t *testing.T) {
 	i := lostQuorum().Build().Inspections[0]
-	deleted := []plan.Step{plan.DeleteHelper{Name: i.Pod, UID: i.UID}}
+	deleted := []steps.Step{steps.DeleteHelper{Name: i.Pod, UID: i.UID}}
 	scenarios{
 		"when its image was corrected": {
 			cluster: lostQuorum().Report(func(i *state.Inspection) { i.Report, i.Spec = nil, "other" }),
@@ -183,7 +184,7 @@ func TestInspection_DeletedWhenUseless(t *testing.T) {
 
 func TestQuorumLoss_Consent(t *testing.T) {
 	loss := lossOf(t, lostQuorum())
-	begin := plan.BeginRecovery{Loss: loss, Confirmed: []string{"demo-1", "demo-2"}, Size: 1, Version: statetest.Version}
+	begin := steps.BeginRecovery{Loss: loss, Confirmed: []string{"demo-1", "demo-2"}, Size: 1, Version: statetest.Version}
 	all := lossOf(t, statetest.Formed(3).Lose(0, 1, 2))
 	names := []string{"demo-0", "demo-1", "demo-2"}
 	rest := []string{noQuorum, waiting0}
@@ -218,7 +219,7 @@ func TestQuorumLoss_Consent(t *testing.T) {
 		},
 		"to start empty when nothing is left": {
 			cluster: statetest.Formed(3).Lose(0, 1, 2).Consent(all.ID, names...),
-			step:    plan.BeginRecovery{Loss: all, Confirmed: names, Size: 3, Version: statetest.Version},
+			step:    steps.BeginRecovery{Loss: all, Confirmed: names, Size: 3, Version: statetest.Version},
 			blocked: []string{"QuorumLost: no members or PVCs remain"},
 		},
 	}.run(t)
@@ -235,7 +236,7 @@ func TestQuorumLoss_VolumesWithoutNode(t *testing.T) {
 		}
 		return b
 	}
-	if s := ensureLike(plan.Next(waiting(time.Minute, 1, 2).Build()), plan.InspectVolume{}); s != nil {
+	if s := ensureLike(plan.Next(waiting(time.Minute, 1, 2).Build()), steps.InspectVolume{}); s != nil {
 		t.Errorf("a node is given no time to come: %v", s)
 	}
 	loss := lossOf(t, waiting(time.Hour, 1, 2).Inspect(0, 4, 120))
@@ -253,7 +254,7 @@ func TestQuorumLoss_VolumesWithoutNode(t *testing.T) {
 		},
 		"one that was deleted since does not": {
 			cluster: recovering().NoVolume(1),
-			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
+			step:    steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
 			blocked: []string{"Recovering: the old cluster is stopping: demo-0,"},
 		},
 	}.run(t)

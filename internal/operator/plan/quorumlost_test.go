@@ -5,7 +5,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func unmanaged(c *state.Cluster) {
@@ -40,7 +40,7 @@ func TestQuorumLost(t *testing.T) {
 		},
 		"a crashed member gets the newest template": {
 			cluster: statetest.Formed(3).Crash(0, 1).Outdate(0, 1, 2).Unlisted(),
-			step: plan.DeletePod{Name: "demo-0", UID: podUID(0),
+			step: steps.DeletePod{Name: "demo-0", UID: podUID(0),
 				Why: "it is not running, and the spec has changed"},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
@@ -65,7 +65,7 @@ func TestQuorumLost(t *testing.T) {
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"the PDB stays as it is": {
-			cluster: statetest.Formed(3).Crash(1, 2).Unlisted(), absent: []plan.Step{plan.ApplyDisruptionBudget{}},
+			cluster: statetest.Formed(3).Crash(1, 2).Unlisted(), absent: []steps.Step{steps.ApplyDisruptionBudget{}},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-"},
 		},
 		"voters that the operator cannot reach are no lost quorum while etcd serves": {
@@ -139,7 +139,7 @@ func TestUnmanagedMembers(t *testing.T) {
 			blocked: []string{report, "ScalingUp: the spec asks for 3 voters, and etcd has 2. This is the next step"},
 		},
 		"count as voters that may be needed, for the PDB": {
-			cluster: statetest.Formed(3).With(unmanaged), ensures: []plan.Step{budget(3)}, blocked: []string{report},
+			cluster: statetest.Formed(3).With(unmanaged), ensures: []steps.Step{budget(3)}, blocked: []string{report},
 		},
 	}.run(t)
 }

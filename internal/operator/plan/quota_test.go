@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func quotaOf(size string) func(*v1alpha1.EtcdClusterSpec) {
@@ -33,7 +34,7 @@ func TestQuota_Edit(t *testing.T) {
 	scenarios{
 		"reaches the members": {
 			cluster: three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("2Gi")), blocked: []string{left},
-			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
 		"reaches none when the data of one would fill it": {
 			cluster: three().Database("1Gi", "1Gi", 1).Spec(quotaOf("1Gi")), blocked: []string{
@@ -82,17 +83,17 @@ func TestQuota_Edit(t *testing.T) {
 		},
 		"may be raised while data fills the former one": {
 			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(quotaOf("6Gi")), blocked: []string{left},
-			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
 		"continues if a member with the new quota wrote a larger file from its log": {
 			cluster: three().Database("1Gi", "700Mi", 0).Spec(quotaOf("1Gi")).Member(0, func(m *state.Member) { m.Probe.Quota = gib }),
-			blocked: []string{left}, step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
+			blocked: []string{left}, step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"},
 		},
 		"does not hold back what has nothing to do with it": {
 			cluster: three().Database("3Gi", "3Gi", 0, 1, 2).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Etcd = &v1alpha1.EtcdOptions{SnapshotCount: new(int64(500))}
 			}),
-			step: plan.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"}, blocked: []string{left},
+			step: steps.DeletePod{Name: memberAt(2), UID: podUID(2), Why: "spec.etcd changed"}, blocked: []string{left},
 		},
 	}.run(t)
 }
@@ -109,7 +110,7 @@ func TestQuota_OnHoldForStartingMember(t *testing.T) {
 		"a quota that fits is applied":               {three().Database("1Gi", "1Gi", 0, 1, 2).Spec(quotaOf("4Gi")).NoPod(2), 0},
 	} {
 		t.Run(name, func(t *testing.T) {
-			step, starts := plan.Next(row.cluster.Build()).Step.(plan.StartMembers)
+			step, starts := plan.Next(row.cluster.Build()).Step.(steps.StartMembers)
 			if !starts {
 				t.Fatal("no member is started")
 			}
@@ -123,7 +124,7 @@ func TestQuota_OnHoldForStartingMember(t *testing.T) {
 func TestQuota_AppliedAfterHold(t *testing.T) {
 	c := statetest.Formed(3).Spec(quotaOf("2Gi")).Volumes("8Gi").Budget(3).Member(1, func(m *state.Member) { m.Pod.Quota = 8 * gib })
 	scenarios{"": {
-		cluster: c, step: plan.DeletePod{Name: memberAt(1), UID: podUID(1), Why: "it must load the quota from the spec"},
+		cluster: c, step: steps.DeletePod{Name: memberAt(1), UID: podUID(1), Why: "it must load the quota from the spec"},
 		blocked: []string{"RollingOut: demo-1 will be restarted because it must load the quota from the spec"},
 	}}.run(t)
 }

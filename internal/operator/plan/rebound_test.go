@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // rebind binds the members' PVCs to other PersistentVolumes.
@@ -56,7 +57,7 @@ func TestRebound_NeitherHealthyNorLost(t *testing.T) {
 		if long := wordy(d); len(long) > 0 {
 			t.Errorf("%s: too long: %q", name, long)
 		}
-		inspects := ensureLike(d, plan.InspectVolume{}) != nil
+		inspects := ensureLike(d, steps.InspectVolume{}) != nil
 		if want := name == "without their Pods" || name == "not bound yet"; inspects != want {
 			t.Errorf("%s: volumes are inspected: %t, want %t", name, inspects, want)
 		}
@@ -73,12 +74,12 @@ func TestRebound_Consent(t *testing.T) {
 	unreadable := func(i *state.Inspection) { i.Report = &state.DataReport{Problem: "crc mismatch"} }
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		step    plan.Step
+		step    steps.Step
 	}{
-		"serving members are stopped":              {restoredWithPods().Consent(serving.ID), plan.DeletePod{}},
-		"also after they have lost their quorum":   {restoredWithPods().NoPod(0, 1).Lose().Consent(serving.ID), plan.DeletePod{}},
-		"then the recovery begins":                 {restoredAndInspected().Consent(serving.ID), plan.BeginRecovery{}},
-		"and copies the data":                      {restoredWithPods().Recover(inspected), plan.DeletePod{}},
+		"serving members are stopped":              {restoredWithPods().Consent(serving.ID), steps.DeletePod{}},
+		"also after they have lost their quorum":   {restoredWithPods().NoPod(0, 1).Lose().Consent(serving.ID), steps.DeletePod{}},
+		"then the recovery begins":                 {restoredAndInspected().Consent(serving.ID), steps.BeginRecovery{}},
+		"and copies the data":                      {restoredWithPods().Recover(inspected), steps.DeletePod{}},
 		"another ID stops no member":               {restoredWithPods().Consent("0123456789abcdef"), nil},
 		"nor does one for an earlier restore":      {restoredWithPods().Member(0, again).Consent(serving.ID), nil},
 		"an unreadable volume needs a new consent": {restoredAndInspected().Report(unreadable).Consent(serving.ID), nil},
@@ -102,7 +103,7 @@ func TestRebound_MinorityIsReplaced(t *testing.T) {
 	} {
 		c := row.cluster.Build()
 		d := plan.Next(c)
-		if s, removes := d.Step.(plan.RemoveMember); removes != row.removed || removes && s.Name != "demo-1" || plan.QuorumLoss(c) != nil {
+		if s, removes := d.Step.(steps.RemoveMember); removes != row.removed || removes && s.Name != "demo-1" || plan.QuorumLoss(c) != nil {
 			t.Errorf("%s: step %v, loss %v; want demo-1 removed: %t, and no consent", name, d.Step, plan.QuorumLoss(c), row.removed)
 		}
 		advices{name: {row.cluster, []string{"was restored to"}, []string{"is lost"}}}.run(t)

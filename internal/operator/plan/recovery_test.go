@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestRecovery(t *testing.T) {
@@ -33,8 +33,8 @@ func TestRecovery(t *testing.T) {
 	inspection := jobs.InspectionName(lostQuorum().Build().Members[0].Volume.Name)
 	scenarios{
 		"first the Pods of the lost cluster are deleted": {
-			cluster: begun(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
-			ensures: []plan.Step{plan.DeleteHelper{Name: inspection, UID: lostQuorum().Build().Inspections[0].UID}},
+			cluster: begun(), step: steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept"},
+			ensures: []steps.Step{steps.DeleteHelper{Name: inspection, UID: lostQuorum().Build().Inspections[0].UID}},
 			blocked: []string{waiting},
 		},
 		"a terminating Pod is waited for": {
@@ -42,15 +42,15 @@ func TestRecovery(t *testing.T) {
 		},
 		"a Pod whose node is gone is force-deleted": {
 			cluster: begun().Terminate(0).Member(0, onNode("node-gone")),
-			step:    plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept", Force: true},
+			step:    steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the cluster is being recovered, and its volumes are kept", Force: true},
 			blocked: []string{waiting},
 		},
 		"then the data is salvaged": {
-			cluster: fenced(), step: plan.Salvage{LossID: loss.ID, Volume: volume},
+			cluster: fenced(), step: steps.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"the salvage reuses the volume left by a crashed operator": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Started = false }),
-			step:    plan.Salvage{LossID: loss.ID, Volume: volume},
+			step:    steps.Salvage{LossID: loss.ID, Volume: volume},
 		},
 		"the salvage Pod is waited for": {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)), blocked: []string{"Recovering: demo-recovery-bf3e4140961f62b0-salvage | StorageClass"},
@@ -59,7 +59,7 @@ func TestRecovery(t *testing.T) {
 			cluster: fenced().Salvaged().Recovery(salvage(nil)).Spec(func(s *v1alpha1.EtcdClusterSpec) {
 				s.Image = &v1alpha1.ImageSpec{Repository: new("mirror.example/etcd")}
 			}),
-			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering: the recovery is restarting because the spec has changed"},
 		},
 		"a report for another loss is ignored": {
@@ -68,30 +68,30 @@ func TestRecovery(t *testing.T) {
 		},
 		"the salvage is recorded, so that the member never starts empty": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)),
-			step: plan.RecordSalvaged{Volume: volume, ClusterID: records.RecoveredMember(
+			step: steps.RecordSalvaged{Volume: volume, ClusterID: records.RecoveredMember(
 				begun().Build().Object, *begun().Build().Recoveries[0]).ClusterID},
 		},
 		"a new volume that was lost is recreated": {
 			cluster: fenced().Salvaged().Recovery(salvage(done)).Recovery(func(r *state.Recovery) { r.Volume = nil }),
-			ensures: []plan.Step{plan.DeleteHelper{Name: pod, UID: "uid-salvage"}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: pod, UID: "uid-salvage"}},
 			blocked: []string{"Recovering: the recovery is restarting because the new volume was deleted"},
 		},
 		"a new PVC that has lost its PersistentVolume is recreated": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.DiskGone, r.Salvage = true, nil }),
-			step:    plan.DeleteVolume{Name: volume, UID: fenced().Salvaged().Build().Recoveries[0].Volume.UID},
+			step:    steps.DeleteVolume{Name: volume, UID: fenced().Salvaged().Build().Recoveries[0].Volume.UID},
 		},
 		"a new volume that is being deleted is recreated, although it holds the data": {
 			cluster: fenced().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.Terminating = true }),
 			blocked: []string{"Recovering: the new PVC is being deleted"},
 		},
 		"then the new cluster takes the lost one's place": {
-			cluster: fenced().Salvaged(), step: plan.SwitchCluster{LossID: loss.ID},
+			cluster: fenced().Salvaged(), step: steps.SwitchCluster{LossID: loss.ID},
 		},
 		"at once when there is nothing to salvage": {
-			cluster: statetest.Formed(3).Lose(0, 1, 2).Recover(empty), step: plan.SwitchCluster{LossID: empty.ID, Empty: true},
+			cluster: statetest.Formed(3).Lose(0, 1, 2).Recover(empty), step: steps.SwitchCluster{LossID: empty.ID, Empty: true},
 		},
 		"whatever spec.recovery says by then": {
-			cluster: fenced().Salvaged().Consent("0123456789abcdef"), step: plan.SwitchCluster{LossID: loss.ID},
+			cluster: fenced().Salvaged().Consent("0123456789abcdef"), step: steps.SwitchCluster{LossID: loss.ID},
 		},
 		"unless it is paused": {
 			cluster: fenced().Salvaged().With(pause), blocked: []string{"Paused: spec.paused"},
@@ -154,41 +154,41 @@ func TestRecovery_Finish(t *testing.T) {
 	reading := func(volume types.UID) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Inspections = []state.Inspection{{Pod: "p", UID: "u", VolumeUID: volume}} }
 	}
-	finish := plan.FinishRecovery{Record: records.RecoveryName(statetest.Name, loss.ID)}
+	finish := steps.FinishRecovery{Record: records.RecoveryName(statetest.Name, loss.ID)}
 	scenarios{
 		"by marking what is kept": {
 			cluster: recovered(func(r *state.Recovery) { r.Former = []state.Volume{{Name: "demo-0-1"}, {Name: "demo-1-2"}} }),
-			ensures: []plan.Step{plan.KeepFormerVolumes{Volumes: []string{"demo-0-1", "demo-1-2"}}},
-			absent:  []plan.Step{plan.FinishRecovery{}},
+			ensures: []steps.Step{steps.KeepFormerVolumes{Volumes: []string{"demo-0-1", "demo-1-2"}}},
+			absent:  []steps.Step{steps.FinishRecovery{}},
 		},
 		"by deleting the Pod that salvaged": {
 			cluster: recovered(func(r *state.Recovery) { r.Salvage = &state.Salvage{Pod: "p", UID: "u"} }),
-			ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}}, absent: []plan.Step{plan.FinishRecovery{}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, absent: []steps.Step{steps.FinishRecovery{}},
 		},
 		"by deleting what was started for the lost cluster all the same": {
 			cluster: recovered(func(r *state.Recovery) { r.Strays = []state.Pod{{Name: "p", UID: "u"}} }),
-			ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
+			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
 		},
 		"also when it was recorded to be over": {
 			cluster: recovered(func(r *state.Recovery) {
 				r.Finished, r.Strays = true, []state.Pod{{Name: "p", UID: "u", Terminating: true}}
 			}),
-			absent: []plan.Step{plan.DeleteHelper{}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
+			absent: []steps.Step{steps.DeleteHelper{}}, blocked: []string{"Recovering: Pod p of the old cluster is stopping"},
 		},
 		"by deleting the Pods that read the former volumes": {
 			cluster: recovered(func(*state.Recovery) {}).NotServing().With(reading("another")), blocked: []string{"QuorumLost"},
-			ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}}, absent: []plan.Step{plan.FinishRecovery{}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}}, absent: []steps.Step{steps.FinishRecovery{}},
 		},
 		"but not those that examine the next loss": {
 			cluster: recovered(func(*state.Recovery) {}).NotServing().
 				With(func(c *state.Cluster) { reading(c.Members[0].Volume.UID)(c) }), blocked: []string{"QuorumLost"},
-			absent: []plan.Step{plan.FinishRecovery{}, plan.DeleteHelper{}},
+			absent: []steps.Step{steps.FinishRecovery{}, steps.DeleteHelper{}},
 		},
-		"by recording that it is finished": {cluster: recovered(func(*state.Recovery) {}), ensures: []plan.Step{finish}},
+		"by recording that it is finished": {cluster: recovered(func(*state.Recovery) {}), ensures: []steps.Step{finish}},
 		"also of an empty cluster whose bootstrap had to start again": {
 			cluster: recovered(func(r *state.Recovery) {
 				r.To = state.Token(state.Lineage(statetest.Token), 7)
-			}), ensures: []plan.Step{finish},
+			}), ensures: []steps.Step{finish},
 		},
 		"also when a later one has replaced its cluster": {
 			cluster: recovered(func(r *state.Recovery) { r.To = "between-2" }).With(func(c *state.Cluster) {
@@ -196,10 +196,10 @@ func TestRecovery_Finish(t *testing.T) {
 					From: "between-2", To: statetest.Token, Finished: true, Former: []state.Volume{{Name: "demo-0-1"}},
 				})
 			}),
-			ensures: []plan.Step{finish, plan.KeepFormerVolumes{Volumes: []string{"demo-0-1"}}},
+			ensures: []steps.Step{finish, steps.KeepFormerVolumes{Volumes: []string{"demo-0-1"}}},
 		},
 		"once": {
-			cluster: recovered(func(r *state.Recovery) { r.Finished = true }), absent: []plan.Step{plan.FinishRecovery{}},
+			cluster: recovered(func(r *state.Recovery) { r.Finished = true }), absent: []steps.Step{steps.FinishRecovery{}},
 		},
 	}.run(t)
 }
@@ -211,13 +211,13 @@ func TestRecovery_ReplacesCAs(t *testing.T) {
 		return with().Recover(loss).Salvaged().NoPod(0).With(func(c *state.Cluster) { c.Inspections = nil })
 	}
 	made := func(a *state.Authority) { a.Recovery = loss.ID }
-	replace := func(side state.Side) plan.Step {
-		return plan.SetAuthority{Side: side, Change: plan.ReplaceAuthority, Why: "the quorum was lost"}
+	replace := func(side state.Side) steps.Step {
+		return steps.SetAuthority{Side: side, Change: steps.ReplaceAuthority, Why: "the quorum was lost"}
 	}
 	scenarios{
 		"the peers' first":   {cluster: fenced(), step: replace(state.PeerSide)},
 		"then the clients'":  {cluster: fenced().Record(state.PeerSide, made), step: replace(state.ClientSide)},
-		"and then it starts": {cluster: fenced().Record(state.PeerSide, made).Record(state.ClientSide, made), step: plan.SwitchCluster{LossID: loss.ID}},
+		"and then it starts": {cluster: fenced().Record(state.PeerSide, made).Record(state.ClientSide, made), step: steps.SwitchCluster{LossID: loss.ID}},
 	}.run(t)
 }
 

@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // outcast is a cluster whose published certificates are of a CA that no member trusts yet, because the former expired.
@@ -57,8 +57,8 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 	replacing := func(slot int) func(*state.Cluster) {
 		return annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(id(slot)))
 	}
-	freed := func(slot int) plan.Step {
-		return plan.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
+	freed := func(slot int) steps.Step {
+		return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
 	moving := func() *statetest.Builder {
 		return outdated(statetest.Formed(3).Learner(3).Launch(3).TLS()).Load(3).Budget(3).Unreachable(1).
@@ -83,7 +83,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 		},
 		"a leader that is unreachable for another reason transfers leadership": {
 			cluster: ready().Unreachable(0).Load(1, 2), blocked: []string{"StartingMember: demo-0", left("demo-0")}, pending: one,
-			step: plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
+			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 		},
 		"a member that would reject the others restarts first": {
 			cluster: outcast(formed(3)()).Load(0, 2).Outdate(0, 2).Budget(3), step: restarted(1),
@@ -103,7 +103,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 		"a leader in that state transfers leadership first": {
 			cluster: outcast(formed(3)()).Load(1, 2).Budget(2).Member(0, deleting),
 			pending: []string{"RotatingCA: demo-1, demo-2", "CertificateRenewing: demo-1, demo-2"},
-			step:    plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
+			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{waits("demo-0", "It would not start again: its PVC"), left("demo-0"),
 				"MovingMember: demo-0 will be replaced by a new member because its PVC demo-0-dc38a921045e6d7a is"},
 		},
@@ -120,7 +120,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 				trust.Created = c.Members[1].Pod.Created.Add(time.Second)
 				c.TLS.Trusts[c.TLS.Trust] = trust
 			}),
-			step: plan.DeletePod{Name: memberAt(1), UID: podUID(1),
+			step: steps.DeletePod{Name: memberAt(1), UID: podUID(1),
 				Why: "it is not running, and its CA bundle was recreated"},
 			blocked: []string{"StartingMember: demo-1"},
 		},
@@ -175,7 +175,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 		},
 		"of two members a leader that would reject a third transfers leadership first": {
 			cluster: outcast(formed(2)()).Replicas(3).Load(1), pending: unserved,
-			step: plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
+			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 			blocked: []string{
 				waits("demo-0", "This must wait: only 1 of 2"), left("demo-0"),
 				"ScalingUp: the spec asks for 3 voters, and etcd has 2. demo-0 cannot accept a new member until it"},

@@ -9,7 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func class(name string) func(*v1alpha1.EtcdClusterSpec) {
@@ -67,7 +67,7 @@ func TestRelocation_StorageClass(t *testing.T) {
 		"a learner whose volume cannot be provisioned is waited for, and nothing is lost": {
 			cluster: slow(3).Learner(3).Launch(3).Member(3, of("fast", "fast")).Member(3, func(m *state.Member) {
 				m.Volume.PersistentVolume = ""
-			}), blocked: []string{"ScalingUp: demo-3 | demo-3-00000000000000a3", "MovingMember: "}, ensures: []plan.Step{budget(2)},
+			}), blocked: []string{"ScalingUp: demo-3 | demo-3-00000000000000a3", "MovingMember: "}, ensures: []steps.Step{budget(2)},
 		},
 		"the relocation ends when the class is edited back": {
 			cluster: slow(3).Spec(class("slow")).Learner(3).Launch(3).Member(3, of("fast", "fast")),
@@ -160,17 +160,17 @@ func TestRelocation_SingleMemberOnCordonedNode(t *testing.T) {
 	const why = "it is the only member, and its node node-0 is cordoned"
 	scenarios{
 		"another one is added first": {
-			cluster: one(0), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []plan.Step{budget(0)},
+			cluster: one(0), step: addLearner(1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []steps.Step{budget(0)},
 		},
 		"the new one leads": {
-			cluster: two(0), step: moveLeader(two(), 0, 1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []plan.Step{budget(2)},
+			cluster: two(0), step: moveLeader(two(), 0, 1), blocked: []string{movesBecause(why, "demo-0")}, ensures: []steps.Step{budget(2)},
 		},
 		"then it leaves": {
 			cluster: two(0).Leader(1), step: retire(two(), 0), blocked: []string{movesBecause(why, "demo-0")},
 		},
 		"the new one leaves instead when the node is open again": {cluster: two().Budget(2), step: retire(two(), 1)},
 		"three members stay where they are: the PDB lets one at a time be drained": {
-			cluster: statetest.Formed(3).With(onNodes(3, 1)), ensures: []plan.Step{budget(2)},
+			cluster: statetest.Formed(3).With(onNodes(3, 1)), ensures: []steps.Step{budget(2)},
 		},
 		"no relocation if nodes cannot be read": {
 			cluster: one(0).With(func(c *state.Cluster) { c.Nodes = nil }),

@@ -9,18 +9,19 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-func retire(b *statetest.Builder, slot int) plan.Step {
-	return plan.Retire{Name: memberAt(slot), Volume: volume(b, slot)}
+func retire(b *statetest.Builder, slot int) steps.Step {
+	return steps.Retire{Name: memberAt(slot), Volume: volume(b, slot)}
 }
 
-func remove(b *statetest.Builder, slot int, why string) plan.Step {
-	return plan.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
+func remove(b *statetest.Builder, slot int, why string) steps.Step {
+	return steps.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 }
 
-func moveLeader(b *statetest.Builder, from, to int) plan.Step {
-	return plan.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
+func moveLeader(b *statetest.Builder, from, to int) steps.Step {
+	return steps.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
 // announced is what the next removal from three members waits for, while the previous Pod terminates.
@@ -47,8 +48,8 @@ func TestRemove_WaitsIfItWouldStallWrites(t *testing.T) {
 // A removal records itself, or is recorded separately while it waits.
 func TestRemove_Recording(t *testing.T) {
 	five := statetest.Formed(5).Replicas(3).Budget(5).Crash(4)
-	record := plan.Retire{Name: memberAt(4), Volume: volume(five, 4)}
-	removal := plan.RemoveMember{Name: memberAt(4), ID: five.ID(4), Why: threeOfFive, Record: record}
+	record := steps.Retire{Name: memberAt(4), Volume: volume(five, 4)}
+	removal := steps.RemoveMember{Name: memberAt(4), ID: five.ID(4), Why: threeOfFive, Record: record}
 	if got := plan.Next(five.Build()).Step; got != removal {
 		t.Errorf("the step is %#v, want %#v", got, removal)
 	}
@@ -124,14 +125,14 @@ func TestScaleDown_Steps(t *testing.T) {
 	const observed = "ScalingDown: demo-2 will be removed because the spec asks for 1 voter, and etcd has 3. This continues once"
 	scenarios{
 		"first it is announced: the PDB allows no eviction": {
-			cluster: three(), ensures: []plan.Step{budget(3)}, blocked: []string{observed},
+			cluster: three(), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits until the disruption controller has seen that": {
 			cluster: three().Budget(3).With(func(c *state.Cluster) { c.Disruption.Observed = false }),
-			ensures: []plan.Step{budget(3)}, blocked: []string{observed},
+			ensures: []steps.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits if the PDB was lowered by someone else": {
-			cluster: three().Budget(1), ensures: []plan.Step{budget(3)}, blocked: []string{observed},
+			cluster: three().Budget(1), ensures: []steps.Step{budget(3)}, blocked: []string{observed},
 		},
 		"it waits if there is no PDB yet": {
 			cluster: three().With(func(c *state.Cluster) { c.Disruption = nil }), blocked: []string{observed},
@@ -139,33 +140,33 @@ func TestScaleDown_Steps(t *testing.T) {
 		"it waits while another voter's Pod is terminating": {
 			cluster: statetest.Formed(5).Replicas(3).Budget(5).Terminate(1).Retire(4).
 				Member(4, func(m *state.Member) { m.Pod.Ready, m.Probe = false, state.Probe{} }),
-			ensures: []plan.Step{budget(5)},
+			ensures: []steps.Step{budget(5)},
 			blocked: []string{"StartingMember: demo-1 is stopping", "ScalingDown: demo-1"},
 		},
 		"then leadership is transferred": {
-			cluster: three().Budget(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []plan.Step{budget(3)},
+			cluster: three().Budget(3).Leader(2), step: moveLeader(three(), 2, 0), ensures: []steps.Step{budget(3)},
 		},
 		"leadership goes to the voter that has applied most": {
 			cluster: three().Budget(3).Leader(2).Member(1, func(m *state.Member) { m.Probe.Applied = 101 }),
 			step:    moveLeader(three(), 2, 1),
 		},
 		"then the removal is recorded": {
-			cluster: three().Budget(3), step: retire(three(), 2), ensures: []plan.Step{budget(3)},
+			cluster: three().Budget(3), step: retire(three(), 2), ensures: []steps.Step{budget(3)},
 		},
 		"then the member is removed": {
-			cluster: three().Budget(3).Retire(2), step: remove(three(), 2, oneOfThree), ensures: []plan.Step{budget(3)},
+			cluster: three().Budget(3).Retire(2), step: remove(three(), 2, oneOfThree), ensures: []steps.Step{budget(3)},
 		},
 		"not while it leads again": {
 			cluster: three().Budget(3).Retire(2).Leader(2), step: moveLeader(three(), 2, 0),
 		},
 		"then its volume is retired, and the PDB stays raised": {
-			cluster: statetest.Formed(2).Replicas(1).Leftover(2, false), ensures: []plan.Step{budget(3)},
-			step:    plan.RecordRetired{Volumes: []string{"demo-2-00000000000000f2"}},
+			cluster: statetest.Formed(2).Replicas(1).Leftover(2, false), ensures: []steps.Step{budget(3)},
+			step:    steps.RecordRetired{Volumes: []string{"demo-2-00000000000000f2"}},
 			blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"then its Pod is deleted": {
-			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true), ensures: []plan.Step{budget(3)},
-			step:    plan.DeletePod{Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member"},
+			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true), ensures: []steps.Step{budget(3)},
+			step:    steps.DeletePod{Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member"},
 			blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"it waits for one that was just started, and would have to be removed first": {
@@ -177,20 +178,20 @@ func TestScaleDown_Steps(t *testing.T) {
 			wake:    500 * time.Millisecond, blocked: []string{"StartingMember: demo-1 is not following", "ScalingDown: the spec asks for 1 voter, and etcd has 3. demo-1 is not following the leader yet"},
 		},
 		"while its Pod terminates, the next removal is announced with a PDB that counts both": {
-			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers), ensures: []plan.Step{budget(3)},
+			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers), ensures: []steps.Step{budget(3)},
 			blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
 		"the next removal begins once that PDB is observed": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).Budget(3),
-			ensures: []plan.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is being removed"},
+			ensures: []steps.Step{budget(3)}, step: retire(statetest.Formed(2), 1), blocked: []string{"ScalingDown: demo-2 is being removed"},
 		},
 		"the next removal does not wait for the previous volume to be deleted": {
 			cluster: statetest.Formed(2).Replicas(1).LeftoverVolume(2, true).Budget(2), step: retire(statetest.Formed(2), 1),
-			ensures: []plan.Step{budget(2)},
+			ensures: []steps.Step{budget(2)},
 		},
 		"finally one member is left without a PDB, and the volumes are deleted": {
-			cluster: statetest.Formed(1).Replicas(1).LeftoverVolume(2, true), ensures: []plan.Step{budget(0)},
-			step: plan.DeleteVolume{Name: "demo-2-00000000000000f2", UID: "uid-volume-f2"},
+			cluster: statetest.Formed(1).Replicas(1).LeftoverVolume(2, true), ensures: []steps.Step{budget(0)},
+			step: steps.DeleteVolume{Name: "demo-2-00000000000000f2", UID: "uid-volume-f2"},
 		},
 	}.run(t)
 }
@@ -204,8 +205,8 @@ func terminateLeftovers(c *state.Cluster) {
 func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 	five := func() *statetest.Builder { return statetest.Formed(5).Replicas(3).Budget(5) }
 	ephemeral := func() *statetest.Builder { return statetest.Ephemeral(5).Replicas(3).Budget(5) }
-	resume := func(b *statetest.Builder, slot int) plan.Step {
-		return plan.Resume{Name: memberAt(slot), Volume: volume(b, slot)}
+	resume := func(b *statetest.Builder, slot int) steps.Step {
+		return steps.Resume{Name: memberAt(slot), Volume: volume(b, slot)}
 	}
 	scenarios{
 		"a healthy voter is not removed when the others are no majority": {
@@ -215,7 +216,7 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 				"QuorumLost: the cluster has no quorum: demo-0 has just started (demo-1 too)", "StartingMember: demo-0 has just started (demo-1 too)",
 				"ScalingDown: demo-1 cannot be removed yet: only 0 of 1 voters would be healthy, 1 are required. It must",
 			},
-			ensures: []plan.Step{budget(2)},
+			ensures: []steps.Step{budget(2)},
 		},
 		"an unreachable majority allows no removal": {
 			cluster: five().Unreachable(1, 2, 3).Retire(4),
@@ -223,10 +224,10 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 				"ScalingDown: demo-4 cannot be removed yet: only 0 of 4 voters would be healthy, 3 are required. It must"},
 		},
 		"a removal is withdrawn when replicas are edited back": {
-			cluster: five().Replicas(5).Retire(4), step: resume(five(), 4), ensures: []plan.Step{budget(3)},
+			cluster: five().Replicas(5).Retire(4), step: resume(five(), 4), ensures: []steps.Step{budget(3)},
 		},
 		"the removal of an ephemeral member is withdrawn too": {
-			cluster: ephemeral().Replicas(5).Retire(4), step: plan.Resume{Name: memberAt(4), PodUID: podUID(4)},
+			cluster: ephemeral().Replicas(5).Retire(4), step: steps.Resume{Name: memberAt(4), PodUID: podUID(4)},
 		},
 		"a removal is withdrawn when another voter has become the one to go": {
 			cluster: five().Retire(4).Crash(1), step: resume(five(), 4),
@@ -239,10 +240,10 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 			cluster: five().Replicas(5).Retire(4).NoPod(1), step: start(resumed(5, 1)),
 		},
 		"an ephemeral voter's removal is recorded on its Pod": {
-			cluster: ephemeral(), step: plan.Retire{Name: memberAt(4), PodUID: podUID(4)},
+			cluster: ephemeral(), step: steps.Retire{Name: memberAt(4), PodUID: podUID(4)},
 		},
 		"a learner goes before a voter": {
-			cluster: five().Learner(5).Launch(5), step: plan.Retire{Name: memberAt(5), Volume: volume(five().Learner(5), 5)},
+			cluster: five().Learner(5).Launch(5), step: steps.Retire{Name: memberAt(5), Volume: volume(five().Learner(5), 5)},
 			blocked: []string{"ScalingDown: learner demo-5 is being removed because etcd has 5 voters already"},
 		},
 		"a voter whose volume is lost can be scaled away": {
@@ -255,10 +256,10 @@ func TestRemove_RefusedOrWithdrawn(t *testing.T) {
 				c.Leftovers.Pods[0].Node = "dead"
 				c.Nodes["dead"] = state.Node{}
 			}),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-2", UID: "uid-former-demo-2", Why: "etcd no longer lists its member", Force: true,
 			},
-			ensures: []plan.Step{budget(3)}, blocked: []string{"ScalingDown: demo-2 is being removed", announced},
+			ensures: []steps.Step{budget(3)}, blocked: []string{"ScalingDown: demo-2 is being removed", announced},
 		},
 		"a Pod stuck terminating on a ready node is left to the user": {
 			cluster: statetest.Formed(2).Replicas(1).Leftover(2, true).With(terminateLeftovers).With(func(c *state.Cluster) {
@@ -286,11 +287,11 @@ func TestRemove_TrimsLaunched(t *testing.T) {
 	launched := func(ids ...uint64) func(*state.Cluster) {
 		return func(c *state.Cluster) { c.Latch.Launched = append(c.Latch.Launched, ids...) }
 	}
-	forgotten := []plan.Step{plan.TrimLaunched{}}
+	forgotten := []steps.Step{steps.TrimLaunched{}}
 	scenarios{
 		"once etcd lists them no more": {
 			cluster: statetest.Formed(3).With(launched(0xf3, 0xf4)),
-			ensures: []plan.Step{plan.TrimLaunched{Removed: []uint64{0xf3, 0xf4}}},
+			ensures: []steps.Step{steps.TrimLaunched{Removed: []uint64{0xf3, 0xf4}}},
 		},
 		"not while the list cannot be read": {
 			cluster: statetest.Formed(3).With(launched(0xf3)).Unlisted(), absent: forgotten,
@@ -304,7 +305,7 @@ func TestRemove_TrimsLaunched(t *testing.T) {
 		},
 		"not while its volume is not retired: it would be taken for a member's once the list cannot be read": {
 			cluster: statetest.Formed(3).Leftover(3, false).With(launched(0xf3)), absent: forgotten,
-			step:    plan.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
+			step:    steps.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
 			blocked: []string{"ScalingDown: demo-3 is being removed"},
 		},
 		"not those that etcd lists, whatever became of their Pods and volumes": {
@@ -319,7 +320,7 @@ func TestCleanUp(t *testing.T) {
 	leftover := func() *statetest.Builder { return statetest.Formed(3).LeftoverVolume(3, true) }
 	scenarios{
 		"a retired volume is deleted once all voters are healthy": {
-			cluster: leftover(), step: plan.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
+			cluster: leftover(), step: steps.DeleteVolume{Name: "demo-3-00000000000000f3", UID: "uid-volume-f3"},
 		},
 		"not before the member that takes its place votes": {
 			cluster: statetest.Formed(2).Replicas(3).Learner(2).Launch(2).Run(2).LeftoverVolume(2, true),
@@ -339,7 +340,7 @@ func TestCleanUp(t *testing.T) {
 		},
 		"a volume that is not retired is only retired": {
 			cluster: statetest.Formed(3).LeftoverVolume(3, false),
-			step:    plan.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
+			step:    steps.RecordRetired{Volumes: []string{"demo-3-00000000000000f3"}},
 		},
 	}.run(t)
 }

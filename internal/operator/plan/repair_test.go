@@ -10,7 +10,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // manual sets the repair mode to Manual.
@@ -33,8 +33,8 @@ func annotated(name, value string) func(*state.Cluster) {
 func ago(d time.Duration) time.Time { return statetest.Now.Add(-d) }
 
 // gone is the removal of a member that needs no announcement, or had it.
-func gone(b *statetest.Builder, slot int, why string) plan.Step {
-	return plan.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
+func gone(b *statetest.Builder, slot int, why string) steps.Step {
+	return steps.RemoveMember{Name: memberAt(slot), ID: b.ID(slot), Why: why}
 }
 
 func replaced(slot, why string) string {
@@ -82,12 +82,12 @@ func TestRepair_LostData(t *testing.T) {
 			blocked: []string{replaced("demo-1", "there is no node where")},
 		},
 		"when its volume was wiped: announced first": {
-			cluster: three().Wipe(1), ensures: []plan.Step{budget(3)},
+			cluster: three().Wipe(1), ensures: []steps.Step{budget(3)},
 			blocked: []string{"ReplacingMember: demo-1 | minAvailable 3",
 				replaced("demo-1", wiped), starting},
 		},
 		"then recorded": {
-			cluster: three().Wipe(1).Budget(3), step: plan.Retire{Name: memberAt(1), Volume: volume(three(), 1)},
+			cluster: three().Wipe(1).Budget(3), step: steps.Retire{Name: memberAt(1), Volume: volume(three(), 1)},
 			blocked: []string{replaced("demo-1", wiped), starting},
 		},
 		"then removed": {

@@ -8,7 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestReplaceMember_Request(t *testing.T) {
@@ -65,7 +65,7 @@ func TestReplaceMember_Request(t *testing.T) {
 				m.Pod.Restarts, m.Pod.Running = 3, true
 				m.Pod.LastExit = &state.Exit{Code: 2, Message: "panic: freepages: failed to get all reachable pages"}
 			}).Budget(3), id),
-			step:    plan.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
+			step:    steps.Retire{Name: memberAt(1), Volume: volume(three(), 1), Evidence: true},
 			blocked: []string{replaced("demo-1", why), starting},
 		},
 		"a healthy member gets its successor first": {
@@ -106,7 +106,7 @@ func TestPreferredLeader(t *testing.T) {
 	scenarios{
 		"leadership is transferred to it": {
 			cluster: prefer(three(), "demo-2"),
-			step:    plan.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: three().ID(0), ToID: three().ID(2)},
+			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: three().ID(0), ToID: three().ID(2)},
 		},
 		"it already leads":       {cluster: prefer(three(), "demo-0")},
 		"no voter has that name": {cluster: prefer(three(), "demo-7"), pending: []string{`AsSpecified: names "demo-7", but no voter has this name. Set it to one of demo-0, demo-1, demo-2`}},

@@ -6,7 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -15,8 +15,8 @@ const (
 	first1 = "RotatingCA: demo-1 will be restarted because " + toLoad + "; then demo-0, demo-2"
 )
 
-func restarted(slot int) plan.Step {
-	return plan.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: toLoad}
+func restarted(slot int) steps.Step {
+	return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: toLoad}
 }
 
 // outdated is a cluster in which the next peer CA is published, and no member has loaded it.
@@ -43,12 +43,12 @@ func TestRestart_OneAtATime(t *testing.T) {
 	}
 	scenarios{
 		"first the PDB is raised": {
-			cluster: three(), ensures: []plan.Step{budget(3)}, pending: pending, blocked: []string{
+			cluster: three(), ensures: []steps.Step{budget(3)}, pending: pending, blocked: []string{
 				"RotatingCA: demo-2 will be restarted because " + toLoad + ". This continues once Kubernetes has observed minAvailable 3", all},
 		},
 		"then the highest slot restarts": {cluster: ready(), step: restarted(2), blocked: []string{all}, pending: pending},
 		"then it is waited for": {
-			cluster: ready().Terminate(2), ensures: []plan.Step{budget(3)}, pending: pending,
+			cluster: ready().Terminate(2), ensures: []steps.Step{budget(3)}, pending: pending,
 			blocked: []string{"StartingMember: demo-2 is stopping", all},
 		},
 		"then it starts, to trust what is wanted now": {
@@ -66,12 +66,12 @@ func TestRestart_OneAtATime(t *testing.T) {
 		"then the next one restarts": {cluster: ready().Load(2), step: restarted(1), blocked: []string{some}, pending: two},
 		"the leader comes last, and transfers leadership first": {
 			cluster: ready().Load(1, 2), blocked: []string{left("demo-0")}, pending: one,
-			step: plan.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
+			step: steps.MoveLeader{From: memberAt(0), To: memberAt(1), FromID: id(0), ToID: id(1)},
 		},
 		"the transfer goes to a ready member, without waiting for the previous one to be ready": {
 			cluster: ready().Load(1, 2).Member(1, func(m *state.Member) { m.Pod.Ready = false }), pending: one,
 			blocked: []string{"StartingMember: demo-1", waits("demo-0", "demo-1 must be healthy and ready first"), left("demo-0")},
-			step:    plan.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: id(0), ToID: id(2)},
+			step:    steps.MoveLeader{From: memberAt(0), To: memberAt(2), FromID: id(0), ToID: id(2)},
 		},
 		"the transfer waits until the previous member serves": {
 			cluster: ready().Load(1, 2).Crash(1), pending: one,
@@ -87,12 +87,12 @@ func TestRestart_OneAtATime(t *testing.T) {
 			cluster: ready().Terminate(0), pending: pending, blocked: []string{"StartingMember: demo-0", "RotatingCA: demo-0 will be restarted because " + toLoad + "; then demo-1, demo-2"},
 		},
 		"a Pod that does not run is recreated at once": {
-			cluster: ready().Crash(1), pending: pending, step: plan.DeletePod{Name: memberAt(1), UID: podUID(1),
+			cluster: ready().Crash(1), pending: pending, step: steps.DeletePod{Name: memberAt(1), UID: podUID(1),
 				Why: "it must load the new CA bundle"},
 			blocked: []string{"StartingMember: demo-1", first1},
 		},
 		"none before what it is to load is published": {
-			cluster: ready().LoseTrusts(), ensures: []plan.Step{plan.PublishTrust{Name: three().Build().TLS.Trust}},
+			cluster: ready().LoseTrusts(), ensures: []steps.Step{steps.PublishTrust{Name: three().Build().TLS.Trust}},
 			blocked: []string{waits("demo-2", "It would not start again: its certificates are not ready yet"), all}, pending: pending,
 		},
 		"none whose PVC is being deleted: only its Pod keeps it": {
@@ -131,7 +131,7 @@ func TestRestart_OneAtATime(t *testing.T) {
 		},
 		"a learner in flight comes first": {
 			cluster: outdated(statetest.Formed(3).Replicas(5).Learner(3).Launch(3).TLS()).Budget(3),
-			step: plan.DeletePod{Name: memberAt(3), UID: podUID(3),
+			step: steps.DeletePod{Name: memberAt(3), UID: podUID(3),
 				Why: "it must load the new CA bundle"},
 			blocked: []string{"ScalingUp: learner demo-3", all}, pending: []string{"RotatingCA: demo-3"},
 		},
@@ -145,8 +145,8 @@ func TestRestart_OneAtATime(t *testing.T) {
 	}.run(t)
 }
 
-func secureLearner(slot int) plan.Step {
-	return plan.AddLearner{Slot: slot, Name: memberAt(slot), PeerURL: metadata.PeerURL(formed(1)().Build().Object, slot)}
+func secureLearner(slot int) steps.Step {
+	return steps.AddLearner{Slot: slot, Name: memberAt(slot), PeerURL: metadata.PeerURL(formed(1)().Build().Object, slot)}
 }
 
 func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
@@ -154,8 +154,8 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 		return formed(voters)().BeginRotation(state.PeerSide, statetest.Fresh().CA("next")).SwitchAuthority(state.PeerSide).
 			PublishTrust().Issue(state.PeerCertificate).Serve(0)
 	}
-	cutOff := func(slot int) plan.Step {
-		return plan.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
+	cutOff := func(slot int) steps.Step {
+		return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
 	unready := func(m *state.Member) { m.Pod.Ready = false }
 	const lost, starting = "QuorumLost: the cluster has no quorum", "StartingMember: demo-0"
@@ -205,7 +205,7 @@ func TestRestart_MembersTrustNoPublishedCertificate(t *testing.T) {
 			blocked: []string{lost, starting}, pending: []string{"RotatingCA: demo-0"},
 		},
 		"that only the operator cannot reach restart one at a time": {
-			cluster: client(), step: plan.DeletePod{Name: memberAt(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
+			cluster: client(), step: steps.DeletePod{Name: memberAt(0), UID: podUID(0), Why: "it trusts none of the current certificates"},
 			blocked: []string{sick, "StartingMember: demo-0", restarting}, pending: waiting,
 		},
 		"not one whose trust bundle is unknown, while a majority serves": {

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // startsIfEmpty asks for the latest state of an archive, or for an empty cluster if it has none.
@@ -34,9 +35,9 @@ func withoutArchive(b *statetest.Builder) *statetest.Builder {
 
 func TestRestore_IfEmptyStart(t *testing.T) {
 	fresh, record := startsIfEmpty(statetest.Bootstrap(3)), newRestoring().Build().Recoveries[0]
-	startOver := plan.GiveUpRestore{Record: record.Object, UID: record.UID}
+	startOver := steps.GiveUpRestore{Record: record.Object, UID: record.UID}
 	scenarios{
-		"a new cluster asks the archive first": {cluster: fresh, step: begins(fresh), absent: []plan.Step{plan.StartMembers{}}},
+		"a new cluster asks the archive first": {cluster: fresh, step: begins(fresh), absent: []steps.Step{steps.StartMembers{}}},
 		"also if a deleted predecessor has left the record of the same restore": {
 			cluster: newRestoring().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }),
 			step:    begins(fresh),

@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const storeDown = "list shop/demo: dial tcp 10.0.0.1:443: connect: connection refused"
@@ -62,7 +63,7 @@ func TestPendingRestore_RepairsContinue(t *testing.T) {
 func TestPendingRestore_NotStarvedByRepair(t *testing.T) {
 	b := restoreRequested(statetest.Formed(3).NoPod(2))
 	d := plan.Next(b.Build())
-	if _, starts := d.Step.(plan.StartMembers); !starts || !d.Proposes(begins(b)) {
+	if _, starts := d.Step.(steps.StartMembers); !starts || !d.Proposes(begins(b)) {
 		t.Errorf("the step is %v and the ensures are %v, want both the repair and the restore", d.Step, d.Ensures)
 	}
 }

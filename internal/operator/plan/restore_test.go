@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // asks for the newest state of an archive, in place of the data of a cluster if one is named.
@@ -22,12 +23,12 @@ func asks(b *statetest.Builder, replaces *string) *statetest.Builder {
 	})
 }
 
-func begins(b *statetest.Builder) plan.BeginRecovery {
+func begins(b *statetest.Builder) steps.BeginRecovery {
 	c := b.Build()
 	restore := *c.Restore
 	restore.ClusterID = c.Latch.ClusterID
 	restore.ID = records.RestoreID(restore)
-	return plan.BeginRecovery{Restore: &restore, Size: 1, Version: c.Version()}
+	return steps.BeginRecovery{Restore: &restore, Size: 1, Version: c.Version()}
 }
 
 func TestRestore(t *testing.T) {
@@ -41,9 +42,9 @@ func TestRestore(t *testing.T) {
 	}
 	scenarios{
 		"a new cluster gets its latch before its data": {
-			cluster: asks(statetest.Fresh(), nil), step: plan.CreateLatch{Size: 3, Version: statetest.Version},
+			cluster: asks(statetest.Fresh(), nil), step: steps.CreateLatch{Size: 3, Version: statetest.Version},
 		},
-		"no member of a new cluster starts empty": {cluster: fresh, step: begins(fresh), absent: []plan.Step{plan.StartMembers{}}},
+		"no member of a new cluster starts empty": {cluster: fresh, step: begins(fresh), absent: []steps.Step{steps.StartMembers{}}},
 		"no member starts while the archive is unknown": {
 			cluster: unknown(statetest.Bootstrap(3)), blocked: []string{"RestoreRefused: no member can start: there is no such archive"},
 		},
@@ -70,7 +71,7 @@ func TestRestore(t *testing.T) {
 
 // A restore must not be described as a recovery from quorum loss.
 func TestRestore_StepDescription(t *testing.T) {
-	restore, recovery := begins(asks(statetest.Bootstrap(3), nil)), plan.BeginRecovery{Loss: state.QuorumLoss{ID: "1a"}}
+	restore, recovery := begins(asks(statetest.Bootstrap(3), nil)), steps.BeginRecovery{Loss: state.QuorumLoss{ID: "1a"}}
 	if restore.String() != "begin the restore" || recovery.String() != "begin the recovery from quorum loss" {
 		t.Errorf("the steps are %q and %q", restore, recovery)
 	}
@@ -87,23 +88,23 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 	volume := begun().Salvaged().Build().Recoveries[0].Volume.Name
 	scenarios{
 		"first the data is brought onto a new volume": {
-			cluster: begun(), step: plan.Salvage{LossID: restore.ID, Volume: volume}, absent: []plan.Step{plan.DeletePod{}},
+			cluster: begun(), step: steps.Salvage{LossID: restore.ID, Volume: volume}, absent: []steps.Step{steps.DeletePod{}},
 		},
 		"a changed target starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.To = &v1alpha1.RestoreTarget{Revision: new(int64(7))} }),
-			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
 		"removing the consent cancels it": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Restore.Replaces = nil }),
-			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
 		"a changed version starts it over": {
 			cluster: begun().With(func(c *state.Cluster) { c.Object.Spec.Version = new("3.7.4") }),
-			step:    plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step:    steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
 		"it can be withdrawn even after the members have stopped": {
 			cluster: begun().Salvaged().NoPod(0, 1, 2).With(func(c *state.Cluster) { c.Object.Spec.Restore = nil }),
-			step:    plan.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
 		},
 		"going back to a finished former restore cancels it": {
 			cluster: begun().With(func(c *state.Cluster) {
@@ -113,7 +114,7 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 				former.Restore = &state.Restore{Asked: asked}
 				c.Recoveries, c.Object.Spec.Restore = append(c.Recoveries, &former), &asked
 			}),
-			step: plan.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
+			step: steps.GiveUpRestore{Record: begun().Build().Recoveries[0].Object, UID: begun().Build().Recoveries[0].UID},
 		},
 		"it cannot be withdrawn after the switch: the volume is the cluster's data then": {
 			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.From, r.Finished = "a former token", true }).
@@ -121,16 +122,16 @@ func TestRestore_NothingStopsBeforeDataIsReady(t *testing.T) {
 		},
 		"a PVC that has lost its PersistentVolume stops no member, and is replaced": {
 			cluster: begun().Salvaged().Recovery(func(r *state.Recovery) { r.Volume.DiskGone, r.Salvage = true, nil }),
-			step:    plan.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
-			absent:  []plan.Step{plan.DeletePod{}},
+			step:    steps.DeleteVolume{Name: volume, UID: begun().Salvaged().Build().Recoveries[0].Volume.UID},
+			absent:  []steps.Step{steps.DeletePod{}},
 		},
 		"then the members stop": {
-			cluster: begun().Salvaged(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
+			cluster: begun().Salvaged(), step: steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: "the restore replaces its data, and its volume is kept"},
 			blocked: []string{"Restoring: demo-0, demo-1, demo-2"},
 		},
 		"then the new cluster takes their place, with the same certificates": {
-			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: plan.SwitchCluster{LossID: restore.ID},
-			absent: []plan.Step{plan.SetAuthority{}},
+			cluster: begun().Salvaged().TLS().NoPod(0, 1, 2), step: steps.SwitchCluster{LossID: restore.ID},
+			absent: []steps.Step{steps.SetAuthority{}},
 		},
 	}.run(t)
 }

@@ -11,37 +11,38 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // decided is a step and the observation that led to it.
 type decided struct {
-	step plan.Step
+	step steps.Step
 	seen *state.Cluster
 }
 
 // do applies the effects of a step. Like the executor, it changes nothing that differs from the observation, and checks
 // again before an irreversible step.
 func (w *world) do(d decided) {
-	if plan.NeedsLiveConfirmation(d.step) {
+	if steps.NeedsLiveConfirmation(d.step) {
 		d.seen = w.observe()
 		if !plan.Next(d.seen).Proposes(d.step) {
 			return
 		}
 	}
 	switch s := d.step.(type) {
-	case plan.SetAuthority:
+	case steps.SetAuthority:
 		w.setAuthority(s, d.seen)
-	case plan.PublishTrust:
+	case steps.PublishTrust:
 		if s.Name == w.c.TLS.Trust {
 			w.PublishTrust()
 		}
-	case plan.PruneTrust:
+	case steps.PruneTrust:
 		for _, name := range s.Names {
 			delete(w.c.TLS.Trusts, name)
 		}
-	case plan.PublishCertificate:
+	case steps.PublishCertificate:
 		w.publish(s, d.seen)
-	case plan.RefreshCertificates:
+	case steps.RefreshCertificates:
 		w.withPod(s.PodUID, func(m *state.Member) { m.Pod.Certificates = w.c.TLS.Revision() })
 	default:
 		w.change(d.step)
@@ -50,59 +51,59 @@ func (w *world) do(d decided) {
 }
 
 // change has the effects of steps that are not about certificates.
-func (w *world) change(step plan.Step) {
+func (w *world) change(step steps.Step) {
 	switch s := step.(type) {
-	case plan.StartMembers:
+	case steps.StartMembers:
 		for _, l := range s.Members {
 			w.start(l)
 		}
-	case plan.DeletePod:
+	case steps.DeletePod:
 		for i := range w.c.Leftovers.Pods {
 			if p := &w.c.Leftovers.Pods[i]; p.UID == s.UID {
 				p.Terminating = true
 			}
 		}
 		w.withPod(s.UID, func(m *state.Member) { m.Pod.Terminating = true })
-	case plan.Seal:
+	case steps.Seal:
 		w.withPod(s.PodUID, func(m *state.Member) { w.Seal(m.Slot) })
-	case plan.MarkVoter:
+	case steps.MarkVoter:
 		w.withPod(s.PodUID, func(m *state.Member) { m.Pod.Voter = true })
-	case plan.ApplyDisruptionBudget:
+	case steps.ApplyDisruptionBudget:
 		if b := w.c.Disruption; b == nil || b.MinAvailable != s.MinAvailable {
 			w.c.Disruption = &state.DisruptionBudget{MinAvailable: s.MinAvailable}
 		}
-	case plan.MoveLeader:
+	case steps.MoveLeader:
 		if w.leads(s.ToID) {
 			w.leader = s.ToID
 		}
-	case plan.Retire:
+	case steps.Retire:
 		w.record(s.Name, true)
-	case plan.Resume:
+	case steps.Resume:
 		w.record(s.Name, false)
-	case plan.RecordSurge:
+	case steps.RecordSurge:
 		w.recordSurge(s.Member)
-	case plan.AddLearner:
+	case steps.AddLearner:
 		w.made++
 		w.Learner(s.Slot).Member(s.Slot, func(m *state.Member) { m.ID = 0x1000 + uint64(w.made) })
 		w.Build()
-	case plan.Promote:
+	case steps.Promote:
 		w.c.MemberByID(s.ID).Learner = false
-	case plan.RemoveMember:
-		if s.Record != (plan.Retire{}) {
+	case steps.RemoveMember:
+		if s.Record != (steps.Retire{}) {
 			w.record(s.Name, true)
 		}
 		w.remove(*w.c.MemberByID(s.ID))
-	case plan.RecordRetired:
+	case steps.RecordRetired:
 		for i := range w.c.Leftovers.Volumes {
 			w.c.Leftovers.Volumes[i].Retired = true
 		}
-	case plan.DeleteVolume:
+	case steps.DeleteVolume:
 		w.c.Leftovers.Volumes = slices.DeleteFunc(w.c.Leftovers.Volumes, func(v state.Volume) bool { return v.UID == s.UID })
 	}
 }
 
 // setAuthority changes the record of a side's CA, unless it has changed since the observation.
-func (w *world) setAuthority(s plan.SetAuthority, seen *state.Cluster) {
+func (w *world) setAuthority(s steps.SetAuthority, seen *state.Cluster) {
 	if w.c.TLS.Authority(s.Side).Bundle != seen.TLS.Authority(s.Side).Bundle {
 		return
 	}
@@ -110,20 +111,20 @@ func (w *world) setAuthority(s plan.SetAuthority, seen *state.Cluster) {
 		Exists: true, Recorded: true, Signer: w.newCA(s.Side), Since: w.c.Now, Rotation: certs.CARotation(w.c.Object),
 	}
 	switch s.Change {
-	case plan.CreateAuthority:
+	case steps.CreateAuthority:
 		w.Record(s.Side, func(a *state.Authority) { *a = anew })
-	case plan.RestoreAuthority, plan.SupplantAuthority:
+	case steps.RestoreAuthority, steps.SupplantAuthority:
 		next := anew.Signer
 		anew.Signer, anew.Previous = w.trustedByPods(s.Side)
 		if anew.Next = &next; next.ID == anew.Signer.ID {
 			anew.Next = nil // the source still has the one that signed
 		}
 		w.Record(s.Side, func(a *state.Authority) { *a = anew })
-	case plan.BeginRotation:
+	case steps.BeginRotation:
 		w.BeginRotation(s.Side, w.newCA(s.Side))
-	case plan.SwitchAuthority:
+	case steps.SwitchAuthority:
 		w.SwitchAuthority(s.Side)
-	case plan.FinishRotation:
+	case steps.FinishRotation:
 		w.FinishRotation(s.Side)
 	}
 }
@@ -174,7 +175,7 @@ func (w *world) trustedByPods(side state.Side) (state.CA, *state.CA) {
 }
 
 // publish is what the executor does: a certificate of the CA that signs now, if there is its key, or of the source.
-func (w *world) publish(s plan.PublishCertificate, seen *state.Cluster) {
+func (w *world) publish(s steps.PublishCertificate, seen *state.Cluster) {
 	a, cert := w.c.TLS.Authority(s.Name.Side()), w.c.TLS.Certificates[s.Name]
 	switch {
 	case a.Bundle != seen.TLS.Authority(s.Name.Side()).Bundle:
@@ -190,7 +191,7 @@ func (w *world) publish(s plan.PublishCertificate, seen *state.Cluster) {
 	}
 }
 
-func (w *world) start(l plan.Launch) {
+func (w *world) start(l steps.Launch) {
 	w.made++
 	w.starts++
 	uid := types.UID(fmt.Sprintf("uid-%d", w.made))

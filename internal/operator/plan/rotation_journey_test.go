@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // passes are more than any rotation needs, although one in eight steps fails.
@@ -81,9 +82,9 @@ func tell(d plan.Decision) string {
 	return strings.Join(parts, "\n    ")
 }
 
-func isCertificates(s plan.Step) bool {
+func isCertificates(s steps.Step) bool {
 	switch s.(type) {
-	case plan.SetAuthority, plan.PublishTrust, plan.PruneTrust, plan.PublishCertificate, plan.RefreshCertificates:
+	case steps.SetAuthority, steps.PublishTrust, steps.PruneTrust, steps.PublishCertificate, steps.RefreshCertificates:
 		return true
 	default:
 		return false

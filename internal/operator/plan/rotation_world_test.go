@@ -12,6 +12,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // world is a small model of all that surrounds the plan while CAs are rotated: what Kubernetes holds, what kubelets bring
@@ -216,7 +217,7 @@ func (w *world) pass() (*state.Cluster, plan.Decision) {
 	d := plan.Next(seen)
 	for _, s := range d.Ensures {
 		switch {
-		case s == plan.ApplyMetadata{}: // not modeled
+		case s == steps.ApplyMetadata{}: // not modeled
 		case w.one(8): // failed, or crashed before
 		case w.one(12):
 			w.late = append(w.late, decided{s, seen})

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // adopt begins the move that spec.adopt asks for, once. The recovery rule carries it out.
@@ -17,7 +18,7 @@ func adopt(w *walk) {
 	case c.IsNew():
 		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: adoptionOf(c.Object.Spec.Adopt)}
 		begun.ID = records.RestoreID(begun)
-		w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonTrialCopy,
+		w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonTrialCopy,
 			state.TrialWords.Asked)
 		w.end()
 	case c.Adoption() == nil:

@@ -15,6 +15,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // bootstrap brings a cluster to its first quorum, all members at once. The latch, created exclusively before the
@@ -34,7 +35,7 @@ func bootstrap(w *walk) {
 		w.report(reasons.Wait(v1alpha1.ReasonResuming, "this cluster has run before, but neither its PVCs nor ConfigMap "+
 			metadata.LatchName(c.Object.Name)+" can be found").Do(withoutAnything(c)).Blocking(everything))
 	case c.Latch == nil:
-		w.propose(creation, CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
+		w.propose(creation, steps.CreateLatch{Size: c.Replicas(), Version: c.Version()}, v1alpha1.ReasonBootstrapping,
 			"this cluster is new")
 	case c.Latch.Formed:
 		return
@@ -76,7 +77,7 @@ func restoreLatch(w *walk) {
 				latch.Launched = append(latch.Launched, m.ID)
 			}
 		}
-		w.propose(creation, RestoreLatch{Latch: latch}, v1alpha1.ReasonResuming,
+		w.propose(creation, steps.RestoreLatch{Latch: latch}, v1alpha1.ReasonResuming,
 			"this cluster has existing data")
 	}
 }
@@ -92,14 +93,15 @@ func form(w *walk) {
 	clearEarlierGenerations(w)
 	w.reportDeferredVersion()
 	if formedNow(c) {
-		w.ensure(FormLatch{})
+		w.ensure(steps.FormLatch{})
 	} else if why := bootstrapFailed(c); why != "" && bootstrapPausing(c) {
 		w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, fmt.Sprintf("%s before the cluster formed: the bootstrap "+
 			"will be retried %s after the last attempt", why, bootstrapPause(c.Latch.Generation))).Blocking(creation))
 		w.wakeAfter(bootstrapPause(c.Latch.Generation) - c.Now.Sub(c.Latch.Since))
 		return
 	} else if why != "" {
-		w.propose(creation, RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(), Version: c.Version()},
+		w.propose(creation, steps.RestartBootstrap{Generation: c.Latch.Generation + 1, Size: c.Replicas(),
+			Version: c.Version()},
 			v1alpha1.ReasonBootstrapping, why+" before the cluster formed")
 		return
 	}
@@ -107,7 +109,7 @@ func form(w *walk) {
 		w.report(reasons.Wait(v1alpha1.ReasonBootstrapping, "the peer Service does not exist yet").Blocking(creation))
 		return
 	}
-	var launches []Launch
+	var launches []steps.Launch
 	for _, m := range c.Members {
 		switch {
 		case m.Pod != nil:
@@ -120,7 +122,7 @@ func form(w *walk) {
 		}
 	}
 	if len(launches) > 0 {
-		w.propose(creation, StartMembers{Members: launches}, v1alpha1.ReasonBootstrapping,
+		w.propose(creation, steps.StartMembers{Members: launches}, v1alpha1.ReasonBootstrapping,
 			"the cluster is starting with etcd "+bootstrapVersion(c))
 	}
 	waitForMembers(w)
@@ -189,13 +191,13 @@ func misplaced(c *state.Cluster, v *state.Volume) bool {
 func clearEarlierGenerations(w *walk) {
 	for _, p := range w.c.Leftovers.Pods {
 		if p.Generation < w.c.Latch.Generation && !p.Terminating {
-			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a failed bootstrap"},
+			w.propose(creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "it belongs to a failed bootstrap"},
 				v1alpha1.ReasonBootstrapping, "it belongs to a failed bootstrap")
 		}
 	}
 	for _, v := range w.c.Leftovers.Volumes {
 		if v.Generation < w.c.Latch.Generation && !v.Rebound() && !v.Terminating && !w.c.SlotHeld(v.Slot) {
-			w.propose(creation, DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
+			w.propose(creation, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonBootstrapping,
 				"it belongs to a failed bootstrap")
 		}
 	}
@@ -218,9 +220,9 @@ func (w *walk) recordBootstrapVersion() {
 	switch v, recorded := bootstrapVersion(w.c), w.c.Latch.Version; {
 	case recorded == v:
 	case state.Minor(recorded) == state.Minor(v):
-		w.ensure(RecordVersion{Version: v})
+		w.ensure(steps.RecordVersion{Version: v})
 	default:
-		w.propose(creation, SwitchVersion{Version: v}, v1alpha1.ReasonBootstrapping,
+		w.propose(creation, steps.SwitchVersion{Version: v}, v1alpha1.ReasonBootstrapping,
 			"no member has run etcd "+recorded+" yet")
 	}
 }

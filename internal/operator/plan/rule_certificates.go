@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // certificates reconciles the CAs, the certificates that they sign, and the members' CA bundle.
@@ -18,7 +19,7 @@ func certificates(w *walk) {
 		return
 	}
 	if metadata.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
-		w.ensure(RequestCertificates{})
+		w.ensure(steps.RequestCertificates{})
 	}
 	w.authority(state.PeerSide)
 	w.authority(state.ClientSide)
@@ -72,9 +73,9 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	}
 	switch {
 	case why != "":
-		w.ensure(PublishCertificate{Name: name, Renew: true, Why: why})
+		w.ensure(steps.PublishCertificate{Name: name, Renew: true, Why: why})
 	case cert.Exists && cert.Bundle != a.Bundle:
-		w.ensure(PublishCertificate{Name: name, Why: "the CA bundle has changed"})
+		w.ensure(steps.PublishCertificate{Name: name, Why: "the CA bundle has changed"})
 	}
 	if cert.Exists && cert.Source == nil && w.c.Now.Before(cert.RenewAt) {
 		w.wakeAfter(cert.RenewAt.Sub(w.c.Now))
@@ -180,7 +181,7 @@ func (w *walk) trust() {
 		return
 	}
 	if _, published := t.Trusts[t.Trust]; !published {
-		w.ensure(PublishTrust{Name: t.Trust})
+		w.ensure(steps.PublishTrust{Name: t.Trust})
 		return
 	}
 	if len(unreadablePods(w.c)) > 0 {
@@ -197,7 +198,7 @@ func (w *walk) trust() {
 		}
 	}
 	if slices.Sort(unused); len(unused) > 0 {
-		w.ensure(PruneTrust{Names: unused})
+		w.ensure(steps.PruneTrust{Names: unused})
 	}
 }
 
@@ -218,7 +219,7 @@ func (w *walk) refresh() {
 			continue
 		}
 		if m.Pod.Certificates != revision {
-			w.ensure(RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
+			w.ensure(steps.RefreshCertificates{Member: m.Name, PodUID: m.Pod.UID, Revision: revision})
 		}
 		if m.Pod.Ready && !t.Served(m) && !state.PlainURL(m.Pod.PeerURL) {
 			waiting = append(waiting, m.Name)

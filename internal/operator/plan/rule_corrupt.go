@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // alarms blocks membership changes while etcd has an alarm other than a full quota.
@@ -60,7 +61,8 @@ func (w *walk) corruption(a state.Alarm) {
 		w.report(reasons.DataDiffers.About(a.Member).Do("Check the data, and run etcdctl alarm disarm to accept it"))
 		w.report(unsettled.Then("The cluster was recovered from the data of one member, and that data may be corrupt"))
 	case overcome(c, a):
-		w.propose(cleanup, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm, "all members hold the same data")
+		w.propose(cleanup, steps.DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
+			"all members hold the same data")
 		w.report(alarm(" and is rejecting writes until the alarm is disarmed"))
 	case len(wrong) > 0:
 		w.report(alarm(": the data of " + namesOf(wrong) + " differs from the majority's").

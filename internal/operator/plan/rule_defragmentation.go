@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -64,11 +65,11 @@ func (w *walk) copies() {
 		// After a failure the container may have exited without the kubelet having reported it yet.
 		unclear := m.Defragmentation.Err != "" && m.Volume.Copies.Container == m.Pod.ContainerID
 		if m.Copies() != m.Volume.Copies && !unclear {
-			w.ensure(RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})
+			w.ensure(steps.RecordCopies{Volume: m.Volume.Name, Copies: m.Copies()})
 		}
 		if left := m.Copies().Left; left > 0 && !w.c.DataDiffers() {
 			w.report(reasons.Note(v1alpha1.ReasonDefragmenting,
-				"up to "+size(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
+				"up to "+state.FormatBytes(left)+" of the volume of "+m.Name+" is used by files left over from a defragmentation").
 				Then("To move the member to a new volume, run " + askCommand(w.c, m)))
 		}
 	}

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // etcd downgrades by one minor version in two phases. Once the downgrade is enabled, the cluster version is lowered and
@@ -30,13 +31,13 @@ func downgrade(w *walk) {
 	case enabled != "" && joining(c) != "":
 		w.cancelDowngrade(joining(c))
 	case enabled == "" && mayDowngrade(c):
-		w.propose(membership, EnableDowngrade{Target: state.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
+		w.propose(membership, steps.EnableDowngrade{Target: state.Minor(c.Version())}, v1alpha1.ReasonDowngrading,
 			"the spec asks for etcd "+c.Version())
 	}
 }
 
 func (w *walk) cancelDowngrade(why string) {
-	w.propose(membership, CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
+	w.propose(membership, steps.CancelDowngrade{Target: w.c.DowngradeTarget()}, v1alpha1.ReasonDowngrading, why)
 	w.report(reasons.Wait(v1alpha1.ReasonDowngrading,
 		"etcd's downgrade to "+w.c.DowngradeTarget()+" is being canceled because "+why).Blocking(membership))
 	w.wakeAfter(learnerPoll)
@@ -76,13 +77,13 @@ func (w *walk) forceSnapshots() bool {
 	switch {
 	case below == "" && c.Etcd.ClusterVersion == forgotten && whyMinorMustWait(c) == "" && uniform(c) &&
 		joining(c) == "":
-		w.propose(membership, EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
+		w.propose(membership, steps.EnableDowngrade{Target: "3.5", Save: true}, v1alpha1.ReasonUpgrading, fmt.Sprintf(
 			"the log of %s may contain entries from etcd 3.5, which etcd %s cannot read", name, c.Version()))
 		return true
 	case below == "" || joining(c) != "" || !logsSaved(c):
 		return false
 	case converted(c, below):
-		w.ensure(RecordSnapshots{Members: idsOf(c)})
+		w.ensure(steps.RecordSnapshots{Members: idsOf(c)})
 	}
 	w.report(reasons.Wait(v1alpha1.ReasonUpgrading,
 		"the members are saving snapshots because etcd "+c.Version()+" cannot read what etcd 3.5 wrote to their logs"))
@@ -94,7 +95,7 @@ func (w *walk) forceSnapshots() bool {
 // ones cannot read.
 func (w *walk) forgetSnapshots() {
 	if state.Older(w.c.Version(), forgotten) && logsSaved(w.c) {
-		w.ensure(RecordSnapshots{})
+		w.ensure(steps.RecordSnapshots{})
 	}
 }
 

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // hibernate stops all members at the user's request: followers first, then the leader, which holds every acknowledged
@@ -51,7 +52,7 @@ func (w *walk) stopAll() {
 	switch {
 	case len(running) > 1 || len(running) == 1 && len(ending) == 0:
 		m := slices.MinFunc(running, w.stopsBefore)
-		w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
+		w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "the cluster is hibernated"},
 			v1alpha1.ReasonHibernating, "spec.hibernated is set, and its volume is kept")
 	case len(ending) > 0:
 		w.report(reasons.Wait(v1alpha1.ReasonHibernating, "the members are stopping: "+abbreviate(ending)).Then(hint))
@@ -85,7 +86,7 @@ func (w *walk) toStop() (running []state.Member, ending []string, hint string) {
 	for _, p := range c.Leftovers.Pods {
 		// No PVC that could ever be started names its member: it was retired, or belongs to a failed bootstrap.
 		if !p.Terminating {
-			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: "the cluster is hibernated"},
+			w.propose(creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "the cluster is hibernated"},
 				v1alpha1.ReasonHibernating, "its member was removed")
 		}
 		ending, hint = append(ending, p.Name+onNode(c, p.Node)), cmp.Or(hint, ifOff(c, p.Node))

@@ -61,15 +61,15 @@ func logRoom(w *walk) {
 	if c.Ephemeral() && c.Object.Spec.Storage.Ephemeral.SizeLimit == nil {
 		if limit := member.MemoryOfData(c.Object); limit > 0 {
 			w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
-				"heavy writes can fill the memory limit of "+size(limit)+" with data and get all members OOM-killed").
-				Then("Set storage.ephemeral.sizeLimit to " + size(member.SmallestVolume) + " or more, and " +
+				"heavy writes can fill the memory limit of "+state.FormatBytes(limit)+" with data and get all members OOM-killed").
+				Then("Set storage.ephemeral.sizeLimit to " + state.FormatBytes(member.SmallestVolume) + " or more, and " +
 					"resources.limits.memory above it"))
 		}
 		return
 	}
-	place, field := "volumes of "+size(storageBytes(c)), "storage.size"
+	place, field := "volumes of "+state.FormatBytes(storageBytes(c)), "storage.size"
 	if c.Ephemeral() {
-		place, field = "ephemeral storage of "+size(storageBytes(c)), "storage.ephemeral.sizeLimit"
+		place, field = "ephemeral storage of "+state.FormatBytes(storageBytes(c)), "storage.ephemeral.sizeLimit"
 	}
 	if outgrown := membersThat(c, logOutgrows(c)); len(outgrown) > 0 {
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
@@ -80,10 +80,10 @@ func logRoom(w *walk) {
 	case storageBytes(c) < member.SmallestVolume:
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"heavy writes can fill "+place+" with the write-ahead log, which crashes members").
-			Then("Raise " + field + " to " + size(member.SmallestVolume) + " or more"))
+			Then("Raise " + field + " to " + state.FormatBytes(member.SmallestVolume) + " or more"))
 	case limit > member.LogRoom(storageBytes(c)):
 		w.report(reasons.Note(v1alpha1.ReasonAsSpecified,
 			"large requests can fill "+place+" with the write-ahead log, which crashes members").
-			Then("Lower or remove etcd.snapshotCount, which lets the log grow to " + size(limit)))
+			Then("Lower or remove etcd.snapshotCount, which lets the log grow to " + state.FormatBytes(limit)))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // hungTime is how long a process must fail the operator's liveness check. With the failed readiness probes that come
@@ -26,7 +27,7 @@ func hungMembers(w *walk) {
 			w.wakeAfter(left)
 		case survivesPodDeletion(c, m):
 			const why = "etcd is hung, and its Pod has no liveness probe"
-			w.propose(revival, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonStartingMember, why)
+			w.propose(revival, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonStartingMember, why)
 		default:
 			w.report(reasons.MemberHung.About(m.Name).Of(m.Name).Do(restartAdvice(c, m)))
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // PodMetadata updates the labels and annotations of running Pods, which causes no disruption.
@@ -16,7 +17,7 @@ func podMetadata(w *walk) {
 			continue
 		}
 		if edit(w.c, m).Metadata {
-			w.ensure(ApplyPodMetadata{Member: m.Name, PodUID: m.Pod.UID})
+			w.ensure(steps.ApplyPodMetadata{Member: m.Name, PodUID: m.Pod.UID})
 		}
 	}
 }

@@ -4,35 +4,37 @@ import (
 	"slices"
 
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // keep adds the ensures: Services, ownership, the records of placement, and the seals.
 func keep(w *walk) {
 	c := w.c
 	if c.Latch != nil || len(c.Members) == 0 {
-		w.ensure(ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c), Prune: noMemberMoves(c)})
+		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
+			Prune: noMemberMoves(c)})
 	}
-	w.ensure(ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
-	w.ensure(ApplyMetadata{})
+	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
+	w.ensure(steps.ApplyMetadata{})
 	w.tieData()
 	w.releaseData()
 	for _, m := range c.Members {
 		if m.Volume != nil && m.Pod != nil && placementDiffers(m) {
-			w.ensure(RecordPlacement{
+			w.ensure(steps.RecordPlacement{
 				Volume: m.Volume.Name, PersistentVolume: m.Volume.PersistentVolume, Node: m.Pod.Node,
 			})
 		}
 		if peerURLUnrecorded(m) {
-			w.ensure(RecordPeerURL{Volume: m.Volume.Name, PeerURL: m.PeerURL})
+			w.ensure(steps.RecordPeerURL{Volume: m.Volume.Name, PeerURL: m.PeerURL})
 		}
 		if m.Pod != nil && m.Pod.Owner == "" && !m.Pod.Terminating {
-			w.ensure(Adopt{Member: m.Name, PodUID: m.Pod.UID})
+			w.ensure(steps.Adopt{Member: m.Name, PodUID: m.Pod.UID})
 		}
 		if m.Listed && !m.Learner && m.Sealed() && !m.Pod.Voter {
-			w.ensure(MarkVoter{Member: m.Name, PodUID: m.Pod.UID})
+			w.ensure(steps.MarkVoter{Member: m.Name, PodUID: m.Pod.UID})
 		}
 		if mayBeSealed(c, m) && !m.Sealed() {
-			w.ensure(Seal{
+			w.ensure(steps.Seal{
 				Member: m.Name, Incarnation: incarnation(c, m), PodUID: m.Pod.UID, Volume: volumeName(m),
 				Restarts: m.Pod.Restarts,
 			})

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // leaderOffCordonedNode transfers leadership away from a cordoned node before an eviction stops the leader, because an
@@ -28,7 +29,7 @@ func leaderOffCordonedNode(w *walk) {
 		return
 	}
 	to := bestHeir(c, heirs)
-	w.propose(leadership, MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
+	w.propose(leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
 		v1alpha1.ReasonMovingLeader, "node "+leader.Pod.Node+" is cordoned")
 }
 
@@ -76,7 +77,7 @@ func preferredLeader(w *walk) {
 	if !w.linkedForNewLeader() {
 		return
 	}
-	w.propose(membership, MoveLeader{From: c.LeaderName(), To: name, FromID: c.Etcd.Leader, ToID: to.ID},
+	w.propose(membership, steps.MoveLeader{From: c.LeaderName(), To: name, FromID: c.Etcd.Leader, ToID: to.ID},
 		v1alpha1.ReasonMovingLeader, "the preferred leader is "+name)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // learnerInFlight carries a learner to its promotion, or removes it when it is no longer wanted.
@@ -43,7 +44,7 @@ func learnerInFlight(w *walk) {
 // learnerUnwanted says why a learner is not wanted; empty when it is.
 func learnerUnwanted(c *state.Cluster, l state.Member) string {
 	if voters := len(c.Voters()); voters >= goal(c) && !moverUnhealthy(c) {
-		return fmt.Sprintf("etcd has %s already", count(voters, "voter"))
+		return fmt.Sprintf("etcd has %s already", state.Count(voters, "voter"))
 	}
 	if c.Hibernated() && l.Health != state.Healthy {
 		return "spec.hibernated is set, and it is not in sync yet"
@@ -105,7 +106,7 @@ func promote(w *walk, l state.Member) {
 			"learner "+l.Name+" will be promoted once "+announced(protectedMajority(verdict.Voters))).Blocking(membership))
 		return
 	}
-	w.propose(membership, Promote{Name: l.Name, ID: l.ID, PodUID: l.Pod.UID}, v1alpha1.ReasonScalingUp,
+	w.propose(membership, steps.Promote{Name: l.Name, ID: l.ID, PodUID: l.Pod.UID}, v1alpha1.ReasonScalingUp,
 		"it is in sync with the leader")
 }
 
@@ -121,7 +122,7 @@ func learnerPod(w *walk) {
 		w.report(reasons.Wait(v1alpha1.ReasonScalingUp, "learner "+l.Name+" cannot start: "+cmp.Or(whyCannotStart(c, *l),
 			"an old Pod with the same name still exists")).Blocking(membership))
 	case l.Pod == nil:
-		w.propose(creation, StartMembers{Members: []Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
+		w.propose(creation, steps.StartMembers{Members: []steps.Launch{launch(c, *l)}}, v1alpha1.ReasonScalingUp,
 			"learner "+l.Name+" has no Pod")
 	case w.tidyPod(*l, v1alpha1.ReasonScalingUp):
 	case !l.Started && !l.Pod.Sealed && l.Pod.InitialCluster != currentList(c):
@@ -133,9 +134,9 @@ func learnerPod(w *walk) {
 // already crashed gets a new Pod, which does not have to wait for the kubelet's back-off.
 func (w *walk) updateMemberList(l state.Member) {
 	const why = "the member list has changed"
-	var step Step = UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: start(w.c, l)}
+	var step steps.Step = steps.UpdateStart{Member: l.Name, PodUID: l.Pod.UID, Start: start(w.c, l)}
 	if p := l.Pod; l.Volume != nil && !p.Running && !p.Terminating && p.LastExit != nil && !l.Probe.Answered {
-		step = DeletePod{Name: p.Name, UID: p.UID, Why: why}
+		step = steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}
 	}
 	w.propose(creation, step, v1alpha1.ReasonScalingUp, why)
 }

@@ -5,12 +5,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // missingPod starts members that have no Pod, on their volumes. It starts several at once, because they are already
 // down.
 func missingPod(w *walk) {
-	var launches []Launch
+	var launches []steps.Launch
 	var awaited []state.Member
 	for _, m := range w.c.Voters() {
 		switch at, message := w.stageOf(m); at {
@@ -31,7 +32,7 @@ func missingPod(w *walk) {
 		if len(launches) > 1 {
 			why = "they have no Pods"
 		}
-		w.propose(revival, StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
+		w.propose(revival, steps.StartMembers{Members: launches}, v1alpha1.ReasonStartingMember, why)
 	}
 	w.await(awaited)
 }

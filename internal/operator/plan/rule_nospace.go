@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // noSpace makes a cluster that has reached its quota accept writes again, as far as it is allowed to. Larger volumes
@@ -105,7 +106,7 @@ func beforeCompaction(c *state.Cluster, m state.Member) bool {
 func (w *walk) disarm(raised []state.Alarm) {
 	for _, a := range raised {
 		if a.ID != 0 {
-			w.propose(membership, DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
+			w.propose(membership, steps.DisarmAlarm{Type: a.Type, Member: a.ID}, v1alpha1.ReasonAlarm,
 				"space is available again")
 		}
 	}
@@ -115,7 +116,7 @@ func (w *walk) disarm(raised []state.Alarm) {
 func (w *walk) raiseQuota(small []state.Member) string {
 	m := w.lastLeader(small)
 	w.restart(m, v1alpha1.ReasonAlarm, "it must load a larger quota")
-	return fmt.Sprintf("Members are restarting one at a time with a quota of %s: %s", size(quotaToGive(w.c)),
+	return fmt.Sprintf("Members are restarting one at a time with a quota of %s: %s", state.FormatBytes(quotaToGive(w.c)),
 		namesOf(small))
 }
 
@@ -165,9 +166,10 @@ func (w *walk) compact() string {
 	if c.AutoCompactionPending() {
 		consent = "etcd.autoCompaction"
 	}
-	w.propose(membership, Compact{Keep: c.KeepRevisions()}, v1alpha1.ReasonAlarm,
+	w.propose(membership, steps.Compact{Keep: c.KeepRevisions()}, v1alpha1.ReasonAlarm,
 		"the data and its history fill the quota, and "+consent+" is set")
-	return fmt.Sprintf("Its history is being compacted, keeping the latest %s", count(int(c.KeepRevisions()), "revision"))
+	return fmt.Sprintf("Its history is being compacted, keeping the latest %s",
+		state.Count(int(c.KeepRevisions()), "revision"))
 }
 
 // advice is what an administrator can do when the operator is not allowed to act, or its actions do not help.
@@ -201,7 +203,8 @@ func largerQuota(c *state.Cluster) []string {
 	case !member.DerivesQuota(c.Object):
 		return []string{"raise etcd.quotaBackendBytes, within storage.size"}
 	case member.QuotaBackendBytes(c.Object, anySize) <= wantedQuota(c): // more does not follow from any volume
-		return []string{"set etcd.quotaBackendBytes to more than " + size(wantedQuota(c)) + ", within storage.size"}
+		return []string{"set etcd.quotaBackendBytes to more than " + state.FormatBytes(wantedQuota(c)) +
+			", within storage.size"}
 	case maxSize(c) > 0:
 		return []string{"raise storage.maxSize"}
 	default:

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -35,7 +36,7 @@ func lostPublish(w *walk) {
 	}
 	w.wakeAfter(min(max(joinPoll, l.Pod.RunningFor/30), learnerPoll))
 	if l.Joining() && l.Process.SnapshotApplied && l.Pod.ImageAlias != "" && restartSavesTime(c, l.Pod) {
-		w.propose(creation, RestartLearner{Member: l.Name, PodUID: l.Pod.UID, Image: l.Pod.ImageAlias},
+		w.propose(creation, steps.RestartLearner{Member: l.Name, PodUID: l.Pod.UID, Image: l.Pod.ImageAlias},
 			v1alpha1.ReasonScalingUp, "it has its data, and serves sooner after a restart")
 	}
 }

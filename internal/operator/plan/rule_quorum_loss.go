@@ -9,6 +9,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // dataLostForGood reports, with evidence, that a majority of the voters has permanently lost its data, and begins the
@@ -22,7 +23,7 @@ func dataLostForGood(w *walk) {
 	}
 	for _, i := range c.Inspections {
 		if !i.Terminating && (c.Etcd.Serving || i.Orphaned || slices.Contains(e.stale, i.Pod)) {
-			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 	}
 	if e.wake > 0 {
@@ -120,7 +121,7 @@ func (w *walk) consented(loss state.QuorumLoss) {
 			return !slices.ContainsFunc(loss.Missing, func(m state.Missing) bool { return m.Name == name })
 		})
 		slices.Sort(confirmed)
-		w.propose(creation, BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
+		w.propose(creation, steps.BeginRecovery{Loss: loss, Confirmed: confirmed, Size: size, Version: version},
 			v1alpha1.ReasonRecovering, state.KindQuorumLoss.Traits().Words.Asked)
 	}
 }

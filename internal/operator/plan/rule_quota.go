@@ -24,13 +24,15 @@ func quotaEdit(w *walk) {
 	}
 	quota := wantedQuota(c)
 	above := crowding(c, quota)
-	asks := fmt.Sprintf("the new quota of %s, and with it the change to %s, is on hold: ", size(quota), editsOf(c, held))
+	asks := fmt.Sprintf("the new quota of %s, and with it the change to %s, is on hold: ", state.FormatBytes(quota),
+		editsOf(c, held))
 	data := slices.DeleteFunc(slices.Clone(above), func(m state.Member) bool {
 		return !m.Probe.Answered || percent(m.Probe.DBSizeInUse, quota) < highPercent
 	})
 	switch {
 	case len(above) == 0:
-		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowing, asks+"the smallest volume has only "+size(quotaSize(c))))
+		w.report(reasons.Wait(v1alpha1.ReasonVolumeGrowing,
+			asks+"the smallest volume has only "+state.FormatBytes(quotaSize(c))))
 	case len(data) > 0:
 		field := "etcd.quotaBackendBytes"
 		if c.Ephemeral() {

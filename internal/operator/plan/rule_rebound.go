@@ -4,6 +4,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // reboundVolumes reports voters on rebound volumes until another rule replaces them or shows the recovery plan. If a
@@ -44,7 +45,7 @@ func (w *walk) stopRebound() {
 	const why = "spec.recovery approves it, and its volume is kept"
 	for _, m := range membersThat(w.c, state.Member.Rebound) {
 		if m.Pod != nil && !m.Pod.Terminating && !beingFilled(m) && m.Volume.Endangered() == "" && w.c.OperatorImage != "" {
-			w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
+			w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}, v1alpha1.ReasonRecovering, why)
 		}
 	}
 }

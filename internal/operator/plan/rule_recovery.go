@@ -11,6 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // recovery carries out a recorded recovery or restore, in this order: no Pod of the old cluster runs; the data is on a
@@ -25,7 +26,7 @@ func recovery(w *walk) {
 	}
 	for _, s := range c.GivenUp {
 		if !s.Terminating { // Invariant: it holds no data, and no cluster starts from what it writes to.
-			w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
+			w.ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 		}
 	}
 	for _, r := range c.Recoveries {
@@ -77,7 +78,7 @@ func (w *walk) advance(r *state.Recovery) {
 		if r.Empty() {
 			why = r.Words().Asked
 		}
-		w.propose(creation, SwitchCluster{LossID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
+		w.propose(creation, steps.SwitchCluster{LossID: r.ID(), Empty: r.Empty()}, r.Words().Activity, why)
 	}
 }
 
@@ -97,7 +98,7 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 func (w *walk) endStrays(r *state.Recovery) {
 	for _, p := range r.Strays {
 		if !p.Terminating {
-			w.ensure(DeleteHelper{Name: p.Name, UID: p.UID})
+			w.ensure(steps.DeleteHelper{Name: p.Name, UID: p.UID})
 		}
 		w.report(reasons.Wait(r.Words().Activity, "Pod "+p.Name+" of the old cluster is stopping"))
 	}
@@ -181,7 +182,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 		}
 		dead := nodeFenced(c, p.Node) || slices.Contains(r.Confirmed, p.Name)
 		if !p.Terminating || dead && !p.Forced {
-			w.propose(creation, DeletePod{Name: p.Name, UID: p.UID, Why: words.Stop, Force: p.Terminating}, words.Activity,
+			w.propose(creation, steps.DeletePod{Name: p.Name, UID: p.UID, Why: words.Stop, Force: p.Terminating}, words.Activity,
 				words.Stop)
 		}
 		waiting, hint = append(waiting, p.Name+onNode(c, p.Node)), cmp.Or(hint, ifOff(c, p.Node))
@@ -192,7 +193,7 @@ func (w *walk) fence(r *state.Recovery) bool {
 			continue
 		}
 		if !i.Terminating {
-			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 		waiting = append(waiting, i.Pod)
 	}
@@ -221,7 +222,7 @@ func (w *walk) replaceAuthorities(r *state.Recovery) bool {
 	}
 	for _, side := range []state.Side{state.PeerSide, state.ClientSide} {
 		if a := t.Authority(side); a.Recorded && a.Recovery != r.ID() {
-			w.propose(creation, SetAuthority{Side: side, Change: ReplaceAuthority, Why: "the quorum was lost"},
+			w.propose(creation, steps.SetAuthority{Side: side, Change: steps.ReplaceAuthority, Why: "the quorum was lost"},
 				v1alpha1.ReasonRecovering, "members and clients of the lost cluster must be locked out")
 			return true
 		}
@@ -243,21 +244,21 @@ func (w *walk) concludeRecovery(r *state.Recovery) {
 		keep = append(keep, v.Name)
 	}
 	if len(keep) > 0 {
-		w.ensure(KeepFormerVolumes{Volumes: keep})
+		w.ensure(steps.KeepFormerVolumes{Volumes: keep})
 	}
 	if r.Finished {
 		return
 	}
 	for _, i := range w.c.Inspections {
 		if !i.Terminating && !ofMember(w.c, i) {
-			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		}
 	}
 	if r.Salvage != nil && !r.Salvage.Terminating {
-		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+		w.ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
 	if len(keep) == 0 && r.Salvage == nil && w.c.Etcd.Serving && w.c.Formed() {
-		w.ensure(FinishRecovery{Record: r.Object})
+		w.ensure(steps.FinishRecovery{Record: r.Object})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // finishRemoval completes a confirmed removal: it retires the volume, then deletes the Pod. Invariant: etcd's
@@ -23,7 +24,7 @@ func finishRemoval(w *walk) {
 		}
 	}
 	if len(unretired) > 0 {
-		w.propose(cleanup, RecordRetired{Volumes: unretired}, v1alpha1.ReasonScalingDown,
+		w.propose(cleanup, steps.RecordRetired{Volumes: unretired}, v1alpha1.ReasonScalingDown,
 			"etcd no longer lists the member")
 	}
 	for _, p := range c.Leftovers.Pods {
@@ -31,7 +32,7 @@ func finishRemoval(w *walk) {
 		n, exists := c.Nodes[p.Node]
 		force := exists && !n.Ready || p.Node != "" && nodeDeleted(c, p.Node) || unkillable(c, p)
 		if !p.Terminating || force && !p.Forced {
-			w.propose(cleanup, DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member", Force: force},
+			w.propose(cleanup, steps.DeletePod{Name: p.Name, UID: p.UID, Why: "etcd no longer lists its member", Force: force},
 				v1alpha1.ReasonScalingDown, "etcd no longer lists its member")
 		}
 		removal := removalProblem(c, p)
@@ -51,7 +52,7 @@ func (w *walk) trimLaunched() {
 	}
 	removed := slices.DeleteFunc(slices.Clone(w.c.Latch.Launched), w.c.Remembered)
 	if len(removed) > 0 {
-		w.ensure(TrimLaunched{Removed: removed})
+		w.ensure(steps.TrimLaunched{Removed: removed})
 	}
 }
 
@@ -77,7 +78,7 @@ func cleanUp(w *walk) {
 	}
 	for _, v := range c.Leftovers.Volumes {
 		if v.Retired && !v.Evidence && !v.Rebound() && !v.Terminating && !c.SlotHeld(v.Slot) {
-			w.propose(cleanup, DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
+			w.propose(cleanup, steps.DeleteVolume{Name: v.Name, UID: v.UID}, v1alpha1.ReasonScalingDown,
 				"the cluster is healthy without it")
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // restore begins what spec.restore asks for, once. The recovery rule carries it out.
@@ -40,7 +41,7 @@ func restore(w *walk) {
 		begun.ClusterID = c.Latch.ClusterID
 		begun.ID = records.RestoreID(begun)
 		w.replaceCluster(func(w *walk) {
-			w.propose(creation, BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
+			w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonRestoring,
 				state.KindRestore.Traits().Words.Asked)
 		})
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // untrusting restarts members that trust none of the published certificates, only a CA that has expired or whose key
@@ -30,7 +31,8 @@ func untrusting(w *walk) {
 				(side == state.PeerSide || m.Health != state.Unknown || !othersReady(c, m)):
 			default:
 				why := fmt.Sprintf("it trusts only a %s CA that no longer has valid certificates", side)
-				w.propose(creation, DeletePod{Name: m.Name, UID: m.Pod.UID, Why: "it trusts none of the current certificates"},
+				w.propose(creation, steps.DeletePod{Name: m.Name, UID: m.Pod.UID,
+					Why: "it trusts none of the current certificates"},
 					v1alpha1.ReasonRotatingCA, why)
 			}
 		}

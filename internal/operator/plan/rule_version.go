@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // versionEdit says why the wanted version does not reach the members, when its minor is another than theirs.
@@ -82,7 +83,7 @@ func (w *walk) settleVersion() bool {
 	if version == "" || version == c.Latch.Version {
 		return false
 	}
-	w.ensure(RecordVersion{Version: version})
+	w.ensure(steps.RecordVersion{Version: version})
 	return true
 }
 
@@ -151,7 +152,7 @@ func (w *walk) correctVersion() {
 			w.report(reasons.VersionTooOld.With(what).Do(way))
 			w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Then(way))
 		case nextMinor(m.Volume.Version) == later:
-			w.ensure(RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
+			w.ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
 		}
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // volumeGrowth expands the volumes to the size in the spec and, with storage.maxSize, as far as needed. It runs
@@ -21,19 +22,19 @@ func volumeGrowth(w *walk) {
 	if shrinking(c) && fit(c) != dataTooLarge {
 		size = specSize(c)
 	}
-	step := ResizeVolumes{Size: size, Why: "storage.size asks for it"}
+	step := steps.ResizeVolumes{Size: size, Why: "storage.size asks for it"}
 	if size > specSize(c) {
 		step.Why = "all volumes must have the same size"
 	}
 	if due := w.automaticGrowth(size); due.to > size {
-		step = ResizeVolumes{Size: due.to, Full: due.full, Why: due.why}
+		step = steps.ResizeVolumes{Size: due.to, Full: due.full, Why: due.why}
 	}
 	step.SizeInSpec = largestInSpec(c)
 	for _, v := range livingVolumes(c) {
 		// Kubernetes only changes the request of a bound PVC, and only lowers it while it stays above the capacity.
 		asks := v.Request < step.Size || v.Request > step.Size && v.Capacity < step.Size
 		if asks && v.Capacity > 0 {
-			step.Claims = append(step.Claims, Claim{Name: v.Name, UID: v.UID, Request: v.Request})
+			step.Claims = append(step.Claims, steps.Claim{Name: v.Name, UID: v.UID, Request: v.Request})
 		}
 	}
 	if len(step.Claims) > 0 {
@@ -78,7 +79,7 @@ func (w *walk) tellGrowth() {
 		if !v.Growing() {
 			continue
 		}
-		one := fmt.Sprintf("%s from %s to %s", v.Name, size(v.Capacity), size(v.Request))
+		one := fmt.Sprintf("%s from %s to %s", v.Name, state.FormatBytes(v.Capacity), state.FormatBytes(v.Request))
 		if v.Growth.Waiting != "" {
 			one += " (" + state.Truncate(v.Growth.Waiting, maxHeard) + ")"
 		}
@@ -130,7 +131,7 @@ func (w *walk) tellFailedGrowth(failed, inUse []string) {
 func (w *walk) recordSizeInSpec() {
 	for _, v := range livingVolumes(w.c) {
 		if v.SizeInSpec < specSize(w.c) {
-			w.ensure(RecordSizeInSpec{Volume: v.Name, Size: specSize(w.c)})
+			w.ensure(steps.RecordSizeInSpec{Volume: v.Name, Size: specSize(w.c)})
 		}
 	}
 }
@@ -143,14 +144,15 @@ func (w *walk) tellShrinking() {
 		return
 	case !shrinking(c) && presentSize(c) > specSize(c):
 		w.report(reasons.Note(v1alpha1.ReasonMovingMember,
-			"the volumes are "+size(presentSize(c))+" and storage.size asks for "+size(specSize(c))).
+			"the volumes are "+state.FormatBytes(presentSize(c))+" and storage.size asks for "+state.FormatBytes(specSize(c))).
 			Then("They will not shrink, because their size did not come from storage.size"))
 		return
 	case !shrinking(c) || fit(c) != dataTooLarge:
 		return
 	}
 	w.report(reasons.Note(v1alpha1.ReasonMovingMember,
-		"the volumes are "+size(presentSize(c))+" and storage.size asks for "+size(specSize(c))).
-		Then("Members will move to smaller volumes once the database file is below " + size(shrunkLimit(c)/100*roomyPercent) +
+		"the volumes are "+state.FormatBytes(presentSize(c))+" and storage.size asks for "+state.FormatBytes(specSize(c))).
+		Then("Members will move to smaller volumes once the database file is below " +
+			state.FormatBytes(shrunkLimit(c)/100*roomyPercent) +
 			": delete data and defragment"))
 }

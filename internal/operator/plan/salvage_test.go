@@ -7,7 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestSalvage_VolumeSize(t *testing.T) {
@@ -25,13 +25,13 @@ func TestSalvage_VolumeSize(t *testing.T) {
 	}
 	scenarios{
 		"the new volume is as large as the survivor's has grown": {
-			cluster: fenced(), step: plan.Salvage{LossID: loss.ID, Volume: r.Volume.Name, Size: 40 * gib, SizeInSpec: 8 * gib},
+			cluster: fenced(), step: steps.Salvage{LossID: loss.ID, Volume: r.Volume.Name, Size: 40 * gib, SizeInSpec: 8 * gib},
 		},
 		"a smaller new volume is expanded": {
 			cluster: fenced().Salvaged().Recovery(small),
-			ensures: []plan.Step{plan.ResizeVolumes{
+			ensures: []steps.Step{steps.ResizeVolumes{
 				Size: 40 * gib, SizeInSpec: 8 * gib, Why: "all volumes must have the same size",
-				Claims: []plan.Claim{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
+				Claims: []steps.Claim{{Name: r.Volume.Name, UID: r.Volume.UID, Request: 8 * gib}},
 			}},
 			blocked: []string{"Recovering: Pod p cannot salvage the data yet: there is no default StorageClass. If the spec"},
 		},
@@ -63,24 +63,24 @@ func TestSalvage_VolumeNeverProvisioned(t *testing.T) {
 	}}.run(t)
 	b.Recovery(func(r *state.Recovery) { r.Volume.Terminating = true })
 	scenarios{"its Pod does not block its deletion": {
-		cluster: b, ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}},
+		cluster: b, ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}},
 		blocked: []string{"Recovering: because the new PVC is being deleted"},
 	}}.run(t)
 }
 
 func TestSalvage_AbandonedPodIsDeleted(t *testing.T) {
 	given := func(c *state.Cluster) { c.GivenUp = []state.Salvage{{Pod: "p", UID: "u"}} }
-	gone := plan.DeleteHelper{Name: "p", UID: "u"}
+	gone := steps.DeleteHelper{Name: "p", UID: "u"}
 	loss := lossOf(t, lostQuorum())
 	scenarios{
-		"whatever became of the cluster": {cluster: statetest.Formed(3).With(given), ensures: []plan.Step{gone}},
+		"whatever became of the cluster": {cluster: statetest.Formed(3).With(given), ensures: []steps.Step{gone}},
 		"before another recovery reads what it reads": {
 			cluster: lostQuorum().Recover(loss).NoPod(0).With(given).With(func(c *state.Cluster) { c.Inspections = nil }),
-			ensures: []plan.Step{gone}, blocked: []string{"Recovering: the old cluster is stopping: p"},
+			ensures: []steps.Step{gone}, blocked: []string{"Recovering: the old cluster is stopping: p"},
 		},
 		"once": {
 			cluster: statetest.Formed(3).With(given).With(func(c *state.Cluster) { c.GivenUp[0].Terminating = true }),
-			absent:  []plan.Step{plan.DeleteHelper{}},
+			absent:  []steps.Step{steps.DeleteHelper{}},
 		},
 	}.run(t)
 }
@@ -105,19 +105,19 @@ func TestHelperPod_RecreatedAfterFailure(t *testing.T) {
 	i := failed(0).Build().Inspections[0]
 	scenarios{
 		"an inspection Pod": {
-			cluster: failed(time.Hour), ensures: []plan.Step{plan.DeleteHelper{Name: i.Pod, UID: i.UID}},
+			cluster: failed(time.Hour), ensures: []steps.Step{steps.DeleteHelper{Name: i.Pod, UID: i.UID}},
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"an inspection Pod is not recreated at once": {
-			cluster: failed(10 * time.Second), absent: []plan.Step{plan.DeleteHelper{}}, wake: 50 * time.Second,
+			cluster: failed(10 * time.Second), absent: []steps.Step{steps.DeleteHelper{}}, wake: 50 * time.Second,
 			blocked: []string{unproven + "PVC demo-0-", noQuorum, waiting0},
 		},
 		"a salvage Pod": {
-			cluster: salvaging(time.Hour), ensures: []plan.Step{plan.DeleteHelper{Name: "p", UID: "u"}},
+			cluster: salvaging(time.Hour), ensures: []steps.Step{steps.DeleteHelper{Name: "p", UID: "u"}},
 			blocked: []string{"Recovering: the recovery is restarting because Pod p failed to salvage the data (Evicted)"},
 		},
 		"a salvage Pod is not recreated at once": {
-			cluster: salvaging(10 * time.Second), absent: []plan.Step{plan.DeleteHelper{}}, wake: 50 * time.Second,
+			cluster: salvaging(10 * time.Second), absent: []steps.Step{steps.DeleteHelper{}}, wake: 50 * time.Second,
 			blocked: []string{"Recovering: failed to salvage the data (Evicted), and will be retried in a minute. To cancel the recovery, remove spec.recovery and "},
 		},
 	}.run(t)

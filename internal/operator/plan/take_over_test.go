@@ -16,6 +16,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -158,11 +159,11 @@ func TestTakeover_TrialCopy(t *testing.T) {
 	scenarios{
 		"a new cluster does not bootstrap": {
 			cluster: adopting(statetest.Bootstrap(3)),
-			step:    plan.BeginRecovery{Restore: adoption(), Size: 1, Version: statetest.Version},
+			step:    steps.BeginRecovery{Restore: adoption(), Size: 1, Version: statetest.Version},
 		},
 		"the trial also runs with consent from the start": {
 			cluster: trying(statetest.Bootstrap(3)).consent(new("abc")).Builder,
-			step:    plan.Salvage{LossID: r.ID(), Volume: r.Volume.Name},
+			step:    steps.Salvage{LossID: r.ID(), Volume: r.Volume.Name},
 		},
 		"a successful trial asks for consent": {
 			cluster: tried().Builder,
@@ -170,14 +171,14 @@ func TestTakeover_TrialCopy(t *testing.T) {
 		},
 		"a larger volume needs another trial": {
 			cluster: tried().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Request /= 2 }).Builder,
-			step:    plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
+			step:    steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
 		},
 		"other endpoints need another trial": {
 			cluster: tried().and(func(c *state.Cluster, _ *state.Recovery) { c.Object.Spec.Adopt.Endpoints = []string{oldMember} }).Builder,
-			step:    plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
+			step:    steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID},
 		},
 		"the consent begins the takeover": {
-			cluster: tried().consent(new("0abc")).Builder, step: plan.BeginTakeOver{Record: r.Object, Trial: *r.Trial()},
+			cluster: tried().consent(new("0abc")).Builder, step: steps.BeginTakeOver{Record: r.Object, Trial: *r.Trial()},
 		},
 	}.run(t)
 }
@@ -225,24 +226,24 @@ func TestTakeover_PodGetsOnlyRecordedConsent(t *testing.T) {
 
 func TestTakeover_FenceCopySwitch(t *testing.T) {
 	r := copied().record()
-	member, switchTo := records.RecoveredMember(copied().Build().Object, *r), plan.SwitchCluster{LossID: r.ID()}
+	member, switchTo := records.RecoveredMember(copied().Build().Object, *r), steps.SwitchCluster{LossID: r.ID()}
 	scenarios{
 		"the trial is never taken for the data": {
-			cluster: consented().Builder, ensures: []plan.Step{plan.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
+			cluster: consented().Builder, ensures: []steps.Step{steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
 			blocked: []string{"TakingOver: replaced by the final copy"},
 		},
 		"the pause begins when the fence is seen": {
 			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.FencedAt = time.Time{} }).Builder,
-			ensures: []plan.Step{plan.RecordFence{Record: r.Object, At: statetest.Now}},
+			ensures: []steps.Step{steps.RecordFence{Record: r.Object, At: statetest.Now}},
 			blocked: []string{"TakingOver: StorageClass"}, wake: time.Second,
 		},
 		"the final copy is recorded": {
 			cluster: fenced().reports(sourceReport(true)).Builder,
-			step:    plan.RecordFinalCopy{Record: r.Object, Copy: *sourceReport(true)},
+			step:    steps.RecordFinalCopy{Record: r.Object, Copy: *sourceReport(true)},
 		},
 		"the volume and node of the copy are recorded": {
 			cluster: copied().and(func(_ *state.Cluster, r *state.Recovery) { r.Volume.Started = false }).Builder,
-			step:    plan.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
+			step:    steps.RecordSalvaged{Volume: r.Volume.Name, ClusterID: member.ClusterID, Node: "node-7"},
 		},
 		"nothing starts while the source answers": {cluster: copied().Builder, blocked: []string{"StopSource"}},
 		"nothing starts while the source's state is unknown": {
@@ -266,7 +267,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 		},
 		"writes that the source accepted later block the first member": {
 			cluster: switchedOver().source(func(s *state.Source) { s.Revision++ }).Builder,
-			ensures: []plan.Step{plan.RecordLaterWrites{Record: r.Object}},
+			ensures: []steps.Step{steps.RecordLaterWrites{Record: r.Object}},
 			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
 		},
 		"later writes still block after a restart of the operator": {
@@ -286,7 +287,7 @@ func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
 		if moving := d.Problems.Blockers()[0].Reason == v1alpha1.ReasonTakingOver; moving != (want != "") {
 			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Problems.Blockers()))
 		}
-		step, _ := d.Step.(plan.StartMembers)
+		step, _ := d.Step.(steps.StartMembers)
 		if len(step.Members) != 1 || step.Members[0].Start.Node != want || !step.Members[0].Start.Sealed {
 			t.Errorf("want one sealed member on %q, got %+v", want, step)
 		}
@@ -321,7 +322,7 @@ func TestTakeover_Cancel(t *testing.T) {
 		}),
 	} {
 		d := plan.Next(m.Build())
-		if step, _ := d.Step.(plan.CancelTakeOver); !strings.Contains(step.Why, want) {
+		if step, _ := d.Step.(steps.CancelTakeOver); !strings.Contains(step.Why, want) {
 			t.Errorf("want it canceled with %q, got %#v and %q", want, d.Step, heard(d.Problems.Blockers()))
 		}
 	}
@@ -333,12 +334,12 @@ func TestTakeover_UndoOrder(t *testing.T) {
 	scenarios{
 		"the Pod is deleted first": {
 			cluster: canceled().running().Builder, blocked: []string{"TakingOver: the fence is lifted once Pod"},
-			ensures: []plan.Step{plan.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
+			ensures: []steps.Step{steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID}},
 		},
-		"then the fence is lifted": {cluster: canceled().Builder, step: plan.LiftFence{Record: r.Object, Intact: true}},
+		"then the fence is lifted": {cluster: canceled().Builder, step: steps.LiftFence{Record: r.Object, Intact: true}},
 		"a source without the fence may have lost its data, whatever its revision": {
 			cluster: canceled().source(func(s *state.Source) { s.Answer.Fenced, s.Answer.Revision = false, 99 }).Builder,
-			step:    plan.LiftFence{Record: r.Object},
+			step:    steps.LiftFence{Record: r.Object},
 		},
 		"the copy of such a source is kept, even without the consent": {
 			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Intact = false }).Builder,
@@ -363,16 +364,16 @@ func TestTakeover_UndoOrder(t *testing.T) {
 			cluster: lifted().consent(nil).source(func(s *state.Source) { s.Answer.Revision = 1 }).Builder,
 			blocked: []string{"TakeOverCanceled: is kept"},
 		},
-		"the copy is deleted when the consent is removed": {cluster: lifted().consent(nil).Builder, step: plan.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
+		"the copy is deleted when the consent is removed": {cluster: lifted().consent(nil).Builder, step: steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}},
 		"the same consent does not fence again": {
 			cluster: discarded().Builder, blocked: []string{"TakeOverCanceled: accepts writes again: it took too long"},
 		},
 		"a fence that reappears is lifted again": {
 			cluster: discarded().source(func(s *state.Source) { s.Answer.Fenced = true }).Builder,
-			step:    plan.LiftFence{Record: r.Object},
+			step:    steps.LiftFence{Record: r.Object},
 		},
 		"removing the consent starts over": {
-			cluster: discarded().consent(nil).Builder, step: plan.GiveUpRestore{Record: r.Object, UID: r.UID},
+			cluster: discarded().consent(nil).Builder, step: steps.GiveUpRestore{Record: r.Object, UID: r.UID},
 		},
 	}.run(t)
 }
@@ -411,14 +412,14 @@ func TestTakeover_SourceKeepsItsFence(t *testing.T) {
 			}
 		})
 	}
-	if _, disarms := plan.Next(alarmed(0xf0).Build()).Step.(plan.DisarmAlarm); !disarms {
+	if _, disarms := plan.Next(alarmed(0xf0).Build()).Step.(steps.DisarmAlarm); !disarms {
 		t.Fatal("the alarm of a removed member is not disarmed, so this test proves nothing")
 	}
 	scenarios{
 		"although all members agree": {cluster: alarmed(state.FenceID(1)), blocked: []string{"Fenced"}},
 	}.run(t)
 	sleeps := alarmed(state.FenceID(1)).Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Hibernated = new(true) })
-	if _, stops := plan.Next(sleeps.Build()).Step.(plan.DeletePod); !stops {
+	if _, stops := plan.Next(sleeps.Build()).Step.(steps.DeletePod); !stops {
 		t.Error("a fenced cluster cannot be hibernated")
 	}
 }

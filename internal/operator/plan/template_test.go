@@ -11,7 +11,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
-	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const image = "gcr.io/etcd-development/etcd:v"
@@ -34,8 +34,8 @@ func cpu(request string) func(*v1alpha1.EtcdClusterSpec) {
 	}
 }
 
-func patched(b *statetest.Builder, slot int, v string) plan.Step {
-	p := plan.PatchPod{Member: memberAt(slot), PodUID: podUID(slot), Version: v, Image: image + v}
+func patched(b *statetest.Builder, slot int, v string) steps.Step {
+	p := steps.PatchPod{Member: memberAt(slot), PodUID: podUID(slot), Version: v, Image: image + v}
 	if !b.Build().Ephemeral() {
 		p.Volume = volume(b, slot)
 	}
@@ -61,19 +61,19 @@ func TestRollout_ImageInPlace(t *testing.T) {
 	sameContainer, another := "containerd://demo-2", "containerd://former"
 	scenarios{
 		"first the PDB is raised": {
-			cluster: to(), ensures: []plan.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 will be restarted because " + why + ". This continues once Kubernetes has observed minAvailable 3", all[0]},
+			cluster: to(), ensures: []steps.Step{budget(3)}, blocked: []string{"RollingOut: demo-2 will be restarted because " + why + ". This continues once Kubernetes has observed minAvailable 3", all[0]},
 		},
 		"then the highest slot is changed": {cluster: to().Budget(3), step: patched(to(), 2, "3.6.17"), blocked: all},
 		"also where members would start without comparing their data by now": {
 			cluster: to().Budget(3).Database("4Gi", "4Gi", 0, 1, 2), step: patched(to(), 2, "3.6.17"), blocked: all,
 		},
 		"an old process that still answers is no proof, and the PDB stays raised": {
-			cluster: to().Budget(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []plan.Step{budget(3)},
+			cluster: to().Budget(3).Member(2, patchedIn(sameContainer, "3.6.17")), ensures: []steps.Step{budget(3)},
 			blocked: []string{"StartingMember: demo-2 is about to be restarted with etcd 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
 		"a new process that reports the old version is no proof": {
-			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")), ensures: []plan.Step{budget(2)},
+			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")), ensures: []steps.Step{budget(2)},
 			blocked: []string{"StartingMember: demo-2 | 3.6.16 | spec.version | 3.6.17",
 				waits("demo-2 must be healthy and ready first"), left("demo-0, demo-1")},
 		},
@@ -83,23 +83,23 @@ func TestRollout_ImageInPlace(t *testing.T) {
 		},
 		"the leader comes last, and transfers leadership first": {
 			cluster: to().Budget(3).RunVersion("3.6.17", 1, 2), blocked: []string{left("demo-0")},
-			step: plan.MoveLeader{From: "demo-0", To: "demo-1", FromID: to().ID(0), ToID: to().ID(1)},
+			step: steps.MoveLeader{From: "demo-0", To: "demo-1", FromID: to().ID(0), ToID: to().ID(1)},
 		},
 		"a bad image stops at the first member": {
-			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []plan.Step{budget(2)},
+			cluster: to().Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2), ensures: []steps.Step{budget(2)},
 			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", waits("demo-2 must be healthy and ready first"),
 				left("demo-0, demo-1")},
 		},
 		"an edit repairs a bad image at once": {
 			cluster: statetest.Formed(3).Budget(3).Member(2, patchedIn(another, "3.6.17")).Crash(2),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff"},
 		},
 		"changed flags need a new Pod": {
 			cluster: to().Budget(3).Member(2, func(m *state.Member) { m.Pod.Args = m.Pod.Args[1:] }),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: why, Volume: volume(to(), 2), Version: "3.6.17",
 			}, blocked: all,
 		},
@@ -139,7 +139,7 @@ func TestRollout_Template(t *testing.T) {
 	all := "RollingOut: " + oneByOne("will be restarted", why, "demo-0, demo-1, demo-2")
 	scenarios{
 		"the highest slot first": {
-			cluster: three().Budget(3), step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: why}, blocked: []string{all},
+			cluster: three().Budget(3), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: why}, blocked: []string{all},
 		},
 		"scaling up first": {
 			cluster: three().Replicas(5), step: addLearner(3), blocked: []string{
@@ -147,7 +147,7 @@ func TestRollout_Template(t *testing.T) {
 		},
 		"a Pod with an unreadable record is replaced": {
 			cluster: statetest.Formed(3).Budget(3).Member(1, func(m *state.Member) { m.Pod.Applied = "damaged" }),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-1", UID: podUID(1), Why: "the Pod's annotation quorate.dev/applied is unreadable",
 			},
 			blocked: []string{"RollingOut: demo-1 will be restarted because"},
@@ -158,14 +158,14 @@ func TestRollout_Template(t *testing.T) {
 			}), blocked: []string{"Alarm: demo-0 | etcd.autoCompaction", all},
 		},
 		"labels are changed at once, on all": {
-			cluster: statetest.Formed(3).Template(labelled, 0, 2), ensures: []plan.Step{
-				plan.ApplyPodMetadata{Member: "demo-0", PodUID: podUID(0)},
-				plan.ApplyPodMetadata{Member: "demo-2", PodUID: podUID(2)},
+			cluster: statetest.Formed(3).Template(labelled, 0, 2), ensures: []steps.Step{
+				steps.ApplyPodMetadata{Member: "demo-0", PodUID: podUID(0)},
+				steps.ApplyPodMetadata{Member: "demo-2", PodUID: podUID(2)},
 			},
 		},
 		"a Pod that does not run is not recreated for its labels": {
 			cluster: statetest.Formed(3).Template(labelled, 1).Crash(1), blocked: []string{"StartingMember: demo-1"},
-			ensures: []plan.Step{plan.ApplyPodMetadata{Member: "demo-1", PodUID: podUID(1)}},
+			ensures: []steps.Step{steps.ApplyPodMetadata{Member: "demo-1", PodUID: podUID(1)}},
 		},
 		"an ephemeral member is replaced, because its data would go with its Pod": {
 			cluster: statetest.Ephemeral(3).Outdate(2), step: addLearner(3),
@@ -181,8 +181,8 @@ func labelled(s *v1alpha1.EtcdClusterSpec) {
 func TestResize_InPlace(t *testing.T) {
 	three := func() *statetest.Builder { return statetest.Formed(3).Template(cpu("200m"), 0, 1, 2) }
 	hash := member.TemplateHash(member.Applied(statetest.Formed(3).Build().Object, statetest.Version))
-	resized := func(slot int) plan.Step {
-		return plan.ResizePod{Member: memberAt(slot), PodUID: podUID(slot), Template: hash}
+	resized := func(slot int) steps.Step {
+		return steps.ResizePod{Member: memberAt(slot), PodUID: podUID(slot), Template: hash}
 	}
 	pending := func(why string, infeasible bool) func(*state.Member) {
 		return func(m *state.Member) { m.Pod.Resize = state.Resize{Pending: why, Infeasible: infeasible} }
@@ -231,24 +231,24 @@ func TestResize_InPlace(t *testing.T) {
 		},
 		"what its node can never fit takes a new Pod, where another node has room for it": {
 			cluster: statetest.Formed(3).Budget(3).Member(2, infeasible(true)),
-			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
+			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
 			blocked: []string{"RollingOut: demo-2"},
 		},
 		"a size that fits no node disturbs no member, and is not tried on the others": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 0, 1).Member(2, infeasible(false)),
-			ensures: []plan.Step{budget(2)}, blocked: []string{nowhere("Infeasible: too big")},
+			ensures: []steps.Step{budget(2)}, blocked: []string{nowhere("Infeasible: too big")},
 		},
 		"the same if the API server refuses the size": {
 			cluster: three().Budget(3).Member(2, tooLarge(false)),
-			ensures: []plan.Step{budget(2)}, blocked: []string{nowhere("refused")},
+			ensures: []steps.Step{budget(2)}, blocked: []string{nowhere("refused")},
 		},
 		"a Pod is not recreated for a size that fits no node": {
-			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed), ensures: []plan.Step{budget(2)},
+			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed), ensures: []steps.Step{budget(2)},
 			blocked: []string{strings.Replace(nowhere("requires a new Pod"), "demo-2", "demo-0", 1)},
 		},
 		"a Pod is recreated for a new QoS class if a node has room": {
 			cluster: statetest.Formed(3).Budget(3).Spec(guaranteed).Member(2, roomy), blocked: []string{"Resizing: demo-0 | podTemplate.spec.resources.requests", "RollingOut: demo-2"},
-			step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
+			step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.podTemplate.spec.resources changed"},
 		},
 		"a refused size takes a new Pod if another node has room": {
 			cluster: three().Budget(3).Member(2, tooLarge(true)), step: resized(1), blocked: []string{"RollingOut: demo-2"},
@@ -261,14 +261,14 @@ func TestResize_InPlace(t *testing.T) {
 		},
 		"a requested restart is done all the same": {
 			cluster: statetest.Formed(3).Budget(3).Outdate(2).Member(2, infeasible(false)),
-			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
+			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"RollingOut: demo-2"},
 		},
 		"a resize that Kubernetes refused takes a new Pod": {
 			cluster: statetest.Formed(3).Budget(3).Template(cpu("200m"), 2).Member(2, func(m *state.Member) {
 				m.Pod.Resize.Refused = hash
 			}),
-			step:    plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
+			step:    steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: again},
 			blocked: []string{"RollingOut: demo-2"},
 		},
 		"another size is tried in place again": {
@@ -279,7 +279,7 @@ func TestResize_InPlace(t *testing.T) {
 			cluster: statetest.Formed(3).Budget(3).Outdate(2).Template(func(s *v1alpha1.EtcdClusterSpec) {
 				cpu("200m")(s)
 				s.RestartedAt = new("earlier")
-			}, 2), step: plan.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
+			}, 2), step: steps.DeletePod{Name: "demo-2", UID: podUID(2), Why: "spec.restartedAt changed"},
 			blocked: []string{"RollingOut: demo-2"},
 		},
 	}.run(t)

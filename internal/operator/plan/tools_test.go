@@ -11,12 +11,13 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // nextSteps are clusters with the type of their next step, and a part of its text.
 type nextSteps map[string]struct {
 	cluster *statetest.Builder
-	kind    plan.Step
+	kind    steps.Step
 	about   string
 }
 
@@ -41,11 +42,11 @@ func TestRollout_FallsBackToNewPod(t *testing.T) {
 		return b.Crash(2).Member(2, func(m *state.Member) { m.Pod.PatchedContainer, m.Pod.Waiting = patched, waiting })
 	}
 	nextSteps{
-		"an image is changed in place":           {edited(statetest.Formed(3)), plan.PatchPod{}, "demo-2"},
-		"unless admission refuses that":          {edited(statetest.Formed(3)).Member(2, refused(wanted)), plan.DeletePod{}, "demo-2"},
-		"another image is tried in place again":  {edited(statetest.Formed(3)).Member(2, refused("other")), plan.PatchPod{}, "demo-2"},
-		"an ephemeral member is relocated":       {edited(statetest.Ephemeral(3)).Member(2, refused(wanted)), plan.AddLearner{}, "demo-3"},
-		"a patched Pod that cannot pull":         {down(statetest.Formed(3), "old", "ErrImagePull: no route"), plan.DeletePod{}, "demo-2"},
+		"an image is changed in place":           {edited(statetest.Formed(3)), steps.PatchPod{}, "demo-2"},
+		"unless admission refuses that":          {edited(statetest.Formed(3)).Member(2, refused(wanted)), steps.DeletePod{}, "demo-2"},
+		"another image is tried in place again":  {edited(statetest.Formed(3)).Member(2, refused("other")), steps.PatchPod{}, "demo-2"},
+		"an ephemeral member is relocated":       {edited(statetest.Ephemeral(3)).Member(2, refused(wanted)), steps.AddLearner{}, "demo-3"},
+		"a patched Pod that cannot pull":         {down(statetest.Formed(3), "old", "ErrImagePull: no route"), steps.DeletePod{}, "demo-2"},
 		"the new Pod stays, so there is no loop": {down(statetest.Formed(3), "", "ImagePullBackOff"), nil, ""},
 		"a crash is no reason":                   {down(statetest.Formed(3), "old", "CrashLoopBackOff"), nil, ""},
 		"ephemeral data is never deleted":        {down(statetest.Ephemeral(3), "old", "ErrImagePull"), nil, ""},
@@ -66,18 +67,18 @@ func TestNoSpace_AutoCompactionIsConsent(t *testing.T) {
 	hour := []string{"--auto-compaction-mode=periodic", "--auto-compaction-retention=1h"}
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		step    plan.Step
+		step    steps.Step
 	}{
 		"not set":                           {full(), nil},
-		"a period":                          {full().Spec(autoCompacted("Periodic", "1h")), plan.Compact{Keep: 1}},
-		"a number of revisions":             {full().Spec(autoCompacted("Revision", "200")), plan.Compact{Keep: 200}},
-		"keepRevisions wins":                {full().Spec(autoCompacted("Periodic", "1h")).Spec(compactable), plan.Compact{Keep: 500}},
+		"a period":                          {full().Spec(autoCompacted("Periodic", "1h")), steps.Compact{Keep: 1}},
+		"a number of revisions":             {full().Spec(autoCompacted("Revision", "200")), steps.Compact{Keep: 200}},
+		"keepRevisions wins":                {full().Spec(autoCompacted("Periodic", "1h")).Spec(compactable), steps.Compact{Keep: 500}},
 		"what the member already runs":      {full(hour...).Spec(autoCompacted("Periodic", "60m")), nil},
 		"a longer retention":                {full(hour...).Spec(autoCompacted("Periodic", "2h")), nil},
 		"a retention of 0":                  {full(hour...).Spec(autoCompacted("Periodic", "0s")), nil},
 		"an explicit no":                    {full().Spec(autoCompacted("Periodic", "1h")).Spec(onNoSpace(false)), nil},
-		"an explicit yes keeps its default": {full().Spec(autoCompacted("Periodic", "1h")).Spec(onNoSpace(true)), plan.Compact{Keep: 1000}},
-		"a shorter retention":               {full(hour...).Spec(autoCompacted("Periodic", "5m")), plan.Compact{Keep: 1}},
+		"an explicit yes keeps its default": {full().Spec(autoCompacted("Periodic", "1h")).Spec(onNoSpace(true)), steps.Compact{Keep: 1000}},
+		"a shorter retention":               {full(hour...).Spec(autoCompacted("Periodic", "5m")), steps.Compact{Keep: 1}},
 	} {
 		d := plan.Next(row.cluster.Build())
 		if d.Step != row.step || row.step == nil && !strings.Contains(everythingTold(d), "etcd.autoCompaction") {
@@ -121,11 +122,11 @@ func TestRepair_PVCAndPodDeletedTogether(t *testing.T) {
 	}
 	nextSteps{
 		"the Pod's deletion may still follow":                   {deleted(time.Second), nil, ""},
-		"the Pod is deleted too":                                {deleted(time.Second).NoPod(1), plan.RemoveMember{}, "demo-1"},
-		"the Pod is not deleted":                                {deleted(11 * time.Second), plan.AddLearner{}, "demo-3"},
-		"a learner that has not started goes first":             {joining().NoPod(1), plan.RemoveMember{}, "demo-3"},
-		"one that has started stays":                            {joining().Run(3).Seal(3).NoPod(1), plan.RemoveMember{}, "demo-1"},
-		"a manual membership change updates the learner's list": {scaling(), plan.UpdateStart{}, "demo-3"},
-		"a crashed learner with a stale list gets a new Pod":    {scaling().Member(3, crashed), plan.DeletePod{}, "demo-3"},
+		"the Pod is deleted too":                                {deleted(time.Second).NoPod(1), steps.RemoveMember{}, "demo-1"},
+		"the Pod is not deleted":                                {deleted(11 * time.Second), steps.AddLearner{}, "demo-3"},
+		"a learner that has not started goes first":             {joining().NoPod(1), steps.RemoveMember{}, "demo-3"},
+		"one that has started stays":                            {joining().Run(3).Seal(3).NoPod(1), steps.RemoveMember{}, "demo-1"},
+		"a manual membership change updates the learner's list": {scaling(), steps.UpdateStart{}, "demo-3"},
+		"a crashed learner with a stale list gets a new Pod":    {scaling().Member(3, crashed), steps.DeletePod{}, "demo-3"},
 	}.run(t)
 }

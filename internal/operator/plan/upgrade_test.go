@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 func TestUpgrade(t *testing.T) {
@@ -64,14 +65,14 @@ func TestUpgrade(t *testing.T) {
 		},
 		"of a crash-looping new version goes to another patch": {
 			cluster: statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.2", 2).Crash(2).Spec(version("3.7.3")),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 			},
 			blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff", "Upgrading: 3.7.3 | CrashLoopBackOff"},
 		},
 		"with other flags creates a new Pod, and records the version first": {
 			cluster: statetest.Formed(3).RunVersion("3.5.35", 0, 1, 2).ClusterVersion("3.5").Spec(version("3.6.16")).Budget(3),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "etcd 3.6.16 replaces 3.5.35", Volume: volume(to(), 2), Version: "3.6.16",
 			},
 			blocked: []string{"Upgrading: " + oneByOne("will be restarted", "etcd 3.6.16 replaces 3.5.35", "demo-0, demo-1, demo-2")},
@@ -107,7 +108,7 @@ func TestUpgrade_Revert(t *testing.T) {
 		return statetest.Formed(3).ClusterVersion("3.6").RunVersion("3.7.3", 2).Spec(version("3.6.16")).Budget(3)
 	}
 	const why = "etcd 3.6.16 replaces 3.7.3"
-	remade := plan.DeletePod{
+	remade := steps.DeletePod{
 		Name: "demo-2", UID: podUID(2), Why: "it is not running, and the spec has changed",
 	}
 	single := func() *statetest.Builder {
@@ -122,7 +123,7 @@ func TestUpgrade_Revert(t *testing.T) {
 			cluster: mixed().Crash(2), step: remade, blocked: []string{"StartingMember: demo-2 | CrashLoopBackOff"},
 		},
 		"also of a single member that the new one never served": {
-			cluster: single().Crash(0).Unlisted(), step: plan.DeletePod{Name: "demo-0", UID: podUID(0), Why: remade.Why},
+			cluster: single().Crash(0).Unlisted(), step: steps.DeletePod{Name: "demo-0", UID: podUID(0), Why: remade.Why},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0 | CrashLoopBackOff"},
 		},
 		"not when its completion was seen: a member that is gone returns as it was": {
@@ -154,39 +155,39 @@ func TestUpgrade_RecordedWhenComplete(t *testing.T) {
 	at36 := func() *statetest.Builder {
 		return statetest.Formed(3).With(established("3.5.35")).With(told("", "3.6")).ClusterVersion("3.6").Budget(3)
 	}
-	recorded := plan.RecordVersion{Version: "3.7.3"}
+	recorded := steps.RecordVersion{Version: "3.7.3"}
 	scenarios{
-		"when the cluster version has followed": {cluster: all().ClusterVersion("3.7"), ensures: []plan.Step{recorded}},
-		"not before":                            {cluster: all().ClusterVersion("3.6"), absent: []plan.Step{recorded}},
+		"when the cluster version has followed": {cluster: all().ClusterVersion("3.7"), ensures: []steps.Step{recorded}},
+		"not before":                            {cluster: all().ClusterVersion("3.6"), absent: []steps.Step{recorded}},
 		"a patch at once": {
 			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 0, 1, 2),
-			ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
+			ensures: []steps.Step{steps.RecordVersion{Version: "3.6.17"}},
 		},
 		"not while a member lacks it": {
 			cluster: statetest.Formed(3).Spec(version("3.6.17")).RunVersion("3.6.17", 1, 2).Budget(3),
-			absent:  []plan.Step{recorded}, step: plan.MoveLeader{
+			absent:  []steps.Step{recorded}, step: steps.MoveLeader{
 				From: "demo-0", To: "demo-1", FromID: all().ID(0), ToID: all().ID(1),
 			}, blocked: []string{"RollingOut: demo-0 | 3.6.17 | 3.6.16"},
 		},
 		"also when the next one is wanted by then": {
-			cluster: at36().Spec(version("3.7.1")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
+			cluster: at36().Spec(version("3.7.1")), ensures: []steps.Step{steps.RecordVersion{Version: "3.6.16"}},
 			blocked: []string{"VersionRefused: 3.7.2"},
 		},
 		"also when spec.version was removed, which does not ask for the former one": {
-			cluster: at36(), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
+			cluster: at36(), ensures: []steps.Step{steps.RecordVersion{Version: "3.6.16"}},
 		},
 		"the newest release is recorded if the members run several": {
-			cluster: at36().RunVersion("3.6.17", 1), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
+			cluster: at36().RunVersion("3.6.17", 1), ensures: []steps.Step{steps.RecordVersion{Version: "3.6.17"}},
 		},
 		"an older release is recorded if the spec asks for it": {
-			cluster: at36().RunVersion("3.6.17", 1).Spec(version("3.6.16")), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.16"}},
+			cluster: at36().RunVersion("3.6.17", 1).Spec(version("3.6.16")), ensures: []steps.Step{steps.RecordVersion{Version: "3.6.16"}},
 			step: patched(at36(), 1, "3.6.16"), blocked: []string{"RollingOut: demo-1 will be restarted because"},
 		},
 		"without spec.version, no member is reverted": {
-			cluster: statetest.Formed(1).Replicas(1).RunVersion("3.6.17", 0), ensures: []plan.Step{plan.RecordVersion{Version: "3.6.17"}},
+			cluster: statetest.Formed(1).Replicas(1).RunVersion("3.6.17", 0), ensures: []steps.Step{steps.RecordVersion{Version: "3.6.17"}},
 		},
 		"never again": {
-			cluster: all().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }), absent: []plan.Step{recorded},
+			cluster: all().With(func(c *state.Cluster) { c.Latch.Version = "3.7.3" }), absent: []steps.Step{recorded},
 		},
 	}.run(t)
 }
@@ -206,22 +207,22 @@ func TestUpgrade_RevertedTooFar(t *testing.T) {
 	}
 	scenarios{
 		"because its etcd says that its data is of the wanted minor": {
-			cluster: b(), ensures: []plan.Step{plan.RecordVolumeVersion{Volume: volume(b(), 0), Version: "3.7.3"}},
+			cluster: b(), ensures: []steps.Step{steps.RecordVolumeVersion{Volume: volume(b(), 0), Version: "3.7.3"}},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0"},
 		},
 		"in its Pod, when its data is there": {
-			cluster: inPod("3.7.3", "3.6.16"), step: patched(inPod("3.7.3", "3.6.16"), 2, "3.7.3"), absent: []plan.Step{plan.RecordVolumeVersion{}},
+			cluster: inPod("3.7.3", "3.6.16"), step: patched(inPod("3.7.3", "3.6.16"), 2, "3.7.3"), absent: []steps.Step{steps.RecordVolumeVersion{}},
 			blocked: []string{"StartingMember: demo-2"},
 		},
 		"the crash log of the former image is ignored after the patch": {
 			cluster: inPod("3.7.3", "3.6.16").RunVersion("3.7.3", 2).Crash(2), blocked: []string{"StartingMember: demo-2"},
 		},
 		"if the other minor needs other flags, and so a new Pod, the user is shown how to replace the member": {
-			cluster: inPod("3.6.16", "3.5.35"), absent: []plan.Step{plan.RecordVolumeVersion{}},
+			cluster: inPod("3.6.16", "3.5.35"), absent: []steps.Step{steps.RecordVolumeVersion{}},
 			blocked: []string{"StartingMember: demo-2", "MemberUnhealthy: 3.5.35 | demo-2", "Upgrading: demo-2 will be replaced by a new member because etcd 3.6.16 replaces 3.5.35", "Upgrading: demo-2 | 3.6.16 | 3.5.35 | CrashLoopBackOff"},
 		},
 		"only once the spec asks for that minor again, which is advised until then": {
-			cluster: b().Spec(version("3.6.16")), absent: []plan.Step{plan.RecordVolumeVersion{}},
+			cluster: b().Spec(version("3.6.16")), absent: []steps.Step{steps.RecordVolumeVersion{}},
 			blocked: []string{"QuorumLost: the cluster has no quorum", "StartingMember: demo-0", "VersionRefused: version 3.6.16 is refused: the data of demo-0 was written by etcd 3.7. Set spec.version to a release of 3.7"},
 		},
 	}.run(t)
@@ -231,7 +232,7 @@ func TestUpgrade_JoinerGetsRunningVersion(t *testing.T) {
 	// The operator crashed after it had recorded what was about to run, and then the upgrade had to wait.
 	b := statetest.Formed(1).Replicas(3).ClusterVersion("3.6").Spec(version("3.7.3")).Learner(1).
 		Member(0, func(m *state.Member) { m.Volume.Version = "3.7.3" })
-	s, starts := plan.Next(b.Build()).Step.(plan.StartMembers)
+	s, starts := plan.Next(b.Build()).Step.(steps.StartMembers)
 	if !starts || s.Members[0].Incarnation.Version != statetest.Version {
 		t.Errorf("the step is %+v, want the learner started with etcd %s", s, statetest.Version)
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -28,8 +29,8 @@ func sizeOf(size string) func(*v1alpha1.EtcdClusterSpec) {
 }
 
 // resize is the resize of the volumes of these slots.
-func resize(b *statetest.Builder, to int64, why string, slots ...int) plan.Step {
-	s := plan.ResizeVolumes{Size: to, SizeInSpec: ptr.To(member.StorageSize(b.Build().Object)).Value(), Why: why}
+func resize(b *statetest.Builder, to int64, why string, slots ...int) steps.Step {
+	s := steps.ResizeVolumes{Size: to, SizeInSpec: ptr.To(member.StorageSize(b.Build().Object)).Value(), Why: why}
 	for _, m := range b.Build().Members {
 		if m.Volume != nil {
 			s.SizeInSpec = max(s.SizeInSpec, m.Volume.SizeInSpec)
@@ -37,13 +38,13 @@ func resize(b *statetest.Builder, to int64, why string, slots ...int) plan.Step 
 	}
 	for _, slot := range slots {
 		v := b.Build().Members[slot].Volume
-		s.Claims = append(s.Claims, plan.Claim{Name: v.Name, UID: v.UID, Request: v.Request})
+		s.Claims = append(s.Claims, steps.Claim{Name: v.Name, UID: v.UID, Request: v.Request})
 	}
 	return s
 }
 
 func TestVolumeGrowth_SizeInSpec(t *testing.T) {
-	none := []plan.Step{plan.ResizeVolumes{}}
+	none := []steps.Step{steps.ResizeVolumes{}}
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi") }
 	larger := three().Spec(sizeOf("16Gi"))
 	down := three().NoPod(1).Spec(sizeOf("16Gi"))
@@ -54,18 +55,18 @@ func TestVolumeGrowth_SizeInSpec(t *testing.T) {
 	foreign := three().Spec(sizeOf("16Gi")).Member(2, func(m *state.Member) { m.Volume.PersistentVolume = "other" })
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		ensures []plan.Step
-		absent  []plan.Step
+		ensures []steps.Step
+		absent  []steps.Step
 	}{
 		"all have it":                                         {cluster: three(), absent: none},
-		"the spec asks for more":                              {cluster: larger, ensures: []plan.Step{resize(larger, 16*gib, specAsks, 0, 1, 2)}},
-		"also for a member without a Pod":                     {cluster: down, ensures: []plan.Step{resize(down, 16*gib, specAsks, 0, 1, 2)}},
-		"also without a majority":                             {cluster: lost, ensures: []plan.Step{resize(lost, 16*gib, specAsks, 0, 1, 2)}},
-		"what was begun is finished":                          {cluster: half, ensures: []plan.Step{resize(half, 16*gib, specAsks, 1, 2)}},
-		"an unbound PVC cannot be changed":                    {cluster: unbound, ensures: []plan.Step{resize(unbound, 16*gib, specAsks, 0, 2)}},
-		"a rebound volume is left alone":                      {cluster: foreign, ensures: []plan.Step{resize(foreign, 16*gib, specAsks, 0, 1)}},
+		"the spec asks for more":                              {cluster: larger, ensures: []steps.Step{resize(larger, 16*gib, specAsks, 0, 1, 2)}},
+		"also for a member without a Pod":                     {cluster: down, ensures: []steps.Step{resize(down, 16*gib, specAsks, 0, 1, 2)}},
+		"also without a majority":                             {cluster: lost, ensures: []steps.Step{resize(lost, 16*gib, specAsks, 0, 1, 2)}},
+		"what was begun is finished":                          {cluster: half, ensures: []steps.Step{resize(half, 16*gib, specAsks, 1, 2)}},
+		"an unbound PVC cannot be changed":                    {cluster: unbound, ensures: []steps.Step{resize(unbound, 16*gib, specAsks, 0, 2)}},
+		"a rebound volume is left alone":                      {cluster: foreign, ensures: []steps.Step{resize(foreign, 16*gib, specAsks, 0, 1)}},
 		"an expansion in progress is left alone":              {cluster: three().Spec(sizeOf("16Gi")).Request("16Gi", 0, 1, 2), absent: none},
-		"an expansion that has not happened can be lowered":   {cluster: tooMuch, ensures: []plan.Step{resize(tooMuch, 10*gib, specAsks, 0, 1, 2)}},
+		"an expansion that has not happened can be lowered":   {cluster: tooMuch, ensures: []steps.Step{resize(tooMuch, 10*gib, specAsks, 0, 1, 2)}},
 		"a request cannot be lowered to the current capacity": {cluster: three().Request("80Ti", 0, 1, 2), absent: none},
 		"a smaller size shrinks no volume":                    {cluster: three().Spec(sizeOf("4Gi")), absent: none},
 		"a volume larger than its request does not set the size": {
@@ -86,7 +87,7 @@ func TestVolumeGrowth_SizeInSpec(t *testing.T) {
 }
 
 // scenarioEnsures checks the ensures only.
-func scenarioEnsures(t *testing.T, d plan.Decision, want, absent []plan.Step) {
+func scenarioEnsures(t *testing.T, d plan.Decision, want, absent []steps.Step) {
 	t.Helper()
 	for _, e := range want {
 		if diff := diffOf(e, ensureLike(d, e)); diff != "" {
@@ -101,7 +102,7 @@ func scenarioEnsures(t *testing.T, d plan.Decision, want, absent []plan.Step) {
 }
 
 func TestVolumeGrowth_Automatic(t *testing.T) {
-	none := []plan.Step{plan.ResizeVolumes{}}
+	none := []steps.Step{steps.ResizeVolumes{}}
 	// The quota of 8Gi is 3.2Gi, 80 % of it are 2.56Gi.
 	three := func() *statetest.Builder { return statetest.Formed(3).Volumes("8Gi").MaxSize("64Gi") }
 	data := three().Database("3Gi", "2700Mi", 1)
@@ -116,8 +117,8 @@ func TestVolumeGrowth_Automatic(t *testing.T) {
 			}
 		})
 	}
-	full := func(b *statetest.Builder) plan.Step {
-		s, _ := resize(b, 12*gib, "demo-1 stopped because its volume is full", 0, 1, 2).(plan.ResizeVolumes)
+	full := func(b *statetest.Builder) steps.Step {
+		s, _ := resize(b, 12*gib, "demo-1 stopped because its volume is full", 0, 1, 2).(steps.ResizeVolumes)
 		s.Full = true
 		return s
 	}
@@ -129,19 +130,19 @@ func TestVolumeGrowth_Automatic(t *testing.T) {
 	half.Member(0, func(m *state.Member) { m.Volume.Capacity = 8 * gib })
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		ensures []plan.Step
-		absent  []plan.Step
+		ensures []steps.Step
+		absent  []steps.Step
 	}{
 		"not when there is room":                               {cluster: three().Database("3Gi", "2Gi", 0, 1, 2), absent: none},
 		"not without maxSize":                                  {cluster: statetest.Formed(3).Volumes("8Gi").Database("3Gi", "3Gi", 1), absent: none},
-		"all grow by half when data fills the quota":           {cluster: data, ensures: []plan.Step{resize(data, 12*gib, dataFull, 0, 1, 2)}},
-		"never beyond maxSize":                                 {cluster: little, ensures: []plan.Step{resize(little, 9*gib, dataFull, 0, 1, 2)}},
-		"in one go by as many steps as are needed":             {cluster: much, ensures: []plan.Step{resize(much, 8*gib, dataFull, 0, 1, 2)}},
-		"when a member finds its volume full":                  {cluster: crash(0), ensures: []plan.Step{full(crash(0))}},
+		"all grow by half when data fills the quota":           {cluster: data, ensures: []steps.Step{resize(data, 12*gib, dataFull, 0, 1, 2)}},
+		"never beyond maxSize":                                 {cluster: little, ensures: []steps.Step{resize(little, 9*gib, dataFull, 0, 1, 2)}},
+		"in one go by as many steps as are needed":             {cluster: much, ensures: []steps.Step{resize(much, 8*gib, dataFull, 0, 1, 2)}},
+		"when a member finds its volume full":                  {cluster: crash(0), ensures: []steps.Step{full(crash(0))}},
 		"not twice for one full volume":                        {cluster: crash(5 * time.Minute), absent: none},
-		"again when it is full again":                          {cluster: crash(time.Hour), ensures: []plan.Step{full(crash(time.Hour))}},
-		"an explicit quota does not grow, but its volume does": {cluster: given, ensures: []plan.Step{resize(given, 12*gib, crowded, 0, 1, 2)}},
-		"a growth that was begun is finished":                  {cluster: half, ensures: []plan.Step{resize(half, 12*gib, sameSize, 1, 2)}},
+		"again when it is full again":                          {cluster: crash(time.Hour), ensures: []steps.Step{full(crash(time.Hour))}},
+		"an explicit quota does not grow, but its volume does": {cluster: given, ensures: []steps.Step{resize(given, 12*gib, crowded, 0, 1, 2)}},
+		"a growth that was begun is finished":                  {cluster: half, ensures: []steps.Step{resize(half, 12*gib, sameSize, 1, 2)}},
 		"not while another expansion is in progress": {
 			cluster: three().Request("12Gi", 0, 1, 2).Database("8Gi", "8Gi", 1), absent: none,
 		},
@@ -199,7 +200,7 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 			cluster: inUse(three()).With(func(c *state.Cluster) {
 				c.Object.Annotations = map[string]string{v1alpha1.AnnotationReplaceMember: metadata.FormatID(c.Members[1].ID)}
 			}),
-			step: plan.AddLearner{Slot: 3, Name: "demo-3", PeerURL: metadata.PeerURL(three().Build().Object, 3)},
+			step: steps.AddLearner{Slot: 3, Name: "demo-3", PeerURL: metadata.PeerURL(three().Build().Object, 3)},
 			blocked: []string{
 				"VolumeGrowthRefused: spec.hibernated", "MovingMember: its replacement was requested",
 			},
@@ -217,7 +218,7 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 		},
 		"Pods whose quota does not follow the volumes yet are restarted": {
 			cluster: three().Grown("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).Budget(3),
-			step: plan.DeletePod{
+			step: steps.DeletePod{
 				Name: "demo-2", UID: podUID(2), Why: "its volume was expanded, which raises its quota",
 			},
 			blocked: []string{"VolumeGrowing: demo-2 will be restarted because its volume was expanded, which raises its quota; then"},
@@ -241,7 +242,7 @@ func TestVolumeGrowth_Reporting(t *testing.T) {
 
 func TestVolumeGrowth_NewMemberMatchesOthers(t *testing.T) {
 	c := statetest.Formed(3).Volumes("8Gi").MaxSize("16Gi").Grown("16Gi", 0, 1, 2).Replicas(5).Learner(3)
-	step, ok := plan.Next(c.Build()).Step.(plan.StartMembers)
+	step, ok := plan.Next(c.Build()).Step.(steps.StartMembers)
 	if !ok || len(step.Members) != 1 {
 		t.Fatalf("the step is %#v, want that the learner starts", step)
 	}
@@ -249,7 +250,7 @@ func TestVolumeGrowth_NewMemberMatchesOthers(t *testing.T) {
 		t.Errorf("its volume gets %d bytes and its quota follows %d, want 16Gi for both", in.VolumeSize, in.QuotaSize)
 	}
 	c = statetest.Formed(3).Volumes("8Gi").Request("16Gi", 0, 1, 2).Spec(sizeOf("16Gi")).NoPod(1)
-	step, _ = plan.Next(c.Build()).Step.(plan.StartMembers)
+	step, _ = plan.Next(c.Build()).Step.(steps.StartMembers)
 	if in := step.Members[0].Incarnation; in.QuotaSize != 8*gib {
 		t.Errorf("its quota follows %d bytes, want 8Gi while the volumes have no more", in.QuotaSize)
 	}
@@ -265,12 +266,12 @@ func TestVolumeGrowth_ReplaceAfterFailedExpansion(t *testing.T) {
 		return b.With(annotated(v1alpha1.AnnotationReplaceMember, metadata.FormatID(b.ID(1))))
 	}
 	step := plan.Next(failed().Build()).Step
-	if _, adds := step.(plan.AddLearner); !adds {
+	if _, adds := step.(steps.AddLearner); !adds {
 		t.Errorf("the step is %v, want a new learner", step)
 	}
 	c := failed().Learner(3).Build()
 	step = plan.Next(c).Step
-	started, starts := step.(plan.StartMembers)
+	started, starts := step.(steps.StartMembers)
 	if !starts {
 		t.Fatalf("the step is %v, want the learner to start", step)
 	}

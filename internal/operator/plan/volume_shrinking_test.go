@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/state/statetest"
 	"github.com/quorate/quorate/internal/operator/plan"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // A volume of 4Gi gives a quota of 1.6Gi.
@@ -75,15 +76,15 @@ func TestVolumeShrinking_SmallerVolumes(t *testing.T) {
 	}).NoPod(0, 1, 2)
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		ensures []plan.Step
-		absent  []plan.Step
+		ensures []steps.Step
+		absent  []steps.Step
 	}{
-		"a smaller volume is not expanded again": {cluster: mixed(), absent: []plan.Step{plan.ResizeVolumes{}}},
+		"a smaller volume is not expanded again": {cluster: mixed(), absent: []steps.Step{steps.ResizeVolumes{}}},
 		"it is not expanded while the database sizes are unknown": {
-			cluster: silent, absent: []plan.Step{plan.ResizeVolumes{}},
+			cluster: silent, absent: []steps.Step{steps.ResizeVolumes{}},
 		},
 		"it is expanded when the data needs the room": {
-			cluster: full, ensures: []plan.Step{resize(full, 8*gib, sameSize, 2)},
+			cluster: full, ensures: []steps.Step{resize(full, 8*gib, sameSize, 2)},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +99,7 @@ func TestQuota_IgnoresReboundPVC(t *testing.T) {
 	b := statetest.Formed(2).Replicas(1).Volumes("8Gi").NoPod(0, 1).Unlisted().Member(1, func(m *state.Member) {
 		m.Volume.Capacity, m.Volume.PersistentVolume = 4*gib, "of a backup"
 	})
-	step, ok := plan.Next(b.Build()).Step.(plan.StartMembers)
+	step, ok := plan.Next(b.Build()).Step.(steps.StartMembers)
 	if !ok {
 		t.Fatalf("step is %+v, want the start of a member", step)
 	}
@@ -115,25 +116,25 @@ func TestVolumeShrinking_RecordsSizeInSpec(t *testing.T) {
 	recorded := func(size int64) func(*state.Member) {
 		return func(m *state.Member) { m.Volume.SizeInSpec = size }
 	}
-	on := func(slot int, size int64) plan.Step {
-		return plan.RecordSizeInSpec{Volume: volume(sized("8Gi"), slot), Size: size}
+	on := func(slot int, size int64) steps.Step {
+		return steps.RecordSizeInSpec{Volume: volume(sized("8Gi"), slot), Size: size}
 	}
-	none := []plan.Step{plan.RecordSizeInSpec{}}
+	none := []steps.Step{steps.RecordSizeInSpec{}}
 	shrunk := sized("4Gi").Grown("4Gi", 2).Member(2, recorded(4*gib)).Database("1400Mi", "1400Mi", 0)
 	for name, row := range map[string]struct {
 		cluster *statetest.Builder
-		ensures []plan.Step
-		absent  []plan.Step
+		ensures []steps.Step
+		absent  []steps.Step
 	}{
 		"on volumes of a former release": {
-			cluster: sized("8Gi").Member(1, recorded(0)), ensures: []plan.Step{on(1, 8*gib)},
+			cluster: sized("8Gi").Member(1, recorded(0)), ensures: []steps.Step{on(1, 8*gib)},
 		},
 		"when it is raised to what the volumes have already": {
-			cluster: sized("8Gi").Member(0, recorded(4*gib)), ensures: []plan.Step{on(0, 8*gib)},
+			cluster: sized("8Gi").Member(0, recorded(4*gib)), ensures: []steps.Step{on(0, 8*gib)},
 		},
 		"but not when it is lowered: the volumes are to shrink": {cluster: sized("4Gi"), absent: none},
 		"with the expansion of one that had shrunk already, so that it shrinks again with the others": {
-			cluster: shrunk, ensures: []plan.Step{resize(shrunk, 8*gib, sameSize, 2)},
+			cluster: shrunk, ensures: []steps.Step{resize(shrunk, 8*gib, sameSize, 2)},
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -155,7 +156,7 @@ func TestVolumeShrinking_NewMemberVolume(t *testing.T) {
 		"otherwise has the size of the others":                           {cluster: joining("4Gi").Database("4Gi", "4Gi", 0), size: 8 * gib},
 	} {
 		t.Run(name, func(t *testing.T) {
-			step, ok := plan.Next(row.cluster.Build()).Step.(plan.StartMembers)
+			step, ok := plan.Next(row.cluster.Build()).Step.(steps.StartMembers)
 			if !ok {
 				t.Fatalf("step is %+v, want the start of a member", step)
 			}

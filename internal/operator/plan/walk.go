@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // class of steps that a rule can forbid.
@@ -53,7 +54,7 @@ type walk struct {
 }
 
 // propose sets the decision's step, unless an earlier rule has set one or has forbidden its class.
-func (w *walk) propose(c class, s Step, activity, reason string) {
+func (w *walk) propose(c class, s steps.Step, activity, reason string) {
 	if w.d.Step != nil || w.forbidden&c != 0 {
 		return
 	}
@@ -79,7 +80,7 @@ func (w *walk) waitsFor(reason string) bool { return w.d.Problems.Blockers().Fin
 // idle reports whether the rules so far have nothing to do and nothing to wait for.
 func (w *walk) idle() bool { return w.d.Step == nil && len(w.d.Problems.Blockers()) == 0 }
 
-func (w *walk) ensure(s Step) {
+func (w *walk) ensure(s steps.Step) {
 	w.d.Ensures = append(w.d.Ensures, s)
 	w.spoke()
 }

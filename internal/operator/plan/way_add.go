@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // addLearner adds a member to the slot when all voters are healthy, and none is on its way. It becomes a voter once it
@@ -33,7 +34,7 @@ func (w *walk) addLearner(slot int, activity, want string) {
 		w.report(reasons.Wait(activity, want).Then("This must wait: " + verdict.Reason).Blocking(membership))
 		return
 	}
-	w.propose(membership, AddLearner{
+	w.propose(membership, steps.AddLearner{
 		Slot: slot, Name: metadata.MemberName(c.Object.Name, slot),
 		PeerURL: joinerPeerURL(c, slot),
 	}, activity, want)

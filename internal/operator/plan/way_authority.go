@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // authority creates the CA of a side, and rotates it in three phases, each of which waits for all members and clients:
@@ -29,7 +30,7 @@ func (w *walk) authority(side state.Side) {
 		w.dropPrevious(side, a)
 	case why != "":
 		// The old CA stays trusted if its replacement cannot sign, or is about to expire.
-		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
+		w.ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: %s", side, why)))
 	}
 }
@@ -52,10 +53,10 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, problem))
 		return
 	}
-	why, change := "it does not exist yet", RestoreAuthority
+	why, change := "it does not exist yet", steps.RestoreAuthority
 	switch {
 	case a.Recorded:
-		why, change = "no member trusts the recorded CA", SupplantAuthority
+		why, change = "no member trusts the recorded CA", steps.SupplantAuthority
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"no member trusts the CA in Secret "+name+", which was overwritten").
 			Then("The Secret is being rebuilt from the CAs that they trust").Blocking(membership | creation | revival))
@@ -78,11 +79,11 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 	}
 	switch {
 	case known > 0:
-		w.ensure(SetAuthority{Side: side, Change: change, Why: why})
+		w.ensure(steps.SetAuthority{Side: side, Change: change, Why: why})
 	case trusting == 0 && len(unreadablePods(w.c)) > 0:
 		// They may trust one; the rule about ownership waits for them.
 	case trusting == 0:
-		w.ensure(SetAuthority{Side: side, Change: CreateAuthority, Why: why})
+		w.ensure(steps.SetAuthority{Side: side, Change: steps.CreateAuthority, Why: why})
 	default:
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem,
 			"Secret "+name+" and the ConfigMaps with the CAs that members trust are lost").
@@ -94,7 +95,7 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 func (w *walk) introduce(side state.Side, a state.Authority) {
 	if why := whyNextCannotSign(w.c, side, *a.Next); why != "" {
 		// Nothing is signed by the next one yet, so another may take its place.
-		w.ensure(SetAuthority{Side: side, Change: BeginRotation, Why: why})
+		w.ensure(steps.SetAuthority{Side: side, Change: steps.BeginRotation, Why: why})
 		return
 	}
 	why, waiting := "all members and clients trust the new CA", distrusting(w.c, side, *a.Next)
@@ -108,7 +109,8 @@ func (w *walk) introduce(side state.Side, a state.Authority) {
 	case side == state.ClientSide && !w.clientsLoaded(a):
 		return
 	}
-	w.propose(authority, SetAuthority{Side: side, Change: SwitchAuthority, Why: why}, v1alpha1.ReasonRotatingCA,
+	w.propose(authority, steps.SetAuthority{Side: side, Change: steps.SwitchAuthority, Why: why},
+		v1alpha1.ReasonRotatingCA,
 		why)
 }
 
@@ -134,7 +136,8 @@ func (w *walk) dropPrevious(side state.Side, a state.Authority) {
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
 			fmt.Sprintf("the %s CA is being rotated: members will restart once for both CAs", side)))
 	default:
-		w.propose(authority, SetAuthority{Side: side, Change: FinishRotation, Why: "the old CA is no longer in use"},
+		w.propose(authority, steps.SetAuthority{Side: side, Change: steps.FinishRotation,
+			Why: "the old CA is no longer in use"},
 			v1alpha1.ReasonRotatingCA, "the old CA is no longer in use")
 	}
 }

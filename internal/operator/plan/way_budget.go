@@ -7,6 +7,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // budget keeps the PodDisruptionBudget at what the voters can spare, and above it around a change of our own.
@@ -16,17 +17,17 @@ func (w *walk) budget() {
 		return
 	}
 	if !c.Formed() {
-		w.ensure(ApplyDisruptionBudget{MinAvailable: protectedMajority(c.Latch.Size)})
+		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: protectedMajority(c.Latch.Size)})
 		return
 	}
 	switch {
 	case w.stopping:
-		w.ensure(ApplyDisruptionBudget{})
+		w.ensure(steps.ApplyDisruptionBudget{})
 	case c.Etcd.Listed:
-		w.ensure(ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
+		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: w.minAvailable()})
 	case c.Disruption == nil && len(c.Members) > 0:
 		// The cluster is waking, or the budget was deleted. Until etcd lists the voters, every launched member may be one.
-		w.ensure(ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
+		w.ensure(steps.ApplyDisruptionBudget{MinAvailable: protectedMajority(max(len(c.Voters()), len(c.Latch.Launched)))})
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // confirmEvidence rereads the logs from which the newest was chosen, now that nothing can append to them. They may have
@@ -27,11 +28,11 @@ func (w *walk) confirmEvidence(r *state.Recovery) bool {
 		i := confirmation(c, r, s)
 		switch {
 		case i == nil:
-			w.ensure(InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: inspectionNode(c, *m), Confirms: r.To})
+			w.ensure(steps.InspectVolume{Volume: s.Volume, VolumeUID: s.VolumeUID, Node: inspectionNode(c, *m), Confirms: r.To})
 		case i.Report != nil:
 			continue
 		case !i.Terminating && (staleSpec(c, *m, *i) || i.Finished && !c.Now.Before(i.Created.Add(helperRetry))):
-			w.ensure(DeleteHelper{Name: i.Pod, UID: i.UID})
+			w.ensure(steps.DeleteHelper{Name: i.Pod, UID: i.UID})
 		case i.Finished:
 			w.wakeAfter(i.Created.Add(helperRetry).Sub(c.Now))
 		}

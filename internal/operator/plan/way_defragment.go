@@ -7,6 +7,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/cluster/window"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // defragment makes a member rewrite its database. It answers nothing during that time, including reads and health
@@ -18,7 +19,7 @@ func (w *walk) defragment(m state.Member, activity, why string) {
 		w.handOver(m, activity, "defragmented")
 		return
 	}
-	w.propose(membership, Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}, activity, why)
+	w.propose(membership, steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}, activity, why)
 }
 
 // lastLeader is the member to take next: the lowest slot, the leader last.

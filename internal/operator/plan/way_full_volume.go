@@ -16,7 +16,8 @@ func (w *walk) reportFullVolumes(grow string) {
 		}
 		what, do := m.Name+" stopped because its volume is full", sentence(grow)
 		if mostlyOtherFiles(w.c, m) {
-			what += fmt.Sprintf(", although the database takes less than a quarter of its %s", size(m.Volume.Capacity))
+			what += fmt.Sprintf(", although the database takes less than a quarter of its %s",
+				state.FormatBytes(m.Volume.Capacity))
 			do = fmt.Sprintf("Look for files on PVC %s that are not etcd's and remove them, or %s", m.Volume.Name, grow)
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonVolumeFull, what).Of(m.Name).Do(do))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // handsOver reports whether the member is the leader and can transfer leadership. Only the leader itself can do that.
@@ -33,7 +34,7 @@ func (w *walk) handOver(leader state.Member, activity, fate string) {
 		return
 	}
 	to := bestHeir(c, heirs)
-	w.propose(membership, MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID}, activity,
+	w.propose(membership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID}, activity,
 		leader.Name+" is about to be "+fate)
 }
 

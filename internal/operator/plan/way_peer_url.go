@@ -4,6 +4,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // updatePeerURL changes a voter's peer URL to https, after which enablingTLSNeed restarts it. Invariant: the cluster
@@ -15,7 +16,7 @@ func (w *walk) updatePeerURL(m state.Member, activity, why string) {
 		return
 	}
 	if w.mayInterrupt(m, activity, why) {
-		step := UpdatePeerURL{Name: m.Name, ID: m.ID, PeerURL: metadata.PeerURL(w.c.Object, m.Slot)}
+		step := steps.UpdatePeerURL{Name: m.Name, ID: m.ID, PeerURL: metadata.PeerURL(w.c.Object, m.Slot)}
 		w.propose(membership, step, activity, why)
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // remove performs every removal of a listed member, in separate steps: the projection allows it, the disruption budget
@@ -54,7 +55,7 @@ func (w *walk) remove(m state.Member, activity, why string) {
 	}
 	record := retirement(c, m)
 	if m.PeerStuck > 0 {
-		if record != (Retire{}) {
+		if record != (steps.Retire{}) {
 			w.propose(membership, record, activity, why)
 			return
 		}
@@ -63,7 +64,7 @@ func (w *walk) remove(m state.Member, activity, why string) {
 				m.PeerStuck.Round(time.Second))).Blocking(membership))
 		return
 	}
-	w.propose(membership, RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
+	w.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)
 }
 
 // needsMemberList reports whether a learner has yet to compare the member list in its Pod with etcd's. It crashes if
@@ -75,12 +76,12 @@ func needsMemberList(l state.Member) bool {
 }
 
 // retirement is what has to be recorded before the member is removed; zero when all is.
-func retirement(c *state.Cluster, m state.Member) Retire {
+func retirement(c *state.Cluster, m state.Member) steps.Retire {
 	evidence := m.Volume != nil && (corrupt(c, m) || gaveUp(c, m))
 	if m.Volume == nil && m.Pod == nil || m.Retiring() && (!evidence || m.Volume.Evidence) {
-		return Retire{}
+		return steps.Retire{}
 	}
-	r := Retire{Name: m.Name, Volume: volumeName(m), Evidence: evidence}
+	r := steps.Retire{Name: m.Name, Volume: volumeName(m), Evidence: evidence}
 	if c.Ephemeral() && m.Pod != nil {
 		r.PodUID = m.Pod.UID
 	}
@@ -90,7 +91,7 @@ func retirement(c *state.Cluster, m state.Member) Retire {
 // surgeRecord is the record that is made before a removal that leaves as many voters as wanted, one of them in a slot
 // beyond: it stands in for the one that is left, and is moved back. It may have been added for another reason, before
 // the wanted number was edited. Nil when there is nothing to record.
-func surgeRecord(c *state.Cluster, leaving state.Member) Step {
+func surgeRecord(c *state.Cluster, leaving state.Member) steps.Step {
 	voters := c.Voters()
 	if leaving.Learner || len(voters) != c.Replicas()+1 {
 		return nil
@@ -99,7 +100,7 @@ func surgeRecord(c *state.Cluster, leaving state.Member) Step {
 		if m.ID == leaving.ID || m.Slot < c.Replicas() || m.Surge() || m.Volume == nil && (m.Pod == nil || !c.Ephemeral()) {
 			continue
 		}
-		r := RecordSurge{Member: m.Name, Volume: volumeName(m)}
+		r := steps.RecordSurge{Member: m.Name, Volume: volumeName(m)}
 		if c.Ephemeral() {
 			r.PodUID = m.Pod.UID
 		}
@@ -129,7 +130,7 @@ func (w *walk) resumeUnwanted(wanted uint64) {
 		if !m.Listed || !m.Retiring() || m.ID == wanted {
 			continue
 		}
-		r := Resume{Name: m.Name, Volume: volumeName(m)}
+		r := steps.Resume{Name: m.Name, Volume: volumeName(m)}
 		if w.c.Ephemeral() && m.Pod != nil {
 			r.PodUID = m.Pod.UID
 		}

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/quorum"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // restart stops a voter, which is then started again on its volume by another rule. Invariant: a proven-healthy
@@ -15,7 +16,7 @@ func (w *walk) restart(m state.Member, activity, why string) {
 	if !w.mayInterrupt(m, activity, why) {
 		return
 	}
-	step := DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
+	step := steps.DeletePod{Name: m.Name, UID: m.Pod.UID, Why: why}
 	if version, _ := target(w.c, m); m.Volume != nil && m.Volume.Version != version {
 		step.Volume, step.Version = m.Volume.Name, version
 	}

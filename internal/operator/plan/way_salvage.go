@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/resources/records"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // salvage copies the chosen survivor's data to the new cluster's volume.
@@ -29,15 +30,15 @@ func (w *walk) salvage(r *state.Recovery) {
 		w.salvageAgain(r, "the new volume was deleted")
 	case !r.HasVolume() && r.Volume != nil:
 		// Invariant: the PVC has no PersistentVolume, so it holds no data.
-		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity, r.Volume.Vanishing())
+		w.propose(creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, words.Activity, r.Volume.Vanishing())
 	case s == nil:
 		// Invariant: it mounts the volume of the survivor for reading, and writes to a volume that was made for it.
 		setSizes(c, state.Member{}, &in)
-		w.propose(creation, Salvage{
+		w.propose(creation, steps.Salvage{
 			LossID: r.ID(), Volume: volume, Size: in.VolumeSize, SizeInSpec: in.SizeInSpec,
 		}, words.Activity, words.Asked)
 	case s.Report != nil && s.Report.QuorumLossID == r.ID():
-		record := RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}
+		record := steps.RecordSalvaged{Volume: volume, ClusterID: in.ClusterID, Authentication: s.Authentication}
 		if r.Kind() == state.KindTakeover {
 			record.Node = s.Node
 		}
@@ -148,7 +149,7 @@ func failedSalvage(r *state.Recovery) string {
 // salvageAgain deletes the salvage Pod, which can be restarted at any time.
 func (w *walk) salvageAgain(r *state.Recovery, why string) {
 	if !r.Salvage.Terminating {
-		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+		w.ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
 	w.report(reasons.Wait(r.Words().Activity, "the "+r.Words().Name+" is restarting because "+why).Blocking(everything))
 }
@@ -158,14 +159,14 @@ func (w *walk) salvageAgain(r *state.Recovery, why string) {
 func (w *walk) giveUpRestore(r *state.Recovery) {
 	activity, why := r.Words().Activity, r.Words().Edited
 	if r.Salvage != nil && !r.Salvage.Terminating {
-		w.ensure(DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
+		w.ensure(steps.DeleteHelper{Name: r.Salvage.Pod, UID: r.Salvage.UID})
 	}
 	switch {
 	case r.Volume != nil && !r.Volume.Terminating:
-		w.propose(creation, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+		w.propose(creation, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil, r.Salvage != nil:
 		w.report(reasons.Wait(activity, "the "+r.Words().Name+" is being canceled because "+why).Blocking(everything))
 	default:
-		w.propose(creation, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
+		w.propose(creation, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity, why)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/resources/member"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // tidyPod proposes to delete a member's Pod that is not running and never will as it is: its containers have
@@ -35,7 +36,7 @@ func (w *walk) tidyPod(m state.Member, activity string) bool {
 	if p.Finished || p.Node == "" { // nothing that was made from the former spec has run, or will
 		kind = revival
 	}
-	w.propose(kind, DeletePod{Name: p.Name, UID: p.UID, Why: why}, activity,
+	w.propose(kind, steps.DeletePod{Name: p.Name, UID: p.UID, Why: why}, activity,
 		why)
 	return true
 }
@@ -104,15 +105,15 @@ func (w *walk) patchStoppedPod(m state.Member, activity string) bool {
 	return true
 }
 
-func patchStep(c *state.Cluster, m state.Member, version string) PatchPod {
-	return PatchPod{
+func patchStep(c *state.Cluster, m state.Member, version string) steps.PatchPod {
+	return steps.PatchPod{
 		Member: m.Name, PodUID: m.Pod.UID, Volume: volumeName(m), Version: version,
 		Image: member.Image(c, version),
 	}
 }
 
-func resizeStep(c *state.Cluster, m state.Member) ResizePod {
-	return ResizePod{
+func resizeStep(c *state.Cluster, m state.Member) steps.ResizePod {
+	return steps.ResizePod{
 		Member: m.Name, PodUID: m.Pod.UID, Template: member.TemplateHash(member.Applied(c.Object, m.Pod.Version)),
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/jobs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 const (
@@ -31,7 +32,7 @@ func (w *walk) takeOver(r *state.Recovery) {
 		return
 	}
 	if why := cancelReason(c, r); why != "" {
-		w.propose(anyway, CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
+		w.propose(anyway, steps.CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
 		return
 	}
 	w.wakeAfter(sourcePoll)
@@ -43,7 +44,7 @@ func (w *walk) takeOver(r *state.Recovery) {
 	if w.awaitSilence(r) {
 		return
 	}
-	w.propose(creation, SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, r.Words().Filled)
+	w.propose(creation, steps.SwitchCluster{LossID: r.ID()}, v1alpha1.ReasonTakingOver, r.Words().Filled)
 }
 
 // tryCopy makes the trial copy, which only reads the source, and then waits for the consent.
@@ -87,7 +88,7 @@ func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
 		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the move begins once the certificates and the peer Service exist").
 			Blocking(everything))
 	default:
-		w.propose(creation, BeginTakeOver{Record: r.Object, Trial: *trial}, v1alpha1.ReasonTakingOver,
+		w.propose(creation, steps.BeginTakeOver{Record: r.Object, Trial: *trial}, v1alpha1.ReasonTakingOver,
 			"spec.adopt.takeOver approves it. If this EtcdCluster is deleted before the switch, the source stays fenced "+
 				"until you run etcdctl alarm disarm against it")
 	}
@@ -105,7 +106,7 @@ func (w *walk) askForConsent(t *state.Trial) {
 		do = fmt.Sprintf("Increase spec.adopt.maxPause (%s) first. %s", c.MaxPause(), do)
 	}
 	w.report(reasons.TakeOverReady.With(fmt.Sprintf("the trial copy of cluster %x succeeded (etcd %s, %s, %s), and "+
-		"the source is unchanged", t.ClusterID, t.Version, count(len(t.Members), "member"), size(t.Size))).
+		"the source is unchanged", t.ClusterID, t.Version, state.Count(len(t.Members), "member"), state.FormatBytes(t.Size))).
 		Then(fmt.Sprintf("The move will pause writes for about %s", pause)).Do(do).Blocking(everything).Brief())
 }
 
@@ -118,7 +119,7 @@ func (w *walk) refuse(cause *reasons.Cause, why, do string) {
 func (w *walk) copyBehindFence(r *state.Recovery) {
 	c, s := w.c, r.Salvage
 	if a := sourceOf(c).Answer; r.TakeOver.FencedAt.IsZero() && a != nil && a.Fenced {
-		w.ensure(RecordFence{Record: r.Object, At: c.Now})
+		w.ensure(steps.RecordFence{Record: r.Object, At: c.Now})
 	}
 	switch {
 	case s == nil || s.Report == nil || !r.HasVolume():
@@ -126,12 +127,12 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 	// Invariant: only a copy that was taken behind the fence becomes the cluster's data, never a trial.
 	case s.Report.Source == nil || !s.Report.Source.Fenced:
 		if !s.Terminating {
-			w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
+			w.ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy").
 			Blocking(everything))
 	case r.TakeOver.Copy == nil:
-		w.propose(anyway, RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
+		w.propose(anyway, steps.RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
 			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
 	default:
 		w.salvage(r)
@@ -186,7 +187,7 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 		return
 	case (r.TakeOver.LaterWrites || sourceOf(c).Revision > r.TakeOver.Copy.Revision) && c.Object.Spec.Adopt != nil:
 		if !r.TakeOver.LaterWrites {
-			w.ensure(RecordLaterWrites{Record: r.Object})
+			w.ensure(steps.RecordLaterWrites{Record: r.Object})
 		}
 		w.report(reasons.TakeOverRefused.With("no member starts: the source has come back after the switch, and has " +
 			"accepted writes that the copy lacks").
@@ -213,7 +214,7 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 		w.stopCopy(r.Salvage)
 	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
 		intact := source.Answer.Fenced && t.Copy != nil && source.Answer.Revision >= t.Copy.Revision
-		w.propose(anyway, LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
+		w.propose(anyway, steps.LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
 	case t.Trial != nil && !t.Lifted:
 		w.wakeAfter(2 * sourcePoll)
 		w.report(reasons.SourceStillFenced.With(fmt.Sprintf("%s (%s), but the source may still reject writes, because "+
@@ -239,11 +240,11 @@ func (w *walk) discardCopy(r *state.Recovery) {
 			Do("If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again").
 			Blocking(everything).Brief())
 	case present:
-		w.propose(anyway, DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+		w.propose(anyway, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil:
 		w.report(reasons.Wait(activity, why+", and PVC "+r.Volume.Name+" is being deleted").Blocking(everything))
 	default:
-		w.propose(anyway, GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
+		w.propose(anyway, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
 	}
 }
 
@@ -271,7 +272,7 @@ func (w *walk) reportUnattendedFence() {
 // stopCopy deletes the Pod of a canceled move.
 func (w *walk) stopCopy(s *state.Salvage) {
 	if !s.Terminating {
-		w.ensure(DeleteHelper{Name: s.Pod, UID: s.UID})
+		w.ensure(steps.DeleteHelper{Name: s.Pod, UID: s.UID})
 	}
 	p := reasons.CopyStillRunning.About(s.Pod).
 		Do(fmt.Sprintf("If its node is down, run kubectl -n %s delete pod %s --force", w.c.Object.Namespace, s.Pod))

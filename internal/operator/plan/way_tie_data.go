@@ -8,13 +8,14 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/reasons"
 	"github.com/quorate/quorate/internal/cluster/state"
+	"github.com/quorate/quorate/internal/operator/steps"
 )
 
 // tieData makes the EtcdCluster the owner of the volumes and the latch if reclaimPolicy is Delete. If they have no
 // owner, it keeps other tools from mistaking them for their own.
 func (w *walk) tieData() {
 	if differ := ownersDiffer(w.c); differ && owned(w.c) || !differ && prunable(w.c) {
-		w.ensure(ApplyOwners{Owned: owned(w.c)})
+		w.ensure(steps.ApplyOwners{Owned: owned(w.c)})
 	}
 }
 
@@ -24,7 +25,7 @@ func (w *walk) releaseData() {
 	if owned(w.c) || !ownersDiffer(w.c) {
 		return
 	}
-	w.ensure(ApplyOwners{Owned: false})
+	w.ensure(steps.ApplyOwners{Owned: false})
 	w.report(reasons.Wait(v1alpha1.ReasonWaiting, "reclaimPolicy Retain is not in effect yet").
 		Then("Do not delete the EtcdCluster now: that would delete its volumes"))
 }

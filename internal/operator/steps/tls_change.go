@@ -1,4 +1,4 @@
-package plan
+package steps
 
 type (
 	// UpdatePeerURL changes a voter's peer URL in etcd's member list from http to https. It is never changed back.

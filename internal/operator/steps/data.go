@@ -1,10 +1,9 @@
-package plan
+package steps
 
 import (
 	"fmt"
 	"strings"
 
-	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
 
 	"github.com/quorate/quorate/internal/cluster/state"
@@ -64,33 +63,16 @@ func (s ResizeVolumes) String() string {
 	for _, c := range s.Claims {
 		names = append(names, c.Name)
 	}
-	return fmt.Sprintf("expand %s to %s: %s", strings.Join(names, ", "), size(s.Size), s.Why)
+	return fmt.Sprintf("expand %s to %s: %s", strings.Join(names, ", "), state.FormatBytes(s.Size), s.Why)
 }
 func (s RecordSizeInSpec) String() string { return "record the size in the spec on " + s.Volume }
 func (s RecordCopies) String() string     { return "record leftover defragmentation files on " + s.Volume }
 func (s Defragment) String() string       { return "defragment " + s.Member }
 func (s Compact) String() string {
-	return "compact etcd's history, keeping the latest " + count(int(s.Keep), "revision")
+	return "compact etcd's history, keeping the latest " + state.Count(int(s.Keep), "revision")
 }
 func (s DisarmAlarm) String() string {
 	return fmt.Sprintf("disarm the alarm %s of member %x", s.Type, s.Member)
-}
-
-// count formats a number with its noun, which must have a regular plural.
-func count(n int, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return fmt.Sprintf("%d %ss", n, noun)
-}
-
-// size formats bytes for display, rounded down to whole MiB.
-func size(bytes int64) string {
-	const mib = 1 << 20
-	if bytes > mib {
-		bytes = bytes / mib * mib
-	}
-	return resource.NewQuantity(bytes, resource.BinarySI).String()
 }
 
 func (ResizeVolumes) live() bool    { return false }

@@ -1,4 +1,7 @@
-package plan
+// Package steps lists what the operator can do, as plain data: to members (step.go), to data, and to supporting
+// objects. Package plan chooses steps, and package act carries them out. The names of the types are released as metric
+// labels.
+package steps
 
 import (
 	"fmt"
@@ -49,7 +52,7 @@ type (
 )
 
 func (s CreateLatch) String() string {
-	return fmt.Sprintf("bootstrap %s of etcd %s", count(s.Size, "member"), s.Version)
+	return fmt.Sprintf("bootstrap %s of etcd %s", state.Count(s.Size, "member"), s.Version)
 }
 func (s RestartBootstrap) String() string {
 	return fmt.Sprintf("retry the bootstrap, generation %d", s.Generation)
