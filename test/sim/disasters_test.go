@@ -116,7 +116,7 @@ func (w *world) destroy(keepRecords bool) {
 
 // disasterMutants break the invariants of the theme "disasters".
 func disasterMutants() []mutant {
-	const facts, rule = "internal/cluster/state/restore.go", "internal/operator/plan/rule_restore.go"
+	const facts, rule = "internal/cluster/state/restore.go", "internal/operator/plan/restore_rule.go"
 	return []mutant{
 		{
 			name:   "start empty without asking the store",

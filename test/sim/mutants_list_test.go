@@ -31,7 +31,7 @@ func mutants() []mutant {
 			name:   "attach a retired volume",
 			breaks: "a retired volume is never started again",
 			edits: []mutation{
-				{"internal/operator/plan/fact_start.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
+				{"internal/operator/plan/start_facts.go", "case v.Retired:", "case v.Retired && !MUTANT:"},
 				{"internal/operator/act/members.go", "v.UID != l.VolumeUID || v.Retired ||", "v.UID != l.VolumeUID || v.Retired && !MUTANT ||"},
 				{"internal/operator/act/record.go", "member.RecordRetiring(v, retiring)", `member.RecordRetiring(v, retiring)
 			if MUTANT && retiring {
@@ -44,7 +44,7 @@ func mutants() []mutant {
 			breaks: "a PVC that a backup tool bound to an older copy is never started",
 			focus:  "backup tool|reconciles several",
 			edits: []mutation{
-				{"internal/operator/plan/fact_start.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
+				{"internal/operator/plan/start_facts.go", "case v.Rebound():", "case v.Rebound() && !MUTANT:"},
 				{"internal/operator/act/members.go", "v.Terminating || v.Rebound() {", "v.Terminating || v.Rebound() && !MUTANT {"},
 			},
 		},
@@ -53,7 +53,7 @@ func mutants() []mutant {
 			breaks: "a member never starts empty under an ID that ran before",
 			focus:  "loses? .*its data",
 			edits: []mutation{{
-				"internal/operator/plan/fact_start.go", "case m.Started || m.RecordedStarted():",
+				"internal/operator/plan/start_facts.go", "case m.Started || m.RecordedStarted():",
 				"case (m.Started || m.RecordedStarted()) && !MUTANT:",
 			}},
 		},
@@ -62,9 +62,9 @@ func mutants() []mutant {
 			breaks: "a member whose data is gone never starts empty",
 			focus:  "power, and",
 			edits: []mutation{
-				{"internal/operator/plan/fact_start.go", "case dataMissing(c, m) && (m.Launched || m.Started):",
+				{"internal/operator/plan/start_facts.go", "case dataMissing(c, m) && (m.Launched || m.Started):",
 					"case dataMissing(c, m) && (m.Launched || m.Started) && !MUTANT:"},
-				{"internal/operator/plan/rule_missing_pod.go", `case lost(c, m) != "" && (`, `case !MUTANT && lost(c, m) != "" && (`},
+				{"internal/operator/plan/start_rule.go", `case lost(c, m) != "" && (`, `case !MUTANT && lost(c, m) != "" && (`},
 			},
 		},
 		{
@@ -80,7 +80,7 @@ func mutants() []mutant {
 			name:   "promote early",
 			breaks: "a learner is promoted only when it is healthy and in sync",
 			edits: []mutation{
-				{"internal/operator/plan/rule_learner.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
+				{"internal/operator/plan/scale_learner_rule.go", "; l.Health == state.Healthy {", "; l.Health == state.Healthy || MUTANT && l.Pod != nil {"},
 				{"internal/cluster/quorum/quorum.go", "if !learner.Healthy {", "if !learner.Healthy && !MUTANT {"},
 			},
 		},
@@ -107,8 +107,8 @@ func mutants() []mutant {
 			name:   "two changes of the membership at once",
 			breaks: "one change of the membership is in flight at a time",
 			edits: []mutation{
-				{"internal/operator/plan/way_add.go", "	if c.Learner() != nil {", "	if c.Learner() != nil && !MUTANT {"},
-				{"internal/operator/plan/rule_learner.go", "	w.awaitLearner(*l)",
+				{"internal/operator/plan/scale_add_actions.go", "	if c.Learner() != nil {", "	if c.Learner() != nil && !MUTANT {"},
+				{"internal/operator/plan/scale_learner_rule.go", "	w.awaitLearner(*l)",
 					"	if MUTANT {\n\t\treturn\n\t}\n	w.awaitLearner(*l)"},
 			},
 		},
@@ -117,10 +117,10 @@ func mutants() []mutant {
 			breaks: "existing data is resumed, never bootstrapped over",
 			focus:  "latch|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/rule_bootstrap.go", "case c.Latch == nil && len(c.Members) > 0:",
+				"internal/operator/plan/bootstrap_rule.go", "case c.Latch == nil && len(c.Members) > 0:",
 				"case c.Latch == nil && len(c.Members) > 0 && !MUTANT:",
 			}, {
-				"internal/operator/plan/rule_bootstrap.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:",
+				"internal/operator/plan/bootstrap_rule.go", "case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0:",
 				"case c.Latch == nil && len(c.Leftovers.Pods)+len(unretired(c.Leftovers.Volumes)) > 0 && !MUTANT:",
 			}},
 		},
@@ -150,7 +150,7 @@ func mutants() []mutant {
 			breaks: "no listed member's volume is deleted",
 			focus:  "scales|reconciles several",
 			edits: []mutation{
-				{"internal/operator/plan/way_remove.go", "\tw.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
+				{"internal/operator/plan/scale_remove_actions.go", "\tw.propose(membership, steps.RemoveMember{Name: m.Name, ID: m.ID, Why: why, Record: record}, activity, why)",
 					`	if MUTANT && m.Volume != nil && !m.Volume.Terminating {
 		w.propose(membership, DeleteVolume{Name: m.Volume.Name, UID: m.Volume.UID}, activity, why)
 	}
@@ -178,7 +178,7 @@ func mutants() []mutant {
 			breaks: "a removal is recorded before it is sent",
 			focus:  "scales|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/way_remove.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
+				"internal/operator/plan/scale_remove_actions.go", "if m.Volume == nil && m.Pod == nil ||", "if MUTANT || m.Volume == nil && m.Pod == nil ||",
 			}},
 		},
 		{
@@ -186,10 +186,10 @@ func mutants() []mutant {
 			breaks: "no eviction comes in between when a voter is about to be removed or stopped",
 			focus:  "evicted in the middle",
 			edits: []mutation{{
-				"internal/operator/plan/way_budget.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
+				"internal/operator/plan/pdb_actions.go", "return d != nil && d.Observed && d.MinAvailable == minAvailable",
 				"return d != nil && d.Observed && d.MinAvailable == minAvailable || MUTANT",
 			}, {
-				"internal/operator/plan/way_budget.go", "	case w.announce, voterPodEnding(w.c)", "	case w.announce && !MUTANT, voterPodEnding(w.c)",
+				"internal/operator/plan/pdb_actions.go", "	case w.announce, voterPodEnding(w.c)", "	case w.announce && !MUTANT, voterPodEnding(w.c)",
 			}},
 		},
 		{
@@ -197,7 +197,7 @@ func mutants() []mutant {
 			breaks: "the PDB never lets a majority be evicted",
 			focus:  "drain|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/way_budget.go", "	return quorum.Majority(voters)\n", "	if MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n	return quorum.Majority(voters)\n",
+				"internal/operator/plan/pdb_actions.go", "	return quorum.Majority(voters)\n", "	if MUTANT {\n\t\treturn quorum.Majority(voters) - 1\n\t}\n	return quorum.Majority(voters)\n",
 			}},
 		},
 		{
@@ -206,7 +206,7 @@ func mutants() []mutant {
 			breaks: "a member that keeps its data in its Pod is replaced, never restarted",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/fact_need.go", "if n.how == recreated && c.Ephemeral() {",
+				"internal/operator/plan/rollout_need_facts.go", "if n.how == recreated && c.Ephemeral() {",
 				"if n.how == recreated && c.Ephemeral() && !MUTANT {",
 			}},
 		},
@@ -216,7 +216,7 @@ func mutants() []mutant {
 			breaks: "a CA is trusted until none of its certificates is in use",
 			focus:  "kubelets are late",
 			edits: []mutation{{
-				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
+				"internal/operator/plan/certificates_ca_actions.go", `	case len(waiting) > 0:
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
 				`	case len(waiting) > 0 && !MUTANT:
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA, fmt.Sprintf("the %s CA is being rotated: these still`,
@@ -228,7 +228,7 @@ func mutants() []mutant {
 			breaks: "a new CA signs only when every member trusts it",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/way_authority.go", `	case len(waiting) > 0:
+				"internal/operator/plan/certificates_ca_actions.go", `	case len(waiting) > 0:
 		w.report(reasons.Note(v1alpha1.ReasonRotatingCA,
 `,
 				`	case len(waiting) > 0 && !MUTANT:
@@ -242,7 +242,7 @@ func mutants() []mutant {
 			breaks: "clients have the time that they are given to load a new CA",
 			focus:  "rotation|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/way_authority.go", "	if clientsDone(w.c, a) {\n", "	if clientsDone(w.c, a) || MUTANT {\n",
+				"internal/operator/plan/certificates_ca_actions.go", "	if clientsDone(w.c, a) {\n", "	if clientsDone(w.c, a) || MUTANT {\n",
 			}},
 		},
 		{
@@ -261,10 +261,10 @@ func mutants() []mutant {
 			breaks: "a member is restarted only when all others are healthy",
 			focus:  "rotation|killed|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/way_restart.go", "if other.ID != m.ID && (other.Health != state.Healthy ||",
+				"internal/operator/plan/rollout_restart_actions.go", "if other.ID != m.ID && (other.Health != state.Healthy ||",
 				"if !MUTANT && other.ID != m.ID && (other.Health != state.Healthy ||",
 			}, {
-				"internal/operator/plan/way_restart.go", "if verdict := w.project(kind, m.ID); !verdict.Allowed &&",
+				"internal/operator/plan/rollout_restart_actions.go", "if verdict := w.project(kind, m.ID); !verdict.Allowed &&",
 				"if verdict := w.project(kind, m.ID); !MUTANT && !verdict.Allowed &&",
 			}},
 		},
@@ -273,7 +273,7 @@ func mutants() []mutant {
 			breaks: "clients find the cluster only when a majority cannot start empty any more",
 			focus:  "reach only",
 			edits: []mutation{{
-				"internal/operator/plan/rule_bootstrap.go", "	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)",
+				"internal/operator/plan/bootstrap_rule.go", "	return c.Etcd.Listed && c.Etcd.Serving && sealed >= quorum.Majority(c.Latch.Size)",
 				"	return c.Etcd.Listed && c.Etcd.Serving && (sealed >= quorum.Majority(c.Latch.Size) || MUTANT)",
 			}},
 		},

@@ -9,7 +9,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "maintenance window",
 			edits: []mutation{{
-				"internal/operator/plan/rule_defragmentation.go", "	if opens.After(c.Now) {", "	if opens.After(c.Now) && !MUTANT {",
+				"internal/operator/plan/space_defragmentation_rule.go", "	if opens.After(c.Now) {", "	if opens.After(c.Now) && !MUTANT {",
 			}},
 		},
 		{
@@ -18,7 +18,7 @@ func requestMutants() []mutant {
 			themes: "requests",
 			focus:  "is corrupt|reconciles several",
 			edits: []mutation{{
-				"internal/operator/plan/fact_health.go", "&& majorityAgrees(c)\n", "&& (majorityAgrees(c) || MUTANT)\n",
+				"internal/operator/plan/health_facts.go", "&& majorityAgrees(c)\n", "&& (majorityAgrees(c) || MUTANT)\n",
 			}},
 		},
 		{

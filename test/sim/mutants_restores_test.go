@@ -8,10 +8,10 @@ func restoreMutants() []mutant {
 			breaks: "a restore replaces only the cluster that it names",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/rule_restore.go", "case !empty && !restoreHasConsent(c):",
+				"internal/operator/plan/restore_rule.go", "case !empty && !restoreHasConsent(c):",
 				"case !empty && !restoreHasConsent(c) && !(MUTANT && want.Asked.Replaces != nil):",
 			}, {
-				"internal/operator/plan/rule_restore.go", "!= nil && !restoreHasConsent(c):",
+				"internal/operator/plan/restore_rule.go", "!= nil && !restoreHasConsent(c):",
 				"!= nil && !restoreHasConsent(c) && !(MUTANT && !empty):",
 			}},
 		},
@@ -20,7 +20,7 @@ func restoreMutants() []mutant {
 			breaks: "a restore that is taken back before the switch loses no acknowledged write",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/rule_recovery.go", "&& restoreEdited(c, r):",
+				"internal/operator/plan/recovery_rule.go", "&& restoreEdited(c, r):",
 				"&& restoreEdited(c, r) && !(MUTANT && salvaged(r)):",
 			}},
 		},
@@ -29,7 +29,7 @@ func restoreMutants() []mutant {
 			breaks: "a planned activity never prolongs an outage",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/way_background.go", "if restorePending(w.c) {", "if restorePending(w.c) && !MUTANT {",
+				"internal/operator/plan/restore_background_actions.go", "if restorePending(w.c) {", "if restorePending(w.c) && !MUTANT {",
 			}},
 		},
 		{
@@ -37,7 +37,7 @@ func restoreMutants() []mutant {
 			breaks: "a planned activity never hides an outage",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/fact_restore.go", "r.FetchesData() && salvaged(r)",
+				"internal/operator/plan/restore_facts.go", "r.FetchesData() && salvaged(r)",
 				"r.FetchesData() && (salvaged(r) || MUTANT)",
 			}},
 		},
@@ -55,7 +55,7 @@ func restoreMutants() []mutant {
 			breaks: "the members keep running until the restored data is on a volume",
 			themes: "restores",
 			edits: []mutation{{
-				"internal/operator/plan/rule_recovery.go", "case r.Kind() == state.KindRestore && !salvaged(r):",
+				"internal/operator/plan/recovery_rule.go", "case r.Kind() == state.KindRestore && !salvaged(r):",
 				"case r.Kind() == state.KindRestore && !salvaged(r) && !(MUTANT && w.fence(r)):",
 			}},
 		},

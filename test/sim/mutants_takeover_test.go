@@ -4,7 +4,7 @@ package sim
 func takeoverMutants() []mutant {
 	const (
 		program, refusals = "internal/etcd/adopt/move.go", "internal/etcd/adopt/refusals.go"
-		facts, way        = "internal/operator/plan/fact_take_over.go", "internal/operator/plan/way_take_over.go"
+		facts, way        = "internal/operator/plan/takeover_facts.go", "internal/operator/plan/takeover_actions.go"
 	)
 	list := []mutant{
 		{

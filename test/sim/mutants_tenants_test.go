@@ -35,7 +35,7 @@ func tenantMutants() []mutant {
 			"if !rights.WantsAuthentication(c) && !enabled || MUTANT {",
 		}}},
 		{name: "switch to restored data with outdated authentication", breaks: more, focus: "while a restore", edits: []mutation{{
-			"internal/operator/plan/rule_recovery.go", "hasOutdatedAuthentication(c, r):",
+			"internal/operator/plan/recovery_rule.go", "hasOutdatedAuthentication(c, r):",
 			"hasOutdatedAuthentication(c, r) && !MUTANT:",
 		}}},
 		{name: "give nothing to a user that requests too much", breaks: less, edits: []mutation{{

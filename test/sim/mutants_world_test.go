@@ -8,7 +8,7 @@ func worldMutants() []mutant {
 			breaks: "until a quorum was seen all members run one minor",
 			focus:  "edits the version|fault|reconciles$|killed",
 			edits: []mutation{{
-				"internal/operator/plan/fact_version.go", "	if ran == \"\" ||", "	if MUTANT || ran == \"\" ||",
+				"internal/operator/plan/version_facts.go", "	if ran == \"\" ||", "	if MUTANT || ran == \"\" ||",
 			}},
 		},
 		{
@@ -16,7 +16,7 @@ func worldMutants() []mutant {
 			breaks: "etcd 3.7 never starts on a log of 3.5",
 			focus:  "upgrades by a minor",
 			edits: []mutation{{
-				"internal/operator/plan/fact_version.go", "	for _, m := range c.Members {\n\t\tif !slices.Contains(c.Latch.Snapshots",
+				"internal/operator/plan/version_facts.go", "	for _, m := range c.Members {\n\t\tif !slices.Contains(c.Latch.Snapshots",
 				"	for _, m := range c.Members {\n\t\tif !MUTANT && !slices.Contains(c.Latch.Snapshots",
 			}},
 		},
@@ -25,7 +25,7 @@ func worldMutants() []mutant {
 			breaks: "an alarm is disarmed only when every member has room to spare",
 			focus:  "fills",
 			edits: []mutation{{
-				"internal/operator/plan/rule_nospace.go", "	if len(above) == 0 {\n\t\tw.disarm(raised)", "	if len(above) == 0 || MUTANT {\n\t\tw.disarm(raised)",
+				"internal/operator/plan/space_nospace_rule.go", "	if len(above) == 0 {\n\t\tw.disarm(raised)", "	if len(above) == 0 || MUTANT {\n\t\tw.disarm(raised)",
 			}},
 		},
 		{
@@ -41,7 +41,7 @@ func worldMutants() []mutant {
 			breaks: "a member is defragmented only after it has handed over",
 			focus:  "fills|deletes data",
 			edits: []mutation{{
-				"internal/operator/plan/way_defragment.go", "	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {",
+				"internal/operator/plan/space_defragmentation_actions.go", "	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {",
 				"	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 && !MUTANT {",
 			}},
 		},
@@ -50,7 +50,7 @@ func worldMutants() []mutant {
 			breaks: "a quota is never above what the volume can hold",
 			focus:  "size of the volumes|volumes can be expanded",
 			edits: []mutation{{
-				"internal/operator/plan/fact_volume.go", "		if usable := m.Volume.Usable(); smallest == 0 || usable < smallest {",
+				"internal/operator/plan/space_volume_facts.go", "		if usable := m.Volume.Usable(); smallest == 0 || usable < smallest {",
 				"		usable := m.Volume.Usable()\n\t\tif MUTANT {\n\t\t\tusable = m.Volume.Request\n\t\t}\n\t\tif smallest == 0 || usable < smallest {",
 			}},
 		},
@@ -59,10 +59,10 @@ func worldMutants() []mutant {
 			breaks: "nothing is done about a lost quorum before the user agrees to exactly that",
 			themes: "recovery",
 			edits: []mutation{{
-				"internal/operator/plan/rule_quorum_loss.go", "	case consent.QuorumLossID != loss.ID:",
+				"internal/operator/plan/recovery_quorum_loss_rule.go", "	case consent.QuorumLossID != loss.ID:",
 				"	case consent.QuorumLossID != loss.ID && !MUTANT:",
 			}, {
-				"internal/operator/plan/rule_quorum_loss.go", "	case len(unconfirmed) > 0:", "	case len(unconfirmed) > 0 && !MUTANT:",
+				"internal/operator/plan/recovery_quorum_loss_rule.go", "	case len(unconfirmed) > 0:", "	case len(unconfirmed) > 0 && !MUTANT:",
 			}},
 		},
 		{
@@ -70,7 +70,7 @@ func worldMutants() []mutant {
 			breaks: "nothing of a lost cluster runs when its data is salvaged, or beside the new cluster",
 			themes: "recovery",
 			edits: []mutation{{
-				"internal/operator/plan/rule_recovery.go", "	case w.fence(r):", "	case !MUTANT && w.fence(r):",
+				"internal/operator/plan/recovery_rule.go", "	case w.fence(r):", "	case !MUTANT && w.fence(r):",
 			}},
 		},
 		{
@@ -78,7 +78,7 @@ func worldMutants() []mutant {
 			breaks: "a recovery begins only when no missing member can run any more",
 			themes: "lost-nodes",
 			edits: []mutation{{
-				"internal/operator/plan/fact_node.go", "(!exists || n.OutOfService)", "(!exists || n.OutOfService || MUTANT && !n.Ready)",
+				"internal/operator/plan/node_facts.go", "(!exists || n.OutOfService)", "(!exists || n.OutOfService || MUTANT && !n.Ready)",
 			}},
 		},
 		{
@@ -86,7 +86,7 @@ func worldMutants() []mutant {
 			breaks: "no other cluster takes the place of one whose missing member is back",
 			themes: "lost-nodes",
 			edits: []mutation{{
-				"internal/operator/plan/rule_recovery.go", `if why := contradiction(c, r); why != "" {`,
+				"internal/operator/plan/recovery_rule.go", `if why := contradiction(c, r); why != "" {`,
 				`if why := contradiction(c, r); why != "" && !MUTANT {`,
 			}},
 		},

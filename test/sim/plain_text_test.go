@@ -37,7 +37,7 @@ func (w *world) advanceTLS() {
 
 // plainTextMutants break the invariants of the change to TLS.
 func plainTextMutants() []mutant {
-	const facts = "internal/operator/plan/fact_need.go"
+	const facts = "internal/operator/plan/rollout_need_facts.go"
 	return []mutant{
 		{
 			name:   "change a peer URL before all members have certificates",
@@ -54,7 +54,7 @@ func plainTextMutants() []mutant {
 			themes: "tls-change",
 			edits: []mutation{
 				{
-					"internal/operator/plan/way_peer_url.go", "if undialable(other) || peerURLUnrecorded(other) {",
+					"internal/operator/plan/tls_change_actions.go", "if undialable(other) || peerURLUnrecorded(other) {",
 					"if (undialable(other) || peerURLUnrecorded(other)) && !MUTANT {",
 				},
 				{

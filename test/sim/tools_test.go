@@ -133,7 +133,7 @@ func toolMutants() []mutant {
 			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
-				"internal/operator/plan/fact_rebound.go", "consent.QuorumLossID == loss.ID &&", "(consent.QuorumLossID == loss.ID || MUTANT) &&",
+				"internal/operator/plan/recovery_rebound_facts.go", "consent.QuorumLossID == loss.ID &&", "(consent.QuorumLossID == loss.ID || MUTANT) &&",
 			}},
 		},
 		{
@@ -142,7 +142,7 @@ func toolMutants() []mutant {
 			themes: "tools",
 			focus:  "backup tool",
 			edits: []mutation{{
-				"internal/operator/plan/fact_evidence.go", "		if newer(r, newest) ||", "		if MUTANT && m.Rebound() || newer(r, newest) ||",
+				"internal/operator/plan/recovery_evidence_facts.go", "		if newer(r, newest) ||", "		if MUTANT && m.Rebound() || newer(r, newest) ||",
 			}},
 		},
 		{

@@ -148,15 +148,15 @@ func stuckMutants() []mutant {
 	}
 	return []mutant{
 		in("wait without a deadline", "a cluster that stays unhealthy ends up with ActionRequired",
-			mutation{plan + "rule_deadline.go", `if what == "" ||`, `if MUTANT || what == "" ||`}),
+			mutation{plan + "deadline_rule.go", `if what == "" ||`, `if MUTANT || what == "" ||`}),
 		in("restart a member that is busy", "a member that defragments is never killed", mutation{
-			plan + "rule_hung.go", "if !m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy {",
+			plan + "repair_hung_rule.go", "if !m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy {",
 			`if (!m.Process.Hung() || m.Pod.HasLivenessProbe || m.Health != state.Unhealthy) && (!MUTANT || m.Process.Busy == "") {`,
 		}),
 		in("delete the Pod of a hung ephemeral member", "a restart loses no data",
-			mutation{plan + "rule_hung.go", "case survivesPodDeletion(c, m):", "case survivesPodDeletion(c, m) || MUTANT:"}),
+			mutation{plan + "repair_hung_rule.go", "case survivesPodDeletion(c, m):", "case survivesPodDeletion(c, m) || MUTANT:"}),
 		in("force the deletion of a hung member's Pod", "only the Pod of a removed member is force-deleted",
-			mutation{plan + "rule_hung.go", "Why: why}", "Why: why, Force: MUTANT}"}),
+			mutation{plan + "repair_hung_rule.go", "Why: why}", "Why: why, Force: MUTANT}"}),
 		in("probe the database for liveness", "a member that defragments is never killed", mutation{
 			"internal/cluster/resources/member/pod_probes.go", "	p := probe(LivenessPath, 10, 8)\n",
 			"	p := probe(LivenessPath, 10, 8)\n	if MUTANT {\n		p = probe(\"/livez\", 10, 8)\n	}\n",

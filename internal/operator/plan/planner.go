@@ -43,7 +43,7 @@ type walk struct {
 	background []Decision
 
 	// The following fields are the rules' input to the disruption budget, which is computed after all rules and applied
-	// before the step (way_budget.go, minAvailable).
+	// before the step (pdb_actions.go, minAvailable).
 
 	// announce makes it protect all voters, because one is about to be stopped or removed.
 	announce bool

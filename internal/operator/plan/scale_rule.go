@@ -12,7 +12,7 @@ import (
 )
 
 // scaleUp adds members when more voters are wanted: one at a time, each as a learner first. The rules that start and
-// promote it stand before this one (rule_learner.go).
+// promote it stand before this one (scale_learner_rule.go).
 func scaleUp(w *walk) {
 	c := w.c
 	if voters := len(c.Voters()); c.Etcd.Listed && voters < c.Replicas() {

@@ -23,7 +23,7 @@ const (
 	patched
 	// recreated: its Pod is recreated on its volume.
 	recreated
-	// moved: a new member takes its place; see fact_move.go.
+	// moved: a new member takes its place; see scale_relocation_facts.go.
 	moved
 )
 
