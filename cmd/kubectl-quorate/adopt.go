@@ -57,8 +57,8 @@ type adopter struct {
 	cluster *v1alpha1.EtcdCluster
 	old     oldCluster
 	told    progress
-	// moving is whether this run has seen the move under way. It then never starts another.
-	moving bool
+	// takingOver is whether this run has seen the move under way. It then never starts another.
+	takingOver bool
 	// stopping is whether this run has begun to stop the source, and stopped whether it has finished.
 	stopping, stopped bool
 	// redirected and undone are whether the Services were switched, and whether all changes were undone.
@@ -185,15 +185,15 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 	case stage == v1alpha1.TakeOverSwitched:
 		return a.finish(ctx)
 	case stage == v1alpha1.TakeOverCanceling && !a.emptied():
-		a.moving = true
+		a.takingOver = true
 		a.say("The move is being canceled. The operator lifts the fence once the source runs")
 		a.tellProgress()
 		a.retrying(ctx, a.undo(ctx))
 		return false, nil
-	case stage != "", a.moving && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
+	case stage != "", a.takingOver && !consented(c) && t.FenceID == nil && c.Spec.Adopt != nil:
 		return false, a.canceled(ctx)
 	case t.FenceID != nil:
-		a.moving = true
+		a.takingOver = true
 		a.pause(ctx, t)
 		return false, nil
 	case c.Spec.Adopt == nil:
@@ -206,7 +206,7 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 		}
 		a.tellProgress()
 		err := a.blocked()
-		if err != nil && a.moving {
+		if err != nil && a.takingOver {
 			// Otherwise the source would be fenced once the problem is fixed, with no one there to stop it.
 			err = errors.Join(err, a.setTakeOver(ctx, nil))
 		}
@@ -258,7 +258,7 @@ func (a *adopter) consent(ctx context.Context, t v1alpha1.TakeOverStatus) error 
 			return err
 		}
 	}
-	a.moving, a.undone = true, false
+	a.takingOver, a.undone = true, false
 	return a.setTakeOver(ctx, t.SourceID)
 }
 
@@ -274,14 +274,14 @@ func (a *adopter) canceled(ctx context.Context) error {
 	}
 	// The operator reports why only after it has cleaned up.
 	switch explained := hasReason(a.cluster, v1alpha1.ReasonTakeOverCanceled); {
-	case a.moving && (explained || !consented(a.cluster)):
+	case a.takingOver && (explained || !consented(a.cluster)):
 		why := "the move was canceled, because spec.adopt.takeOver was removed"
 		if explained {
 			why = a.headline().Message
 		}
 		return fmt.Errorf("%s\nThis command has undone any changes that it made. To try again: %s", sentence(why),
 			a.again())
-	case !a.moving && consented(a.cluster):
+	case !a.takingOver && consented(a.cluster):
 		a.say("The last move was canceled. Starting over with a new trial copy")
 		return a.setTakeOver(ctx, nil)
 	default:

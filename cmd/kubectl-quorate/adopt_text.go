@@ -76,10 +76,10 @@ func (a *adopter) awaitOperator(c *v1alpha1.EtcdCluster) {
 func (a *adopter) tellPause() {
 	available := meta.FindStatusCondition(a.cluster.Status.Conditions, v1alpha1.ConditionAvailable)
 	fenced := a.cluster.Status.TakeOver.FenceTime
-	if a.moving && fenced != nil && available != nil && available.Status == metav1.ConditionTrue {
+	if a.takingOver && fenced != nil && available != nil && available.Status == metav1.ConditionTrue {
 		a.say(fmt.Sprintf("%s accepts writes, about %s after the source stopped accepting them", a.cluster.Name,
 			view.Age(available.LastTransitionTime.Sub(fenced.Time))))
-		a.moving = false
+		a.takingOver = false
 	}
 }
 
@@ -250,7 +250,7 @@ func scaleCommand(set *appsv1.StatefulSet, replicas int32) string {
 func (a *adopter) deleted() error {
 	a.gone = true
 	message := fmt.Sprintf("EtcdCluster %s was deleted", a.cluster.Name)
-	if consented(a.cluster) || a.moving {
+	if consented(a.cluster) || a.takingOver {
 		message += ", so no one lifts the fence, and the source may reject writes. " + a.wayBack()
 	}
 	return errors.New(message)
@@ -264,7 +264,7 @@ func (a *adopter) interrupted() string {
 		state = "The operator lifts the fence as soon as the source runs."
 	case stage == v1alpha1.TakeOverSwitched, a.stopped:
 		state = "The operator continues in the background."
-	case a.moving, stage == "" && consented(a.cluster):
+	case a.takingOver, stage == "" && consented(a.cluster):
 		state = "The source rejects writes until the move continues, or is canceled after spec.adopt.maxPause."
 	}
 	return fmt.Sprintf("\n%s To continue: %s\n", state, a.again())

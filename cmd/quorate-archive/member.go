@@ -12,16 +12,16 @@ import (
 
 	"github.com/quorate/quorate/internal/archive"
 	"github.com/quorate/quorate/internal/cluster/state"
-	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/datadir"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/takeover"
 )
 
 // restoreMember makes the data directory with which a cluster begins. It is checked before the operator uses it.
 func restoreMember(ctx context.Context, args []string) error {
 	var at place
 	var o fillOptions
-	var source adopt.Job
+	var source takeover.Job
 	job := salvage.Job{Etcd: "etcd", Etcdutl: "etcdutl", FirstPort: 2379}
 	fs := flag.NewFlagSet("quorate-archive restore-member", flag.ContinueOnError)
 	at.flags(fs)
@@ -46,7 +46,7 @@ func restoreMember(ctx context.Context, args []string) error {
 	}
 	run, found := salvage.Run, ""
 	if len(source.Access.URLs) > 0 {
-		source.Move.Version, source.Move.Quota = *version, *quota
+		source.Copier.Version, source.Copier.Quota = *version, *quota
 		run = source.Run // it brings its own Fill
 	}
 	job.Fill = func(ctx context.Context, near string) (data salvage.Data, err error) {

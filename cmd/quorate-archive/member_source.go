@@ -9,11 +9,11 @@ import (
 	"strconv"
 
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/adopt"
+	"github.com/quorate/quorate/internal/etcd/takeover"
 )
 
 // sourceFlags defines the flags that make a running etcd the source of a restore.
-func sourceFlags(flags *flag.FlagSet, job *adopt.Job) {
+func sourceFlags(flags *flag.FlagSet, job *takeover.Job) {
 	flags.Func("source", "client URL of a running etcd, to copy instead of an archive; can be repeated",
 		func(url string) error {
 			job.Access.URLs = append(job.Access.URLs, url)
@@ -26,12 +26,12 @@ func sourceFlags(flags *flag.FlagSet, job *adopt.Job) {
 		})
 	flags.Func("take-over", "cluster ID of the source in hexadecimal, as consent to fence it (default: a trial copy)",
 		func(id string) (err error) {
-			job.Move.Consent, err = strconv.ParseUint(id, 16, 64)
+			job.Copier.Consent, err = strconv.ParseUint(id, 16, 64)
 			return err
 		})
-	flags.BoolVar(&job.Move.Tried, "tried", false, "a trial copy of this source has passed")
-	flags.BoolVar(&job.Move.WithoutTLS, "without-tls", false, "refuse a source that has authentication enabled")
-	flags.Int64Var(&job.Move.Room, "volume-size", 0, "size of the member's volume in bytes")
+	flags.BoolVar(&job.Copier.Tried, "tried", false, "a trial copy of this source has passed")
+	flags.BoolVar(&job.Copier.WithoutTLS, "without-tls", false, "refuse a source that has authentication enabled")
+	flags.Int64Var(&job.Copier.Room, "volume-size", 0, "size of the member's volume in bytes")
 	flags.StringVar(&job.Self.Pod, "pod", "", "NAMESPACE/NAME of this Pod; a source that stores it is refused")
 	flags.StringVar(&job.Self.Owner, "owner-uid", "", "UID of the EtcdCluster that owns this Pod")
 }

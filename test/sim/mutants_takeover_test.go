@@ -3,7 +3,7 @@ package sim
 // takeoverMutants break the invariants of the theme "takeover".
 func takeoverMutants() []mutant {
 	const (
-		program, refusals = "internal/etcd/adopt/move.go", "internal/etcd/adopt/refusals.go"
+		program, refusals = "internal/etcd/takeover/copier.go", "internal/etcd/takeover/refusals.go"
 		facts, way        = "internal/operator/plan/takeover_facts.go", "internal/operator/plan/takeover_actions.go"
 	)
 	list := []mutant{

@@ -6,8 +6,8 @@ import (
 	"github.com/quorate/quorate/test/etcdmodel"
 )
 
-// takeover is the etcd that the user wants to take over, and the outcome. It is nil in other schedules.
-type takeover struct {
+// takeoverModel is the etcd that the user wants to take over, and the outcome. It is nil in other schedules.
+type takeoverModel struct {
 	// sources are the cluster that the endpoints lead to, and a stopped one that can take its place.
 	sources [2]*source
 	// programs run in restore Pods, and copies counts their downloads.
@@ -30,8 +30,8 @@ type takeover struct {
 	over bool
 }
 
-func newTakeover(members int) *takeover {
-	m := &takeover{
+func newTakeover(members int) *takeoverModel {
+	m := &takeoverModel{
 		sources:  [2]*source{newSource(0xa11ce, members), newSource(0xb0b, members)},
 		restored: map[*etcdmodel.DataDir]*sourceCopy{}, agreed: map[uint64]bool{},
 	}
@@ -41,7 +41,7 @@ func newTakeover(members int) *takeover {
 	return m
 }
 
-func (m *takeover) current() *source { return m.sources[0] }
+func (m *takeoverModel) current() *source { return m.sources[0] }
 
 // tickTakeover lets the source's client write and renew its lease, and the operators' watches see that.
 func (w *world) tickTakeover() {
@@ -103,7 +103,7 @@ func (w *world) replaceSource() {
 func (w *world) wipeSource() {
 	old := w.takeover.current()
 	w.log("cluster %x loses its data", old.id)
-	if r := w.restoring(); r != nil && r.TakeOver.Copy != nil {
+	if r := w.restoring(); r != nil && r.Takeover.Copy != nil {
 		if c := w.copyOf(r.To); c != nil && c.source == old {
 			c.sole = true
 		}

@@ -15,8 +15,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/takeover"
 )
 
 // copyBackoff is how long a kubelet waits before it restarts a copy that has failed.
@@ -24,8 +24,8 @@ const copyBackoff = 5 * time.Second
 
 var errKilled = errors.New("the process was killed")
 
-// program is restore-member in a Pod that copies a source. It runs the real adopt.Move as a coroutine that makes one
-// call per tick, so anything can happen between two calls.
+// program is restore-member in a Pod that copies a source. It runs the real takeover.Copier as a coroutine that makes
+// one call per tick, so anything can happen between two calls.
 type program struct {
 	world *world
 	pod   *corev1.Pod
@@ -47,7 +47,7 @@ type program struct {
 
 // sourceCopy is a downloaded database, with what only the simulation knows about it.
 type sourceCopy struct {
-	adopt.Copy
+	takeover.Copy
 	source *source
 	values []string
 	// number is its place among all downloads, and disarms how many fences had been disarmed by hand before it.
@@ -73,7 +73,7 @@ func hexOption(pod *corev1.Pod, flag string) uint64 {
 
 func fenceOf(pod *corev1.Pod) uint64 { return state.FenceID(hexOption(pod, "--new-member-id=")) }
 
-func (m *takeover) programOf(pod *corev1.Pod) *program {
+func (m *takeoverModel) programOf(pod *corev1.Pod) *program {
 	for _, p := range m.programs {
 		if p.pod.UID == pod.UID {
 			return p
@@ -178,7 +178,7 @@ func (p *program) stray() bool {
 	return !exists || pod.UID != p.pod.UID
 }
 
-// run is adopt.Job, with models in place of the connection and the files.
+// run is takeover.Job, with models in place of the connection and the files.
 func (p *program) run() error {
 	w, command := p.world, p.pod.Spec.Containers[0].Command
 	if done := w.takeover.restored[p.into.dir]; done != nil && done.report.QuorumLossID == option(p.pod, "--id=") {
@@ -189,7 +189,7 @@ func (p *program) run() error {
 	if err != nil {
 		return err
 	}
-	m := adopt.Move{
+	m := takeover.Copier{
 		Consent: hexOption(p.pod, "--take-over="), Fence: fenceOf(p.pod), Tried: slices.Contains(command, "--tried"),
 		Version: option(p.pod, "--etcd-version="),
 	}
@@ -209,7 +209,7 @@ func (p *program) run() error {
 	return p.pause() // it can be killed between the last write to the volume and its exit
 }
 
-// open connects to a member's own URL. It accepts any cluster, which leaves the check of the ID to adopt.Move.
+// open connects to a member's own URL. It accepts any cluster, which leaves the check of the ID to takeover.Copier.
 func (p *program) open() (members []state.SourceMember, err error) {
 	var urls []string
 	for _, arg := range p.pod.Spec.Containers[0].Command {
@@ -251,7 +251,7 @@ func (p *program) pause() error {
 	return nil
 }
 
-// Ask implements adopt.Source.
+// Ask implements takeover.Source.
 func (p *program) Ask(context.Context) (etcd.SourceAnswer, error) {
 	answer, err := p.connection.ask()
 	if p.after = &answer; err != nil {
@@ -260,7 +260,7 @@ func (p *program) Ask(context.Context) (etcd.SourceAnswer, error) {
 	return answer, p.pause()
 }
 
-// Fence implements adopt.Source.
+// Fence implements takeover.Source.
 func (p *program) Fence(_ context.Context, fence uint64) error {
 	if err := p.connection.propose(); err != nil {
 		return err
@@ -276,15 +276,15 @@ func (p *program) Fence(_ context.Context, fence uint64) error {
 	return p.pause()
 }
 
-// Copy implements adopt.Source.
-func (p *program) Copy(context.Context) (adopt.Copy, error) {
+// Copy implements takeover.Source.
+func (p *program) Copy(context.Context) (takeover.Copy, error) {
 	if err := p.connection.propose(); err != nil {
-		return adopt.Copy{}, err
+		return takeover.Copy{}, err
 	}
 	s := p.connection.source
 	p.world.takeover.copies++
 	p.after, p.copied = nil, &sourceCopy{
-		Copy: adopt.Copy{
+		Copy: takeover.Copy{
 			Revision: s.revision(), AuthRevision: s.users, Alarms: slices.Clone(s.alarms), Size: 1 << 20,
 			ShortestLease: leaseTTL,
 		},

@@ -28,7 +28,7 @@ func (w *world) consentTo(id uint64) {
 
 // consent copies the ID from the status, which may be out of date.
 func (w *world) consent() {
-	if id, err := metadata.ParseID(w.takeOverStatus().SourceID); err == nil {
+	if id, err := metadata.ParseID(w.takeoverStatus().SourceID); err == nil {
 		w.consentTo(id)
 	}
 }
@@ -46,7 +46,7 @@ func (w *world) setMaxPause(d time.Duration) {
 	w.editAdopt("maxPause "+d.String(), func(a *v1alpha1.AdoptSpec) { a.MaxPause = &metav1.Duration{Duration: d} })
 }
 
-func (w *world) takeOverStatus() v1alpha1.TakeOverStatus {
+func (w *world) takeoverStatus() v1alpha1.TakeOverStatus {
 	return ptr.Deref(w.cluster().Status.TakeOver, v1alpha1.TakeOverStatus{})
 }
 
@@ -98,7 +98,7 @@ func (w *world) followStatus() {
 
 // bringSourceBack starts the cluster that the status names.
 func (w *world) bringSourceBack() {
-	if w.takeOverStatus().SourceID == metadata.FormatID(w.takeover.sources[1].id) {
+	if w.takeoverStatus().SourceID == metadata.FormatID(w.takeover.sources[1].id) {
 		w.replaceSource()
 	}
 	w.startSource(w.takeover.current().members...)
@@ -151,7 +151,7 @@ func (w *world) leaveTakeoverAlone() {
 	w.reviveNodes()
 	reason, calm := "", 0
 	ended := w.strideUntil(func() bool {
-		if calm++; w.asked() != reason || reason == v1alpha1.ReasonStopSource && w.takeOverStatus().Deadline != nil {
+		if calm++; w.asked() != reason || reason == v1alpha1.ReasonStopSource && w.takeoverStatus().Deadline != nil {
 			reason, calm = w.asked(), 0
 		}
 		return w.takeover.launched || w.formed != 0 && w.takeover.abandoned || reason != "" && calm >= 8

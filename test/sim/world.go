@@ -60,7 +60,7 @@ type world struct {
 	space      space
 	losses     losses
 	restores   restores
-	takeover   *takeover
+	takeover   *takeoverModel
 	tenants    *tenants
 	admission  admission
 	dns        dns

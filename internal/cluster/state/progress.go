@@ -51,7 +51,7 @@ func (c *Cluster) Milestones() []string {
 	}
 	for _, r := range c.Recoveries {
 		list = append(list, fmt.Sprint("recovery ", r.To, r.Salvage != nil, r.Salvage != nil && r.Salvage.Report != nil))
-		if t := r.TakeOver; t.Trial != nil {
+		if t := r.Takeover; t.Trial != nil {
 			list = append(list, fmt.Sprint("take-over ", r.To, t.Copy != nil, t.Canceled != "", t.Lifted))
 		}
 	}

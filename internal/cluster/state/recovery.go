@@ -184,8 +184,8 @@ type Recovery struct {
 	PeerScheme string
 	// Finished reports whether the new cluster serves.
 	Finished bool
-	// TakeOver is the progress of a restore that takes over a running etcd.
-	TakeOver TakeOver
+	// Takeover is the progress of a restore that takes over a running etcd.
+	Takeover Takeover
 
 	// Volume of the new cluster, onto which the data is salvaged; nil when there is none yet.
 	Volume *Volume

@@ -86,7 +86,7 @@ func (r *Recovery) FetchesData() bool { return r.Kind().Traits().FetchesData }
 
 // Words returns the wording that fits r.
 func (r *Recovery) Words() Words {
-	if r.Kind() == KindTakeover && r.TakeOver.Trial == nil {
+	if r.Kind() == KindTakeover && r.Takeover.Trial == nil {
 		return TrialWords
 	}
 	return r.Kind().Traits().Words
@@ -95,7 +95,7 @@ func (r *Recovery) Words() Words {
 // GiveUp returns the instructions for canceling r.
 func (c *Cluster) GiveUp(r *Recovery) string {
 	switch kind := r.Kind(); {
-	case kind == KindTakeover && r.TakeOver.Trial != nil:
+	case kind == KindTakeover && r.Takeover.Trial != nil:
 		return "To cancel the move, remove spec.adopt.takeOver"
 	case kind == KindTakeover:
 		return "Correct spec.adopt. If you remove it, the cluster starts empty"

@@ -22,7 +22,7 @@ type Restore struct {
 	// Lineage is the history that holds the EtcdBackup's copy. Only earlier releases set it.
 	Lineage string `json:"lineage,omitempty"`
 	// Adopt is set if the data comes from a running etcd instead of a backup. Then the fields above are empty.
-	Adopt *Adoption `json:"adopt,omitempty"`
+	Adopt *TakeoverOrigin `json:"adopt,omitempty"`
 }
 
 // NeverLaunched reports whether no member of the latch's cluster can have run.

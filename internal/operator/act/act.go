@@ -103,7 +103,7 @@ func (e *Executor) execute(ctx context.Context, c *state.Cluster, step steps.Ste
 		return e.recovery(ctx, w, c, step)
 	case steps.BeginTakeOver, steps.RecordFence, steps.RecordFinalCopy, steps.RecordLaterWrites, steps.CancelTakeOver,
 		steps.LiftFence:
-		return e.takeOver(ctx, w, c, step)
+		return e.takeover(ctx, w, c, step)
 	case steps.StartMembers:
 		return startMembers(ctx, w, c, s)
 	case steps.ApplyPodMetadata, steps.PatchPod, steps.RestartLearner, steps.ResizePod:

@@ -254,7 +254,7 @@ func deleteVolume(ctx context.Context, w *writer, c *state.Cluster, s steps.Dele
 	if r := c.Underway(); r != nil && r.Volume != nil && (r.FetchesData() || !r.HasVolume()) {
 		candidates = append(candidates, *r.Volume) // its restore was canceled, or its PersistentVolume is gone
 	}
-	if r := c.Adoption(); c.Canceled(r) && r.Volume != nil {
+	if r := c.Takeover(); c.Canceled(r) && r.Volume != nil {
 		candidates = append(candidates, *r.Volume)
 	}
 	for _, v := range candidates {

@@ -52,7 +52,7 @@ func (e *Executor) recovery(ctx context.Context, w *writer, c *state.Cluster, st
 	case steps.GiveUpRestore:
 		record := &corev1.ConfigMap{}
 		record.Namespace, record.Name, record.UID = w.cluster.Namespace, s.Record, s.UID
-		if r := c.Adoption(); r != nil && r.UID == s.UID {
+		if r := c.Takeover(); r != nil && r.UID == s.UID {
 			record.ResourceVersion = r.ResourceVersion // the consent may have been recorded since
 		}
 		return w.remove(ctx, record)

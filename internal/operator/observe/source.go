@@ -56,7 +56,7 @@ type sourceReader struct {
 // readSource fills in c.Source. The operator contacts a source only after a Pod in the cluster's namespace has made a
 // trial copy of it, so spec.adopt cannot make it connect to anything that such a Pod could not reach.
 func (o *Observer) readSource(ctx context.Context, c *state.Cluster) error {
-	r, key := c.Adoption(), clusterKey(c)
+	r, key := c.Takeover(), clusterKey(c)
 	if r == nil || o.Sources == nil {
 		o.forgetSource(key)
 		return nil
@@ -89,7 +89,7 @@ func (o *Observer) forgetSource(cluster string) {
 
 // readForNextStep adds what the next decision about the move depends on.
 func (s *sourceReader) readForNextStep(ctx context.Context) error {
-	switch t, spec := s.r.TakeOver, s.c.Object.Spec.Adopt; {
+	switch t, spec := s.r.Takeover, s.c.Object.Spec.Adopt; {
 	case s.c.Canceled(s.r):
 		if t.Trial != nil && s.r.Salvage == nil {
 			s.ask(ctx, askTimeout)
@@ -171,7 +171,7 @@ func (s *sourceReader) ask(ctx context.Context, timeout time.Duration) {
 		s.c.Source.Err = state.Lasting(err.Error())
 		return
 	}
-	fence := s.r.TakeOver.Fence
+	fence := s.r.Takeover.Fence
 	found := &state.SourceAnswer{
 		Fenced: fence != 0 && answer.Fenced(fence), Revision: answer.Revision, AuthRevision: answer.AuthRevision,
 	}

@@ -108,7 +108,7 @@ const firstNodeTime = 10 * time.Second
 // firstNode returns the node of the restore Pod for the first member of a move, because the image and the volume are
 // already there. It is empty for any other member, and if the member could not be scheduled there in time.
 func firstNode(c *state.Cluster, m state.Member) string {
-	r := c.Adoption()
+	r := c.Takeover()
 	if r == nil || !r.Switched(c.Latch) || r.Finished || m.Volume == nil || c.Now.Sub(c.Latch.Since) >= firstNodeTime ||
 		m.ID != records.RecoveredMember(c.Object, *r).MemberID {
 		return ""

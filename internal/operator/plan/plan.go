@@ -52,7 +52,7 @@ var rules = []rule{
 	{"certificates", certificates},             // without them no member starts
 	{"recovery", recovery},                     // a new cluster replaces this one: exclusive once members stop
 	{"restore", restore},                       // a new cluster begins with data, or other data replaces what is there
-	{"adopt", adopt},                           // a new cluster begins with the data of a running etcd
+	{"adopt", beginTakeover},                   // a new cluster begins with the data of a running etcd
 	{"bootstrap", bootstrap},                   // before a first quorum there is nothing to look after
 
 	// Is etcd's membership the one that the operator knows?

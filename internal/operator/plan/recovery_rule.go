@@ -35,17 +35,17 @@ func recovery(w *walk) {
 			w.concludeRecovery(r)
 		}
 	}
-	switch r, move := c.Underway(), c.Adoption(); {
-	case c.Canceled(move):
-		w.undoTakeOver(move)
+	switch r, takeover := c.Underway(), c.Takeover(); {
+	case c.Canceled(takeover):
+		w.undoTakeover(takeover)
 		w.end()
 	case r.Kind() == state.KindTakeover:
-		w.takeOver(r)
+		w.advanceTakeover(r)
 		w.end()
 	case r != nil:
 		w.replaceCluster(func(w *walk) { w.advance(r) })
 	default:
-		w.holdFirstMember(move)
+		w.holdFirstMember(takeover)
 	}
 }
 

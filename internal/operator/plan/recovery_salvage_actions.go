@@ -104,12 +104,12 @@ func (w *walk) reportFailedCopy(r *state.Recovery) {
 	s := r.Salvage
 	failure, retry := strings.TrimRight(s.Failure, ". "), "To retry at once, run "+repeatTrial(w.c, r)
 	switch {
-	case r.TakeOver.Trial != nil:
+	case r.Takeover.Trial != nil:
 		w.report(reasons.Wait(v1alpha1.ReasonTakingOver,
 			"the copy failed, and is retried until spec.adopt.maxPause is over: "+failure).Then(w.c.GiveUp(r)).
 			Blocking(everything))
 	case s.Refused:
-		w.report(reasons.TakeOverRefused.With(cannotBegin + failure).Then(retry).Blocking(everything))
+		w.report(reasons.TakeoverRefused.With(cannotBegin + failure).Then(retry).Blocking(everything))
 	default:
 		w.report(reasons.SourceUnreachable.With("the source is unchanged, and the trial copy failed: " + failure).
 			Do("Check spec.adopt, and that NetworkPolicies let Pod " + s.Pod + " reach the source. " + retry +

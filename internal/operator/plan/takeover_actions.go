@@ -23,10 +23,10 @@ const (
 	anyway class = 0
 )
 
-// takeOver plans the next step of a move: trial copy, consent, fence and copy, and the switch once the source is
+// advanceTakeover plans the next step of a move: trial copy, consent, fence and copy, and the switch once the source is
 // silent.
-func (w *walk) takeOver(r *state.Recovery) {
-	c, t := w.c, r.TakeOver
+func (w *walk) advanceTakeover(r *state.Recovery) {
+	c, t := w.c, r.Takeover
 	if t.Trial == nil {
 		w.tryCopy(r)
 		return
@@ -54,7 +54,7 @@ func (w *walk) tryCopy(r *state.Recovery) {
 	case trialOutdated(c, r):
 		w.giveUpRestore(r)
 	case len(source.Conflicts) > 0:
-		w.refuse(reasons.TakeOverRefused, "this cluster needs names that are already in use: "+abbreviate(source.Conflicts),
+		w.refuse(reasons.TakeoverRefused, "this cluster needs names that are already in use: "+abbreviate(source.Conflicts),
 			"Delete this EtcdCluster, and create it with a name other than the source's")
 	case source.Problem != "":
 		w.refuse(reasons.SourceUnreachable, source.Problem, "Correct that, or spec.adopt.clientSecret")
@@ -71,14 +71,14 @@ func (w *walk) tryCopy(r *state.Recovery) {
 func (w *walk) awaitConsent(r *state.Recovery, trial *state.Trial) {
 	c, id := w.c, metadata.FormatID(trial.ClusterID)
 	if why, do := unfit(c, trial.SourceReport); why != "" {
-		w.refuse(reasons.TakeOverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
+		w.refuse(reasons.TakeoverRefused, why, do+". After a fix at the source, run "+repeatTrial(c, r))
 		return
 	}
 	why, do := notReadyToFence(c, r)
 	switch consent := c.Object.Spec.Adopt.TakeOver; {
 	// Invariant: nothing is fenced unless the cluster that answered has the ID of the consent.
 	case consent != nil && !consentsTo(c, trial):
-		w.refuse(reasons.TakeOverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at spec.adopt.endpoints "+
+		w.refuse(reasons.TakeoverRefused, fmt.Sprintf("spec.adopt.takeOver is %s, but the cluster at spec.adopt.endpoints "+
 			"has the ID %s", *consent, id), "Check that the endpoints lead to the right cluster, and correct one of the two")
 	case why != "":
 		w.refuse(reasons.SourceUnreachable, why, do)
@@ -118,7 +118,7 @@ func (w *walk) refuse(cause *reasons.Cause, why, do string) {
 // copyBehindFence runs the Pod that fences and copies the source, and records what it has done.
 func (w *walk) copyBehindFence(r *state.Recovery) {
 	c, s := w.c, r.Salvage
-	if a := sourceOf(c).Answer; r.TakeOver.FencedAt.IsZero() && a != nil && a.Fenced {
+	if a := sourceOf(c).Answer; r.Takeover.FencedAt.IsZero() && a != nil && a.Fenced {
 		w.ensure(steps.RecordFence{Record: r.Object, At: c.Now})
 	}
 	switch {
@@ -131,7 +131,7 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy").
 			Blocking(everything))
-	case r.TakeOver.Copy == nil:
+	case r.Takeover.Copy == nil:
 		w.propose(anyway, steps.RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
 			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
 	default:
@@ -149,8 +149,8 @@ func (w *walk) awaitSilence(r *state.Recovery) bool {
 		return false // this operator has held a watch on every member, and has seen each of them end
 	case silent.After(c.PauseDeadline(r)):
 		// Invariant: an operator that missed the end of the pause does not assume that the fence stayed.
-		longer := (silent.Sub(r.TakeOver.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
-		w.report(reasons.TakeOverRefused.With("the source does not respond, but the operator did not see it stop before " +
+		longer := (silent.Sub(r.Takeover.FencedAt) + time.Hour).Truncate(time.Hour) + time.Hour
+		w.report(reasons.TakeoverRefused.With("the source does not respond, but the operator did not see it stop before " +
 			"the deadline").Then("If the fence was lifted by hand meanwhile, the copy lacks writes").
 			Do("If it was, or if you are not sure, start the source again, which cancels the move. Otherwise finish the " +
 				"move with " + patchAdopt(c, "maxPause", fmt.Sprintf(`"%.0fh"`, longer.Hours()))).Blocking(everything).Brief())
@@ -185,11 +185,11 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 	switch c := w.c; {
 	case !c.AwaitsFirstMember(r):
 		return
-	case (r.TakeOver.LaterWrites || sourceOf(c).Revision > r.TakeOver.Copy.Revision) && c.Object.Spec.Adopt != nil:
-		if !r.TakeOver.LaterWrites {
+	case (r.Takeover.LaterWrites || sourceOf(c).Revision > r.Takeover.Copy.Revision) && c.Object.Spec.Adopt != nil:
+		if !r.Takeover.LaterWrites {
 			w.ensure(steps.RecordLaterWrites{Record: r.Object})
 		}
-		w.report(reasons.TakeOverRefused.With("no member starts: the source has come back after the switch, and has " +
+		w.report(reasons.TakeoverRefused.With("no member starts: the source has come back after the switch, and has " +
 			"accepted writes that the copy lacks").
 			Do("Keep using the source, and move it into an EtcdCluster with another name. To discard those writes instead, " +
 				"stop the source and remove spec.adopt").Blocking(everything).Brief())
@@ -203,10 +203,10 @@ func (w *walk) holdFirstMember(r *state.Recovery) {
 	w.end()
 }
 
-// undoTakeOver cleans up after a canceled move: the Pod and the fence, and the rest once the consent is gone. Until
+// undoTakeover cleans up after a canceled move: the Pod and the fence, and the rest once the consent is gone. Until
 // then the record keeps the same consent from fencing the source again.
-func (w *walk) undoTakeOver(r *state.Recovery) {
-	t, source := r.TakeOver, sourceOf(w.c)
+func (w *walk) undoTakeover(r *state.Recovery) {
+	t, source := r.Takeover, sourceOf(w.c)
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
 	switch {
 	// Invariant: the fence is lifted only when the copy can never start, and no Pod can set it again.
@@ -227,7 +227,7 @@ func (w *walk) undoTakeOver(r *state.Recovery) {
 
 // discardCopy deletes the volume and the record of a canceled move, once the user has removed the consent.
 func (w *walk) discardCopy(r *state.Recovery) {
-	c, t, answer := w.c, r.TakeOver, sourceOf(w.c).Answer
+	c, t, answer := w.c, r.Takeover, sourceOf(w.c).Answer
 	const activity, why = v1alpha1.ReasonTakingOver, "the move was canceled"
 	present := r.Volume != nil && !r.Volume.Terminating
 	switch final := r.HasVolume() && t.Copy != nil; {
@@ -250,18 +250,18 @@ func (w *walk) discardCopy(r *state.Recovery) {
 
 // keepCopy leaves it to an administrator whether the source has lost data. Its fence may have been lifted by hand.
 func (w *walk) keepCopy(r *state.Recovery) {
-	w.report(reasons.CopyKept.With("the move was canceled (" + r.TakeOver.Canceled + ")").
+	w.report(reasons.CopyKept.With("the move was canceled (" + r.Takeover.Canceled + ")").
 		Then("The source may have lost data, because it is down, has an older revision or had lost the fence, so PVC " +
 			r.Volume.Name + " is kept").
 		Do(fmt.Sprintf("Check the source's data. If it is incomplete, rescue the copy, which has revision %d. Only if it "+
-			"is complete, run kubectl -n %s delete pvc %s", r.TakeOver.Copy.Revision, w.c.Object.Namespace, r.Volume.Name)).
+			"is complete, run kubectl -n %s delete pvc %s", r.Takeover.Copy.Revision, w.c.Object.Namespace, r.Volume.Name)).
 		Blocking(everything).Brief())
 }
 
 // reportUnattendedFence says that maxPause does not apply, because an earlier rule has ended the walk.
 func (w *walk) reportUnattendedFence() {
-	r, blockers := w.c.Adoption(), w.d.Problems.Blockers()
-	if r == nil || r.TakeOver.Trial == nil || r.TakeOver.Lifted || w.c.Formed() || len(blockers) == 0 {
+	r, blockers := w.c.Takeover(), w.d.Problems.Blockers()
+	if r == nil || r.Takeover.Trial == nil || r.Takeover.Lifted || w.c.Formed() || len(blockers) == 0 {
 		return
 	}
 	w.report(reasons.SourceStillFenced.With("the source may be rejecting writes, and the operator can neither finish " +

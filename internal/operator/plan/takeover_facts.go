@@ -23,12 +23,12 @@ const cannotBegin = "the source is unchanged, and the move cannot begin: "
 // sourceOf returns what is known about the source. Without an observation, nothing is proven and nothing is silent.
 func sourceOf(c *state.Cluster) state.Source { return ptr.Deref(c.Source, state.Source{}) }
 
-// adoptionOf is the part of spec.adopt that selects the source.
-func adoptionOf(spec *v1alpha1.AdoptSpec) *state.Adoption {
+// originOfSpec is the part of spec.adopt that selects the source.
+func originOfSpec(spec *v1alpha1.AdoptSpec) *state.TakeoverOrigin {
 	if spec == nil {
 		return nil
 	}
-	return &state.Adoption{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
+	return &state.TakeoverOrigin{Endpoints: spec.Endpoints, ClientSecret: spec.ClientSecret}
 }
 
 // consentsTo reports whether spec.adopt.takeOver names the cluster of the trial copy.
@@ -44,7 +44,7 @@ func consentsTo(c *state.Cluster, trial *state.Trial) bool {
 // trialOutdated reports whether the trial needs another record or another volume.
 func trialOutdated(c *state.Cluster, r *state.Recovery) bool {
 	v := r.Volume
-	return !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
+	return !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) || r.Version != c.Version() ||
 		v != nil && (v.Request != specSize(c) && v.SizeInSpec != specSize(c) ||
 			v.MemberID != records.RecoveredMember(c.Object, *r).MemberID ||
 			v.StorageClass != ptr.Deref(c.Object.Spec.Storage.StorageClassName, ""))
@@ -124,7 +124,7 @@ func ExpectedPause(t *state.Trial) time.Duration { return (t.Took + switchTime).
 
 // cancelReason says why a move that has the consent must not finish; empty if it may.
 func cancelReason(c *state.Cluster, r *state.Recovery) string {
-	switch t, s := r.TakeOver, r.Salvage; {
+	switch t, s := r.Takeover, r.Salvage; {
 	case t.Canceled != "":
 		return t.Canceled
 	case !consentsTo(c, t.Trial):
@@ -146,9 +146,9 @@ func cancelReason(c *state.Cluster, r *state.Recovery) string {
 // specChanged reports whether the spec no longer fits the move.
 // Invariant: the copy starts with today's authentication.
 func specChanged(c *state.Cluster, r *state.Recovery) bool {
-	why, _ := unfit(c, r.TakeOver.Trial.SourceReport)
-	return why != "" || !equality.Semantic.DeepEqual(adoptionOf(c.Object.Spec.Adopt), r.Restore.Adopt) ||
-		r.TakeOver.Fence != records.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
+	why, _ := unfit(c, r.Takeover.Trial.SourceReport)
+	return why != "" || !equality.Semantic.DeepEqual(originOfSpec(c.Object.Spec.Adopt), r.Restore.Adopt) ||
+		r.Takeover.Fence != records.FenceOf(c.Object, *r) || !salvaged(r) && r.Version != c.Version() ||
 		hasOutdatedAuthentication(c, r)
 }
 
@@ -171,9 +171,9 @@ func lastFailure(s *state.Salvage) string {
 
 // copyOutdated says why the final copy must not start; empty if it may.
 func copyOutdated(c *state.Cluster, r *state.Recovery) string {
-	unusable, _ := unfit(c, *r.TakeOver.Copy)
+	unusable, _ := unfit(c, *r.Takeover.Copy)
 	// Invariant: the last answer of the source showed the fence and the copy's revisions.
-	changed := changedSinceCopy(sourceOf(c), r.TakeOver.Copy)
+	changed := changedSinceCopy(sourceOf(c), r.Takeover.Copy)
 	switch {
 	case changed != "":
 		return changed
@@ -203,5 +203,5 @@ func changedSinceCopy(source state.Source, copied *state.SourceReport) string {
 
 // AwaitsStop reports whether the final copy is complete, so that the source can be stopped.
 func AwaitsStop(c *state.Cluster, r *state.Recovery) bool {
-	return r == c.Underway() && r.TakeOver.Copy != nil && salvaged(r) && cancelReason(c, r) == ""
+	return r == c.Underway() && r.Takeover.Copy != nil && salvaged(r) && cancelReason(c, r) == ""
 }

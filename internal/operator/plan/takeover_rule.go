@@ -9,24 +9,24 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// adopt begins the move that spec.adopt asks for, once. The recovery rule carries it out.
+// beginTakeover begins the move that spec.adopt asks for, once. The recovery rule carries it out.
 // Invariant: a new cluster with spec.adopt never bootstraps, and a cluster that may have data is never changed.
-func adopt(w *walk) {
+func beginTakeover(w *walk) {
 	c := w.c
 	switch {
 	case c.Object.Spec.Adopt == nil || c.Latch == nil:
 	case c.IsNew():
-		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: adoptionOf(c.Object.Spec.Adopt)}
+		begun := state.Restore{ClusterID: c.Latch.ClusterID, Adopt: originOfSpec(c.Object.Spec.Adopt)}
 		begun.ID = records.RestoreID(begun)
 		w.propose(creation, steps.BeginRecovery{Restore: &begun, Size: 1, Version: c.Version()}, v1alpha1.ReasonTrialCopy,
 			state.TrialWords.Asked)
 		w.end()
-	case c.Adoption() == nil:
-		w.report(reasons.TakeOverRefused.With("spec.adopt is ignored, because this cluster already has data").
+	case c.Takeover() == nil:
+		w.report(reasons.TakeoverRefused.With("spec.adopt is ignored, because this cluster already has data").
 			Do("Remove spec.adopt. To take over the source, create an EtcdCluster with another name"))
 		w.spoke()
 	case sourceOf(c).Returned:
-		w.report(reasons.SourceRunning.About(metadata.FormatID(c.Adoption().TakeOver.Copy.ClusterID)))
+		w.report(reasons.SourceRunning.About(metadata.FormatID(c.Takeover().Takeover.Copy.ClusterID)))
 		w.spoke()
 	}
 }

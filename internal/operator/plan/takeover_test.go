@@ -46,7 +46,7 @@ func adopting(b *statetest.Builder) *statetest.Builder {
 
 func adoption() *state.Restore {
 	r := &state.Restore{
-		ClusterID: statetest.Bootstrap(3).Build().Latch.ClusterID, Adopt: &state.Adoption{Endpoints: []string{oldService}},
+		ClusterID: statetest.Bootstrap(3).Build().Latch.ClusterID, Adopt: &state.TakeoverOrigin{Endpoints: []string{oldService}},
 	}
 	r.ID = records.RestoreID(*r)
 	return r
@@ -105,33 +105,33 @@ func tried() move { return trying(statetest.Bootstrap(3)).reports(sourceReport(f
 
 func consented() move {
 	return tried().consent(new("abc")).and(func(c *state.Cluster, r *state.Recovery) {
-		r.TakeOver.Trial, r.TakeOver.Fence = r.Trial(), records.FenceOf(c.Object, *r)
+		r.Takeover.Trial, r.Takeover.Fence = r.Trial(), records.FenceOf(c.Object, *r)
 	})
 }
 
 func fenced() move {
 	return consented().running().and(func(c *state.Cluster, r *state.Recovery) {
-		r.TakeOver.FencedAt = c.Now
+		r.Takeover.FencedAt = c.Now
 		c.Source.Revision, c.Source.Answer = 40, &state.SourceAnswer{Fenced: true, Revision: 40, AuthRevision: 7}
 	})
 }
 
 func copied() move {
 	return fenced().reports(sourceReport(true)).and(func(_ *state.Cluster, r *state.Recovery) {
-		r.TakeOver.Copy, r.Volume.Started = sourceReport(true), true
+		r.Takeover.Copy, r.Volume.Started = sourceReport(true), true
 	})
 }
 
 func canceled() move {
 	return copied().and(func(c *state.Cluster, r *state.Recovery) {
-		r.TakeOver.Canceled, r.Salvage = "it took too long", nil
+		r.Takeover.Canceled, r.Salvage = "it took too long", nil
 		c.Latch.Token = state.Token(state.Lineage(c.Latch.Token), 2)
 	})
 }
 
 func lifted() move {
 	return canceled().and(func(c *state.Cluster, r *state.Recovery) {
-		r.TakeOver.Lifted, r.TakeOver.Intact, c.Source.Answer.Fenced = true, true, false
+		r.Takeover.Lifted, r.Takeover.Intact, c.Source.Answer.Fenced = true, true, false
 	})
 }
 
@@ -150,7 +150,7 @@ func movedIn() move {
 	done := copied().record()
 	return move{adopting(statetest.Formed(3)).Restoring(adoption())}.consent(new("abc")).
 		and(func(c *state.Cluster, r *state.Recovery) {
-			r.From, r.To, r.Finished, r.TakeOver = "former-1", c.Latch.Token, true, done.TakeOver
+			r.From, r.To, r.Finished, r.Takeover = "former-1", c.Latch.Token, true, done.Takeover
 		})
 }
 
@@ -233,7 +233,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 			blocked: []string{"TakingOver: replaced by the final copy"},
 		},
 		"the pause begins when the fence is seen": {
-			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.FencedAt = time.Time{} }).Builder,
+			cluster: fenced().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.FencedAt = time.Time{} }).Builder,
 			ensures: []steps.Step{steps.RecordFence{Record: r.Object, At: statetest.Now}},
 			blocked: []string{"TakingOver: StorageClass"}, wake: time.Second,
 		},
@@ -271,7 +271,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
 		},
 		"later writes still block after a restart of the operator": {
-			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.LaterWrites = true }).Builder,
+			cluster: switchedOver().unwitnessed().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.LaterWrites = true }).Builder,
 			blocked: []string{"TakeOverRefused: has accepted writes that the copy lacks"},
 		},
 		"a source that is back blocks the first member": {
@@ -313,12 +313,12 @@ func TestTakeover_Cancel(t *testing.T) {
 		"spec.access, spec.tls or spec.version has changed": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
 			r.Volume.Authentication = "AllRights"
 		}),
-		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Fence++ }),
+		"spec.tls or":              copied().silent().and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Fence++ }),
 		"with less data":           copied().source(func(s *state.Source) { s.Answer = &state.SourceAnswer{Revision: 1} }),
 		"raised the alarm NOSPACE": copied().silent().source(func(s *state.Source) { s.Answer.Alarms = []state.Alarm{{Type: "NOSPACE"}} }),
 		"did not finish within":    consented().running().source(func(s *state.Source) { s.Answer, s.Err = nil, "timed out" }).after(time.Hour),
 		"for an earlier reason": copied().silent().and(func(_ *state.Cluster, r *state.Recovery) {
-			r.TakeOver.Canceled = "for an earlier reason"
+			r.Takeover.Canceled = "for an earlier reason"
 		}),
 	} {
 		d := plan.Next(m.Build())
@@ -342,7 +342,7 @@ func TestTakeover_UndoOrder(t *testing.T) {
 			step:    steps.LiftFence{Record: r.Object},
 		},
 		"the copy of such a source is kept, even without the consent": {
-			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.TakeOver.Intact = false }).Builder,
+			cluster: lifted().consent(nil).and(func(_ *state.Cluster, r *state.Recovery) { r.Takeover.Intact = false }).Builder,
 			blocked: []string{"TakeOverCanceled: PVC " + r.Volume.Name + " is kept"},
 		},
 		"the copy is kept while the source is down": {

@@ -38,7 +38,7 @@ func Of(c *state.Cluster, d plan.Decision, outside reasons.Problems) Report {
 	reported := slices.Concat(outside.Blockers(), lingeringBlockers(c, d.Problems), d.Problems, outside.Warnings())
 	problems := explainMissingQuorum(c, reported)
 	s.Waits = reasons.Waits(c.Now, waits(c, d, problems), c.Object.Status.Waits)
-	s.TakeOver = takeOverStatus(c, problems)
+	s.TakeOver = takeoverStatus(c, problems)
 	setTLS(&s, c, d)
 
 	isReady, progress := ready(c, d, problems.Blockers()), progressing(d, problems)

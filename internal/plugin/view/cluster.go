@@ -21,8 +21,8 @@ const (
 	Unknown State = "UNKNOWN"
 	// Restoring means that a restore or disaster recovery is in progress.
 	Restoring State = "RESTORING"
-	// Moving means that the cluster has not yet taken over the source of spec.adopt, which may be serving.
-	Moving State = "MOVING"
+	// TakingOver means that the cluster has not yet taken over the source of spec.adopt, which may be serving.
+	TakingOver State = "MOVING"
 	// Starting means that the cluster has not had quorum since it was created or woken.
 	Starting State = "STARTING"
 	// Degraded means that the cluster is available, but a member is unhealthy or an alarm is raised.
@@ -43,7 +43,7 @@ const (
 
 // order ranks the states by severity.
 var order = []State{
-	Down, Unwatched, Unknown, Restoring, Moving, Starting, Degraded, Waiting, Paused, Working, Deleting, Serving,
+	Down, Unwatched, Unknown, Restoring, TakingOver, Starting, Degraded, Waiting, Paused, Working, Deleting, Serving,
 	Hibernated,
 }
 
@@ -161,7 +161,7 @@ func lookAt(k Known, obj *v1alpha1.EtcdCluster) Cluster {
 	c.Quorum = quorumOf(k, obj, c.Members)
 	c.setHeadline(k, obj)
 	c.Summary = c.whoServes()
-	if c.State == Moving {
+	if c.State == TakingOver {
 		// Members that are not meant to run yet are not unhealthy.
 		c.Members = slices.DeleteFunc(c.Members, func(m Member) bool { return m.Node == "" })
 	}

@@ -97,7 +97,7 @@ func state(obj *v1alpha1.EtcdCluster, conditions map[string]metav1.Condition) St
 	case available.Reason == v1alpha1.ReasonHibernated:
 		return Hibernated
 	case available.Reason == v1alpha1.ReasonTrialCopy, available.Reason == v1alpha1.ReasonTakingOver:
-		return Moving
+		return TakingOver
 	case available.Reason == "", available.Reason == v1alpha1.ReasonBootstrapping,
 		available.Reason == v1alpha1.ReasonWaking:
 		return Starting

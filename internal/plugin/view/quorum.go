@@ -60,7 +60,7 @@ func (c *Cluster) whoServes() string {
 	switch {
 	case c.State == Hibernated:
 		return "members stopped, data kept"
-	case c.State == Moving:
+	case c.State == TakingOver:
 		return "no member runs until the source is taken over"
 	case q.Voters == 0:
 		return "no member has started yet"

@@ -141,7 +141,7 @@ func ParseRecovery(cluster string, cm *corev1.ConfigMap) (*state.Recovery, error
 		return nil, fmt.Errorf("recovery ConfigMap %s/%s: %w", cm.Namespace, cm.Name, r.Err)
 	}
 	var err error
-	if out.TakeOver, err = ParseTakeOver(cm); err != nil {
+	if out.Takeover, err = ParseTakeover(cm); err != nil {
 		return nil, err
 	}
 	return out, nil

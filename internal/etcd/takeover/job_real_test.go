@@ -1,6 +1,6 @@
 //go:build integration
 
-package adopt_test
+package takeover_test
 
 import (
 	"context"
@@ -19,8 +19,8 @@ import (
 
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/takeover"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -76,7 +76,7 @@ func TestTakeover_KeepsKeysHistoryLeasesAndUsers(t *testing.T) {
 			restore.Authentication = salvage.Authentication{Enabled: true}
 
 			trial := job
-			trial.Move.Consent, trial.Move.Tried = 0, false
+			trial.Copier.Consent, trial.Copier.Tried = 0, false
 			report, err := trial.Run(patiently(t), restore)
 			must(t, err)
 			var members []state.SourceMember
@@ -161,7 +161,7 @@ func TestTakeover_RetryWithMutualTLS(t *testing.T) {
 			s.put("/registry/pods/shop/demo-1a2b-salvage", "k8s:enc:aescbc:v1:key: an earlier attempt")
 			revision := s.put("/registry/pods/shop/demo-1a2b-salvage", "the Pod of another Kubernetes cluster")
 			job, restore := s.move("3.6")
-			job.Move.Tried = false
+			job.Copier.Tried = false
 			interrupted := restore
 			interrupted.Etcdutl = "false"
 			if _, err := job.Run(patiently(t), interrupted); err == nil || salvage.Refused(err) || len(s.ask().Alarms) != 1 {
@@ -179,7 +179,7 @@ func TestTakeover_RefusalLeavesSourceUntouched(t *testing.T) {
 	eachMinor(t, func(t *testing.T, minor string) {
 		s := newSource(t, minor, 1, nil, "--quota-backend-bytes=1000000")
 		s.protect()
-		refuses := func(want string, alarms int, change func(*adopt.Job)) {
+		refuses := func(want string, alarms int, change func(*takeover.Job)) {
 			t.Helper()
 			job, restore := s.move("3.7")
 			change(&job)
@@ -188,31 +188,31 @@ func TestTakeover_RefusalLeavesSourceUntouched(t *testing.T) {
 			}
 			s.untouched(restore, alarms)
 		}
-		signIn := func(user, password string) func(*adopt.Job) {
-			return func(j *adopt.Job) {
+		signIn := func(user, password string) func(*takeover.Job) {
+			return func(j *takeover.Job) {
 				j.Access.Secret = map[string][]byte{etcd.SourceUsername: []byte(user), etcd.SourcePassword: []byte(password)}
 			}
 		}
 		refuses("invalid user ID or password", 0, signIn("root", "wrong"))
 		refuses("spec.adopt.clientSecret", 0, signIn("", ""))
 		refuses("permission denied", 0, signIn("app", "apple"))
-		refuses(fmt.Sprintf("its ID is %x, not %x", s.id, s.id+1), 0, func(j *adopt.Job) { j.Move.Consent++ })
-		refuses("the volume has room for 100 MiB", 0, func(j *adopt.Job) { j.Move.Room = 100 << 20 })
-		refuses("spec.etcd.quotaBackendBytes", 0, func(j *adopt.Job) { j.Move.Quota = 4096 })
-		refuses("spec.tls.plainClients", 0, func(j *adopt.Job) { j.Move.WithoutTLS, j.Move.Tried = true, false })
+		refuses(fmt.Sprintf("its ID is %x, not %x", s.id, s.id+1), 0, func(j *takeover.Job) { j.Copier.Consent++ })
+		refuses("the volume has room for 100 MiB", 0, func(j *takeover.Job) { j.Copier.Room = 100 << 20 })
+		refuses("spec.etcd.quotaBackendBytes", 0, func(j *takeover.Job) { j.Copier.Quota = 4096 })
+		refuses("spec.tls.plainClients", 0, func(j *takeover.Job) { j.Copier.WithoutTLS, j.Copier.Tried = true, false })
 		if minor != "3.4" {
-			refuses("set spec.version to a release of "+minor, 0, func(j *adopt.Job) { j.Move.Version = "3.4.0" })
+			refuses("set spec.version to a release of "+minor, 0, func(j *takeover.Job) { j.Copier.Version = "3.4.0" })
 		}
 		for name, value := range map[string]string{"plain": "k8s\x00 owner 0f8e-uid", "encrypted": "k8s:enc:aescbc:v1:key:..."} {
 			s.put("/custom/prefix/pods/shop/"+name, value)
-			refuses("the Kubernetes cluster that this Pod runs in", 0, func(j *adopt.Job) {
-				j.Self.Pod, j.Move.Tried = "shop/"+name, false
+			refuses("the Kubernetes cluster that this Pod runs in", 0, func(j *takeover.Job) {
+				j.Self.Pod, j.Copier.Tried = "shop/"+name, false
 			})
 		}
 		if _, err := s.root.Put(patiently(t), "large", strings.Repeat("x", 1_000_000)); !errors.Is(err, rpctypes.ErrNoSpace) {
 			t.Fatalf("a put above the quota gives %v", err)
 		}
-		refuses("the alarm NOSPACE", 1, func(*adopt.Job) {})
+		refuses("the alarm NOSPACE", 1, func(*takeover.Job) {})
 	})
 }
 

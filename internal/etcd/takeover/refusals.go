@@ -1,4 +1,4 @@
-package adopt
+package takeover
 
 import (
 	"cmp"
@@ -20,7 +20,7 @@ const (
 func refuse(format string, args ...any) error { return salvage.Refuse(fmt.Errorf(format, args...)) }
 
 // checkSource refuses a source for what its answer shows.
-func (m Move) checkSource(a etcd.SourceAnswer) error {
+func (m Copier) checkSource(a etcd.SourceAnswer) error {
 	switch minor := state.Minor(a.Version); {
 	// Invariant: nothing is fenced unless the answering cluster has the ID of the consent.
 	case m.Consent != 0 && a.ClusterID != m.Consent:
@@ -35,7 +35,7 @@ func (m Move) checkSource(a etcd.SourceAnswer) error {
 }
 
 // checkCopy refuses a source for what its database shows.
-func (m Move) checkCopy(c Copy) error {
+func (m Copier) checkCopy(c Copy) error {
 	switch {
 	case c.OwnKubernetes:
 		return refuse("the source is the etcd of the Kubernetes cluster that this Pod runs in. Fencing it would stop " +
@@ -53,7 +53,7 @@ func (m Move) checkCopy(c Copy) error {
 // checkAlarms refuses any alarm but our fence.
 // Invariant: a copy has no other alarm. Its data may be damaged, and in etcd 3.4 and 3.5 a later alarm replaces the
 // effect of the fence (server/etcdserver/apply.go, Alarm).
-func (m Move) checkAlarms(alarms []etcd.Alarm) error {
+func (m Copier) checkAlarms(alarms []etcd.Alarm) error {
 	for _, a := range alarms {
 		switch {
 		case a == etcd.Fence(m.Fence):
@@ -72,7 +72,7 @@ func (m Move) checkAlarms(alarms []etcd.Alarm) error {
 	return nil
 }
 
-func (m Move) checkSize(size int64) error {
+func (m Copier) checkSize(size int64) error {
 	switch {
 	case m.Room > 0 && size+logBytes > m.Room:
 		return refuse("the source's database has %d MiB and etcd's log needs %d MiB, but the volume has room for %d MiB: "+

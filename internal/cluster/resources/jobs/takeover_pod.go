@@ -27,7 +27,7 @@ func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string
 		"--pod=" + c.Namespace + "/" + pod, "--owner-uid=" + string(c.UID),
 		fmt.Sprint("--volume-size=", new(member.StorageSize(c)).Value()),
 	}
-	if trial := r.TakeOver.Trial; trial != nil {
+	if trial := r.Takeover.Trial; trial != nil {
 		urls, flags = r.SourceURLs(), append(flags, "--take-over="+metadata.FormatID(trial.ClusterID), "--tried")
 	}
 	for _, url := range urls {
@@ -43,7 +43,7 @@ func sourceFlags(c *v1alpha1.EtcdCluster, r state.Recovery, pod string) []string
 }
 
 // reachSource gives a restore Pod the source's credentials.
-func reachSource(pod *corev1.PodSpec, a *state.Adoption) {
+func reachSource(pod *corev1.PodSpec, a *state.TakeoverOrigin) {
 	pod.TerminationGracePeriodSeconds = new(int64(1)) // the fence of a canceled move stays until the Pod is gone
 	if a.ClientSecret == nil {
 		return

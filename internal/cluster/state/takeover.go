@@ -11,14 +11,14 @@ import (
 // Bitnami's chart can restart a fenced Pod.
 const DefaultMaxPause = 90 * time.Second
 
-// Adoption names the running etcd that a restore takes over. Its JSON is part of a stored format.
-type Adoption struct {
+// TakeoverOrigin names the running etcd that a restore takes over. Its JSON is part of a stored format.
+type TakeoverOrigin struct {
 	Endpoints    []string              `json:"endpoints"`
 	ClientSecret *v1alpha1.AdoptSecret `json:"clientSecret,omitempty"`
 }
 
-// TakeOver is what has happened to the source so far. Its JSON is part of a stored format. Each field is set once.
-type TakeOver struct {
+// Takeover is what has happened to the source so far. Its JSON is part of a stored format. Each field is set once.
+type Takeover struct {
 	// Trial is the trial copy that the user's consent is for. Invariant: it is recorded before a Pod can set the fence,
 	// so while it is nil, the source has only been read.
 	Trial *Trial `json:"trial,omitempty"`
@@ -81,8 +81,8 @@ type SourceAnswer struct {
 // Trial returns the trial copy that the consent is for or, before the consent, the one that has just finished. It is
 // nil if there is none.
 func (r *Recovery) Trial() *Trial {
-	if r.TakeOver.Trial != nil {
-		return r.TakeOver.Trial
+	if r.Takeover.Trial != nil {
+		return r.Takeover.Trial
 	}
 	s := r.Salvage
 	if s == nil || s.Terminating || s.Report == nil || s.Report.Source == nil {
@@ -93,7 +93,7 @@ func (r *Recovery) Trial() *Trial {
 
 // SourceMembers returns the members' own URLs, from the final copy or else from the trial.
 func (r *Recovery) SourceMembers() []string {
-	report := r.TakeOver.Copy
+	report := r.Takeover.Copy
 	if trial := r.Trial(); report == nil && trial != nil {
 		report = &trial.SourceReport
 	}
@@ -132,12 +132,12 @@ func (s *SourceReport) urls() []string {
 // Canceled reports whether r is a move whose copy can never start, because the latch has left r.From without switching.
 func (c *Cluster) Canceled(r *Recovery) bool {
 	return r.Kind() == KindTakeover && c.Latch != nil && r.From != c.Latch.Token &&
-		(Lineage(r.From) == Lineage(c.Latch.Token) || r.TakeOver.Lifted)
+		(Lineage(r.From) == Lineage(c.Latch.Token) || r.Takeover.Lifted)
 }
 
-// Adoption returns the record of the move that is canceled or under way, or that gave the cluster its data; nil if
+// Takeover returns the record of the move that is canceled or under way, or that gave the cluster its data; nil if
 // there is none. A record that a deleted predecessor left behind does not count for a new cluster.
-func (c *Cluster) Adoption() *Recovery {
+func (c *Cluster) Takeover() *Recovery {
 	if i := slices.IndexFunc(c.Recoveries, c.Canceled); i >= 0 {
 		return c.Recoveries[i]
 	}
@@ -146,7 +146,7 @@ func (c *Cluster) Adoption() *Recovery {
 	}
 	var last *Recovery
 	for _, r := range c.Recoveries {
-		if r.Kind() == KindTakeover && r.TakeOver.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
+		if r.Kind() == KindTakeover && r.Takeover.Copy != nil && c.Formed() && (last == nil || r.Switched(c.Latch)) {
 			last = r
 		}
 	}
@@ -155,7 +155,7 @@ func (c *Cluster) Adoption() *Recovery {
 
 // AwaitsFirstMember reports whether the latch has switched to the copy of r, but no Pod has been created for it yet.
 func (c *Cluster) AwaitsFirstMember(r *Recovery) bool {
-	return r.Kind() == KindTakeover && r.TakeOver.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
+	return r.Kind() == KindTakeover && r.Takeover.Copy != nil && r.Switched(c.Latch) && !r.Finished && len(c.Pods()) == 0
 }
 
 // MaxPause is how long the source may stay fenced.
@@ -168,8 +168,8 @@ func (c *Cluster) MaxPause() time.Duration {
 
 // PauseDeadline is when the move is canceled unless the source has stopped; zero before the fence.
 func (c *Cluster) PauseDeadline(r *Recovery) time.Time {
-	if r.TakeOver.FencedAt.IsZero() {
+	if r.Takeover.FencedAt.IsZero() {
 		return time.Time{}
 	}
-	return r.TakeOver.FencedAt.Add(c.MaxPause())
+	return r.Takeover.FencedAt.Add(c.MaxPause())
 }

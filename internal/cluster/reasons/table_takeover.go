@@ -18,12 +18,12 @@ var (
 		Reason: v1alpha1.ReasonStopSource, NeedsAction: true, Runbook: "take-over",
 		Action: "Stop all members of the source, and point its Service at this cluster",
 	})
-	TakeOverRefused = row(Cause{
+	TakeoverRefused = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverRefused, NeedsAction: true, Runbook: "take-over",
 		Action: "Correct spec.adopt. If you remove it, a new cluster starts empty",
 	})
-	// SourceUnreachable is TakeOverRefused for an error that the next attempt may not have.
-	SourceUnreachable = TakeOverRefused.after(time.Minute)
+	// SourceUnreachable is TakeoverRefused for an error that the next attempt may not have.
+	SourceUnreachable = TakeoverRefused.after(time.Minute)
 	TakeOverCanceled  = row(Cause{
 		Reason: v1alpha1.ReasonTakeOverCanceled, NeedsAction: true, Runbook: "take-over",
 		Action: "To try again, remove spec.adopt.takeOver, wait for the trial copy, and set it again",

@@ -11,31 +11,31 @@ import (
 	"github.com/quorate/quorate/internal/cluster/state"
 )
 
-// AnnotationTakeOver on a recovery ConfigMap is the state.TakeOver of a move, in JSON.
-const AnnotationTakeOver = "quorate.dev/take-over"
+// AnnotationTakeover on a recovery ConfigMap is the state.Takeover of a move, in JSON.
+const AnnotationTakeover = "quorate.dev/take-over"
 
 // FenceOf returns the ID of the alarm with which a restore Pod of the current spec fences its source.
 func FenceOf(c *v1alpha1.EtcdCluster, r state.Recovery) uint64 {
 	return state.FenceID(RecoveredMember(c, r).MemberID)
 }
 
-// ParseTakeOver decodes the progress that a recovery ConfigMap records. It is zero before the consent.
-func ParseTakeOver(cm *corev1.ConfigMap) (t state.TakeOver, err error) {
-	stored, found := cm.Annotations[AnnotationTakeOver]
+// ParseTakeover decodes the progress that a recovery ConfigMap records. It is zero before the consent.
+func ParseTakeover(cm *corev1.ConfigMap) (t state.Takeover, err error) {
+	stored, found := cm.Annotations[AnnotationTakeover]
 	if !found {
 		return t, nil
 	}
 	if err := json.Unmarshal([]byte(stored), &t); err != nil || t.Trial == nil || t.Fence == 0 {
-		return t, fmt.Errorf("recovery ConfigMap %s/%s: %s cannot be parsed", cm.Namespace, cm.Name, AnnotationTakeOver)
+		return t, fmt.Errorf("recovery ConfigMap %s/%s: %s cannot be parsed", cm.Namespace, cm.Name, AnnotationTakeover)
 	}
 	return t, nil
 }
 
-// RecordTakeOver records the progress of a move on its recovery ConfigMap.
-func RecordTakeOver(cm *corev1.ConfigMap, t state.TakeOver) {
+// RecordTakeover records the progress of a move on its recovery ConfigMap.
+func RecordTakeover(cm *corev1.ConfigMap, t state.Takeover) {
 	encoded, err := json.Marshal(t)
 	if err != nil {
 		panic(err) // it was decoded from JSON
 	}
-	metadata.SetAnnotation(cm, AnnotationTakeOver, string(encoded))
+	metadata.SetAnnotation(cm, AnnotationTakeover, string(encoded))
 }

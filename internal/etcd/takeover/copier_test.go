@@ -1,4 +1,4 @@
-package adopt
+package takeover
 
 import (
 	"context"
@@ -46,8 +46,8 @@ func (s *script) Copy(context.Context) (Copy, error) {
 	return c, nil
 }
 
-func consented() (Move, *script) {
-	return Move{Consent: 7, Fence: state.FenceID(1), Tried: true, Version: "3.6.17"},
+func consented() (Copier, *script) {
+	return Copier{Consent: 7, Fence: state.FenceID(1), Tried: true, Version: "3.6.17"},
 		&script{now: etcd.SourceAnswer{ClusterID: 7, Version: "3.5.9", Revision: 10, AuthRevision: 2}}
 }
 
@@ -102,12 +102,12 @@ func TestTakeover_TrialIsNeverExact(t *testing.T) {
 
 func TestTakeover_RefusesBeforeFencing(t *testing.T) {
 	t.Parallel()
-	for want, change := range map[string]func(*Move, *script){
-		"its ID is 8, not 7":      func(_ *Move, s *script) { s.now.ClusterID = 8 },
-		"upgrade it to 3.4":       func(_ *Move, s *script) { s.now.Version = "3.3.27" },
-		"of another takeover":     func(_ *Move, s *script) { s.now.Alarms = []etcd.Alarm{etcd.Fence(state.FenceID(2))} },
-		"its data may be damaged": func(_ *Move, s *script) { s.now.Alarms = []etcd.Alarm{{Type: etcd.AlarmCorrupt}} },
-		"spec.access.authentication": func(m *Move, s *script) {
+	for want, change := range map[string]func(*Copier, *script){
+		"its ID is 8, not 7":      func(_ *Copier, s *script) { s.now.ClusterID = 8 },
+		"upgrade it to 3.4":       func(_ *Copier, s *script) { s.now.Version = "3.3.27" },
+		"of another takeover":     func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{etcd.Fence(state.FenceID(2))} },
+		"its data may be damaged": func(_ *Copier, s *script) { s.now.Alarms = []etcd.Alarm{{Type: etcd.AlarmCorrupt}} },
+		"spec.access.authentication": func(m *Copier, s *script) {
 			m.AuthenticationUnset, s.file = true, Copy{Authentication: true, Managed: true}
 		},
 	} {

@@ -1,6 +1,6 @@
 //go:build integration
 
-package adopt_test
+package takeover_test
 
 import (
 	"context"
@@ -17,8 +17,8 @@ import (
 	"github.com/quorate/quorate/internal/cluster/pki"
 	"github.com/quorate/quorate/internal/cluster/state"
 	"github.com/quorate/quorate/internal/etcd"
-	"github.com/quorate/quorate/internal/etcd/adopt"
 	"github.com/quorate/quorate/internal/etcd/salvage"
+	"github.com/quorate/quorate/internal/etcd/takeover"
 	"github.com/quorate/quorate/test/etcdtest"
 )
 
@@ -155,12 +155,12 @@ func (s *source) fence(id uint64) {
 }
 
 // move returns the jobs that take over the source through its first member's URL.
-func (s *source) move(minor string) (adopt.Job, salvage.Job) {
+func (s *source) move(minor string) (takeover.Job, salvage.Job) {
 	peer, access := freeURL(s.t, "http"), s.access
 	access.URLs = access.URLs[:1]
-	job := adopt.Job{
-		Move: adopt.Move{Consent: s.id, Tried: true, Version: minor + ".0"}, Access: access,
-		Self: adopt.Self{Pod: "shop/demo-1a2b-salvage", Owner: "0f8e-uid"},
+	job := takeover.Job{
+		Copier: takeover.Copier{Consent: s.id, Tried: true, Version: minor + ".0"}, Access: access,
+		Self: takeover.Self{Pod: "shop/demo-1a2b-salvage", Owner: "0f8e-uid"},
 	}
 	return job, salvage.Job{
 		QuorumLossID: "1a2b", Work: s.t.TempDir(), Target: filepath.Join(s.t.TempDir(), "data"), NewName: "new",

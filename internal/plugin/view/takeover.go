@@ -25,8 +25,8 @@ func Source(t *v1alpha1.TakeOverStatus) string {
 	return Clean(fmt.Sprintf("cluster %s (%s)", t.SourceID, strings.Join(facts, "; ")))
 }
 
-// moveNotes says how far the move of spec.adopt has come.
-func moveNotes(obj *v1alpha1.EtcdCluster) []string {
+// takeoverNotes says how far the move of spec.adopt has come.
+func takeoverNotes(obj *v1alpha1.EtcdCluster) []string {
 	t := obj.Status.TakeOver
 	if obj.Spec.Adopt == nil || t == nil {
 		return nil

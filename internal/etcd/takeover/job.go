@@ -1,4 +1,4 @@
-package adopt
+package takeover
 
 import (
 	"context"
@@ -18,16 +18,16 @@ import (
 
 // Job is a Move with a real source and a real volume.
 type Job struct {
-	// Move lacks Fence and AuthenticationUnset, which follow from the restore. Its Room is the size of the volume.
-	Move   Move
+	// Copier lacks Fence and AuthenticationUnset, which follow from the restore. Its Room is the size of the volume.
+	Copier Copier
 	Access etcd.SourceAccess
 	Self   Self
 }
 
 // Run copies the source, and restores it as the given job describes. A trial leaves nothing behind.
 func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport, error) {
-	j.Move.Fence, j.Move.AuthenticationUnset = state.FenceID(restore.NewMemberID), restore.Authentication.Unset
-	source := &member{self: j.Self, tried: j.Move.Tried}
+	j.Copier.Fence, j.Copier.AuthenticationUnset = state.FenceID(restore.NewMemberID), restore.Authentication.Unset
+	source := &member{self: j.Self, tried: j.Copier.Tried}
 	restore.Fill = func(ctx context.Context, near string) (salvage.Data, error) {
 		source.path = filepath.Join(near, "new.db")
 		data, err := j.fill(ctx, source)
@@ -44,7 +44,7 @@ func (j Job) Run(ctx context.Context, restore salvage.Job) (state.SalvageReport,
 }
 
 func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
-	members, err := source.open(ctx, j.Access, j.Move.Consent)
+	members, err := source.open(ctx, j.Access, j.Copier.Consent)
 	if err != nil {
 		return salvage.Data{}, err
 	}
@@ -54,14 +54,14 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 	}
 	// The operator could not tell when such a member stops, and would cancel the move after the pause.
 	for _, m := range members {
-		if m.URL == "" && j.Move.Consent != 0 {
+		if m.URL == "" && j.Copier.Consent != 0 {
 			return salvage.Data{}, fmt.Errorf("member %s of the source does not respond at a URL of its own", m.Name)
 		}
 	}
-	if j.Move.Room, err = room(filepath.Dir(source.path), j.Move.Room); err != nil {
+	if j.Copier.Room, err = room(filepath.Dir(source.path), j.Copier.Room); err != nil {
 		return salvage.Data{}, err
 	}
-	c, answer, err := j.Move.Run(ctx, source)
+	c, answer, err := j.Copier.Run(ctx, source)
 	if err != nil {
 		return salvage.Data{}, err
 	}
@@ -70,7 +70,7 @@ func (j Job) fill(ctx context.Context, source *member) (salvage.Data, error) {
 		Source: &state.SourceReport{
 			ClusterID: answer.ClusterID, Version: answer.Version, Size: c.Size, Revision: c.Revision,
 			AuthRevision: c.AuthRevision, Authentication: c.Authentication, ShortestLease: c.ShortestLease,
-			Members: members, Took: time.Since(source.began), Fenced: j.Move.Exact(c), FencedAt: source.fenced,
+			Members: members, Took: time.Since(source.began), Fenced: j.Copier.Exact(c), FencedAt: source.fenced,
 		},
 	}
 	if !data.Source.Fenced {

@@ -1,6 +1,6 @@
 // Package adopt copies a running etcd, the source, into the data directory of a new cluster. With consent it first
 // fences the source with an alarm that stops all writes of keys. It runs in the restore Pod, and never lifts the fence.
-package adopt
+package takeover
 
 import (
 	"context"
@@ -36,8 +36,8 @@ type Copy struct {
 	OwnKubernetes bool
 }
 
-// Move decides whether a source is fenced, and whether a copy is complete. It uses no files, network or clock.
-type Move struct {
+// Copier decides whether a source is fenced, and whether a copy is complete. It uses no files, network or clock.
+type Copier struct {
 	// Consent is the cluster ID that the user agreed to take over, or 0 for a trial. Fence is the ID of the fence.
 	Consent, Fence uint64
 	// Tried reports whether a trial copy of that cluster has passed.
@@ -52,7 +52,7 @@ type Move struct {
 }
 
 // Run returns the copy to restore, and the source's last answer. It can be repeated after an interruption.
-func (m Move) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer, error) {
+func (m Copier) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer, error) {
 	answer, err := source.Ask(ctx)
 	if err == nil {
 		err = m.checkSource(answer)
@@ -80,7 +80,7 @@ func (m Move) Run(ctx context.Context, source Source) (Copy, etcd.SourceAnswer, 
 		"and do not disarm its alarm", attempts)
 }
 
-func (m Move) copyFenced(ctx context.Context, source Source) (c Copy, after etcd.SourceAnswer, err error) {
+func (m Copier) copyFenced(ctx context.Context, source Source) (c Copy, after etcd.SourceAnswer, err error) {
 	if err := source.Fence(ctx, m.Fence); err != nil {
 		return c, after, err
 	}
@@ -97,7 +97,7 @@ func (m Move) copyFenced(ctx context.Context, source Source) (c Copy, after etcd
 }
 
 // complete reports whether a copy holds everything that the source has acknowledged.
-func (m Move) complete(c Copy, after etcd.SourceAnswer) bool {
+func (m Copier) complete(c Copy, after etcd.SourceAnswer) bool {
 	// Invariant: the copy contains our fence, so by raft's order it contains every write before it.
 	hasFence := slices.Contains(c.Alarms, etcd.Fence(m.Fence))
 	// Invariant: after the copy, the source still shows the fence and the copy's revisions.
@@ -106,7 +106,7 @@ func (m Move) complete(c Copy, after etcd.SourceAnswer) bool {
 }
 
 // Exact reports whether a copy is restored with its revisions and history, and kept.
-func (m Move) Exact(c Copy) bool {
+func (m Copier) Exact(c Copy) bool {
 	// Invariant: only a fenced copy is restored without a bump. Any other would reuse revisions that clients have seen.
 	return m.Consent != 0 && slices.Contains(c.Alarms, etcd.Fence(m.Fence))
 }

@@ -16,13 +16,13 @@ import (
 // liftTimeout bounds the call that lifts a fence.
 const liftTimeout = 10 * time.Second
 
-// takeOver does the steps of a move. Only LiftFence changes the source.
-func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
-	r := c.Adoption()
+// takeover does the steps of a move. Only LiftFence changes the source.
+func (e *Executor) takeover(ctx context.Context, w *writer, c *state.Cluster, step steps.Step) error {
+	r := c.Takeover()
 	if r == nil {
 		return fmt.Errorf("the recovery ConfigMap no longer exists: %w", errChanged)
 	}
-	t := r.TakeOver
+	t := r.Takeover
 	switch s := step.(type) {
 	case steps.BeginTakeOver:
 		t.Trial, t.Fence = &s.Trial, records.FenceOf(c.Object, *r)
@@ -34,7 +34,7 @@ func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, st
 		t.LaterWrites = true
 	case steps.CancelTakeOver:
 		t.Canceled = s.Why
-		if err := recordTakeOver(ctx, w, r, t); err != nil {
+		if err := recordTakeover(ctx, w, r, t); err != nil {
 			return err
 		}
 		return e.latch(ctx, w, c, steps.RestartBootstrap{
@@ -52,13 +52,13 @@ func (e *Executor) takeOver(ctx context.Context, w *writer, c *state.Cluster, st
 	default:
 		return noExecutor(step)
 	}
-	return recordTakeOver(ctx, w, r, t)
+	return recordTakeover(ctx, w, r, t)
 }
 
 // pauseStart is the earliest known time of the fence. The Pod's own time comes from its node's clock, so it only counts
 // if it is plausible.
 func pauseStart(c *state.Cluster, r *state.Recovery, copied state.SourceReport) time.Time {
-	start := r.TakeOver.FencedAt
+	start := r.Takeover.FencedAt
 	if start.IsZero() {
 		start = c.Now
 	}
@@ -79,20 +79,20 @@ func (e *Executor) lift(ctx context.Context, c *state.Cluster, r *state.Recovery
 	}
 	ctx, cancel := context.WithTimeout(ctx, liftTimeout)
 	defer cancel()
-	if err := e.Sources.Lift(ctx, access, r.TakeOver.Trial.ClusterID, r.TakeOver.Fence); err != nil {
+	if err := e.Sources.Lift(ctx, access, r.Takeover.Trial.ClusterID, r.Takeover.Fence); err != nil {
 		return fmt.Errorf("lift the fence of the source: %w", err)
 	}
 	return nil
 }
 
-// recordTakeOver changes the record only if it is still as it was observed.
-func recordTakeOver(ctx context.Context, w *writer, r *state.Recovery, t state.TakeOver) error {
+// recordTakeover changes the record only if it is still as it was observed.
+func recordTakeover(ctx context.Context, w *writer, r *state.Recovery, t state.Takeover) error {
 	record := &corev1.ConfigMap{}
 	record.Namespace, record.Name = w.cluster.Namespace, r.Object
 	current := false
 	err := w.uncached().change(ctx, record, r.UID, func() {
 		if current = record.ResourceVersion == r.ResourceVersion; current {
-			records.RecordTakeOver(record, t)
+			records.RecordTakeover(record, t)
 		}
 	})
 	if err == nil && !current {

@@ -36,11 +36,11 @@ func TestTakeoverRecord_RoundTrip(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	records.RecordTakeOver(written, r.TakeOver)
+	records.RecordTakeover(written, r.Takeover)
 	if diff := cmp.Diff(stored.Data, written.Data) + cmp.Diff(stored.Annotations, written.Annotations); diff != "" {
 		t.Errorf("the record (-stored +written):\n%s", diff)
 	}
-	if r.Kind() != state.KindTakeover || r.Empty() || r.TakeOver.Copy.Revision != 40 {
+	if r.Kind() != state.KindTakeover || r.Empty() || r.Takeover.Copy.Revision != 40 {
 		t.Errorf("the record is read as %+v", r)
 	}
 }
@@ -49,7 +49,7 @@ func TestTakeoverRecord_RoundTrip(t *testing.T) {
 func TestTakeoverRecord_DamagedIsRefused(t *testing.T) {
 	for _, damaged := range []string{"", "{}", `{"trial":`} {
 		cm := storedTakeOver(t)
-		cm.Annotations[records.AnnotationTakeOver] = damaged
+		cm.Annotations[records.AnnotationTakeover] = damaged
 		if _, err := records.ParseRecovery("demo", cm); err == nil {
 			t.Errorf("%q is accepted", damaged)
 		}

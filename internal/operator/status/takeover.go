@@ -15,13 +15,13 @@ import (
 // maxSourceMembers is the CRD's limit for status.takeOver.members.
 const maxSourceMembers = 16
 
-// takeOverStatus describes the move from its trial copy on, for as long as the spec names it or it needs cleaning up.
-func takeOverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
-	r := c.Adoption()
+// takeoverStatus describes the move from its trial copy on, for as long as the spec names it or it needs cleaning up.
+func takeoverStatus(c *state.Cluster, problems reasons.Problems) *v1alpha1.TakeOverStatus {
+	r := c.Takeover()
 	if r == nil || r.Trial() == nil || c.Object.Spec.Adopt == nil && c.Formed() {
 		return nil
 	}
-	s, t := trialStatus(r.Trial()), r.TakeOver
+	s, t := trialStatus(r.Trial()), r.Takeover
 	if t.Trial != nil {
 		s.FenceID, s.FenceTime = new(metadata.FormatID(t.Fence)), inSeconds(t.FencedAt)
 	}
@@ -86,7 +86,7 @@ func inSeconds(t time.Time) *metav1.Time {
 
 // beforeQuorum describes a cluster that has never had a quorum.
 func beforeQuorum(c *state.Cluster) (reason, message string) {
-	if r := c.Adoption(); r != nil {
+	if r := c.Takeover(); r != nil {
 		return r.Words().Activity, "no member runs until this cluster has taken over the source that spec.adopt names"
 	}
 	return v1alpha1.ReasonBootstrapping, firstStart

@@ -14,9 +14,9 @@ func TestStatus_StartAfterTakeover(t *testing.T) {
 	for since, want := range map[time.Duration]string{
 		time.Second: v1alpha1.ReasonTakingOver, time.Minute: v1alpha1.ReasonQuorumLost,
 	} {
-		c := statetest.Formed(1).NoPod(0).Unlisted().Restoring(&state.Restore{Adopt: &state.Adoption{}}).Build()
+		c := statetest.Formed(1).NoPod(0).Unlisted().Restoring(&state.Restore{Adopt: &state.TakeoverOrigin{}}).Build()
 		r := c.Recoveries[0]
-		r.From, r.To, r.TakeOver.Copy = "former-1", c.Latch.Token, &state.SourceReport{}
+		r.From, r.To, r.Takeover.Copy = "former-1", c.Latch.Token, &state.SourceReport{}
 		c.Latch.Since = c.Now.Add(-since)
 		if got := available(c); got.Reason != want {
 			t.Errorf("%s after the switch, Available is %s (%s), want %s", since, got.Reason, got.Message, want)

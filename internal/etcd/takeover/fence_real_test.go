@@ -1,6 +1,6 @@
 //go:build integration
 
-package adopt_test
+package takeover_test
 
 import (
 	"context"
