@@ -17,14 +17,14 @@ import (
 
 	"github.com/quorate/quorate/api/v1alpha1"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
-	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/internal/plugin/importer"
 )
 
 // oldCluster is the source of a move, as far as it is in the new cluster's namespace.
 type oldCluster struct {
 	// set is nil if the user has to stop the source.
 	set    *appsv1.StatefulSet
-	source adoption.Source
+	source importer.Source
 	// services are those to switch, each with the source's client port.
 	services []oldService
 	// others lead to the source too, but are not aliases of the new cluster.
@@ -44,7 +44,7 @@ func (o oldCluster) margin() time.Duration {
 
 type oldService struct {
 	*corev1.Service
-	port adoption.Port
+	port importer.Port
 }
 
 // findOld finds the objects of the source. named is the StatefulSet that the user chose, if any.
@@ -64,9 +64,9 @@ func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named str
 	}
 	aliases := ptr.Deref(c.Spec.ClientService, v1alpha1.ClientServiceSpec{}).Aliases
 	if old.set != nil {
-		old.source = p.withConfigMaps(ctx, adoption.Source{StatefulSet: old.set, Services: services})
+		old.source = p.withConfigMaps(ctx, importer.Source{StatefulSet: old.set, Services: services})
 		for _, svc := range old.source.ClientServices() {
-			if slices.Contains(aliases, svc.Name) || adoption.ChangedFor(&svc, c.Name) {
+			if slices.Contains(aliases, svc.Name) || importer.ChangedFor(&svc, c.Name) {
 				old.services = append(old.services, oldService{&svc, old.source.ClientPort()})
 			} else {
 				old.others = append(old.others, svc.Name)
@@ -77,7 +77,7 @@ func (p *plugin) findOld(ctx context.Context, c *v1alpha1.EtcdCluster, named str
 	for _, svc := range services {
 		// Without a selector, its endpoints are someone else's to change. With our label, it is the operator's.
 		if slices.Contains(aliases, svc.Name) && len(svc.Spec.Selector) > 0 && svc.Labels[metadata.LabelCluster] == "" {
-			old.services = append(old.services, oldService{&svc, adoption.GuessPort(&svc)})
+			old.services = append(old.services, oldService{&svc, importer.GuessPort(&svc)})
 		}
 	}
 	return old, nil
@@ -93,10 +93,10 @@ func (p *plugin) setBehind(
 		return nil, fmt.Errorf("list StatefulSets: %w", err)
 	}
 	sets := slices.DeleteFunc(slices.Clone(list.Items), func(s appsv1.StatefulSet) bool {
-		return !adoption.Behind(c.Spec.Adopt.Endpoints, services, &s)
+		return !importer.Behind(c.Spec.Adopt.Endpoints, services, &s)
 	})
 	if len(sets) == 0 {
-		sets = slices.DeleteFunc(list.Items, func(s appsv1.StatefulSet) bool { return !adoption.ChangedFor(&s, c.Name) })
+		sets = slices.DeleteFunc(list.Items, func(s appsv1.StatefulSet) bool { return !importer.ChangedFor(&s, c.Name) })
 	}
 	switch len(sets) {
 	case 0:
@@ -140,10 +140,10 @@ func (a *adopter) check(ctx context.Context) error {
 	dry := client.NewDryRunClient(a.source.Client)
 	problems := []error{err, patchTo(ctx, dry, a.cluster, a.cluster.DeepCopy())}
 	if set := a.old.set; set != nil {
-		problems = append(problems, a.deletePods(ctx, dry), patchTo(ctx, dry, set, adoption.Stopped(set, a.cluster.Name)))
+		problems = append(problems, a.deletePods(ctx, dry), patchTo(ctx, dry, set, importer.Stopped(set, a.cluster.Name)))
 	}
 	for _, svc := range a.old.services {
-		problems = append(problems, patchTo(ctx, dry, svc.Service, adoption.Switched(svc.Service, svc.port, a.cluster.Name)))
+		problems = append(problems, patchTo(ctx, dry, svc.Service, importer.Switched(svc.Service, svc.port, a.cluster.Name)))
 	}
 	if err := errors.Join(problems...); err != nil {
 		return fmt.Errorf("nothing was changed, because you could not complete the move:\n%w", err)
@@ -172,7 +172,7 @@ func (a *adopter) stop(ctx context.Context) error {
 	remove := func() error { return a.deletePods(ctx, a.source.Client) }
 	scale := func() error {
 		return a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
-			return adoption.Stopped(s, a.cluster.Name)
+			return importer.Stopped(s, a.cluster.Name)
 		})
 	}
 	// The Pods are deleted before the StatefulSet is scaled: it would give them their full grace period, which the
@@ -260,10 +260,10 @@ func (a *adopter) changeServices(ctx context.Context, report string, edit func(o
 func (a *adopter) redirect(ctx context.Context, headless bool) error {
 	name := a.cluster.Name
 	err := a.changeServices(ctx, "now leads to "+name, func(svc oldService) *corev1.Service {
-		if adoption.LeadsTo(svc.Service, name) || svc.Spec.ClusterIP == corev1.ClusterIPNone && !headless {
+		if importer.LeadsTo(svc.Service, name) || svc.Spec.ClusterIP == corev1.ClusterIPNone && !headless {
 			return svc.Service
 		}
-		return adoption.Switched(svc.Service, svc.port, name)
+		return importer.Switched(svc.Service, svc.port, name)
 	})
 	a.redirected = err == nil && headless
 	return err
@@ -272,7 +272,7 @@ func (a *adopter) redirect(ctx context.Context, headless bool) error {
 // emptied reports whether a run has stopped a source that kept its data in its Pods.
 func (a *adopter) emptied() bool {
 	set := a.old.set
-	return a.old.ephemeral() && adoption.ChangedFor(set, a.cluster.Name) && ptr.Deref(set.Spec.Replicas, 1) == 0
+	return a.old.ephemeral() && importer.ChangedFor(set, a.cluster.Name) && ptr.Deref(set.Spec.Replicas, 1) == 0
 }
 
 // undo puts back what any run changed for this cluster. The caller knows that the copy will never start.
@@ -290,17 +290,17 @@ func (a *adopter) undo(ctx context.Context) error {
 	name := a.cluster.Name
 	// The Services come first, because the members find each other through one of them.
 	err := a.changeServices(ctx, "leads to the source again", func(svc oldService) *corev1.Service {
-		if !adoption.ChangedFor(svc, name) {
+		if !importer.ChangedFor(svc, name) {
 			return svc.Service
 		}
-		return adoption.Original(svc.Service)
+		return importer.Original(svc.Service)
 	})
 	if a.old.set != nil {
 		err = errors.Join(err, a.changeSet(ctx, func(s *appsv1.StatefulSet) *appsv1.StatefulSet {
-			if !adoption.ChangedFor(s, name) {
+			if !importer.ChangedFor(s, name) {
 				return s
 			}
-			return adoption.Restarted(s)
+			return importer.Restarted(s)
 		}))
 	}
 	a.undone, a.stopping, a.stopped, a.redirected = err == nil, false, false, false

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client/interceptor"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/test/kubetest"
 )
 
@@ -176,7 +176,7 @@ func (m moveTest) expect(when string, replicas int32, redirected bool) {
 		m.Fatal(err)
 	}
 	target := map[bool]string{true: "client", false: "grpc"}[redirected]
-	if *set.Spec.Replicas != replicas || adoption.LeadsTo(&svc, "demo") != redirected ||
+	if *set.Spec.Replicas != replicas || importer.LeadsTo(&svc, "demo") != redirected ||
 		(svc.Spec.Selector["app"] == "") != redirected || svc.Spec.Ports[0].TargetPort.StrVal != target {
 		m.Errorf("%s: %d replicas and the Service %+v", when, *set.Spec.Replicas, svc.Spec)
 	}

@@ -18,7 +18,7 @@ import (
 	"github.com/quorate/quorate/internal/cluster/resources/certs"
 	"github.com/quorate/quorate/internal/cluster/resources/metadata"
 	"github.com/quorate/quorate/internal/cluster/rights"
-	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -93,7 +93,7 @@ func (a *adopter) again() string {
 
 // fitsPause returns an error if the move would most likely be canceled.
 func fitsPause(c *v1alpha1.EtcdCluster, t v1alpha1.TakeOverStatus, margin time.Duration) error {
-	expected, most := ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration, adoption.MaxPause(c.Spec.Adopt)
+	expected, most := ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration, importer.MaxPause(c.Spec.Adopt)
 	if expected < most && most > margin {
 		return nil
 	}
@@ -109,10 +109,10 @@ func (a *adopter) summary(t v1alpha1.TakeOverStatus) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nThe trial copy succeeded.\n  Source:    %s\n", view.Source(&t))
 	fmt.Fprintf(&b, "  Pause:     about %s. The move is canceled if the source still runs after %s\n",
-		view.Age(ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration), view.Age(adoption.MaxPause(a.cluster.Spec.Adopt)))
+		view.Age(ptr.Deref(t.ExpectedPause, metav1.Duration{}).Duration), view.Age(importer.MaxPause(a.cluster.Spec.Adopt)))
 	if set := a.old.set; set != nil {
 		fmt.Fprintf(&b, "  Stops:     StatefulSet %s, by deleting its Pods and scaling it from %d to 0\n", set.Name,
-			adoption.Replicas(set))
+			importer.Replicas(set))
 	} else {
 		fmt.Fprintf(&b, "  Stops:     nothing. When this command tells you to, stop %s\n", stopByHand(t))
 	}
@@ -147,7 +147,7 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 		"The source's clients use http, which %s rejects unless you set tls.plainClients.", c.Name)
 	warn(tls && metadata.TLSMode(c) == v1alpha1.TLSManaged, "%s has its own CA, so clients fail until they use the "+
 		"files in Secret %s.", c.Name, certs.ClientSecretName(c.Name))
-	warn(!tls && !rights.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", adoption.OpenWarning)
+	warn(!tls && !rights.WantsAuthentication(c) && c.Spec.NetworkPolicy == nil, "%s", importer.OpenWarning)
 	for _, name := range a.old.others {
 		warn(true, "Service %s also leads to the source, but is not switched unless it is in clientService.aliases.", name)
 	}
@@ -155,14 +155,14 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 	if set == nil {
 		return list
 	}
-	warn(!a.old.source.KeepsData(), "%s", adoption.NoWayBack)
+	warn(!a.old.source.KeepsData(), "%s", importer.NoWayBack)
 	most, limited := a.old.source.SafePause()
-	warn(limited && most < adoption.MaxPause(c.Spec.Adopt), "After %s of pause, the source's liveness probe may "+
+	warn(limited && most < importer.MaxPause(c.Spec.Adopt), "After %s of pause, the source's liveness probe may "+
 		"restart its members, which the operator would take for the stop. Relax the probe, or lower maxPause.",
 		view.Age(max(most, 0)))
 	warn(a.old.source.PodNamesWarning() != "", "%s", a.old.source.PodNamesWarning())
-	warn(len(t.Members) > int(adoption.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
-		"You must stop the others.", len(t.Members), adoption.Replicas(set))
+	warn(len(t.Members) > int(importer.Replicas(set)), "The source has %d members, and the StatefulSet only %d Pods. "+
+		"You must stop the others.", len(t.Members), importer.Replicas(set))
 	tool := managerOf(set)
 	warn(tool != "" && tool != helm, "%s manages the StatefulSet, and would start it again. Suspend that first.", tool)
 	return list
@@ -227,14 +227,14 @@ func (a *adopter) wayBack() string {
 		lines = append(lines, fmt.Sprintf("kubectl quorate hibernate %s -n %s", c.Name, c.Namespace))
 	}
 	for _, svc := range a.old.services {
-		patch, err := client.MergeFrom(svc.Service).Data(adoption.Original(svc.Service))
-		if err == nil && adoption.ChangedFor(svc, c.Name) {
+		patch, err := client.MergeFrom(svc.Service).Data(importer.Original(svc.Service))
+		if err == nil && importer.ChangedFor(svc, c.Name) {
 			lines = append(lines, fmt.Sprintf("kubectl -n %s patch service %s --type=merge -p '%s'", c.Namespace, svc.Name,
 				patch))
 		}
 	}
-	if set != nil && adoption.Replicas(set) > 0 {
-		lines = append(lines, scaleCommand(set, adoption.Replicas(set)))
+	if set != nil && importer.Replicas(set) > 0 {
+		lines = append(lines, scaleCommand(set, importer.Replicas(set)))
 	} else {
 		lines = append(lines, "# start the old members")
 	}

@@ -18,7 +18,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/quorate/quorate/api/v1alpha1"
-	"github.com/quorate/quorate/internal/plugin/adoption"
+	"github.com/quorate/quorate/internal/plugin/importer"
 	"github.com/quorate/quorate/internal/plugin/view"
 )
 
@@ -50,7 +50,7 @@ func (p *plugin) importSet(ctx context.Context, setName, name string) error {
 	if err != nil {
 		return err
 	}
-	source := p.withConfigMaps(ctx, adoption.Source{StatefulSet: set, Services: services})
+	source := p.withConfigMaps(ctx, importer.Source{StatefulSet: set, Services: services})
 	p.readAround(ctx, &source)
 	result, err := source.Translate(name)
 	if err != nil {
@@ -94,9 +94,9 @@ func (p *plugin) optional(err error) bool {
 }
 
 // withConfigMaps adds the ConfigMaps that may hold the source's settings and scripts.
-func (p *plugin) withConfigMaps(ctx context.Context, s adoption.Source) adoption.Source {
+func (p *plugin) withConfigMaps(ctx context.Context, s importer.Source) importer.Source {
 	s.ConfigMaps = map[string]map[string]string{}
-	names, _ := adoption.References(s.StatefulSet)
+	names, _ := importer.References(s.StatefulSet)
 	for _, name := range names {
 		var m corev1.ConfigMap
 		if p.optional(p.source.Client.Get(ctx, p.key(name), &m)) {
@@ -107,9 +107,9 @@ func (p *plugin) withConfigMaps(ctx context.Context, s adoption.Source) adoption
 }
 
 // readAround adds the other objects that a translation takes into account.
-func (p *plugin) readAround(ctx context.Context, s *adoption.Source) {
+func (p *plugin) readAround(ctx context.Context, s *importer.Source) {
 	s.SecretKeys = map[string][]string{}
-	_, names := adoption.References(s.StatefulSet)
+	_, names := importer.References(s.StatefulSet)
 	for _, name := range names {
 		var secret corev1.Secret
 		if p.optional(p.source.Client.Get(ctx, p.key(name), &secret)) {

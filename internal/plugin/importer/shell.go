@@ -1,4 +1,4 @@
-package adoption
+package importer
 
 import (
 	"regexp"

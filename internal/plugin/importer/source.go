@@ -1,6 +1,6 @@
 // Package adoption understands an etcd that runs as a StatefulSet. It translates the StatefulSet into an EtcdCluster
 // that adopts it, and says how to stop it and redirect its Services. It is pure: objects in, objects and text out.
-package adoption
+package importer
 
 import (
 	"fmt"
