@@ -12,7 +12,7 @@ func keep(w *walk) {
 	c := w.c
 	if c.Latch != nil || len(c.Members) == 0 {
 		w.ensure(steps.ApplyServices{Clients: c.Formed(), Slots: serviceSlots(c), Aliases: ownAliases(c),
-			Prune: noMemberMoves(c)})
+			Prune: noMemberRelocates(c)})
 	}
 	w.ensure(steps.ApplyNetworkPolicy{Wanted: c.Object.Spec.NetworkPolicy != nil})
 	w.ensure(steps.ApplyMetadata{})
@@ -42,11 +42,11 @@ func keep(w *walk) {
 	}
 }
 
-// noMemberMoves reports whether no member is about to be replaced or moved: its Service, whose address clients know,
-// stays meanwhile.
-func noMemberMoves(c *state.Cluster) bool {
-	moving := slices.ContainsFunc(c.Members, func(m state.Member) bool { return inSurgeSlot(c, m) })
-	return c.Formed() && c.Etcd.Listed && len(c.Voters()) >= c.Replicas() && !moving
+// noMemberRelocates reports whether no member is about to be replaced or moved: its Service, whose address clients
+// know, stays meanwhile.
+func noMemberRelocates(c *state.Cluster) bool {
+	relocating := slices.ContainsFunc(c.Members, func(m state.Member) bool { return inSurgeSlot(c, m) })
+	return c.Formed() && c.Etcd.Listed && len(c.Voters()) >= c.Replicas() && !relocating
 }
 
 // serviceSlots are the slots that clients reach by an individual name, which are the voters' slots.

@@ -81,13 +81,13 @@ var rules = []rule{
 	{"hung members", hungMembers}, // needs no quorum
 
 	// What the spec asks for, least disruptive first.
-	{"version edit", versionEdit},        // says what an upgrade or downgrade waits for
-	{"quota edit", quotaEdit},            // says why a quota would stop all writes
-	{"resize", resize},                   // CPU and memory, without a restart
-	{"change members", changeMembers},    // restarts, one at a time
-	{"scale up", scaleUp},                // more voters first, so that a failure costs less
-	{"add before a move", addBeforeMove}, // a move never reduces redundancy
-	{"scale down", scaleDown},            // last, because it takes redundancy away
+	{"version edit", versionEdit},              // says what an upgrade or downgrade waits for
+	{"quota edit", quotaEdit},                  // says why a quota would stop all writes
+	{"resize", resize},                         // CPU and memory, without a restart
+	{"change members", changeMembers},          // restarts, one at a time
+	{"scale up", scaleUp},                      // more voters first, so that a failure costs less
+	{"add before a move", addBeforeRelocation}, // a move never reduces redundancy
+	{"scale down", scaleDown},                  // last, because it takes redundancy away
 
 	// What can wait until all is well.
 	{"clean up", cleanUp},                 // volumes of removed members, once they cannot be needed

@@ -139,7 +139,7 @@ func faults(c *state.Cluster, d plan.Decision) []string {
 		i := slices.IndexFunc(c.Leftovers.Volumes, func(v state.Volume) bool { return v.UID == s.UID })
 		fault(i < 0, "a member's volume is deleted")
 		fault(i >= 0 && c.Formed() && !c.Leftovers.Volumes[i].Retired, "an unretired volume is deleted")
-		fault(i >= 0 && moved(c, c.Leftovers.Volumes[i].MemberID), "the volume of a listed member is deleted")
+		fault(i >= 0 && relocated(c, c.Leftovers.Volumes[i].MemberID), "the volume of a listed member is deleted")
 	case steps.RecordRetired:
 		fault(!c.Etcd.Listed || len(c.Etcd.Unmanaged) > 0, "a volume is retired without proof")
 	}
@@ -272,7 +272,7 @@ func withData(c *state.Cluster) int {
 	return n
 }
 
-func moved(c *state.Cluster, id uint64) bool {
+func relocated(c *state.Cluster, id uint64) bool {
 	return slices.ContainsFunc(c.Etcd.Unmanaged, func(f state.UnmanagedMember) bool { return f.ID == id })
 }
 

@@ -89,8 +89,8 @@ func restoreEdited(c *state.Cluster, r *state.Recovery) bool {
 	if !r.RequestedBy(spec) || r.Restore.Asked.StartsIfEmpty() != spec.StartsIfEmpty() {
 		return true
 	}
-	moved := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
-	return !salvaged(r) && (r.Version != c.Version() || moved)
+	archiveChanged := c.Restore != nil && !equality.Semantic.DeepEqual(c.Restore.Archive, r.Restore.Archive)
+	return !salvaged(r) && (r.Version != c.Version() || archiveChanged)
 }
 
 // endStrays deletes Pods that were started for the lost cluster after it was abandoned, because they occupy the new

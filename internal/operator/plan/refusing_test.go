@@ -60,7 +60,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 	freed := func(slot int) steps.Step {
 		return steps.DeletePod{Name: memberAt(slot), UID: podUID(slot), Why: "it trusts none of the current certificates"}
 	}
-	moving := func() *statetest.Builder {
+	relocating := func() *statetest.Builder {
 		return outdated(statetest.Formed(3).Learner(3).Launch(3).TLS()).Load(3).Budget(3).Unreachable(1).
 			Spec(func(s *v1alpha1.EtcdClusterSpec) { s.Storage.StorageClassName = ptr.To("fast") }).
 			With(func(c *state.Cluster) {
@@ -185,7 +185,7 @@ func TestCARotation_MembersThatRejectOthers(t *testing.T) {
 			blocked: []string{waits("demo-0", "This must wait: only 1 of 2"), left("demo-0")},
 		},
 		"a relocation's learner is kept if the member that it replaces is briefly unreachable": {
-			cluster: moving(), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
+			cluster: relocating(), pending: []string{"RotatingCA: demo-0, demo-1, demo-2"},
 			blocked: []string{"ScalingUp: learner demo-3", "StartingMember: demo-1", first1},
 		},
 		"a single ephemeral member never restarts, which is reported": {

@@ -23,8 +23,8 @@ const (
 	patched
 	// recreated: its Pod is recreated on its volume.
 	recreated
-	// moved: a new member takes its place; see scale_relocation_facts.go.
-	moved
+	// relocated: a new member takes its place; see scale_relocation_facts.go.
+	relocated
 )
 
 // need is a change that a voter has to undergo.
@@ -70,7 +70,7 @@ func nextNeed(c *state.Cluster, m state.Member) need {
 // keepingData moves an ephemeral member instead of recreating its Pod, which would lose its data.
 func keepingData(c *state.Cluster, n need) need {
 	if n.how == recreated && c.Ephemeral() {
-		n.how = moved
+		n.how = relocated
 	}
 	return n
 }
@@ -105,7 +105,7 @@ func trustNeed(c *state.Cluster, m state.Member) need {
 		why: "it must load the new CA bundle",
 	}
 	if lostByRestart(c, m) && requested(c, m) {
-		n.how = moved
+		n.how = relocated
 	}
 	return n
 }
@@ -227,7 +227,7 @@ func repairNeed(c *state.Cluster, m state.Member) need {
 	case why == "" || !replaceable(c, m):
 		return need{}
 	}
-	return need{how: moved, activity: v1alpha1.ReasonMovingMember, why: why}
+	return need{how: relocated, activity: v1alpha1.ReasonMovingMember, why: why}
 }
 
 // relocationNeed moves a voter that cannot stay on its volume or node. It may be healthy, and is not stopped until
@@ -243,7 +243,7 @@ func relocationNeed(c *state.Cluster, m state.Member) need {
 	if why == "" {
 		return need{}
 	}
-	return need{how: moved, activity: v1alpha1.ReasonMovingMember, why: why}
+	return need{how: relocated, activity: v1alpha1.ReasonMovingMember, why: why}
 }
 
 // otherClass says that the volume has a different StorageClass than the spec; empty if it does not. A spec without a
@@ -286,7 +286,8 @@ func shrinkNeed(c *state.Cluster, m state.Member) need {
 		}
 	}
 	return need{
-		how: moved, activity: v1alpha1.ReasonMovingMember, why: fmt.Sprintf("its volume is %s and storage.size asks for %s",
+		how: relocated, activity: v1alpha1.ReasonMovingMember,
+		why: fmt.Sprintf("its volume is %s and storage.size asks for %s",
 			state.FormatBytes(m.Volume.Usable()), state.FormatBytes(specSize(c))),
 	}
 }
@@ -299,7 +300,7 @@ func surgeNeed(c *state.Cluster, m state.Member) need {
 		return need{}
 	}
 	return need{
-		how: moved, activity: v1alpha1.ReasonMovingMember,
+		how: relocated, activity: v1alpha1.ReasonMovingMember,
 		why: "it was a temporary extra member",
 	}
 }

@@ -46,7 +46,7 @@ func changeMembers(w *walk) {
 // changesLeft says what is done to the member and why, and which members follow.
 func changesLeft(c *state.Cluster, m state.Member, changing []state.Member) string {
 	n, fate := nextNeed(c, m), "will be restarted"
-	if n.how == moved {
+	if n.how == relocated {
 		fate = "will be replaced by a new member"
 	}
 	message := fmt.Sprintf("%s %s because %s", m.Name, fate, n.why)

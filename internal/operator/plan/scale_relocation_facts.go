@@ -14,25 +14,25 @@ import (
 
 // goal is the number of voters to grow to: one more than desired while a member must be moved.
 func goal(c *state.Cluster) int {
-	if len(movers(c)) > 0 {
+	if len(membersToRelocate(c)) > 0 {
 		return c.Replicas() + 1
 	}
 	return c.Replicas()
 }
 
-// movers are the voters that have to be moved, in the order in which they leave: the one in the surge slot last, so
-// that it stands in for all of them, and before it the leader.
-func movers(c *state.Cluster) []state.Member {
-	list := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return needOf(c, m).how != moved })
+// membersToRelocate are the voters that have to be moved, in the order in which they leave: the one in the surge slot
+// last, so that it stands in for all of them, and before it the leader.
+func membersToRelocate(c *state.Cluster) []state.Member {
+	list := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return needOf(c, m).how != relocated })
 	slices.SortStableFunc(list, func(a, b state.Member) int {
 		return cmp.Or(cmp.Compare(rank(inSurgeSlot(c, a)), rank(inSurgeSlot(c, b))), leaderLast(c, a, b))
 	})
 	return list
 }
 
-// moverUnhealthy reports whether a voter that must be moved has become unhealthy. It is moved once it is healthy, or
-// replaced once it is lost. Until then its learner is kept, instead of being removed and added each time.
-func moverUnhealthy(c *state.Cluster) bool {
+// relocatingMemberUnhealthy reports whether a voter that must be moved has become unhealthy. It is moved once it is
+// healthy, or replaced once it is lost. Until then its learner is kept, instead of being removed and added each time.
+func relocatingMemberUnhealthy(c *state.Cluster) bool {
 	return slices.ContainsFunc(c.Voters(), func(m state.Member) bool {
 		return m.Listed && m.Health != state.Healthy && lost(c, m) == "" &&
 			(requested(c, m) || endangered(c, m) != "" && replaceable(c, m))
@@ -48,7 +48,7 @@ func surplus(c *state.Cluster, voters []state.Member) state.Member {
 			func(m state.Member) int { return rank(m.Health == state.Unhealthy && arriving(c, m) == 0) },
 			func(m state.Member) int { return rank(m.Health == state.Unhealthy) },
 			func(m state.Member) int { return rank(m.Retiring()) },
-			func(m state.Member) int { return rank(needOf(c, m).how == moved && !inSurgeSlot(c, m)) },
+			func(m state.Member) int { return rank(needOf(c, m).how == relocated && !inSurgeSlot(c, m)) },
 			func(m state.Member) int { return m.Slot },
 		} {
 			if d := key(a) - key(b); d != 0 {

@@ -117,7 +117,7 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 		})
 	}
 	id := metadata.FormatID(statetest.Formed(4).ID(2))
-	moving := func() *statetest.Builder {
+	relocating := func() *statetest.Builder {
 		return voters(3, 0, 1, 2, 3).With(annotated(v1alpha1.AnnotationReplaceMember, id))
 	}
 	marked := func(m *state.Member) { m.Volume.Surge = true }
@@ -129,8 +129,8 @@ func TestRelocation_RecordsSurgeMember(t *testing.T) {
 	}
 	const asked = "MovingMember: demo-2 will be replaced by a new member because its replacement was requested"
 	scenarios{
-		"before the member that it stands in for is removed": {cluster: moving(), step: record(3), blocked: []string{asked}},
-		"then the removal continues":                         {cluster: moving().Member(3, marked), step: retire(2), blocked: []string{asked}},
+		"before the member that it stands in for is removed": {cluster: relocating(), step: record(3), blocked: []string{asked}},
+		"then the removal continues":                         {cluster: relocating().Member(3, marked), step: retire(2), blocked: []string{asked}},
 		"a surge member is relocated back": {
 			cluster: voters(3, 0, 1, 3).Member(3, marked), step: addLearner(2), blocked: []string{"MovingMember: demo-3" + back},
 		},

@@ -20,14 +20,15 @@ func scaleUp(w *walk) {
 	}
 }
 
-// addBeforeMove adds one voter more than wanted when one has to be moved; scaleDown removes the one that moves then.
-func addBeforeMove(w *walk) {
+// addBeforeRelocation adds one voter more than wanted when one has to be moved; scaleDown removes the one that moves
+// then.
+func addBeforeRelocation(w *walk) {
 	c := w.c
 	if !c.Etcd.Listed || len(c.Voters()) != c.Replicas() || w.d.Step != nil {
 		return
 	}
-	if moving := movers(c); len(moving) > 0 {
-		m, n := moving[0], needOf(c, moving[0])
+	if relocating := membersToRelocate(c); len(relocating) > 0 {
+		m, n := relocating[0], needOf(c, relocating[0])
 		if left := podMayFollowIn(c, m); left > 0 {
 			w.wakeAfter(left)
 			w.report(reasons.Wait(n.activity, m.Name+" will be replaced in a few seconds because "+n.why))
@@ -73,9 +74,9 @@ func scaleDown(w *walk) {
 		w.resumeUnwanted(0)
 		return
 	}
-	if leaving := movers(c); len(leaving) > 0 && !inSurgeSlot(c, leaving[0]) && len(voters) == goal(c) {
+	if leaving := membersToRelocate(c); len(leaving) > 0 && !inSurgeSlot(c, leaving[0]) && len(voters) == goal(c) {
 		w.resumeUnwanted(leaving[0].ID)
-		w.removeMover(leaving[0])
+		w.removeRelocated(leaving[0])
 		return
 	}
 	why := otherSize(c)
@@ -112,9 +113,9 @@ func (w *walk) mayLinger(m state.Member) bool {
 	return without.Allowed && without.FailureTolerance() <= w.project(quorum.None, 0).FailureTolerance()
 }
 
-// removeMover removes the voter that is being moved, now that there is one more than desired. Invariant: all others are
-// proven healthy and ready, and none of them is leaving.
-func (w *walk) removeMover(m state.Member) {
+// removeRelocated removes the voter that is being moved, now that there is one more than desired. Invariant: all others
+// are proven healthy and ready, and none of them is leaving.
+func (w *walk) removeRelocated(m state.Member) {
 	if n := needOf(w.c, m); w.mayStop(m, quorum.Remove, n.activity, n.why) {
 		w.remove(m, n.activity, n.why)
 	}

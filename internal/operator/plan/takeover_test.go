@@ -284,7 +284,7 @@ func TestTakeover_FenceCopySwitch(t *testing.T) {
 func TestTakeover_FirstMemberPrefersNodeOfCopy(t *testing.T) {
 	for want, m := range map[string]move{"node-7": switchedOver(), "": switchedOver().after(time.Minute)} {
 		d := plan.Next(m.Build())
-		if moving := d.Problems.Blockers()[0].Reason == v1alpha1.ReasonTakingOver; moving != (want != "") {
+		if relocating := d.Problems.Blockers()[0].Reason == v1alpha1.ReasonTakingOver; relocating != (want != "") {
 			t.Errorf("only the first minute counts as part of the takeover, got %q", heard(d.Problems.Blockers()))
 		}
 		step, _ := d.Step.(steps.StartMembers)
