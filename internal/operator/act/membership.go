@@ -77,12 +77,12 @@ func (e *Executor) enableDowngrade(
 func (e *Executor) asked(c *state.Cluster, step steps.Step) (etcd.Client, error) {
 	leader := c.MemberByID(c.Etcd.Leader)
 	runs := leader != nil && leader.Pod != nil && leader.Pod.IP != ""
-	_, moves := step.(steps.MoveLeader)
+	_, transfers := step.(steps.MoveLeader)
 	s, removes := step.(steps.RemoveMember)
 	switch {
-	case moves && !runs:
+	case transfers && !runs:
 		return nil, notLeader(metadata.FormatID(c.Etcd.Leader))
-	case !moves && (!runs || !leader.Probe.Answered), removes && s.ID == c.Etcd.Leader:
+	case !transfers && (!runs || !leader.Probe.Answered), removes && s.ID == c.Etcd.Leader:
 		followers := healthyFollowers(c)
 		if len(followers) == 0 {
 			return nil, notLeader(metadata.FormatID(c.Etcd.Leader))

@@ -9,22 +9,22 @@ import (
 	"github.com/quorate/quorate/internal/operator/steps"
 )
 
-// handsOver reports whether the member is the leader and can transfer leadership. Only the leader itself can do that.
-// If it locks the operator out, or keeps running after its Pod was deleted or replaced, the others must hold an
-// election.
-func handsOver(c *state.Cluster, m state.Member) bool {
+// transfersLeadership reports whether the member is the leader and can transfer leadership. Only the leader itself can
+// do that. If it locks the operator out, or keeps running after its Pod was deleted or replaced, the others must hold
+// an election.
+func transfersLeadership(c *state.Cluster, m state.Member) bool {
 	reachable := m.Probe.Answered || m.Health == state.Unknown && !lockedOut(c, m)
 	return c.Etcd.Leader == m.ID && len(c.Voters()) > 1 && reachable
 }
 
-// handOver moves the leadership, before the leader is stopped or removed, which would leave the others to wait for an
-// election.
-func (w *walk) handOver(leader state.Member, activity, fate string) {
+// transferLeadership moves the leadership, before the leader is stopped or removed, which would leave the others to
+// wait for an election.
+func (w *walk) transferLeadership(leader state.Member, activity, fate string) {
 	c := w.c
-	heirs := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
+	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool {
 		return m.ID == leader.ID || m.Health != state.Healthy
 	})
-	if len(heirs) == 0 {
+	if len(candidates) == 0 {
 		w.report(reasons.Wait(activity, leader.Name+" is the leader, and no other voter is healthy").Blocking(membership))
 		return
 	}
@@ -33,15 +33,15 @@ func (w *walk) handOver(leader state.Member, activity, fate string) {
 			Then("First, " + missing).Blocking(membership))
 		return
 	}
-	to := bestHeir(c, heirs)
+	to := bestTransferee(c, candidates)
 	w.propose(membership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID}, activity,
 		leader.Name+" is about to be "+fate)
 }
 
-// bestHeir is the next leader: preferably a member that is not about to be removed, changed or evicted, and among those
-// a ready one that has applied the most.
-func bestHeir(c *state.Cluster, heirs []state.Member) state.Member {
-	return slices.MaxFunc(heirs, func(a, b state.Member) int {
+// bestTransferee is the next leader: preferably a member that is not about to be removed, changed or evicted, and among
+// those a ready one that has applied the most.
+func bestTransferee(c *state.Cluster, candidates []state.Member) state.Member {
+	return slices.MaxFunc(candidates, func(a, b state.Member) int {
 		return cmp.Or(
 			cmp.Compare(rank(b.Retiring()), rank(a.Retiring())),
 			cmp.Compare(needOf(c, b).how, needOf(c, a).how),

@@ -18,23 +18,23 @@ import (
 func leaderOffCordonedNode(w *walk) {
 	c := w.c
 	leader := c.MemberByID(c.Etcd.Leader)
-	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !cordoned(c, *leader) || !handsOver(c, *leader) {
+	if leader == nil || !c.Etcd.Listed || !c.Etcd.Serving || !cordoned(c, *leader) || !transfersLeadership(c, *leader) {
 		return
 	}
 	if !w.project(quorum.None, 0).Allowed {
 		return
 	}
-	heirs := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !mayInherit(c, m) })
-	if len(heirs) == 0 || !w.linkedForNewLeader() {
+	candidates := slices.DeleteFunc(c.Voters(), func(m state.Member) bool { return !mayLead(c, m) })
+	if len(candidates) == 0 || !w.linkedForNewLeader() {
 		return
 	}
-	to := bestHeir(c, heirs)
+	to := bestTransferee(c, candidates)
 	w.propose(leadership, steps.MoveLeader{From: leader.Name, To: to.Name, FromID: leader.ID, ToID: to.ID},
 		v1alpha1.ReasonMovingLeader, "node "+leader.Pod.Node+" is cordoned")
 }
 
-// mayInherit reports whether the voter is healthy and there to stay, on a node that takes new Pods.
-func mayInherit(c *state.Cluster, m state.Member) bool {
+// mayLead reports whether the voter is healthy and there to stay, on a node that takes new Pods.
+func mayLead(c *state.Cluster, m state.Member) bool {
 	if m.Health != state.Healthy || !m.Pod.Ready || m.Retiring() || needOf(c, m).how != untouched {
 		return false
 	}

@@ -50,8 +50,8 @@ func (w *walk) mayInterrupt(m state.Member, activity, why string) bool {
 			Then("This continues once " + announced(voters)).Blocking(membership))
 		return false
 	}
-	if handsOver(c, m) {
-		w.handOver(m, activity, "restarted")
+	if transfersLeadership(c, m) {
+		w.transferLeadership(m, activity, "restarted")
 		return false
 	}
 	return true
@@ -118,7 +118,7 @@ func (w *walk) meanwhile(m state.Member, activity, fate string) {
 	}
 	w.announce = true
 	w.wakeAfter(left)
-	if handsOver(c, m) {
-		w.handOver(m, activity, fate)
+	if transfersLeadership(c, m) {
+		w.transferLeadership(m, activity, fate)
 	}
 }

@@ -58,7 +58,8 @@ func (w *walk) awaitAcceptance(m state.Member, activity, want string) {
 	if whyCannotStart(c, m) != "" {
 		fate = "replaced"
 	}
-	if (len(c.Voters()) == 2 || fate == "replaced") && handsOver(c, m) && slices.ContainsFunc(c.Voters(), accepts) {
-		w.handOver(m, activity, fate)
+	if (len(c.Voters()) == 2 || fate == "replaced") && transfersLeadership(c, m) &&
+		slices.ContainsFunc(c.Voters(), accepts) {
+		w.transferLeadership(m, activity, fate)
 	}
 }

@@ -45,8 +45,8 @@ func (w *walk) remove(m state.Member, activity, why string) {
 			return
 		}
 	}
-	if handsOver(c, m) {
-		w.handOver(m, activity, "removed")
+	if transfersLeadership(c, m) {
+		w.transferLeadership(m, activity, "removed")
 		return
 	}
 	if record := surgeRecord(c, m); record != nil {

@@ -16,7 +16,7 @@ import (
 // blocks at a membership change until it is applied (server/etcdserver/raft.go), so operationInFlight allows none.
 func (w *walk) defragment(m state.Member, activity, why string) {
 	if w.c.Etcd.Leader == m.ID && len(w.c.Voters()) > 1 {
-		w.handOver(m, activity, "defragmented")
+		w.transferLeadership(m, activity, "defragmented")
 		return
 	}
 	w.propose(membership, steps.Defragment{Member: m.Name, ID: m.ID, PodUID: m.Pod.UID}, activity, why)

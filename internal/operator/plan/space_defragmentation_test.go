@@ -42,7 +42,7 @@ func TestDefragmentation(t *testing.T) {
 	scenarios{
 		"a file that is half unused":      {cluster: fragmented(2), step: defragment(three(), 2)},
 		"followers one at a time":         {cluster: fragmented(0, 1, 2), step: defragment(three(), 1)},
-		"leadership is transferred first": {cluster: fragmented(0), step: handOver(three(), 0, 1)},
+		"leadership is transferred first": {cluster: fragmented(0), step: transferLeadership(three(), 0, 1)},
 		"leadership does not go to a cordoned node, from which it would come back": {
 			cluster: fragmented(0).With(onNodes(3, 1, 2)),
 			pending: []string{"Defragmenting: demo-0 is the leader and will be defragmented once another voter is on a node that is not cordoned"},

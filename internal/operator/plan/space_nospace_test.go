@@ -26,7 +26,7 @@ func defragment(b *statetest.Builder, slot int) steps.Step {
 	return steps.Defragment{Member: memberAt(slot), ID: b.ID(slot), PodUID: podUID(slot)}
 }
 
-func handOver(b *statetest.Builder, from, to int) steps.Step {
+func transferLeadership(b *statetest.Builder, from, to int) steps.Step {
 	return steps.MoveLeader{From: memberAt(from), To: memberAt(to), FromID: b.ID(from), ToID: b.ID(to)}
 }
 
@@ -102,12 +102,12 @@ func TestNoSpace_Repair(t *testing.T) {
 			},
 		},
 		"leadership is transferred first": {
-			cluster: three().Database("1Gi", "1Gi", 1, 2), step: handOver(three(), 0, 1),
+			cluster: three().Database("1Gi", "1Gi", 1, 2), step: transferLeadership(three(), 0, 1),
 			blocked: []string{accepts + "Members are being defragmented one at a time: demo-0"},
 		},
 		"also to one whose removal is no longer wanted, when there is no other": {
 			cluster: statetest.Formed(2).Replicas(3).Volumes("8Gi").Database("3276Mi", "1Gi", 0).NoSpace(0).Retire(1).Budget(2),
-			step:    handOver(three(), 0, 1),
+			step:    transferLeadership(three(), 0, 1),
 			blocked: []string{
 				"Alarm: demo-0 has reached its quota, so etcd is rejecting writes. Members are being defragmented one at a",
 			},
