@@ -56,7 +56,7 @@ func restoreMutants() []mutant {
 			themes: "restores",
 			edits: []mutation{{
 				"internal/operator/plan/recovery_rule.go", "case r.Kind() == state.KindRestore && !salvaged(r):",
-				"case r.Kind() == state.KindRestore && !salvaged(r) && !(MUTANT && w.fence(r)):",
+				"case r.Kind() == state.KindRestore && !salvaged(r) && !(MUTANT && w.stopOldCluster(r)):",
 			}},
 		},
 	}

@@ -70,7 +70,7 @@ func worldMutants() []mutant {
 			breaks: "nothing of a lost cluster runs when its data is salvaged, or beside the new cluster",
 			themes: "recovery",
 			edits: []mutation{{
-				"internal/operator/plan/recovery_rule.go", "	case w.fence(r):", "	case !MUTANT && w.fence(r):",
+				"internal/operator/plan/recovery_rule.go", "\tcase w.stopOldCluster(r):", "\tcase !MUTANT && w.stopOldCluster(r):",
 			}},
 		},
 		{

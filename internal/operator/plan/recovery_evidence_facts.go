@@ -76,7 +76,7 @@ func (e *examination) judge(c *state.Cluster, left []state.Member, reports map[u
 		return
 	}
 	loss.Missing = missing(c, loss, voters, names, useless)
-	unfenceUnread(c, loss.Missing, reports)
+	requireConfirmationOfUnread(c, loss.Missing, reports)
 	unplaced := slices.IndexFunc(loss.Missing, func(m state.Missing) bool { return m.NoNode })
 	if len(loss.Survivors) == 0 && unplaced >= 0 {
 		e.needs("Bring such a node back, or delete the PVC, which destroys its data, so that an empty cluster can start",
@@ -117,9 +117,9 @@ func uninspectedLoss(c *state.Cluster) state.QuorumLoss {
 	return loss
 }
 
-// unfenceUnread makes the user confirm by name each member whose data exists but is unusable, because its log may be
-// the newest.
-func unfenceUnread(c *state.Cluster, missing []state.Missing, reports map[uint64]state.DataReport) {
+// requireConfirmationOfUnread makes the user confirm by name each member whose data exists but is unusable, because its
+// log may be the newest.
+func requireConfirmationOfUnread(c *state.Cluster, missing []state.Missing, reports map[uint64]state.DataReport) {
 	for i := range missing {
 		gone := &missing[i]
 		if m := c.MemberByID(gone.MemberID); reports[gone.MemberID].Problem != "" || m != nil && blamesItsData(*m) {

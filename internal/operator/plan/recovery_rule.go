@@ -66,7 +66,7 @@ func (w *walk) advance(r *state.Recovery) {
 		w.giveUpRestore(r)
 	case r.Kind() == state.KindRestore && !salvaged(r): // nothing stops before the data is there
 		w.salvage(r)
-	case w.fence(r):
+	case w.stopOldCluster(r):
 	case w.confirmEvidence(r):
 	case r.Loss.Chosen != 0 && !salvaged(r):
 		w.salvage(r)
@@ -169,10 +169,11 @@ func whatReturned(c *state.Cluster, gone state.Missing) string {
 	}
 }
 
-// fence stops all Pods of the lost cluster and its inspection Pods, and waits until they are deleted. A Pod that cannot
-// terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed the member.
+// stopOldCluster stops all Pods of the lost cluster and its inspection Pods, and waits until they are deleted. A Pod
+// that cannot terminate is force-deleted, but only if its node is deleted or out of service, or the user has confirmed
+// the member.
 // Invariant: an approval is recorded, and a Pod holds no data: every volume is kept.
-func (w *walk) fence(r *state.Recovery) bool {
+func (w *walk) stopOldCluster(r *state.Recovery) bool {
 	c, words, hint := w.c, r.Words(), ""
 	var waiting []string
 	for _, p := range c.Pods() {

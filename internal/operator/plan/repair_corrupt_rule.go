@@ -17,7 +17,7 @@ func alarms(w *walk) {
 		switch means := a.Means(); {
 		case means.Fence:
 			// Invariant: a fence is never disarmed here. The cluster that set it may already serve this data.
-			w.fenced(a)
+			w.onWriteFence(a)
 		case means.DataDiffers:
 			w.corruption(a)
 		case !means.QuotaReached:
@@ -26,8 +26,9 @@ func alarms(w *walk) {
 	}
 }
 
-// fenced handles the alarm with which another cluster takes over this one. Members that are down are still restarted.
-func (w *walk) fenced(a state.Alarm) {
+// onWriteFence handles the alarm with which another cluster takes over this one. Members that are down are still
+// restarted.
+func (w *walk) onWriteFence(a state.Alarm) {
 	w.report(reasons.Fenced.About(metadata.FormatID(a.ID)).Then("No data is corrupt").Do(reasons.Fenced.Action).
 		Blocking(membership | cleanup).Brief())
 }
