@@ -121,7 +121,7 @@ func emptied(t *testing.T, printed string, objects ...client.Object) (*plugin, *
 		fmt.Fprint(w, printed)
 	}))
 	t.Cleanup(logs.Close)
-	source, err := gather.NewSource(&rest.Config{Host: logs.URL})
+	source, err := gather.NewReader(&rest.Config{Host: logs.URL})
 	if err != nil {
 		t.Fatal(err)
 	}

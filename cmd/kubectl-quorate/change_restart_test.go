@@ -126,7 +126,7 @@ func TestRestartMember_SendsEviction(t *testing.T) {
 			t.Error(err)
 		}
 	})
-	source, err := gather.NewSource(p.source.Config)
+	source, err := gather.NewReader(p.source.Config)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -21,7 +21,7 @@ import (
 // at is a plugin whose Kubernetes holds one cluster, and whose user types the answers.
 func at(t *testing.T, c *v1alpha1.EtcdCluster, answers string) (*plugin, *bytes.Buffer) {
 	t.Helper()
-	source, err := gather.NewSource(&rest.Config{Host: etcdtest.UnusedAddress(t)})
+	source, err := gather.NewReader(&rest.Config{Host: etcdtest.UnusedAddress(t)})
 	if err != nil {
 		t.Fatal(err)
 	}

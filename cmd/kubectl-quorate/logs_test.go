@@ -46,7 +46,7 @@ func logging(t *testing.T, answer http.HandlerFunc) (*plugin, *buffer) {
 	t.Helper()
 	server := httptest.NewServer(answer)
 	t.Cleanup(server.Close)
-	source, err := gather.NewSource(&rest.Config{Host: server.URL})
+	source, err := gather.NewReader(&rest.Config{Host: server.URL})
 	if err != nil {
 		t.Fatal(err)
 	}

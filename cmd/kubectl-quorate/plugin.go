@@ -21,7 +21,7 @@ type plugin struct {
 
 	rules     *clientcmd.ClientConfigLoadingRules
 	overrides clientcmd.ConfigOverrides
-	source    *gather.Source
+	source    *gather.Reader
 	namespace string
 }
 
@@ -48,7 +48,7 @@ func (p *plugin) connect() error {
 		return fmt.Errorf("find the namespace: %w", err)
 	}
 	config.UserAgent = "kubectl-quorate/" + version
-	p.source, err = gather.NewSource(config)
+	p.source, err = gather.NewReader(config)
 	return err
 }
 

@@ -136,15 +136,15 @@ type Certificate struct {
 	// Remembered reports, for a certificate that is not Accepted, whether the operator still has the last good one in
 	// memory.
 	Remembered bool
-	// Source is where it comes from, unless the operator issues it.
-	Source *CertificateSource
+	// External is where it comes from, unless the operator issues it.
+	External *ExternalCertificate
 }
 
 // Accepted reports whether one of the cluster's CAs signed the certificate. No other certificate is accepted.
 func (c Certificate) Accepted() bool { return c.Exists && c.Issuer != "" }
 
-// CertificateSource is the Secret from which a certificate is taken, which the operator does not own.
-type CertificateSource struct {
+// ExternalCertificate is the Secret from which a certificate is taken, which the operator does not own.
+type ExternalCertificate struct {
 	// Secret is its name.
 	Secret string
 	// Problem says, in a sentence, why it cannot be used; empty when it can.
@@ -238,7 +238,7 @@ func (t *TLS) Remade(p Pod) bool { return t != nil && t.Trusts[p.Trust].Created.
 // CanIssue reports whether the certificate can be issued by the CA that currently signs.
 func (c *Cluster) CanIssue(name CertificateName) bool {
 	signer := c.TLS.Authority(name.Side()).Signer
-	if source := c.TLS.Certificates[name].Source; source != nil {
+	if source := c.TLS.Certificates[name].External; source != nil {
 		return source.Problem == "" && source.CA.ID == signer.ID
 	}
 	return signer.Key && c.Now.Before(signer.NotAfter)

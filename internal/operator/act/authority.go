@@ -149,11 +149,11 @@ func newAuthority(ctx context.Context, w *writer, c *state.Cluster, side state.S
 	if side == state.ClientSide {
 		name = state.ServerCertificate
 	}
-	_, bundle, err := readSource(ctx, w, name)
+	_, bundle, err := readExternalCertificate(ctx, w, name)
 	return pki.Pair{Cert: bundle.PEM()}, err
 }
 
-func readSource(ctx context.Context, w *writer, name state.CertificateName) (pki.Pair, pki.Bundle, error) {
+func readExternalCertificate(ctx context.Context, w *writer, name state.CertificateName) (pki.Pair, pki.Bundle, error) {
 	var s corev1.Secret
 	source := certs.SourceSecretName(w.cluster, name)
 	if err := w.live.Get(ctx, clientKey(w.cluster.Namespace, source), &s); err != nil {

@@ -46,7 +46,7 @@ func (e *Executor) requestCertificates(ctx context.Context, w *writer, c *state.
 		wanted: map[state.CertificateName]pki.Request{}, issued: map[state.CertificateName]string{}}
 	settled := true
 	for name, cert := range c.TLS.Certificates {
-		s := ptr.Deref(cert.Source, state.CertificateSource{Problem: "not issued yet"})
+		s := ptr.Deref(cert.External, state.ExternalCertificate{Problem: "not issued yet"})
 		now.wanted[name], now.issued[name] = cert.Wanted, s.Fingerprint
 		settled = settled && s.Problem == ""
 	}

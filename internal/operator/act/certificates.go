@@ -87,7 +87,7 @@ func readAuthority(ctx context.Context, w *writer, side state.Side) (certs.Autho
 func renewed(
 	ctx context.Context, w *writer, c *state.Cluster, name state.CertificateName, a certs.Authority,
 ) (pki.Pair, error) {
-	if c.TLS.Certificates[name].Source == nil {
+	if c.TLS.Certificates[name].External == nil {
 		if last, known := w.observer.LastPublished(c, name); known && len(a.Signer.Key) == 0 {
 			return last, nil
 		}
@@ -97,7 +97,7 @@ func renewed(
 		}
 		return pair, nil
 	}
-	pair, bundle, err := readSource(ctx, w, name)
+	pair, bundle, err := readExternalCertificate(ctx, w, name)
 	if err != nil {
 		return pair, err
 	}

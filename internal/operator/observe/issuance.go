@@ -22,7 +22,7 @@ func (o *Observer) readIssuance(ctx context.Context, c *state.Cluster) {
 		return
 	}
 	for name, cert := range c.TLS.Certificates {
-		source := cert.Source
+		source := cert.External
 		due := cert.Exists && c.Now.After(cert.RenewAt)
 		if source == nil || source.Problem == "" && !due {
 			continue

@@ -36,9 +36,9 @@ func TestReadIssuance_AddsCertManagerReason(t *testing.T) {
 		" (CertificateRequest demo-peer-1: issuer not found)": request(
 			[3]string{"Approved", "True", ""}, [3]string{"Ready", "False", "issuer not found"}),
 	} {
-		c := statetest.Formed(3).TLS().From(v1alpha1.TLSCertManager).SourceProblem(state.PeerCertificate, "missing").Build()
+		c := statetest.Formed(3).TLS().From(v1alpha1.TLSCertManager).ExternalProblem(state.PeerCertificate, "missing").Build()
 		(&Observer{Live: kubetest.New(t, objects...)}).readIssuance(t.Context(), c)
-		if got := c.TLS.Certificates[state.PeerCertificate].Source.Problem; got != "missing"+want {
+		if got := c.TLS.Certificates[state.PeerCertificate].External.Problem; got != "missing"+want {
 			t.Errorf("the problem is %q, want %q", got, "missing"+want)
 		}
 	}

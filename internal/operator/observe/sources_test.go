@@ -58,7 +58,7 @@ func TestExternalSecret_ReadLiveWithoutLabel(t *testing.T) {
 				if name == state.PeerCertificate {
 					want = tc.problem
 				}
-				if source := got.TLS.Certificates[name].Source; source == nil || source.Problem != want {
+				if source := got.TLS.Certificates[name].External; source == nil || source.Problem != want {
 					t.Errorf("the source of the %s certificate is %+v, want problem %q", name, source, want)
 				}
 			}

@@ -174,7 +174,7 @@ func certificate(
 	out := state.Certificate{Secret: certs.CertificateSecretName(c.Object.Name, name), Wanted: want}
 	if source := certs.SourceSecretName(c.Object, name); source != "" {
 		s := certs.ParseSource(c.Object, name, secrets[source], want, c.Now)
-		out.Source = &s
+		out.External = &s
 	}
 	s := secrets[out.Secret]
 	if s == nil {
@@ -197,7 +197,7 @@ func certificate(
 	}
 	out.NotBefore, out.RenewAt, out.NotAfter = cert.NotBefore, pki.RenewAt(first), first.NotAfter
 	out.Since, _ = certs.PublishedSince(s)
-	if out.Source == nil {
+	if out.External == nil {
 		out.Issued, out.Differs = pki.IssuedAt(cert), pki.Differs(cert, want)
 		if out.Differs == "" && pki.Outlives(cert, want) {
 			out.Differs = "it is valid for longer than the configured lifetime"

@@ -60,7 +60,7 @@ func requireComplete(t *testing.T, got *state.TLS, kept *kubetest.TLS, name stat
 		Wanted: certs.CertificateRequest(kept.Cluster, name, nil, 0),
 	}
 	if source := certs.SourceSecretName(kept.Cluster, name); source != "" {
-		want.Source = &state.CertificateSource{
+		want.External = &state.ExternalCertificate{
 			Secret: source, Fingerprint: want.Fingerprint, CommonName: want.CommonName, CA: a.Signer,
 			NotBefore: want.NotBefore, IssuersEnd: a.Signer.NotAfter,
 		}
@@ -87,8 +87,8 @@ func TestTLS_CertificateExpiresWithItsChain(t *testing.T) {
 
 		got := observedTLS(t, kept.Cluster, kept.Objects()).Certificates[state.PeerCertificate]
 		end := statetest.Now.Add(90 * day)
-		if got.Source.Problem != "" || !got.Source.IssuersEnd.Equal(end) {
-			t.Errorf("%s: the issuing CAs expire at %s, want %s (%s)", mode, got.Source.IssuersEnd, end, got.Source.Problem)
+		if got.External.Problem != "" || !got.External.IssuersEnd.Equal(end) {
+			t.Errorf("%s: the issuing CAs expire at %s, want %s (%s)", mode, got.External.IssuersEnd, end, got.External.Problem)
 		}
 		if !got.NotAfter.Equal(end) || !got.RenewAt.Equal(statetest.Now.Add(60*day)) || got.Issuer == "" {
 			t.Errorf("%s: the certificate is observed as %+v, want it to expire at %s", mode, got, end)

@@ -74,7 +74,7 @@ func nodeOf(slot int, n state.Node) func(*state.Cluster) {
 // distrust removes every record of which peer CA the members trust.
 func distrust(c *state.Cluster) {
 	cert := c.TLS.Certificates[state.PeerCertificate]
-	c.TLS.Certificates[state.PeerCertificate] = state.Certificate{Secret: cert.Secret, Wanted: cert.Wanted, Source: cert.Source}
+	c.TLS.Certificates[state.PeerCertificate] = state.Certificate{Secret: cert.Secret, Wanted: cert.Wanted, External: cert.External}
 	c.TLS.Peer = state.Authority{}
 	clear(c.TLS.Trusts)
 }

@@ -49,7 +49,7 @@ func (w *walk) establish(side state.Side, a state.Authority) {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, "Secret "+name+" "+a.Problem).Blocking(creation | revival))
 		return
 	}
-	if _, problem := sourceCA(w.c, side); problem != "" && !t.Managed {
+	if _, problem := externalCA(w.c, side); problem != "" && !t.Managed {
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, problem))
 		return
 	}

@@ -66,7 +66,7 @@ func issuedByOthers(c *state.Cluster, side state.Side, a state.Authority) []stri
 // previous rotation to finish.
 func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why string, urgent bool) {
 	if !c.TLS.Managed {
-		ca, problem := sourceCA(c, side)
+		ca, problem := externalCA(c, side)
 		if problem == "" && ca.ID != a.Signer.ID {
 			return "the certificate source has a new CA", true
 		}
@@ -86,7 +86,7 @@ func rotationDue(c *state.Cluster, side state.Side, a state.Authority) (why stri
 
 // whyNextCannotSign says why the next authority cannot take the signer's place; empty when it can.
 func whyNextCannotSign(c *state.Cluster, side state.Side, next state.CA) string {
-	ca, problem := sourceCA(c, side)
+	ca, problem := externalCA(c, side)
 	switch {
 	case !c.TLS.Managed && problem == "" && ca.ID != next.ID:
 		return "the CA of the certificate source changed again"

@@ -97,7 +97,7 @@ func TestCA_Create(t *testing.T) {
 		},
 		"not from a source that cannot be used": {
 			cluster: bootstrap().From(v1alpha1.TLSSecrets).LoseAuthority(state.PeerSide).
-				SourceProblem(state.PeerCertificate, "Secret my-peer does not exist"),
+				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
 			absent: noChange, blocked: append([]string{"CertificateProblem: Secret my-peer does not exist"}, notYet...),
 		},
 	}.run(t)
@@ -136,7 +136,7 @@ func TestCARotation_Begin(t *testing.T) {
 			wake: 365 * 24 * time.Hour / 3 * 2,
 		},
 		"when its source has a new CA": {
-			cluster: sourced().SourceCA(state.PeerSide, another), ensures: begin(state.PeerSide, source),
+			cluster: sourced().ExternalCA(state.PeerSide, another), ensures: begin(state.PeerSide, source),
 			pending: rotated("peer", source),
 		},
 		"not while the sources disagree, which is reported": {
@@ -144,8 +144,8 @@ func TestCARotation_Begin(t *testing.T) {
 			blocked: []string{"CertificateProblem: my-client | ca.crt"},
 		},
 		"not while a source cannot be used": {
-			cluster: sourced().SourceCA(state.PeerSide, another).
-				SourceProblem(state.PeerCertificate, "Secret my-peer does not exist"),
+			cluster: sourced().ExternalCA(state.PeerSide, another).
+				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
 			absent: noChange, blocked: []string{"CertificateProblem: my-peer | 2027-11-21 12:00"},
 		},
 		"in mode Secrets not for the sake of age, nor because the spec asks": {
@@ -281,7 +281,7 @@ func TestCARotation_Switch(t *testing.T) {
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "the new CA has expired")},
 		},
 		"the next CA is replaced if its source changes again": {
-			cluster: introduced(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, statetest.Fresh().CA("another")),
+			cluster: introduced(peer).From(v1alpha1.TLSSecrets).ExternalCA(peer, statetest.Fresh().CA("another")),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "the CA of the certificate source changed again")},
 		},
 	}.run(t)

@@ -10,12 +10,12 @@ import (
 
 // If the operator does not issue the certificates, they are copied from Secrets that cert-manager or the user owns.
 
-// sourceCA is the CA that all sources of the side share. It returns a problem if a source is unusable or their CAs
+// externalCA is the CA that all sources of the side share. It returns a problem if a source is unusable or their CAs
 // differ.
-func sourceCA(c *state.Cluster, side state.Side) (state.CA, string) {
+func externalCA(c *state.Cluster, side state.Side) (state.CA, string) {
 	var ca state.CA
 	for _, name := range state.CertificateNames() {
-		if source := c.TLS.Certificates[name].Source; source != nil && name.Side() == side {
+		if source := c.TLS.Certificates[name].External; source != nil && name.Side() == side {
 			if ca = source.CA; source.Problem != "" {
 				return ca, source.Problem
 			}
@@ -31,7 +31,7 @@ func sourceCA(c *state.Cluster, side state.Side) (state.CA, string) {
 func disagreeing(t *state.TLS, side state.Side) string {
 	first := ""
 	for _, name := range state.CertificateNames() {
-		source := t.Certificates[name].Source
+		source := t.Certificates[name].External
 		switch {
 		case name.Side() != side || source == nil || source.Problem != "":
 		case first == "":
@@ -51,7 +51,7 @@ func reissue(c *state.Cluster, a state.Authority) string {
 	}
 	var former []string
 	for _, name := range state.CertificateNames() {
-		if s := c.TLS.Certificates[name].Source; s != nil && s.Problem == "" && s.CA.ID == a.Signer.ID {
+		if s := c.TLS.Certificates[name].External; s != nil && s.Problem == "" && s.CA.ID == a.Signer.ID {
 			former = append(former, s.Secret)
 		}
 	}
@@ -63,6 +63,6 @@ func reissue(c *state.Cluster, a state.Authority) string {
 
 // lostForGood reports whether there is no accepted certificate, and no way to get one back.
 func lostForGood(c *state.Cluster, name state.CertificateName, cert state.Certificate) bool {
-	told := cert.Source != nil && cert.Source.Problem != "" // what is wrong with its source
+	told := cert.External != nil && cert.External.Problem != "" // what is wrong with its source
 	return !cert.Accepted() && !cert.Remembered && !c.CanIssue(name) && !told
 }

@@ -21,7 +21,7 @@ func takeAnew(mode v1alpha1.TLSMode) func(*world) {
 	return func(w *world) {
 		w.TakeFrom(mode, true)
 		for _, side := range statetest.Sides() {
-			w.SourceCA(side, w.CA(string(side)+" of "+string(mode)))
+			w.ExternalCA(side, w.CA(string(side)+" of "+string(mode)))
 		}
 	}
 }

@@ -135,7 +135,7 @@ func (w *world) newCA(side state.Side) state.CA {
 	if side == state.ClientSide {
 		name = state.ServerCertificate
 	}
-	if source := w.c.TLS.Certificates[name].Source; source != nil {
+	if source := w.c.TLS.Certificates[name].External; source != nil {
 		return source.CA
 	}
 	w.made++
@@ -182,11 +182,11 @@ func (w *world) publish(s steps.PublishCertificate, seen *state.Cluster) {
 	case !s.Renew && cert.Exists:
 		w.Bundle(s.Name)
 	case !s.Renew:
-	case cert.Source == nil && a.Signer.Key && w.c.Now.Before(a.Signer.NotAfter):
+	case cert.External == nil && a.Signer.Key && w.c.Now.Before(a.Signer.NotAfter):
 		w.Issue(s.Name)
-	case cert.Source == nil && !cert.Exists && w.recalls(s.Name):
+	case cert.External == nil && !cert.Exists && w.recalls(s.Name):
 		w.Publish(s.Name, w.memory[s.Name])
-	case cert.Source != nil && cert.Source.CA.ID == a.Signer.ID:
+	case cert.External != nil && cert.External.CA.ID == a.Signer.ID:
 		w.Take(s.Name)
 	}
 }

@@ -104,7 +104,7 @@ func manage(w *world) {
 	w.TLSSpec(func(s *v1alpha1.TLSSpec) { *s = v1alpha1.TLSSpec{} })
 	w.c.TLS.Managed = true
 	for name, cert := range w.c.TLS.Certificates {
-		cert.Source, cert.Wanted = nil, certs.CertificateRequest(w.c.Object, name, nil, 0)
+		cert.External, cert.Wanted = nil, certs.CertificateRequest(w.c.Object, name, nil, 0)
 		w.c.TLS.Certificates[name] = cert
 	}
 }

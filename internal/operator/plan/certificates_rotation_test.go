@@ -154,7 +154,7 @@ func TestCARotation_FollowsSources(t *testing.T) {
 	moves := func(name string, sides ...state.Side) func(*world) {
 		return func(w *world) {
 			for _, side := range sides {
-				w.SourceCA(side, w.CA(string(side)+name))
+				w.ExternalCA(side, w.CA(string(side)+name))
 			}
 		}
 	}
@@ -178,7 +178,7 @@ func TestCARotation_FollowsSources(t *testing.T) {
 		},
 		"that cannot be used for a while": {
 			cluster: from(v1alpha1.TLSSecrets), begin: moves("A", both...), meanwhile: []func(*world){
-				func(w *world) { w.SourceProblem(state.ServerCertificate, "Secret my-server does not exist") }, moves("B", both...),
+				func(w *world) { w.ExternalProblem(state.ServerCertificate, "Secret my-server does not exist") }, moves("B", both...),
 			},
 		},
 		"one after the other": {

@@ -77,7 +77,7 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 	case cert.Exists && cert.Bundle != a.Bundle:
 		w.ensure(steps.PublishCertificate{Name: name, Why: "the CA bundle has changed"})
 	}
-	if cert.Exists && cert.Source == nil && w.c.Now.Before(cert.RenewAt) {
+	if cert.Exists && cert.External == nil && w.c.Now.Before(cert.RenewAt) {
 		w.wakeAfter(cert.RenewAt.Sub(w.c.Now))
 	}
 }
@@ -86,8 +86,8 @@ func (w *walk) certificate(name state.CertificateName, asked time.Time) {
 func (w *walk) outOfDate(
 	name state.CertificateName, cert state.Certificate, a state.Authority, asked time.Time,
 ) string {
-	if cert.Source != nil {
-		return w.sourceHasNew(name, cert, a)
+	if cert.External != nil {
+		return w.externalHasNew(name, cert, a)
 	}
 	why := ""
 	switch {
@@ -117,10 +117,10 @@ func (w *walk) outOfDate(
 	}
 }
 
-// sourceHasNew says why a certificate should be copied from its source. One from a new CA must wait until that CA is
+// externalHasNew says why a certificate should be copied from its source. One from a new CA must wait until that CA is
 // trusted everywhere, and the peer certificate until no member requires a different common name.
-func (w *walk) sourceHasNew(name state.CertificateName, cert state.Certificate, a state.Authority) string {
-	switch source := cert.Source; {
+func (w *walk) externalHasNew(name state.CertificateName, cert state.Certificate, a state.Authority) string {
+	switch source := cert.External; {
 	case source.Problem != "":
 		w.report(reasons.Wait(v1alpha1.ReasonCertificateProblem, source.Problem).Then(w.untilThen(cert)))
 	case source.Fingerprint == cert.Fingerprint:
@@ -159,13 +159,13 @@ func (w *walk) remind(name state.CertificateName, cert state.Certificate, a stat
 		w.wakeAfter(due.Sub(w.c.Now))
 		return
 	}
-	advice := "Put a new certificate in its source, Secret " + cert.Source.Secret
+	advice := "Put a new certificate in its source, Secret " + cert.External.Secret
 	if metadata.TLSMode(w.c.Object) == v1alpha1.TLSCertManager {
 		advice = fmt.Sprintf("Check Certificate %s-%s, or the Certificate of its issuer's CA, to see why cert-manager is "+
 			"not renewing it",
 			w.c.Object.Name, name)
 	}
-	if why := cert.Source.NotIssued; why != "" {
+	if why := cert.External.NotIssued; why != "" {
 		advice = "Fix its renewal: " + why
 	}
 	w.report(reasons.Note(v1alpha1.ReasonAsSpecified,

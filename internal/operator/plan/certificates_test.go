@@ -237,7 +237,7 @@ func TestCertificate_External(t *testing.T) {
 			ensures: []steps.Step{publish(state.PeerCertificate, "its source my-peer has a new certificate")},
 		},
 		"from another CA is not taken before all members trust that CA": {
-			cluster: sourced().SourceCA(state.PeerSide, another), absent: []steps.Step{steps.PublishCertificate{}},
+			cluster: sourced().ExternalCA(state.PeerSide, another), absent: []steps.Step{steps.PublishCertificate{}},
 			ensures: []steps.Step{set(state.PeerSide, steps.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},
@@ -251,12 +251,12 @@ func TestCertificate_External(t *testing.T) {
 			blocked: []string{restarting, "RotatingCA: demo-1 will be restarted because it must load the new CA bundle"},
 		},
 		"that is unusable is reported, with the expiry of the one still in use": {
-			cluster: sourced().SourceProblem(state.ServerCertificate, "Secret my-server: key tls.crt: has expired"),
+			cluster: sourced().ExternalProblem(state.ServerCertificate, "Secret my-server: key tls.crt: has expired"),
 			blocked: []string{"CertificateProblem: my-server | tls.crt | 2027-11-21 12:00"},
 		},
 		"that cannot be used when there is none yet": {
 			cluster: statetest.Bootstrap(1).Replicas(1).TLS().From(v1alpha1.TLSSecrets).LoseCertificates(state.PeerCertificate).
-				SourceProblem(state.PeerCertificate, "Secret my-peer does not exist"),
+				ExternalProblem(state.PeerCertificate, "Secret my-peer does not exist"),
 			blocked: []string{"CertificateProblem: Secret my-peer does not exist. No member can start without it",
 				"Bootstrapping: demo-0 cannot start: its certificates are not ready yet", "Bootstrapping: "},
 		},
@@ -284,11 +284,11 @@ func TestCertificate_External(t *testing.T) {
 			absent:  noCertificates,
 		},
 		"that is unusable, while a CA in the current chain expires first": {
-			cluster: mortal(sourced()).SourceProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
+			cluster: mortal(sourced()).ExternalProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
 			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate remains in use until 2027-02-19"},
 		},
 		"that is unusable, after the one in use has expired": {
-			cluster: mortal(sourced()).Later(91*day).SourceProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
+			cluster: mortal(sourced()).Later(91*day).ExternalProblem(state.PeerCertificate, "Secret my-peer: does not exist"),
 			blocked: []string{"CertificateProblem: Secret my-peer: does not exist. The previous certificate expired at 2027-02-19"},
 		},
 		"that cert-manager should have renewed is reported with where to look": {

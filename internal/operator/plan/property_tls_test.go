@@ -61,10 +61,10 @@ func certificateFaults(c *state.Cluster, d plan.Decision) []string {
 			}
 		case steps.PublishCertificate:
 			a, cert := c.TLS.Authority(s.Name.Side()), c.TLS.Certificates[s.Name]
-			if !a.Recorded || s.Renew && cert.Source == nil && !a.Signer.Key && !cert.Remembered {
+			if !a.Recorded || s.Renew && cert.External == nil && !a.Signer.Key && !cert.Remembered {
 				list = append(list, "a certificate is published that no CA can sign")
 			}
-			if s.Renew && cert.Source != nil && cert.Source.CA.ID != a.Signer.ID {
+			if s.Renew && cert.External != nil && cert.External.CA.ID != a.Signer.ID {
 				list = append(list, "a certificate is taken from a CA other than the one that signs")
 			}
 			if s.Renew && a.Next == nil && a.Previous == nil && stranger(c, s.Name.Side()) {

@@ -55,8 +55,8 @@ func (d *dice) rotation(b *statetest.Builder, side state.Side) string {
 	}
 	if phase > 0 {
 		next := b.CA(string(side) + " 2")
-		if b.Build().TLS.Certificates[state.PeerCertificate].Source != nil {
-			b.SourceCA(side, next)
+		if b.Build().TLS.Certificates[state.PeerCertificate].External != nil {
+			b.ExternalCA(side, next)
 		}
 		b.BeginRotation(side, next)
 	}
@@ -70,7 +70,7 @@ func (d *dice) rotation(b *statetest.Builder, side state.Side) string {
 		b.SwitchAuthority(side)
 	}
 	for _, name := range state.CertificateNames() {
-		switch source := b.Build().TLS.Certificates[name].Source; {
+		switch source := b.Build().TLS.Certificates[name].External; {
 		case phase < 5 || name.Side() != side || phase == 5 && d.one(2):
 		case source != nil:
 			b.Take(name)
@@ -120,8 +120,8 @@ func (d *dice) losses(b *statetest.Builder) {
 		case 2:
 			b.DamageCertificate(name, "lacks the key tls.key")
 		case 3:
-			if b.Build().TLS.Certificates[name].Source != nil {
-				b.SourceProblem(name, "Secret x does not exist")
+			if b.Build().TLS.Certificates[name].External != nil {
+				b.ExternalProblem(name, "Secret x does not exist")
 			}
 		}
 	}

@@ -39,8 +39,8 @@ type need struct {
 	peerURL bool
 }
 
-// changeSources each report one reason why a voter must change. To add a reason, add a function here.
-var changeSources = []func(*state.Cluster, state.Member) need{
+// changeReasons each report one reason why a voter must change. To add a reason, add a function here.
+var changeReasons = []func(*state.Cluster, state.Member) need{
 	repairNeed, trustNeed, templateNeed, quotaNeed, relocationNeed, shrinkNeed, surgeNeed, peerURLNeed,
 }
 
@@ -50,7 +50,7 @@ func needOf(c *state.Cluster, m state.Member) need {
 	if m.Learner || !m.Listed {
 		return most
 	}
-	for _, source := range changeSources {
+	for _, source := range changeReasons {
 		if n := source(c, m); n.how > most.how {
 			most = n
 		}

@@ -126,7 +126,7 @@ func TestCARotation_Finish(t *testing.T) {
 			absent:  []steps.Step{steps.PublishCertificate{}},
 		},
 		"a new CA in the source starts another rotation at once": {
-			cluster: introduced(peer).SwitchAuthority(peer).From(v1alpha1.TLSSecrets).SourceCA(peer, another),
+			cluster: introduced(peer).SwitchAuthority(peer).From(v1alpha1.TLSSecrets).ExternalCA(peer, another),
 			ensures: []steps.Step{set(peer, steps.BeginRotation, "the certificate source has a new CA")},
 			pending: []string{"RotatingCA: the peer CA is being rotated: the certificate source has a new CA"},
 		},

@@ -52,7 +52,7 @@ func TestCertificatesValid(t *testing.T) {
 		},
 		"an unusable external Secret is reported with its key, although the previous certificate is valid": {
 			statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).
-				SourceProblem(state.PeerCertificate, "Secret my-peer: lacks the key tls.key"), nil,
+				ExternalProblem(state.PeerCertificate, "Secret my-peer: lacks the key tls.key"), nil,
 			"False CertificateProblem", []string{"Secret my-peer: lacks the key tls.key", "The previous certificate remains in use until"},
 		},
 		"an expired certificate": {
@@ -203,7 +203,7 @@ func TestTLSStatus_HoldsNothingVolatile(t *testing.T) {
 		"waiting for clients":     rotating,
 		"waiting for the kubelet": func() *statetest.Builder { return statetest.Formed(3).TLS().Issue(state.ServerCertificate) },
 		"a damaged external Secret": func() *statetest.Builder {
-			return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).SourceProblem(state.PeerCertificate, "Secret x: lacks the key y")
+			return statetest.Formed(3).TLS().From(v1alpha1.TLSSecrets).ExternalProblem(state.PeerCertificate, "Secret x: lacks the key y")
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -31,7 +31,7 @@ var direct = &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 
 // Ask scrapes every member's metrics, which requires no certificate. Members that do not respond are omitted, and the
 // first error is returned.
-func (s *Source) Ask(ctx context.Context, pods []corev1.Pod) ([]view.Answer, error) {
+func (s *Reader) Ask(ctx context.Context, pods []corev1.Pod) ([]view.Answer, error) {
 	var (
 		mu      sync.Mutex
 		all     sync.WaitGroup
@@ -75,7 +75,7 @@ func running(pod *corev1.Pod) bool {
 	})
 }
 
-func (s *Source) ask(ctx context.Context, pod *corev1.Pod) (view.Answer, error) {
+func (s *Reader) ask(ctx context.Context, pod *corev1.Pod) (view.Answer, error) {
 	a := view.Answer{Namespace: pod.Namespace, Member: pod.Name}
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
@@ -99,7 +99,7 @@ func (s *Source) ask(ctx context.Context, pod *corev1.Pod) (view.Answer, error) 
 }
 
 // member is the connection to a member, which is kept for the next question.
-func (s *Source) member(ctx context.Context, pod *corev1.Pod) (*Forward, error) {
+func (s *Reader) member(ctx context.Context, pod *corev1.Pod) (*Forward, error) {
 	s.mu.Lock()
 	open := s.open[pod.UID]
 	s.mu.Unlock()
@@ -124,7 +124,7 @@ func (s *Source) member(ctx context.Context, pod *corev1.Pod) (*Forward, error) 
 	return forward, nil
 }
 
-func (s *Source) forget(uid types.UID) {
+func (s *Reader) forget(uid types.UID) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if forward := s.open[uid]; forward != nil {
@@ -134,7 +134,7 @@ func (s *Source) forget(uid types.UID) {
 }
 
 // Metrics reads a member's metrics.
-func (s *Source) Metrics(ctx context.Context, pod *corev1.Pod) (map[string]*dto.MetricFamily, error) {
+func (s *Reader) Metrics(ctx context.Context, pod *corev1.Pod) (map[string]*dto.MetricFamily, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
 	forward, err := s.member(ctx, pod)

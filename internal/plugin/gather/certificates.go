@@ -37,7 +37,7 @@ type Credentials struct {
 }
 
 // Credentials reads the cluster's client Secret.
-func (s *Source) Credentials(ctx context.Context, cluster types.NamespacedName) (Credentials, error) {
+func (s *Reader) Credentials(ctx context.Context, cluster types.NamespacedName) (Credentials, error) {
 	var secret corev1.Secret
 	key := types.NamespacedName{Namespace: cluster.Namespace, Name: certs.ClientSecretName(cluster.Name)}
 	if err := s.Client.Get(ctx, key, &secret); err != nil {
@@ -49,7 +49,7 @@ func (s *Source) Credentials(ctx context.Context, cluster types.NamespacedName) 
 }
 
 // CredentialsOf reads an EtcdUser's credentials from its Secrets, whatever keys they use.
-func (s *Source) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Credentials, error) {
+func (s *Reader) CredentialsOf(ctx context.Context, u *v1alpha1.EtcdUser) (Credentials, error) {
 	var c Credentials
 	for _, wanted := range certs.UserSecrets(u) {
 		var secret corev1.Secret
@@ -91,7 +91,7 @@ func (c Credentials) TLS() (*tls.Config, error) {
 
 // certificateEnds is until when clients accept the certificate that the member shows; zero when that is not known.
 // Without a client's certificate it is not asked: the member would log a complaint each time.
-func (s *Source) certificateEnds(ctx context.Context, pod *corev1.Pod) time.Time {
+func (s *Reader) certificateEnds(ctx context.Context, pod *corev1.Pod) time.Time {
 	s.mu.Lock()
 	known, forward := s.certificates[pod.UID], s.open[pod.UID]
 	s.mu.Unlock()
@@ -111,7 +111,7 @@ func (s *Source) certificateEnds(ctx context.Context, pod *corev1.Pod) time.Time
 }
 
 // certificateError is why the certificates of members could not be looked at, if they could not.
-func (s *Source) certificateError(pods []corev1.Pod) error {
+func (s *Reader) certificateError(pods []corev1.Pod) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, pod := range pods {

@@ -15,7 +15,7 @@ import (
 )
 
 // Exec runs a command in a container, and returns its exit status.
-func (s *Source) Exec(
+func (s *Reader) Exec(
 	ctx context.Context, pod *corev1.Pod, container string, command []string, in io.Reader, out, errOut io.Writer,
 ) (int, error) {
 	core, err := s.Core()

@@ -41,7 +41,7 @@ func (f *Forward) Ended() <-chan struct{} { return f.ended }
 func (f *Forward) Close() { f.cancel() }
 
 // Forward forwards free loopback ports to the Pod's ports until the context is canceled.
-func (s *Source) Forward(ctx context.Context, pod *corev1.Pod, ports ...int) (*Forward, error) {
+func (s *Reader) Forward(ctx context.Context, pod *corev1.Pod, ports ...int) (*Forward, error) {
 	var wanted []string
 	for _, port := range ports {
 		wanted = append(wanted, "0:"+strconv.Itoa(port))
@@ -51,7 +51,7 @@ func (s *Source) Forward(ctx context.Context, pod *corev1.Pod, ports ...int) (*F
 
 // Keep forwards a fixed local address to a Pod's port until the context is canceled. It reconnects when the Pod is
 // restarted or recreated.
-func (s *Source) Keep(ctx context.Context, pod *corev1.Pod, port int) (string, error) {
+func (s *Reader) Keep(ctx context.Context, pod *corev1.Pod, port int) (string, error) {
 	forward, err := s.Forward(ctx, pod, port)
 	if err != nil {
 		return "", err
@@ -83,7 +83,7 @@ func (s *Source) Keep(ctx context.Context, pod *corev1.Pod, port int) (string, e
 	return address, nil
 }
 
-func (s *Source) forward(ctx context.Context, pod *corev1.Pod, wanted []string) (*Forward, error) {
+func (s *Reader) forward(ctx context.Context, pod *corev1.Pod, wanted []string) (*Forward, error) {
 	dialer, err := s.dialer(pod)
 	if err != nil {
 		return nil, fmt.Errorf("reach Pod %s: %w", pod.Name, err)
@@ -123,7 +123,7 @@ func (s *Source) forward(ctx context.Context, pod *corev1.Pod, wanted []string) 
 }
 
 // dialer speaks as kubectl does: by WebSockets, or by SPDY where a proxy or an older Kubernetes has none.
-func (s *Source) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
+func (s *Reader) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
 	core, err := s.Core()
 	if err != nil {
 		return nil, err
@@ -144,7 +144,7 @@ func (s *Source) dialer(pod *corev1.Pod) (httpstream.Dialer, error) {
 }
 
 // Core returns a REST client for core API subresources such as port forwards and logs.
-func (s *Source) Core() (*rest.RESTClient, error) {
+func (s *Reader) Core() (*rest.RESTClient, error) {
 	config := rest.CopyConfig(s.Config)
 	config.APIPath, config.GroupVersion = "/api", &corev1.SchemeGroupVersion
 	config.NegotiatedSerializer = scheme.Codecs.WithoutConversion()

@@ -38,7 +38,7 @@ type Scope struct {
 }
 
 // Known reads everything that the user is allowed to. It fails only if the clusters themselves cannot be read.
-func (s *Source) Known(ctx context.Context, scope Scope) (view.Known, error) {
+func (s *Reader) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	r := reading{source: s, scope: scope, known: view.Known{}}
 	var err error
 	if r.known.Clusters, err = s.clusters(ctx, scope); err != nil {
@@ -50,7 +50,7 @@ func (s *Source) Known(ctx context.Context, scope Scope) (view.Known, error) {
 	return r.known, nil
 }
 
-func (s *Source) clusters(ctx context.Context, scope Scope) ([]v1alpha1.EtcdCluster, error) {
+func (s *Reader) clusters(ctx context.Context, scope Scope) ([]v1alpha1.EtcdCluster, error) {
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	if scope.Name != "" {
@@ -69,7 +69,7 @@ func (s *Source) clusters(ctx context.Context, scope Scope) ([]v1alpha1.EtcdClus
 
 // reading collects the results of several concurrent requests.
 type reading struct {
-	source *Source
+	source *Reader
 	scope  Scope
 	mu     sync.Mutex
 	known  view.Known
@@ -158,7 +158,7 @@ func (r *reading) operator(ctx context.Context) {
 }
 
 // Operator finds the operator's Lease. It returns nil if the Lease may be in a namespace that the user cannot read.
-func (s *Source) Operator(ctx context.Context) (*view.Operator, error) {
+func (s *Reader) Operator(ctx context.Context) (*view.Operator, error) {
 	var list coordinationv1.LeaseList
 	err := s.Client.List(ctx, &list, client.MatchingFields{"metadata.name": metadata.OperatorLease})
 	if apierrors.IsForbidden(err) {

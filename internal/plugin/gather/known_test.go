@@ -20,7 +20,7 @@ import (
 )
 
 // stingy is an API server whose clock is an hour ahead, and that only allows reading one EtcdCluster.
-func stingy(t *testing.T) *Source {
+func stingy(t *testing.T) *Reader {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Date", time.Now().Add(time.Hour).UTC().Format(http.TimeFormat))
@@ -41,7 +41,7 @@ func stingy(t *testing.T) *Source {
 		}
 	}))
 	t.Cleanup(server.Close)
-	s, err := NewSource(&rest.Config{Host: server.URL})
+	s, err := NewReader(&rest.Config{Host: server.URL})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // Log reads the last lines of a container's log, or of the container that ran before it.
-func (s *Source) Log(
+func (s *Reader) Log(
 	ctx context.Context, pod *corev1.Pod, container string, previous bool, lines int64,
 ) ([]byte, error) {
 	core, err := s.Core()
@@ -31,7 +31,7 @@ func (s *Source) Log(
 }
 
 // RawMetrics returns a member's metrics in the Prometheus text format.
-func (s *Source) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
+func (s *Reader) RawMetrics(ctx context.Context, pod *corev1.Pod) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, answerTime)
 	defer cancel()
 	forward, err := s.member(ctx, pod)

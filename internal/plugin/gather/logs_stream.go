@@ -10,7 +10,7 @@ import (
 )
 
 // LogStream streams a container's log. With Follow, it stops when the container exits or the context is canceled.
-func (s *Source) LogStream(ctx context.Context, pod *corev1.Pod, options *corev1.PodLogOptions) (io.ReadCloser, error) {
+func (s *Reader) LogStream(ctx context.Context, pod *corev1.Pod, options *corev1.PodLogOptions) (io.ReadCloser, error) {
 	core, err := s.Core()
 	if err != nil {
 		return nil, err

@@ -101,7 +101,7 @@ func UserCertificateRequest(
 // CAs with different expiry times would be asked to reissue in a loop.
 func IssuedLifetime(cert state.Certificate, asked *unstructured.Unstructured, now time.Time) time.Duration {
 	const least = time.Hour // that cert-manager issues
-	lifetime, s := cert.Wanted.Lifetime, ptr.Deref(cert.Source, state.CertificateSource{})
+	lifetime, s := cert.Wanted.Lifetime, ptr.Deref(cert.External, state.ExternalCertificate{})
 	for !s.IssuersEnd.IsZero() && lifetime > s.IssuersEnd.Sub(now) && lifetime/2 >= least {
 		lifetime = (lifetime / 2).Truncate(time.Minute)
 	}

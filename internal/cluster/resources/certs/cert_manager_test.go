@@ -99,8 +99,8 @@ func TestIssuedLifetime(t *testing.T) {
 		"the spec's lifetime if the requested one was changed to nonsense":               {"soon", 0, year, year},
 	} {
 		cert := state.Certificate{
-			Wanted: pki.Request{Lifetime: year},
-			Source: &state.CertificateSource{NotBefore: at.Add(-tc.age), IssuersEnd: at.Add(tc.left)},
+			Wanted:   pki.Request{Lifetime: year},
+			External: &state.ExternalCertificate{NotBefore: at.Add(-tc.age), IssuersEnd: at.Add(tc.left)},
 		}
 		asked := &unstructured.Unstructured{Object: map[string]any{"spec": map[string]any{"duration": tc.before}}}
 		if got := IssuedLifetime(cert, asked, at); got != tc.want {

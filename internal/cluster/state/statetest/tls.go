@@ -200,7 +200,7 @@ func (b *Builder) put(name state.CertificateName, hash, commonName string, ca st
 		cert.NotAfter = ca.NotAfter
 	}
 	cert.RenewAt, cert.Issued = twoThirds(cert.NotBefore, cert.NotAfter), time.Time{}
-	if cert.Source == nil {
+	if cert.External == nil {
 		cert.Issued = b.c.Now
 	}
 	b.c.TLS.Certificates[name] = cert

@@ -44,7 +44,7 @@ func (b *Builder) DamageAuthority(side state.Side, problem string) *Builder {
 // LoseCertificates deletes the Secrets of certificates.
 func (b *Builder) LoseCertificates(names ...state.CertificateName) *Builder {
 	return b.certificates(names, func(_ state.CertificateName, cert *state.Certificate) {
-		*cert = state.Certificate{Secret: cert.Secret, Wanted: cert.Wanted, Source: cert.Source}
+		*cert = state.Certificate{Secret: cert.Secret, Wanted: cert.Wanted, External: cert.External}
 	})
 }
 
@@ -73,7 +73,7 @@ func (b *Builder) From(mode v1alpha1.TLSMode) *Builder {
 	b.TakeFrom(mode, false)
 	b.certificates(state.CertificateNames(), func(_ state.CertificateName, cert *state.Certificate) {
 		if cert.Exists {
-			cert.CommonName, b.commonNames[cert.Fingerprint] = cert.Source.CommonName, cert.Source.CommonName
+			cert.CommonName, b.commonNames[cert.Fingerprint] = cert.External.CommonName, cert.External.CommonName
 		}
 	})
 	t := b.c.TLS
@@ -116,29 +116,29 @@ func (b *Builder) TakeFrom(mode v1alpha1.TLSMode, others bool) *Builder {
 	})
 	b.certificates(state.CertificateNames(), func(name state.CertificateName, cert *state.Certificate) {
 		cert.Wanted = certs.CertificateRequest(b.c.Object, name, nil, 0)
-		cert.Source = &state.CertificateSource{
+		cert.External = &state.ExternalCertificate{
 			Secret: certs.SourceSecretName(b.c.Object, name), Fingerprint: cert.Fingerprint,
 			CommonName: cert.Wanted.CommonName, CA: b.c.TLS.Authority(name.Side()).Signer,
 		}
 		if name == state.PeerCertificate && mode == v1alpha1.TLSSecrets {
-			cert.Source.CommonName = theirName
+			cert.External.CommonName = theirName
 		}
 		if others {
 			b.serial++
-			cert.Source.Fingerprint = fingerprint("certificate of a source", string(name), strings.Repeat("+", b.serial))
+			cert.External.Fingerprint = fingerprint("certificate of a source", string(name), strings.Repeat("+", b.serial))
 		}
 	})
 	for _, side := range Sides() {
 		if b.c.TLS.Authority(side).Recorded {
 			b.LoseKey(side)
 		}
-		b.SourceCA(side, b.c.TLS.Authority(side).Signer)
+		b.ExternalCA(side, b.c.TLS.Authority(side).Signer)
 	}
 	return b
 }
 
-// SourceCA makes the sources of a side provide the published certificates if this CA issued them, or else new ones.
-func (b *Builder) SourceCA(side state.Side, ca state.CA) *Builder {
+// ExternalCA makes the sources of a side provide the published certificates if this CA issued them, or else new ones.
+func (b *Builder) ExternalCA(side state.Side, ca state.CA) *Builder {
 	for _, name := range state.CertificateNames() {
 		if name.Side() == side {
 			b.Renew(name, ca)
@@ -151,26 +151,26 @@ func (b *Builder) SourceCA(side state.Side, ca state.CA) *Builder {
 func (b *Builder) Renew(name state.CertificateName, ca state.CA) *Builder {
 	ca.Key = false
 	return b.certificates([]state.CertificateName{name}, func(name state.CertificateName, cert *state.Certificate) {
-		source := *cert.Source
+		source := *cert.External
 		if source.CA.ID != ca.ID {
 			b.serial++
 			source.Fingerprint = fingerprint("certificate of a source", string(name), strings.Repeat("+", b.serial))
 		}
 		source.CA, source.Problem = ca, ""
-		cert.Source = &source
+		cert.External = &source
 	})
 }
 
 // Take publishes the certificate that its source provides.
 func (b *Builder) Take(name state.CertificateName) *Builder {
-	source := b.c.TLS.Certificates[name].Source
+	source := b.c.TLS.Certificates[name].External
 	b.put(name, source.Fingerprint, source.CommonName, source.CA)
 	return b.Bundle(name)
 }
 
-// SourceProblem makes a source unusable.
-func (b *Builder) SourceProblem(name state.CertificateName, problem string) *Builder {
+// ExternalProblem makes a source unusable.
+func (b *Builder) ExternalProblem(name state.CertificateName, problem string) *Builder {
 	return b.certificates([]state.CertificateName{name}, func(_ state.CertificateName, cert *state.Certificate) {
-		cert.Source = &state.CertificateSource{Secret: cert.Source.Secret, Problem: problem}
+		cert.External = &state.ExternalCertificate{Secret: cert.External.Secret, Problem: problem}
 	})
 }

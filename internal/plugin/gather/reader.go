@@ -20,8 +20,8 @@ import (
 	"github.com/quorate/quorate/api/v1alpha1"
 )
 
-// Source reads from a Kubernetes cluster as one user.
-type Source struct {
+// Reader reads from a Kubernetes cluster as one user.
+type Reader struct {
 	Client client.WithWatch
 	Config *rest.Config
 
@@ -32,9 +32,9 @@ type Source struct {
 	certificates map[types.UID]endOfCertificate
 }
 
-// NewSource connects to the Kubernetes cluster of the configuration.
-func NewSource(config *rest.Config) (*Source, error) {
-	s := &Source{
+// NewReader connects to the Kubernetes cluster of the configuration.
+func NewReader(config *rest.Config) (*Reader, error) {
+	s := &Reader{
 		Config: rest.CopyConfig(config), open: map[types.UID]*Forward{},
 		certificates: map[types.UID]endOfCertificate{},
 	}
@@ -71,10 +71,10 @@ func mapper(scheme *runtime.Scheme) meta.RESTMapper {
 }
 
 // Now is the current time by the API server's clock once it has responded, because the local clock may be wrong.
-func (s *Source) Now() time.Time { return time.Now().Add(time.Duration(s.offset.Load())) }
+func (s *Reader) Now() time.Time { return time.Now().Add(time.Duration(s.offset.Load())) }
 
 // Close ends all connections to members.
-func (s *Source) Close() {
+func (s *Reader) Close() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for uid, forward := range s.open {
@@ -85,7 +85,7 @@ func (s *Source) Close() {
 
 // clock learns the time from the answers of the API server.
 type clock struct {
-	source *Source
+	source *Reader
 	next   http.RoundTripper
 }
 
@@ -109,7 +109,7 @@ func (c clock) RoundTrip(req *http.Request) (*http.Response, error) {
 }
 
 // Cluster reads one EtcdCluster.
-func (s *Source) Cluster(ctx context.Context, key types.NamespacedName) (*v1alpha1.EtcdCluster, error) {
+func (s *Reader) Cluster(ctx context.Context, key types.NamespacedName) (*v1alpha1.EtcdCluster, error) {
 	var c v1alpha1.EtcdCluster
 	if err := s.Client.Get(ctx, key, &c); err != nil {
 		return nil, fmt.Errorf("read EtcdCluster %s: %w", key, err)

@@ -28,9 +28,9 @@ func SourceSecretNames(c *v1alpha1.EtcdCluster) []string {
 // ParseSource describes a Secret that provides a certificate, including why it is unusable, if it is.
 func ParseSource(
 	c *v1alpha1.EtcdCluster, certificate state.CertificateName, s *corev1.Secret, want pki.Request, now time.Time,
-) state.CertificateSource {
+) state.ExternalCertificate {
 	name := SourceSecretName(c, certificate)
-	out := state.CertificateSource{Secret: name}
+	out := state.ExternalCertificate{Secret: name}
 	if keepsSecret(c.Name, name) {
 		out.Problem = "Secret " + name + " is managed by the operator: provide the certificate in a different Secret"
 		return out
