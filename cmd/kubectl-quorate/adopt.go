@@ -197,7 +197,7 @@ func (a *adopter) advance(ctx context.Context) (bool, error) {
 		a.pause(ctx, t)
 		return false, nil
 	case c.Spec.Adopt == nil:
-		return false, errors.New("spec.adopt was removed, so there is no move to follow. " + a.wayBack())
+		return false, errors.New("spec.adopt was removed, so there is no move to follow. " + a.rollbackCommands())
 	case !consented(c) && t.SourceID != "" && hasReason(c, v1alpha1.ReasonTakeOverReady):
 		return false, a.consent(ctx, t)
 	default:
@@ -295,7 +295,7 @@ func (a *adopter) finish(ctx context.Context) (bool, error) {
 	var err error
 	switch {
 	case ptr.Deref(a.cluster.Spec.Hibernated, false):
-		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.wayBack())
+		return false, fmt.Errorf("%s is hibernated, so nothing was changed. %s", a.cluster.Name, a.rollbackCommands())
 	case a.stopping && !a.stopped:
 		err = a.stop(ctx)
 	case !a.redirected:

@@ -155,7 +155,7 @@ func (a *adopter) warnings(t v1alpha1.TakeOverStatus) []string {
 	if set == nil {
 		return list
 	}
-	warn(!a.old.source.KeepsData(), "%s", importer.NoWayBack)
+	warn(!a.old.source.KeepsData(), "%s", importer.NoRollback)
 	most, limited := a.old.source.SafePause()
 	warn(limited && most < importer.MaxPause(c.Spec.Adopt), "After %s of pause, the source's liveness probe may "+
 		"restart its members, which the operator would take for the stop. Relax the probe, or lower maxPause.",
@@ -196,7 +196,7 @@ func (a *adopter) farewell() string {
 	if seen := a.headline(); seen.Act && seen.Reason != v1alpha1.ReasonSourceRunning { // it is stopped by now
 		text += "  ! " + sentence(seen.Message) + "\n"
 	}
-	text += "\n" + a.wayBack() + "\n\n"
+	text += "\n" + a.rollbackCommands() + "\n\n"
 	switch {
 	case set == nil:
 		text += fmt.Sprintf("Keep the old members stopped, and point all clients at the new cluster:\n  kubectl -n %s "+
@@ -216,8 +216,8 @@ func (a *adopter) farewell() string {
 		"kubectl quorate explain backup\n"
 }
 
-// wayBack lists the commands that return clients to the source.
-func (a *adopter) wayBack() string {
+// rollbackCommands lists the commands that return clients to the source.
+func (a *adopter) rollbackCommands() string {
 	c, set := a.cluster, a.old.set
 	if a.old.ephemeral() {
 		return "There is no way back, because the source kept its data in its Pods."
@@ -251,7 +251,7 @@ func (a *adopter) deleted() error {
 	a.gone = true
 	message := fmt.Sprintf("EtcdCluster %s was deleted", a.cluster.Name)
 	if consented(a.cluster) || a.takingOver {
-		message += ", so no one lifts the fence, and the source may reject writes. " + a.wayBack()
+		message += ", so no one lifts the fence, and the source may reject writes. " + a.rollbackCommands()
 	}
 	return errors.New(message)
 }

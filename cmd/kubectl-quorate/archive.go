@@ -100,7 +100,7 @@ func (p *plugin) listArchive(ctx context.Context, o archiveOptions, name string)
 	fmt.Fprint(p.out, view.Contents(found, a.at.Folder, p.source.Now()))
 	for _, c := range found.Choices() {
 		fmt.Fprint(p.out, view.Choice(c, p.source.Now()))
-		if err := p.tellWayBack(ctx, a, c); err != nil {
+		if err := p.printRestoreCommand(ctx, a, c); err != nil {
 			return err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 	"github.com/quorate/quorate/internal/archive/contents"
 )
 
-// tellWayBack prints how to restore a choice: a command if the EtcdArchive exists, otherwise a manifest.
-func (p *plugin) tellWayBack(ctx context.Context, a wantedArchive, choice contents.Choice) error {
+// printRestoreCommand prints how to restore a choice: a command if the EtcdArchive exists, otherwise a manifest.
+func (p *plugin) printRestoreCommand(ctx context.Context, a wantedArchive, choice contents.Choice) error {
 	if a.name == "" {
 		return p.tellManifest(ctx, a, choice)
 	}

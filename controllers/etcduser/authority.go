@@ -76,7 +76,7 @@ func (r *Reconciler) sharesCA(ctx context.Context, c *v1alpha1.EtcdCluster, a *a
 	if err := r.Client.List(ctx, &list, client.InNamespace(c.Namespace), authorities); err != nil {
 		return false, fmt.Errorf("list the CAs of the namespace: %w", err)
 	}
-	return len(a.signedBy.Way(chain)) > 2 || slices.ContainsFunc(list.Items, func(s corev1.Secret) bool {
+	return len(a.signedBy.Chain(chain)) > 2 || slices.ContainsFunc(list.Items, func(s corev1.Secret) bool {
 		return s.Labels[metadata.LabelCluster] != c.Name && bytes.Equal(s.Data[corev1.TLSCertKey], a.signer.Cert)
 	}), nil
 }

@@ -94,7 +94,7 @@ func (c *cluster) endsInTime(name state.CertificateName) {
 			if err != nil || bundle.Hash() != root.Hash() {
 				return fmt.Sprintf("ca.crt is not the root alone (%v)", err)
 			}
-			way := bundle.Way(s.Data[corev1.TLSCertKey])
+			way := bundle.Chain(s.Data[corev1.TLSCertKey])
 			if len(way) != 3 || !pki.FirstToEnd(way).Equal(way[0]) {
 				return fmt.Sprintf("another of the %d certificates in the chain expires first", len(way))
 			}

@@ -41,17 +41,17 @@ func TestChain_FirstToExpire(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			bundle := pki.NewBundle(test.trusted.cert)
-			way := bundle.Way(chain(test.chain...))
+			path := bundle.Chain(chain(test.chain...))
 			if test.want == nil {
-				if way != nil {
-					t.Errorf("there is a chain of %d certificates", len(way))
+				if path != nil {
+					t.Errorf("there is a chain of %d certificates", len(path))
 				}
 				return
 			}
-			if len(way) < 2 || !way[0].Equal(test.chain[0]) || !way[len(way)-1].Equal(test.trusted.cert) {
-				t.Fatalf("the chain of %d certificates does not lead from the certificate to the CA", len(way))
+			if len(path) < 2 || !path[0].Equal(test.chain[0]) || !path[len(path)-1].Equal(test.trusted.cert) {
+				t.Fatalf("the chain of %d certificates does not lead from the certificate to the CA", len(path))
 			}
-			first := pki.FirstToEnd(way)
+			first := pki.FirstToEnd(path)
 			if !first.Equal(test.want) {
 				t.Errorf("%s expires first, want %s", first.Subject, test.want.Subject)
 			}

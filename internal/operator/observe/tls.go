@@ -192,8 +192,8 @@ func certificate(
 	out.Exists, out.Fingerprint, out.Bundle = true, pki.Fingerprint(cert), bundle.Hash()
 	out.CommonName = cert.Subject.CommonName
 	first := cert
-	if way := bundle.Way(pair.Cert); len(way) > 0 {
-		first = pki.FirstToEnd(way)
+	if verified := bundle.Chain(pair.Cert); len(verified) > 0 {
+		first = pki.FirstToEnd(verified)
 	}
 	out.NotBefore, out.RenewAt, out.NotAfter = cert.NotBefore, pki.RenewAt(first), first.NotAfter
 	out.Since, _ = certs.PublishedSince(s)

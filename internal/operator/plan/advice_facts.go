@@ -89,14 +89,15 @@ func whyCannotRestartAll(c *state.Cluster) string {
 	return ""
 }
 
-// wayToStart is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
+// startAdvice is the advice for a member that does not start; empty if there is nothing to do, or if Kubernetes already
 // reports the cause.
-func wayToStart(c *state.Cluster, m state.Member) string {
+func startAdvice(c *state.Cluster, m state.Member) string {
 	if m.Health == state.Healthy || m.Pod != nil && m.Pod.Terminating {
 		return ""
 	}
-	for _, way := range []func(*state.Cluster, state.Member) string{unmountable, awaitedNode, eventsOf, wayOut} {
-		if do := way(c, m); do != "" {
+	for _, advice := range []func(*state.Cluster, state.Member) string{unmountable, awaitedNode, eventsOf,
+		replacementAdvice} {
+		if do := advice(c, m); do != "" {
 			return do
 		}
 	}
@@ -119,9 +120,9 @@ func awaitedNode(c *state.Cluster, m state.Member) string {
 		" (out of service): bring the node back, or delete the Node object if it is permanently gone"
 }
 
-// wayOut is the advice for a member that will never start on its data again; empty if it may. A replacement is advised
-// only if it can begin.
-func wayOut(c *state.Cluster, m state.Member) string {
+// replacementAdvice is the advice for a member that will never start on its data again; empty if it may. A replacement
+// is advised only if it can begin.
+func replacementAdvice(c *state.Cluster, m state.Member) string {
 	unusable := m.Volume != nil && m.Volume.Retired
 	alone := len(c.Voters()) == 1 && m.Health != state.Healthy
 	remade := needsNewPod(c, m) && !c.DataDiffers() // each copy may be the right one

@@ -111,13 +111,13 @@ func (w *walk) latchLostInRecovery() {
 		if r.Finished {
 			continue
 		}
-		way := "Recreate it as it was, and do not delete any data: only this ConfigMap records which data belongs to " +
+		advice := "Recreate it as it was, and do not delete any data: only this ConfigMap records which data belongs to " +
 			"the cluster"
 		if left := w.c.Leftovers; len(w.c.Members)+len(left.Pods)+len(unretired(left.Volumes))+len(left.Foreign) == 0 {
-			way = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
+			advice = "Recreate it as it was, or, to start an empty cluster, delete the ConfigMap " + r.Object
 		}
 		w.report(reasons.Wait(v1alpha1.ReasonQuorumLost,
-			"ConfigMap "+metadata.LatchName(w.c.Object.Name)+" was deleted during a "+r.Words().Name).Do(way).
+			"ConfigMap "+metadata.LatchName(w.c.Object.Name)+" was deleted during a "+r.Words().Name).Do(advice).
 			Blocking(everything))
 		w.end()
 		return

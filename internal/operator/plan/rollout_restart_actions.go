@@ -74,7 +74,7 @@ func (w *walk) mayStop(m state.Member, kind quorum.Kind, activity, why string) b
 	}
 	if kind == quorum.Stop {
 		if problem := returnProblem(c, m); problem != "" {
-			if do := wayOut(c, m); do != "" {
+			if do := replacementAdvice(c, m); do != "" {
 				w.report(reasons.MemberNotStarting.With(m.Name + " cannot be restarted: " + problem).Do(do))
 			}
 			return wait("It would not start again: " + problem)

@@ -82,7 +82,7 @@ func (w *walk) await(members []state.Member) {
 		if isolated(w.c, m) {
 			w.report(isolation(w.c, m))
 		}
-		do := wayToStart(w.c, m)
+		do := startAdvice(w.c, m)
 		if do != "" {
 			w.report(reasons.MemberNotStarting.With(m.Name + " " + m.Reason).Of(m.Name).Do(do))
 		} else if m.Pod != nil && m.Pod.Terminating {

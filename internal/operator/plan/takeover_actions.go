@@ -19,8 +19,8 @@ const (
 	// drainTime is how long a stopping etcd may serve its open streams after it has begun to refuse connections: 7 s
 	// (etcd server/embed/etcd.go, Close), and a margin.
 	drainTime = 10 * time.Second
-	// anyway is the class of steps that end a pause. No earlier rule can forbid them.
-	anyway class = 0
+	// unconditional is the class of steps that end a pause. No earlier rule can forbid them.
+	unconditional class = 0
 )
 
 // advanceTakeover plans the next step of a move: trial copy, consent, fence and copy, and the switch once the source is
@@ -32,7 +32,7 @@ func (w *walk) advanceTakeover(r *state.Recovery) {
 		return
 	}
 	if why := cancelReason(c, r); why != "" {
-		w.propose(anyway, steps.CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
+		w.propose(unconditional, steps.CancelTakeOver{Record: r.Object, Why: why}, v1alpha1.ReasonTakingOver, why)
 		return
 	}
 	w.wakeAfter(sourcePoll)
@@ -132,7 +132,7 @@ func (w *walk) copyBehindFence(r *state.Recovery) {
 		w.report(reasons.Wait(v1alpha1.ReasonTakingOver, "the trial copy is being replaced by the final copy").
 			Blocking(everything))
 	case r.Takeover.Copy == nil:
-		w.propose(anyway, steps.RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
+		w.propose(unconditional, steps.RecordFinalCopy{Record: r.Object, Copy: *s.Report.Source}, v1alpha1.ReasonTakingOver,
 			fmt.Sprintf("it is fenced at revision %d", s.Report.Source.Revision))
 	default:
 		w.salvage(r)
@@ -214,7 +214,7 @@ func (w *walk) undoTakeover(r *state.Recovery) {
 		w.stopCopy(r.Salvage)
 	case source.Answer != nil && (source.Answer.Fenced || !t.Lifted):
 		intact := source.Answer.Fenced && t.Copy != nil && source.Answer.Revision >= t.Copy.Revision
-		w.propose(anyway, steps.LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
+		w.propose(unconditional, steps.LiftFence{Record: r.Object, Intact: intact && !t.Lifted}, activity, why)
 	case t.Trial != nil && !t.Lifted:
 		w.wakeAfter(2 * sourcePoll)
 		w.report(reasons.SourceStillFenced.With(fmt.Sprintf("%s (%s), but the source may still reject writes, because "+
@@ -240,11 +240,12 @@ func (w *walk) discardCopy(r *state.Recovery) {
 			Do("If you changed its Service, change it back. To try again, run " + RetryCommand(c) + ", and consent again").
 			Blocking(everything).Brief())
 	case present:
-		w.propose(anyway, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
+		w.propose(unconditional, steps.DeleteVolume{Name: r.Volume.Name, UID: r.Volume.UID}, activity, why)
 	case r.Volume != nil:
 		w.report(reasons.Wait(activity, why+", and PVC "+r.Volume.Name+" is being deleted").Blocking(everything))
 	default:
-		w.propose(anyway, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity, "spec.adopt.takeOver was removed")
+		w.propose(unconditional, steps.GiveUpRestore{Record: r.Object, UID: r.UID}, activity,
+			"spec.adopt.takeOver was removed")
 	}
 }
 

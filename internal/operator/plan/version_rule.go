@@ -144,13 +144,13 @@ func (w *walk) correctVersion() {
 			w.propose(creation, patchStep(w.c, m, wanted), v1alpha1.ReasonStartingMember, "its data is from a later "+
 				"minor version")
 		case m.Volume == nil:
-			way := "To replace it, run " + askCommand(w.c, m)
+			advice := "To replace it, run " + askCommand(w.c, m)
 			if len(w.c.Voters()) == 1 {
-				way = "Copy the data into a new cluster" + howTo
+				advice = "Copy the data into a new cluster" + howTo
 			}
 			what := fmt.Sprintf("etcd %s cannot start on the data of %s, which is from a later minor version", p.Version, m.Name)
-			w.report(reasons.VersionTooOld.With(what).Do(way))
-			w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Then(way))
+			w.report(reasons.VersionTooOld.With(what).Do(advice))
+			w.report(reasons.Wait(v1alpha1.ReasonMemberUnhealthy, what).Then(advice))
 		case nextMinor(m.Volume.Version) == later:
 			w.ensure(steps.RecordVolumeVersion{Volume: m.Volume.Name, Version: wanted})
 		}

@@ -150,8 +150,8 @@ func accepted(shown []*x509.Certificate, trusted []byte) time.Time {
 		chain = append(chain, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate.Raw})...)
 	}
 	bundle, err := pki.ParseBundle(trusted)
-	if way := bundle.Way(chain); err == nil && len(way) > 0 {
-		return pki.FirstToEnd(way).NotAfter
+	if verified := bundle.Chain(chain); err == nil && len(verified) > 0 {
+		return pki.FirstToEnd(verified).NotAfter
 	}
 	return shown[0].NotAfter
 }

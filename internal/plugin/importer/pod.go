@@ -27,7 +27,7 @@ func (t *translation) storage() {
 		t.skip("The data directory is not on a volume claim template. The new members get 8Gi volumes of the default " +
 			"StorageClass, unless you set storage.")
 		if !t.KeepsData() {
-			t.warn("%s", NoWayBack)
+			t.warn("%s", NoRollback)
 		}
 		return
 	}
@@ -54,8 +54,8 @@ func (t *translation) storage() {
 	}
 }
 
-// NoWayBack is the warning about a source whose data is deleted with its Pods.
-const NoWayBack = "The source keeps its data in its Pods, so stopping it deletes its data and there is no way back. " +
+// NoRollback is the warning about a source whose data is deleted with its Pods.
+const NoRollback = "The source keeps its data in its Pods, so stopping it deletes its data and there is no way back. " +
 	"Save a snapshot first: etcdctl snapshot save."
 
 func unlessEmpty(s string) *string {

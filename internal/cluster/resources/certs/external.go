@@ -46,8 +46,8 @@ func ParseSource(
 	}
 	out.Fingerprint, out.CommonName, out.CA = pki.Fingerprint(cert), cert.Subject.CommonName, CAOf(bundle)
 	out.NotBefore = cert.NotBefore
-	if way := bundle.Way(pair.Cert); len(way) > 1 {
-		out.IssuersEnd = pki.FirstToEnd(way[1:]).NotAfter
+	if verified := bundle.Chain(pair.Cert); len(verified) > 1 {
+		out.IssuersEnd = pki.FirstToEnd(verified[1:]).NotAfter
 	}
 	if certificate != state.PeerCertificate {
 		want.CommonName = "" // only peers require one
