@@ -126,8 +126,8 @@ type Bypass struct{ Release, FixedIn string }
 // BypassAmong returns the first of the releases that has a known bypass, or nil.
 func BypassAmong(releases ...string) *Bypass {
 	for _, release := range releases {
-		if floor := state.FloorsOf(release).Permissions; state.Below(release, floor) {
-			return &Bypass{Release: release, FixedIn: floor}
+		if minPatch := state.MinPatchesOf(release).Permissions; state.Below(release, minPatch) {
+			return &Bypass{Release: release, FixedIn: minPatch}
 		}
 	}
 	return nil

@@ -85,14 +85,14 @@ func refuseUpgrade(c *state.Cluster) *reasons.Problem {
 	case nextMinor(current+".0") != state.Minor(wanted) && current != state.Minor(wanted):
 		return refuse(wanted, fmt.Sprintf("the cluster is at etcd %s, and minor versions cannot be skipped", current),
 			fmt.Sprintf("Set spec.version to a release of %s first", nextMinor(current+".0")))
-	case belowFloor(wanted) != "":
-		return refuse(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", belowFloor(wanted)),
+	case missingMinPatch(wanted) != "":
+		return refuse(wanted, fmt.Sprintf("upgrading to a release before %s is not supported", missingMinPatch(wanted)),
 			"Set spec.version to that release or later")
 	}
 	for _, m := range c.Members {
-		if floor := belowFloor(m.Probe.Version); m.Probe.Answered && floor != "" {
+		if minPatch := missingMinPatch(m.Probe.Version); m.Probe.Answered && minPatch != "" {
 			return refuse(wanted, fmt.Sprintf("%s runs %s, and only %s or later can be upgraded", m.Name, m.Probe.Version,
-				floor), "Set spec.version to that release first")
+				minPatch), "Set spec.version to that release first")
 		}
 	}
 	if why := whyMinorMustWait(c); why != "" {
@@ -168,8 +168,8 @@ func refuseSkip(wanted, has string) *reasons.Problem {
 // refuseDowngrade says why etcd's downgrade cannot be enabled now; nil when it can.
 func refuseDowngrade(c *state.Cluster) *reasons.Problem {
 	wanted := c.Version()
-	if floor := belowFloor(wanted); floor != "" {
-		return refuse(wanted, fmt.Sprintf("downgrading to a release before %s is not supported", floor),
+	if minPatch := missingMinPatch(wanted); minPatch != "" {
+		return refuse(wanted, fmt.Sprintf("downgrading to a release before %s is not supported", minPatch),
 			"Set spec.version to that release or later")
 	}
 	why := whyMinorMustWait(c)

@@ -145,10 +145,10 @@ func nextMinor(v string) string {
 	return version.MajorMinor(parsed.Major(), parsed.Minor()+1).String()
 }
 
-// belowFloor is the oldest release of its minor that may be upgraded, when the version is older than that.
-func belowFloor(v string) string {
-	if floor := state.FloorsOf(v).Upgrade; state.Below(v, floor) {
-		return floor
+// missingMinPatch is the oldest release of its minor that may be upgraded, when the version is older than that.
+func missingMinPatch(v string) string {
+	if minPatch := state.MinPatchesOf(v).Upgrade; state.Below(v, minPatch) {
+		return minPatch
 	}
 	return ""
 }

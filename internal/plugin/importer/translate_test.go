@@ -151,7 +151,7 @@ func TestTranslate_VersionIsSupportedAndNotOlder(t *testing.T) {
 		s := sample(t, "bitnami") // its label says 3.6.4
 		etcdOf(s).Image = image
 		c, _ := translated(t, s, "")
-		if got := *c.Spec.Version; got != want || state.Below(got, state.FloorsOf(got).Permissions) {
+		if got := *c.Spec.Version; got != want || state.Below(got, state.MinPatchesOf(got).Permissions) {
 			t.Errorf("%s: %s, want %s", image, got, want)
 		}
 	}

@@ -2,8 +2,8 @@ package state
 
 import "strings"
 
-// Floors are the oldest patch releases of a minor version that are safe for a purpose.
-type Floors struct {
+// MinPatches are the oldest patch releases of a minor version that are safe for a purpose.
+type MinPatches struct {
 	// Upgrade is the oldest release that may be upgraded from or to, and the oldest that spec.version accepts. Older
 	// ones lose learner promotions, or reject repairs in the next minor version.
 	Upgrade string
@@ -11,13 +11,13 @@ type Floors struct {
 	Permissions string
 }
 
-// FloorsOf returns the floors of a release's minor version. They are empty for an unknown minor version.
+// MinPatchesOf returns the floors of a release's minor version. They are empty for an unknown minor version.
 //
 // Before 3.5.33, 3.6.14 and 3.7.1, an open-ended watch reads beyond the permitted keys (GHSA-xg4h-6gfc-h4m8). Before
 // 3.5.36, an alarm turns off the checks of deletes and user changes, so a user who fills the database can become root
 // (etcd-io/etcd#22386). Newer minor versions never had that bug.
-func FloorsOf(release string) Floors {
-	return map[string]Floors{
+func MinPatchesOf(release string) MinPatches {
+	return map[string]MinPatches{
 		"3.5": {Upgrade: "3.5.32", Permissions: "3.5.36"},
 		"3.6": {Upgrade: "3.6.14", Permissions: "3.6.14"},
 		"3.7": {Upgrade: "3.7.2", Permissions: "3.7.1"},
@@ -25,7 +25,7 @@ func FloorsOf(release string) Floors {
 }
 
 // Below reports whether a release is older than a floor. A suffix such as -rc.1 is ignored.
-func Below(release, floor string) bool {
+func Below(release, minPatch string) bool {
 	number, _, _ := strings.Cut(release, "-")
-	return Older(number, floor)
+	return Older(number, minPatch)
 }
